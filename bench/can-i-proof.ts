@@ -12,15 +12,10 @@
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import {
-  type CounterService,
-  type LocalCluster,
-  registerService,
-  serveCounter,
-  startCluster,
-} from '@restate-preflight/local-cluster'
+import { type LocalCluster, startCluster } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
 import { callAll } from './truth-proof/calls.ts'
+import { type CounterService, registerService, serveCounter } from './truth-proof/counter-service.ts'
 
 const { values: options } = parseArgs({
   options: {

@@ -10,15 +10,10 @@
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import {
-  type LocalCluster,
-  registerService,
-  serveCounter,
-  serveRestarts,
-  startCluster,
-} from '@restate-preflight/local-cluster'
+import { type LocalCluster, serveRestarts, startCluster } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
 import { callAll, type Callers, type Pace } from './truth-proof/calls.ts'
+import { registerService, serveCounter } from './truth-proof/counter-service.ts'
 
 const partitions = 8
 const { values: options } = parseArgs({

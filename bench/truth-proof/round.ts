@@ -1,13 +1,9 @@
 import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import {
-  mountDisk,
-  registerService,
-  startCluster,
-  type CounterService,
-} from '@restate-preflight/local-cluster'
+import { mountDisk, startCluster } from '@restate-preflight/local-cluster'
 import { callAll, type Callers } from './calls.ts'
+import { registerService, type CounterService } from './counter-service.ts'
 import { keepEvidence } from './evidence.ts'
 import { inject, undo, type Stage } from './faults.ts'
 import { groupOf } from './network.ts'

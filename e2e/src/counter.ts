@@ -1,10 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import {
-  registerService,
-  serveCounter,
-  type LocalCluster,
-  type LocalNode,
-} from '@restate-preflight/local-cluster'
+import type { LocalCluster, LocalNode } from '@restate-preflight/local-cluster'
+import { registerService, serveCounter } from '../../bench/truth-proof/counter-service.ts'
 
 /** Enough keys that each of a few partitions has some. */
 const keys = Array.from({ length: 24 }, (_, index) => `key-${index}`)

@@ -1,12 +1,11 @@
 import { writeFile } from 'node:fs/promises'
+import { type LocalCluster, startCluster } from '@restate-preflight/local-cluster'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import {
   type CounterService,
-  type LocalCluster,
   registerService,
   serveCounter,
-  startCluster,
-} from '@restate-preflight/local-cluster'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+} from '../../bench/truth-proof/counter-service.ts'
 import { eventually } from '../src/eventually.ts'
 import { check, findingOf, fixture, problems } from '../src/preflight.ts'
 import { solve } from '../src/solve.ts'

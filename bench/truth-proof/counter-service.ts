@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer, type Http2Session } from 'node:http2'
 import type { AddressInfo } from 'node:net'
-import type { ObjectContext } from '@restatedev/restate-sdk'
+import { createEndpointHandler, object, type ObjectContext } from '@restatedev/restate-sdk'
 
 /** A running service that can be registered in clusters. */
 export interface CounterService extends AsyncDisposable {
@@ -13,8 +13,6 @@ export interface CounterService extends AsyncDisposable {
  * if the partition of its key has a leader that executes it. `addLater` takes three seconds, so that the service can be stopped during a call.
  */
 export const serveCounter = async (port = 0): Promise<CounterService> => {
-  // Loaded on demand, because few tests call a service, but all of them load this package.
-  const { createEndpointHandler, object } = await import('@restatedev/restate-sdk')
   const add = async (context: ObjectContext): Promise<number> => {
     const count = ((await context.get<number>('count')) ?? 0) + 1
     context.set('count', count)
