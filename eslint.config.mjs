@@ -53,7 +53,7 @@ const testsMayImport = {
 const boundaries = (rooms) => [
   'error',
   {
-    // A short test of a pass uses the callers and the verdicts of the long proof.
+    // End-to-end tests share the service, the callers and the verdicts of the long proof.
     allow: ['../vitest.base.ts', '../../vitest.base.ts', '../../bench/truth-proof/*'],
     banTransitiveDependencies: false,
     enforceBuildableLibDependency: false,
@@ -127,6 +127,17 @@ export default defineConfig(
     // Its own tsconfig.json is that of a user, who has the packages built; here they are sources.
     files: ['docs/examples/a-plugin-of-your-own/**/*.ts'],
     languageOptions: { parserOptions: { projectService: false, project: 'docs/tsconfig.json' } },
+  },
+  {
+    files: ['packages/*/src/**/*.ts'],
+    rules: {
+      'no-restricted-imports': [
+        'error',
+        {
+          patterns: [hostIsForOthers, { regex: '^(node:)?http2$', message: 'Use @grpc/grpc-js (ADR 0031).' }],
+        },
+      ],
+    },
   },
   {
     files: ['docs/examples/**/*.ts'],

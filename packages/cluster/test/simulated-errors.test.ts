@@ -1,5 +1,6 @@
 import { simulate, type SimulationOptions, type Step } from '@restate-preflight/testkit/simulation'
 import { describe, expect, it } from 'vitest'
+import { classifyCall } from '../src/errors/classify.ts'
 import { questions } from './support/questions.ts'
 import { ask } from './support/raw-errors.ts'
 import { recordedErrors } from './support/recorded-errors.ts'
@@ -105,7 +106,7 @@ describe('a simulated node returns the same error as a real one', () => {
       said.push({
         status,
         details: steady(details),
-        contentType,
+        code: classifyCall({ ...call, url: address, waitedMs: 0, status, details, contentType, leader }).code,
         leader: steady(leader ?? ''),
       })
       if (call.status === 4) break
@@ -113,7 +114,8 @@ describe('a simulated node returns the same error as a real one', () => {
     expect(said).toContainEqual({
       status: call.status,
       details: steady(call.details),
-      contentType: call.contentType,
+      // grpc-js sends its own content type, which must not change the error.
+      code: classifyCall({ ...call, url: address, waitedMs: 0 }).code,
       leader: steady(call.leader ?? ''),
     })
   })

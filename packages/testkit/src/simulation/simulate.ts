@@ -4,7 +4,7 @@ import { createModel } from './model/model.ts'
 import { nodeNamed } from './model/questions.ts'
 import type { ClusterModel, NodeModel, SimulatedRole, SimulatedVersion } from './model/state.ts'
 import { passTime } from './model/views.ts'
-import { isServedBy } from './answers/roles.ts'
+import { isServedBy, missingService } from './answers/roles.ts'
 import { metricsOf } from './answers/metrics.ts'
 import { services } from './answers/services.ts'
 import { createEncoder } from './answers/stored-value.ts'
@@ -131,10 +131,11 @@ export const simulate = async (options: SimulationOptions = {}): Promise<Simulat
   for (const index of shape.nodes.keys()) {
     servers.push(
       await openNodeServer({
+        paths: [...routes.keys()],
         rpc: (path, request) => {
           const node = nodeAt(index)
           const rpc = routes.get(path)
-          if (rpc === undefined || !isServedBy(rpc.service, node)) return undefined
+          if (rpc === undefined || !isServedBy(rpc.service, node)) return missingService
           const attempt = attempts.get(node.name) ?? 0
           attempts.set(node.name, attempt + 1)
           if (path !== rpcs.getClusterState.path)

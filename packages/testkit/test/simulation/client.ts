@@ -1,7 +1,6 @@
 import { Client, credentials, type ServiceError } from '@grpc/grpc-js'
 import type { Rpc } from '@restate-preflight/wire'
 
-/** By the other implementation of gRPC: not that of the collector. */
 const connected = async <Result>(
   address: string,
   use: (client: Client) => Promise<Result>,

@@ -35,6 +35,7 @@ export const codes = {
   invalidArgument: 3,
   notFound: 5,
   permissionDenied: 7,
+  unimplemented: 12,
   internal: 13,
   unavailable: 14,
 } as const

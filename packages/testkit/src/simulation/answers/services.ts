@@ -113,7 +113,7 @@ const identityMismatch = (
     : undefined
 }
 
-/** All supported RPCs. Others return HTTP 404, like on a node without the service. */
+/** All supported RPCs. Others return UNIMPLEMENTED. */
 export const services: readonly ServedRpc[] = [
   served(rpcs.getIdent, (_, { model, node }) => message(identOf(model, node))),
   {

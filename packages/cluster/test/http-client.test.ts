@@ -4,8 +4,8 @@ import type { AddressInfo, Server } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { PreflightError } from '@restate-preflight/core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { closedPort } from '../../test/support/fake-node.ts'
-import { openHttpClient, type HttpClientOptions } from './http-client.ts'
+import { openHttpClient, type HttpClientOptions } from '../src/http/http-client.ts'
+import { closedPort } from './support/fake-node.ts'
 
 const servers: Server[] = []
 const listen = async <S extends Server>(server: S): Promise<number> => {
