@@ -111,6 +111,17 @@ describe('a rolling restart', () => {
     expect(cluster.restarted).toEqual([`N${first}`])
   })
 
+  it('is not complete if a node fails while the last one restarts', async () => {
+    const cluster = clusterOf()
+    const onDone = (done: readonly string[]) => done.length === 3 && cluster.down.add('N2')
+    const { stoppedBy, done, left } = await roll(cluster, { onDone })
+    expect({ stoppedBy, left }).toEqual({ stoppedBy: 'n2 (N2) is unreachable (waited 60.0 s)', left: [] })
+
+    cluster.down.clear()
+    await expect(roll(cluster, { done })).resolves.toMatchObject({ stoppedBy: null })
+    expect(cluster.restarted).toEqual(['N2', 'N3', 'N1'])
+  })
+
   it('is not stopped by a node that failed earlier, if the others can do without it', async () => {
     const cluster = clusterOf({ version: '1.8.1' }, fiveNodes)
     cluster.versions.set(5, '1.8.1')

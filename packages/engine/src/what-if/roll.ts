@@ -78,16 +78,16 @@ export const rollThrough = async (input: RollInput): Promise<Rolled> => {
     if (to !== undefined) done = done.filter((id) => nodes.find((node) => node.id === id)?.version === to)
     left = nodes.filter(({ id, version }) => !done.includes(id) && (to === undefined || version !== to))
     const [node] = left
-    if (node === undefined) return end(null)
     // A node that fails after its restart may fail because of it, for example because of the new version. And an accepted pause is only for the
     // next node.
     const finished = nodes.filter((one) =>
-      downtimeMs === undefined ? done.includes(one.id) : !left.includes(one),
+      downtimeMs === undefined || node === undefined ? done.includes(one.id) : !left.includes(one),
     )
     for (const earlier of finished.filter(({ id }) => !isServing(lifecycle, id))) {
       const problem = await untilBack(input, earlier, -1)
       if (problem !== null) return end(signal.aborted ? 'it was interrupted' : problem)
     }
+    if (node === undefined) return end(null)
     const asked = await ask(new Set([node.plainId]))
     if (signal.aborted) return end('it was interrupted')
     if (asked.answer !== 'yes') return end(asked.because, asked)
