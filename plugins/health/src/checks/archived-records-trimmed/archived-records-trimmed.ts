@@ -1,4 +1,5 @@
-import { defineCheck, facts, freshness, logWithId, replicasIn } from '@restate-preflight/core'
+import { defineCheck, derived, facts, freshness, logWithId, replicasIn } from '@restate-preflight/core'
+import type { PartitionTable } from '@restate-preflight/core/model'
 import { newestView } from '../../newest-view.ts'
 
 export const archivedRecordsTrimmed = defineCheck({
@@ -46,7 +47,7 @@ export const archivedRecordsTrimmed = defineCheck({
   run({ target, now, options, facts, available, report, unknown }) {
     const partition = Number(target.id)
     const trimPoint = BigInt(facts.trimPoint)
-    const logId = facts.table.partitions.find(({ id }) => id === partition)?.logId
+    const logId = logIds(facts.table).get(partition)
     const isNeverTrimmed = [...available('settings').values()].some(
       (own) => own['worker.durability-mode'] === 'none',
     )
@@ -69,3 +70,8 @@ export const archivedRecordsTrimmed = defineCheck({
     report('untrimmed', { partition, gap })
   },
 })
+
+/** The log of each partition. Searching the table for each of 65,535 partitions would take minutes. */
+const logIds = derived(
+  ({ partitions }: PartitionTable) => new Map(partitions.map(({ id, logId }) => [id, logId])),
+)
