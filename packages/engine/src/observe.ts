@@ -1,6 +1,7 @@
-import type { Snapshot } from '@restate-preflight/core'
+import { errorRecord, type Snapshot } from '@restate-preflight/core'
 import { leaderPositions, lifecycleOf, stoppedPartitions } from '@restate-preflight/core/host'
 import { confirmFindings, failsGate, type Confirmed, type ConfirmInput } from './confirm/confirm.ts'
+import type { ConfirmedOutcome, JudgedCheck } from './report/judged-check.ts'
 import { settle, type Settled, type SettleInput } from './settle/settle.ts'
 
 export type ObserveInput = SettleInput & Pick<ConfirmInput, 'mode' | 'onWait'>
@@ -14,7 +15,7 @@ const maxLateRounds = 4
 /**
  * Waits until the cluster has settled, runs the checks, and re-checks their findings. If the cluster changed during the re-checks, a
  * passing result is outdated, so it starts again. It does so while there is time left to settle. After that, it only does so if something
- * new has stopped working, so that no later snapshot contradicts a pass.
+ * new has stopped working, so that no later snapshot contradicts a pass. If it cannot start again, the checks that passed are unknown.
  */
 export const observe = async (input: ObserveInput): Promise<Observed> => {
   const untilMs = input.clock.now() + input.settleMs
@@ -33,17 +34,33 @@ export const observe = async (input: ObserveInput): Promise<Observed> => {
     })
     const observed = { ...settled, ...confirmed, earlier: spent }
     const last = confirmed.rereads.at(-1)
-    if (last === undefined || !input.source.live || input.signal.aborted) return observed
-    if (failsGate(confirmed.checks, input) || lateRounds === maxLateRounds) return observed
+    if (last === undefined || input.signal.aborted || failsGate(confirmed.checks, input)) return observed
     const [known, now] = [troublesIn(settled.snapshot), troublesIn(last)]
+    const isWorse = !now.isSubsetOf(known)
+    if (!input.source.live || lateRounds === maxLateRounds)
+      return isWorse ? { ...observed, checks: observed.checks.map(withoutPasses) } : observed
     // The next round shows whether the leader has stopped. In a large cluster, some leader is always behind.
     const isBehind: boolean = !wasBehind && isFallingBehind(settled.snapshot, last)
     const hasChanged = isBehind || known.difference(now).size > 0
-    if (now.difference(known).size === 0 && (lateRounds > 0 || !hasChanged)) return observed
+    if (!isWorse && (lateRounds > 0 || !hasChanged)) return observed
     wasBehind ||= isBehind
     before.push(...settled.earlier, settled.snapshot, ...confirmed.rereads)
   }
 }
+
+/** Turns outdated passes into unknown outcomes. Findings that count are kept. */
+const withoutPasses = (judged: JudgedCheck): JudgedCheck => ({
+  ...judged,
+  judgements: judged.judgements.map(({ target, outcome }) => ({
+    target,
+    outcome: isPass(outcome) ? { kind: 'unknown', error: errorRecord('RP6008') } : outcome,
+  })),
+})
+
+const isPass = (outcome: ConfirmedOutcome): boolean =>
+  outcome.kind === 'finding'
+    ? outcome.drafts.every(({ confirmation }) => confirmation === 'transient')
+    : outcome.kind === 'pass'
 
 /** What does not work: the cluster, nodes, and partitions without a leader that answers. */
 const troublesIn = (snapshot: Snapshot): ReadonlySet<string> => {

@@ -319,6 +319,15 @@ export const errorCatalogue = define({
       'The leader of a partition has records to apply. One snapshot cannot show whether it makes progress, and no second one was available.',
     fix: ['Run the check again. If you used `--confirm off`, remove it.'],
   },
+  RP6008: {
+    title: 'cluster changed during the check',
+    meaning:
+      'A node, a partition or the metadata store stopped working during the last re-check, so earlier results are out of date.',
+    fix: [
+      { text: 'Find out what keeps failing', command: 'restate-preflight status --watch' },
+      'Run the check again when the cluster is stable.',
+    ],
+  },
   RP7001: {
     title: 'check threw an exception',
     meaning: 'This is a bug in the check, not a problem of the cluster.',

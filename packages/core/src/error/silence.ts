@@ -28,6 +28,7 @@ const couldNotLook: ReadonlySet<string> = new Set([
   'RP6005',
   'RP6006',
   'RP6007',
+  'RP6008',
 ])
 
 /**
