@@ -86,11 +86,15 @@ describe('findings of one check about one target', () => {
     const reports = ['dp_1', 'dp_2'].map((key): Reported => [`${key} is old`, { key }])
     const waivedBy = (own: Partial<Waiver>) =>
       findingsFor(reports, [{ ...waiver, ...own }]).map(({ key, waiver: by }) => [key, by?.id ?? null])
-    expect(waivedBy({ key: 'dp_1' })).toEqual([
+    expect(waivedBy({ message: 'reported', key: 'dp_1' })).toEqual([
       ['dp_1', 'w'],
       ['dp_2', null],
     ])
-    expect(waivedBy({ key: null })).toEqual([
+    expect(waivedBy({ message: 'reported', key: null })).toEqual([
+      ['dp_1', null],
+      ['dp_2', null],
+    ])
+    expect(waivedBy({ message: null, key: null })).toEqual([
       ['dp_1', 'w'],
       ['dp_2', 'w'],
     ])

@@ -8,9 +8,9 @@ export interface Waiver {
   readonly id: string
   /** A check ID or glob. `*` matches any characters except a slash, `?` matches one character. */
   readonly check: string
-  /** A message of the check; null for any. */
+  /** A message of the check; null for any message and any key. */
   readonly message: string | null
-  /** The key of the finding; null for any. */
+  /** The key of the finding; null if it has none. */
   readonly key: string | null
   /** Findings about other targets are not covered; null for any target. */
   readonly targets: readonly Target[] | null
@@ -56,8 +56,7 @@ export const overlaps = (waiver: Waiver, finding: Waivable): boolean =>
 
 const isOfKind = (waiver: Waiver, { check, message, key }: Waivable): boolean =>
   concernsCheck(waiver, check) &&
-  (waiver.message === null || waiver.message === message) &&
-  (waiver.key === null || waiver.key === key)
+  (waiver.message === null || (waiver.message === message && waiver.key === key))
 
 const isAbout = ({ targets }: Waiver, { kind, id }: Target): boolean =>
   targets === null || targets.some((target) => target.kind === kind && target.id === id)
