@@ -85,6 +85,20 @@ describe('the HTTP client of collectors', () => {
     expect([...new Set(seen.map(({ method }) => method))]).toEqual(['GET', 'HEAD'])
   })
 
+  it('sends the credentials in a URL as basic authentication, and redacts them', async () => {
+    await using http = open()
+    const url = `http://ada:open%20sesame@127.0.0.1:${port}/here`
+    expect(await http.client.answers(url)).toBe(true)
+    const { text } = await http.client.get(url)
+    expect(text).toBe(`you sent Basic ${btoa('ada:open sesame')}`)
+    expect(http.redactText(`${text}, open sesame`)).toBe('you sent ***, ***')
+  })
+
+  it('does not blame the server for a request that was canceled', async () => {
+    await using http = open({ signal: AbortSignal.abort() })
+    expect(await thrown(http.client.get(`http://127.0.0.1:${port}/here`))).toMatch(/: canceled, /)
+  })
+
   it('returns JSON, and fails for anything else', async () => {
     await using http = open()
     const json = (path: string) => http.client.json(`http://127.0.0.1:${port}${path}`)

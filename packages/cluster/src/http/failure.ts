@@ -31,6 +31,16 @@ export const failureOf = ({ fact, what, target, timeoutMs, error, timedOut }: Fa
   )
 }
 
+/** The collector ended while the request was still running. */
+export const canceled = (fact: string, what: string, target: string): PreflightError =>
+  failure(
+    'RP5007',
+    fact,
+    what,
+    target,
+    'canceled, because the collector ran out of time or did not `await` it',
+  )
+
 /** There was a response, but it cannot be used. */
 export const unusable = (fact: string, what: string, target: string, reason: string): PreflightError =>
   failure('RP5008', fact, what, target, reason)

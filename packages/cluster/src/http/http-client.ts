@@ -1,9 +1,10 @@
+import { unescape } from 'node:querystring'
 import type { HttpClient, HttpReply, HttpRequest } from '@restate-preflight/core'
 import type { Json } from '@restate-preflight/core/model'
 import { PreflightError } from '@restate-preflight/core'
 import { Agent, fetch, H2CClient, Pool, type Response } from 'undici'
 import { tlsOptions, type TlsMaterial } from '../tls.ts'
-import { failureOf, unusable } from './failure.ts'
+import { canceled, failureOf, unusable } from './failure.ts'
 import { redact, redactText } from './redact.ts'
 import { secretsInHeader, secretsInUrl } from './sent-secrets.ts'
 
@@ -53,11 +54,11 @@ export const openHttpClient = ({ fact, tls = {}, signal }: HttpClientOptions): O
   const request = async (
     method: 'GET' | 'HEAD' | 'POST',
     given: string,
-    { headers = {}, httpVersion = 1, ...limits }: HttpRequest = {},
+    { headers: own = {}, httpVersion = 1, ...limits }: HttpRequest = {},
     { query, redirect }: { readonly query?: string; readonly redirect?: 'manual' } = {},
   ): Promise<HttpReply> => {
     const { timeoutMs, maxBytes } = { ...defaults, ...limits }
-    const url = parsed(given, fact)
+    const { url, headers } = withBasicAuth(parsed(given, fact), own)
     for (const text of Object.values(headers).flatMap(secretsInHeader)) secrets.add(text)
     for (const text of secretsInUrl(url)) secrets.add(text)
     // The query may contain credentials.
@@ -84,6 +85,7 @@ export const openHttpClient = ({ fact, tls = {}, signal }: HttpClientOptions): O
         tookMs: Math.round(performance.now() - started),
       }
     } catch (error) {
+      if (signal.aborted) throw canceled(fact, what, url.host)
       throw failureOf({ fact, what, target: url.host, timeoutMs, error, timedOut: deadline.aborted })
     }
   }
@@ -144,6 +146,15 @@ const parsed = (text: string, fact: string): URL => {
     target: null,
     layers: [`collector ${fact}`],
   })
+}
+
+/** Moves the credentials of a URL into a header, because `fetch` rejects them. An explicit header has priority. */
+const withBasicAuth = (given: URL, headers: Readonly<Record<string, string>>) => {
+  const url = Object.assign(new URL(given), { username: '', password: '' })
+  const hasHeader = Object.keys(headers).some((name) => name.toLowerCase() === 'authorization')
+  if (url.href === given.href || hasHeader) return { url, headers }
+  const credentials = Buffer.from(unescape(`${given.username}:${given.password}`)).toString('base64')
+  return { url, headers: { ...headers, authorization: `Basic ${credentials}` } }
 }
 
 const textOf = async (response: Response, maxBytes: number, refuse: () => never): Promise<string> => {
