@@ -47,7 +47,7 @@ Exit codes: 0 written, 2 invalid usage or configuration, 3 written, but no node 
       options: ['token', 'drop', 'off'] as const,
       default: 'token',
       description:
-        'token (default): replace names with tokens; drop: replace names with numbers and omit free text; off: keep everything',
+        'token: replace names with tokens; drop: replace names with numbers and omit free text; off: keep everything',
       helpValue: 'HOW',
     })(),
     'redact-key': Flags.string({

@@ -31,7 +31,7 @@ export default class WaiverAdd extends PreflightCommand {
     {
       description: 'Accept a check for a node, without a report',
       command:
-        '<%= config.bin %> waiver add --check health/node-alive --target node=N3 --until 2026-12-24 --reason "in repair"',
+        '<%= config.bin %> waiver add --check health/node-alive --target node=N3 --for 14d --reason "in repair"',
     },
   ]
   static override args = {
@@ -62,8 +62,7 @@ export default class WaiverAdd extends PreflightCommand {
       exclusive: ['until'],
     }),
     until: Flags.string({
-      description:
-        'last day, or time in UTC, for example 2026-12-24 or 2026-12-24T18:00:00Z; at most 180 days ahead',
+      description: 'last day (YYYY-MM-DD), or time in UTC (YYYY-MM-DDTHH:MMZ); at most 180 days ahead',
       helpValue: 'DATE',
     }),
     id: Flags.string({

@@ -20,7 +20,7 @@ export const expiryOf = ({ for: period, until }: ExpiryFlags, nowMs: number): st
     return until
   }
   if (period === undefined)
-    throw new PreflightError('RP1007', 'Missing expiry. Use --for 7d or --until 2026-12-24.')
+    throw new PreflightError('RP1007', 'Missing expiry. Use --for 7d or --until YYYY-MM-DD.')
   const ms = parsePeriod(period)
   if (ms === null)
     throw new PreflightError('RP1007', `Invalid duration for --for: "${period}". Use a value such as 7d.`)
