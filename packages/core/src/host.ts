@@ -34,6 +34,7 @@ export { toErrorRecord } from './error/preflight-error.ts'
 export { evaluateCheck } from './evaluate/evaluate.ts'
 export type { EvaluationInput, Judgement, Outcome, Reading } from './evaluate/outcome.ts'
 export { outsideOf } from './evaluate/outside.ts'
+export { fileThatCreated, messageWithPlace } from './evaluate/place.ts'
 export type { DailyCount, LimitArrival } from './facts.ts'
 export {
   compareFindings,

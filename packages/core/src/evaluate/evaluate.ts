@@ -8,7 +8,7 @@ import type { Lifecycle } from '../lifecycle/state.ts'
 import { resolveOptions } from '../option.ts'
 import { contextFile, contextFor } from './context.ts'
 import type { EvaluationInput, Judgement, Outcome } from './outcome.ts'
-import { placeOf } from './place.ts'
+import { messageWithPlace } from './place.ts'
 import { targetsOf } from './targets.ts'
 
 /** Maximum number of findings for one target. */
@@ -76,7 +76,7 @@ const judge = (check: Check, target: Target, input: EvaluationInput): Outcome =>
   let verdict: Outcome | undefined
   let hasReturned = false
   const end = (outcome: Outcome): never => {
-    verdict = outcome
+    verdict ??= outcome
     throw ended
   }
   const add = (draft: FindingDraft): void => {
@@ -117,9 +117,7 @@ const mistakeOf = (result: unknown): string =>
 const thrownBy = (check: Check, thrown: unknown): Outcome => {
   if (PreflightError.is(thrown) && thrown.code.startsWith('RP7'))
     return { kind: 'error', error: { ...toErrorRecord(thrown), target: check.id } }
-  const reason = thrown instanceof Error ? thrown.message : String(thrown)
-  const place = thrown instanceof Error ? placeOf(thrown, contextFile) : null
-  return failed('RP7001', check, place === null ? reason : `${reason} (${place})`)
+  return failed('RP7001', check, messageWithPlace(thrown, contextFile))
 }
 
 /** Targets that were not asked on purpose, or that only this machine cannot reach, are skipped instead of unknown. */

@@ -7,6 +7,9 @@ const fileOf = (place: string): string => place.slice(0, place.lastIndexOf(':'))
 /** The file that created an error. In a bundle, it has another name. */
 export const fileThatCreated = (error: Error): string => fileOf(placesIn(error)[0] ?? '')
 
-/** The source location of an error, or of the call to the given file that caused it; null if unknown. */
-export const placeOf = (error: Error, calledFile: string): string | null =>
-  placesIn(error).find((place) => fileOf(place) !== calledFile) ?? null
+/** The message of an exception with its source location, if known. For an exception in `calledFile`, this is the location of the caller. */
+export const messageWithPlace = (thrown: unknown, calledFile: string): string => {
+  if (!(thrown instanceof Error)) return String(thrown)
+  const place = placesIn(thrown).find((each) => fileOf(each) !== calledFile)
+  return place === undefined ? thrown.message : `${thrown.message} (${place})`
+}

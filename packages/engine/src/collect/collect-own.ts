@@ -15,7 +15,14 @@ import {
   valueOf,
 } from '@restate-preflight/core'
 import type { Json } from '@restate-preflight/core/model'
-import { type Collector, plainJson, resolveOptions, toErrorRecord } from '@restate-preflight/core/host'
+import {
+  type Collector,
+  fileThatCreated,
+  messageWithPlace,
+  plainJson,
+  resolveOptions,
+  toErrorRecord,
+} from '@restate-preflight/core/host'
 import type { PlannedCollector } from '../plugins/planned-collector.ts'
 import { TimeLimitReached, withTimeLimit } from '../judge/time-limit.ts'
 
@@ -202,8 +209,14 @@ const keepable = (
 const reasonOf = (id: string, error: unknown): ErrorRecord => {
   if (PreflightError.is(error)) return toErrorRecord(error)
   if (error instanceof TimeLimitReached) return record('RP5004', id, `${id}: ${error.message}`)
-  return record('RP5003', id, `the collector of ${id} threw an exception: ${messageOf(error)}`)
+  return record(
+    'RP5003',
+    id,
+    `the collector of ${id} threw an exception: ${messageWithPlace(error, thisFile)}`,
+  )
 }
+
+const thisFile = fileThatCreated(new Error('here'))
 
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 

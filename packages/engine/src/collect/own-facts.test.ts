@@ -129,7 +129,7 @@ describe('facts of plugins', () => {
     })
     expect(await told(fact)).toEqual({
       N1: 'N1',
-      N2: 'RP5003 the collector of acme.own threw an exception: no *** here',
+      N2: expect.stringMatching(/^RP5003 the collector of acme\.own threw an exception: no \*{3} here \(/),
       N3: 'N3',
     })
   })
@@ -137,13 +137,17 @@ describe('facts of plugins', () => {
   const circular: { self?: unknown } = {}
   circular.self = circular
   const broken: readonly (readonly [string, Read, RegExp])[] = [
-    ['throws', () => Promise.reject(new Error('boom')), /^RP5003 .*threw an exception: boom$/],
+    [
+      'throws',
+      () => Promise.reject(new Error('boom')),
+      /^RP5003 .*threw an exception: boom \(own-facts\.test\.ts:\d+\)$/,
+    ],
     [
       'throws at once',
       () => {
         throw new Error('boom')
       },
-      /^RP5003 .*threw an exception: boom$/,
+      /^RP5003 .*threw an exception: boom \(own-facts\.test\.ts:\d+\)$/,
     ],
     ['never ends', () => new Promise(() => {}), /^RP5004 .*did not finish within 300 ms$/],
     [
@@ -165,6 +169,12 @@ describe('facts of plugins', () => {
       /^RP5006 .*`expires` is a Date; use texts/,
     ],
     ['returns a set', async () => new Set(['N1']) as unknown as Json, /^RP5006 .*it is a Set/],
+    [
+      'forgets to await requests that fail',
+      async ({ http }) =>
+        ({ a: http.get('http://a.example'), b: http.get('http://b.example') }) as unknown as Json,
+      /^RP5006 .*`a` is a Promise; is an `await` missing\?$/,
+    ],
     [
       'forgets to await',
       async () => ({ ready: Promise.resolve(true) }) as unknown as Json,
