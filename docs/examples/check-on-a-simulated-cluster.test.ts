@@ -9,6 +9,7 @@ const threeNodesAnswer = defineCheck({
   id: 'acme/three-nodes-answer',
   should: 'three nodes answer',
   facts: { idents: facts.ident },
+  absence: { judged: ['idents'] },
   run({ available, report }) {
     const { size } = available('idents')
     if (size < 3) report(`Only ${size} nodes answer`)

@@ -20,6 +20,8 @@ export type Phase = 'provisioned' | 'always' | 'compared'
 
 /** How a check handles facts that could not be read, if the target does not become unknown. */
 export interface Absence<FactName> {
+  /** The check decides whether the remaining values are enough, for example for a quorum, and calls `unknown` if they are not. */
+  readonly handled?: readonly FactName[]
   /**
    * The check evaluates whether a node answers. An observed error can lead to a finding or a pass. Errors of the run itself, such as a
    * timeout of the run, cannot.
@@ -77,14 +79,14 @@ export interface CheckContext<
   read<K extends keyof F>(fact: K, subject: string): FactValue<F[K]>
   /**
    * The values that could be read, by subject. For checks that do not need all values, such as a quorum. Use `missing` to find out which
-   * values are not available.
+   * values are not available. List the fact in `absence`, or the check is unknown if any value is missing.
    */
   available<K extends keyof F>(fact: K): ReadonlyMap<string, FactValue<F[K]>>
-  /** The subjects of a fact that could not be read, with the reason. */
+  /** The subjects of a fact that could not be read, with the reason. List the fact in `absence`, as for `available`. */
   missing<K extends keyof F>(fact: K): ReadonlyMap<string, ErrorRecord>
   /**
    * The fact itself, collected or unavailable. For checks that evaluate whether something could be read. The default subject is the current
-   * target or the cluster.
+   * target or the cluster. List the fact in `absence`, as for `available`.
    */
   look<K extends keyof F>(fact: K, subject?: string): Fact<FactValue<F[K]>>
   /**
@@ -193,7 +195,7 @@ export interface CheckSettings<FactName extends string = string> {
   /** Versions and features that the check applies to. Default: all. */
   readonly applies?: Applies
   /**
-   * Facts that may be unavailable. For all other facts, the test kit requires that the target is unknown if the fact could not be read.
+   * Facts that may be unavailable. Reading any other unavailable fact makes the target unknown, even with `available`, `missing` or `look`.
    */
   readonly absence?: Absence<FactName>
   /**

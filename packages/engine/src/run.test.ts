@@ -51,6 +51,7 @@ describe('runChecks', () => {
       should: 'the cluster survives the next failure',
       severity: 'high',
       facts: { ident: facts.ident },
+      absence: { judged: ['ident'] },
       settleMs: 2_000,
       messages: { fragile: { summary: 'fragile' } },
       run({ look, report, unknown }) {

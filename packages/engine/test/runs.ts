@@ -36,6 +36,7 @@ export const alive = defineCheck({
   severity: 'high',
   per: 'node',
   facts: { ident: facts.ident },
+  absence: { judged: ['ident'] },
   settleMs: 2_000,
   messages: { silent: { summary: 'silent: {node}' } },
   run({ look, target, report }) {

@@ -10,6 +10,7 @@ const alive: Check = defineCheck({
   severity: 'high',
   per: 'node',
   facts: { ident: facts.ident },
+  absence: { judged: ['ident'] },
   messages: { silent: { summary: '{node} does not answer' } },
   run({ look, target, report }) {
     if (look('ident').status === 'unavailable') report('silent', { node: target.id })

@@ -15,6 +15,7 @@ const nodeAlive = defineCheck({
   severity: 'high',
   per: 'cluster',
   facts: { ident: facts.ident },
+  absence: { judged: ['ident'] },
   settleMs: 0,
   messages: {
     silent: {
@@ -108,6 +109,7 @@ const provisioned = defineCheck({
   per: 'cluster',
   phase: 'always',
   facts: { nodes: facts.ident },
+  absence: { judged: ['nodes'] },
   settleMs: 0,
   messages: {
     waiting: {

@@ -43,7 +43,10 @@ describe('a fact that has a value for each node or partition', () => {
     ],
   ] as const)('makes a careless check unknown if %s', (_, name, cluster, code) => {
     expect(outcomeOf(careless(name, 'facts'), cluster)).toMatchObject({ kind: 'unknown', error: { code } })
-    expect(outcomeOf(careless(name, 'available'), cluster)).toEqual({ kind: 'pass' })
+    expect(outcomeOf(careless(name, 'available'), cluster)).toMatchObject({
+      kind: 'unknown',
+      error: { code },
+    })
   })
 
   it('skips a check if nodes were deliberately left out', () => {

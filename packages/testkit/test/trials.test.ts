@@ -15,8 +15,13 @@ const sound = defineCheck({
   },
 })
 
-/** A check with only the fault that a test is about. */
-const wrong = (run: Check['run'], rest: Partial<Check> = {}): Check => ({ ...sound, run, ...rest })
+/** A check with only the fault that a test is about. It claims to handle unavailable facts. */
+const wrong = (run: Check['run'], rest: Partial<Check> = {}): Check => ({
+  ...sound,
+  absence: { handled: ['ident', 'views', 'own', 'earlier'] },
+  run,
+  ...rest,
+})
 
 const names = faultCatalogue.map(({ name }) => name).join(', ')
 const observed = faultCatalogue
@@ -93,7 +98,7 @@ describe('faults', () => {
       { absence: { judged: ['ident'] } },
     )
     expect(faults(judging)).toEqual([])
-    const undeclared = faults({ ...judging, absence: {} }, [clusterBuilder().build()])
+    const undeclared = faults({ ...judging, absence: { handled: ['ident'] } }, [clusterBuilder().build()])
     expect(undeclared).toEqual([`sample/alive reports dead if the fact "ident" is unavailable (${observed})`])
   })
 

@@ -32,6 +32,10 @@ export const contextFor = (
 ): CheckContext => {
   const cited = new Map<string, () => Evidence>()
   const definitionOf = (name: PropertyKey): FactDefinition<unknown> => {
+    if (typeof name === 'object') {
+      const names = Object.keys(check.facts).map((each) => `"${each}"`)
+      throw new TypeError(`expected the name of a fact: one of ${names.join(', ')}`)
+    }
     const definition = Object.hasOwn(check.facts, name) ? check.facts[String(name)] : undefined
     if (definition === undefined)
       throw new TypeError(`it uses the fact "${String(name)}" without declaring it in \`facts\``)
@@ -48,7 +52,8 @@ export const contextFor = (
     const fact = cite(definition, subject)
     return fact.status === 'collected' ? fact.value : end({ kind: 'unknown', error: fact.error })
   }
-  const all = (definition: FactDefinition<unknown>): ReadonlyMap<string, unknown> => {
+  /** The subjects of a fact. Ends the evaluation unless it was read for all of them. */
+  const requireAll = (definition: FactDefinition<unknown>): readonly string[] => {
     const subjects = subjectsToRead(definition, snapshot)
     const errors = subjects.flatMap((subject) => {
       const fact = factOf(snapshot, definition, subject)
@@ -56,9 +61,10 @@ export const contextFor = (
     })
     // A failure is a better reason than a node that was skipped on purpose.
     const error = errors.find(({ code }) => code !== 'RP6005') ?? errors[0]
-    if (error !== undefined) end({ kind: 'unknown', error })
-    return new Map(subjects.map((subject) => [subject, valueOf(definition, subject)]))
+    return error === undefined ? subjects : end({ kind: 'unknown', error })
   }
+  const all = (definition: FactDefinition<unknown>): ReadonlyMap<string, unknown> =>
+    new Map(requireAll(definition).map((subject) => [subject, valueOf(definition, subject)]))
   const ownSubject = ({ per }: FactDefinition<unknown>): string | null =>
     per === target.kind ? target.id : per === 'cluster' ? clusterSubject : null
   const collected = (name: PropertyKey): readonly [string, Fact<unknown>][] => {
@@ -118,7 +124,9 @@ export const contextFor = (
       const definition = definitionOf(name)
       const fact = cite(definition, subject ?? ownSubject(definition) ?? clusterSubject)
       note(name, subject ?? target.id, fact.status === 'collected')
-      return fact
+      return mayBeAbsent(check, name) || fact.status === 'collected'
+        ? fact
+        : end({ kind: 'unknown', error: fact.error })
     },
     read: (name, subject) => {
       const definition = definitionOf(name)
@@ -128,10 +136,12 @@ export const contextFor = (
     available: (name) => {
       const found = collected(name).filter(([, { status }]) => status === 'collected')
       note(name, null, found.length > 0)
+      if (!mayBeAbsent(check, name)) requireAll(definitionOf(name))
       return new Map(found.map(([subject]) => [subject, valueOf(definitionOf(name), subject)]))
     },
     missing: (name) => {
       note(name, null, false)
+      if (!mayBeAbsent(check, name)) requireAll(definitionOf(name))
       return new Map(
         collected(name).flatMap(([subject, fact]) => {
           if (fact.status === 'collected') return []
@@ -171,6 +181,12 @@ export const contextFor = (
     notApplicable: (reason) => end({ kind: 'skipped', reason }),
   } as CheckContext
 }
+
+/** Whether the check has declared that it deals with this fact being unavailable. */
+const mayBeAbsent = ({ absence }: Check, name: PropertyKey): boolean =>
+  [absence.handled, absence.judged, absence.spared, absence.reported].some((names) =>
+    names?.includes(String(name)),
+  )
 
 /** Without the proxy, an undeclared option would be undefined, and the check might pass. */
 const onlyDeclared = (options: EvaluationInput['options']): EvaluationInput['options'] =>

@@ -63,6 +63,10 @@ type Run = CheckDefinition<typeof base.facts, Record<never, never>, Record<never
 /** The outcome of a check for the whole cluster. */
 const outcomeOf = (run: Run): Outcome | undefined => outcomesOf(defineCheck({ ...base, run }))[0]
 
+/** The same for a check that declares that it does not need the load of every node. */
+const tolerantOutcomeOf = (run: Run): Outcome | undefined =>
+  outcomesOf(defineCheck({ ...base, absence: { handled: ['load'] }, run }))[0]
+
 /** The outcome of a check in JavaScript, without compiler errors. */
 const outcomeOfJavaScript = (run: (context: Record<string, never>) => unknown): Outcome | undefined =>
   outcomeOf(run as unknown as Run)
@@ -189,8 +193,36 @@ describe('facts', () => {
     expect(outcome).toEqual(error('RP7001', /read only property 'bytes'/))
   })
 
+  it.each(['available', 'missing', 'look'] as const)(
+    'make the check unknown if `%s` finds them unavailable, unless they are listed in `absence`',
+    (way) => {
+      const unknown = { kind: 'unknown', error: refused }
+      expect(outcomeOf((context) => void context[way]('load', 'N2'))).toEqual(unknown)
+      expect(tolerantOutcomeOf((context) => void context[way]('quota'))).toEqual(unknown)
+      expect(tolerantOutcomeOf((context) => void context[way]('load', 'N2'))).toEqual({ kind: 'pass' })
+      expect(outcomeOf((context) => void context[way]('size'))).toEqual({ kind: 'pass' })
+    },
+  )
+
+  it('make the check unknown even if it catches the exception and skips itself', () => {
+    const outcome = outcomeOf(({ facts, notApplicable }) => {
+      try {
+        void facts.quota
+      } catch {
+        notApplicable('there is no quota')
+      }
+    })
+    expect(outcome).toEqual({ kind: 'unknown', error: refused })
+  })
+
+  it('are an error if they are passed instead of their name', () => {
+    expect(outcomeOf(({ previous }) => void previous(size as never))).toEqual(
+      error('RP7001', /expected the name of a fact: one of "size", "load", "quota"/),
+    )
+  })
+
   it('are available or missing for each subject, and a check can look at both', () => {
-    const outcome = outcomeOf(({ available, missing, look, read, report }) => {
+    const outcome = tolerantOutcomeOf(({ available, missing, look, read, report }) => {
       const [loads, silent] = [available('load'), missing('load')]
       const { status } = look('load', 'N2')
       report([[...loads], [...silent.keys()], status, read('load', 'N1')].join(' '))
@@ -200,7 +232,7 @@ describe('facts', () => {
   })
 
   it('are the evidence of the findings that are reported after they were used', () => {
-    const outcome = outcomeOf(({ facts, missing, report }) => {
+    const outcome = tolerantOutcomeOf(({ facts, missing, report }) => {
       report('before')
       void facts.size
       void missing('load')
@@ -218,6 +250,12 @@ describe('facts', () => {
       ],
     })
   })
+})
+
+it.each([undefined, ''])('a finding with the key %j is an error', (key) => {
+  expect(outcomeOf(({ report }) => report('down', { key: key as string }))).toEqual(
+    error('RP7001', /key must be a non-empty text/),
+  )
 })
 
 describe('the previous value of a fact', () => {
@@ -328,7 +366,7 @@ describe('a finding that is reported as a text', () => {
     ['no title', [''], /the first argument of `report` must be a text/],
     ['an object', [{ title: 'too large' }], /the first argument of `report` must be a text/],
     ['details that are an object', ['too large', { details: {} }], /details must be a text/],
-    ['a key that is a number', ['too large', { key: 3 }], /key must be a text/],
+    ['a key that is a number', ['too large', { key: 3 }], /key must be a non-empty text/],
     ['a fix without a text', ['too large', { fix: { command: 'rm' } }], /fix must be a text or a list/],
     ['IDs as targets', ['too large', { targets: ['N1'] }], /targets must be a list of targets/],
   ])('is an error for %s', (_, parts, message) => {

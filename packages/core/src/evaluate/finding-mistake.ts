@@ -22,7 +22,9 @@ export const mistakeIn = (
   if (wrong !== undefined) return `${wrong[0]} must be a text, a number or a list of texts`
   for (const [name, [accepts, allowed]] of Object.entries(properties)) {
     const value = details[name as keyof FindingDetails]
-    if (value !== undefined && !accepts(value)) return `${name} must be ${allowed}, not ${shown(value)}`
+    // An undefined key is usually a misspelled property. Without keys, one waiver would cover all findings.
+    const isGiven = name === 'key' ? name in details : value !== undefined
+    if (isGiven && !accepts(value)) return `${name} must be ${allowed}, not ${shown(value)}`
   }
   return null
 }
@@ -49,7 +51,7 @@ const listOf =
     Array.isArray(value) && value.every(accepts)
 
 const properties: Readonly<Record<keyof FindingDetails, Test>> = {
-  key: [isText, 'a text'],
+  key: [(value) => isText(value) && value !== '', 'a non-empty text'],
   fix: [(value) => isStep(value) || listOf(isStep)(value), 'a text or a list of steps'],
   severity: [(value) => severities.some((severity) => severity === value), `one of ${severities.join(', ')}`],
   targets: [listOf(isTarget), "a list of targets, such as { kind: 'node', id: 'N3' }"],

@@ -13,6 +13,7 @@ const everyNodeAnswers: PlannedCheck = {
     should: 'every node answers',
     per: 'node',
     facts: { ident: facts.ident },
+    absence: { judged: ['ident'] },
     run({ look, report, target }) {
       if (look('ident').status === 'unavailable') report(`${target.id} is silent`)
     },

@@ -11,6 +11,7 @@ export const cacheMatchesStore = defineCheck({
   tags: ['metadata', 'gate'],
   per: 'node',
   facts: { ident: facts.ident, stored: facts.stored },
+  absence: { handled: ['ident', 'stored'] },
   settleMs: 15_000,
   transitional: true,
   messages: {

@@ -10,6 +10,7 @@ export const cacheNotAhead = defineCheck({
   severity: 'critical',
   per: 'node',
   facts: { ident: facts.ident, after: facts.storedAfter, stored: facts.stored },
+  absence: { handled: ['stored'] },
   messages: {
     'cache-ahead': {
       keepNodesRunning: true,

@@ -8,6 +8,7 @@ export const downgradePossible = defineCheck({
   onRequest: true,
   severity: 'high',
   facts: { register: facts.nodesConfiguration, views: facts.clusterState, settings: facts.settings },
+  absence: { handled: ['settings', 'views'] },
   settleMs: 0,
   options: freshness,
   messages: {

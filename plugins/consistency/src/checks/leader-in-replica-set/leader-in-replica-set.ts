@@ -10,6 +10,7 @@ export const leaderInReplicaSet = defineCheck({
   tags: ['partitions'],
   per: 'partition',
   facts: { views: facts.clusterState, epoch: facts.epoch },
+  absence: { handled: ['views'] },
   settleMs: 6_000,
   transitional: true,
   options: freshness,

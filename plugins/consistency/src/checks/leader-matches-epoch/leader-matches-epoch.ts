@@ -8,6 +8,7 @@ export const leaderMatchesEpoch = defineCheck({
   tags: ['partitions'],
   per: 'partition',
   facts: { views: facts.clusterState, epoch: facts.epoch },
+  absence: { handled: ['views'] },
   settleMs: 6_000,
   transitional: true,
   options: freshness,

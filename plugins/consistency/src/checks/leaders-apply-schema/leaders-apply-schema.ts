@@ -9,6 +9,7 @@ export const leadersApplySchema = defineCheck({
   tags: ['partitions'],
   per: 'partition',
   facts: { views: facts.clusterState, ident: facts.ident },
+  absence: { handled: ['views'] },
   settleMs: 30_000,
   transitional: true,
   options: freshness,

@@ -10,6 +10,7 @@ export const leadersAreNewest = defineCheck({
   severity: 'critical',
   per: 'partition',
   facts: { views: facts.clusterState },
+  absence: { handled: ['views'] },
   settleMs: 15_000,
   transitional: true,
   options: freshness,

@@ -9,7 +9,7 @@ export const lifecycleGoesForward = defineCheck({
   severity: 'critical',
   phase: 'compared',
   facts: { earlier: facts.earlierSnapshot, register: facts.nodesConfiguration },
-  absence: { spared: ['register'] },
+  absence: { spared: ['register'], handled: ['earlier'] },
   messages: {
     'cluster-went-back': {
       summary: 'The cluster went from {before} back to {after}',

@@ -15,6 +15,7 @@ export const membersMatchNodesConfig = defineCheck({
   should: 'the members of the metadata store are the ones in nodes_config',
   tags: ['metadata'],
   facts: { servers: facts.metadataServer, register: facts.nodesConfiguration },
+  absence: { handled: ['servers'] },
   settleMs: 6_000,
   transitional: true,
   messages: {

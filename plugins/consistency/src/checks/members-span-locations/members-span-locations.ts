@@ -25,6 +25,7 @@ export const membersSpanLocations = defineCheck({
     logs: facts.logs,
     table: facts.partitionTable,
   },
+  absence: { handled: ['servers'] },
   settleMs: 6_000,
   messages: {
     'majority-in-one-place': {

@@ -7,7 +7,7 @@ export const nothingFrozen = defineCheck({
   tags: ['partitions'],
   severity: 'info',
   facts: { epochs: facts.epoch, table: facts.partitionTable, earlier: facts.earlierSnapshot },
-  absence: { spared: ['earlier'] },
+  absence: { spared: ['earlier'], handled: ['epochs'] },
   options: {
     maxHours: {
       type: 'integer',

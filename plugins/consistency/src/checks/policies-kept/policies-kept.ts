@@ -18,6 +18,7 @@ export const policiesKept = defineCheck({
   per: 'partition',
   phase: 'compared',
   facts: { earlier: facts.earlierSnapshot, epoch: facts.epoch, register: facts.nodesConfiguration },
+  absence: { handled: ['earlier'] },
   messages: {
     'freeze-lost': {
       summary: 'The {kind} of {partition|partition|partitions} {partition} {kind|is|are} no longer frozen',

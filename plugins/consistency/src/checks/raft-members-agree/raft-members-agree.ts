@@ -20,7 +20,7 @@ export const raftMembersAgree = defineCheck({
     register: facts.nodesConfiguration,
     fingerprints: facts.fingerprint,
   },
-  absence: { spared: ['register'] },
+  absence: { spared: ['register'], handled: ['fingerprints', 'servers'] },
   settleMs: 6_000,
   transitional: true,
   messages: {

@@ -10,6 +10,7 @@ export const raftMembersKeepUp = defineCheck({
   tags: ['metadata'],
   per: 'node',
   facts: { server: facts.metadataServer, register: facts.nodesConfiguration },
+  absence: { handled: ['server'] },
   settleMs: 6_000,
   transitional: true,
   options: {

@@ -8,6 +8,7 @@ export const reconfigurationEnds = defineCheck({
   tags: ['partitions'],
   per: 'partition',
   facts: { epoch: facts.epoch, views: facts.clusterState },
+  absence: { handled: ['views'] },
   settleMs: 6_000,
   options: {
     maxMinutes: {

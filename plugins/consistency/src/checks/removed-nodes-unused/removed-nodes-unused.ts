@@ -14,7 +14,7 @@ export const removedNodesUnused = defineCheck({
     servers: facts.metadataServer,
     views: facts.clusterState,
   },
-  absence: { spared: ['views'] },
+  absence: { spared: ['views'], handled: ['epochs', 'servers'] },
   transitional: true,
   messages: {
     'in-replica-set': {

@@ -16,6 +16,7 @@ export const replicasRun = defineCheck({
   tags: ['partitions'],
   per: 'partition',
   facts: { views: facts.clusterState, epoch: facts.epoch },
+  absence: { handled: ['views'] },
   settleMs: 30_000,
   transitional: true,
   options: freshness,

@@ -14,6 +14,7 @@ export const replicasSettled = defineCheck({
   severity: 'high',
   per: 'partition',
   facts: { epoch: facts.epoch, register: facts.nodesConfiguration, views: facts.clusterState },
+  absence: { handled: ['views'] },
   transitional: true,
   options: freshness,
   messages: {

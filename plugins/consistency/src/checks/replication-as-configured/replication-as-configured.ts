@@ -7,6 +7,7 @@ export const replicationAsConfigured = defineCheck({
   tags: ['logs', 'partitions'],
   severity: 'info',
   facts: { logs: facts.logs, table: facts.partitionTable, epochs: facts.epoch },
+  absence: { handled: ['epochs'] },
   settleMs: 30_000,
   required: false,
   messages: {

@@ -25,7 +25,7 @@ export const sameVersionSameBody = defineCheck({
     stored: facts.stored,
     fingerprints: facts.fingerprint,
   },
-  absence: { spared: ['stored'] },
+  absence: { spared: ['stored'], handled: ['nodesConfiguration', 'partitionTable', 'logs', 'fingerprints'] },
   messages: {
     'bodies-differ': {
       summary: '{key} {key|has|have} different contents under the same version',

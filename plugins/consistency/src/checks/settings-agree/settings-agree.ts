@@ -14,7 +14,7 @@ export const settingsAgree = defineCheck({
   tags: ['nodes', 'settings'],
   per: 'node',
   facts: { settings: facts.settings, register: facts.nodesConfiguration, idents: facts.ident },
-  absence: { spared: ['idents'] },
+  absence: { spared: ['idents'], handled: ['settings'] },
   // Older versions do not report their settings.
   applies: { restate: '>=1.7.1' },
   settleMs: 0,

@@ -10,6 +10,7 @@ export const versionsNeverFall = defineCheck({
   per: 'metadata-key',
   phase: 'compared',
   facts: { earlier: facts.earlierSnapshot, stored: facts.stored, register: facts.nodesConfiguration },
+  absence: { handled: ['earlier', 'stored'] },
   messages: {
     'version-fell': {
       keepNodesRunning: true,

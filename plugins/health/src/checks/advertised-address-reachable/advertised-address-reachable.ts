@@ -23,7 +23,7 @@ export const advertisedAddressReachable = defineCheck({
     views: facts.clusterState,
     configuration: facts.nodesConfiguration,
   },
-  absence: { judged: ['advertised'], reported: ['ident'] },
+  absence: { judged: ['advertised'], reported: ['ident'], handled: ['views'] },
   settleMs: 6_000,
   transitional: true,
   options: freshness,

@@ -15,7 +15,7 @@ export const archivedRecordsTrimmed = defineCheck({
     views: facts.clusterState,
     settings: facts.settings,
   },
-  absence: { spared: ['settings'] },
+  absence: { spared: ['settings'], handled: ['views'] },
   settleMs: 0,
   required: false,
   options: {

@@ -10,6 +10,7 @@ export const leadersSpread = defineCheck({
   // Before, leaders cannot be pinned.
   applies: { restate: '>=1.7' },
   facts: { epochs: facts.epoch, table: facts.partitionTable, configuration: facts.nodesConfiguration },
+  absence: { handled: ['epochs'] },
   // After a restart, leaders return to a node within seconds.
   settleMs: 30_000,
   required: false,

@@ -8,6 +8,7 @@ export const leadersStay = defineCheck({
   tags: ['partitions', 'metadata', 'history'],
   severity: 'low',
   facts: { history: facts.history, table: facts.partitionTable },
+  absence: { handled: ['history'] },
   settleMs: 0,
   required: false,
   options: {

@@ -8,6 +8,7 @@ export const limitsAreDistant = defineCheck({
   should: 'at the current growth rate, no limit is reached soon',
   tags: ['growth', 'history'],
   facts: { history: facts.history },
+  absence: { handled: ['history'] },
   settleMs: 0,
   required: false,
   options: {

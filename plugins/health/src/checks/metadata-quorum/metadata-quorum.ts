@@ -25,7 +25,7 @@ export const metadataQuorum = defineCheck({
     configuration: facts.nodesConfiguration,
     idents: facts.ident,
   },
-  absence: { judged: ['servers'], spared: ['servers', 'configuration', 'idents'] },
+  absence: { judged: ['servers'], spared: ['servers', 'configuration', 'idents'], handled: ['reads'] },
   settleMs: 6_000,
   transitional: true,
   // The errors of nodes that find no leader, or cannot reach it.

@@ -16,7 +16,7 @@ export const nodeAlive = defineCheck({
     servers: facts.metadataServer,
     views: facts.clusterState,
   },
-  absence: { judged: ['ident'], spared: ['views'] },
+  absence: { judged: ['ident'], spared: ['views'], handled: ['reads', 'servers'] },
   explains: [
     'RP2101',
     'RP2102',

@@ -16,7 +16,7 @@ export const nodesHaveWork = defineCheck({
     epochs: facts.epoch,
     table: facts.partitionTable,
   },
-  absence: { reported: ['ident'] },
+  absence: { reported: ['ident'], handled: ['epochs'] },
   settleMs: 0,
   required: false,
   options: {

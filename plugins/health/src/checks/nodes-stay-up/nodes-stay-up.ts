@@ -8,6 +8,7 @@ export const nodesStayUp = defineCheck({
   tags: ['nodes', 'history'],
   per: 'node',
   facts: { history: facts.history },
+  absence: { handled: ['history'] },
   settleMs: 0,
   required: false,
   options: {

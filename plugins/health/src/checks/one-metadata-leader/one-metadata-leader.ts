@@ -33,7 +33,7 @@ export const oneMetadataLeader = defineCheck({
   tags: ['metadata'],
   severity: 'critical',
   facts: { servers: facts.metadataServer, configuration: facts.nodesConfiguration },
-  absence: { spared: ['configuration'] },
+  absence: { spared: ['configuration'], handled: ['servers'] },
   settleMs: 6_000,
   transitional: true,
   messages: {

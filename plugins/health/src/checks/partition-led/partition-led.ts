@@ -26,7 +26,7 @@ export const partitionLed = defineCheck({
     reads: facts.linearizableRead,
     idents: facts.ident,
   },
-  absence: { judged: ['idents'], spared: ['epoch', 'idents'] },
+  absence: { judged: ['idents'], spared: ['epoch', 'idents'], handled: ['reads', 'views'] },
   settleMs: 6_000,
   transitional: true,
   isOneProblem: true,

@@ -15,6 +15,7 @@ export const partitionMakesProgress = defineCheck({
   severity: 'critical',
   per: 'partition',
   facts: { views: facts.clusterState },
+  absence: { handled: ['views'] },
   // Admin nodes poll every 1.5 s. A leader that works applies something within four polls.
   settleMs: 6_000,
   findsStuckPartitions: true,

@@ -7,6 +7,7 @@ export const replicasIntact = defineCheck({
   severity: 'critical',
   per: 'partition',
   facts: { views: facts.clusterState },
+  absence: { handled: ['views'] },
   options: freshness,
   messages: {
     'replica-broken': {

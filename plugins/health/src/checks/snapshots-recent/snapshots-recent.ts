@@ -19,7 +19,7 @@ export const snapshotsRecent = defineCheck({
   },
   // Earlier versions do not export the age of all snapshots.
   applies: { restate: '>=1.7.3' },
-  absence: { reported: ['ident'] },
+  absence: { reported: ['ident'], handled: ['views'] },
   settleMs: 10_000,
   required: false,
   options: freshness,

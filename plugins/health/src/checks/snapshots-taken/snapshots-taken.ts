@@ -16,7 +16,7 @@ export const snapshotsTaken = defineCheck({
   },
   // Older versions do not report their settings.
   applies: { restate: '>=1.7.1' },
-  absence: { reported: ['ident'] },
+  absence: { reported: ['ident'], handled: ['views'] },
   // A new leader needs a few seconds to read its latest snapshot.
   settleMs: 10_000,
   required: false,

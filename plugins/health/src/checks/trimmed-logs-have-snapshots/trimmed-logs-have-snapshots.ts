@@ -14,6 +14,7 @@ export const trimmedLogsHaveSnapshots = defineCheck({
     views: facts.clusterState,
     settings: facts.settings,
   },
+  absence: { handled: ['settings', 'views'] },
   // A leader reports a new snapshot a few seconds after it was taken.
   settleMs: 10_000,
   required: false,

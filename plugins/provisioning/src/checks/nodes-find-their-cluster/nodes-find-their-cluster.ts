@@ -8,6 +8,7 @@ export const nodesFindTheirCluster = defineCheck({
   severity: 'critical',
   per: 'node',
   facts: { idents: facts.ident, reads: facts.linearizableRead },
+  absence: { handled: ['idents', 'reads'] },
   settleMs: 6_000,
   phase: 'always',
   transitional: true,

@@ -18,6 +18,7 @@ export const replicationApplied = defineCheck({
     register: facts.nodesConfiguration,
     settings: facts.settings,
   },
+  absence: { handled: ['settings'] },
   // Older versions do not report their settings.
   applies: { restate: '>=1.7.1' },
   settleMs: 0,
