@@ -135,6 +135,21 @@ describe('the metadata of a real cluster', () => {
     expect(got.summary?.bodyVersion).toBe(got.summary?.version)
   })
 
+  it('can be read from a saved snapshot', async () => {
+    const file = fixture('metadata-snapshot.json')
+    await preflight(['check', '-s', address, '--save-snapshot', file, '--settle', '0', '--confirm', 'off'])
+    const saved = (...args: readonly string[]) =>
+      preflight(['metadata', ...args, '--from', file, '-o', 'json'])
+    const { summary } = await asJson<Got>(address, 'get', 'partition_table')
+    const { keys } = JSON.parse((await saved('list')).stdout) as Listed
+    expect(keys.find(({ reading }) => reading.key === 'partition_table')?.summary).toEqual(summary)
+    expect(JSON.parse((await saved('get', 'partition_table')).stdout)).toMatchObject({
+      summary,
+      value: { numPartitions: 2 },
+    })
+    expect((await saved('get', 'partition_table', '--at', 'leader')).exitCode).toBe(2)
+  })
+
   it('is the same in the store, at the leader and in the caches, and the report names the node that answered', async () => {
     const id = ids.get('n2')
     const ways = [

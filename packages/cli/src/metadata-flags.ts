@@ -22,6 +22,13 @@ export const metadataFlags = {
   }),
 }
 
+/** The flag `--from`. */
+export const fromFlag = Flags.string({
+  description: 'use this saved snapshot instead of a cluster',
+  helpValue: 'FILE',
+  exclusive: ['address', 'watch'],
+})
+
 const defaultIntervalMs = 1_000
 
 /** @throws PreflightError RP1007 for an invalid duration. */

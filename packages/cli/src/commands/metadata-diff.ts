@@ -59,7 +59,7 @@ Exit codes: 0 no differences, 1 differences found, 3 some metadata could not be 
     const { connect } = await import('../connection.ts')
     const { operandOf, readOperand } = await import('../metadata/operands.ts')
     if (first === undefined) {
-      const { readKeys } = await import('../metadata/list.ts')
+      const { readKeys } = await import('../metadata/read-keys.ts')
       const { watchContents } = await import('../metadata/watch-contents.ts')
       await using cluster = await connect(settings)
       await watchContents({

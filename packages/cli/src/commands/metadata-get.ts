@@ -5,10 +5,11 @@ import { isCachedKey, mayHoldSecrets, metadataPlaces } from '@restate-preflight/
 import { PreflightCommand } from '../base-command.ts'
 import { interruptible } from '../interruption.ts'
 import { repeatable } from '../flags.ts'
-import { endOfWatch, interruptedOr, intervalOf, metadataFlags } from '../metadata-flags.ts'
+import { endOfWatch, fromFlag, interruptedOr, intervalOf, metadataFlags } from '../metadata-flags.ts'
 import type { GetRequest } from '../metadata/get.ts'
-import { parseOutputs, writeOutput, watchesAsJson } from '../outputs.ts'
+import { parseOutputs, writeOutput, writeReport, watchesAsJson } from '../outputs.ts'
 import { onSameCluster } from '../same-cluster.ts'
+import { readRecording } from '../source.ts'
 import { standardStreams } from '../streams.ts'
 
 export default class MetadataGet extends PreflightCommand {
@@ -56,6 +57,7 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
       helpValue: 'PLACE',
     })(),
     node: Flags.string({ description: 'read through this node: ID, name or address', helpValue: 'NODE' }),
+    from: fromFlag,
   }
 
   override async run(): Promise<void> {
@@ -68,7 +70,7 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
     validate(
       request,
       outputs.some(({ format }) => format === 'raw' || format === 'hex'),
-      flags.watch,
+      flags,
     )
     const intervalMs = intervalOf(flags.interval)
     const streams = standardStreams(flags['no-color'])
@@ -76,6 +78,14 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
     const { signal } = interruption
     const { connect } = await import('../connection.ts')
     const { getExitCode, getReport, readOne } = await import('../metadata/get.ts')
+    const { json, metadataGetPretty } = await import('@restate-preflight/reporters')
+    if (flags.from !== undefined) {
+      const { getReportOf } = await import('../metadata/in-snapshot.ts')
+      const saved = onSameCluster(getReportOf(await readRecording(flags.from), args.key), flags, settings)
+      process.exitCode = getExitCode(saved)
+      writeReport(parseOutputs(wanted, ['pretty', 'json']), streams.stdout, saved, metadataGetPretty)
+      return
+    }
     await using cluster = await connect(settings)
     if (flags.watch) {
       const { watchContents } = await import('../metadata/watch-contents.ts')
@@ -93,7 +103,6 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
     const result = await readOne(cluster, request, signal)
     const report = onSameCluster(getReport(result, request), flags, settings)
     process.exitCode = interruptedOr(signal, getExitCode(report))
-    const { json, metadataGetPretty } = await import('@restate-preflight/reporters')
     const { dumpLines } = await import('../metadata/dump.ts')
     const { width, color } = streams.stdout
     const raw = result.read.status === 'present' ? result.read.raw : null
@@ -108,7 +117,17 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
   }
 }
 
-const validate = ({ key, at, redact }: GetRequest, showsBytes: boolean, watches: boolean): void => {
+const validate = (
+  { key, at, node, redact }: GetRequest,
+  showsBytes: boolean,
+  { watch, from }: { readonly watch: boolean; readonly from: string | undefined },
+): void => {
+  if (from !== undefined && (showsBytes || at !== 'linearizable' || node !== undefined)) {
+    throw new PreflightError(
+      'RP1007',
+      '--at, --node and the raw and hex formats need a live cluster. Remove them, or remove --from.',
+    )
+  }
   if (at === 'cached' && !isCachedKey(key)) {
     throw new PreflightError('RP1007', `Nodes do not expose a cached copy of ${key}. Read it from the store.`)
   }
@@ -118,7 +137,7 @@ const validate = ({ key, at, redact }: GetRequest, showsBytes: boolean, watches:
       `The bytes of ${key} may contain secrets and cannot be redacted. To show them anyway, add --no-redact.`,
     )
   }
-  if (showsBytes && watches) {
+  if (showsBytes && watch) {
     throw new PreflightError(
       'RP1007',
       '--watch cannot be combined with the raw and hex formats. Use pretty or json.',

@@ -1,9 +1,11 @@
 import { exitCodes } from '@restate-preflight/engine'
 import { PreflightCommand } from '../base-command.ts'
 import { interruptible } from '../interruption.ts'
-import { endOfWatch, interruptedOr, intervalOf, metadataFlags } from '../metadata-flags.ts'
+import { endOfWatch, fromFlag, interruptedOr, intervalOf, metadataFlags } from '../metadata-flags.ts'
 import { parseOutputs, writeReport, watchesAsJson } from '../outputs.ts'
+import { showProgress } from '../progress.ts'
 import { onSameCluster } from '../same-cluster.ts'
+import { openSource } from '../source.ts'
 import { standardStreams } from '../streams.ts'
 
 export default class MetadataList extends PreflightCommand {
@@ -18,7 +20,7 @@ Exit codes: 0 all keys were read and decoded, 1 a key cannot be decoded, 3 a key
       command: '<%= config.bin %> metadata list --watch --timeout 10m',
     },
   ]
-  static override flags = metadataFlags
+  static override flags = { ...metadataFlags, from: fromFlag }
 
   override async run(): Promise<void> {
     const { flags } = await this.parse(MetadataList)
@@ -28,13 +30,13 @@ Exit codes: 0 all keys were read and decoded, 1 a key cannot be decoded, 3 a key
     const streams = standardStreams(flags['no-color'])
     using interruption = interruptible(settings.timeoutMs)
     const { signal } = interruption
-    const { connect } = await import('../connection.ts')
-    const { listReport, readAll } = await import('../metadata/list.ts')
-    await using cluster = await connect(settings)
     if (flags.watch) {
+      const { connect } = await import('../connection.ts')
+      const { readKeys } = await import('../metadata/read-keys.ts')
       const { watchContents } = await import('../metadata/watch-contents.ts')
+      await using cluster = await connect(settings)
       await watchContents({
-        read: async () => (await readAll(await cluster.discover({ signal }))).reads,
+        read: async () => readKeys(await cluster.discover({ signal }), []),
         isShown: ({ subject }) => subject.kind === 'metadata-key',
         redact: !flags['no-redact'],
         asJson: watchesAsJson(outputs),
@@ -44,8 +46,12 @@ Exit codes: 0 all keys were read and decoded, 1 a key cannot be decoded, 3 a key
       process.exitCode = endOfWatch(signal)
       return
     }
-    const reader = await cluster.discover({ signal })
-    const report = onSameCluster(listReport(reader, await readAll(reader)), flags, settings)
+    const { listedFacts, listReportOf } = await import('../metadata/in-snapshot.ts')
+    using progress = showProgress(streams.stderr)
+    await using source = await openSource(settings, flags.from, progress)
+    const snapshot = await source.collect({ needs: listedFacts, signal })
+    progress.done()
+    const report = onSameCluster(listReportOf(snapshot), flags, settings)
     const damaged = report.keys.some(({ summary }) => summary?.failure != null)
     const unread = report.keys.some(({ error }) => error !== null)
     process.exitCode = interruptedOr(

@@ -1,5 +1,5 @@
 import type { MetadataReader, ReaderNode } from '@restate-preflight/cluster'
-import { nodeNames, PreflightError, type ErrorRecord } from '@restate-preflight/core'
+import { derived, nodeNames, PreflightError, type ErrorRecord, type Snapshot } from '@restate-preflight/core'
 import { actionsFor, lifecycleOf, type MetadataNode } from '@restate-preflight/core/host'
 
 /**
@@ -21,10 +21,13 @@ export const nodeNamed = (reader: MetadataReader, word: string, because = ''): R
 }
 
 /** The error with the advice for the current state of the cluster. */
-export const advised = (error: ErrorRecord, { snapshot }: MetadataReader): ErrorRecord => ({
+export const advised = (error: ErrorRecord, { snapshot }: Pick<MetadataReader, 'snapshot'>): ErrorRecord => ({
   ...error,
-  actions: actionsFor(error, { cluster: lifecycleOf(snapshot).state }),
+  actions: actionsFor(error, { cluster: stateOf(snapshot) }),
 })
+
+/** Computed once, because each of 65,535 epoch keys can have an error. */
+const stateOf = derived((snapshot: Snapshot) => lifecycleOf(snapshot).state)
 
 /** A node as reports show it. */
 export const nodeIn = ({ key, name, address }: MetadataNode): MetadataNode => ({ key, name, address })

@@ -6,7 +6,7 @@ import {
   type MetadataRead,
 } from '@restate-preflight/cluster'
 import { errorRecord, type ErrorRecord } from '@restate-preflight/core'
-import type { Json } from '@restate-preflight/core/model'
+import type { DecodeFailure, Json } from '@restate-preflight/core/model'
 import { mayHoldSecrets, type MetadataAt, type MetadataSummary } from '@restate-preflight/core/host'
 import { exitCodes, type MetadataGetReport, reportSchemaVersion } from '@restate-preflight/engine'
 import { advised, nodeNamed } from './access.ts'
@@ -64,10 +64,7 @@ export const getReport = ({ reader, read }: GetResult, { key, redact }: GetReque
     case 'unread':
       return { ...nothing, error: advised(read.error, reader) }
     case 'absent':
-      return {
-        ...nothing,
-        error: errorRecord('RP4015', { target: key, message: `the metadata store has no key "${key}"` }),
-      }
+      return { ...nothing, error: absentKey(key) }
     case 'present': {
       const { content, raw } = read
       const value = bodyOf(key, raw, redact)
@@ -92,7 +89,7 @@ const bodyOf = (key: string, raw: Uint8Array, redact: boolean): Json => {
 }
 
 /** A content without its body. */
-export const summaryOf = ({
+const summaryOf = ({
   object: _,
   ...summary
 }: MetadataSummary & { readonly object: unknown }): MetadataSummary => summary
@@ -103,13 +100,7 @@ const problemOf = (
   reader: MetadataReader,
 ): ErrorRecord | null => {
   const { failure, version } = content
-  if (failure !== null) {
-    return errorRecord('RP5001', {
-      target: reading.key,
-      message: `${reading.key} cannot be decoded`,
-      layers: [`byte ${failure.offset}`, failure.path, failure.reason],
-    })
-  }
+  if (failure !== null) return undecodableKey(reading.key, failure)
   // The schema registry is empty until something is deployed.
   if (reading.at !== 'cached' || version !== 0 || reading.key === 'schema_registry') return null
   return advised(
@@ -120,6 +111,18 @@ const problemOf = (
     reader,
   )
 }
+
+/** The error for a key that does not exist. */
+export const absentKey = (key: string): ErrorRecord =>
+  errorRecord('RP4015', { target: key, message: `the metadata store has no key "${key}"` })
+
+/** The error for a key whose value is damaged. */
+export const undecodableKey = (key: string, { offset, path, reason }: DecodeFailure): ErrorRecord =>
+  errorRecord('RP5001', {
+    target: key,
+    message: `${key} cannot be decoded`,
+    layers: [`byte ${offset}`, path, reason],
+  })
 
 /** 0 the key exists and can be decoded, 1 it does not exist or cannot be decoded, 3 it could not be read. */
 export const getExitCode = ({ error }: MetadataGetReport): number => {

@@ -15,7 +15,7 @@ import { contentsOfSnapshot } from '@restate-preflight/engine'
 import { readRecording } from '../source.ts'
 import { nodeNamed } from './access.ts'
 import { contentsIn, type PlaceContents } from './contents.ts'
-import { readKeys } from './list.ts'
+import { readKeys } from './read-keys.ts'
 
 /** One side of a comparison. */
 export type Operand =

@@ -12,7 +12,7 @@ export interface MetadataGetReport {
   /** Null if the key does not exist or could not be read. `error` has the reason. */
   readonly summary: MetadataSummary | null
   readonly redacted: boolean
-  /** The body as stored; 64-bit numbers beyond 2⁵³ are decimal strings. */
+  /** The body as stored, or with `--from` as checks see it; 64-bit numbers beyond 2⁵³ are decimal strings. */
   readonly value: Json
   /** The first bytes of a value that cannot be decoded, as lines of a hex dump. */
   readonly dump: readonly string[]
