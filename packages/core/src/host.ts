@@ -88,7 +88,7 @@ export {
 export { mayHoldSecrets } from './metadata/secret-keys.ts'
 export { resolveOptions } from './option.ts'
 export { collectorsOf, pluginApiVersion, pluginDefect } from './plugin.ts'
-export { bytesText, periodText, secondsText } from './quantities.ts'
+export { bytesText, dayMs, elapsed, hourMs, periodText, secondsText } from './quantities.ts'
 export { fingerprintHash, renderMessage } from './render-message.ts'
 export {
   type CaptureNote,

@@ -1,5 +1,11 @@
 import { counted } from './words.ts'
 
+/** An hour in milliseconds. */
+export const hourMs = 3_600_000
+
+/** A day in milliseconds. */
+export const dayMs = 24 * hourMs
+
 /** `420 bytes`, `1.7 kB`, `17 kB`. */
 export const bytesText = (bytes: number): string => {
   const units = ['bytes', 'kB', 'MB', 'GB'] as const
@@ -9,7 +15,7 @@ export const bytesText = (bytes: number): string => {
 }
 
 /** `0.7 s`, `12.0 s`. */
-export const secondsText = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`
+export const secondsText = (ms: number, decimals = 1): string => `${(ms / 1_000).toFixed(decimals)} s`
 
 /** A longer time, rounded down: `40 seconds`, `3 hours`, `5 days`. */
 export const periodText = (ms: number): string => {
@@ -18,7 +24,23 @@ export const periodText = (ms: number): string => {
 }
 
 const periods = [
-  ['day', 86_400_000],
-  ['hour', 3_600_000],
+  ['day', dayMs],
+  ['hour', hourMs],
   ['minute', 60_000],
+] as const
+
+/** A duration for people, rounded down: `2 h 14 m`, `4 m`, `35 s`. */
+export const elapsed = (ms: number): string => {
+  const unit = elapsedUnits.find((one) => ms >= one.ms)
+  if (unit === undefined) return `${Math.floor(Math.max(ms, 0) / 1_000)} s`
+  const { name, next } = unit
+  const rest = next === null ? 0 : Math.floor((ms % unit.ms) / next.ms)
+  return `${Math.floor(ms / unit.ms)} ${name}${next === null || rest === 0 ? '' : ` ${rest} ${next.name}`}`
+}
+
+/** Each unit with the smaller one that is shown next to it. Seconds do not matter next to minutes. */
+const elapsedUnits = [
+  { name: 'd', ms: dayMs, next: { name: 'h', ms: hourMs } },
+  { name: 'h', ms: hourMs, next: { name: 'm', ms: 60_000 } },
+  { name: 'm', ms: 60_000, next: null },
 ] as const

@@ -1,5 +1,5 @@
 import type { Finding } from '@restate-preflight/core'
-import { elapsed } from './elapsed.ts'
+import { elapsed } from '@restate-preflight/core/host'
 
 const ordinals = ['second', 'third', 'fourth', 'fifth', 'sixth', 'seventh', 'eighth', 'ninth', 'tenth']
 

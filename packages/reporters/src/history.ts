@@ -1,6 +1,6 @@
 import { type ClusterState, counted, type NameNodes, type NodeState } from '@restate-preflight/core'
+import { elapsed } from '@restate-preflight/core/host'
 import type { HistoryEvent, HistoryEventKind, HistoryReport, HistoryRun } from '@restate-preflight/engine'
-import { elapsed } from './elapsed.ts'
 import { namesOf } from './node-names.ts'
 import { verdictGlyphs } from './phrases.ts'
 import { hanging, padEnd, wrap } from './pretty/layout.ts'

@@ -1,5 +1,4 @@
 /** The parts of the HTML report, for other pages about clusters. */
-export { elapsed } from './elapsed.ts'
 export { eventText } from './history.ts'
 export { findingArticle } from './html/findings.ts'
 export { html as htmlReport } from './html/html.ts'

@@ -94,7 +94,7 @@ export const waitPendingLine = (
   const pending = holds
     ? 'conditions met, waiting for --hold'
     : printable(step).pending.map(pendingText).join('; ')
-  return `… ${(afterMs / 1_000).toFixed(0)} s, unchanged for ${(unchangedMs / 1_000).toFixed(0)} s · ${pending}`
+  return `… ${secondsText(afterMs, 0)}, unchanged for ${secondsText(unchangedMs, 0)} · ${pending}`
 }
 
 type Pending = WaitStep['pending'][number]

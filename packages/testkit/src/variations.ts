@@ -1,4 +1,5 @@
 import type { Snapshot } from '@restate-preflight/core'
+import { dayMs } from '@restate-preflight/core/host'
 
 /** A change to a snapshot that does not change the state of the cluster. */
 export interface Variation {
@@ -70,8 +71,6 @@ const further: Change = (value, key) =>
   /Lsn$/.test(key) && typeof value === 'string' && /^[1-9]\d*$/.test(value)
     ? String(BigInt(value) + 1_000n)
     : value
-
-const dayMs = 24 * 60 * 60 * 1_000
 
 const dayLater: Change = (value) =>
   typeof value === 'string' && /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z$/.test(value)

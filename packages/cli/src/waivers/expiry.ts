@@ -1,12 +1,11 @@
 import { parsePeriod } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
+import { dayMs } from '@restate-preflight/core/host'
 
 interface ExpiryFlags {
   readonly for?: string | undefined
   readonly until?: string | undefined
 }
-
-const dayMs = 86_400_000
 
 /**
  * The expiry of a new waiver, as written to the file. A wrong format of `--until` is reported when the file is written.

@@ -1,6 +1,6 @@
 import { matchesPattern, type Waiver } from '@restate-preflight/engine'
 import { severities, type Severity, type Target, type TargetKind } from '@restate-preflight/core'
-import type { WaiverEntry } from '@restate-preflight/core/host'
+import { dayMs, type WaiverEntry } from '@restate-preflight/core/host'
 import {
   accepted,
   isRecord,
@@ -22,7 +22,6 @@ export interface WaiverContext {
   readonly nowMs: number
 }
 
-const dayMs = 86_400_000
 /** A waiver is meant to be temporary. */
 const longestDays = 180
 /** Tolerated clock difference between the machine that wrote the waiver and this one. */

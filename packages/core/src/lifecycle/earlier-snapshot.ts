@@ -1,4 +1,5 @@
 import { facts, type EarlierSnapshot } from '../facts.ts'
+import { dayMs } from '../quantities.ts'
 import { clusterSubject, type Fact } from '../fact.ts'
 import type { Instant } from '../model/index.ts'
 import { valueOf, type Snapshot } from '../snapshot.ts'
@@ -56,8 +57,6 @@ const replacedBy = (
     ? replaced
     : undefined
 }
-
-const dayMs = 86_400_000
 
 /** Adds an earlier snapshot for comparison. */
 export const withEarlierSnapshot = (snapshot: Snapshot, earlier: Snapshot): Snapshot => {

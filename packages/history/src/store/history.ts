@@ -1,6 +1,6 @@
 import type { DatabaseSync, SQLInputValue } from 'node:sqlite'
 import type { Snapshot } from '@restate-preflight/core'
-import { isCounted, type Recording } from '@restate-preflight/core/host'
+import { dayMs, hourMs, isCounted, type Recording } from '@restate-preflight/core/host'
 import type { HistoryEventKind, Report } from '@restate-preflight/engine'
 import { type MetricId, numberKey, numbersOf } from '../metrics/metrics.ts'
 import { weekMs, withFindingHistory } from './finding-history.ts'
@@ -97,9 +97,6 @@ export interface Identity {
   /** The first address that was given. */
   readonly address: string | null
 }
-
-const dayMs = 86_400_000
-const hourMs = 3_600_000
 
 /** How long all runs are kept with their reports. */
 const fullMs = 14 * dayMs

@@ -1,3 +1,4 @@
+import { dayMs, hourMs } from '@restate-preflight/core/host'
 import type { Sample } from '../store/history.ts'
 import { daysUntil } from './arrivals.ts'
 import { changePoints } from './change-points.ts'
@@ -18,9 +19,6 @@ export interface Arrival {
   /** Null if it may never be reached. */
   readonly latest: number | null
 }
-
-const hourMs = 3_600_000
-const dayMs = 24 * hourMs
 
 /** Older samples are ignored, so that a forecast follows the growth when it changes. */
 export const forecastMs = 14 * dayMs

@@ -1,3 +1,4 @@
+import { dayMs } from '@restate-preflight/core/host'
 import type { Sample } from '../store/history.ts'
 import { periodsPerDay } from './levels.ts'
 
@@ -21,8 +22,6 @@ interface Uncertainty {
   readonly perDay: number
   readonly covariance: number
 }
-
-const dayMs = 86_400_000
 
 /** Irregular growth in a day compared with the deviations from it, as variances. */
 const ratios = [0.01, 0.03, 0.1, 0.3, 1, 3, 10, 30, 100, 1_000]

@@ -1,8 +1,8 @@
+import { dayMs } from '@restate-preflight/core/host'
 import { mean, median, sum } from 'simple-statistics'
 import type { Sample } from '../store/history.ts'
 import { mediansPer } from './medians.ts'
 
-const dayMs = 86_400_000
 /** Long enough for several samples, so that the median removes single outliers. */
 export const periodsPerDay = 8
 /** The usual limit of a Hampel filter, in standard deviations. */

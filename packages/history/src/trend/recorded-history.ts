@@ -5,7 +5,7 @@ import {
   type RecordedHistory,
   type Snapshot,
 } from '@restate-preflight/core'
-import type { DailyCount, LimitArrival } from '@restate-preflight/core/host'
+import { type DailyCount, dayMs, hourMs, type LimitArrival } from '@restate-preflight/core/host'
 import type { ForecastReport } from '@restate-preflight/engine'
 import { median } from 'simple-statistics'
 import type { History, RecordedCluster, Sample } from '../store/history.ts'
@@ -14,8 +14,6 @@ import { forecastMs } from './forecast.ts'
 import { forecastReport, recentMs } from './forecast-report.ts'
 import { samplesOf } from './samples-of.ts'
 
-const hourMs = 3_600_000
-const dayMs = 24 * hourMs
 /** A total that was read longer ago is not the one at the start of a day. */
 const maxAgeMs = 6 * hourMs
 /** Days before the last one that are needed to know a usual day. */

@@ -1,4 +1,5 @@
 import { compareText, PreflightError } from '@restate-preflight/core'
+import { dayMs } from '@restate-preflight/core/host'
 import {
   reportSchemaVersion,
   type TrendReport,
@@ -14,7 +15,6 @@ import { changePoints } from './change-points.ts'
 import { mediansPer } from './medians.ts'
 
 const maxSamples = 500
-const dayMs = 86_400_000
 
 /**
  * A recorded number since `from`. `node` is the ID or name of a node; with null, there is a series for each node. For logs, there is one for

@@ -1,3 +1,4 @@
+import { secondsText } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { html, section, type Markup } from './markup.ts'
 
@@ -8,7 +9,7 @@ export const runSection = ({ run, tool, cluster }: Report): Markup => {
     Addresses: run.addresses.slice(0, 20).join(', '),
     From: run.startedAt,
     To: run.endedAt,
-    Duration: `${(run.durationMs / 1_000).toFixed(2)} s`,
+    Duration: secondsText(run.durationMs, 2),
     RPCs: String(run.rpcs),
     'Bytes received': String(run.bytesReceived),
     Effects: run.effects.join(', ') || 'none',

@@ -1,4 +1,5 @@
 import { counted, type NameNodes } from '@restate-preflight/core'
+import { dayMs } from '@restate-preflight/core/host'
 import type { ForecastReport, LimitForecast } from '@restate-preflight/engine'
 import { namesOf } from '../node-names.ts'
 import { hanging, wrap } from '../pretty/layout.ts'
@@ -59,8 +60,6 @@ const wordsFor: Readonly<
   'certificate-lifetime': { subject: 'certificate', reaches: () => 'expires' },
   'log-length': { subject: 'number of records', reaches: atLimit },
 }
-
-const dayMs = 86_400_000
 
 /** `in 9 days (80%: 7 to 12)`. */
 const arrival = (

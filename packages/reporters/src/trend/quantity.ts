@@ -1,6 +1,5 @@
-import { bytesText } from '@restate-preflight/core/host'
+import { bytesText, elapsed } from '@restate-preflight/core/host'
 import type { MetricUnit } from '@restate-preflight/engine'
-import { elapsed } from '../elapsed.ts'
 
 /** A recorded number for people: `45%`, `11 MB`, `2 h 14 m`. */
 export const quantity = (value: number, unit: MetricUnit): string =>

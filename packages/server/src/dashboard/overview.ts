@@ -1,13 +1,6 @@
 import { counted } from '@restate-preflight/core'
-import {
-  elapsed,
-  glyph,
-  html,
-  type Markup,
-  namesOf,
-  nodeMark,
-  verdictGlyphs,
-} from '@restate-preflight/reporters/page'
+import { elapsed } from '@restate-preflight/core/host'
+import { glyph, html, type Markup, namesOf, nodeMark, verdictGlyphs } from '@restate-preflight/reporters/page'
 import type { ClusterSummary } from '../summary.ts'
 import type { Past } from '../timeline.ts'
 import { documentOf, type Tone } from './document.ts'

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { dayMs } from '@restate-preflight/core/host'
 import { parsePeriod } from '@restate-preflight/config'
 import type { History } from '@restate-preflight/history'
 import { htmlReport, style } from '@restate-preflight/reporters/page'
@@ -18,8 +19,6 @@ export interface DashboardInput {
   /** The folder with the script and the style. */
   readonly assets: string
 }
-
-const dayMs = 86_400_000
 
 /** The pages of the dashboard. */
 export const dashboard = ({ live, summarize, history, assets }: DashboardInput): Hono => {

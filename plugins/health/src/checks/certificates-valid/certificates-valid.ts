@@ -1,7 +1,5 @@
 import { defineCheck, facts, isSilence, type CertificateValidity } from '@restate-preflight/core'
-import { periodText } from '@restate-preflight/core/host'
-
-const dayMs = 86_400_000
+import { dayMs, periodText } from '@restate-preflight/core/host'
 
 const hidden =
   'No other node and no client can open a connection to {node}. Open connections still work, so the problem can remain hidden until a node restarts.'

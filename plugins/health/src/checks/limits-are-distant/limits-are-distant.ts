@@ -1,7 +1,6 @@
 import { counted, defineCheck, facts } from '@restate-preflight/core'
+import { dayMs } from '@restate-preflight/core/host'
 import { recordedIn } from '../../recorded.ts'
-
-const dayMs = 86_400_000
 
 export const limitsAreDistant = defineCheck({
   id: 'health/limits-are-distant',
