@@ -94,9 +94,23 @@ describe('the HTTP client of collectors', () => {
     expect(http.redactText(`${text}, open sesame`)).toBe('you sent ***, ***')
   })
 
+  it('redacts a token that is used as the user name', async () => {
+    await using http = open()
+    await http.client.get(`http://tok12345abc@127.0.0.1:${port}/here`)
+    expect(http.redactText('hello tok12345abc')).toBe('hello ***')
+  })
+
+  it.each(['http://ada:hun/ter@host/x', 'http://ada:hun?ter@host/x', 'ada:hunter@host/x'])(
+    'does not print the password of the invalid URL %s',
+    async (url) => {
+      await using http = open()
+      expect(await thrown(http.client.get(url))).toBe('RP5008 Invalid URL: "***@host/x"')
+    },
+  )
+
   it('does not blame the server for a request that was canceled', async () => {
     await using http = open({ signal: AbortSignal.abort() })
-    expect(await thrown(http.client.get(`http://127.0.0.1:${port}/here`))).toMatch(/: canceled, /)
+    expect(await thrown(http.client.get(`http://127.0.0.1:${port}/here`))).toMatch(/: canceled because /)
   })
 
   it('returns JSON, and fails for anything else', async () => {

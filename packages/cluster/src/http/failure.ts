@@ -38,7 +38,7 @@ export const canceled = (fact: string, what: string, target: string): PreflightE
     fact,
     what,
     target,
-    'canceled, because the collector ran out of time or did not `await` it',
+    'canceled because the collector ended first (a timeout, an error, or a missing `await`)',
   )
 
 /** There was a response, but it cannot be used. */

@@ -141,7 +141,7 @@ export const openHttpClient = ({ fact, tls = {}, signal }: HttpClientOptions): O
 const parsed = (text: string, fact: string): URL => {
   const url = URL.parse(text)
   if (url?.protocol === 'http:' || url?.protocol === 'https:') return url
-  const [start = ''] = text.slice(0, 200).split('?')
+  const [start = ''] = text.replace(/^.*@/s, '***@').slice(0, 200).split('?')
   throw new PreflightError('RP5008', `Invalid URL: ${JSON.stringify(start)}`, {
     target: null,
     layers: [`collector ${fact}`],

@@ -29,7 +29,9 @@ const basic = (value: string): readonly string[] => {
   const [, coded] = /^basic\s+(\S+)$/i.exec(value) ?? []
   if (coded === undefined) return []
   const text = Buffer.from(coded, 'base64').toString('utf8')
-  return [text, text.slice(text.indexOf(':') + 1)]
+  const password = text.slice(text.indexOf(':') + 1)
+  // Without a password, the user name is a token.
+  return [text, password === '' ? text.slice(0, -1) : password]
 }
 
 /** A response may repeat a URL in escaped form. */
