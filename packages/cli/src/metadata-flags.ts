@@ -22,7 +22,7 @@ export const metadataFlags = {
   }),
 }
 
-/** The flag `--from`. */
+/** The `--from` flag. */
 export const fromFlag = Flags.string({
   description: 'use this saved snapshot instead of a cluster',
   helpValue: 'FILE',

@@ -33,11 +33,16 @@ it('does not show a cached value if the store could not be read', async () => {
     { do: 'kill', node: 'n3' },
     { do: 'advance', ms: 10_000 },
   )
-  expect(listReportOf(snapshot).keys.filter(({ error }) => error === null)).toEqual([])
+  expect(listReportOf(snapshot).keys.map(({ error }) => error !== null)).toEqual(Array(5).fill(true))
   expect(getReportOf(snapshot, 'nodes_config')).toMatchObject({
     value: null,
     error: { code: expect.stringMatching(/^RP4/) },
   })
+})
+
+it('lists all keys with the same error if no node answers', async () => {
+  const { keys } = listReportOf(await snapshotAfter({ do: 'kill', node: 'n1' }))
+  expect(keys.map(({ error }) => error?.code)).toEqual(Array(5).fill('RP2101'))
 })
 
 it('does not show a cached value if the stored one is damaged', () => {
@@ -55,5 +60,8 @@ it('does not show a cached value if the stored one is damaged', () => {
 
 it.each(['bifrost_config', 'other_key'])('does not call %s absent if its value was not saved', (key) => {
   const snapshot = clusterBuilder().forget(facts.logs, 'cluster').build()
-  expect(getReportOf(snapshot, key)).toMatchObject({ value: null, error: { code: 'RP6003' } })
+  expect(getReportOf(snapshot, key)).toMatchObject({
+    value: null,
+    error: { code: 'RP6003', actions: [{ text: expect.stringContaining('without --from') }] },
+  })
 })

@@ -1,5 +1,5 @@
 import { codecName } from '@restate-preflight/cluster'
-import { errorRecord, factOf, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { errorRecord, type ErrorRecord, factOf, facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { keysOf } from '@restate-preflight/core/host'
 import type { Json } from '@restate-preflight/core/model'
 import {
@@ -13,7 +13,7 @@ import {
 import { advised, nodeIn } from './access.ts'
 import { absentKey, undecodableKey } from './get.ts'
 
-/** IDs of the facts that a list of all keys needs. The state of the metadata servers decides the advice for errors. */
+/** IDs of the facts needed to list all keys. The advice for errors depends on the state of the metadata servers. */
 export const listedFacts: ReadonlySet<string> = new Set(
   [
     facts.stored,
@@ -27,7 +27,9 @@ export const listedFacts: ReadonlySet<string> = new Set(
 
 /** The report of all keys in a snapshot. */
 export const listReportOf = (snapshot: Snapshot): MetadataListReport => {
-  const table = valueOf(snapshot, facts.partitionTable)
+  // Without the store, a cached table would only add an unread key for each partition.
+  const isStoreRead = factOf(snapshot, facts.stored, 'partition_table').status === 'collected'
+  const table = isStoreRead ? valueOf(snapshot, facts.partitionTable) : undefined
   const contents = contentsOfSnapshot(snapshot)
   return {
     schemaVersion: reportSchemaVersion,
@@ -46,24 +48,25 @@ export const getReportOf = (snapshot: Snapshot, key: string): MetadataGetReport 
   const row = rowOf(key, snapshot, contents)
   const report = { schemaVersion: reportSchemaVersion, ...row, redacted: false, value: null, dump: [] }
   const { summary, error } = row
+  if (error?.code === 'RP6003') return { ...report, error: notSaved(key) }
   if (summary === null) return { ...report, error: error ?? absentKey(key) }
   if (summary.failure !== null) return { ...report, error: undecodableKey(key, summary.failure) }
   const object = contents.get(key)?.object
   if (object != null) return { ...report, value: object.value as Json }
-  const notSaved = errorRecord('RP6003', {
-    target: key,
-    message: `the snapshot does not contain the value of ${key}`,
-  })
-  const actions = [{ text: 'Run the command without --from to read the value from the cluster.' }]
-  return { ...report, summary: null, error: { ...notSaved, actions } }
+  return { ...report, summary: null, error: notSaved(key) }
 }
+
+const notSaved = (key: string): ErrorRecord => ({
+  ...errorRecord('RP6003', { target: key, message: `the snapshot does not contain the value of ${key}` }),
+  actions: [{ text: 'Run the command without --from to read the value from the cluster.' }],
+})
 
 const rowOf = (key: string, snapshot: Snapshot, contents: MetadataContents): MetadataListRow => {
   const fact = factOf(snapshot, facts.stored, key)
   const asked = { key, at: 'linearizable', tookMs: null } as const
   if (fact.status === 'unavailable') {
     const reading = { ...asked, node: null, readAt: fact.gaveUpAt }
-    return { reading, summary: null, error: advised(fact.error, { snapshot }) }
+    return { reading, summary: null, error: advised(noContact(snapshot) ?? fact.error, { snapshot }) }
   }
   const { value, readAt } = fact
   const node = snapshot.nodes.find((one) => one.key === fact.node)
@@ -78,4 +81,10 @@ const rowOf = (key: string, snapshot: Snapshot, contents: MetadataContents): Met
     summary,
     error: null,
   }
+}
+
+/** Why the cluster could not be reached; undefined if one of the given addresses answered. */
+const noContact = (snapshot: Snapshot): ErrorRecord | undefined => {
+  const contacts = snapshot.addresses.map((address) => factOf(snapshot, facts.addressContact, address))
+  return contacts.every((contact) => contact.status === 'unavailable') ? contacts[0]?.error : undefined
 }
