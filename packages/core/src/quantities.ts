@@ -29,7 +29,7 @@ const periods = [
   ['minute', 60_000],
 ] as const
 
-/** A duration for people, rounded down: `2 h 14 m`, `4 m`, `35 s`. */
+/** A human-readable duration, rounded down: `2 h 14 m`, `4 m`, `35 s`. */
 export const elapsed = (ms: number): string => {
   const unit = elapsedUnits.find((one) => ms >= one.ms)
   if (unit === undefined) return `${Math.floor(Math.max(ms, 0) / 1_000)} s`

@@ -324,7 +324,7 @@ export const errorCatalogue = define({
     meaning:
       'A node, a partition or the metadata store stopped working during the last re-check, so earlier results are out of date.',
     fix: [
-      { text: 'Find out what keeps failing', command: 'restate-preflight status --watch' },
+      { text: 'To find out what keeps failing, run', command: 'restate-preflight status --watch' },
       'Run the check again when the cluster is stable.',
     ],
   },

@@ -182,7 +182,7 @@ export const contextFor = (
   } as CheckContext
 }
 
-/** Whether the check has declared that it deals with this fact being unavailable. */
+/** Whether the check declares that this fact may be unavailable. */
 const mayBeAbsent = ({ absence }: Check, name: PropertyKey): boolean =>
   [absence.handled, absence.judged, absence.spared, absence.reported].some((names) =>
     names?.includes(String(name)),
