@@ -1,5 +1,5 @@
-import { errorRecord, type Snapshot } from '@restate-preflight/core'
-import { leaderPositions, lifecycleOf, stoppedPartitions } from '@restate-preflight/core/host'
+import { errorRecord, facts, type Snapshot, valuesOf } from '@restate-preflight/core'
+import { leaderPositions, lifecycleOf, overdueViews, stoppedPartitions } from '@restate-preflight/core/host'
 import { confirmFindings, failsGate, type Confirmed, type ConfirmInput } from './confirm/confirm.ts'
 import type { ConfirmedOutcome, JudgedCheck } from './report/judged-check.ts'
 import { settle, type Settled, type SettleInput } from './settle/settle.ts'
@@ -18,7 +18,8 @@ const maxLateRounds = 4
  * new has stopped working, so that no later snapshot contradicts a pass. If it cannot start again, the checks that passed are unknown.
  */
 export const observe = async (input: ObserveInput): Promise<Observed> => {
-  const untilMs = input.clock.now() + input.settleMs
+  const startMs = input.clock.now()
+  const untilMs = startMs + input.settleMs
   const before: Snapshot[] = []
   let lateRounds = 0
   let wasBehind = false
@@ -41,7 +42,9 @@ export const observe = async (input: ObserveInput): Promise<Observed> => {
       return isWorse ? { ...observed, checks: observed.checks.map(withoutPasses) } : observed
     // The next round shows whether the leader has stopped. In a large cluster, some leader is always behind.
     const isBehind: boolean = !wasBehind && isFallingBehind(settled.snapshot, last)
-    const hasChanged = isBehind || known.difference(now).size > 0
+    // The next round waits for these views, which may be about to show a broken connection.
+    const isOverdue = input.clock.now() < untilMs && overdueViews(last, startMs).length > 0
+    const hasChanged = isBehind || isOverdue || known.difference(now).size > 0
     if (!isWorse && (lateRounds > 0 || !hasChanged)) return observed
     wasBehind ||= isBehind
     before.push(...settled.earlier, settled.snapshot, ...confirmed.rereads)
@@ -62,7 +65,7 @@ const isPass = (outcome: ConfirmedOutcome): boolean =>
     ? outcome.drafts.every(({ confirmation }) => confirmation === 'transient')
     : outcome.kind === 'pass'
 
-/** What does not work: the cluster, nodes, and partitions without a leader that answers. */
+/** What does not work: the cluster, nodes, connections between nodes, and partitions without a leader that answers. */
 const troublesIn = (snapshot: Snapshot): ReadonlySet<string> => {
   const lifecycle = lifecycleOf(snapshot)
   // Only the epochs of partitions show that replicas are moving, and not every re-check reads them.
@@ -70,6 +73,9 @@ const troublesIn = (snapshot: Snapshot): ReadonlySet<string> => {
   return new Set([
     ...(isUp ? [] : [lifecycle.state]),
     ...[...lifecycle.nodes].flatMap(([key, { state }]) => (state === 'serving' ? [] : [`${key} ${state}`])),
+    ...[...valuesOf(snapshot, facts.clusterState)].flatMap(([admin, { nodes }]) =>
+      nodes.flatMap(({ id, state }) => (state === 'dead' ? [`${admin} does not reach ${id}`] : [])),
+    ),
     ...stoppedPartitions(snapshot, lifecycle).map(({ partition }) => `partition ${partition}`),
   ])
 }

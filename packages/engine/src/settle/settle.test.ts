@@ -52,6 +52,10 @@ const startedAgo =
       'N1',
     )
 
+/** A cluster that is not waited for, but has a finding of `settledNode` that needs a re-check. */
+const withTransientFinding = (): ClusterBuilder =>
+  clusterBuilder().change(facts.ident, (ident) => ({ ...ident, ageSeconds: 15 }), 'N2')
+
 const run = async (
   clusterAt: (elapsedMs: number) => ClusterBuilder,
   checks: readonly Check[],
@@ -147,6 +151,13 @@ describe('an admin node whose view is overdue', () => {
         : cutUntil(0)(elapsedMs)
     const { report } = await run(refreshed, [noDeadNode], 30_000, 4_000)
     expect(report).toMatchObject({ verdict: 'failing', gate: { exitCode: 1 } })
+  })
+
+  it('is waited for if it became overdue during a re-check', async () => {
+    const justCut = (elapsedMs: number) =>
+      elapsedMs === 0 ? withTransientFinding() : cutUntil(5_000)(elapsedMs)
+    const { report } = await run(justCut, [{ ...settledNode, transitional: false }, noDeadNode])
+    expect(report).toMatchObject({ verdict: 'failing', findings: [{ check: 'test/no-dead-node' }] })
   })
 
   it('is waited for only until the next refresh if its heartbeat interval is longer', async () => {
@@ -246,6 +257,15 @@ describe('a judgement that later snapshots contradict', () => {
     }
     const { report } = await run(failing, [{ ...settledNode, severity: 'medium' }, answers], 0)
     expect(report).toMatchObject({ verdict: 'failing', findings: [{ check: 'test/answers' }, {}] })
+  })
+
+  it('does not pass if a node no longer reaches another one', async () => {
+    const cut = (elapsedMs: number) =>
+      elapsedMs === 0
+        ? withTransientFinding()
+        : clusterBuilder().change(facts.clusterState, seeingDead(2), 'N1')
+    const { report } = await run(cut, [settledNode, noDeadNode], 0)
+    expect(report).toMatchObject({ verdict: 'failing', findings: [{ check: 'test/no-dead-node' }] })
   })
 
   it('does not pass if a leader has stopped applying records', async () => {
