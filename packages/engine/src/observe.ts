@@ -1,4 +1,4 @@
-import { errorRecord, facts, type Snapshot, valuesOf } from '@restate-preflight/core'
+import { errorRecord, facts, type Lifecycle, nodeKey, type Snapshot, valuesOf } from '@restate-preflight/core'
 import { leaderPositions, lifecycleOf, overdueViews, stoppedPartitions } from '@restate-preflight/core/host'
 import { confirmFindings, failsGate, type Confirmed, type ConfirmInput } from './confirm/confirm.ts'
 import type { ConfirmedOutcome, JudgedCheck } from './report/judged-check.ts'
@@ -42,7 +42,7 @@ export const observe = async (input: ObserveInput): Promise<Observed> => {
       return isWorse ? { ...observed, checks: observed.checks.map(withoutPasses) } : observed
     // The next round shows whether the leader has stopped. In a large cluster, some leader is always behind.
     const isBehind: boolean = !wasBehind && isFallingBehind(settled.snapshot, last)
-    // The next round waits for these views, which may be about to show a broken connection.
+    // An overdue view can indicate a broken connection. The next round waits until it is refreshed.
     const isOverdue = input.clock.now() < untilMs && overdueViews(last, startMs).length > 0
     const hasChanged = isBehind || isOverdue || known.difference(now).size > 0
     if (!isWorse && (lateRounds > 0 || !hasChanged)) return observed
@@ -73,12 +73,18 @@ const troublesIn = (snapshot: Snapshot): ReadonlySet<string> => {
   return new Set([
     ...(isUp ? [] : [lifecycle.state]),
     ...[...lifecycle.nodes].flatMap(([key, { state }]) => (state === 'serving' ? [] : [`${key} ${state}`])),
-    ...[...valuesOf(snapshot, facts.clusterState)].flatMap(([admin, { nodes }]) =>
-      nodes.flatMap(({ id, state }) => (state === 'dead' ? [`${admin} does not reach ${id}`] : [])),
-    ),
+    ...brokenConnections(snapshot, lifecycle),
     ...stoppedPartitions(snapshot, lifecycle).map(({ partition }) => `partition ${partition}`),
   ])
 }
+
+/** The nodes that are serving, but that an admin node sees as dead. */
+const brokenConnections = (snapshot: Snapshot, lifecycle: Lifecycle): readonly string[] =>
+  [...valuesOf(snapshot, facts.clusterState)].flatMap(([admin, { nodes }]) =>
+    nodes
+      .filter(({ id, state }) => state === 'dead' && lifecycle.nodes.get(nodeKey(id))?.state === 'serving')
+      .map(({ id }) => `${admin} cannot reach ${nodeKey(id)}`),
+  )
 
 /**
  * Whether a leader has more records to apply than it has applied since the first snapshot. A busy leader catches up faster, so this one may

@@ -52,7 +52,7 @@ const startedAgo =
       'N1',
     )
 
-/** A cluster that is not waited for, but has a finding of `settledNode` that needs a re-check. */
+/** A cluster with a finding of `settledNode` that requires a re-check. */
 const withTransientFinding = (): ClusterBuilder =>
   clusterBuilder().change(facts.ident, (ident) => ({ ...ident, ageSeconds: 15 }), 'N2')
 
@@ -259,7 +259,7 @@ describe('a judgement that later snapshots contradict', () => {
     expect(report).toMatchObject({ verdict: 'failing', findings: [{ check: 'test/answers' }, {}] })
   })
 
-  it('does not pass if a node no longer reaches another one', async () => {
+  it('does not pass if a node can no longer reach another node', async () => {
     const cut = (elapsedMs: number) =>
       elapsedMs === 0
         ? withTransientFinding()
@@ -290,6 +290,15 @@ describe('a judgement that later snapshots contradict', () => {
         : leadersAt('25', '1023')
     const { report } = await run(sealed, [settledNode, keepsUp], 0)
     expect(report).toMatchObject({ verdict: 'failing', findings: [{ check: 'test/keeps-up' }] })
+  })
+
+  it('does not start again if an admin node notices a node that was already down', async () => {
+    const down = (elapsedMs: number) => {
+      const cluster = withTransientFinding().down('N3')
+      return elapsedMs === 0 ? cluster : cluster.change(facts.clusterState, seeingDead(3), 'N1')
+    }
+    const { elapsedMs } = await run(down, [{ ...settledNode, severity: 'medium' }], 0)
+    expect(elapsedMs).toBe(6_000)
   })
 
   it('starts again only once because of busy leaders', async () => {
