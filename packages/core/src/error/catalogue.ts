@@ -322,7 +322,7 @@ export const errorCatalogue = define({
   RP6008: {
     title: 'cluster changed during the check',
     meaning:
-      'A node, a partition or the metadata store stopped working during the last re-check, so earlier results are out of date.',
+      'A node, a connection between nodes, a partition or the metadata store stopped working during the last re-check, so earlier results are out of date.',
     fix: [
       { text: 'To find out what keeps failing, run', command: 'restate-preflight status --watch' },
       'Run the check again when the cluster is stable.',
