@@ -46,7 +46,7 @@ it('a node is only out of reach, not dead, if an admin still hears it afterwards
   const ident = factOf(snapshot, facts.ident, 'N2')
   expect(ident.status === 'unavailable' && ident.error).toMatchObject({
     target: 'N2',
-    message: 'this machine cannot reach N2 (connection refused), but N1 reports it as alive',
+    message: 'this machine cannot reach n3 (N2) (connection refused), but n1 (N1) reports it as alive',
   })
   expect(lifecycleOf(snapshot).state).toBe('serving')
 })

@@ -9,6 +9,7 @@ import type { Fact, FactDefinition, FactValue } from './fact.ts'
 import type { Cause, Evidence, Severity, Target, TargetKind } from './finding.ts'
 import type { Lifecycle } from './lifecycle/state.ts'
 import type { Message, MessageData, MessageValue } from './message.ts'
+import type { NameOf } from './node-names.ts'
 import type { Options, OptionValues } from './option.ts'
 import type { NodeEntry } from './snapshot.ts'
 
@@ -65,6 +66,8 @@ export interface CheckContext<
   readonly options: OptionValues<O>
   /** All nodes that are registered or answered. */
   readonly nodes: readonly NodeEntry[]
+  /** Returns a node as texts should show it, with its name and ID: `n1 (N2)`. Placeholders of messages do not need it. */
+  readonly nameOf: NameOf
   /** The time when the snapshot was complete. Checks use it as the current time. */
   readonly now: string
   readonly report: ReportFunction<M>

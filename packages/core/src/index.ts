@@ -69,7 +69,7 @@ export { leadersOf } from './leaders.ts'
 export type { ClusterState, Lifecycle, NodeLifecycle, NodeState } from './lifecycle/state.ts'
 export type { Message, MessageData, MessageValue } from './message.ts'
 export { externalMetadataStore, hasExternalMetadataStore } from './metadata-store.ts'
-export { type NamedNode, type NameNodes, nodeName, nodeNames } from './node-names.ts'
+export { type NamedNode, type NameOf, nodeName, nodeNames } from './node-names.ts'
 export type { OptionDeclaration, Options, OptionSchema, OptionValues } from './option.ts'
 export { definePlugin, type Plugin, type PluginDetails } from './plugin.ts'
 export {

@@ -12,9 +12,8 @@ describe('nodeNames', () => {
   it.each([
     ['an id', 'N2', 'n1 (N2)'],
     ['an id with its generation', 'N2:3', 'n1 (N2:3)'],
-    ['a list of ids', 'N1, N2', 'n2 (N1), n1 (N2)'],
-    ['ids in a value', '[N2 hung, N1 unreachable]', '[n1 (N2) hung, n2 (N1) unreachable]'],
-    ['an id before a colon, a full stop or a bracket', 'N2: gone. (N1).', 'n1 (N2): gone. (n2 (N1)).'],
+    ['a plain id', 1, 'n2 (N1)'],
+    ['the plain id of an unknown node', 3, 'N3'],
   ])('names %s', (_, text, named) => {
     expect(name(text)).toBe(named)
   })
@@ -23,9 +22,9 @@ describe('nodeNames', () => {
     ['an unknown node', 'N3'],
     ['a node without a name', 'N4'],
     ['a node that is known by its address', 'http://10.0.0.5:5122'],
-    ['a command', 'run `restatectl nodes remove --nodes N2`'],
-    ['an address, a path or a longer word', 'http://N2:5122 /data/N2/db N2-old N2.example.org N21'],
-    ['a node that is already named', name('N1, N2:3 and N2')],
+    ['a sentence', 'N2 is down'],
+    ['a longer id', 'N21'],
+    ['a node that is already named', name('N2')],
   ])('leaves %s as it is', (_, text) => {
     expect(name(text)).toBe(text)
   })

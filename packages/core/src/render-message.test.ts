@@ -5,14 +5,14 @@ import { nodeNames } from './node-names.ts'
 import { fingerprintHash, renderMessage } from './render-message.ts'
 import { reported } from './reported.ts'
 
-const nameNodes = nodeNames([
+const nameOf = nodeNames([
   { key: 'N1', name: 'n2' },
   { key: 'N2', name: 'n1' },
 ])
 
 const render = (text: Partial<Message>, ...all: readonly { readonly [name: string]: MessageValue }[]) => {
   const none = { summary: '', details: '', impact: '', fix: [] }
-  const { summary, details, impact, actions } = renderMessage({ ...none, ...text }, all, nameNodes)
+  const { summary, details, impact, actions } = renderMessage({ ...none, ...text }, all, nameOf)
   return [summary, details, impact, ...actions.map(actionText)].join('')
 }
 
@@ -23,7 +23,7 @@ describe('the text of one finding', () => {
 
   it('has node names in sentences, and IDs in commands', () => {
     const fix = ['Stop {node} with `kill {node}`.', { text: 'Restart {node}:', command: 'start {node}' }]
-    expect(renderMessage({ summary: '', fix }, [{ node: 'N2' }], nameNodes).actions).toEqual([
+    expect(renderMessage({ summary: '', fix }, [{ node: 'N2' }], nameOf).actions).toEqual([
       { text: 'Stop n1 (N2) with `kill N2`.' },
       { text: 'Restart n1 (N2):', command: 'start N2' },
     ])
@@ -36,7 +36,7 @@ describe('the text of one finding', () => {
   })
 
   it('is empty if the message has no text', () => {
-    expect(renderMessage({ summary: 'it is down' }, [{}], nameNodes)).toEqual({
+    expect(renderMessage({ summary: 'it is down' }, [{}], nameOf)).toEqual({
       summary: 'it is down',
       details: '',
       impact: '',
@@ -48,7 +48,7 @@ describe('the text of one finding', () => {
     [[], 'on none'],
     [['N2'], 'on n1 (N2)'],
     [['N2', 'N1', 'N3'], 'on n1 (N2), n2 (N1) and N3'],
-    [['N2 hung, for 3 s', 'N1 removed'], 'on n1 (N2) hung, for 3 s; n2 (N1) removed'],
+    [['N2 hung, for 3 s', 'N1 removed'], 'on N2 hung, for 3 s; N1 removed'],
   ])('lists %j', (nodes, text) => {
     expect(render({ details: 'on {nodes}' }, { nodes })).toBe(text)
   })
@@ -69,9 +69,9 @@ describe('the text of several findings', () => {
 
   it('merges lists, regardless of their order', () => {
     const [one, other] = [{ nodes: ['N2 hung', 'N1 lost'] }, { nodes: ['N1 lost', 'N2 hung'] }]
-    expect(render({ details: '{nodes}' }, one, other)).toBe('n1 (N2) hung and n2 (N1) lost')
+    expect(render({ details: '{nodes}' }, one, other)).toBe('N2 hung and N1 lost')
     expect(render({ details: '{nodes}' }, one, { nodes: ['N1 lost', 'N3 hung'] })).toBe(
-      'n2 (N1) lost, n1 (N2) hung and N3 hung',
+      'N1 lost, N2 hung and N3 hung',
     )
   })
 
@@ -89,7 +89,7 @@ describe('the text of several findings', () => {
   it('does not let values from the cluster start another command', () => {
     const commandWith = (command: string, value: string) => {
       const message = { summary: '', fix: [{ text: '', command }] }
-      return renderMessage(message, [{ value }], (text) => text).actions[0]?.command
+      return renderMessage(message, [{ value }], nameOf).actions[0]?.command
     }
     expect(commandWith('get {value}', 'a; id')).toBe("get 'a; id'")
     expect(commandWith("get '{value}'", "a'; id '")).toBe(String.raw`get 'a'\''; id '\'''`)
@@ -128,11 +128,11 @@ describe('findings that were reported as texts', () => {
       said('N1 is silent', 'It said nothing for 5 s.', 'Calls wait.'),
       said('N3 is silent'),
     ]
-    expect(renderMessage({ ...reported, fix: ['Restart N2.'] }, findings, nameNodes)).toEqual({
-      summary: 'N3 is silent; n1 (N2) is silent; n2 (N1) is silent',
+    expect(renderMessage({ ...reported, fix: ['Restart N2.'] }, findings, nameOf)).toEqual({
+      summary: 'N1 is silent; N2 is silent; N3 is silent',
       details: 'It said nothing for 3 s. It said nothing for 5 s.',
       impact: 'Calls wait.',
-      actions: [{ text: 'Restart n1 (N2).' }],
+      actions: [{ text: 'Restart N2.' }],
     })
   })
 })

@@ -1,7 +1,7 @@
 import { toAction, type Action } from './action.ts'
 import { compareText } from './finding.ts'
 import { placeholder, placeholdersIn, type FindingText, type Message, type MessageValue } from './message.ts'
-import type { NameNodes } from './node-names.ts'
+import type { NameOf } from './node-names.ts'
 import { reported } from './reported.ts'
 import { shellWord } from './shell-word.ts'
 import { list, secondOf } from './words.ts'
@@ -14,8 +14,8 @@ const maxValues = 10
 const maxSentences = 3
 
 /**
- * The texts for one or several findings of a message. In sentences, nodes have their name and ID, and times are easy to read. In commands,
- * nodes only have their ID.
+ * The texts for one or several findings of a message. In sentences, a value that is a node ID gets the name of the node, and times are
+ * easy to read. In commands, nodes only have their ID.
  *
  * The summary and the details are repeated if findings differ in more than one value, so that related values stay together. The impact and
  * the steps apply to all findings. Findings that were reported as texts keep their sentences.
@@ -23,12 +23,12 @@ const maxSentences = 3
 export const renderMessage = (
   { summary, details = '', impact = '', fix = [] }: Message,
   all: readonly Data[],
-  nameNodes: NameNodes,
+  nameOf: NameOf,
 ): FindingText => {
   const render = (template: string, values: Values): string =>
     template
       .split(/(`[^`]*`)/)
-      .map((part, index) => (index % 2 === 0 ? fillText(part, values, nameNodes) : fillCommand(part, values)))
+      .map((part, index) => (index % 2 === 0 ? fillText(part, values, nameOf) : fillCommand(part, values)))
       .join('')
   const isText = summary === reported.summary
   const renderEach = (template: string): string => {
@@ -43,8 +43,7 @@ export const renderMessage = (
     details: renderEach(details),
     impact: isText ? renderEach(impact) : render(impact, values),
     actions: fix.map(toAction).map(({ text, command }): Action => {
-      // The steps of a single finding already contain their values.
-      const filled = nameNodes(render(text, values))
+      const filled = render(text, values)
       if (command === undefined) return { text: filled }
       return { text: withChoices(filled, command, values), command: fillCommand(command, values) }
     }),
@@ -91,14 +90,14 @@ const distinct = (values: readonly MessageValue[]): readonly string[] => {
 
 const instant = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/
 
-const fillText = (text: string, valuesOf: Values, nameNodes: NameNodes): string =>
+const fillText = (text: string, valuesOf: Values, nameOf: NameOf): string =>
   text.replaceAll(placeholder, (found: string, name: string, one?: string, many?: string) => {
     const values = valuesOf(name)
     if (values === undefined) return found
     if (one !== undefined && many !== undefined) return values.length === 1 ? one : many
     return values.length === 0
       ? 'none'
-      : listed(values.map((value) => (instant.test(value) ? secondOf(value) : nameNodes(value))))
+      : listed(values.map((value) => (instant.test(value) ? secondOf(value) : nameOf(value))))
   })
 
 /**

@@ -7,6 +7,7 @@ import { errorRecord, PreflightError } from './error/index.ts'
 import { clusterSubject, type Fact, type FactDefinition, type FactValue } from './fact.ts'
 import { facts } from './facts.ts'
 import type { Instant } from './model/index.ts'
+import { nodeNames } from './node-names.ts'
 
 /** The format name in a snapshot file. */
 export const snapshotFormat = 'restate-preflight/snapshot'
@@ -86,7 +87,7 @@ export const factOf = <Definition extends FactDefinition<unknown>>(
   if (fact !== undefined) return fact
   const error = errorRecord('RP6003', {
     target: subject,
-    message: `${definition.id} of ${subject} was not collected`,
+    message: `${definition.id} of ${nodeNames(snapshot.nodes)(subject)} was not collected`,
   })
   return { status: 'unavailable', error, askedAt: snapshot.takenAt, gaveUpAt: snapshot.takenAt }
 }

@@ -1,7 +1,7 @@
 import { compareText } from './finding.ts'
 import { list } from './words.ts'
 import type { NodesConfiguration, RegisteredNode } from './model/index.ts'
-import { nodeKey } from './snapshot.ts'
+import type { NameOf } from './node-names.ts'
 
 /** A version of Restate and the registered nodes that run it. */
 export interface VersionInUse {
@@ -15,11 +15,11 @@ export const versionsInUse = ({ nodes }: NodesConfiguration): readonly VersionIn
     .flatMap(([version, own]) => (version === null ? [] : [{ version, nodes: own }]))
     .toSorted((a, b) => compareText(sortable(b.version), sortable(a.version)))
 
-/** `N1 and N2 run 1.8.1, N3 runs 1.7.12`. */
-export const describeVersions = (versions: readonly VersionInUse[]): string =>
+/** `n1 (N1) and n2 (N2) run 1.8.1, n3 (N3) runs 1.7.12`. */
+export const describeVersions = (versions: readonly VersionInUse[], nameOf: NameOf): string =>
   versions
     .map(({ version, nodes }) => {
-      const who = nodes.length > maxNamed ? `${nodes.length} nodes` : list(nodes.map(({ id }) => nodeKey(id)))
+      const who = nodes.length > maxNamed ? `${nodes.length} nodes` : list(nodes.map(({ id }) => nameOf(id)))
       return `${who} ${nodes.length === 1 ? 'runs' : 'run'} ${version}`
     })
     .join(', ')

@@ -1,4 +1,4 @@
-import { type ClusterState, counted, type NameNodes, type NodeState } from '@restate-preflight/core'
+import { type ClusterState, counted, type NameOf, type NodeState } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
 import type { HistoryEvent, HistoryEventKind, HistoryReport, HistoryRun } from '@restate-preflight/engine'
 import { namesOf } from './node-names.ts'
@@ -39,10 +39,10 @@ const eventLines = (page: Page, event: HistoryEvent, { nodes, until }: HistoryRe
   )
 
 /** An event as a sentence without its time: `n2 (N2) was unreachable for 4 m`. */
-export const eventText = (event: HistoryEvent, now: string, name: NameNodes): string =>
+export const eventText = (event: HistoryEvent, now: string, name: NameOf): string =>
   sentences[event.kind](event, now, name)
 
-type Sentence = (event: HistoryEvent, now: string, name: NameNodes) => string
+type Sentence = (event: HistoryEvent, now: string, name: NameOf) => string
 
 const sentences: Readonly<Record<HistoryEventKind, Sentence>> = {
   cluster: (event, now) => `the cluster ${wasFor(event, now, clusterWords[event.value as ClusterState])}`,

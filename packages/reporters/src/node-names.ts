@@ -1,4 +1,4 @@
-import { derived, nodeNames, type NameNodes } from '@restate-preflight/core'
+import { derived, nodeNames, type NameOf } from '@restate-preflight/core'
 import type { StatusReport } from '@restate-preflight/engine'
 
 interface NodeOfReport {
@@ -7,12 +7,12 @@ interface NodeOfReport {
 }
 
 /** Node names for people, `n1 (N2)`, from the nodes in a report. */
-export const namesOf = derived((nodes: readonly NodeOfReport[]): NameNodes =>
+export const namesOf = derived((nodes: readonly NodeOfReport[]): NameOf =>
   nodeNames(nodes.map(({ id, name }) => ({ key: id, name }))),
 )
 
 /** Node names for people, from the nodes of the cluster. */
-export const namesIn = ({ cluster }: Pick<StatusReport, 'cluster'>): NameNodes => namesOf(cluster.nodes)
+export const namesIn = ({ cluster }: Pick<StatusReport, 'cluster'>): NameOf => namesOf(cluster.nodes)
 
 /** Replaces IDs by names in the data about the metadata store, for tables and sentences. */
 export const withNamedServers = <R extends StatusReport>(report: R): R => {

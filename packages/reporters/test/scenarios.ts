@@ -27,12 +27,12 @@ const nodeAlive = defineCheck({
       ],
     },
   },
-  run({ missing, nodes, report }) {
+  run({ missing, nodes, nameOf, report }) {
     const silent = [...missing('ident').keys()]
     if (silent.length === 0) return
     report(
       'silent',
-      { nodes: silent.join(', '), count: nodes.length - silent.length, all: nodes.length },
+      { nodes: silent.map(nameOf).join(', '), count: nodes.length - silent.length, all: nodes.length },
       { targets: silent.map((id) => ({ kind: 'node', id })), magnitude: silent.length },
     )
   },
@@ -143,8 +143,8 @@ const brief = defineCheck({
   should: 'no node has an odd ID',
   per: 'node',
   facts: { ident: facts.ident },
-  run: ({ facts, target, report }) => {
-    if (Number(facts.ident.nodeId?.id) % 2 === 1) report(`${target.id} has an odd ID`)
+  run: ({ facts, target, nameOf, report }) => {
+    if (Number(facts.ident.nodeId?.id) % 2 === 1) report(`${nameOf(target.id)} has an odd ID`)
   },
 })
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import type { Check, FindingDraft } from '@restate-preflight/core'
+import { type Check, type FindingDraft, nodeNames } from '@restate-preflight/core'
 import { type Judgement, toAction } from '@restate-preflight/core/host'
 import { snapshotOf, type Case, type CheckTable, type ExpectedFinding } from './check-table.ts'
 import { draftsOf, messageOf, mistakesIn, observe } from './observed.ts'
 import { outsideFor } from './outside.ts'
 import { tableProblems } from './table-problems.ts'
-import { wordingProblems } from './wording.ts'
+import { withoutNodeNames, wordingProblems } from './wording.ts'
 
 /** `describe` and `it` of the test runner: vitest or node:test. */
 export interface TestRunner {
@@ -18,7 +18,7 @@ export interface TestRunner {
 /**
  * Tests a check with a table of cases. The tests also fail if two cases have the same name or input, if a case asserts texts instead
  * of message IDs and data, if the cases do not cover all declared facts and messages, if the check reads an undeclared fact or
- * changes its input, or if its messages are hard to read for one or several targets.
+ * changes its input, or if its messages are hard to read for one or several targets, or show a node without its name.
  */
 export const testCheck = ({ describe, it }: TestRunner, check: Check, table: CheckTable): void => {
   describe(check.id, () => {
@@ -85,6 +85,15 @@ export const testCheck = ({ describe, it }: TestRunner, check: Check, table: Che
       const drafts = table.finds.map((testCase) => draftsOf(judge(testCase)))
       assert.deepEqual([...new Set(drafts.flatMap((own) => wordingProblems(check, own)))], [])
     })
+    // Checks without messages are usually for a single team.
+    if (Object.keys(check.messages).length > 0) {
+      it('shows nodes with their names', () => {
+        const texts = [...table.finds, ...(table.unknown ?? []), ...(table.skipped ?? [])].flatMap(
+          (testCase) => withoutNodeNames(judge(testCase), nodeNames(snapshotOf(testCase).nodes)),
+        )
+        assert.deepEqual([...new Set(texts)], [], 'use `nameOf` for the nodes in these texts')
+      })
+    }
     it('has complete test cases', () => {
       assert.deepEqual(tableProblems(check, table, { reads, found, leftOut }), [])
     })

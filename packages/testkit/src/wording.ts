@@ -1,5 +1,18 @@
-import type { Check, FindingDraft, Message, MessageValue } from '@restate-preflight/core'
-import { actionText, renderMessage, toAction, type FindingText } from '@restate-preflight/core/host'
+import {
+  type Check,
+  type FindingDraft,
+  type Message,
+  type MessageValue,
+  type NameOf,
+  nodeNames,
+} from '@restate-preflight/core'
+import {
+  actionText,
+  renderMessage,
+  toAction,
+  type FindingText,
+  type Judgement,
+} from '@restate-preflight/core/host'
 
 /**
  * Finds language errors in the texts of findings: for each finding, for all findings of a message together, as in a report, and for
@@ -21,6 +34,26 @@ export const wordingProblems = (check: Check, drafts: readonly FindingDraft[]): 
   return [...new Set(problems)]
 }
 
+/** The sentences in the outcomes of a check that show the ID of a node, but not its name. */
+export const withoutNodeNames = (judgements: readonly Judgement[], nameOf: NameOf): readonly string[] =>
+  judgements
+    .flatMap(({ outcome }) => sentencesIn(outcome, nameOf))
+    .filter((text) => {
+      const ids = withoutCommands(text).match(/(?<![\w(/])N\d+\b/g) ?? []
+      return ids.some((id) => nameOf(id) !== id)
+    })
+
+const sentencesIn = (outcome: Judgement['outcome'], nameOf: NameOf): readonly string[] => {
+  if (outcome.kind === 'skipped') return [outcome.reason]
+  // Other errors come from the snapshot.
+  if (outcome.kind === 'unknown') return outcome.error.code === 'RP6004' ? [outcome.error.message] : []
+  if (outcome.kind !== 'finding') return []
+  return outcome.drafts.flatMap(({ texts, data }) => {
+    const { summary, details, impact, actions } = renderMessage(texts, [data], nameOf)
+    return [summary, details, impact, ...actions.map(({ text }) => text)]
+  })
+}
+
 /** What an operator has to insert, such as `<NODE>`, is explained in the same step or in an earlier one. */
 const unexplainedIn = (id: string, { fix = [] }: Message): readonly string[] => {
   const steps = fix.map(toAction)
@@ -37,7 +70,7 @@ const rendered = (drafts: readonly FindingDraft[]): FindingText =>
   renderMessage(
     drafts[0]?.texts ?? { summary: '' },
     drafts.map(({ data }) => data),
-    (text) => text,
+    nodeNames([]),
   )
 
 /** The same finding for another target: all nodes and numbers have other values. */
@@ -69,9 +102,11 @@ const plurals = 'nodes|partitions|logs|members|servers|copies|replicas|zones|reg
 const verbs =
   'is|has|does|was|runs|leads|answers|hangs|sees|belongs|reaches|hears|keeps|names|knows|takes|waits|says'
 
+/** `N2` or `n1 (N2)`. */
+const node = '(?:N[\\d:]+|\\w+ \\(N[\\d:]+\\))'
+
 /** Several nodes as the subject of a sentence, so without a preposition before them. */
-const severalNodes =
-  '(?<!\\b(?:of|on|for|from|to|at|with|by|between) (?:N[\\d:]+, )*)\\bN[\\d:]+ and N[\\d:]+'
+const severalNodes = `(?<!\\b(?:of|on|for|from|to|at|with|by|between) (?:${node}, )*)\\b${node} and ${node}`
 
 const faults: readonly { readonly name: string; readonly pattern: RegExp }[] = [
   {

@@ -42,6 +42,19 @@ describe('a table of a check', () => {
     expect(await textsOf(young, table)).toBe('')
   })
 
+  it('fails if a text shows a node without its name', async () => {
+    const inSentence = (isNamed: boolean): Check => ({
+      ...young,
+      run(context) {
+        const { target, nameOf } = context
+        const node = `the node ${isNamed ? nameOf(target.id) : target.id}`
+        young.run({ ...context, report: (id, data) => context.report(id, { ...data, node }) })
+      },
+    })
+    expect(await textsOf(inSentence(false), table)).toContain('the node N1 is 6000 s old')
+    expect(await textsOf(inSentence(true), table)).toBe('')
+  })
+
   it.each<readonly [string, CheckTable, string]>([
     [
       'a finding that is not there',
@@ -248,7 +261,7 @@ describe('a check for some versions and features', () => {
         name: 'the node that is not upgraded',
         snapshot: running(['1.7.12', '1.7.2'])('N2'),
         targets: ['N2'],
-        reason: 'only for Restate >=1.7.12, but N2 runs 1.7.2',
+        reason: 'only for Restate >=1.7.12, but n2 (N2) runs 1.7.2',
       },
       {
         name: 'a cluster without the feature',

@@ -1,4 +1,4 @@
-import { nodeKey, type Target } from '@restate-preflight/core'
+import { nodeKey, type Target, type NameOf } from '@restate-preflight/core'
 import type { NodesConfiguration, RegisteredNode } from '@restate-preflight/core/model'
 
 /** A release as [major, minor, patch]. */
@@ -17,9 +17,9 @@ export const knowsPlacement: Release = [1, 7, 3]
 export const olderThan = ({ nodes }: NodesConfiguration, release: Release): readonly RegisteredNode[] =>
   nodes.filter(({ binaryVersion }) => isBefore(binaryVersion, release))
 
-/** `N2 with 1.6.2`. */
-export const describeServers = (nodes: readonly RegisteredNode[]): readonly string[] =>
-  nodes.map(({ id, binaryVersion }) => `${nodeKey(id)} with ${binaryVersion ?? 'a version before 1.6'}`)
+/** `n2 (N2) with 1.6.2`. */
+export const describeServers = (nodes: readonly RegisteredNode[], nameOf: NameOf): readonly string[] =>
+  nodes.map(({ id, binaryVersion }) => `${nameOf(id)} with ${binaryVersion ?? 'a version before 1.6'}`)
 
 /** Nodes as targets of a finding. */
 export const nodeTargets = (nodes: readonly RegisteredNode[]): readonly Target[] =>

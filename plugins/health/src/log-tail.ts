@@ -12,6 +12,7 @@ import {
   type QuorumState,
   type Target,
   isSilence,
+  type NameOf,
 } from '@restate-preflight/core'
 import type {
   Ident,
@@ -56,7 +57,7 @@ export const missedQuorum = (
   quorum: (view: NodesetView) => QuorumState,
   hindering: readonly StorageState[],
 ): MissedQuorum | null => {
-  const { target, lifecycle, facts, look, unknown, notApplicable } = context
+  const { target, lifecycle, facts, look, nameOf, unknown, notApplicable } = context
   const { logs, configuration } = facts
   const log = logWithId(logs, target.id)
   if (log === undefined) return notApplicable('it no longer exists')
@@ -64,7 +65,7 @@ export const missedQuorum = (
   const servers = logServersOf(tail.nodeset, (node) => look('idents', node), lifecycle)
   const verdict = judgeQuorum(quorum, tail, configuration, servers)
   if (verdict.kind === 'unknown')
-    return unknown(`it depends on ${list(verdict.uncertain)}, which could not be read`)
+    return unknown(`it depends on ${list(verdict.uncertain.map(nameOf))}, which could not be read`)
   if (verdict.kind === 'reached') return null
   const { has, needs } = verdict.state
   return {
@@ -72,7 +73,7 @@ export const missedQuorum = (
       log: log.id,
       has: counted(has, verdict.state.scope),
       needs: counted(needs, verdict.state.scope),
-      missing: describeUnusable(tail, configuration, servers, hindering),
+      missing: describeUnusable(tail, configuration, servers, hindering, nameOf),
     },
     magnitude: needs - has,
     follows: causesOfMiss(quorum, tail, configuration, servers),
@@ -226,18 +227,19 @@ const registeredAgain = (id: number): RegisteredNode => ({
   binaryVersion: null,
 })
 
-/** The log servers that are missing for a quorum, with the reason: `N2 does not answer`. */
+/** The log servers that are missing for a quorum, with the reason: `n2 (N2) does not answer`. */
 const describeUnusable = (
   { nodeset }: ReplicatedLoglet,
   { nodes, tombstones }: NodesConfiguration,
   { unusable }: LogServers,
   hindering: readonly StorageState[],
+  nameOf: NameOf,
 ): readonly string[] =>
   nodeset.flatMap((id) => {
     const storage = nodes.find((node) => node.id === id)?.storageState
     const hindered = storage !== undefined && hindering.includes(storage) ? storage : undefined
     const reason = tombstones.includes(id) ? 'removed' : (hindered ?? unusable.get(id))
-    return reason === undefined ? [] : [`${nodeKey(id)} ${clauses.get(reason) ?? `is ${reason}`}`]
+    return reason === undefined ? [] : [`${nameOf(id)} ${clauses.get(reason) ?? `is ${reason}`}`]
   })
 
 /** Lifecycle and storage states of a log server, as clauses. */

@@ -6,6 +6,6 @@ import type { Endings } from './silence.ts'
 export const registrationOf = (
   { nodes }: NodesConfiguration,
   node: string,
-  { notApplicable }: Pick<Endings, 'notApplicable'>,
+  { nameOf, notApplicable }: Endings,
 ): RegisteredNode =>
-  nodes.find(({ id }) => nodeKey(id) === node) ?? notApplicable(`nodes_config does not have ${node}`)
+  nodes.find(({ id }) => nodeKey(id) === node) ?? notApplicable(`nodes_config does not have ${nameOf(node)}`)

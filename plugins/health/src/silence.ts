@@ -1,4 +1,4 @@
-import { type ErrorRecord, type Fact, isSilence } from '@restate-preflight/core'
+import { type ErrorRecord, type Fact, isSilence, type NameOf } from '@restate-preflight/core'
 import type { Ident } from '@restate-preflight/core/model'
 import { errorCatalogue, isErrorCode } from '@restate-preflight/core/host'
 
@@ -6,8 +6,9 @@ import { errorCatalogue, isErrorCode } from '@restate-preflight/core/host'
 export const errorName = ({ code, message }: ErrorRecord): string =>
   isErrorCode(code) ? `${errorCatalogue[code].title} (${code})` : message
 
-/** The part of a check's context that ends the evaluation of a target. */
+/** The part of a check's context that ends the evaluation of a target, and names nodes in the reason. */
 export interface Endings {
+  readonly nameOf: NameOf
   unknown(reason: string | ErrorRecord): never
   notApplicable(reason: string): never
 }
@@ -16,8 +17,12 @@ export interface Endings {
  * What a node reports about itself. If it does not answer, the check is skipped for it, because health/node-alive reports that. If it could not
  * be asked, the check is unknown.
  */
-export const answerOf = (fact: Fact<Ident>, node: string, { unknown, notApplicable }: Endings): Ident => {
+export const answerOf = (
+  fact: Fact<Ident>,
+  node: string,
+  { nameOf, unknown, notApplicable }: Endings,
+): Ident => {
   if (fact.status === 'collected') return fact.value
   if (!isSilence(fact.error)) return unknown(fact.error)
-  return notApplicable(`${node} does not answer: see health/node-alive`)
+  return notApplicable(`${nameOf(node)} does not answer: see health/node-alive`)
 }

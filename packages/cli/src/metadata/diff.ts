@@ -1,4 +1,5 @@
 import type { MetadataReader } from '@restate-preflight/cluster'
+import { nodeNames } from '@restate-preflight/core'
 import {
   diffContents,
   exitCodes,
@@ -20,13 +21,15 @@ export const diffReport = (
   )
   const only = (place: OperandContents) =>
     new Map(keys.map((key) => [key, place.contents.get(key) ?? null] as const))
+  const nodes =
+    reader?.nodes.map(nodeIn) ?? [before, after].flatMap(({ contents }) => nodesInContents(contents))
   return {
     schemaVersion: reportSchemaVersion,
     before: before.name,
     after: after.name,
-    nodes: reader?.nodes.map(nodeIn) ?? [before, after].flatMap(({ contents }) => nodesInContents(contents)),
+    nodes,
     keys,
-    changes: diffContents(only(before), only(after)),
+    changes: diffContents(only(before), only(after), nodeNames(nodes)),
     unread: [before, after].flatMap((place) =>
       [...place.unread].map(([key, error]) => ({
         key,

@@ -1,4 +1,4 @@
-import { nodeNames, type NameNodes } from '@restate-preflight/core'
+import { nodeNames, type NameOf } from '@restate-preflight/core'
 import {
   cellText,
   type ComparedCell,
@@ -28,14 +28,14 @@ const cells = (
   key: string,
   where: string,
   row: { readonly [node: string]: ComparedCell | null },
-  name: NameNodes,
+  name: NameOf,
 ): readonly (readonly [string, string])[] =>
   Object.entries(row).flatMap(([node, cell]) =>
     cell === null ? [] : [[`${key}: ${where} ${name(node)}`, cellText(cell)] as const],
   )
 
 /** Indexes change all the time, so they are omitted. */
-const memberText = ({ status, leader, term, error }: RaftMemberRow, name: NameNodes): string =>
+const memberText = ({ status, leader, term, error }: RaftMemberRow, name: NameOf): string =>
   error === null
     ? `${status ?? 'unknown'}, leader ${leader === null ? 'none' : name(leader)}, term ${term ?? 'none'}`
     : `no answer (${error.code})`

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { changeText, diffContent, nodesInContents, type MetadataChange } from '@restate-preflight/engine'
-import { nodeNames, type ErrorRecord, type NameNodes } from '@restate-preflight/core'
+import { nodeNames, type ErrorRecord, type NameOf } from '@restate-preflight/core'
 import type { MetadataContent } from '@restate-preflight/core/host'
 import { isStdoutLost } from '../standard-streams.ts'
 import type { PlaceContents } from './contents.ts'
@@ -82,7 +82,7 @@ export const contentChanges =
       ...[...after.known].flatMap(([key, content]) => {
         const earlier = before.known.get(key)
         // A key that appears later is new, for example the epoch of a new partition.
-        return diffContent(key, earlier ?? null, content)
+        return diffContent(key, earlier ?? null, content, name)
           .filter(isShown)
           .map((change) => ({ text: lineOf(change, name), data: change }))
       }),
@@ -90,7 +90,7 @@ export const contentChanges =
   }
 
 /** Adds the key to a change of a version. Other changes already name their node, partition or log, but the key is added, too. */
-export const lineOf = (change: MetadataChange, name: NameNodes): string => {
+export const lineOf = (change: MetadataChange, name: NameOf): string => {
   const text = changeText(change, name)
   return change.subject.kind === 'metadata-key' ? text : `${change.key}: ${text}`
 }

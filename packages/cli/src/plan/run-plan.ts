@@ -63,7 +63,7 @@ export const runPlan = async (input: PlanInput): Promise<PlanReport> => {
   const fingerprint = valueOf(snapshot, facts.nodesConfiguration)?.clusterFingerprint ?? null
   const state = openState(stateFile, { fingerprint, to: to ?? null })
   if (state.done.length > 0)
-    process.stderr.write(`${printable(nodeNames(snapshot.nodes)(continuation(stateFile, state.done)))}\n`)
+    process.stderr.write(`${printable(continuation(stateFile, state.done.map(nodeNames(snapshot.nodes))))}\n`)
   // Before the first restart, because without this file, the next run would restart the same nodes again.
   saveState(stateFile, state)
   const rolled = await rollThrough({

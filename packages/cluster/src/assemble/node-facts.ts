@@ -1,6 +1,7 @@
 import {
   errorRecord,
   facts,
+  nodeName,
   type AdvertisedContact,
   type ErrorRecord,
   type Fact,
@@ -173,10 +174,11 @@ const reasonOf = (
   if (taken !== undefined) return taken
   const known = collected.skipped.get(entry.address)
   if (known !== undefined) return known
+  const node = nodeName({ id: entry.key, name: entry.name })
   if (collected.singleAddress) {
     return errorRecord('RP6005', {
       target: entry.key,
-      message: `${entry.key} was skipped because of --single-address`,
+      message: `${node} was skipped because of --single-address`,
     })
   }
   const other = advertised?.replies.ident
@@ -185,8 +187,8 @@ const reasonOf = (
     target: entry.key,
     message:
       who === null
-        ? `${entry.key} could not be read: ${entry.address} is not a network address`
-        : `${entry.key} could not be read: N${who.id} answers at its address ${entry.address}`,
+        ? `${node} could not be read: ${entry.address} is not a network address`
+        : `${node} could not be read: N${who.id} answers at its address ${entry.address}`,
   })
 }
 

@@ -26,25 +26,19 @@ const told = (message: string) =>
       },
     } as Partial<Collected> as Collected,
     { keyOf: () => 'N1', own: [via] },
-    { id: 2 } as Parameters<typeof settingsFact>[2],
+    { id: 2, name: 'n1' } as Parameters<typeof settingsFact>[2],
   )
+
+const tryAgain = /^Try again. If the error persists, check n1 \(N2\) and its network connection.$/
 
 it.each([
   [
     'No such scanner 17. This could be an expired scanner due to a slow scan with no activity.',
     'RP4012',
-    'Try again. If the error persists, check N2 and its network connection.',
+    tryAgain,
   ],
-  [
-    'cannot open remote scanner; connection lost to N2:1',
-    'RP4012',
-    'Try again. If the error persists, check N2 and its network connection.',
-  ],
-  [
-    'External error: connection closed',
-    'RP4012',
-    'Try again. If the error persists, check N2 and its network connection.',
-  ],
+  ['cannot open remote scanner; connection lost to N2:1', 'RP4012', tryAgain],
+  ['External error: connection closed', 'RP4012', tryAgain],
   ['Internal error: Unable to open a remote scanner.', 'RP3002', /./],
   ['connect throttled', 'RP4011', /./],
   ['something else', 'RP4099', /./],
@@ -54,7 +48,7 @@ it.each([
   expect(fact.error).toMatchObject({
     code,
     target: 'N2',
-    message: `${url} could not read the settings of N2: ${warning}`,
+    message: `${url} could not read the settings of n1 (N2): ${warning}`,
   })
   expect(actionsFor(fact.error)).toEqual([{ text: expect.stringMatching(advice) }])
 })
@@ -66,7 +60,7 @@ it('leaves out that a node that was suspended is a bug in DataFusion', () => {
   )
   expect(fact).toMatchObject({
     error: {
-      message: `${url} could not read the settings of N2: Internal error: No such scanner. It could have expired due to a long period of inactivity`,
+      message: `${url} could not read the settings of n1 (N2): Internal error: No such scanner. It could have expired due to a long period of inactivity`,
     },
   })
 })

@@ -1,4 +1,4 @@
-import { errorRecord, nodeKey, type ErrorCode, type Fact } from '@restate-preflight/core'
+import { errorRecord, nodeKey, nodeName, type ErrorCode, type Fact } from '@restate-preflight/core'
 import type { NodeSettings, RegisteredNode } from '@restate-preflight/core/model'
 import type { Collected } from '../collect/collected.ts'
 import { isBrokenOff, peerTexts } from '../errors/services.ts'
@@ -9,11 +9,12 @@ import type { Membership } from './members.ts'
 export const settingsFact = (
   { settings, startedAt, endedAt }: Collected,
   { keyOf, own }: Pick<Membership, 'keyOf' | 'own'>,
-  { id }: RegisteredNode,
+  { id, name }: RegisteredNode,
 ): Fact<NodeSettings> => {
   const key = nodeKey(id)
+  const named = nodeName({ id: key, name })
   if (settings === undefined || !own.includes(settings.via)) {
-    const message = `no admin node answers that could read the settings of ${key}`
+    const message = `no admin node answers that could read the settings of ${named}`
     return unavailable(errorRecord('RP6004', { target: key, message }), startedAt, endedAt)
   }
   const { reply, via } = settings
@@ -26,12 +27,12 @@ export const settingsFact = (
     errorRecord(warning === undefined ? 'RP4099' : codeOf(warning), {
       target: key,
       ...(warning !== undefined && isBrokenOff(warning)
-        ? { fix: `Try again. If the error persists, check ${key} and its network connection.` }
+        ? { fix: `Try again. If the error persists, check ${named} and its network connection.` }
         : {}),
       message:
         warning === undefined
-          ? `the settings from ${url} do not include ${key}`
-          : `${url} could not read the settings of ${key}: ${warning.replace(dataFusionAdvice, '').slice(0, maxLength)}`,
+          ? `the settings from ${url} do not include ${named}`
+          : `${url} could not read the settings of ${named}: ${warning.replace(dataFusionAdvice, '').slice(0, maxLength)}`,
       layers: [url, 'ClusterCtrlSvc/Query', key],
     }),
     reply.askedAt,

@@ -1,4 +1,4 @@
-import { errorRecord, nodeKey, type ErrorRecord } from '@restate-preflight/core'
+import { errorRecord, nodeNames, type ErrorRecord, type NameOf } from '@restate-preflight/core'
 import type { NodeView } from '@restate-preflight/core/model'
 import { errorCatalogue, isErrorCode } from '@restate-preflight/core/host'
 import { rpcs, toClusterStateView } from '@restate-preflight/wire'
@@ -18,6 +18,7 @@ export const findOutOfReach = async (
   { members, own, ofOthers }: Pick<Membership, 'members' | 'own' | 'ofOthers'>,
 ): Promise<ReadonlyMap<string, ErrorRecord>> => {
   const unreached = members.flatMap((member) => unreachedOf(member, ofOthers))
+  const nameOf = nodeNames(members.map(({ entry }) => entry))
   /** Admin nodes that no longer answer. */
   const silent = new Set<Contact>()
   for (let waitedMs = 0; ;) {
@@ -30,7 +31,7 @@ export const findOutOfReach = async (
     if (!isOpen || next === undefined || waitedMs >= maxWaitMs || context.signal.aborted) {
       return new Map(
         witnesses.flatMap(([node, witness]) =>
-          witness === 'pending' || witness === null ? [] : [[node.key, errorOf(node, witness)]],
+          witness === 'pending' || witness === null ? [] : [[node.key, errorOf(node, witness, nameOf)]],
         ),
       )
     }
@@ -118,16 +119,16 @@ const witnessOf = ({ id, failedAtMs }: Unreached, views: readonly View[]): Conta
 /** Time from the start of a process until it listens. */
 const startMs = 1_000
 
-const errorOf = ({ key, error }: Unreached, { replies: { ident } }: Contact): ErrorRecord => {
+const errorOf = ({ key, error }: Unreached, { replies: { ident } }: Contact, nameOf: NameOf): ErrorRecord => {
   const admin =
-    ident?.ok === true && ident.value.nodeId !== null ? nodeKey(ident.value.nodeId.id) : 'an admin node'
+    ident?.ok === true && ident.value.nodeId !== null ? nameOf(ident.value.nodeId.id) : 'an admin node'
   const known = isErrorCode(error.code) ? errorCatalogue[error.code] : undefined
   const reason = known?.title ?? error.message
   // Another network would not help if TLS fails.
   const fix = error.code.startsWith('RP22') ? known?.fix[0] : undefined
   return errorRecord('RP6006', {
     target: key,
-    message: `this machine cannot reach ${key} (${reason}), but ${admin} reports it as alive`,
+    message: `this machine cannot reach ${nameOf(key)} (${reason}), but ${admin} reports it as alive`,
     layers: error.layers,
     ...(error.failedLayer === undefined ? {} : { failedLayer: error.failedLayer }),
     ...(fix === undefined ? {} : { fix }),

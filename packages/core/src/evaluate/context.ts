@@ -6,6 +6,7 @@ import { clusterSubject, type Fact, type FactDefinition } from '../fact.ts'
 import type { Evidence, Target } from '../finding.ts'
 import type { Message } from '../message.ts'
 import type { Json } from '../model/index.ts'
+import { nodeNames } from '../node-names.ts'
 import { reported } from '../reported.ts'
 import { factOf, type Snapshot } from '../snapshot.ts'
 import { isStandardSchema } from '../standard-schema.ts'
@@ -102,6 +103,7 @@ export const contextFor = (
     options: isStandardSchema(check.options) ? options : onlyDeclared(options),
     lifecycle,
     nodes: deepFreeze(snapshot.nodes),
+    nameOf: nodeNames(snapshot.nodes),
     now: snapshot.endedAt,
     // Without the proxy, an undeclared name would be undefined, and the check might pass. The proxy wraps a copy, because a proxy
     // cannot change properties of a frozen object.

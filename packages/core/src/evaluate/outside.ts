@@ -3,6 +3,7 @@ import { errorRecord } from '../error/index.ts'
 import { facts } from '../facts.ts'
 import type { Target } from '../finding.ts'
 import type { NodesConfiguration } from '../model/index.ts'
+import { type NameOf, nodeNames } from '../node-names.ts'
 import { factOf, type Snapshot } from '../snapshot.ts'
 import type { Outcome } from './outcome.ts'
 
@@ -24,7 +25,9 @@ export const outsideOf = (
   const configuration = factOf(snapshot, facts.nodesConfiguration)
   if (configuration.status === 'unavailable') return { kind: 'unknown', error: configuration.error }
   return (
-    (restate === undefined ? null : outsideVersions(restate, configuration.value, target, lies)) ??
+    (restate === undefined
+      ? null
+      : outsideVersions(restate, configuration.value, target, lies, nodeNames(snapshot.nodes))) ??
     outsideFeatures(wanted, configuration.value)
   )
 }
@@ -34,19 +37,20 @@ const outsideVersions = (
   { nodes }: NodesConfiguration,
   target: Target,
   lies: LiesInRange,
+  nameOf: NameOf,
 ): Outcome | null => {
   const meant = target.kind === 'node' ? nodes.filter(({ id }) => `N${id}` === target.id) : nodes
   if (meant.length === 0) {
     const error = errorRecord('RP6004', {
       target: target.id,
-      message: `the check is for Restate ${range}, but the version of ${target.id} is unknown`,
+      message: `the check is for Restate ${range}, but the version of ${nameOf(target.id)} is unknown`,
     })
     return { kind: 'unknown', error }
   }
   const outside = meant.find(({ binaryVersion }) => binaryVersion === null || !lies(binaryVersion, range))
   if (outside === undefined) return null
   const runs = outside.binaryVersion ?? 'a version before 1.6'
-  return { kind: 'skipped', reason: `only for Restate ${range}, but N${outside.id} runs ${runs}` }
+  return { kind: 'skipped', reason: `only for Restate ${range}, but ${nameOf(outside.id)} runs ${runs}` }
 }
 
 const outsideFeatures = (wanted: readonly string[], { features }: NodesConfiguration): Outcome | null => {

@@ -10,7 +10,7 @@ import type {
   PartitionTable,
 } from '../model/index.ts'
 import { clusterSubject, type Fact, type FactDefinition } from '../fact.ts'
-import { nodeNames, type NameNodes } from '../node-names.ts'
+import { nodeNames, type NameOf } from '../node-names.ts'
 import { factOf, valueOf, valuesOf, type NodeEntry, type Snapshot } from '../snapshot.ts'
 import type { ClusterStateView } from '../model/index.ts'
 import type { LinearizableRead } from '../facts.ts'
@@ -23,8 +23,7 @@ export interface ClusterView {
   readonly snapshot: Snapshot
   readonly now: Instant
   readonly nodes: readonly NodeEntry[]
-  /** Replaces node IDs in texts: `N2` becomes `n1 (N2)`. */
-  readonly nameNodes: NameNodes
+  readonly nameOf: NameOf
   readonly idents: ReadonlyMap<string, Fact<Ident>>
   readonly reads: ReadonlyMap<string, Fact<LinearizableRead>>
   readonly metadataServers: ReadonlyMap<string, MetadataServerView>
@@ -57,7 +56,7 @@ export const viewCluster = (snapshot: Snapshot): ClusterView => ({
   snapshot,
   now: snapshot.endedAt,
   nodes: snapshot.nodes,
-  nameNodes: nodeNames(snapshot.nodes),
+  nameOf: nodeNames(snapshot.nodes),
   idents: new Map(snapshot.nodes.map(({ key }) => [key, factOf(snapshot, facts.ident, key)])),
   reads: new Map(snapshot.nodes.map(({ key }) => [key, factOf(snapshot, facts.linearizableRead, key)])),
   metadataServers: valuesOf(snapshot, facts.metadataServer),
@@ -82,14 +81,12 @@ export const identOf = (view: ClusterView, key: string): Ident | undefined => {
 /** Why this machine cannot reach a node that the cluster sees as alive; undefined for all others. */
 export const outOfReach = (view: ClusterView, key: string): string | undefined => {
   const fact = factOfNode(view, key)
-  return fact?.status === 'unavailable' && isOutOfReach(fact.error)
-    ? view.nameNodes(fact.error.message)
-    : undefined
+  return fact?.status === 'unavailable' && isOutOfReach(fact.error) ? fact.error.message : undefined
 }
 
 /** `n3 (N3) at http://10.0.0.3:5122`; only the address for a node without an ID. */
-export const nodeAt = ({ nameNodes }: ClusterView, key: string, address: string): string =>
-  key === address ? address : `${nameNodes(key)} at ${address}`
+export const nodeAt = ({ nameOf }: ClusterView, key: string, address: string): string =>
+  key === address ? address : `${nameOf(key)} at ${address}`
 
 /** Seconds from an instant to the time of the snapshot; Infinity without an instant. */
 export const secondsSince = (view: ClusterView, instant: Instant | null | undefined): number =>

@@ -29,7 +29,7 @@ export const transitionsIn = (
 ): readonly string[] => [
   ...(isBeingFormed(state) ? waitsFor : []),
   ...[...nodes].flatMap(([key, own]) => {
-    const node = view.nameNodes(key)
+    const node = view.nameOf(key)
     if (isArriving(own.state)) return [`${node} to start`]
     if (own.state === 'shutting-down') return [`${node} to stop`]
     // Without a cluster, there are no other nodes that could notice it.

@@ -3,6 +3,7 @@ import { clusterSubject } from '../fact.ts'
 import { facts } from '../facts.ts'
 import type { Lifecycle } from '../lifecycle/state.ts'
 import type { Logs, MetadataServerView, NodesConfiguration, PartitionTable, U64 } from '../model/index.ts'
+import { type NameOf, nodeNames } from '../node-names.ts'
 import { factOf, type Snapshot, valuesOf } from '../snapshot.ts'
 import type { NodeReports } from './readiness.ts'
 
@@ -15,6 +16,7 @@ export interface ClusterParts extends NodeReports {
   readonly trimPoints: ReadonlyMap<string, U64>
   /** By metadata server. */
   readonly servers: ReadonlyMap<string, MetadataServerView>
+  readonly nameOf: NameOf
   /** See `beforeStep`. Default false. */
   readonly isBeforeStep?: boolean
 }
@@ -39,6 +41,7 @@ export const partsOf = (
     views: valuesOf(snapshot, facts.clusterState),
     servers: valuesOf(snapshot, facts.metadataServer),
     identOf: (node) => factOf(snapshot, facts.ident, node),
+    nameOf: nodeNames(snapshot.nodes),
     lifecycle,
   }
 }

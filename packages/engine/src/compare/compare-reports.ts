@@ -1,4 +1,4 @@
-import type { Finding } from '@restate-preflight/core'
+import type { Finding, NameOf } from '@restate-preflight/core'
 import { changesOf, sideBySide, type Property } from './metadata/change.ts'
 import type { CheckReport, NodeReport, Report } from '../report/report.ts'
 import type { Difference, DifferenceArea } from './difference.ts'
@@ -8,6 +8,7 @@ interface Comparing {
   readonly named: boolean
   /** Whether the metadata is compared separately, in more detail. */
   readonly hasMetadata: boolean
+  readonly nameOf: NameOf
 }
 
 /** The differences between two reports, by subject. */
@@ -23,8 +24,8 @@ export const compareReports = (before: Report, after: Report, how: Comparing): r
     ['grade', gradeOf(before), gradeOf(after)],
     ['coverage', percent(before.coverage), percent(after.coverage)],
     ['versions', before.cluster.versions.join(', '), after.cluster.versions.join(', ')],
-    ['metadata leader', before.cluster.metadata?.leader ?? 'none', after.cluster.metadata?.leader ?? 'none'],
-    ['metadata members', membersOf(before), membersOf(after)],
+    ['metadata leader', leaderOf(before, how), leaderOf(after, how)],
+    ['metadata members', membersOf(before, how), membersOf(after, how)],
     ...(how.hasMetadata
       ? []
       : ([
@@ -71,7 +72,11 @@ const gradeOf = ({ grade }: Report): string =>
 
 const percent = (part: number): string => `${Math.round(part * 1000) / 10}%`
 
-const membersOf = ({ cluster }: Report): string => cluster.metadata?.members.join(', ') ?? 'unknown'
+const leaderOf = ({ cluster: { metadata } }: Report, { nameOf }: Comparing): string =>
+  metadata?.leader == null ? 'none' : nameOf(metadata.leader)
+
+const membersOf = ({ cluster }: Report, { nameOf }: Comparing): string =>
+  cluster.metadata?.members.map(nameOf).join(', ') ?? 'unknown'
 
 const providerOf = ({ cluster: { logs } }: Report): string =>
   logs == null ? 'unknown' : [logs.provider, logs.replication].filter((part) => part !== null).join(' ')

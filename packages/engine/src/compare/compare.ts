@@ -1,3 +1,4 @@
+import { type NameOf, nodeNames } from '@restate-preflight/core'
 import { diffContents, type MetadataContents } from './metadata/diff.ts'
 import { isNumberedAddress, isTokenAddress, withoutTokens } from '../redact/tokens.ts'
 import { reportSchemaVersion, type Report } from '../report/report.ts'
@@ -23,9 +24,11 @@ const maxDifferences = 1000
 export const compare = (before: Comparable, after: Comparable): DiffReport => {
   const named = namesAreComparable(before.report, after.report)
   const hasMetadata = before.contents !== null && after.contents !== null
-  const reported = compareReports(before.report, after.report, { named, hasMetadata })
+  const nodes = named ? nodesOf(before, after) : []
+  const nameOf = nodeNames(nodes.map(({ id, name }) => ({ key: id, name })))
+  const reported = compareReports(before.report, after.report, { named, hasMetadata, nameOf })
   const silent = [before, after].filter(isSilent)
-  const differences = [...reported, ...metadataDifferences(before, after)]
+  const differences = [...reported, ...metadataDifferences(before, after, nameOf)]
     .filter((difference) => named || !isOnlyNaming(difference))
     .filter(({ area, what }) => silent.length === 0 || (area === 'cluster' && knownWithoutNodes.has(what)))
     .toSorted((a, b) => rankOf(a) - rankOf(b))
@@ -34,7 +37,7 @@ export const compare = (before: Comparable, after: Comparable): DiffReport => {
     before: sideOf(before),
     after: sideOf(after),
     sameCluster: sameCluster(before.report, after.report),
-    nodes: named ? nodesOf(before, after) : [],
+    nodes,
     differences: differences.slice(0, maxDifferences),
     omitted: Math.max(differences.length - maxDifferences, 0),
     notCompared: [
@@ -71,20 +74,29 @@ const withoutMetadata = (...sides: readonly Comparable[]): readonly string[] => 
 
 const rankOf = ({ area }: Difference): number => differenceAreas.indexOf(area)
 
-const metadataDifferences = (before: Comparable, after: Comparable): readonly Difference[] => {
+const metadataDifferences = (
+  before: Comparable,
+  after: Comparable,
+  nameOf: NameOf,
+): readonly Difference[] => {
   if (before.contents === null || after.contents === null) return []
-  return diffContents(before.contents, after.contents).map(({ subject, what, before: old, after: now }) => ({
-    area: subject.kind,
-    id: subject.id,
-    what,
-    before: old,
-    after: now,
-  }))
+  return diffContents(before.contents, after.contents, nameOf).map(
+    ({ subject, what, before: old, after: now }) => ({
+      area: subject.kind,
+      id: subject.id,
+      what,
+      before: old,
+      after: now,
+    }),
+  )
 }
 
-/** Whether only names may have changed: `name`, `name n2 stands for`, or a text that contains some. */
+/** Properties whose values are redacted. */
+const namingProperties: ReadonlySet<string> = new Set(['name', 'name lookup', 'address', 'location'])
+
+/** Whether only names may have changed. */
 const isOnlyNaming = ({ what, before, after }: Difference): boolean =>
-  /^(?:name|address|location)\b/.test(what) ||
+  namingProperties.has(what) ||
   (before !== null && after !== null && withoutTokens(before) === withoutTokens(after))
 
 /**

@@ -1,6 +1,6 @@
 import type { ReportSchemaVersion } from '../report/report.ts'
 import { propertyText } from './metadata/change.ts'
-import type { NameNodes } from '@restate-preflight/core'
+import type { NameOf } from '@restate-preflight/core'
 import type { Instant } from '@restate-preflight/core/model'
 
 /** What a difference is about, in the order of the report. */
@@ -24,9 +24,9 @@ export interface Difference {
   readonly id: string
   /** The property, for example `state`, `storage state` or `segment 3`; for a finding, its title. */
   readonly what: string
-  /** Null if it did not exist. */
+  /** The earlier value, as a text for people. Null if it did not exist. */
   readonly before: string | null
-  /** Null if it no longer exists. */
+  /** The later value. Null if it no longer exists. */
   readonly after: string | null
 }
 
@@ -58,10 +58,10 @@ export interface DiffReport {
 }
 
 /** `n1 (N3): state serving → unreachable`; for a finding `new: Node is down: N3 (high)`. */
-export const differenceText = (difference: Difference, nameNodes: NameNodes): string => {
+export const differenceText = (difference: Difference, nameOf: NameOf): string => {
   const { area, id, what, before, after } = difference
   if (area === 'finding') return findingText(difference)
-  return propertyText({ kind: area, id }, [what, before, after], nameNodes)
+  return propertyText({ kind: area, id }, [what, before, after], nameOf)
 }
 
 const findingText = ({ what, before, after }: Difference): string => {

@@ -52,14 +52,14 @@ describe('a check for some versions', () => {
 
   it('is skipped with the reason if one node has another version', async () => {
     expect(await outcomes({ restate: '>=1.7.0' }, 'cluster', rolling)).toEqual([
-      'skipped: only for Restate >=1.7.0, but N2 runs 1.6.2',
+      'skipped: only for Restate >=1.7.0, but n2 (N2) runs 1.6.2',
     ])
   })
 
   it('depends on the version of each node if it judges nodes', async () => {
     expect(await outcomes({ restate: '^1.7.0-0' }, 'node', rolling)).toEqual([
       'pass',
-      'skipped: only for Restate ^1.7.0-0, but N2 runs 1.6.2',
+      'skipped: only for Restate ^1.7.0-0, but n2 (N2) runs 1.6.2',
       'pass',
     ])
   })
@@ -67,7 +67,7 @@ describe('a check for some versions', () => {
   it('treats a node without a version as an old one', async () => {
     expect(await outcomes({ restate: '*' }, 'node', versions('1.7.1', null, '1.7.1'))).toEqual([
       'pass',
-      'skipped: only for Restate *, but N2 runs a version before 1.6',
+      'skipped: only for Restate *, but n2 (N2) runs a version before 1.6',
       'pass',
     ])
   })

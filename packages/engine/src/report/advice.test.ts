@@ -35,10 +35,8 @@ describe('the steps that a report has for an error', () => {
     }
   })
 
-  it('are those of the error if it has any, with node names in sentences only', () => {
+  it('are those of the error if it has any', () => {
     const fix = { text: 'Restart N1:', command: 'restart N1' }
-    expect(advise(errorRecord('RP4003', { fix })).actions).toEqual([
-      { text: 'Restart n1 (N1):', command: 'restart N1' },
-    ])
+    expect(advise(errorRecord('RP4003', { fix })).actions).toEqual([fix])
   })
 })

@@ -1,7 +1,7 @@
-import { type ErrorRecord, type Lifecycle, nodeNames, type Snapshot } from '@restate-preflight/core'
+import type { ErrorRecord, Lifecycle, Snapshot } from '@restate-preflight/core'
 import { actionsFor } from '@restate-preflight/core/host'
 
-/** Adds the steps to fix an error, depending on the state of the cluster and the affected node, and inserts node names. */
+/** Adds the steps to fix an error, depending on the state of the cluster and the affected node. */
 export const adviceIn = (
   snapshot: Pick<Snapshot, 'nodes'>,
   lifecycle: Pick<Lifecycle, 'state' | 'nodes'>,
@@ -9,15 +9,9 @@ export const adviceIn = (
   const keys = new Map(
     snapshot.nodes.flatMap(({ key, address }) => [[address, key] as const, [key, key] as const]),
   )
-  const nameNodes = nodeNames(snapshot.nodes)
   return (error) => {
     const key = error.target === null ? undefined : keys.get(error.target)
     const node = key === undefined ? undefined : lifecycle.nodes.get(key)?.state
-    const actions = actionsFor(error, { cluster: lifecycle.state, node })
-    return {
-      ...error,
-      message: nameNodes(error.message),
-      actions: actions.map(({ text, ...command }) => ({ text: nameNodes(text), ...command })),
-    }
+    return { ...error, actions: actionsFor(error, { cluster: lifecycle.state, node }) }
   }
 }

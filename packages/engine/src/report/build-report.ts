@@ -7,7 +7,6 @@ import {
   facts,
   type Finding,
   type Lifecycle,
-  type NameNodes,
   nodeNames,
   type Snapshot,
   type Target,
@@ -98,12 +97,12 @@ export const buildStatus = (
 export const buildReport = (input: ReportInput): Report => {
   const { snapshot, lifecycle, policy } = input
   const advise = adviceIn(snapshot, lifecycle)
-  const nameNodes = nodeNames(snapshot.nodes)
+  const nameOf = nodeNames(snapshot.nodes)
   const judged = input.checks.toSorted((a, b) => compareText(a.check.id, b.check.id))
-  const { graded } = findingsOf(judged, holdingIn(input.waivers?.waivers ?? [], snapshot), nameNodes)
+  const { graded } = findingsOf(judged, holdingIn(input.waivers?.waivers ?? [], snapshot), nameOf)
   const findings = graded.map(({ finding }) => finding).sort(compareFindings)
   const explain = explanations(findings, judged, snapshot)
-  const checks = judged.map((check) => checkReport(check, findings, { explain, advise, nameNodes }))
+  const checks = judged.map((check) => checkReport(check, findings, { explain, advise }))
   const { id, profile, cluster = null, abortedBy } = input.run
   const coverage = coverageOf(judged)
   const endedMs = Date.parse(snapshot.endedAt)
@@ -147,13 +146,12 @@ export const buildReport = (input: ReportInput): Report => {
 interface Wording {
   readonly explain: (error: ErrorRecord) => string | null
   readonly advise: Advise
-  readonly nameNodes: NameNodes
 }
 
 const checkReport = (
   judged: JudgedCheck,
   findings: readonly Finding[],
-  { explain, advise, nameNodes }: Wording,
+  { explain, advise }: Wording,
 ): CheckReport => {
   const { check, judgements } = judged
   const own = findings.filter((finding) => finding.check === check.id)
@@ -172,7 +170,7 @@ const checkReport = (
     required: judged.required,
     durationMs: judged.durationMs,
     findings: own.map(({ id }) => id),
-    reason: reasonOf(judged, nameNodes),
+    reason: reasonOf(judged),
     targets: {
       applicable: applicableCount(judged),
       judged: judgedCount(judged),
@@ -195,7 +193,7 @@ const outcomeOf = ({ judgements }: JudgedCheck): CheckReport['outcome'] => {
   return order.find((kind) => kinds.has(kind)) ?? 'skipped'
 }
 
-const reasonOf = ({ judgements }: JudgedCheck, nameNodes: NameNodes): string | null => {
+const reasonOf = ({ judgements }: JudgedCheck): string | null => {
   const messages = (kind: 'error' | 'unknown') =>
     judgements.flatMap(({ outcome }) =>
       outcome.kind === kind ? [`${outcome.error.code} ${outcome.error.message}`] : [],
@@ -204,7 +202,7 @@ const reasonOf = ({ judgements }: JudgedCheck, nameNodes: NameNodes): string | n
   const reasons = [...messages('error'), ...messages('unknown')]
   const distinct = [
     ...new Set(reasons.length > 0 ? reasons : skips.length === judgements.length ? skips : []),
-  ].map(nameNodes)
+  ]
   if (distinct.length === 0) return null
   return distinct.slice(0, 3).join('; ') + (distinct.length > 3 ? `; and ${distinct.length - 3} more` : '')
 }

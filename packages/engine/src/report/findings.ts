@@ -4,7 +4,8 @@ import {
   compareText,
   type Finding,
   type FindingDraft,
-  type NameNodes,
+  type NameOf,
+  nodeNames,
   type Severity,
   type Target,
 } from '@restate-preflight/core'
@@ -38,7 +39,7 @@ export interface FoundFindings {
 export const findingsOf = (
   judged: readonly JudgedCheck[],
   waivers: readonly Waiver[] = [],
-  nameNodes: NameNodes = (text) => text,
+  nameOf: NameOf = nodeNames([]),
 ): FoundFindings => {
   const entries = judged.flatMap(entriesOf)
   const findRoots = rootsIn(entries, kindOf)
@@ -51,7 +52,7 @@ export const findingsOf = (
   const groups = Map.groupBy(entries, (entry) =>
     [entry, root(entry)].map((one) => one && `${kindOf(one)} ${cover.waiverOf(one)?.id ?? ''}`).join(' < '),
   )
-  const made = [...groups.values()].map((group) => ({ group, ...gradedFinding(group, cover, nameNodes) }))
+  const made = [...groups.values()].map((group) => ({ group, ...gradedFinding(group, cover, nameOf) }))
   const idOf = new Map(made.flatMap(({ group, finding }) => group.map((entry) => [entry, finding.id])))
   const linked = made.map(({ group: [first], finding, spread }) => {
     const cause = first === undefined ? undefined : root(first)
@@ -87,17 +88,13 @@ const entriesOf = (judged: JudgedCheck): readonly OwnEntry[] =>
 const kindOf = ({ check, draft, severity, confirmation }: Entry): string =>
   [check, draft.message, draft.key ?? '', severity, confirmation].join(' ')
 
-const gradedFinding = (
-  group: readonly OwnEntry[],
-  cover: Cover<OwnEntry>,
-  nameNodes: NameNodes,
-): GradedFinding => {
+const gradedFinding = (group: readonly OwnEntry[], cover: Cover<OwnEntry>, nameOf: NameOf): GradedFinding => {
   const [first] = group
   if (first === undefined) throw new Error('a group has at least one entry')
   const { check } = first.judged
   const waiver = cover.waiverOf(first)
   const drafts = group.map(({ draft }) => draft)
-  const finding = { ...merged(check, first, drafts, nameNodes), waiver: waiver && waivedBy(waiver) }
+  const finding = { ...merged(check, first, drafts, nameOf), waiver: waiver && waivedBy(waiver) }
   const own = finding.targets.filter(({ kind }) => kind === check.per).length
   const affected = check.per === 'cluster' ? 1 : Math.max(own, 1)
   return { finding, spread: Math.min(affected / Math.max(applicableCount(first.judged), 1), 1) }
@@ -107,7 +104,7 @@ const merged = (
   check: Check,
   { draft, severity, confirmation }: OwnEntry,
   drafts: readonly FindingDraft[],
-  nameNodes: NameNodes,
+  nameOf: NameOf,
 ): Finding => {
   const targets = uniqueTargets(drafts.flatMap((member) => member.targets))
   const about = targets.map(({ kind, id }) => `${kind}=${id}`).join(',')
@@ -122,7 +119,7 @@ const merged = (
     ...renderMessage(
       { ...draft.texts, fix: stepsOf(drafts) },
       drafts.map(({ data }) => data),
-      nameNodes,
+      nameOf,
     ),
     targets,
     magnitude: drafts.reduce((sum, { magnitude }) => sum + magnitude, 0),

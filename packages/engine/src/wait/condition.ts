@@ -153,9 +153,7 @@ const whyNotServing = (snapshot: Snapshot, { nodes }: Lifecycle): string | null 
   const lost = valueOf(snapshot, facts.nodesConfiguration)?.nodes.find(
     ({ id, storageState }) => storageState === 'data-loss' && nodes.get(nodeKey(id))?.state !== 'serving',
   )
-  return lost === undefined
-    ? null
-    : `${name(nodeKey(lost.id))} has lost its log storage and exits after each start`
+  return lost === undefined ? null : `${name(lost.id)} has lost its log storage and exits after each start`
 }
 
 const judgeCheck = (
@@ -164,6 +162,7 @@ const judgeCheck = (
 ): ConditionOutcome => {
   const { check } = planned
   const judged = judgeSnapshot([planned], snapshot, lifecycle)
+  const nameOf = nodeNames(snapshot.nodes)
   const outcomes = judged.flatMap(({ judgements }) => judgements)
   // A busy leader always has records to apply. It is only stuck if the previous snapshot shows the same ones.
   const earlier =
@@ -187,14 +186,14 @@ const judgeCheck = (
                   (was) => was.target.id === target.id && isSameFinding(check, was.draft, draft),
                 ) ?? true,
             )
-            .map(({ texts, data }) => renderMessage(texts, [data], (text) => text).summary)
+            .map(({ texts, data }) => renderMessage(texts, [data], nameOf).summary)
         )
       case 'unknown':
       case 'error':
-        return [`${target.kind} ${target.id}: ${outcome.error.code} ${outcome.error.message}`]
+        return [`${target.kind} ${nameOf(target.id)}: ${outcome.error.code} ${outcome.error.message}`]
     }
   })
-  const shown = [...new Set(reasons)].map(nodeNames(snapshot.nodes))
+  const shown = [...new Set(reasons)]
   const more = shown.length > 3 ? `; and ${shown.length - 3} more` : ''
   return {
     met: shown.length === 0,

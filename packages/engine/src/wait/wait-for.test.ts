@@ -14,8 +14,8 @@ const everyNodeAnswers: PlannedCheck = {
     per: 'node',
     facts: { ident: facts.ident },
     absence: { judged: ['ident'] },
-    run({ look, report, target }) {
-      if (look('ident').status === 'unavailable') report(`${target.id} is silent`)
+    run({ look, nameOf, report, target }) {
+      if (look('ident').status === 'unavailable') report(`${nameOf(target.id)} is silent`)
     },
   }),
   required: true,

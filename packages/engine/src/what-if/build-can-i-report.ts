@@ -5,7 +5,6 @@ import {
   componentsOf,
   facts,
   type NodeEntry,
-  nodeNames,
   valueOf,
   versionsInUse,
 } from '@restate-preflight/core'
@@ -14,7 +13,6 @@ import { reportSchemaVersion } from '../report/report.ts'
 import { exitCodes, signalExitCode } from '../report/verdict.ts'
 import type { Asked } from './ask.ts'
 import type { CanIReport } from './can-i-report.ts'
-import { withNames } from './judge-step.ts'
 import { stopUnseen, unseenNodes } from './stopping.ts'
 
 export interface CanIOptions {
@@ -40,10 +38,7 @@ export const buildCanIReport = (
         : largestOf(parts)
   // Without nodes, the largest sets are the answer.
   const isUnanswered = withLargest && largest === null && question.nodes.size === 0 && asked.answer === 'yes'
-  const judged =
-    isUnanswered && !('unread' in parts)
-      ? withNames(stopUnseen(parts, [...unseenNodes(parts)]), nodeNames(snapshot.nodes))
-      : asked
+  const judged = isUnanswered && !('unread' in parts) ? stopUnseen(parts, [...unseenNodes(parts)]) : asked
   return {
     schemaVersion: reportSchemaVersion,
     tool,

@@ -1,4 +1,4 @@
-import { type Action, nodeNames } from '@restate-preflight/core'
+import type { Action } from '@restate-preflight/core'
 import { actionsFor, partsOf } from '@restate-preflight/core/host'
 import { reportSchemaVersion } from '../report/report.ts'
 import { exitCodes } from '../report/verdict.ts'
@@ -43,7 +43,7 @@ export const buildPlanReport = (
     }
   }
   const nodes = restartOrder(parts).filter(({ version }) => to === undefined || version !== to)
-  const refused = to === undefined ? null : upgradeProblem(parts.configuration, to)
+  const refused = to === undefined ? null : upgradeProblem(parts, to)
   const [first] = nodes
   const step = to === undefined ? 'restart' : 'upgrade'
   const now =
@@ -54,7 +54,7 @@ export const buildPlanReport = (
   return {
     ...base,
     nodes: refused === null ? nodes : [],
-    stoppedBy: refused === null ? null : nodeNames(snapshot.nodes)(refused),
+    stoppedBy: refused,
     notes: [
       ...(change === null ? [] : [change]),
       ...(now === null || now.answer === 'yes' ? [] : [`The first node has to wait: ${now.because}.`]),

@@ -1,4 +1,4 @@
-import { type Action, type ClusterParts, type Effect, list, nodeKey } from '@restate-preflight/core'
+import { type Action, type ClusterParts, type Effect, list } from '@restate-preflight/core'
 import type { Pause } from './can-i-report.ts'
 import { blockerOf } from './loss-text.ts'
 import { type Judged, type Question, sameQuestion, silent } from './question.ts'
@@ -21,7 +21,7 @@ export const yesWithPause = (parts: ClusterParts, effect: Effect, question: Ques
   const { nodes, downtimeMs } = question
   if (downtimeMs === undefined || !isOnlyPause(parts, effect, question)) return null
   const pause: Pause = { maxMs: downtimeMs, stops: effect.blockers.map((loss) => blockerOf(loss, 'now')) }
-  const because = `everything continues when ${list([...nodes].map(nodeKey))} ${nodes.size === 1 ? 'is' : 'are'} back`
+  const because = `everything continues when ${list([...nodes].map(parts.nameOf))} ${nodes.size === 1 ? 'is' : 'are'} back`
   return { ...silent, answer: 'yes', because, pause }
 }
 

@@ -63,7 +63,7 @@ export const judgeRemoval = (
     return {
       ...silent,
       answer: 'no',
-      because: `the removal requires snapshots, but ${list(unable)} ${unable.length === 1 ? 'has' : 'have'} no snapshot destination`,
+      because: `the removal requires snapshots, but ${list(unable.map(parts.nameOf))} ${unable.length === 1 ? 'has' : 'have'} no snapshot destination`,
       nextSteps: [
         {
           text: 'Set `destination` and `snapshot-interval` in the section `[worker.snapshots]` of the configuration, and restart the workers one at a time. Then ask again:',
@@ -99,7 +99,7 @@ export const judgeRemoval = (
     ? {
         ...silent,
         answer: 'yes',
-        because: `nothing is left on ${list(ids)}`,
+        because: `nothing is left on ${list(ids.map(parts.nameOf))}`,
         notes,
         nextSteps: [
           {
@@ -240,7 +240,7 @@ const idsOf = (nodes: readonly RegisteredNode[]): string => nodes.map(({ id }) =
  * partitions.
  */
 const remainsOn = (
-  { configuration, table, epochs, logs, servers }: ClusterParts,
+  { configuration, table, epochs, logs, servers, nameOf }: ClusterParts,
   leaving: ReadonlySet<number>,
 ): Remains => {
   const isUsed = (nodes: readonly number[]) => nodes.some((id) => leaving.has(id))
@@ -288,7 +288,7 @@ const remainsOn = (
       ...found('metadata', voting, `still ${voting.length === 1 ? 'votes' : 'vote'} in the metadata store`),
     ].map((blocker) => ({
       ...blocker,
-      reason: `${list(own.map(({ id }) => nodeKey(id)))} ${blocker.reason}`,
+      reason: `${list(own.map(({ id }) => nameOf(id)))} ${blocker.reason}`,
     })),
     unread: table.partitions.filter(({ id }) => !epochs.has(String(id))).length,
     nextSteps: neededSteps([

@@ -11,6 +11,7 @@ import {
   leadersOf,
   type Lifecycle,
   list,
+  type NameOf,
   nodeKey,
   type Subsystem,
   without,
@@ -48,15 +49,15 @@ export const judgeStop = (
     blockerOf(loss, effect.answer === 'unknown' ? 'might' : 'would'),
   )
   const others = [...lifecycle.nodes].filter(([key]) => ![...question.nodes].map(nodeKey).includes(key))
-  const down = others.flatMap(([key, { state }]) => (isSilent(state) ? [key] : []))
-  const cutOff = others.flatMap(([key, { state }]) => (state === 'zombie' ? [key] : []))
+  const down = others.flatMap(([key, { state }]) => (isSilent(state) ? [parts.nameOf(key)] : []))
+  const cutOff = others.flatMap(([key, { state }]) => (state === 'zombie' ? [parts.nameOf(key)] : []))
   return {
     answer: effect.answer,
     because: blockers[0]?.reason ?? whyYes(parts, question),
     blockers,
     alreadyBroken: brokenBeside(components, question.nodes).map((loss) => blockerOf(loss, 'now')),
     pause: null,
-    waitFor: effect.answer === 'not-now' ? awaited(effect.dependsOn) : [],
+    waitFor: effect.answer === 'not-now' ? awaited(effect.dependsOn, parts.nameOf) : [],
     notes: [
       ...(effect.answer !== 'yes' && down.length > 0
         ? [`${list(down)} ${down.length === 1 ? 'is' : 'are'} already down.`]
@@ -90,7 +91,11 @@ export const unseenNodes = ({ configuration, identOf }: ClusterParts): ReadonlyS
 export const stopUnseen = (parts: ClusterParts, unseen: readonly number[]): Judged =>
   cannotReach(parts, unseen, 'which the cluster would need')
 
-const cannotReach = ({ identOf }: ClusterParts, nodes: readonly number[], consequence: string): Judged => {
+const cannotReach = (
+  { identOf, nameOf }: ClusterParts,
+  nodes: readonly number[],
+  consequence: string,
+): Judged => {
   // For example, a certificate that is not trusted here.
   const [steps] = nodes.flatMap((id) => {
     const ident = identOf(nodeKey(id))
@@ -99,7 +104,7 @@ const cannotReach = ({ identOf }: ClusterParts, nodes: readonly number[], conseq
   return {
     ...silent,
     answer: 'unknown',
-    because: `this machine cannot reach ${list(nodes.map(nodeKey))}, ${consequence}`,
+    because: `this machine cannot reach ${list(nodes.map(nameOf))}, ${consequence}`,
     nextSteps: steps ?? [
       {
         text: 'Run restate-preflight in a network that can reach the nodes, or map their addresses with `addressMap` in the configuration.',
@@ -109,12 +114,12 @@ const cannotReach = ({ identOf }: ClusterParts, nodes: readonly number[], conseq
 }
 
 const stopWithoutConnection = (
-  { configuration }: ClusterParts,
+  { configuration, nameOf }: ClusterParts,
   ends: readonly [number, number],
   question: Question,
 ): Judged => {
-  const [from, to] = ends.map(nodeKey)
-  const stopped = list([...question.nodes].map(nodeKey))
+  const [from, to] = ends.map(nameOf)
+  const stopped = list([...question.nodes].map(nameOf))
   return {
     ...silent,
     answer: 'not-now',
@@ -167,11 +172,11 @@ const stopOfOnly = (
 ): Judged => ({
   ...silent,
   answer: 'no',
-  because: `${nodeKey(id)} is the only node`,
+  because: `${parts.nameOf(id)} is the only node`,
   blockers: [
     {
       subsystem: 'partitions',
-      reason: `${nodeKey(id)} has all partitions`,
+      reason: `${parts.nameOf(id)} has all partitions`,
       count: parts.table.partitions.length,
       examples: [],
     },
@@ -189,8 +194,8 @@ const whyYes = (parts: ClusterParts, { nodes }: Question): string => {
   const running = runningNodes(componentsOf(parts))
   const left = running.filter((id) => !nodes.has(id))
   if (left.length === running.length)
-    return `${list([...nodes].map(nodeKey))} ${nodes.size === 1 ? 'is' : 'are'} already down`
-  return `everything keeps working on ${left.length > maxNamed ? `the other ${left.length} nodes` : list(left.map(nodeKey))}`
+    return `${list([...nodes].map(parts.nameOf))} ${nodes.size === 1 ? 'is' : 'are'} already down`
+  return `everything keeps working on ${left.length > maxNamed ? `the other ${left.length} nodes` : list(left.map(parts.nameOf))}`
 }
 
 /** What a step that is safe means for callers, and for the next step. */
@@ -199,7 +204,7 @@ const consequences = (parts: ClusterParts, { nodes, to }: Question): readonly st
     (leader) => leader !== null && nodes.has(leader),
   ).length
   const after = toleranceOf(assuming(componentsOf(parts), nodes, 'down'), brokenConnections(parts))
-  const away = list([...nodes].map(nodeKey))
+  const away = list([...nodes].map(parts.nameOf))
   const change = to === undefined ? null : irreversibleChange(parts.configuration, to)
   return [
     ...(change === null ? [] : [change]),
@@ -231,12 +236,12 @@ const restartedElsewhere = (parts: ClusterParts, nodes: Question['nodes']): read
   ]
 }
 
-const awaited = (dependsOn: Effect['dependsOn']): readonly string[] => {
+const awaited = (dependsOn: Effect['dependsOn'], nameOf: NameOf): readonly string[] => {
   const bySubsystem = Map.groupBy(dependsOn, ({ subsystem }) => subsystem)
   const texts = [...bySubsystem].map(([subsystem, own]) =>
     awaitedFor(
       subsystem,
-      own.map(({ node }) => node),
+      own.map(({ node }) => nameOf(node)),
     ),
   )
   return [...new Set(texts)]

@@ -1,11 +1,11 @@
-import { type ClusterParts, list, nodeKey } from '@restate-preflight/core'
+import { type ClusterParts, list } from '@restate-preflight/core'
 import type { NodesConfiguration } from '@restate-preflight/core/model'
 import { parse } from 'semver'
 import { type Judged, type Question, silent } from './question.ts'
 
 /** Null if the versions allow the upgrade. */
-export const judgeVersions = ({ configuration }: ClusterParts, { to }: Question): Judged | null => {
-  const reason = to === undefined ? null : upgradeProblem(configuration, to)
+export const judgeVersions = (parts: ClusterParts, { to }: Question): Judged | null => {
+  const reason = to === undefined ? null : upgradeProblem(parts, to)
   return reason === null
     ? null
     : {
@@ -23,20 +23,23 @@ export const isVersion = (text: string): boolean => parse(text) !== null
  * Why nodes cannot be upgraded to this version; null if they can. Restate does not start on data that is more than one minor version older.
  * Source: `crates/node/src/cluster_marker.rs`.
  */
-export const upgradeProblem = ({ nodes }: NodesConfiguration, to: string): string | null => {
+export const upgradeProblem = (
+  { configuration: { nodes }, nameOf }: ClusterParts,
+  to: string,
+): string | null => {
   const target = parse(to)
   if (target === null) return `"${to}" is not a version`
   const running = nodes
     .flatMap(({ id, binaryVersion }) => {
       const version = parse(binaryVersion)
-      return version === null ? [] : [{ node: nodeKey(id), version }]
+      return version === null ? [] : [{ node: nameOf(id), version }]
     })
     .toSorted((a, b) => a.version.compare(b.version))
   const newer = running.filter(({ version }) => version.compare(target) > 0)
   if (newer.length > 0)
     return `${list(newer.map(({ node }) => node))} already ${newer.length === 1 ? 'runs' : 'run'} ${newer[0]?.version.version}, which is newer than ${to}`
   // Nodes report their version since 1.6.
-  const silent = nodes.filter(({ binaryVersion }) => binaryVersion === null).map(({ id }) => nodeKey(id))
+  const silent = nodes.filter(({ binaryVersion }) => binaryVersion === null).map(({ id }) => nameOf(id))
   if (silent.length > 0 && target.compare('1.7.0-0') >= 0)
     return `${list(silent)} ${silent.length === 1 ? 'runs' : 'run'} a version before 1.6, and Restate cannot skip a minor version. Upgrade to 1.6 first`
   const skipping = running.filter(

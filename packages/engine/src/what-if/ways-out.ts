@@ -5,7 +5,7 @@ import { isMetadataMember } from '@restate-preflight/core/model'
 import { acceptPause } from './pause.ts'
 import { type Question, sameQuestion } from './question.ts'
 
-/** Other nodes that the cluster lacks already. */
+/** Other nodes that the cluster lacks already, with their names. */
 interface Unavailable {
   readonly down: readonly string[]
   readonly cutOff: readonly string[]
@@ -18,12 +18,12 @@ export const waysOut = (
   question: Question,
   { down, cutOff }: Unavailable,
 ): readonly Action[] => {
-  const { configuration } = parts
+  const { configuration, nameOf } = parts
   const { answer, blockers, dependsOn } = effect
   const { step, nodes } = question
   const failed = failedNodes(parts)
     .filter((id) => !nodes.has(id))
-    .map(nodeKey)
+    .map(nameOf)
   const again = `${sameQuestion(configuration, question)} --wait 5m`
   switch (answer) {
     case 'yes':
@@ -33,7 +33,7 @@ export const waysOut = (
     case 'unknown':
       return [
         {
-          text: `Find out why ${dependsOn[0]?.node ?? 'a node'} could not be read:`,
+          text: `Find out why ${dependsOn[0] === undefined ? 'a node' : nameOf(dependsOn[0].node)} could not be read:`,
           command: 'restate-preflight status',
         },
       ]
@@ -58,7 +58,7 @@ export const waysOut = (
       if (lostMembers(parts).length > 0)
         return [
           {
-            text: `${list(lostMembers(parts))} cannot vote in the metadata store. For the steps, see:`,
+            text: `${list(lostMembers(parts).map(nameOf))} cannot vote in the metadata store. For the steps, see:`,
             command: 'restate-preflight explain consistency/raft-members-keep-up',
           },
           { text: 'Then ask again:', command: again },

@@ -1,4 +1,4 @@
-import { counted, type Finding, type NameNodes, severities } from '@restate-preflight/core'
+import { counted, type Finding, type NameOf, severities } from '@restate-preflight/core'
 import type { Report } from '@restate-preflight/engine'
 import { findingHistoryText } from '../finding-history.ts'
 import { findingTexts } from '../finding-text.ts'
@@ -92,7 +92,7 @@ export const findingArticle = (finding: Finding, report: Report): Markup => {
   </article>`
 }
 
-const evidenceTable = ({ evidence, check }: Finding, name: NameNodes): Markup => {
+const evidenceTable = ({ evidence, check }: Finding, name: NameOf): Markup => {
   const left = evidence.length - maxEvidence
   return wideTable(
     `Evidence of ${check}${left > 0 ? `; ${counted(left, 'more fact')} in the JSON report` : ''}`,

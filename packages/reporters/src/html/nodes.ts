@@ -1,4 +1,4 @@
-import { counted, type NameNodes } from '@restate-preflight/core'
+import { counted, type NameOf } from '@restate-preflight/core'
 import type { NodeReport, Report } from '@restate-preflight/engine'
 import { namesOf } from '../node-names.ts'
 import { age, nodeMark, nodeWord } from '../pretty/nodes.ts'
@@ -42,7 +42,7 @@ export const nodesSection = ({ cluster }: Report): Markup | null => {
 const stateCounts = (nodes: readonly NodeReport[]): string =>
   [...Map.groupBy(nodes, nodeWord)].map(([state, own]) => `${own.length} ${state}`).join(', ')
 
-const row = (node: NodeReport, name: NameNodes): Markup => {
+const row = (node: NodeReport, name: NameOf): Markup => {
   const { id, generation, state, because, ageSeconds, version, roleStatuses, address } = node
   const { glyph: sign, tone } = nodeMark(node)
   const statuses = [

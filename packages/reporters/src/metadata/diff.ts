@@ -1,5 +1,5 @@
 import { changeText, type MetadataChange, type MetadataDiffReport } from '@restate-preflight/engine'
-import { counted, type NameNodes, nodeNames } from '@restate-preflight/core'
+import { counted, type NameOf, nodeNames } from '@restate-preflight/core'
 import { hanging, wrap } from '../pretty/layout.ts'
 import { joinBlocks, pageOf } from '../pretty/page.ts'
 import { printable } from '../pretty/printable.ts'
@@ -42,5 +42,5 @@ export const metadataDiffPretty = (original: MetadataDiffReport, options: Report
 const glyphOf = ({ before, after }: MetadataChange): string =>
   before === null ? '+' : after === null ? '-' : '~'
 
-const changeLines = (change: MetadataChange, width: number, name: NameNodes): readonly string[] =>
+const changeLines = (change: MetadataChange, width: number, name: NameOf): readonly string[] =>
   hanging(`  ${glyphOf(change)} `, wrap(changeText(change, name), width - 4))

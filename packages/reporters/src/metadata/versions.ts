@@ -1,4 +1,4 @@
-import { counted, type NameNodes, nodeNames } from '@restate-preflight/core'
+import { counted, type NameOf, nodeNames } from '@restate-preflight/core'
 import type { MetadataNode } from '@restate-preflight/core/host'
 import {
   cellText,
@@ -58,7 +58,7 @@ const summaryOf = ({ keys, rpcs, error }: MetadataVersionsReport): readonly stri
 }
 
 /** The differences in words: the node, the key, and the number of versions. */
-const differences = ({ keys }: MetadataVersionsReport, name: NameNodes): readonly string[] =>
+const differences = ({ keys }: MetadataVersionsReport, name: NameOf): readonly string[] =>
   keys.flatMap(({ key, store, cached, through }) => [
     ...Object.entries(cached).flatMap(([node, cell]) =>
       difference(key, store, `the cache of ${name(node)}`, cell),

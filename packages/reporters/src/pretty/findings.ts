@@ -1,4 +1,4 @@
-import { counted, type Evidence, type Finding, type NameNodes } from '@restate-preflight/core'
+import { counted, type Evidence, type Finding, type NameOf } from '@restate-preflight/core'
 import type { Report } from '@restate-preflight/engine'
 import { findingHistoryText } from '../finding-history.ts'
 import { findingTexts } from '../finding-text.ts'
@@ -73,7 +73,7 @@ const allTexts = (page: Page, report: Report, finding: Finding): Block => {
   ].flatMap(([label, value]) => labelled(page, label, value, indent))
 }
 
-const evidenceText = ({ fact, subject, node, value, readAt }: Evidence, name: NameNodes): string => {
+const evidenceText = ({ fact, subject, node, value, readAt }: Evidence, name: NameOf): string => {
   const source = node === null || node === subject ? '' : `, read through ${name(node)}`
   const json = JSON.stringify(value)
   return `${fact} of ${name(subject)}${source}, ${readAt}: ${json.length > maxValueLength ? `${json.slice(0, maxValueLength)}…` : json}`

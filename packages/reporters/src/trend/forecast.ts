@@ -1,4 +1,4 @@
-import { counted, type NameNodes } from '@restate-preflight/core'
+import { counted, type NameOf } from '@restate-preflight/core'
 import { dayMs } from '@restate-preflight/core/host'
 import type { ForecastReport, LimitForecast } from '@restate-preflight/engine'
 import { namesOf } from '../node-names.ts'
@@ -30,7 +30,7 @@ const capacityHint =
 
 const sentence = (
   { metric, node, log, latest, limit, growthPerDay, limitReached }: LimitForecast,
-  name: NameNodes,
+  name: NameOf,
   now: string,
 ): string => {
   const text = (value: number) => quantity(value, metric.unit)

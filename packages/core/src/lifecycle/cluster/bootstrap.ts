@@ -88,7 +88,7 @@ export const unknownLeaders = (view: ClusterView, nodes: NodeStates): Lack | nul
       waitsFor: 'an admin node to read them for the first time, which takes up to 2 s',
     }
   }
-  const silent = silentAdmins(view, nodes).map(({ key, code }) => `${view.nameNodes(key)}: ${code}`)
+  const silent = silentAdmins(view, nodes).map(({ key, code }) => `${view.nameOf(key)}: ${code}`)
   return silent.length === 0
     ? null
     : {

@@ -40,11 +40,11 @@ export const degraded: ClusterStateDefinition = {
     const reasons = [
       ...(wasRead ? [] : ['the metadata store was not read']),
       ...missing.map(({ because }) => because),
-      ...impaired.map((key) => `${view.nameNodes(key)} is ${nodes.get(key)?.state ?? 'unknown'}`),
+      ...impaired.map((key) => `${view.nameOf(key)} is ${nodes.get(key)?.state ?? 'unknown'}`),
       ...(leaderless.length > 0 ? [`${leaderless.length} of ${partitions} partitions have no leader`] : []),
       ...[...silentlyLed].map(
         ([node, stopped]) =>
-          `${stopped.length} of ${partitions} partitions stand still because ${view.nameNodes(node)} leads them`,
+          `${stopped.length} of ${partitions} partitions stand still because ${view.nameOf(node)} leads them`,
       ),
       ...(closed > 0
         ? [`${closed} of ${counted(view.logs?.logs.length ?? closed, 'log')} cannot be written to`]
@@ -55,7 +55,7 @@ export const degraded: ClusterStateDefinition = {
     return {
       because: reasons.join('; '),
       waitsFor: [
-        ...impaired.map((key) => `${view.nameNodes(key)} to serve again`),
+        ...impaired.map((key) => `${view.nameOf(key)} to serve again`),
         ...missing.map(({ waitsFor }) => waitsFor),
         ...(leaderless.length > 0 ? [`a leader for ${counted(leaderless.length, 'partition')}`] : []),
         ...(closed > 0 ? [`${counted(closed, 'log')} to accept writes`] : []),
@@ -89,8 +89,8 @@ const checkAgain = ({ snapshot }: ClusterView): Action => ({
 })
 
 /** The next step if every node is serving, but no admin node reports the leaders. */
-const askTheAdmins = ({ nameNodes }: ClusterView, { key, code }: SilentAdmin): Action => ({
-  text: `The admin node ${nameNodes(key)} does not report the partition leaders. Find out why:`,
+const askTheAdmins = ({ nameOf }: ClusterView, { key, code }: SilentAdmin): Action => ({
+  text: `The admin node ${nameOf(key)} does not report the partition leaders. Find out why:`,
   command: `restate-preflight explain ${code}`,
 })
 

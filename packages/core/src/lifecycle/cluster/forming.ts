@@ -36,14 +36,16 @@ export const forming: ClusterStateDefinition = {
     const pending = [...new Set([...(served.length === 0 ? arriving : newcomers), ...joinsStore])]
     if (pending.length === 0) return null
     return {
-      because: `${view.nameNodes(list(pending))} ${pending.length === 1 ? 'has' : 'have'} not fully joined yet`,
+      because: `${list(pending.map(view.nameOf))} ${pending.length === 1 ? 'has' : 'have'} not fully joined yet`,
       waitsFor: [
         ...Map.groupBy(pending, (key) =>
           joinsStore.includes(key)
             ? 'its metadata server is joining the metadata store'
             : nodes.get(key)?.because,
         ),
-      ].map(([because = 'it gives no reason', keys]) => `${view.nameNodes(list(keys))} to join (${because})`),
+      ].map(
+        ([because = 'it gives no reason', keys]) => `${list(keys.map(view.nameOf))} to join (${because})`,
+      ),
     }
   },
   nextSteps: () => [

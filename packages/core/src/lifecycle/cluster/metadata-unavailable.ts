@@ -108,7 +108,7 @@ const stepsForMoved = (view: ClusterView): readonly string[] => {
     : [
         ...moved.map(
           ({ node, oldAddress, newAddress }) =>
-            `${view.nameNodes(node)} is now at ${newAddress}. Restart it with its old address ${oldAddress}, or forward ${oldAddress} to ${newAddress}.`,
+            `${view.nameOf(node)} is now at ${newAddress}. Restart it with its old address ${oldAddress}, or forward ${oldAddress} to ${newAddress}.`,
         ),
         'This is only needed for a majority of the metadata servers. After the nodes have joined, they register their new addresses, and the old ones are no longer needed.',
         'To avoid this in the future, advertise DNS names that do not change after a restart, not IP addresses (RESTATE_ADVERTISED_ADDRESS).',

@@ -49,7 +49,7 @@ const move = (partitions: number): Cause => {
 /** A worker is draining until an operator removes it or sets it to active again, even if it has no partitions left. */
 const drain = (view: ClusterView, { id, address }: RegisteredNode): Cause => {
   const key = nodeKey(id)
-  const node = view.nameNodes(key)
+  const node = view.nameOf(key)
   return {
     because: `${node} is being drained`,
     waitsFor: `${node} to be removed or set to active again`,

@@ -33,9 +33,9 @@ export const serving: ClusterStateDefinition = {
 }
 
 /** During an upgrade, nodes may run different versions. The cluster keeps serving. */
-const unfinishedUpgrade = ({ nodesConfiguration, nameNodes }: ClusterView): readonly string[] => {
+const unfinishedUpgrade = ({ nodesConfiguration, nameOf }: ClusterView): readonly string[] => {
   const versions = nodesConfiguration === undefined ? [] : versionsInUse(nodesConfiguration)
-  return versions.length > 1 ? [`Finish the upgrade: ${nameNodes(describeVersions(versions))}.`] : []
+  return versions.length > 1 ? [`Finish the upgrade: ${describeVersions(versions, nameOf)}.`] : []
 }
 
 /** Some runs skip the epochs to read less, because there is one for each partition. */

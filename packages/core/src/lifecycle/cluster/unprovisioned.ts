@@ -19,7 +19,7 @@ export const unprovisioned: ClusterStateDefinition = {
     if (waiting.length === 0 || view.nodesConfiguration !== undefined) return null
     if (!rest.every((key) => nodes.get(key)?.state === 'booting')) return null
     return {
-      because: `${view.nameNodes(list(waiting))} ${waiting.length === 1 ? 'is' : 'are'} waiting to be provisioned, and no node belongs to a cluster`,
+      because: `${list(waiting.map(view.nameOf))} ${waiting.length === 1 ? 'is' : 'are'} waiting to be provisioned, and no node belongs to a cluster`,
       waitsFor: ['the cluster to be provisioned'],
     }
   },

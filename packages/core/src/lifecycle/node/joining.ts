@@ -19,7 +19,7 @@ export const joining: NodeStateDefinition = {
     const isReadable = [...view.reads.values()].some((read) => read.status === 'collected')
     if (!isReadable) return 'its cluster exists, but no node can read the metadata store'
     if (hadTime) return null
-    return `${view.nameNodes(joinedPeer.key)} belongs to a cluster, and this node has just started to join it`
+    return `${view.nameOf(joinedPeer.key)} belongs to a cluster, and this node has just started to join it`
   },
   nextStep: 'wait. If this takes longer than 60 s, check its log.',
 }

@@ -15,7 +15,7 @@ export const orphan: NodeStateDefinition = {
   judge: (view, node) => {
     const peer = unjoinedOf(view, node)?.joinedPeer
     if (peer == null) return null
-    return `${view.nameNodes(peer.key)} belongs to the cluster "${peer.clusterName}", but this node is waiting for another one`
+    return `${view.nameOf(peer.key)} belongs to the cluster "${peer.clusterName}", but this node is waiting for another one`
   },
   nextStep: 'do not provision it. Correct its metadata-client.addresses, then restart it.',
 }

@@ -9,5 +9,5 @@ export const whyOutdated = (view: ClusterView, node: NodeEntry): string | null =
   if (view.nodesConfiguration?.tombstones.includes(own.id)) return 'it was removed from nodes_config'
   const registered = view.nodesConfiguration?.nodes.find(({ id }) => id === own.id)
   if (registered === undefined || own.generation >= registered.currentGeneration.generation) return null
-  return `nodes_config contains a newer generation: ${view.nameNodes(formatNodeId(registered.currentGeneration))}`
+  return `nodes_config contains a newer generation: ${view.nameOf(formatNodeId(registered.currentGeneration))}`
 }

@@ -13,7 +13,7 @@ export const starting: NodeStateDefinition = {
   judge: (view, { key }) => {
     const ident = identOf(view, key)
     if (ident === undefined || ident.nodeId === null || ident.status === 'alive') return null
-    return `it has joined as ${view.nameNodes(formatNodeId(ident.nodeId))}, and its roles are starting`
+    return `it has joined as ${view.nameOf(formatNodeId(ident.nodeId))}, and its roles are starting`
   },
   nextStep: 'wait. If this takes longer than 60 s, check its log.',
 }

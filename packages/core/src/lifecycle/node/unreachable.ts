@@ -13,7 +13,7 @@ export const unreachable: NodeStateDefinition = {
     const fact = factOfNode(view, key)
     if (fact?.status === 'collected' || fact?.error.code === 'RP3001') return null
     if (outOfReach(view, key) !== undefined) return null
-    return view.nameNodes(fact?.error.message ?? 'it was not checked')
+    return fact?.error.message ?? 'it was not checked'
   },
   nextStep:
     'start the node, restart it if it hangs, or restore its network connection. If it is permanently gone, remove it from the cluster.',

@@ -25,7 +25,7 @@ export const zombie: NodeStateDefinition = {
     const ident = identOf(view, node.key)
     const accusers = nodesThatSeeItDead(view, node)
     if (ident === undefined || accusers.length === 0 || ident.ageSeconds < rejoinGraceSeconds) return null
-    return `it reports that it is alive, but ${view.nameNodes(list(accusers))} cannot reach it`
+    return `it reports that it is alive, but ${list(accusers.map(view.nameOf))} cannot reach it`
   },
   nextStep:
     'correct its advertised address or its network. If a newer process of the node is running, stop this one.',

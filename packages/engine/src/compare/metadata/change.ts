@@ -1,4 +1,4 @@
-import type { NameNodes } from '@restate-preflight/core'
+import type { NameOf } from '@restate-preflight/core'
 
 /** What a change is about, in the terms of Restate. */
 export interface ChangeSubject {
@@ -13,28 +13,27 @@ export interface MetadataChange {
   readonly subject: ChangeSubject
   /** The property, for example `storage state`, `range end` or `segment 3`. */
   readonly what: string
-  /** Null if it did not exist. */
+  /** The earlier value, as a text for people. Null if it did not exist. */
   readonly before: string | null
-  /** Null if it no longer exists. */
+  /** The later value. Null if it no longer exists. */
   readonly after: string | null
 }
 
 /** `n1 (N3): storage state read-write → data-loss`. */
-export const changeText = ({ subject, what, before, after }: MetadataChange, nameNodes: NameNodes): string =>
-  propertyText(subject, [what, before, after], nameNodes)
+export const changeText = ({ subject, what, before, after }: MetadataChange, nameOf: NameOf): string =>
+  propertyText(subject, [what, before, after], nameOf)
 
 /** A property that was added, removed or changed, as text. */
 export const propertyText = (
   { kind, id }: { readonly kind: string; readonly id: string },
   [what, before, after]: Property,
-  nameNodes: NameNodes,
+  nameOf: NameOf,
 ): string => {
-  const subject = kind === 'partition' || kind === 'log' ? `${kind} ${id}` : nameNodes(id)
+  const subject = kind === 'partition' || kind === 'log' ? `${kind} ${id}` : nameOf(id)
   const head = `${subject}: ${what}`
-  if (before === null)
-    return after === null || after === '' ? `${head} added` : `${head} added: ${nameNodes(after)}`
-  if (after === null) return before === '' ? `${head} removed` : `${head} removed: ${nameNodes(before)}`
-  return `${head} ${nameNodes(before)} → ${nameNodes(after)}`
+  if (before === null) return after === null || after === '' ? `${head} added` : `${head} added: ${after}`
+  if (after === null) return before === '' ? `${head} removed` : `${head} removed: ${before}`
+  return `${head} ${before} → ${after}`
 }
 
 /** A property as text, before and after. */

@@ -1,4 +1,4 @@
-import { nodeKey } from '@restate-preflight/core'
+import type { NameOf } from '@restate-preflight/core'
 import {
   type EpochMetadata,
   formatNodeId,
@@ -14,25 +14,27 @@ export const diffEpoch = (
   partition: string,
   before: EpochMetadata,
   after: EpochMetadata,
+  nameOf: NameOf,
 ): readonly MetadataChange[] =>
   changesOf(key, { kind: 'partition', id: partition }, [
     ['leader epoch', before.epoch, after.epoch],
-    ['leader', leader(before), leader(after)],
-    ['replica set', replicas(before.current), replicas(after.current)],
+    ['leader', leader(before, nameOf), leader(after, nameOf)],
+    ['replica set', replicas(before.current, nameOf), replicas(after.current, nameOf)],
     ['replication', replication(before.current), replication(after.current)],
     ['replica set version', String(before.current.version), String(after.current.version)],
     ['context of the replica set', context(before.current), context(after.current)],
-    ['next replica set', next(before), next(after)],
+    ['next replica set', next(before, nameOf), next(after, nameOf)],
     ['leadership policy', policy(before.leadershipPolicy), policy(after.leadershipPolicy)],
     ['placement policy', policy(before.placementPolicy), policy(after.placementPolicy)],
   ])
 
-const leader = ({ leader }: EpochMetadata): string => (leader === null ? 'none' : formatNodeId(leader.nodeId))
+const leader = ({ leader }: EpochMetadata, nameOf: NameOf): string =>
+  leader === null ? 'none' : nameOf(formatNodeId(leader.nodeId))
 
-const replicas = ({ replicaSet }: ReplicaSetConfiguration): string =>
+const replicas = ({ replicaSet }: ReplicaSetConfiguration, nameOf: NameOf): string =>
   replicaSet
     .toSorted((a, b) => a - b)
-    .map(nodeKey)
+    .map(nameOf)
     .join(', ') || 'empty'
 
 const replication = ({ replication }: ReplicaSetConfiguration): string =>
@@ -42,8 +44,8 @@ const context = ({ context }: ReplicaSetConfiguration): string | null =>
   context === undefined ? null : ordered(context)
 
 /** Set only during a reconfiguration. */
-const next = ({ next }: EpochMetadata): string | null =>
-  next === null ? null : `${replicas(next)} with replication ${replication(next)}`
+const next = ({ next }: EpochMetadata, nameOf: NameOf): string | null =>
+  next === null ? null : `${replicas(next, nameOf)} with replication ${replication(next)}`
 
 const policy = (value: Json): string | null => (value === null ? null : ordered(value))
 

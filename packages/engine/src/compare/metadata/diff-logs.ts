@@ -1,4 +1,4 @@
-import { counted, nodeKey } from '@restate-preflight/core'
+import { counted, type NameOf } from '@restate-preflight/core'
 import {
   formatNodeId,
   formatReplication,
@@ -12,20 +12,32 @@ import {
 import { changesOf, sideBySide, type ChangeSubject, type MetadataChange } from './change.ts'
 
 /** bifrost_config by log and segment. */
-export const diffLogs = (key: string, before: Logs, after: Logs): readonly MetadataChange[] => [
+export const diffLogs = (
+  key: string,
+  before: Logs,
+  after: Logs,
+  nameOf: NameOf,
+): readonly MetadataChange[] => [
   ...changesOf(key, { kind: 'cluster', id: 'cluster' }, [
     ['log provider', provider(before.defaultProvider), provider(after.defaultProvider)],
   ]),
-  ...sideBySide(before.logs, after.logs, ({ id }) => id).flatMap(([old, now]) => diffLog(key, old, now)),
+  ...sideBySide(before.logs, after.logs, ({ id }) => id).flatMap(([old, now]) =>
+    diffLog(key, old, now, nameOf),
+  ),
 ]
 
-const diffLog = (key: string, before: Log | null, after: Log | null): readonly MetadataChange[] => {
+const diffLog = (
+  key: string,
+  before: Log | null,
+  after: Log | null,
+  nameOf: NameOf,
+): readonly MetadataChange[] => {
   const subject = { kind: 'log', id: String(before?.id ?? after?.id) } as const
   if (before === null || after === null) {
-    return changesOf(key, subject, [['log', chainText(before), chainText(after)]])
+    return changesOf(key, subject, [['log', chainText(before, nameOf), chainText(after, nameOf)]])
   }
   return sideBySide(before.chain, after.chain, identity).flatMap(([old, now]) =>
-    diffSegment(key, subject, old, now),
+    diffSegment(key, subject, old, now, nameOf),
   )
 }
 
@@ -38,15 +50,16 @@ const diffSegment = (
   subject: ChangeSubject,
   before: Segment | null,
   after: Segment | null,
+  nameOf: NameOf,
 ): readonly MetadataChange[] => {
   const segment = before ?? after
   if (segment === null) return []
   const name = segment.loglet.kind === 'sealed' ? 'seal marker' : `segment ${segment.index}`
   if (before === null || after === null) {
-    return changesOf(key, subject, [[name, segmentText(before), segmentText(after)]])
+    return changesOf(key, subject, [[name, segmentText(before, nameOf), segmentText(after, nameOf)]])
   }
-  const old = logletProperties(before.loglet)
-  const now = logletProperties(after.loglet)
+  const old = logletProperties(before.loglet, nameOf)
+  const now = logletProperties(after.loglet, nameOf)
   return changesOf(key, subject, [
     [`${name} base LSN`, before.baseLsn, after.baseLsn],
     ...[...new Set([...Object.keys(old), ...Object.keys(now)])].map(
@@ -55,30 +68,33 @@ const diffSegment = (
   ])
 }
 
-const chainText = (log: Log | null): string | null => {
+const chainText = (log: Log | null, nameOf: NameOf): string | null => {
   if (log === null) return null
   const tail = log.chain.at(-1)
   const count = counted(log.chain.length, 'segment')
-  return tail === undefined ? 'no segment' : `${count}, the last ${segmentText(tail)}`
+  return tail === undefined ? 'no segment' : `${count}, the last ${segmentText(tail, nameOf)}`
 }
 
-const segmentText = (segment: Segment | null): string | null => {
+const segmentText = (segment: Segment | null, nameOf: NameOf): string | null => {
   if (segment === null) return null
-  const { kind, ...properties } = logletProperties(segment.loglet)
+  const { kind, ...properties } = logletProperties(segment.loglet, nameOf)
   const details = Object.entries(properties).map(([what, value]) => `, ${what} ${value}`)
   return `from LSN ${segment.baseLsn}, ${kind}${details.join('')}`
 }
 
-const logletProperties = (loglet: Loglet): { readonly kind: string; readonly [what: string]: string } => {
+const logletProperties = (
+  loglet: Loglet,
+  nameOf: NameOf,
+): { readonly kind: string; readonly [what: string]: string } => {
   switch (loglet.kind) {
     case 'replicated':
       return {
         kind: loglet.kind,
         nodeset: loglet.nodeset
           .toSorted((a, b) => a - b)
-          .map(nodeKey)
+          .map(nameOf)
           .join(', '),
-        sequencer: formatNodeId(loglet.sequencer),
+        sequencer: nameOf(formatNodeId(loglet.sequencer)),
         replication: formatReplication(loglet.replication),
         'loglet id': loglet.logletId,
       }

@@ -26,7 +26,7 @@ export const diffNodes = (
   ).flatMap(([old, now]) =>
     old !== null && now !== null
       ? changesOf(key, { kind: 'cluster', id: 'cluster' }, [
-          [`name ${now[0]} stands for`, nodeKey(old[1]), nodeKey(now[1])],
+          ['name lookup', `${old[0]} is ${nodeKey(old[1])}`, `${now[0]} is ${nodeKey(now[1])}`],
         ])
       : [],
   ),

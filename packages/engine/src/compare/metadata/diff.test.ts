@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { nodeNames } from '@restate-preflight/core'
 import type {
   EpochMetadata,
   Log,
@@ -93,9 +94,10 @@ const ofEpoch = (value: Partial<EpochMetadata>): MetadataObject => ({
 })
 
 const words = (key: string, before: MetadataObject, after: MetadataObject) =>
-  diffObjects(key, before, after).map(textOf)
+  diffObjects(key, before, after, withoutNames).map(textOf)
 
-const textOf = (change: MetadataChange): string => changeText(change, (text) => text)
+const withoutNames = nodeNames([])
+const textOf = (change: MetadataChange): string => changeText(change, withoutNames)
 
 describe('nodes_config', () => {
   it.each<readonly [string, NodesConfiguration, readonly string[]]>([
@@ -163,7 +165,7 @@ describe('nodes_config', () => {
     [
       'a name that refers to another node',
       { ...nodes, nameLookup: { n1: 1, n2: 3, n3: 2 } },
-      ['cluster: name n2 stands for N2 → N3', 'cluster: name n3 stands for N3 → N2'],
+      ['cluster: name lookup n2 is N2 → n2 is N3', 'cluster: name lookup n3 is N3 → n3 is N2'],
     ],
   ])('shows %s', (_, after, expected) => {
     expect(words('nodes_config', ofNodes(nodes), ofNodes(after))).toEqual(expected)
@@ -382,10 +384,10 @@ describe('a key', () => {
       ],
     ],
   ])('%s', (_, before, after, expected) => {
-    expect(diffContent('partition_table', before, after).map(textOf)).toEqual(expected)
+    expect(diffContent('partition_table', before, after, withoutNames).map(textOf)).toEqual(expected)
   })
 
   it('that was only read in one place is not a difference', () => {
-    expect(diffContents(new Map(), new Map([['partition_table', stored]]))).toEqual([])
+    expect(diffContents(new Map(), new Map([['partition_table', stored]]), withoutNames)).toEqual([])
   })
 })

@@ -1,4 +1,4 @@
-import { nodeKey } from '@restate-preflight/core'
+import { type NameOf, nodeKey } from '@restate-preflight/core'
 import { epochKey } from '@restate-preflight/core/model'
 import type { MetadataContent, MetadataNode, MetadataObject } from '@restate-preflight/core/host'
 import { changesOf, type MetadataChange } from './change.ts'
@@ -20,10 +20,14 @@ export const nodesInContents = (contents: MetadataContents): readonly MetadataNo
 }
 
 /** The differences of all keys that were read from both sources. */
-export const diffContents = (before: MetadataContents, after: MetadataContents): readonly MetadataChange[] =>
+export const diffContents = (
+  before: MetadataContents,
+  after: MetadataContents,
+  nameOf: NameOf,
+): readonly MetadataChange[] =>
   [...after].flatMap(([key, content]) => {
     const earlier = before.get(key)
-    return earlier === undefined ? [] : diffContent(key, earlier, content)
+    return earlier === undefined ? [] : diffContent(key, earlier, content, nameOf)
   })
 
 /** The differences between two states of a key, with its version first. */
@@ -31,6 +35,7 @@ export const diffContent = (
   key: string,
   before: MetadataContent | null,
   after: MetadataContent | null,
+  nameOf: NameOf,
 ): readonly MetadataChange[] => {
   const subject = { kind: 'metadata-key', id: key } as const
   if (before === null || after === null) {
@@ -43,7 +48,9 @@ export const diffContent = (
       ['codec', codecOf(before), codecOf(after)],
       ['body', damageOf(before), damageOf(after)],
     ]),
-    ...(before.object === null || after.object === null ? [] : diffObjects(key, before.object, after.object)),
+    ...(before.object === null || after.object === null
+      ? []
+      : diffObjects(key, before.object, after.object, nameOf)),
   ]
 }
 
@@ -52,14 +59,16 @@ export const diffObjects = (
   key: string,
   before: MetadataObject,
   after: MetadataObject,
+  nameOf: NameOf,
 ): readonly MetadataChange[] => {
   if (before.kind === 'nodes-configuration' && after.kind === before.kind)
     return diffNodes(key, before.value, after.value)
   if (before.kind === 'partition-table' && after.kind === before.kind)
     return diffPartitions(key, before.value, after.value)
-  if (before.kind === 'logs' && after.kind === before.kind) return diffLogs(key, before.value, after.value)
+  if (before.kind === 'logs' && after.kind === before.kind)
+    return diffLogs(key, before.value, after.value, nameOf)
   if (before.kind === 'epoch' && after.kind === before.kind)
-    return diffEpoch(key, partitionOf(key), before.value, after.value)
+    return diffEpoch(key, partitionOf(key), before.value, after.value, nameOf)
   if (before.kind === 'plain' && after.kind === before.kind) return diffPlain(key, before.value, after.value)
   return changesOf(key, { kind: 'metadata-key', id: key }, [['kind', before.kind, after.kind]])
 }

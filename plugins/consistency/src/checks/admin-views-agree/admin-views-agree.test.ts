@@ -28,7 +28,11 @@ testCheck({ describe, it }, adminViewsAgree, {
           follows: [],
           data: {
             nodes: ['N2'],
-            views: ['N1 sees N1, N2 and N3 alive', 'N2 sees N1, N2 and N3 alive', 'N3 sees N1 and N3 alive'],
+            views: [
+              'n1 (N1) sees n1 (N1), n2 (N2) and n3 (N3) alive',
+              'n2 (N2) sees n1 (N1), n2 (N2) and n3 (N3) alive',
+              'n3 (N3) sees n1 (N1) and n3 (N3) alive',
+            ],
           },
         },
       ],
@@ -46,7 +50,7 @@ testCheck({ describe, it }, adminViewsAgree, {
           data: {
             nodes: ['N1', 'N3'],
             partition: ['0', '2', '3'],
-            connections: ['N1 cannot reach N3', 'N3 cannot reach N1'],
+            connections: ['n1 (N1) cannot reach n3 (N3)', 'n3 (N3) cannot reach n1 (N1)'],
           },
         },
       ],

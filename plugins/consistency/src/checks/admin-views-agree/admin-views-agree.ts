@@ -50,7 +50,7 @@ export const adminViewsAgree = defineCheck({
     },
   },
   unchanged: ['nodes'],
-  run({ facts, target, options, lifecycle, available, report, unknown, notApplicable }) {
+  run({ facts, target, options, lifecycle, available, nameOf, report, unknown, notApplicable }) {
     const views = freshViews(available('views'), options.maxAgeMs)
     if (views.size === 0) return unknown('no admin node has a fresh view of the cluster')
     if (views.size === 1) return notApplicable('only one admin node has a fresh view')
@@ -74,7 +74,7 @@ export const adminViewsAgree = defineCheck({
           nodes: [...ends].sort(),
           partition: partition.map(String),
           connections: [
-            ...new Set(unreached.map(({ from, leader }) => `${from} cannot reach ${nodeKey(leader)}`)),
+            ...new Set(unreached.map(({ from, leader }) => `${nameOf(from)} cannot reach ${nameOf(leader)}`)),
           ],
         },
         {
@@ -86,7 +86,7 @@ export const adminViewsAgree = defineCheck({
       )
     }
     const described = [...views].map(
-      ([admin, view]) => `${admin} sees ${list(aliveIn(view).map(nodeKey)) || 'no node'} alive`,
+      ([admin, view]) => `${nameOf(admin)} sees ${list(aliveIn(view).map(nameOf)) || 'no node'} alive`,
     )
     report(
       'views-differ',

@@ -51,13 +51,13 @@ export const featuresKept = defineCheck({
       ],
     },
   },
-  run({ target, facts, available, report }) {
+  run({ target, facts, available, nameOf, report }) {
     const { register } = facts
     // Not read with `look`, because without an earlier snapshot, nothing is missing from the evidence.
     const earlier = available('earlier').get(clusterSubject)
     const older = olderThan(register, knowsFeatures)
     const features = register.features ?? []
-    const data = { version: register.version, after: features, servers: describeServers(older) }
+    const data = { version: register.version, after: features, servers: describeServers(older, nameOf) }
     const targets = [target, ...nodeTargets(older)]
     if (earlier !== undefined && !isOtherCluster(earlier, register.clusterFingerprint)) {
       const before = earlier.metadata?.features ?? []

@@ -1,4 +1,12 @@
-import { defineCheck, facts, list, logWithId, nodeKey, type FindingDetails } from '@restate-preflight/core'
+import {
+  defineCheck,
+  facts,
+  list,
+  logWithId,
+  nodeKey,
+  type FindingDetails,
+  type NameOf,
+} from '@restate-preflight/core'
 import { segmentAfter } from '@restate-preflight/core/host'
 import type { Loglet, RegisteredNode } from '@restate-preflight/core/model'
 import { undecoded } from '../../undecoded.ts'
@@ -67,7 +75,7 @@ export const logsOpen = defineCheck({
     },
   },
   unchanged: ['index'],
-  run({ target, facts, report, unknown }) {
+  run({ target, facts, nameOf, report, unknown }) {
     const log = logWithId(facts.logs, target.id)
     const chain = log?.chain ?? []
     const servers = new Set(facts.configuration.nodes.map(({ id }) => id))
@@ -83,7 +91,7 @@ export const logsOpen = defineCheck({
         report(
           'cannot-reopen',
           { log: target.id },
-          becauseOf(unlocatedServers(facts.logs, facts.configuration)),
+          becauseOf(unlocatedServers(facts.logs, facts.configuration), nameOf),
         )
       // The next append creates a segment (Restate's crates/bifrost/src/appender.rs).
       else report('not-reopened', data, { severity: 'info' })
@@ -98,12 +106,12 @@ export const logsOpen = defineCheck({
 })
 
 /** While a log server has no location, more of them do not help. */
-const becauseOf = (unlocated: readonly RegisteredNode[]): FindingDetails => {
+const becauseOf = (unlocated: readonly RegisteredNode[], nameOf: NameOf): FindingDetails => {
   if (unlocated.length === 0) return {}
   const nodes = unlocated.map(({ id }) => nodeKey(id))
   return {
     fix: {
-      text: `Logs are spread over locations, but the location of ${list(nodes)} is missing or incomplete. For the steps, see:`,
+      text: `Logs are spread over locations, but the location of ${list(nodes.map(nameOf))} is missing or incomplete. For the steps, see:`,
       command: 'restate-preflight explain consistency/log-servers-located',
     },
     follows: nodes.map((id) => ({ check: 'consistency/log-servers-located', target: { kind: 'node', id } })),

@@ -10,6 +10,7 @@ import {
   whyNotAsked,
   type FindingDetails,
   type Target,
+  type NameOf,
 } from '@restate-preflight/core'
 import { formatReplication, type RegisteredNode } from '@restate-preflight/core/model'
 import { demandedPlaces, placeOf, placesOf, type WideScope } from '../../locations.ts'
@@ -46,7 +47,7 @@ export const membersSpanLocations = defineCheck({
       ],
     },
   },
-  run({ target, lifecycle, facts, available, missing, report, unknown, notApplicable }) {
+  run({ target, lifecycle, facts, available, missing, nameOf, report, unknown, notApplicable }) {
     const { register } = facts
     if (hasExternalMetadataStore(register)) return notApplicable(externalMetadataStore)
     const { logs, table } = facts
@@ -90,7 +91,8 @@ export const membersSpanLocations = defineCheck({
             isUp(node.id) &&
             placeOf(node, scope) !== null,
         )
-        const fix = down.length > 0 ? waitFor(down) : stepsFor({ members, own, spares, scope })
+        const fix =
+          down.length > 0 ? waitFor(down.map(nameOf)) : stepsFor({ members, own, spares, scope }, nameOf)
         report('majority-in-one-place', data, { targets: [target, ...targets], ...fix })
       }
     }
@@ -112,7 +114,10 @@ interface Distribution {
 }
 
 /** Names the members to add and remove. If more than one has to be added, the general steps apply. */
-const stepsFor = ({ members, own, spares, scope }: Distribution): Pick<FindingDetails, 'fix'> => {
+const stepsFor = (
+  { members, own, spares, scope }: Distribution,
+  nameOf: NameOf,
+): Pick<FindingDetails, 'fix'> => {
   if (placesOf([...members, ...spares], scope).size < 3) {
     return {
       fix: `Start a node with the role \`metadata-server\` in a third ${scope}. With only two, the store always depends on one of them. Then check again.`,
@@ -128,11 +133,11 @@ const stepsFor = ({ members, own, spares, scope }: Distribution): Pick<FindingDe
   return {
     fix: [
       ...plan.added.map(({ id }) => ({
-        text: `Add ${nodeKey(id)}, which is in another ${scope}:`,
+        text: `Add ${nameOf(id)}, which is in another ${scope}:`,
         command: `restatectl metadata-server add-node ${nodeKey(id)}`,
       })),
       ...plan.removed.map(({ id }) => ({
-        text: `Then remove ${nodeKey(id)}:`,
+        text: `Then remove ${nameOf(id)}:`,
         command: `restatectl metadata-server remove-node ${nodeKey(id)}`,
       })),
     ],

@@ -19,7 +19,10 @@ testCheck({ describe, it }, namesLeadToNodes, {
           magnitude: 2,
           data: {
             names: ['n1', 'n2'],
-            differences: ['n1 refers to N2, but is the name of N1', 'n2 refers to N1, but is the name of N2'],
+            differences: [
+              'n1 refers to n2 (N2), but is the name of n1 (N1)',
+              'n2 refers to n1 (N1), but is the name of n2 (N2)',
+            ],
           },
         },
       ],
@@ -34,7 +37,7 @@ testCheck({ describe, it }, namesLeadToNodes, {
           data: {
             differences: [
               'gone refers to N9, but is the name of no node',
-              'n3 refers to no node, but is the name of N3',
+              'n3 refers to no node, but is the name of n3 (N3)',
             ],
           },
         },
@@ -51,7 +54,7 @@ testCheck({ describe, it }, namesLeadToNodes, {
         {
           message: 'lookup-differs',
           targets: ['cluster', 'N2', 'N3'],
-          data: { differences: ['n3 refers to N3, but is the name of N2 and N3'] },
+          data: { differences: ['n3 refers to n3 (N3), but is the name of n2 (N2) and n3 (N3)'] },
         },
       ],
     },

@@ -24,7 +24,7 @@ export const namesLeadToNodes = defineCheck({
       ],
     },
   },
-  run({ target, facts, report }) {
+  run({ target, facts, nameOf, report }) {
     const { nodes, nameLookup } = facts.register
     const owners = new Map(nodes.map(({ name, id }) => [name, id]))
     const names = [...new Set([...owners.keys(), ...Object.keys(nameLookup)])].sort(compareText)
@@ -34,8 +34,8 @@ export const namesLeadToNodes = defineCheck({
     const all = [...new Set([...wrong, ...shared])]
     if (all.length === 0) return
     const differences = all.map((name) => {
-      const held = nodes.filter((node) => node.name === name).map(({ id }) => nodeKey(id))
-      return `${name} refers to ${keyOf(nameLookup[name])}, but is the name of ${list(held) || 'no node'}`
+      const held = nodes.filter((node) => node.name === name).map(({ id }) => nameOf(id))
+      return `${name} refers to ${nameOf(keyOf(nameLookup[name]))}, but is the name of ${list(held) || 'no node'}`
     })
     const ids = nodes.filter(({ name }) => all.includes(name)).map(({ id }) => nodeKey(id))
     report(

@@ -44,7 +44,7 @@ testCheck({ describe, it }, nodesetsSpanLocations, {
           message: 'too-few-places',
           targets: ['0'],
           magnitude: 1,
-          data: { needs: '2 zones', has: '1 zone', nodeset: ['N1 in eu.a', 'N2 in eu.a'] },
+          data: { needs: '2 zones', has: '1 zone', nodeset: ['n1 (N1) in eu.a', 'n2 (N2) in eu.a'] },
         },
       ],
     },
@@ -55,7 +55,7 @@ testCheck({ describe, it }, nodesetsSpanLocations, {
         {
           message: 'too-few-places',
           targets: ['0'],
-          data: { nodeset: ['N1 in eu.a', 'N2 in eu'], has: '1 zone' },
+          data: { nodeset: ['n1 (N1) in eu.a', 'n2 (N2) in eu'], has: '1 zone' },
         },
       ],
     },

@@ -1,4 +1,4 @@
-import { counted, defineCheck, facts, logWithId, nodeKey } from '@restate-preflight/core'
+import { counted, defineCheck, facts, logWithId } from '@restate-preflight/core'
 import { formatReplication } from '@restate-preflight/core/model'
 import { demandedPlaces, placesOf } from '../../locations.ts'
 
@@ -45,7 +45,7 @@ export const nodesetsSpanLocations = defineCheck({
       ],
     },
   },
-  run({ target, facts, report, notApplicable }) {
+  run({ target, facts, nameOf, report, notApplicable }) {
     const tail = logWithId(facts.logs, target.id)?.chain.at(-1)?.loglet
     if (tail?.kind !== 'replicated') return notApplicable('its last segment has no nodeset')
     const demands = demandedPlaces(tail.replication)
@@ -59,7 +59,7 @@ export const nodesetsSpanLocations = defineCheck({
         has: counted(places.size, scope),
         replication: formatReplication(tail.replication),
         nodeset: members.map(
-          ({ id, location }) => `${nodeKey(id)} ${location === '' ? 'without a location' : `in ${location}`}`,
+          ({ id, location }) => `${nameOf(id)} ${location === '' ? 'without a location' : `in ${location}`}`,
         ),
       }
       if (places.size < needs) report('too-few-places', data, { magnitude: needs - places.size })

@@ -39,7 +39,7 @@ testCheck({ describe, it }, policiesKept, {
             kind: 'leadership',
             before: '{"affinity":{"Node":2}}',
             after: 'no policy',
-            servers: ['N2 with 1.6.2'],
+            servers: ['n2 (N2) with 1.6.2'],
             earlierAt: testTime,
           },
         },

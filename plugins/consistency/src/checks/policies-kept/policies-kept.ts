@@ -55,7 +55,7 @@ export const policiesKept = defineCheck({
     },
   },
   unchanged: ['kind'],
-  run({ target, look, facts, report, notApplicable }) {
+  run({ target, look, facts, nameOf, report, notApplicable }) {
     const given = look('earlier')
     if (given.status === 'unavailable') return notApplicable('there is no earlier snapshot')
     const { metadata, takenAt: earlierAt } = given.value
@@ -82,7 +82,7 @@ export const policiesKept = defineCheck({
         before: describePolicy(earlier),
         after: describePolicy(current),
         version: epoch.version,
-        servers: describeServers(older),
+        servers: describeServers(older, nameOf),
         earlierAt,
       }
       const targets = [target, { kind: 'metadata-key' as const, id: key }, ...nodeTargets(older)]

@@ -41,8 +41,8 @@ testCheck({ describe, it }, raftMembersAgree, {
           data: {
             version: 3,
             holders: [
-              'N1 has N1 created at 100, N2 created at 200',
-              'N2 has N1 created at 100, N2 created at 999',
+              'n1 (N1) has n1 (N1) created at 100, n2 (N2) created at 200',
+              'n2 (N2) has n1 (N1) created at 100, n2 (N2) created at 999',
             ],
           },
         },
@@ -56,7 +56,7 @@ testCheck({ describe, it }, raftMembersAgree, {
           message: 'versions-differ',
           severity: 'medium',
           targets: ['cluster'],
-          data: { holders: ['version 3 on N1', 'version 4 on N2'] },
+          data: { holders: ['version 3 on n1 (N1)', 'version 4 on n2 (N2)'] },
         },
       ],
     },

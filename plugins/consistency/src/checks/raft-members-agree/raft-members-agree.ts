@@ -6,6 +6,7 @@ import {
   hasExternalMetadataStore,
   list,
   whyNotAsked,
+  type NameOf,
 } from '@restate-preflight/core'
 import { newestConfiguration, raftConfigurations } from '../../raft-configuration.ts'
 import { causesOfDifference } from '../../split-clusters.ts'
@@ -54,7 +55,7 @@ export const raftMembersAgree = defineCheck({
       ],
     },
   },
-  run({ available, missing, look, report, unknown, notApplicable }) {
+  run({ available, missing, look, nameOf, report, unknown, notApplicable }) {
     const register = look('register')
     if (register.status === 'collected' && hasExternalMetadataStore(register.value)) {
       return notApplicable(externalMetadataStore)
@@ -68,29 +69,32 @@ export const raftMembersAgree = defineCheck({
     }
     const byVersion = Map.groupBy(configurations, ([, { version }]) => version)
     for (const [version, held] of byVersion) {
-      const byMembers = Map.groupBy(held, ([, { members }]) => describeMembers(members))
+      const byMembers = Map.groupBy(held, ([, { members }]) => describeMembers(members, nameOf))
       if (byMembers.size === 1) continue
       const holders = [...byMembers].map(
-        ([members, holding]) => `${nodesOf(holding)} ${holding.length === 1 ? 'has' : 'have'} ${members}`,
+        ([members, holding]) =>
+          `${nodesOf(holding, nameOf)} ${holding.length === 1 ? 'has' : 'have'} ${members}`,
       )
       const follows = causesOfDifference(
-        held.map(([node, { members }]) => ({ node, content: describeMembers(members) })),
+        held.map(([node, { members }]) => ({ node, content: describeMembers(members, nameOf) })),
         available('fingerprints'),
       )
       report('members-differ', { version, holders: holders.toSorted(compareText) }, { follows })
     }
     if (byVersion.size > 1) {
-      const holders = [...byVersion].map(([version, held]) => `version ${version} on ${nodesOf(held)}`)
+      const holders = [...byVersion].map(
+        ([version, held]) => `version ${version} on ${nodesOf(held, nameOf)}`,
+      )
       report('versions-differ', { holders: holders.toSorted(compareText) }, { severity: 'medium' })
     }
   },
 })
 
-const describeMembers = (members: { readonly [id: string]: string }): string =>
+const describeMembers = (members: { readonly [id: string]: string }, nameOf: NameOf): string =>
   Object.entries(members)
-    .map(([id, createdAt]) => `N${id} created at ${createdAt}`)
+    .map(([id, createdAt]) => `${nameOf(Number(id))} created at ${createdAt}`)
     .sort(compareText)
     .join(', ')
 
-const nodesOf = (held: readonly (readonly [node: string, unknown])[]): string =>
-  list(held.map(([node]) => node))
+const nodesOf = (held: readonly (readonly [node: string, unknown])[], nameOf: NameOf): string =>
+  list(held.map(([node]) => nameOf(node)))

@@ -52,7 +52,7 @@ testCheck({ describe, it }, sameVersionSameBody, {
           data: {
             key: 'partition_table',
             version: 5,
-            holders: ['N1 and N2 have content aaaa', 'the metadata store has content bbbbbbbbbbbb'],
+            holders: ['n1 (N1) and n2 (N2) have content aaaa', 'the metadata store has content bbbbbbbbbbbb'],
           },
         },
       ],

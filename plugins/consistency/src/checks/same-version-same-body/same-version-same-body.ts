@@ -46,7 +46,7 @@ export const sameVersionSameBody = defineCheck({
     },
   },
   unchanged: ['version'],
-  run({ target, look, facts, available, report, unknown, notApplicable }) {
+  run({ target, look, facts, available, nameOf, report, unknown, notApplicable }) {
     const kind = caches.find(({ key }) => key === target.id)
     if (kind === undefined)
       return notApplicable(
@@ -67,7 +67,7 @@ export const sameVersionSameBody = defineCheck({
     for (const [version, held] of differing) {
       const byDigest = Map.groupBy(held, ({ digest }) => digest)
       const holders = [...byDigest].map(([digest, holding]) => {
-        const places = holding.map(({ place }) => place)
+        const places = holding.map(({ place }) => nameOf(place))
         return `${list(places)} ${places.length === 1 ? 'has' : 'have'} content ${digest.slice(0, 12)}`
       })
       const onNodes = held

@@ -19,7 +19,7 @@ testCheck({ describe, it }, sequencersWithLeaders, {
           targets: ['cluster', '0'],
           data: {
             partitions: ['0'],
-            differences: ['N2 leads partition 0, and N1 is the sequencer of log 0'],
+            differences: ['n2 (N2) leads partition 0, and n1 (N1) is the sequencer of log 0'],
           },
         },
       ],

@@ -1,4 +1,4 @@
-import { compareText, defineCheck, facts, logWithId, nodeKey, type Target } from '@restate-preflight/core'
+import { compareText, defineCheck, facts, logWithId, type Target } from '@restate-preflight/core'
 
 export const sequencersWithLeaders = defineCheck({
   id: 'consistency/sequencers-with-leaders',
@@ -24,7 +24,7 @@ export const sequencersWithLeaders = defineCheck({
       ],
     },
   },
-  run({ target, facts, available, missing, report, unknown }) {
+  run({ target, facts, available, missing, nameOf, report, unknown }) {
     const { logs, table } = facts
     const epochs = available('epochs')
     const apart = table.partitions.flatMap(({ id, logId }) => {
@@ -34,7 +34,7 @@ export const sequencersWithLeaders = defineCheck({
       return [
         {
           id: String(id),
-          text: `${nodeKey(leader)} leads partition ${id}, and ${nodeKey(tail.sequencer.id)} is the sequencer of log ${logId}`,
+          text: `${nameOf(leader)} leads partition ${id}, and ${nameOf(tail.sequencer.id)} is the sequencer of log ${logId}`,
         },
       ]
     })

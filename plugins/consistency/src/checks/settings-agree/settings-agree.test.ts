@@ -86,7 +86,7 @@ testCheck({ describe, it }, settingsAgree, {
           data: {
             node: 'N2',
             setting: 'gossip-tick-interval',
-            difference: 'gossip-tick-interval is 200ms on N2, but 100ms on N1 and N3',
+            difference: 'gossip-tick-interval is 200ms on n2 (N2), but 100ms on n1 (N1) and n3 (N3)',
           },
         },
       ],
@@ -104,7 +104,8 @@ testCheck({ describe, it }, settingsAgree, {
           severity: 'high',
           targets: ['N3'],
           data: {
-            difference: 'worker.snapshots.destination is not set on N3, but s3:#000000000001 on N1 and N2',
+            difference:
+              'worker.snapshots.destination is not set on n3 (N3), but s3:#000000000001 on n1 (N1) and n2 (N2)',
           },
         },
       ],
@@ -117,7 +118,9 @@ testCheck({ describe, it }, settingsAgree, {
           message: 'differs',
           severity: 'high',
           targets: ['N2'],
-          data: { difference: 'experimental-enable-vqueues is true on N2, but not set on N1 and N3' },
+          data: {
+            difference: 'experimental-enable-vqueues is true on n2 (N2), but not set on n1 (N1) and n3 (N3)',
+          },
         },
       ],
     },
@@ -132,7 +135,9 @@ testCheck({ describe, it }, settingsAgree, {
           message: 'differs',
           severity: 'high',
           targets: ['N3'],
-          data: { difference: 'experimental-enable-vqueues is not set on N3, but true on N1 and N2' },
+          data: {
+            difference: 'experimental-enable-vqueues is not set on n3 (N3), but true on n1 (N1) and n2 (N2)',
+          },
         },
       ],
     },
@@ -144,7 +149,10 @@ testCheck({ describe, it }, settingsAgree, {
           message: 'differs',
           severity: 'low',
           targets: ['N3'],
-          data: { difference: 'networking.http2-keep-alive-interval is 20s on N3, but 1s on N1 and N2' },
+          data: {
+            difference:
+              'networking.http2-keep-alive-interval is 20s on n3 (N3), but 1s on n1 (N1) and n2 (N2)',
+          },
         },
       ],
     },
@@ -156,7 +164,7 @@ testCheck({ describe, it }, settingsAgree, {
           message: 'differs',
           severity: 'low',
           targets: ['N2'],
-          data: { node: 'N2', difference: 'default-replication is 2 on N2, but 1 on N1' },
+          data: { node: 'N2', difference: 'default-replication is 2 on n2 (N2), but 1 on n1 (N1)' },
         },
       ],
     },
@@ -167,12 +175,18 @@ testCheck({ describe, it }, settingsAgree, {
         {
           message: 'differs',
           targets: ['N1'],
-          data: { setting: 'cluster-name', difference: 'cluster-name is shop on N1, but test on N2 and N3' },
+          data: {
+            setting: 'cluster-name',
+            difference: 'cluster-name is shop on n1 (N1), but test on n2 (N2) and n3 (N3)',
+          },
         },
         {
           message: 'differs',
           targets: ['N1'],
-          data: { setting: 'tls.mode', difference: 'tls.mode is require on N1, but not set on N2 and N3' },
+          data: {
+            setting: 'tls.mode',
+            difference: 'tls.mode is require on n1 (N1), but not set on n2 (N2) and n3 (N3)',
+          },
         },
       ],
     },

@@ -34,7 +34,7 @@ export const settingsAgree = defineCheck({
       ],
     },
   },
-  run({ target, lifecycle, facts, available, report, unknown, notApplicable }) {
+  run({ target, lifecycle, facts, available, nameOf, report, unknown, notApplicable }) {
     const { nodes } = facts.register
     const own = nodes.find(({ id }) => nodeKey(id) === target.id)
     if (own === undefined) return notApplicable('the node is not in nodes_config')
@@ -59,7 +59,7 @@ export const settingsAgree = defineCheck({
         valueOf,
       )
       if (usual.value === value) continue
-      const difference = `${setting} is ${value} on ${target.id}, but ${usual.value} on ${list(usual.nodes)}`
+      const difference = `${setting} is ${value} on ${nameOf(target.id)}, but ${usual.value} on ${list(usual.nodes.map(nameOf))}`
       const details = isChanging ? { severity, fix: finishRestarts } : { severity }
       report('differs', { node: target.id, setting, difference }, details)
     }

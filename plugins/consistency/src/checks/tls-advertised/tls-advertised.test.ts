@@ -35,7 +35,7 @@ testCheck({ describe, it }, tlsAdvertised, {
           targets: ['N2'],
           data: {
             node: 'N2',
-            difference: 'tls.mode of N2 is prefer, but its address is http://n2:5122',
+            difference: 'tls.mode of n2 (N2) is prefer, but its address is http://n2:5122',
           },
         },
       ],

@@ -26,7 +26,7 @@ export const tlsAdvertised = defineCheck({
       ],
     },
   },
-  run({ target, lifecycle, facts, report, notApplicable }) {
+  run({ target, lifecycle, facts, nameOf, report, notApplicable }) {
     const node = target.id
     const own = facts.register.nodes.find(({ id }) => nodeKey(id) === node)
     if (own === undefined) return notApplicable('the node is not in nodes_config')
@@ -35,7 +35,7 @@ export const tlsAdvertised = defineCheck({
     if (mode === 'off' || !own.address.startsWith('http://')) return
     // Restate recommends "allow" as the first step when TLS is introduced, with plaintext until the next step.
     const severity = mode === 'allow' ? 'info' : 'medium'
-    const difference = `tls.mode of ${node} is ${mode}, but its address is ${own.address}`
+    const difference = `tls.mode of ${nameOf(node)} is ${mode}, but its address is ${own.address}`
     report('plaintext', { node, difference }, { severity })
   },
 })

@@ -36,7 +36,7 @@ testCheck({ describe, it }, versionsAgree, {
           severity: 'info',
           targets: ['cluster', 'N1', 'N3'],
           magnitude: 2,
-          data: { newest: '1.10.0', versions: 'N2 runs 1.10.0, N1 and N3 run 1.9.2' },
+          data: { newest: '1.10.0', versions: 'n2 (N2) runs 1.10.0, n1 (N1) and n3 (N3) run 1.9.2' },
         },
       ],
     },
@@ -70,7 +70,7 @@ testCheck({ describe, it }, versionsAgree, {
           data: {
             newest: '1.8.1',
             oldest: '1.6.2',
-            versions: 'N1 runs 1.8.1, N3 runs 1.7.12, N2 runs 1.6.2',
+            versions: 'n1 (N1) runs 1.8.1, n3 (N3) runs 1.7.12, n2 (N2) runs 1.6.2',
           },
         },
       ],

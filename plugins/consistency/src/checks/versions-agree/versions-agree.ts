@@ -37,12 +37,12 @@ export const versionsAgree = defineCheck({
       ],
     },
   },
-  run({ target, facts, available, report }) {
+  run({ target, facts, available, nameOf, report }) {
     const [newest, ...older] = versionsInUse(facts.register)
     const oldest = older.at(-1)
     if (newest === undefined || oldest === undefined) return
     const remaining = older.flatMap(({ nodes }) => nodes)
-    const versions = describeVersions([newest, ...older])
+    const versions = describeVersions([newest, ...older], nameOf)
     const details = { targets: [target, ...nodeTargets(remaining)], magnitude: remaining.length }
     if (minorOf(newest.version) - minorOf(oldest.version) > 1) {
       const data = { newest: newest.version, oldest: oldest.version, versions }

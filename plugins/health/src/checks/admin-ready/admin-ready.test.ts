@@ -51,7 +51,11 @@ testCheck({ describe, it }, adminReady, {
           targets: ['cluster'],
           data: {
             maxAgeMs: 10_000,
-            views: ['N1 refreshed its view 10000 ms ago', 'N2 has no view yet', 'N3 gave no view (RP3001)'],
+            views: [
+              'n1 (N1) refreshed its view 10000 ms ago',
+              'n2 (N2) has no view yet',
+              'n3 (N3) gave no view (RP3001)',
+            ],
           },
         },
       ],

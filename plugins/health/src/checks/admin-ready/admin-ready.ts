@@ -43,7 +43,7 @@ export const adminReady = defineCheck({
       ],
     },
   },
-  run({ options, facts, look, available, report, unknown }) {
+  run({ options, facts, look, available, nameOf, report, unknown }) {
     const admins = facts.configuration.nodes
       .filter(({ roles }) => roles.includes('admin'))
       .map(({ id }) => nodeKey(id))
@@ -56,7 +56,7 @@ export const adminReady = defineCheck({
       .flatMap((fact) => (fact.status === 'unavailable' && !isSilence(fact.error) ? [fact.error] : []))
     if (notLooked !== undefined) return unknown(notLooked)
     if (ready.length === 0) return report('no-admin', { admins }, { follows: whyNone(admins, idents) })
-    const described = ready.map((node) => `${node} ${describeView(look('views', node))}`)
+    const described = ready.map((node) => `${nameOf(node)} ${describeView(look('views', node))}`)
     report('no-fresh-view', { admins: ready, maxAgeMs: options.maxAgeMs, views: described })
   },
 })

@@ -51,7 +51,8 @@ export const advertisedAddressReachable = defineCheck({
     },
   },
   run(context) {
-    const { options, nodes, facts, look, available, missing, report, unknown, notApplicable } = context
+    const { options, nodes, facts, look, available, missing, nameOf, report, unknown, notApplicable } =
+      context
     const node = context.target.id
     const registration = registrationOf(facts.configuration, node, context)
     const advertised = look('advertised')
@@ -65,7 +66,7 @@ export const advertisedAddressReachable = defineCheck({
     if (!isSilence(advertised.error)) return unknown(advertised.error)
     // If the node is down, the problem is not its address.
     const ident = answerOf(look('ident'), node, context)
-    if (ident.nodeId === null) return notApplicable(`${node} has not joined: see health/node-alive`)
+    if (ident.nodeId === null) return notApplicable(`${nameOf(node)} has not joined: see health/node-alive`)
     if (nodes.filter(({ registered }) => registered).length === 1) {
       return notApplicable('there is no other node that would have to reach it')
     }

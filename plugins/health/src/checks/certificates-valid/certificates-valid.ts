@@ -61,21 +61,21 @@ export const certificatesValid = defineCheck({
       ],
     },
   },
-  run({ target, nodes, now, options, look, report, unknown, notApplicable }) {
+  run({ target, nodes, now, options, look, nameOf, report, unknown, notApplicable }) {
     const node = target.id
     const address = nodes.find(({ key }) => key === node)?.address ?? ''
-    if (address.startsWith('http:')) return notApplicable(`${node} does not use TLS`)
+    if (address.startsWith('http:')) return notApplicable(`${nameOf(node)} does not use TLS`)
     const advertised = look('advertised')
     if (advertised.status === 'unavailable') {
       const { error } = advertised
       if (error.code === 'RP2204') return report('not-valid', { node, error: error.message })
       if (error.code === 'RP2203') return report('other-host', { node, error: error.message })
       return isSilence(error)
-        ? notApplicable(`${node} does not answer: see health/node-alive`)
+        ? notApplicable(`${nameOf(node)} does not answer: see health/node-alive`)
         : unknown(error)
     }
     const { certificate } = advertised.value
-    if (certificate === undefined) return notApplicable(`${node} does not use TLS`)
+    if (certificate === undefined) return notApplicable(`${nameOf(node)} does not use TLS`)
     const { validTo } = certificate
     const remainingMs = Date.parse(validTo) - Date.parse(now)
     const isBelow = (days: number, share: number) =>

@@ -34,7 +34,7 @@ testCheck({ describe, it }, databaseMemoryFits, {
           message: 'too-large',
           severity: 'high',
           targets: ['N2'],
-          data: { node: 'N2', budgets: 'N2 may use 2.1 GB for databases, and 537 MB in total' },
+          data: { node: 'N2', budgets: 'n2 (N2) may use 2.1 GB for databases, and 537 MB in total' },
         },
       ],
     },

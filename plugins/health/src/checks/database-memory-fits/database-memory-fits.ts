@@ -35,17 +35,17 @@ export const databaseMemoryFits = defineCheck({
     },
   },
   run(context) {
-    const { target, options, look, facts, report, unknown, notApplicable } = context
+    const { target, options, look, facts, nameOf, report, unknown, notApplicable } = context
     const node = target.id
     answerOf(look('ident'), node, context)
     const { settings } = facts
     const limit = parseByteSize(settings['process-total-memory-size'] ?? '') ?? options.limitBytes
     if (limit === 0) return notApplicable('the memory limit of the node is unknown')
     const budget = parseByteSize(settings['rocksdb-total-memory-size'] ?? '')
-    if (budget === null) return unknown(`${node} does not report \`rocksdb-total-memory-size\``)
+    if (budget === null) return unknown(`${nameOf(node)} does not report \`rocksdb-total-memory-size\``)
     const share = budget / limit
     if (share <= riskyShare) return
-    const budgets = `${node} may use ${bytesText(budget)} for databases, and ${bytesText(limit)} in total`
+    const budgets = `${nameOf(node)} may use ${bytesText(budget)} for databases, and ${bytesText(limit)} in total`
     report('too-large', { node, budgets }, { severity: share > 1 ? 'high' : 'medium' })
   },
 })

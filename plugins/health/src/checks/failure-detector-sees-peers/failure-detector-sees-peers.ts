@@ -38,7 +38,7 @@ export const failureDetectorSeesPeers = defineCheck({
     },
   },
   run(context) {
-    const { lifecycle, look, facts, report, unknown, notApplicable } = context
+    const { lifecycle, look, facts, nameOf, report, unknown, notApplicable } = context
     const node = context.target.id
     const { nodes } = facts.configuration
     registrationOf(facts.configuration, node, context)
@@ -53,7 +53,7 @@ export const failureDetectorSeesPeers = defineCheck({
     }
     const alive = failureDetector?.nodes['alive']
     if (failureDetector === null || alive === undefined)
-      return unknown(`${node} does not export the state of its failure detector`)
+      return unknown(`${nameOf(node)} does not export the state of its failure detector`)
     if (alive >= registered) return
     const states = Object.entries(failureDetector.nodes)
       .filter(([, count]) => count > 0)

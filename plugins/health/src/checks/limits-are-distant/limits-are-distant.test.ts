@@ -39,7 +39,11 @@ testCheck({ describe, it }, limitsAreDistant, {
       name: 'a memory pool that is soon full',
       snapshot: recordedCluster({ limits: { 'memory-pool-usage': [reached('N2', 9)] } }),
       findings: [
-        { message: 'memory', targets: ['N2'], data: { when: 'N2 in 9 days (80% probability: 8 to 11)' } },
+        {
+          message: 'memory',
+          targets: ['N2'],
+          data: { when: 'n2 (N2) in 9 days (80% probability: 8 to 11)' },
+        },
       ],
     },
     {
@@ -48,7 +52,7 @@ testCheck({ describe, it }, limitsAreDistant, {
       findings: [
         {
           ...{ message: 'disk', targets: ['N2'] },
-          data: { when: 'N2 in 9 days (80% probability: 8 to 11)', logs: ['12', '3'] },
+          data: { when: 'n2 (N2) in 9 days (80% probability: 8 to 11)', logs: ['12', '3'] },
         },
       ],
     },

@@ -51,7 +51,7 @@ export const limitsAreDistant = defineCheck({
     },
   },
   run(context) {
-    const { now, options, look, report } = context
+    const { now, options, look, nameOf, report } = context
     const { limits, growingLogs: logs } = recordedIn(look('history'), context)
     const daysUntil = (time: string) => Math.max(0, Math.floor((Date.parse(time) - Date.parse(now)) / dayMs))
     const soon = (metric: string) =>
@@ -69,8 +69,8 @@ export const limitsAreDistant = defineCheck({
     for (const { when } of soon('metadata-size')) report('metadata', { when })
     const about = (node: string) => ({ targets: [{ kind: 'node', id: node }] }) as const
     for (const { node, when } of soon('memory-pool-usage'))
-      if (node !== null) report('memory', { node, when: `${node} ${when}` }, about(node))
+      if (node !== null) report('memory', { node, when: `${nameOf(node)} ${when}` }, about(node))
     for (const { node, when } of soon('disk-usage'))
-      if (node !== null) report('disk', { node, when: `${node} ${when}`, logs }, about(node))
+      if (node !== null) report('disk', { node, when: `${nameOf(node)} ${when}`, logs }, about(node))
   },
 })

@@ -40,7 +40,7 @@ testCheck({ describe, it }, logSealable, {
           message: 'no-seal-majority',
           targets: ['0'],
           magnitude: 1,
-          data: { log: 0, has: '2 nodes', needs: '3 nodes', missing: ['N3 does not answer'] },
+          data: { log: 0, has: '2 nodes', needs: '3 nodes', missing: ['n3 (N3) does not answer'] },
         },
       ],
     },
@@ -51,7 +51,7 @@ testCheck({ describe, it }, logSealable, {
         {
           message: 'no-seal-majority',
           targets: ['0'],
-          data: { missing: ['N2 does not answer', 'N3 is not ready as a log server (stopping)'] },
+          data: { missing: ['n2 (N2) does not answer', 'n3 (N3) is not ready as a log server (stopping)'] },
         },
       ],
     },
@@ -62,7 +62,7 @@ testCheck({ describe, it }, logSealable, {
         {
           message: 'no-seal-majority',
           targets: ['0'],
-          data: { missing: ['N2 does not answer', 'N3 has given up its log storage'] },
+          data: { missing: ['n2 (N2) does not answer', 'n3 (N3) has given up its log storage'] },
         },
       ],
     },

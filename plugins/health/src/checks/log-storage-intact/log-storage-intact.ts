@@ -31,10 +31,10 @@ export const logStorageIntact = defineCheck({
     },
   },
   run(context) {
-    const { facts, report, notApplicable } = context
+    const { facts, nameOf, report, notApplicable } = context
     const node = context.target.id
     const { id, roles, storageState } = registrationOf(facts.configuration, node, context)
-    if (!roles.includes('log-server')) return notApplicable(`${node} does not run a log server`)
+    if (!roles.includes('log-server')) return notApplicable(`${nameOf(node)} does not run a log server`)
     if (storageState !== 'data-loss') return
     const logs = logsOn(facts.logs, id)
     report('data-loss', { node, logs: logs.map(String) }, { magnitude: Math.max(logs.length, 1) })

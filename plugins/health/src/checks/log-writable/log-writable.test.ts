@@ -58,7 +58,7 @@ testCheck({ describe, it }, logWritable, {
           message: 'no-write-quorum',
           targets: ['0'],
           magnitude: 1,
-          data: { log: 0, has: '1 node', needs: '2 nodes', missing: ['N2 does not answer'] },
+          data: { log: 0, has: '1 node', needs: '2 nodes', missing: ['n2 (N2) does not answer'] },
           follows: ['health/node-alive N2'],
         },
       ],
@@ -66,7 +66,7 @@ testCheck({ describe, it }, logWritable, {
     {
       name: 'a hung member',
       snapshot: tight().down('N1', 'RP3001'),
-      findings: [{ message: 'no-write-quorum', targets: ['0'], data: { missing: ['N1 hangs'] } }],
+      findings: [{ message: 'no-write-quorum', targets: ['0'], data: { missing: ['n1 (N1) hangs'] } }],
     },
     {
       name: 'a member whose log server is not ready',
@@ -75,7 +75,7 @@ testCheck({ describe, it }, logWritable, {
         {
           message: 'no-write-quorum',
           targets: ['0'],
-          data: { missing: ['N2 is not ready as a log server (failsafe)'] },
+          data: { missing: ['n2 (N2) is not ready as a log server (failsafe)'] },
           follows: ['health/roles-ready N2'],
         },
       ],
@@ -87,7 +87,7 @@ testCheck({ describe, it }, logWritable, {
         {
           message: 'no-write-quorum',
           targets: ['0'],
-          data: { missing: ['N2 has lost its log data'] },
+          data: { missing: ['n2 (N2) has lost its log data'] },
           follows: ['health/log-storage-intact N2'],
         },
       ],
@@ -99,7 +99,7 @@ testCheck({ describe, it }, logWritable, {
         {
           message: 'no-write-quorum',
           targets: ['0'],
-          data: { missing: ['N2 is considered dead by the other nodes'] },
+          data: { missing: ['n2 (N2) is considered dead by the other nodes'] },
         },
       ],
     },
@@ -137,7 +137,9 @@ testCheck({ describe, it }, logWritable, {
       snapshot: withTail(clusterBuilder({ partitions: 1 }), 0, replicatedOver([1, 2, 3], { node: 3 }))
         .down('N2')
         .down('N3', 'RP6001'),
-      findings: [{ message: 'no-write-quorum', targets: ['0'], data: { missing: ['N2 does not answer'] } }],
+      findings: [
+        { message: 'no-write-quorum', targets: ['0'], data: { missing: ['n2 (N2) does not answer'] } },
+      ],
     },
   ],
   unknown: [

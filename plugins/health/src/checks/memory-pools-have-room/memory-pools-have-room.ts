@@ -31,11 +31,11 @@ export const memoryPoolsHaveRoom = defineCheck({
     },
   },
   run(context) {
-    const { options, look, facts, report, unknown } = context
+    const { options, look, facts, nameOf, report, unknown } = context
     const node = context.target.id
     answerOf(look('ident'), node, context)
     const { memoryPools } = facts.metrics
-    if (memoryPools === null) return unknown(`${node} does not export its memory pools`)
+    if (memoryPools === null) return unknown(`${nameOf(node)} does not export its memory pools`)
     const full = memoryPools.flatMap(({ name, usedBytes, capacityBytes }) => {
       const percent = capacityBytes === null ? 0 : Math.floor((100 * usedBytes) / capacityBytes)
       return percent < options.usedPercent ? [] : [`${name} ${percent}%`]

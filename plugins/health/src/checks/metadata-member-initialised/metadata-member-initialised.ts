@@ -30,14 +30,14 @@ export const metadataMemberInitialised = defineCheck({
     },
   },
   run(context) {
-    const { facts, look, report, notApplicable } = context
+    const { facts, look, nameOf, report, notApplicable } = context
     const node = context.target.id
     const { address, roles } = registrationOf(facts.configuration, node, context)
     const hasRole = (own: readonly string[]) => own.includes('metadata-server')
     if (!hasRole(roles) || !hasRole(answerOf(look('ident'), node, context).roles))
-      return notApplicable(`${node} does not run a metadata server`)
+      return notApplicable(`${nameOf(node)} does not run a metadata server`)
     const { status, configuration } = facts.server
-    if (status !== 'member') return notApplicable(`${node} is not a member of the metadata store`)
+    if (status !== 'member') return notApplicable(`${nameOf(node)} is not a member of the metadata store`)
     if ((configuration?.version ?? 0) > 0) return
     const follows = [addressIsWrong(node)]
     report('never-heard-leader', { node, address: plainAddress(address) }, { follows })

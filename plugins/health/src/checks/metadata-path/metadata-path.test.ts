@@ -8,7 +8,7 @@ import { metadataPath } from './metadata-path.ts'
 const peerError: ErrorRecord = {
   code: 'RP4011',
   target: 'N3',
-  message: 'N3 cannot reach its peer',
+  message: 'the node cannot reach its peer',
   layers: [],
   peer: 'http://127.0.0.1:5001',
   actions: [{ text: 'Check the node that is named.' }],
@@ -28,7 +28,7 @@ testCheck({ describe, it }, metadataPath, {
           message: 'no-read-through-node',
           targets: ['N3'],
           severity: 'medium',
-          data: { peer: 'http://127.0.0.1:5001', error: 'N3 cannot reach its peer (RP4011)' },
+          data: { peer: 'http://127.0.0.1:5001', error: 'the node cannot reach its peer (RP4011)' },
         },
       ],
     },

@@ -58,7 +58,8 @@ testCheck({ describe, it }, metadataQuorum, {
           data: {
             nodes: ['N1', 'N2', 'N3'],
             moves: [1, 2, 3].map(
-              (id) => `N${id} was at http://127.0.0.1:500${id} and is now at http://10.0.0.${id}:5122`,
+              (id) =>
+                `n${id} (N${id}) was at http://127.0.0.1:500${id} and is now at http://10.0.0.${id}:5122`,
             ),
           },
           follows: [],

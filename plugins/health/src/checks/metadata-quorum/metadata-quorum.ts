@@ -51,7 +51,7 @@ export const metadataQuorum = defineCheck({
       ],
     },
   },
-  run({ nodes, look, available, report, unknown, notApplicable }) {
+  run({ nodes, look, available, nameOf, report, unknown, notApplicable }) {
     const configuration = look('configuration')
     const registered = configuration.status === 'collected' ? configuration.value : undefined
     if (registered !== undefined && hasExternalMetadataStore(registered))
@@ -72,7 +72,8 @@ export const metadataQuorum = defineCheck({
     const moved = registered === undefined ? [] : movedNodes(registered, available('idents'), nodes)
     if (moved.length > 0) {
       const moves = moved.map(
-        ({ node, oldAddress, newAddress }) => `${node} was at ${oldAddress} and is now at ${newAddress}`,
+        ({ node, oldAddress, newAddress }) =>
+          `${nameOf(node)} was at ${oldAddress} and is now at ${newAddress}`,
       )
       const data = { ...size, nodes: moved.map(({ node }) => node), moves }
       return report('moved', data, { magnitude: moved.length })

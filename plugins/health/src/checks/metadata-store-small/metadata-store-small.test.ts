@@ -25,7 +25,7 @@ testCheck({ describe, it }, metadataStoreSmall, {
         {
           message: 'large',
           targets: ['N2'],
-          data: { sizes: 'N2 uses 4.3 GB for metadata' },
+          data: { sizes: 'n2 (N2) uses 4.3 GB for metadata' },
         },
       ],
     },

@@ -43,13 +43,13 @@ export const metadataStoreSmall = defineCheck({
     },
   },
   run(context) {
-    const { target, options, look, facts, report, notApplicable } = context
+    const { target, options, look, facts, nameOf, report, notApplicable } = context
     const node = target.id
     answerOf(look('ident'), node, context)
     const database = facts.metrics.databases?.find(({ name }) => name === 'replicated-metadata-server')
     const bytes = database?.fileBytes ?? null
     if (bytes === null) return notApplicable('the node does not export the size of a metadata store')
     if (bytes <= options.maxBytes) return
-    report('large', { node, sizes: `${node} uses ${bytesText(bytes)} for metadata` })
+    report('large', { node, sizes: `${nameOf(node)} uses ${bytesText(bytes)} for metadata` })
   },
 })

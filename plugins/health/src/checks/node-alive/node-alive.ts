@@ -1,4 +1,4 @@
-import { defineCheck, facts, type FindingDetails, isSilence } from '@restate-preflight/core'
+import { defineCheck, facts, type FindingDetails, isSilence, type NameOf } from '@restate-preflight/core'
 import { addressIsWrong, metadataHasNoQuorum, processIsOutdated, storageIsLost } from '../../causes.ts'
 import { registrationOf } from '../../registration.ts'
 import { errorName } from '../../silence.ts'
@@ -98,7 +98,7 @@ export const nodeAlive = defineCheck({
     },
   },
   run(context) {
-    const { lifecycle, nodes, facts, look, available, report, unknown } = context
+    const { lifecycle, nodes, facts, look, available, nameOf, report, unknown } = context
     const node = context.target.id
     const { storageState, workerState, currentGeneration } = registrationOf(
       facts.configuration,
@@ -118,7 +118,10 @@ export const nodeAlive = defineCheck({
       const follows = storageState === 'data-loss' && state === 'unreachable' ? [storageIsLost(node)] : []
       const data = { node, address, error: errorName(error) }
       if (state === 'hung') return report('hung', data, { follows })
-      return report('no-answer', data, { follows, ...(workerState === 'draining' && stepToRemove(node)) })
+      return report('no-answer', data, {
+        follows,
+        ...(workerState === 'draining' && stepToRemove(node, nameOf)),
+      })
     }
     const { nodeId, ageSeconds } = ident.value
     if (state === 'zombie') {
@@ -140,9 +143,9 @@ export const nodeAlive = defineCheck({
 })
 
 /** A node stops for good once it is drained. */
-const stepToRemove = (node: string): Pick<FindingDetails, 'fix'> => ({
+const stepToRemove = (node: string, nameOf: NameOf): Pick<FindingDetails, 'fix'> => ({
   fix: {
-    text: `${node} is being removed. To get the next step:`,
+    text: `${nameOf(node)} is being removed. To get the next step:`,
     command: `restate-preflight can-i remove ${node}`,
   },
 })

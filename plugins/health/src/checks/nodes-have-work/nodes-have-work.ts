@@ -54,7 +54,7 @@ export const nodesHaveWork = defineCheck({
     },
   },
   run(context) {
-    const { target, facts, options, look, report, notApplicable } = context
+    const { target, facts, options, look, nameOf, report, notApplicable } = context
     const node = target.id
     const { ageSeconds } = answerOf(look('ident'), node, context)
     if (ageSeconds < 60 * options.minMinutes) return notApplicable('the node has just started')
@@ -68,7 +68,7 @@ export const nodesHaveWork = defineCheck({
       return tail?.kind === 'replicated' ? tail.nodeset : []
     })
     if (storageState === 'read-write' && isIdle(id, nodesets, servers.length)) {
-      const share = shareText(node, 'log', id, nodesets, servers.length)
+      const share = shareText(nameOf(node), 'log', id, nodesets, servers.length)
       const fairShare = Math.round(nodesets.length / servers.length)
       report('few-logs', { node, share, range: rangeOf(logs.map((log) => log.id).slice(0, fairShare)) })
     }
@@ -80,7 +80,7 @@ export const nodesHaveWork = defineCheck({
       (epoch) => (epoch?.next ?? epoch?.current)?.replicaSet ?? [],
     )
     if (isIdle(id, replicas, workers.length)) {
-      const share = shareText(node, 'partition', id, replicas, workers.length)
+      const share = shareText(nameOf(node), 'partition', id, replicas, workers.length)
       report('few-partitions', { node, share, range: rangeOf([...epochs.keys()].map(Number)) })
     }
   },

@@ -20,12 +20,12 @@ testCheck({ describe, it }, nodesStayUp, {
     {
       name: 'a node that keeps restarting',
       snapshot: withNode(5, 9),
-      findings: [{ message: 'restarts', targets: ['N2'], magnitude: 5, data: { counts: '5 on N2' } }],
+      findings: [{ message: 'restarts', targets: ['N2'], magnitude: 5, data: { counts: '5 on n2 (N2)' } }],
     },
     {
       name: 'a node that keeps becoming unreachable',
       snapshot: withNode(0, 5),
-      findings: [{ message: 'outages', targets: ['N2'], magnitude: 5, data: { counts: '5 on N2' } }],
+      findings: [{ message: 'outages', targets: ['N2'], magnitude: 5, data: { counts: '5 on n2 (N2)' } }],
     },
   ],
   skipped: [

@@ -50,13 +50,13 @@ export const nodesStayUp = defineCheck({
     },
   },
   run(context) {
-    const { target, options, look, report } = context
+    const { target, options, look, nameOf, report } = context
     const node = target.id
     const { restarts = 0, outages = 0 } = recordedIn(look('history'), context).nodes[node] ?? {}
     // A node that restarts is unreachable in the meantime.
     if (restarts > options.maxRestarts)
-      report('restarts', { node, counts: `${restarts} on ${node}` }, { magnitude: restarts })
+      report('restarts', { node, counts: `${restarts} on ${nameOf(node)}` }, { magnitude: restarts })
     else if (outages > options.maxOutages)
-      report('outages', { node, counts: `${outages} on ${node}` }, { magnitude: outages })
+      report('outages', { node, counts: `${outages} on ${nameOf(node)}` }, { magnitude: outages })
   },
 })

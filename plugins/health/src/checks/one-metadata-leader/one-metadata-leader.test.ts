@@ -40,7 +40,7 @@ testCheck({ describe, it }, oneMetadataLeader, {
           message: 'no-leader',
           targets: ['cluster'],
           data: {
-            views: ['N2 follows no leader in term 2', 'N3 follows no leader in term 0'],
+            views: ['n2 (N2) follows no leader in term 2', 'n3 (N3) follows no leader in term 0'],
             silent: ['N1'],
           },
         },
@@ -64,7 +64,13 @@ testCheck({ describe, it }, oneMetadataLeader, {
           message: 'views-differ',
           targets: ['cluster'],
           severity: 'medium',
-          data: { views: ['N1 follows N1 in term 2', 'N2 follows N1 in term 2', 'N3 follows N2 in term 1'] },
+          data: {
+            views: [
+              'n1 (N1) follows n1 (N1) in term 2',
+              'n2 (N2) follows n1 (N1) in term 2',
+              'n3 (N3) follows n2 (N2) in term 1',
+            ],
+          },
         },
       ],
     },

@@ -4,10 +4,10 @@ import {
   facts,
   hasExternalMetadataStore,
   majority,
-  nodeKey,
   whyNotAsked,
   type Lifecycle,
   isSilence,
+  type NameOf,
 } from '@restate-preflight/core'
 import type { MetadataServerView } from '@restate-preflight/core/model'
 import { doNotProvision, memberKeys } from '../../metadata-members.ts'
@@ -63,7 +63,7 @@ export const oneMetadataLeader = defineCheck({
       ],
     },
   },
-  run({ lifecycle, look, available, missing, report, unknown, notApplicable }) {
+  run({ lifecycle, look, available, missing, nameOf, report, unknown, notApplicable }) {
     const configuration = look('configuration')
     const registered = configuration.status === 'collected' ? configuration.value : undefined
     if (registered !== undefined && hasExternalMetadataStore(registered))
@@ -75,7 +75,7 @@ export const oneMetadataLeader = defineCheck({
     )
     if (views.length === 0)
       return unknown(whyNotAsked(missing('servers'), 'no member of the metadata store could be read'))
-    const data = { views: describe(views) }
+    const data = { views: describe(views, nameOf) }
     if (views.every(([, { leader }]) => leader === null)) {
       const unread = [...missing('servers')].filter(([key]) => members.includes(key))
       const notAsked = unread.find(([, error]) => !isSilence(error))
@@ -122,8 +122,8 @@ const inNewestTerm = (views: Views): Views => {
   return views.filter(([, view]) => termOf(view) === newest)
 }
 
-const describe = (views: Views): readonly string[] =>
+const describe = (views: Views, nameOf: NameOf): readonly string[] =>
   views.map(
     ([member, view]) =>
-      `${member} follows ${view.leader === null ? 'no leader' : nodeKey(view.leader)} in term ${termOf(view)}`,
+      `${nameOf(member)} follows ${view.leader === null ? 'no leader' : nameOf(view.leader)} in term ${termOf(view)}`,
   )

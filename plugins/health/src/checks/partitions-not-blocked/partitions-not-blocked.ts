@@ -24,7 +24,7 @@ export const partitionsNotBlocked = defineCheck({
     },
   },
   run(context) {
-    const { look, read, facts, report, unknown, notApplicable } = context
+    const { look, read, facts, nameOf, report, unknown, notApplicable } = context
     const node = context.target.id
     const { roles } = answerOf(look('ident'), node, context)
     if (!roles.includes('worker')) return notApplicable('the node does not have the worker role')
@@ -36,7 +36,7 @@ export const partitionsNotBlocked = defineCheck({
     }
     const blocked = facts.metrics.blockedPartitions.filter(isPlaced)
     if (blocked.length === 0 && facts.metrics.failureDetector === null)
-      return unknown(`${node} does not export metrics of Restate (\`disable-prometheus = true\`)`)
+      return unknown(`${nameOf(node)} does not export metrics of Restate (\`disable-prometheus = true\`)`)
     for (const [reason, own] of Map.groupBy(blocked, (each) => each.reason)) {
       const partitions = own.map(({ partition }) => String(partition))
       const fix = fixes.get(reason) ?? searchLog

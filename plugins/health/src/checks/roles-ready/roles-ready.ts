@@ -45,13 +45,13 @@ export const rolesReady = defineCheck({
     },
   },
   run(context) {
-    const { facts, look, available, report, notApplicable } = context
+    const { facts, look, available, nameOf, report, notApplicable } = context
     const node = context.target.id
     const { nodes } = facts.configuration
     const { roles } = registrationOf(facts.configuration, node, context)
     const ident = answerOf(look('ident'), node, context)
-    if (ident.nodeId === null) return notApplicable(`${node} has not joined: see health/node-alive`)
-    if (ident.status === 'shutting-down') return notApplicable(`${node} is shutting down`)
+    if (ident.nodeId === null) return notApplicable(`${nameOf(node)} has not joined: see health/node-alive`)
+    if (ident.status === 'shutting-down') return notApplicable(`${nameOf(node)} is shutting down`)
     for (const role of roles) {
       const status = statusOf(role, ident)
       if (isReady(status)) continue

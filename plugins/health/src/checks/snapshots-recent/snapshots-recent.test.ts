@@ -90,7 +90,7 @@ testCheck({ describe, it }, snapshotsRecent, {
         {
           message: 'overdue',
           targets: ['N1'],
-          data: { lag: 'N1 takes a snapshot every 1h, but has taken none for 5 hours' },
+          data: { lag: 'n1 (N1) takes a snapshot every 1h, but has taken none for 5 hours' },
         },
       ],
     },
@@ -104,7 +104,7 @@ testCheck({ describe, it }, snapshotsRecent, {
         {
           message: 'overdue',
           targets: ['N1'],
-          data: { lag: 'N1 takes a snapshot every 1d, but has taken none for 4 days' },
+          data: { lag: 'n1 (N1) takes a snapshot every 1d, but has taken none for 4 days' },
         },
       ],
     },
@@ -122,7 +122,7 @@ testCheck({ describe, it }, snapshotsRecent, {
         {
           message: 'overdue',
           targets: ['N1'],
-          data: { lag: 'N1 takes a snapshot every 1h, but has taken none for 5 hours' },
+          data: { lag: 'n1 (N1) takes a snapshot every 1h, but has taken none for 5 hours' },
         },
       ],
     },
@@ -133,7 +133,7 @@ testCheck({ describe, it }, snapshotsRecent, {
         {
           message: 'overdue',
           targets: ['N1'],
-          data: { lag: 'N1 takes a snapshot every 1000 records, but has taken none for 4000 records' },
+          data: { lag: 'n1 (N1) takes a snapshot every 1000 records, but has taken none for 4000 records' },
         },
       ],
     },

@@ -40,7 +40,7 @@ export const snapshotsRecent = defineCheck({
     },
   },
   run(context) {
-    const { target, facts, look, report, unknown, notApplicable } = context
+    const { target, facts, look, nameOf, report, unknown, notApplicable } = context
     const node = target.id
     const { roles } = answerOf(look('ident'), node, context)
     if (!roles.includes('worker')) return notApplicable('the node does not have the worker role')
@@ -49,7 +49,7 @@ export const snapshotsRecent = defineCheck({
     const schedule = scheduleOf(settings)
     if (schedule === null)
       return notApplicable('it takes no snapshots on its own: see health/snapshots-taken')
-    if (schedule === undefined) return unknown(`the snapshot interval of ${node} cannot be read`)
+    if (schedule === undefined) return unknown(`the snapshot interval of ${nameOf(node)} cannot be read`)
     const { partitions } = partitionsOf(context)
     // health/snapshots-taken reports a leader that cannot read its latest snapshot.
     const known = partitions.filter(({ archivedLsn }) => archivedLsn !== null)
@@ -58,7 +58,7 @@ export const snapshotsRecent = defineCheck({
     const dueRecords = records === null ? (idleRecords ?? 0) + 1 : (tolerated.intervals + retained) * records
     const due = led.filter((replica) => recordsBehind(replica) >= dueRecords)
     if (due.length === 0) return
-    const overdue = (lag: string): void => report('overdue', { node, lag: `${node} ${lag}` })
+    const overdue = (lag: string): void => report('overdue', { node, lag: `${nameOf(node)} ${lag}` })
     const ageSeconds = facts.metrics.snapshotAgeSeconds ?? null
     if (interval === null) {
       // Busy partitions get many records until their next snapshot is ready.

@@ -38,12 +38,12 @@ export const storageNotStalled = defineCheck({
     },
   },
   run(context) {
-    const { look, facts, report, unknown, notApplicable } = context
+    const { look, facts, nameOf, report, unknown, notApplicable } = context
     const node = context.target.id
     const { roles } = answerOf(look('ident'), node, context)
     if (!roles.some((role) => rolesThatStore.has(role))) return notApplicable('the node does not store data')
     const known = (facts.metrics.databases ?? []).filter(({ isWriteStopped }) => isWriteStopped !== null)
-    if (known.length === 0) return unknown(`${node} does not export whether its storage takes writes`)
+    if (known.length === 0) return unknown(`${nameOf(node)} does not export whether its storage takes writes`)
     const stopped = known.filter(({ isWriteStopped }) => isWriteStopped === true)
     if (stopped.length > 0) report('writes-stopped', { node, databases: stopped.map(({ name }) => name) })
     const failed = known.filter(({ backgroundErrors }) => (backgroundErrors ?? 0) > 0)

@@ -105,7 +105,7 @@ testCheck({ describe, it }, survivesNodeLoss, {
           message: 'connection',
           severity: 'medium',
           targets: ['N2'],
-          data: { node: 'N2', connections: ['N1 cannot reach N3', 'N3 cannot reach N1'] },
+          data: { node: 'N2', connections: ['n1 (N1) cannot reach n3 (N3)', 'n3 (N3) cannot reach n1 (N1)'] },
           follows: ['consistency/admin-views-agree cluster'],
         },
       ],

@@ -100,7 +100,7 @@ export const survivesNodeLoss = defineCheck({
       ],
     },
   },
-  run({ facts, look, available, lifecycle, report, unknown }) {
+  run({ facts, look, available, lifecycle, nameOf, report, unknown }) {
     const { configuration, table, logs } = facts
     const [only, ...others] = configuration.nodes
     if (only !== undefined && others.length === 0)
@@ -119,6 +119,7 @@ export const survivesNodeLoss = defineCheck({
       views: available('views'),
       servers: available('servers'),
       identOf: (node) => look('idents', node),
+      nameOf,
       lifecycle,
     }
     // Others report what is broken. What may work is unknown, not broken.
@@ -133,7 +134,7 @@ export const survivesNodeLoss = defineCheck({
       if (answer === 'yes' && !workWithout(components, new Set([id]), broken))
         report(
           'connection',
-          { node, connections: broken.map(([from, to]) => `${nodeKey(from)} cannot reach ${nodeKey(to)}`) },
+          { node, connections: broken.map(([from, to]) => `${nameOf(from)} cannot reach ${nameOf(to)}`) },
           { severity: 'medium', targets: [{ kind: 'node', id: node }], follows: [adminViewsDiffer] },
         )
       if (answer !== 'no') continue
@@ -157,7 +158,7 @@ export const survivesNodeLoss = defineCheck({
         )
     }
     const [first] = unread
-    if (first !== undefined) unknown(`it depends on ${first}, whose state is not clear`)
+    if (first !== undefined) unknown(`it depends on ${nameOf(first)}, whose state is not clear`)
   },
 })
 
@@ -204,7 +205,12 @@ const stepsForPartitions = (parts: ClusterParts): Pick<FindingDetails, 'fix'> =>
   ]
   if (readOnly.length === 0) return { fix: steps }
   const command = `restatectl nodes set-storage-state --node ${readOnly.join(',')} --storage-state read-write`
-  return { fix: [{ text: `Let ${list(readOnly)} store new log segments again:`, command }, ...steps] }
+  return {
+    fix: [
+      { text: `Let ${list(readOnly.map(parts.nameOf))} store new log segments again:`, command },
+      ...steps,
+    ],
+  }
 }
 
 /** The metadata store, the logs and the partitions. */

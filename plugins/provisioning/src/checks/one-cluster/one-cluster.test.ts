@@ -24,7 +24,7 @@ testCheck({ describe, it }, oneCluster, {
           magnitude: 1,
           data: {
             count: 2,
-            holders: `99: N2 (${addressOf(2)}); 12345678901234567891: N1 (${addressOf(1)}), N2 (${addressOf(2)})`,
+            holders: `99: n2 (N2) at ${addressOf(2)}; 12345678901234567891: n1 (N1) at ${addressOf(1)}, n2 (N2) at ${addressOf(2)}`,
           },
         },
       ],

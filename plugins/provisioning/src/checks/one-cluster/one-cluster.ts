@@ -1,4 +1,4 @@
-import { compareText, defineCheck, facts, type NodeEntry } from '@restate-preflight/core'
+import { compareText, defineCheck, facts, type NodeEntry, type NameOf } from '@restate-preflight/core'
 
 export const oneCluster = defineCheck({
   id: 'provisioning/one-cluster',
@@ -40,7 +40,7 @@ export const oneCluster = defineCheck({
       ],
     },
   },
-  run({ lifecycle, nodes, available, report, unknown, notApplicable }) {
+  run({ lifecycle, nodes, available, nameOf, report, unknown, notApplicable }) {
     const held = [
       ...available('cached'),
       ...[...available('stored')].map(
@@ -57,7 +57,7 @@ export const oneCluster = defineCheck({
       return unknown('no node that answers has a cluster fingerprint')
     }
     const holders = [...clusters].map(([fingerprint, own]) => {
-      const labels = new Set(own.map(([node]) => labelOf(node, nodes)))
+      const labels = new Set(own.map(([node]) => labelOf(node, nodes, nameOf)))
       return `${fingerprint}: ${[...labels].join(', ')}`
     })
     const data = { count: clusters.size, holders: holders.sort(compareText).join('; ') }
@@ -70,7 +70,7 @@ export const oneCluster = defineCheck({
 })
 
 /** Nodes of two clusters may have the same ID, so the address is added. */
-const labelOf = (key: string, nodes: readonly NodeEntry[]): string => {
+const labelOf = (key: string, nodes: readonly NodeEntry[], nameOf: NameOf): string => {
   const node = nodes.find((entry) => entry.key === key)
-  return node === undefined || node.address === key ? key : `${key} (${node.address})`
+  return node === undefined || node.address === key ? key : `${nameOf(key)} at ${node.address}`
 }
