@@ -20,7 +20,7 @@ describe('explain', () => {
   it('prints the page of a check', async () => {
     const explained = await explain('health/metadata-quorum')
     expect(explained).toMatchObject({ exitCode: 0, stderr: '' })
-    expect(explained.stdout).toMatch(/^# health\/metadata-quorum\n/)
+    expect(explained.stdout).toMatch(/^# health\/metadata-quorum\n[^#]*\| severity /)
   })
 
   it('prints the page of a check whose plugin is not in the configuration', async () => {

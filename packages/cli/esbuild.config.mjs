@@ -92,7 +92,7 @@ await cp(
   },
 )
 
-// What `explain` prints.
+// The hand-written text of the pages. `explain` adds the headers.
 await cp('../../docs/reference/errors', 'dist/errors', { recursive: true })
 for (const plugin of ['provisioning', 'health', 'consistency', 'services'])
   await cp(`../../plugins/${plugin}/src/checks`, 'dist/checks', {

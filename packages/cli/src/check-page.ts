@@ -1,13 +1,16 @@
 import { nearestWord } from '@restate-preflight/config'
 import { PreflightError, type Plugin } from '@restate-preflight/core'
-import { pluginOf } from '@restate-preflight/core/host'
+import { composeCheckPage, pluginOf } from '@restate-preflight/core/host'
 
 /** The documentation of a check, ready to print; null if no plugin has this check. */
 export const checkPage = async (plugins: readonly Plugin[], id: string): Promise<string | null> => {
-  if (!checkIds(plugins).includes(id)) return null
+  const check = plugins.flatMap(({ checks }) => checks).find((each) => each.id === id)
+  if (check === undefined) return null
   const plugin = plugins.find(({ namespace }) => namespace === pluginOf(id))
-  const page = await plugin?.page?.(id)
-  return page === undefined ? `There is no documentation for ${id}.\n` : readablePage(page)
+  const text = await plugin?.page?.(id)
+  return text === undefined
+    ? `There is no documentation for ${id}.\n`
+    : readablePage(composeCheckPage(check, text))
 }
 
 /** The ids of all checks. */
@@ -24,5 +27,5 @@ export const nearestHint = (word: string, known: readonly string[]): string => {
   return nearest === null ? '' : ` Did you mean "${nearest}"?`
 }
 
-/** Removes the comments that only the page generator needs. */
+/** Removes comments, which a terminal would show. */
 export const readablePage = (page: string): string => `${page.replaceAll(/^<!--.*-->\n+/gm, '').trim()}\n`

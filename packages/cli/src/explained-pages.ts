@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import {
+  composeErrorPage,
   errorCatalogue,
   isErrorCode,
   statePage,
@@ -19,4 +20,6 @@ export const explainedWords: readonly string[] = [
 
 /** The page of an error code or state as Markdown. */
 export const explainedPage = async (word: string): Promise<string> =>
-  isErrorCode(word) ? readFile(new URL(`${word}.md`, folder), 'utf8') : statePage(word)
+  isErrorCode(word)
+    ? composeErrorPage(word, await readFile(new URL(`${word}.md`, folder), 'utf8'))
+    : statePage(word)

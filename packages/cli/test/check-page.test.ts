@@ -1,20 +1,35 @@
 import { defineCheck, definePlugin, facts } from '@restate-preflight/core'
 import { describe, expect, it } from 'vitest'
+import { builtinPlugins, optionalPlugins } from '../src/builtin-plugins.ts'
 import { checkPage, nearestHint, noSuchCheck } from '../src/check-page.ts'
 
 const check = (id: string) =>
   defineCheck({ id, should: 'it holds', facts: { ident: facts.ident }, run: () => {} })
 const plugins = [
   definePlugin('one', [check('one/told'), check('one/untold')], {
-    page: async (id) => (id === 'one/told' ? `<!-- generated: header -->\n\n# ${id}\n` : undefined),
+    page: async (id) => (id === 'one/told' ? `# ${id}\n\n<!-- A note. -->\n\nText.\n` : undefined),
   }),
   definePlugin('two', [check('two/silent')]),
 ]
 
 describe('the page of a check', () => {
-  it('is printed without the markers of its generator', async () => {
-    expect(await checkPage(plugins, 'one/told')).toBe('# one/told\n')
+  it('is printed with a header and without comments', async () => {
+    expect(await checkPage(plugins, 'one/told')).toMatch(
+      /^# one\/told\n\nIt holds\.\n\n(?:\|.*\n)+\nOptions: none\.\n\nText\.\n$/,
+    )
   })
+
+  it.each(Object.entries({ ...builtinPlugins, ...optionalPlugins }))(
+    'has a header and a text for each check of %s',
+    async (_name, load) => {
+      const plugin = await load()
+      for (const { id, severity } of plugin.checks) {
+        expect(await checkPage([plugin], id)).toMatch(
+          new RegExp(`^# ${id}\n[^#]*\\| severity +\\| ${severity} [^]*\n## What it checks\n`),
+        )
+      }
+    },
+  )
 
   it('may be missing', async () => {
     expect(await checkPage(plugins, 'one/untold')).toBe('There is no documentation for one/untold.\n')

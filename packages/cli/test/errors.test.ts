@@ -1,6 +1,7 @@
 import { CLIError } from '@oclif/core/errors'
 import { parse } from '@oclif/core/parser'
 import { PreflightError } from '@restate-preflight/core'
+import { errorCatalogue } from '@restate-preflight/core/host'
 import { describe, expect, it } from 'vitest'
 import { commands } from '../src/commands.ts'
 import { describeError } from '../src/errors.ts'
@@ -138,5 +139,10 @@ describe('an unknown flag', () => {
 describe('explain', () => {
   it.each(explainedWords)('has a page for %s', async (word) => {
     expect(await explainedPage(word)).toContain(`# ${word}`)
+  })
+
+  it('starts the page of each code with its title and meaning', async () => {
+    for (const [code, { title, meaning }] of Object.entries(errorCatalogue))
+      expect(await explainedPage(code)).toContain(`# ${code} ${title}\n\n${meaning}\n`)
   })
 })
