@@ -1,4 +1,7 @@
-/** `npm run docs:dev`: runs the site while you write. Changed pages are reloaded. New pages and doc comments require a restart. */
+/**
+ * `npm run docs:dev`: runs the site while you write. Changed pages are reloaded. New pages, doc comments and changes to the headers of
+ * checks and error codes require a restart.
+ */
 import { relative } from 'node:path'
 import { createServer } from 'vitepress'
 import { root } from './places.ts'

@@ -2,6 +2,7 @@ import { cpSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from
 import { dirname, extname, join } from 'node:path'
 import { apiPages } from './api.ts'
 import { hrefsOf, localLink } from './links.ts'
+import { pageText } from './page-text.ts'
 import { isFolder, linkedFile, pageOfFile, root, sections, sourcesOfPages, staged } from './places.ts'
 
 /** The title of a page and other data for navigation. */
@@ -22,7 +23,7 @@ export interface Page {
 export const stagePages = async (): Promise<readonly Page[]> => {
   rmSync(staged, { recursive: true, force: true })
   const sources = sourcesOfPages()
-  const texts = new Map([...sources].map(([path, file]) => [path, readFileSync(join(root, file), 'utf8')]))
+  const texts = new Map([...sources].map(([path, file]) => [path, pageText(path, file)]))
   const api = await apiPages()
   const described = new Set(api.map(({ source }) => source))
   const files = linkedFiles(sources, texts).filter((file) => !described.has(file))
@@ -48,9 +49,9 @@ export const stagePages = async (): Promise<readonly Page[]> => {
   return inOrder
 }
 
-/** Copies a single source file to the folder. */
+/** Writes the page of a single source file to the folder. */
 export const stagePage = (path: string, file: string): void => {
-  const text = readFileSync(join(root, file), 'utf8')
+  const text = pageText(path, file)
   write(path, path === 'index.md' ? landingPage(text) : withoutComments(text))
 }
 

@@ -20,6 +20,17 @@ interface Violation {
   readonly nodes: readonly { readonly html: string }[]
 }
 
+describe('the built site', () => {
+  it.each([
+    ['/reference/checks/health/node-alive.html', '<td>severity</td>'],
+    ['/reference/errors/RP1104.html', '<title>RP1104 invalid plugin'],
+  ])('has a generated header in %s', async (path, text) => {
+    await using site = await serveSite()
+    const response = await fetch(`${site.origin}${path}`)
+    expect(await response.text()).toContain(text)
+  })
+})
+
 // Skipped only if there is no Chromium, which the title shows, and never with CI=true.
 describe.skipIf(browser.skip !== undefined)(
   `the documentation in a browser${browser.skip === undefined ? '' : ` (skipped: ${browser.skip})`}`,
