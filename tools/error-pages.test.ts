@@ -1,10 +1,9 @@
-import { errorCatalogue, lifecycleMeanings } from '@restate-preflight/core/host'
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { stepsOf, wantedErrorPages } from './error-pages.ts'
+import { errorPageProblems } from './error-pages.ts'
 
 const reference = fileURLToPath(new URL('../docs/reference', import.meta.url))
 const checks = new Set(
@@ -18,7 +17,7 @@ const change = (name: string, edit: (page: string) => string) => {
   const path = join(folder, 'errors', name)
   writeFileSync(path, edit(readFileSync(path, 'utf8')))
 }
-const wanted = () => wantedErrorPages(join(folder, 'errors'), checks)
+const found = () => errorPageProblems(join(folder, 'errors'), checks)
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'error-pages-'))
@@ -27,35 +26,18 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }))
 
 describe('the pages of error codes', () => {
-  it('exist for every code and no other, complete and up to date', () => {
-    const { files, pages, problems } = wanted()
-    expect(problems).toEqual([])
-    expect([...pages.keys()].sort()).toEqual(Object.keys(errorCatalogue).sort())
-    expect([...files].filter(([path, text]) => readFileSync(path, 'utf8') !== text)).toEqual([])
-  })
-
-  it('contain the texts of the catalogue and of the table of states', () => {
-    const { pages } = wanted()
-    for (const [code, { title, meaning, fix }] of Object.entries(errorCatalogue)) {
-      const page = pages.get(code) ?? ''
-      for (const text of [`# ${code} ${title}\n`, meaning, stepsOf(fix)]) expect(page).toContain(text)
-    }
-    for (const [code, rows] of Object.entries(lifecycleMeanings)) {
-      const page = pages.get(code) ?? ''
-      for (const { meaning, fix } of rows) expect(page).toContain(`${meaning} ${stepsOf(fix)}`)
-    }
+  it('exist for every code and no other, and are complete', () => {
+    expect(found()).toEqual([])
   })
 
   it('are reported if they are missing or unknown', () => {
     rmSync(join(folder, 'errors/RP2101.md'))
     writeFileSync(join(folder, 'errors/RP0000.md'), 'odd')
-    expect(wanted().problems).toEqual([
-      'RP2101 has no page RP2101.md',
-      'RP0000.md does not belong to an error code',
-    ])
+    expect(found()).toEqual(['RP2101 has no page RP2101.md', 'RP0000.md does not belong to an error code'])
   })
 
   it.each([
+    ['the title is another code', '# RP2104', '# RP2101', ['the first line must be "# RP2104"']],
     [
       'a heading is missing',
       '## What to do',
@@ -76,7 +58,7 @@ describe('the pages of error codes', () => {
     ],
   ] as const)('are refused if %s', (_title, what, by, problems) => {
     change('RP2104.md', (page) => page.replace(what, by))
-    expect(wanted().problems).toEqual(problems.map((problem) => `RP2104.md: ${problem}`))
+    expect(found()).toEqual(problems.map((problem) => `RP2104.md: ${problem}`))
   })
 
   it('keep the order of headings', () => {
@@ -86,7 +68,7 @@ describe('the pages of error codes', () => {
         .replace('What to do', 'How it appears')
         .replace('## -', '## What to do'),
     )
-    expect(wanted().problems).toEqual([
+    expect(found()).toEqual([
       'RP2104.md: the headings must be in this order: How it appears, What to do, Related checks',
     ])
   })

@@ -1,17 +1,11 @@
 import type { Check, Plugin } from '@restate-preflight/core'
+import { confirmationOf, markdownTable } from '@restate-preflight/core/host'
 import { serverVersions } from '@restate-preflight/local-cluster'
-import {
-  checkName,
-  checksById,
-  confirmationOf,
-  markdownTable,
-  staleFiles,
-  wantedPages,
-} from '@restate-preflight/testkit'
+import { checkName, checksById, contentOf, pageProblems } from '@restate-preflight/testkit'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { wantedErrorPages } from './error-pages.ts'
+import { errorIndex, errorPageProblems } from './error-pages.ts'
 import { lifecyclePage } from './lifecycle-page.ts'
 import { referencePages } from './reference/reference.ts'
 import { pagesWithScreens } from './screens.ts'
@@ -19,16 +13,15 @@ import { pagesWithScreens } from './screens.ts'
 /**
  * Generates the parts of the documentation that are derived from code:
  *
- *   node --conditions=@restate-preflight/source tools/pages.ts [--check] [PLUGIN…]
+ *   node --conditions=@restate-preflight/source tools/pages.ts [--check]
  *
- * - checks: the headers of their pages, and `docs/reference/checks.md`
- * - errors: the headers of `docs/reference/errors/*.md`, and their index
- * - states, and everything in `reference/`: the other pages of `docs/reference`
- * - the screens in README and guides (`screens.ts`), and the tested versions in the README
+ * - the generated pages of `docs/reference`: the lists of checks, errors and states, and everything in `reference/`. They are not in git
+ *   and are always written.
+ * - the screens in README and guides (`screens.ts`), and the tested versions in the README. These files are in git. With `--check`, they
+ *   are not changed, and the command fails if they are out of date.
  *
- * Pages of `docs/reference` that are generated completely are not in git and are always written. All others also contain text that is
- * written by hand. With `--check`, they are not changed, and the command fails with a list of outdated and missing pages. PLUGIN is a
- * folder in plugins/; default: all.
+ * It also reports missing and incomplete pages of checks and error codes. It never changes them: they contain only hand-written text, and
+ * `explain` and the site add their headers with `composeCheckPage` and `composeErrorPage`.
  */
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 
@@ -38,38 +31,34 @@ interface LoadedPlugin {
 }
 
 const main = async (words: readonly string[]): Promise<number> => {
-  const names = words.filter((word) => word !== '--check')
+  const unknown = words.filter((word) => word !== '--check')
+  if (unknown.length > 0)
+    return complain([`Unknown argument: ${unknown.join(' ')}. The only option is --check.`])
   const all = await loadPlugins()
-  const unknown = names.filter((name) => !all.some(({ folder }) => folder === name))
-  if (unknown.length > 0) return complain(unknown.map((name) => `there is no plugin plugins/${name}`))
-  const chosen = all.filter(({ folder }) => names.length === 0 || names.includes(folder))
-  const wanted = chosen.map(({ folder, plugin }) => wantedPages(plugin, join(root, 'plugins', folder, 'src')))
-  const errors = wantedErrorPages(
-    join(root, 'docs', 'reference', 'errors'),
-    new Set(all.flatMap(({ plugin }) => plugin.checks.map(({ id }) => id))),
-  )
+  const problems = [
+    ...all.flatMap(({ folder, plugin }) => pageProblems(plugin, join(root, 'plugins', folder, 'src'))),
+    ...errorPageProblems(
+      join(root, 'docs', 'reference', 'errors'),
+      new Set(all.flatMap(({ plugin }) => plugin.checks.map(({ id }) => id))),
+    ),
+  ]
   const generated = await referencePages(
     root,
     all.map(({ plugin }) => plugin),
     pageFrom(all),
   )
-  const problems = [...wanted, errors].flatMap((part) => part.problems)
   const screens = pagesWithScreens(root)
   const folder = join(root, 'docs', 'reference')
   write(
     new Map([
       reference(all),
       [join(folder, 'lifecycle.md'), lifecyclePage()],
-      ...errors.index,
+      [join(folder, 'errors.md'), errorIndex()],
       ...[...generated].map(([name, text]) => [join(folder, name), text] as const),
     ]),
   )
-  const files = new Map([
-    ...screens,
-    ...[...wanted, errors].flatMap((part) => [...part.files]),
-    readme(screens),
-  ])
-  const stale = staleFiles(files)
+  const files = new Map([...screens, readme(screens)])
+  const stale = [...files].flatMap(([path, text]) => (contentOf(path) === text ? [] : [path]))
   if (words.includes('--check')) {
     return complain([
       ...problems,

@@ -88,6 +88,11 @@ describe('files', () => {
     expect(dead).toEqual([])
   })
 
+  it('contain no generated headers, because these are added when a page is shown', () => {
+    const pages = tracked.filter((file) => file.endsWith('.md'))
+    expect(linesThat(pages, (line) => line.startsWith('<!-- generated: header -->'))).toEqual([])
+  })
+
   it('have an issue for every open task', () => {
     const marker = new RegExp(
       `\\b(?:${['TO' + 'DO', 'FIX' + 'ME', 'XX' + 'X', 'HA' + 'CK'].join('|')})\\b(?!\\(#\\d+\\))`,

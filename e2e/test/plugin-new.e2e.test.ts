@@ -83,7 +83,7 @@ describe('plugin new', () => {
   it('writes a package with all files of the example', async () => {
     const printed = await done(workshop, binary(), 'plugin', 'new', '@acme/preflight-storage')
     expect(printed)
-      .toBe(`Created 14 files in preflight-storage, with the example check storage/enough-workers. Next steps:
+      .toBe(`Created 13 files in preflight-storage, with the example check storage/enough-workers. Next steps:
 
   cd preflight-storage
   npm install
@@ -116,11 +116,12 @@ describe('plugin new', () => {
     expect(tests).toMatch(/Tests +\d+ passed/)
   })
 
-  it('writes pages that are up to date', async () => {
-    const page = join(plugin, 'src/checks/enough-workers.md')
-    const before = await readFile(page, 'utf8')
-    await done(plugin, 'npm', 'run', 'pages')
-    expect(await readFile(page, 'utf8')).toBe(before)
+  it('writes a page to which explain adds the header', async () => {
+    const page = await readFile(join(plugin, 'src/checks/enough-workers.md'), 'utf8')
+    expect(page).toMatch(/^# storage\/enough-workers\n\n## What it checks\n/)
+    expect(await done(plugin, 'npx', 'restate-preflight', 'explain', 'storage/enough-workers')).toMatch(
+      /^# storage\/enough-workers\n\nEnough workers are registered\.\n[^#]*`minimum`[^#]*## What it checks\n/,
+    )
   })
 
   it('writes a check that runs as described in the README', async () => {

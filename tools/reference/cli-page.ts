@@ -1,4 +1,4 @@
-import { markdownTable } from '@restate-preflight/testkit'
+import { markdownTable } from '@restate-preflight/core/host'
 import { code, escaped, listed, referencePage } from './page.ts'
 
 /** The properties of a flag in oclif that the page uses. */

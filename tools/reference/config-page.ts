@@ -11,12 +11,12 @@ import {
   costOf,
   foundationFacts,
   lifecycleFacts,
+  markdownTable,
   neededFacts,
   type ProfileConfig,
   typicalSize,
 } from '@restate-preflight/core/host'
 import { planChecks } from '@restate-preflight/engine'
-import { markdownTable } from '@restate-preflight/testkit'
 import { interfacesOf, type Interfaces, type Property, type Shape } from './interfaces.ts'
 import { code, listed, referencePage } from './page.ts'
 

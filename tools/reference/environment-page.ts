@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { resolveSettings, type LoadedConfig } from '@restate-preflight/config'
-import { markdownTable } from '@restate-preflight/testkit'
+import { markdownTable } from '@restate-preflight/core/host'
 import type { CommandFlags } from './cli-page.ts'
 import { code, escaped, listed, referencePage } from './page.ts'
 

@@ -1,5 +1,5 @@
 import { exitCodes } from '@restate-preflight/engine'
-import { markdownTable } from '@restate-preflight/testkit'
+import { markdownTable } from '@restate-preflight/core/host'
 import { code, referencePage } from './page.ts'
 
 /** The meaning of each code, and what to do. The compiler requires an entry for each. */

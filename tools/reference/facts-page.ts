@@ -1,6 +1,5 @@
 import { facts, type Check, type FactDefinition } from '@restate-preflight/core'
-import { bytesText, requestsOf, typicalSize } from '@restate-preflight/core/host'
-import { markdownTable } from '@restate-preflight/testkit'
+import { bytesText, markdownTable, requestsOf, typicalSize } from '@restate-preflight/core/host'
 import { code, referencePage } from './page.ts'
 
 type Definition = FactDefinition<unknown>

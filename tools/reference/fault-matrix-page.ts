@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Check } from '@restate-preflight/core'
-import { markdownTable } from '@restate-preflight/testkit'
+import { markdownTable } from '@restate-preflight/core/host'
 import { code, referencePage } from './page.ts'
 import { untestedAdvice } from './untested-advice.ts'
 

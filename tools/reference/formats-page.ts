@@ -1,5 +1,5 @@
 import { formats } from '@restate-preflight/reporters/formats'
-import { markdownTable } from '@restate-preflight/testkit'
+import { markdownTable } from '@restate-preflight/core/host'
 import { code, referencePage } from './page.ts'
 
 /** `docs/reference/formats.md`: the formats of `check -o`. */

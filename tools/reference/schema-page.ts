@@ -1,4 +1,4 @@
-import { markdownTable } from '@restate-preflight/testkit'
+import { markdownTable } from '@restate-preflight/core/host'
 import { anchorOf, code, referencePage } from './page.ts'
 
 /** The part of JSON Schema that the published schemas use. */

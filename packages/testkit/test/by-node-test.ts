@@ -1,6 +1,6 @@
 /** Run by `node --test`, from node-runner.test.ts: the kit without vitest. One case is wrong, and must fail. */
 import { defineCheck, definePlugin, facts } from '@restate-preflight/core'
-import { checkTester, clusterBuilder, freshPage, pluginTester } from '../src/node.ts'
+import { checkTester, clusterBuilder, pluginTester } from '../src/node.ts'
 
 const led = defineCheck({
   id: 'sample/metadata-led',
@@ -13,12 +13,12 @@ const led = defineCheck({
   },
 })
 
-const page = freshPage(
-  led,
-  ['What it checks', 'Why it matters', 'What to do']
-    .map((title) => `## ${title}\n\n${title === 'What to do' ? '### leaderless\n\nLook.' : 'See there.'}`)
-    .join('\n\n'),
-)
+const page = [
+  '# sample/metadata-led',
+  '## What it checks\n\nSee there.',
+  '## Why it matters\n\nSee there.',
+  '## What to do\n\n### leaderless\n\nLook.',
+].join('\n\n')
 
 checkTester(led, {
   passes: [{ name: 'a cluster with a leader', snapshot: clusterBuilder() }],

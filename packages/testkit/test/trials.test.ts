@@ -1,6 +1,6 @@
 import { defineCheck, defineFact, definePlugin, facts, type Check } from '@restate-preflight/core'
 import { describe, expect, it } from 'vitest'
-import { clusterBuilder, faultCatalogue, faults, freshPage, stability, testPlugin } from '../src/index.ts'
+import { clusterBuilder, faultCatalogue, faults, stability, testPlugin } from '../src/index.ts'
 import { failuresOf } from './trial-runner.ts'
 
 const sound = defineCheck({
@@ -268,6 +268,7 @@ describe('stability', () => {
 
 describe('a plugin', () => {
   const prose = [
+    '# sample/alive',
     '## What it checks\n\nWhether nodes live.',
     '## Why it matters\n\nThe dead serve nobody.',
     '## What to do\n\n### dead\n\nStart it.',
@@ -278,7 +279,7 @@ describe('a plugin', () => {
     failuresOf((runner) => testPlugin(runner, pluginOf(check, page), { snapshots: [] }))
 
   it('passes with a sound check and its page', async () => {
-    expect(await failures(sound, freshPage(sound, prose))).toEqual([])
+    expect(await failures(sound, prose)).toEqual([])
   })
 
   it('fails with one test for each problem', async () => {
@@ -294,10 +295,10 @@ describe('a plugin', () => {
     expect(failed[2]?.text).toContain('sample/alive has no page')
   })
 
-  it('fails if the header of a page is out of date', async () => {
-    const page = freshPage({ ...sound, severity: 'low' }, prose)
+  it('fails if a page has the title of another check', async () => {
+    const page = prose.replace('sample/alive', 'sample/awake')
     expect((await failures(sound, page)).map(({ text }) => text).join()).toContain(
-      'sample/alive: the generated header is out of date. Regenerate it.',
+      'sample/alive: the first line must be "# sample/alive"',
     )
   })
 })

@@ -3,7 +3,7 @@ import { definePlugin } from 'restate-preflight'
 import { enoughWorkers } from './checks/enough-workers.ts'
 
 /** The documentation of a check: `restate-preflight explain acme/enough-workers` prints it. */
-export const pageFile = (checkId: string): URL =>
+const pageFile = (checkId: string): URL =>
   new URL(`../src/checks/${checkId.replace('acme/', '')}.md`, import.meta.url)
 
 export default definePlugin('acme', [enoughWorkers], {
