@@ -47,7 +47,7 @@ export const textRedaction = (tokens: Tokens, known: KnownNames): TextRedaction 
     return (text: string) => text.replace(pattern, replaced)
   }
   return {
-    theirs: replacing([url, unix, quoted, ...names, ipv4, ipv6, hostName, path]),
+    theirs: replacing([url, unix, ...names, quoted, ipv4, ipv6, hostName, path]),
     ours: replacing([url, unix, ...names, ipv4, ipv6]),
   }
 }

@@ -1,4 +1,4 @@
-import { errorRecord, type Fact, type FactDefinition, type Snapshot } from '@restate-preflight/core'
+import { errorRecord, type Fact, type FactDefinition, nodeName, type Snapshot } from '@restate-preflight/core'
 import {
   errorCatalogue,
   hostFacts,
@@ -159,6 +159,9 @@ const knownNames = (recording: Recording, tokens: Tokens): ReadonlyMap<string, s
     // N3 would be the ID of another node.
     if (text !== '' && !/^N?\d+$/.test(text)) names.set(text, token)
   }
+  // Next to its ID, a name is recognised even if it looks like a number or an ID.
+  for (const { key: id, name } of [recording, ...(recording.rereads ?? [])].flatMap(({ nodes }) => nodes))
+    if (name !== null) note(nodeName({ id, name }), nodeName({ id, name: tokens.nodeName(name) }))
   const { capture: _, ...rest } = recording
   walk(rest, '', '', {
     replace: (text, field, parent) => {

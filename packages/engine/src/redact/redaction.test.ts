@@ -52,6 +52,25 @@ it('uses the same tokens for the same names in previous facts', () => {
   expect(JSON.stringify(redacted)).not.toContain('shop')
 })
 
+it.each(['4711', 'N77', '"x" secret'])('removes the node name %s from errors', (name) => {
+  const recording = clusterBuilder({ names: ['n1', 'n2', name] }).build()
+  const error = errorRecord('RP6005', { target: 'N3', message: `${name} (N3) was skipped` })
+  const skipped = {
+    status: 'unavailable',
+    error,
+    askedAt: recording.takenAt,
+    gaveUpAt: recording.takenAt,
+  } as const
+  const redacted = redactRecording(
+    { ...recording, facts: { ...recording.facts, [facts.ident.id]: { N3: skipped } } },
+    'token',
+    naming,
+  )
+  expect(factOf(redacted, facts.ident, 'N3')).toMatchObject({
+    error: { message: `${redacted.nodes[2]?.name} (N3) was skipped` },
+  })
+})
+
 describe('the redaction of a plugin fact', () => {
   const queue = defineFact('acme.queue', async (): Promise<Json> => null, { plain: ['mode'] })
   const readAt = '2026-11-23T10:00:00.000Z'
