@@ -111,4 +111,4 @@ const discoveryPlan = {
 }
 
 const unknownSilence = (key: string): ErrorRecord =>
-  errorRecord('RP6004', { target: key, message: `${key} was skipped because it did not answer before` })
+  errorRecord('RP6004', { target: key, message: 'the node was skipped because it did not answer before' })

@@ -2,6 +2,7 @@ import {
   errorRecord,
   facts,
   nodeName,
+  nodeNames,
   type AdvertisedContact,
   type ErrorRecord,
   type Fact,
@@ -20,7 +21,7 @@ type Put = (fact: FactDefinition<unknown>, subject: string, value: Fact<unknown>
 /** The facts that a node reports about itself, and which node answers on its advertised address. */
 export const putNodeFacts = (
   collected: Collected,
-  membership: Pick<Membership, 'ofOthers'>,
+  membership: Pick<Membership, 'members' | 'ofOthers'>,
   member: Member,
   put: Put,
 ): void => {
@@ -28,7 +29,8 @@ export const putNodeFacts = (
   const key = entry.key
   for (const { fact, role, read } of nodeFacts) {
     if (!collected.plan.wants(fact)) continue
-    const reply = contact === null ? undefined : unlessOutOfReach(read(contact.replies, key), key, collected)
+    const reply =
+      contact === null ? undefined : unlessOutOfReach(read(contact.replies, key, entry.name), key, collected)
     if (reply !== undefined) {
       if (!isAbsent(reply, role, member)) put(fact, key, reply)
     } else if (hasRole(role, member) !== false) {
@@ -56,7 +58,7 @@ interface NodeFact {
   /** Only nodes with this role have the fact. */
   readonly role: 'metadata-server' | 'admin' | null
   /** Undefined if it was not requested. */
-  readonly read: (replies: NodeReplies, key: string) => Fact<unknown> | undefined
+  readonly read: (replies: NodeReplies, key: string, name: string | null) => Fact<unknown> | undefined
 }
 
 /** Facts that only nodes with a certain role have. */
@@ -79,10 +81,11 @@ const nodeFacts: readonly NodeFact[] = [
   {
     fact: facts.fingerprint,
     role: null,
-    read: ({ cachedNodes, linearizableRead }, key) =>
+    read: ({ cachedNodes, linearizableRead }, key, name) =>
       fingerprint(
         cachedNodes?.ok === false ? (linearizableRead ?? cachedNodes) : (cachedNodes ?? linearizableRead),
         key,
+        name,
       ),
   },
   {
@@ -114,12 +117,13 @@ const cached = <T extends { readonly version: number }>(
 const fingerprint = (
   reply: Reply<MetadataValue<NodesConfiguration> | null> | undefined,
   key: string,
+  name: string | null,
 ): Fact<unknown> | undefined => {
   if (reply?.ok !== true) return plain(reply, key)
   const body = reply.value?.body
   if (body?.ok === false)
     return unavailable(
-      undecodable(`the nodes_config that ${key} uses`, body.failure),
+      undecodable(`the nodes_config that ${nodeName({ id: key, name })} uses`, body.failure),
       reply.askedAt,
       reply.readAt,
     )
@@ -163,7 +167,7 @@ const hasRole = (role: NodeFact['role'], { contact, registered }: Member): boole
 /** Why no facts of a registered node were read. */
 const reasonOf = (
   collected: Collected,
-  { ofOthers }: Pick<Membership, 'ofOthers'>,
+  { members, ofOthers }: Pick<Membership, 'members' | 'ofOthers'>,
   { entry, contact, advertised }: Member,
 ): ErrorRecord => {
   const failed = contact?.replies.ident
@@ -174,7 +178,8 @@ const reasonOf = (
   if (taken !== undefined) return taken
   const known = collected.skipped.get(entry.address)
   if (known !== undefined) return known
-  const node = nodeName({ id: entry.key, name: entry.name })
+  const nameOf = nodeNames(members.map((member) => member.entry))
+  const node = nameOf(entry.key)
   if (collected.singleAddress) {
     return errorRecord('RP6005', {
       target: entry.key,
@@ -188,13 +193,13 @@ const reasonOf = (
     message:
       who === null
         ? `${node} could not be read: ${entry.address} is not a network address`
-        : `${node} could not be read: N${who.id} answers at its address ${entry.address}`,
+        : `${node} could not be read: ${nameOf(who.id)} answers at its address ${entry.address}`,
   })
 }
 
 const advertisedFact = (
   collected: Collected,
-  membership: Pick<Membership, 'ofOthers'>,
+  membership: Pick<Membership, 'members' | 'ofOthers'>,
   member: Member,
 ): Fact<unknown> => {
   const { advertised, entry } = member
