@@ -66,7 +66,7 @@ export interface CheckContext<
   readonly options: OptionValues<O>
   /** All nodes that are registered or answered. */
   readonly nodes: readonly NodeEntry[]
-  /** Returns a node as texts should show it, with its name and ID: `n1 (N2)`. Placeholders of messages do not need it. */
+  /** Formats a node ID with its name: `n1 (N2)`. A placeholder whose value is only an ID is formatted automatically. */
   readonly nameOf: NameOf
   /** The time when the snapshot was complete. Checks use it as the current time. */
   readonly now: string

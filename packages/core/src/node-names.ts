@@ -16,8 +16,8 @@ export interface NamedNode {
 }
 
 /**
- * A node as sentences show it: `2` and `N2` become `n1 (N2)`, and `N2:3` becomes `n1 (N2:3)`. Without a known name, it returns the ID.
- * Anything else, such as an address or a sentence, is returned as it is. Commands need the ID alone.
+ * Formats a node ID with its name: `2` and `N2` become `n1 (N2)`, and `N2:3` becomes `n1 (N2:3)`. Without a known name, it returns the ID.
+ * Anything else, such as an address or a sentence, is returned as it is. Do not use it in commands, which accept only the ID.
  */
 export type NameOf = (node: string | number) => string
 

@@ -18,7 +18,8 @@ export interface TestRunner {
 /**
  * Tests a check with a table of cases. The tests also fail if two cases have the same name or input, if a case asserts texts instead
  * of message IDs and data, if the cases do not cover all declared facts and messages, if the check reads an undeclared fact or
- * changes its input, or if its messages are hard to read for one or several targets, or show a node without its name.
+ * changes its input, or if its messages are hard to read for one or several targets. They also fail if a message shows a node ID
+ * without its name.
  */
 export const testCheck = ({ describe, it }: TestRunner, check: Check, table: CheckTable): void => {
   describe(check.id, () => {
@@ -85,7 +86,7 @@ export const testCheck = ({ describe, it }: TestRunner, check: Check, table: Che
       const drafts = table.finds.map((testCase) => draftsOf(judge(testCase)))
       assert.deepEqual([...new Set(drafts.flatMap((own) => wordingProblems(check, own)))], [])
     })
-    // Checks without messages are usually for a single team.
+    // Checks without `messages` are usually internal to one team, so this rule does not apply.
     if (Object.keys(check.messages).length > 0) {
       it('shows nodes with their names', () => {
         const texts = [...table.finds, ...(table.unknown ?? []), ...(table.skipped ?? [])].flatMap(

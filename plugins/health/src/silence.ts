@@ -6,7 +6,7 @@ import { errorCatalogue, isErrorCode } from '@restate-preflight/core/host'
 export const errorName = ({ code, message }: ErrorRecord): string =>
   isErrorCode(code) ? `${errorCatalogue[code].title} (${code})` : message
 
-/** The part of a check's context that ends the evaluation of a target, and names nodes in the reason. */
+/** The context functions needed to end an evaluation with a reason. */
 export interface Endings {
   readonly nameOf: NameOf
   unknown(reason: string | ErrorRecord): never

@@ -19,7 +19,7 @@ export const composeCheckPage = (check: Check, text: string): string =>
     text,
   )
 
-/** When findings of a check are re-checked, for tables. */
+/** The re-check delay as a table cell: `after 5 s` or `no`. */
 export const confirmationOf = ({ settleMs }: Check): string =>
   settleMs === 0 ? 'no' : `after ${settleMs / 1000} s`
 

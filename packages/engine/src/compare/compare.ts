@@ -94,7 +94,7 @@ const metadataDifferences = (
 /** Properties whose values are redacted. */
 const namingProperties: ReadonlySet<string> = new Set(['name', 'name lookup', 'address', 'location'])
 
-/** Whether only names may have changed. */
+/** Whether redaction alone could explain the difference. */
 const isOnlyNaming = ({ what, before, after }: Difference): boolean =>
   namingProperties.has(what) ||
   (before !== null && after !== null && withoutTokens(before) === withoutTokens(after))

@@ -24,7 +24,7 @@ export interface Difference {
   readonly id: string
   /** The property, for example `state`, `storage state` or `segment 3`; for a finding, its title. */
   readonly what: string
-  /** The earlier value, as a text for people. Null if it did not exist. */
+  /** The earlier value, as human-readable text. Null if it did not exist. */
   readonly before: string | null
   /** The later value. Null if it no longer exists. */
   readonly after: string | null

@@ -30,11 +30,11 @@ export const guardsAmong = (planned: readonly PlannedCheck[]): readonly PlannedC
     Object.values<Message>(check.messages).some(({ keepNodesRunning }) => keepNodesRunning),
   )
 
-/** What the checks that can forbid to stop any node say. */
+/** The results of the checks that can forbid stopping any node. */
 export interface Guarded {
   /** The answer to every question while nodes that stop may not start again, or lose data that only they have; otherwise null. */
   readonly danger: Judged | null
-  /** The answer instead of yes while a check could not tell; otherwise null. */
+  /** The answer instead of yes while a check has no result; otherwise null. */
   readonly doubt: Judged | null
 }
 
@@ -71,7 +71,7 @@ export const dangerIn = async (
 }
 
 /**
- * The answer instead of yes if a check could not tell; null if all could. What a node that is down would have reported is not needed. And
+ * The answer instead of yes if a check has no result; null if all have one. What a node that is down would have reported is not needed. And
  * without the metadata store, no node that runs may stop anyway.
  */
 const doubtIn = (

@@ -5,7 +5,7 @@ import { isMetadataMember } from '@restate-preflight/core/model'
 import { acceptPause } from './pause.ts'
 import { type Question, sameQuestion } from './question.ts'
 
-/** Other nodes that the cluster lacks already, with their names. */
+/** Other nodes that are already unavailable, formatted as `n1 (N2)`. */
 interface Unavailable {
   readonly down: readonly string[]
   readonly cutOff: readonly string[]

@@ -16,7 +16,7 @@ export interface Period {
   readonly ended: number | null
 }
 
-/** What one run says about a subject. */
+/** What one run shows about a subject. */
 export interface Observation {
   readonly kind: HistoryEventKind
   /** The node ID; empty for the cluster. For a finding, `CHECK/MESSAGE#KEY NODE`. */
@@ -78,7 +78,7 @@ const wasAsked = ({ error }: NodeReport): boolean => error === null || !isSkippe
 const isSilent = ({ lifecycle }: Report['cluster']): boolean => lifecycle.state === 'no-contact'
 
 /**
- * Whether a run says that a subject no longer has its last value, although it does not mention it. Findings only end if their check ran.
+ * Whether a run shows that a subject no longer has its last value, although it does not mention it. Findings only end if their check ran.
  * If a node did not report its version, it still has one.
  */
 export const isOver = (kind: HistoryEventKind, subject: string, { checks, cluster }: Report): boolean => {

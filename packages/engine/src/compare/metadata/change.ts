@@ -13,7 +13,7 @@ export interface MetadataChange {
   readonly subject: ChangeSubject
   /** The property, for example `storage state`, `range end` or `segment 3`. */
   readonly what: string
-  /** The earlier value, as a text for people. Null if it did not exist. */
+  /** The earlier value, as human-readable text. Null if it did not exist. */
   readonly before: string | null
   /** The later value. Null if it no longer exists. */
   readonly after: string | null
