@@ -4,7 +4,13 @@
  */
 import { describe, it } from 'node:test'
 import type { Check, Plugin } from '@restate-preflight/core'
-import { testCheck, testPlugin, type AsyncTestRunner, type CheckTable, type PluginTrial } from './index.ts'
+import {
+  testCheck,
+  testPlugin,
+  type AsyncTestRunner,
+  type CheckTable,
+  type PluginTestOptions,
+} from './index.ts'
 
 export * from './index.ts'
 
@@ -17,4 +23,5 @@ const runner: AsyncTestRunner = {
 export const checkTester = (check: Check, table: CheckTable): void => testCheck(runner, check, table)
 
 /** `testPlugin` for node:test. */
-export const pluginTester = (plugin: Plugin, trial?: PluginTrial): void => testPlugin(runner, plugin, trial)
+export const pluginTester = (plugin: Plugin, options?: PluginTestOptions): void =>
+  testPlugin(runner, plugin, options)

@@ -7,7 +7,7 @@ import { sampleClusters } from './sample-clusters.ts'
 import { stability } from './stability.ts'
 
 /** Options for testing a plugin. */
-export interface PluginTrial {
+export interface PluginTestOptions {
   /** Snapshots in addition to `sampleClusters()`, for example `recorded` ones. */
   readonly snapshots?: readonly Snapshot[]
 }
@@ -19,7 +19,7 @@ export interface PluginTrial {
 export const testPlugin = (
   { describe, it }: AsyncTestRunner,
   plugin: Plugin,
-  { snapshots = [] }: PluginTrial = {},
+  { snapshots = [] }: PluginTestOptions = {},
 ): void => {
   const clusters = [...sampleClusters(), ...snapshots]
   for (const check of plugin.checks) {

@@ -4,7 +4,7 @@
  */
 import type { Check, Plugin } from '@restate-preflight/core'
 import { describe, it } from 'vitest'
-import { testCheck, testPlugin, type CheckTable, type PluginTrial } from './index.ts'
+import { testCheck, testPlugin, type CheckTable, type PluginTestOptions } from './index.ts'
 
 export * from './index.ts'
 
@@ -13,5 +13,5 @@ export const checkTester = (check: Check, table: CheckTable): void =>
   testCheck({ describe, it }, check, table)
 
 /** `testPlugin` for vitest. */
-export const pluginTester = (plugin: Plugin, trial?: PluginTrial): void =>
-  testPlugin({ describe, it }, plugin, trial)
+export const pluginTester = (plugin: Plugin, options?: PluginTestOptions): void =>
+  testPlugin({ describe, it }, plugin, options)

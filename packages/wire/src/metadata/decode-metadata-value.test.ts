@@ -49,13 +49,8 @@ describe('decodeMetadataValue', () => {
 
   it.each([
     ['nothing', new Uint8Array(), null, 'the value is empty'],
-    [
-      'protobuf',
-      bytesOf(1, 'x'),
-      'protobuf',
-      'the codec is 1 (protobuf), which no known key uses and which tells no names',
-    ],
-    ['custom', bytesOf(7, 'x'), 'custom', 'the codec is 7 (custom), whose form only its writer knows'],
+    ['protobuf', bytesOf(1, 'x'), 'protobuf', 'unsupported codec 1 (protobuf)'],
+    ['custom', bytesOf(7, 'x'), 'custom', 'unsupported codec 7 (custom)'],
     ['a retired codec', bytesOf(4, 'x'), null, 'there is no codec 4'],
     ['broken JSON', bytesOf(5, '{'), 'json', 'expected JSON'],
     ['JSON that is not UTF-8', bytesOf(5, Uint8Array.of(0xff)), 'json', 'text is not UTF-8'],

@@ -56,9 +56,9 @@ export const openAny: Open = (bytes) => {
         : envelope
     }
     case codecs.protobuf:
-      return failure(0, [], 'the codec is 1 (protobuf), which no known key uses and which tells no names')
+      return failure(0, [], 'unsupported codec 1 (protobuf)')
     case codecs.custom:
-      return failure(0, [], 'the codec is 7 (custom), whose form only its writer knows')
+      return failure(0, [], 'unsupported codec 7 (custom)')
     default:
       // Flexbuffers, or the reason why the value is invalid.
       return openFlexbuffers(bytes)
