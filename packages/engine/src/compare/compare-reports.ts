@@ -199,12 +199,9 @@ const compareCheck = (
 const outcomeText = ({ outcome, reason, unknown }: CheckReport, { named }: Comparing): string => {
   if (outcome !== 'skipped' && outcome !== 'unknown') return outcome
   const codes = new Set(unknown.map(({ error: { code } }) => code))
-  const why = outcome === 'skipped' ? (named ? withoutAddress(reason) : '') : [...codes].sort().join(', ')
+  const why = outcome === 'skipped' ? (named ? (reason ?? '') : '') : [...codes].sort().join(', ')
   return why === '' ? outcome : `${outcome} (${why})`
 }
-
-/** The same reason can contain an address in one report and its token in the other. */
-const withoutAddress = (reason: string | null): string => (reason?.includes('://') ? '' : (reason ?? ''))
 
 /** Addresses can be targets too. */
 const identityOf = ({ fingerprint, check, message, key, targets }: Finding, { named }: Comparing): string =>

@@ -51,7 +51,9 @@ const details: ReadonlySet<string> = new Set(['FOLLOWS', 'LOCATION'])
 
 const noteLines = (page: Page, node: NodeReport): Block => {
   const { state, because, error, address } = node
-  const why = because.startsWith(`${address}: `) ? because.slice(address.length + 2) : because
+  // The message of a failed connection would repeat the address in the row.
+  const isConnection = error?.target === address && error.message === because
+  const why = (isConnection ? error.failedLayer : undefined) ?? because
   const notes = [
     ...((state === 'serving' && error === null) || state === 'awaiting-provisioning' || why === ''
       ? []
