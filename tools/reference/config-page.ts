@@ -1,12 +1,7 @@
-import {
-  builtinProfiles,
-  configMistakes,
-  defaultSettings,
-  formatDuration,
-  type Mistake,
-} from '@restate-preflight/config'
+import { builtinProfiles, configMistakes, defaultSettings, type Mistake } from '@restate-preflight/config'
 import type { Plugin } from '@restate-preflight/core'
 import {
+  formatDuration,
   bytesText,
   costOf,
   foundationFacts,

@@ -1,5 +1,6 @@
-import { formatDuration, type Settings } from '@restate-preflight/config'
+import type { Settings } from '@restate-preflight/config'
 import type { Severity } from '@restate-preflight/core'
+import { formatDuration } from '@restate-preflight/core/host'
 
 type Judging = Pick<Settings, 'failOn' | 'failOnUnknown' | 'policy'>
 

@@ -1,7 +1,9 @@
-const units = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const
+import { dayMs, hourMs } from '@restate-preflight/core/host'
+
+const units = { ms: 1, s: 1_000, m: 60_000, h: hourMs, d: dayMs } as const
 
 /** Timers of Node.js fire immediately if they exceed 24.8 days, and a run never needs more than a day. */
-const longestMs = 24 * units.h
+const longestMs = dayMs
 
 /**
  * Parses a duration such as `500ms`, `3s`, `2m` or `1.5h`, in milliseconds. Null if it is invalid, has no unit, is zero, or is longer
@@ -30,9 +32,3 @@ const parseText = (text: string): number => {
 }
 
 const isUnit = (text: string): text is keyof typeof units => Object.hasOwn(units, text)
-
-/** Formats a duration in the largest unit that gives a whole number. parseDuration returns exactly the same value. */
-export const formatDuration = (ms: number): string => {
-  const unit = (['h', 'm', 's', 'ms'] as const).find((name) => ms % units[name] === 0) ?? 'ms'
-  return `${ms / units[unit]}${unit}`
-}

@@ -1,4 +1,4 @@
-export { formatDuration, parseDuration, parsePeriod } from './duration.ts'
+export { parseDuration, parsePeriod } from './duration.ts'
 export { isLoopback, type Listen, parseListen } from './listen.ts'
 export { type InspectedConfig, inspectConfig, loadConfig, type LoadedConfig } from './load-config.ts'
 export { nearestWord } from './nearest-word.ts'

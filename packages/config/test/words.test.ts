@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { formatDuration, nearestWord, parseDuration } from '../src/index.ts'
+import { formatDuration } from '@restate-preflight/core/host'
+import { nearestWord, parseDuration } from '../src/index.ts'
 
 describe('parseDuration', () => {
   it.each([

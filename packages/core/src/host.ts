@@ -91,7 +91,16 @@ export { composeCheckPage, confirmationOf } from './page/check-page.ts'
 export { composeErrorPage } from './page/error-page.ts'
 export { markdownTable } from './page/markdown-table.ts'
 export { collectorsOf, pluginApiVersion, pluginDefect } from './plugin.ts'
-export { bytesText, dayMs, elapsed, hourMs, periodText, secondsText } from './quantities.ts'
+export {
+  ageText,
+  bytesText,
+  dayMs,
+  elapsed,
+  formatDuration,
+  hourMs,
+  periodText,
+  secondsText,
+} from './quantities.ts'
 export { fingerprintHash, renderMessage } from './render-message.ts'
 export {
   type CaptureNote,

@@ -19,28 +19,45 @@ export const secondsText = (ms: number, decimals = 1): string => `${(ms / 1_000)
 
 /** A longer time, rounded down: `40 seconds`, `3 hours`, `5 days`. */
 export const periodText = (ms: number): string => {
-  const [unit, length] = periods.find(([, least]) => ms >= 2 * least) ?? (['second', 1_000] as const)
-  return counted(Math.max(0, Math.floor(ms / length)), unit)
+  const { amount, unit } = roughly(ms)
+  return counted(amount, unit.name)
 }
 
-const periods = [
-  ['day', dayMs],
-  ['hour', hourMs],
-  ['minute', 60_000],
-] as const
+/** The same with symbols, for tables: `40 s`, `3 h`, `5 d`. */
+export const ageText = (ms: number): string => {
+  const { amount, unit } = roughly(ms)
+  return `${amount} ${unit.symbol}`
+}
+
+/** A duration as flags accept it, in the largest unit up to hours that gives a whole number: `90s`, `2m`, `500ms`. */
+export const formatDuration = (ms: number): string => {
+  const unit = [hour, minute, second].find((one) => ms % one.ms === 0)
+  return unit === undefined ? `${ms}ms` : `${ms / unit.ms}${unit.symbol}`
+}
+
+const second = { name: 'second', symbol: 's', ms: 1_000 }
+const minute = { name: 'minute', symbol: 'm', ms: 60_000 }
+const hour = { name: 'hour', symbol: 'h', ms: hourMs }
+const day = { name: 'day', symbol: 'd', ms: dayMs }
+
+/** In the largest unit with an amount of at least two. */
+const roughly = (ms: number) => {
+  const unit = [day, hour, minute].find((one) => ms >= 2 * one.ms) ?? second
+  return { amount: Math.max(0, Math.floor(ms / unit.ms)), unit }
+}
 
 /** A human-readable duration, rounded down: `2 h 14 m`, `4 m`, `35 s`. */
 export const elapsed = (ms: number): string => {
   const unit = elapsedUnits.find((one) => ms >= one.ms)
   if (unit === undefined) return `${Math.floor(Math.max(ms, 0) / 1_000)} s`
-  const { name, next } = unit
+  const { symbol, next } = unit
   const rest = next === null ? 0 : Math.floor((ms % unit.ms) / next.ms)
-  return `${Math.floor(ms / unit.ms)} ${name}${next === null || rest === 0 ? '' : ` ${rest} ${next.name}`}`
+  return `${Math.floor(ms / unit.ms)} ${symbol}${next === null || rest === 0 ? '' : ` ${rest} ${next.symbol}`}`
 }
 
 /** Each unit with the smaller one that is shown next to it. Seconds do not matter next to minutes. */
 const elapsedUnits = [
-  { name: 'd', ms: dayMs, next: { name: 'h', ms: hourMs } },
-  { name: 'h', ms: hourMs, next: { name: 'm', ms: 60_000 } },
-  { name: 'm', ms: 60_000, next: null },
+  { ...day, next: hour },
+  { ...hour, next: minute },
+  { ...minute, next: null },
 ] as const

@@ -1,5 +1,5 @@
 import { facts, list, nodeName, nodeNames, PreflightError, valueOf } from '@restate-preflight/core'
-import { shellWord } from '@restate-preflight/core/host'
+import { dayMs, shellWord } from '@restate-preflight/core/host'
 import {
   abortCause,
   buildPlanReport,
@@ -39,7 +39,7 @@ export interface PlanInput {
 }
 
 /** A rolling restart has no timeout of its own: each wait has one. */
-const maxRunMs = 24 * 60 * 60_000
+const maxRunMs = dayMs
 
 /**
  * Shows the plan, or runs it.

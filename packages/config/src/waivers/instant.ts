@@ -1,3 +1,4 @@
+import { dayMs } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
 
 type ReadInstant =
@@ -15,7 +16,7 @@ export const readInstant = (value: unknown): ReadInstant => {
     return { ok: false, reason: `${JSON.stringify(value)} is not a time; ${form}` }
   const startMs = Date.parse(value)
   if (day.test(value) && isRealDay(value, startMs))
-    return { ok: true, value: new Date(startMs + 86_400_000).toISOString() }
+    return { ok: true, value: new Date(startMs + dayMs).toISOString() }
   const match = utc.exec(value)
   if (match !== null && isRealDay(match[1] ?? '', startMs))
     return { ok: true, value: new Date(startMs).toISOString() }

@@ -1,4 +1,4 @@
-import { minuteOf, periodText } from '@restate-preflight/core/host'
+import { dayMs, minuteOf, periodText } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
 import type { Waiver } from './waiver.ts'
 
@@ -19,7 +19,7 @@ export interface WaiverUse {
 }
 
 /** How long before its expiry a waiver is reported as expiring. */
-const expiryNoticeMs = 7 * 86_400_000
+const expiryNoticeMs = 7 * dayMs
 
 /** Whether a waiver has expired. */
 export const isExpired = ({ expiresAt }: Waiver, now: Instant): boolean =>

@@ -1,5 +1,5 @@
 import { nodeKey } from '@restate-preflight/core'
-import { shellWord } from '@restate-preflight/core/host'
+import { formatDuration, shellWord } from '@restate-preflight/core/host'
 import type { NodesConfiguration } from '@restate-preflight/core/model'
 import type { CanIReport, Step } from './can-i-report.ts'
 
@@ -23,14 +23,8 @@ export const sameQuestion = (
 ): string => {
   const names = [...nodes].map((id) => all.find((node) => node.id === id)?.name ?? nodeKey(id)).map(shellWord)
   const version = to === undefined ? '' : ` --to ${to}`
-  const downtime = downtimeMs === undefined ? '' : ` --downtime ${minutes(downtimeMs)}`
+  const downtime = downtimeMs === undefined ? '' : ` --downtime ${formatDuration(downtimeMs)}`
   return `restate-preflight can-i ${step} ${names.join(' ')}${version}${downtime}`
-}
-
-/** `2m` or `90s`. */
-const minutes = (ms: number): string => {
-  const seconds = Math.ceil(ms / 1_000)
-  return seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s`
 }
 
 /** The answer for one snapshot. */

@@ -1,8 +1,9 @@
 import type { Finding } from '@restate-preflight/core'
+import { dayMs } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { type Period, subjectsOf } from './observations.ts'
 
-export const weekMs = 7 * 86_400_000
+export const weekMs = 7 * dayMs
 
 /** Adds to each finding since when it exists, and how often it has appeared. `periods` are those of findings. */
 export const withFindingHistory = (report: Report, periods: readonly Period[]): Report => {

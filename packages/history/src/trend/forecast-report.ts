@@ -1,5 +1,5 @@
 import { facts, type Snapshot, valueOf, valuesOf } from '@restate-preflight/core'
-import { metadataSizeLimit } from '@restate-preflight/core/host'
+import { hourMs, metadataSizeLimit } from '@restate-preflight/core/host'
 import { type ForecastReport, type LimitForecast, reportSchemaVersion } from '@restate-preflight/engine'
 import { type MetricId, metrics, subjectsIn } from '../metrics/metrics.ts'
 import type { History, RecordedCluster, Sample } from '../store/history.ts'
@@ -22,7 +22,7 @@ const withoutLimit: readonly MetricId[] = ['disk-usage', 'log-length']
 const maxLogs = 3
 
 /** Metrics are read only by audits, which may run once a day. Nodes and logs without newer numbers no longer exist. */
-export const recentMs = 25 * 3_600_000
+export const recentMs = 25 * hourMs
 
 /** When the recorded numbers of a cluster reach their limits, and which logs grow. */
 export const forecastReport = (

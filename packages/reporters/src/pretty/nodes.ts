@@ -1,4 +1,5 @@
 import { isSkipped, nodeName, type NodeState } from '@restate-preflight/core'
+import { ageText } from '@restate-preflight/core/host'
 import type { NodeReport } from '@restate-preflight/engine'
 import { hanging, wrap } from './layout.ts'
 import { outcomeMarks } from './marks.ts'
@@ -111,14 +112,5 @@ export const nodeMark = (node: NodeOutcome): Pick<Mark, 'glyph' | 'tone'> =>
 /** The state of a node for people. Nodes that were not asked may well be reachable. */
 export const nodeWord = (node: NodeOutcome): string => (wasSkipped(node) ? 'not checked' : node.state)
 
-/** In the largest unit with a value of at least two. */
-export const age = (seconds: number | null): string => {
-  if (seconds === null) return none
-  const units = [
-    ['d', 86_400],
-    ['h', 3_600],
-    ['m', 60],
-  ] as const
-  const unit = units.find(([, size]) => seconds >= 2 * size)
-  return unit === undefined ? `${Math.floor(seconds)} s` : `${Math.floor(seconds / unit[1])} ${unit[0]}`
-}
+/** The uptime of a node, for tables. */
+export const age = (seconds: number | null): string => (seconds === null ? none : ageText(1_000 * seconds))
