@@ -24,7 +24,7 @@ const started = async (probes: readonly Probe[], changed: Partial<ServeSettings>
     tls: {},
     history: null,
     assets: new URL('../test/assets', import.meta.url).pathname,
-    alertsFile: '',
+    alertsFile: { path: '', replace: () => {} },
     signal: stopping.signal,
     log: (line) => void lines.push(line),
   })

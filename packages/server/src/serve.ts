@@ -4,7 +4,7 @@ import type { Report, StatusReport } from '@restate-preflight/engine'
 import type { History } from '@restate-preflight/history'
 import { shortAnswerOf } from '@restate-preflight/reporters'
 import { sendAlerts } from './alerts/alerts.ts'
-import { reportedIn } from './alerts/reported.ts'
+import { type AlertsFile, reportedIn } from './alerts/reported.ts'
 import { serveGrpcHealth } from './grpc-health.ts'
 import { createApp } from './http/app.ts'
 import { listen, type TlsFiles } from './http/listen.ts'
@@ -31,8 +31,7 @@ export interface ServeInput {
   readonly history: History | null
   /** The folder with the script and the style of the dashboard. */
   readonly assets: string
-  /** Remembers which alerts were sent. */
-  readonly alertsFile: string
+  readonly alertsFile: AlertsFile
   /** Ends the server. */
   readonly signal: AbortSignal
   /** Prints a line for the operator. */

@@ -9,6 +9,7 @@ import { acceptanceFlags, configFlags, connectionFlags, judgementFlags, recordFl
 import { historyFileOf } from '../history/history-file.ts'
 import { interruptible } from '../interruption.ts'
 import { prepare, waiversOf } from '../prepare.ts'
+import { replaceFile } from '../replace-file.ts'
 import { standardStreams } from '../streams.ts'
 
 export default class Serve extends PreflightCommand {
@@ -77,7 +78,7 @@ export default class Serve extends PreflightCommand {
       history,
       // The build creates it next to the bundle.
       assets: join(import.meta.dirname, 'dashboard'),
-      alertsFile: `${historyFileOf(common, process.env)}.alerts.json`,
+      alertsFile: { path: `${historyFileOf(common, process.env)}.alerts.json`, replace: replaceFile },
       signal: interruption.signal,
       log: (line) => void process.stderr.write(`${new Date().toISOString()} ${line}\n`),
     })

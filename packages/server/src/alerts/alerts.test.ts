@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -57,7 +57,9 @@ const quiet = () => new Promise((resolve) => setTimeout(resolve, 6 * groupMs))
 const start = (url: string, maxAgeMs = 60_000) => {
   const live = liveClusters(['shop', 'mail'])
   const lines: string[] = []
-  const reported = reportedIn(join(folder, 'alerts.json'), (line) => lines.push(line))
+  const reported = reportedIn({ path: join(folder, 'alerts.json'), replace: writeFileSync }, (line) =>
+    lines.push(line),
+  )
   const webhook = { url, format: 'json' } as const
   const alerts = sendAlerts({
     ...{ live, webhook, groupMs, reported: reported.of(webhook), onSent: reported.save },

@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import type { AlertConfig } from '@restate-preflight/core/host'
-import writeFileAtomic from 'write-file-atomic'
 import type { AlertState } from './message.ts'
 
 /** The last reported state of each cluster, by its name or address. */
@@ -13,8 +12,15 @@ export interface Reported {
   save(): void
 }
 
+/** The file that remembers which alerts were sent. */
+export interface AlertsFile {
+  readonly path: string
+  /** Replaces the content of a file atomically. */
+  readonly replace: (path: string, content: string) => void
+}
+
 /** Kept in a file, so that a restart does not repeat alerts. Without the file, the previous state of all clusters was `ok`. */
-export const reportedIn = (file: string, log: (line: string) => void): Reported => {
+export const reportedIn = ({ path: file, replace }: AlertsFile, log: (line: string) => void): Reported => {
   const known = read(file)
   /** What this process has reported. Others can use the same file for other clusters. */
   const own = new Map<string, Map<string, AlertState>>()
@@ -36,7 +42,7 @@ export const reportedIn = (file: string, log: (line: string) => void): Reported 
       )
       const content = { ...saved, ...Object.fromEntries(ours) }
       try {
-        writeFileAtomic.sync(file, JSON.stringify(content))
+        replace(file, JSON.stringify(content))
       } catch (error) {
         log(
           `alerts may be repeated after a restart: ${error instanceof Error ? error.message : String(error)}`,
