@@ -30,9 +30,17 @@ export const referencePages = async (
     ['fault-matrix', faultMatrixPage(join(root, 'e2e/recorded/faults'), checks, pageOf)],
     ['formats', formatsPage()],
     ['messages', messagesPage(checks, pageOf)],
+    ['metadata-fields', metadataFieldsPage(root)],
     ...[...reportSchemas()].map(([name, schema]) => [`schema-${name}`, schemaPage(name, schema)] as const),
   ]
   return new Map(await Promise.all(pages.map(async ([name, text]) => [`${name}.md`, await text] as const)))
+}
+
+/** The page is made from the samples and recordings of the decoder's tests, which are not exported. */
+const metadataFieldsPage = async (root: string): Promise<string> => {
+  const url = pathToFileURL(join(root, 'packages/wire/test/fields-page.ts')).href
+  const { fieldsPage } = (await import(url)) as { readonly fieldsPage: () => Promise<string> }
+  return fieldsPage()
 }
 
 /** The CLI is not a library, so its source files are loaded by path. */

@@ -1,82 +1,9 @@
-import { readFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { serverVersions } from '@restate-preflight/local-cluster'
 import { describe, expect, it } from 'vitest'
 import { shape } from '../src/metadata/cursor.ts'
-import { samples, type Sample } from './every-field.ts'
-import { fieldsOf, genericPath, replaced, type FieldPath } from './fields.ts'
-import type { Recording } from './lab.ts'
-import { parsePrinted } from './normalise.ts'
-import { serverVersions, type ServerVersion } from '@restate-preflight/local-cluster'
-import { flex, type Plain } from './stored.ts'
-
-/** How the decoder treats a field, determined by removing the field and by replacing its value. */
-type Treatment = 'typed' | 'as stored' | 'not read'
-
-interface Row {
-  readonly field: string
-  readonly treatment: Treatment
-  readonly isRequired: boolean
-}
-
-const probe = 'probe-4711'
-
-const rowOf = (sample: Sample, path: FieldPath): Row => {
-  const read = (value: Plain) => {
-    const shaped = shape(flex(asStored(value)), sample.read)
-    return shaped.ok ? JSON.stringify(shaped.value) : null
-  }
-  const without = read(replaced(sample.value, path, undefined))
-  const other = read(replaced(sample.value, path, { unknown: [probe] }))
-  const treatment =
-    other?.includes(probe) === true
-      ? 'as stored'
-      : without === read(sample.value) && other === without
-        ? 'not read'
-        : 'typed'
-  // A segment with unreadable params does not affect the others, but it still needs the field.
-  return {
-    field: genericPath(path),
-    treatment,
-    isRequired: without === null || without.includes('unreadable'),
-  }
-}
-
-/** Params are stored as JSON in a string. */
-const asStored = (value: Plain): Plain =>
-  JSON.parse(JSON.stringify(value, bigints), (name, item: unknown) =>
-    name === 'params'
-      ? JSON.stringify(item)
-      : typeof item === 'string' && /^\d+n$/.test(item)
-        ? BigInt(item.slice(0, -1))
-        : item,
-  ) as Plain
-
-const bigints = (_: string, value: unknown): unknown => (typeof value === 'bigint' ? `${value}n` : value)
-
-const rowsOf = (sample: Sample): readonly Row[] => {
-  const rows = fieldsOf(sample.value).map((path) => rowOf(sample, path))
-  return [...Map.groupBy(rows, ({ field }) => field).values()].flatMap(([first]) => first ?? [])
-}
-
-const recordedFields = async (version: ServerVersion): Promise<ReadonlyMap<string, ReadonlySet<string>>> => {
-  const file = join(import.meta.dirname, 'recorded', `${version}.json`)
-  const recording = Object.entries(JSON.parse(await readFile(file, 'utf8')) as Recording)
-  return new Map(
-    samples.map(({ key }) => {
-      // The recorded rules come from the admin API, which uses other names.
-      const own = recording.filter(([name]) => name !== 'rule_book' && name.replace(/\d+$/, 'N') === key)
-      const paths = own.flatMap(([, { printed }]) =>
-        fieldsOf(withParams(parsePrinted(printed))).map(genericPath),
-      )
-      return [key, new Set(paths)]
-    }),
-  )
-}
-
-const withParams = (value: Plain): Plain =>
-  JSON.parse(JSON.stringify(value, bigints), (name, item: unknown) =>
-    name === 'params' ? (JSON.parse(String(item)) as unknown) : item,
-  ) as Plain
+import { samples } from './every-field.ts'
+import { asStored, recordedFields, rowsOf } from './field-treatments.ts'
+import { flex } from './stored.ts'
 
 describe.each(samples)('every field of $key', (sample) => {
   it('is known', () => {
@@ -89,48 +16,12 @@ describe.each(samples)('every field of $key', (sample) => {
     expect([...seen].filter((field) => !known.has(field))).toEqual([])
   })
 
-  it('decoding', () => {
+  it('is required or optional as before', async () => {
+    const required = rowsOf(sample).flatMap(({ field, isRequired }) => (isRequired ? [`${field}\n`] : []))
+    await expect(required.join('')).toMatchFileSnapshot(`required-fields/${sample.key}.txt`)
+  })
+
+  it('is decoded', () => {
     expect(rowsOf(sample).filter(({ treatment }) => treatment === 'not read')).toEqual([])
   })
 })
-
-it('the reference lists what happens to each field', async () => {
-  const recorded = await Promise.all(serverVersions.map(recordedFields))
-  const sections = samples.flatMap((sample) => [
-    `## ${sample.key}`,
-    `Declared in ${sample.declaredIn
-      .split(', ')
-      .map((file) => `\`${file}\``)
-      .join(' and ')}.`,
-    table(
-      ['field', 'decoding', ...(sample.key === 'rule_book' ? [] : serverVersions)],
-      rowsOf(sample).map(({ field, treatment, isRequired }) => [
-        `\`${field}\``,
-        isRequired ? `${treatment}, required` : treatment,
-        ...(sample.key === 'rule_book' ? [] : recorded).map((seen) =>
-          seen.get(sample.key)?.has(field) === true ? 'seen' : '–',
-        ),
-      ]),
-    ),
-  ])
-  await expect(`${[introduction, ...sections].join('\n\n')}\n`).toMatchFileSnapshot(
-    '../../../docs/reference/metadata-fields.md',
-  )
-})
-
-const introduction = `<!-- Generated by packages/wire/test/every-field.test.ts; update it with \`npm run golden\`. -->
-
-# Fields of the metadata
-
-All metadata fields that Restate 1.6 to 1.8 can write, how they are decoded, and which ones a real server of each version stored in a test
-(_seen_). \`schema_registry\` is not listed: only its version is decoded. _typed_: the field has a name and a type in the model, so that
-checks can use it. _as stored_: the field is kept, shown and compared unchanged. _required_: a value without this field cannot be decoded.
-Fields that are not in this list are reported as unknown, and \`metadata get\` prints them unchanged. \`[]\` stands for any element of a list,
-\`*\` for any name.`
-
-const table = (head: readonly string[], rows: readonly (readonly string[])[]): string => {
-  const widths = head.map((_, column) => Math.max(...[head, ...rows].map((row) => row[column]?.length ?? 0)))
-  const line = (cells: readonly string[]): string =>
-    `| ${cells.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join(' | ')} |`
-  return [line(head), line(widths.map((width) => '-'.repeat(width))), ...rows.map(line)].join('\n')
-}
