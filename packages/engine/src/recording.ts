@@ -1,5 +1,6 @@
 import type { Snapshot } from '@restate-preflight/core'
 import type { Recording } from '@restate-preflight/core/host'
+import type { PlannedCheck } from './select/plan.ts'
 
 /** All snapshots of a run are compared with the same earlier one. Its facts are saved once, and only those that checks asked for. */
 export const recordingOf = (
@@ -37,3 +38,12 @@ export const wholeRun = (first: Snapshot, others: readonly Snapshot[]): Snapshot
     },
   }
 }
+
+/** Adds the facts whose previous values the check asks for to `compared`. */
+export const notingPrevious = (planned: PlannedCheck, compared: Set<string>): PlannedCheck => ({
+  ...planned,
+  onRead: (_, { name, previous }) => {
+    const fact = planned.check.facts[name]
+    if (previous && fact !== undefined) compared.add(fact.id)
+  },
+})

@@ -1,6 +1,6 @@
 import type { Report } from '../report/report.ts'
 import { describe, expect, it } from 'vitest'
-import type { RunResult } from '../run.ts'
+import type { RunResult } from '../run-types.ts'
 import { untilPassed } from './until-passed.ts'
 
 const result = (passed: boolean, reason = 'a node is down') =>

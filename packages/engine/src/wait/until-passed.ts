@@ -1,6 +1,6 @@
 import type { Clock } from '../clock.ts'
 import type { Report } from '../report/report.ts'
-import type { RunResult } from '../run.ts'
+import type { RunResult } from '../run-types.ts'
 import { pauseMs } from './backoff.ts'
 
 export interface UntilPassedInput {

@@ -1,4 +1,4 @@
-import type { Severity, Target } from '@restate-preflight/core'
+import type { Check, FindingDraft, Severity, Target } from '@restate-preflight/core'
 import type { Instant } from '@restate-preflight/core/model'
 import { matchesPattern } from '../select/matches-pattern.ts'
 
@@ -45,6 +45,12 @@ export interface Waivable {
 
 /** Whether a waiver is about a check. */
 export const concernsCheck = ({ check }: Waiver, checkId: string): boolean => matchesPattern(check, checkId)
+
+/** Whether the waivers could apply to a finding of a check. A finding also does not count if it follows from a waived one. */
+export const mayBeWaivedBy =
+  (waivers: readonly Waiver[]) =>
+  ({ id }: Check, { follows }: FindingDraft): boolean =>
+    waivers.some((waiver) => concernsCheck(waiver, id)) || (waivers.length > 0 && follows.length > 0)
 
 /** Whether a waiver covers all targets of a finding. */
 export const covers = (waiver: Waiver, finding: Waivable): boolean =>
