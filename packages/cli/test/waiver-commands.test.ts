@@ -2,7 +2,7 @@ import type { Finding } from '@restate-preflight/core'
 import type { Report, Waiver, WaiverReport } from '@restate-preflight/engine'
 import { describe, expect, it } from 'vitest'
 import { expiryOf } from '../src/waivers/expiry.ts'
-import { fieldsOf, findingOf } from '../src/waivers/finding-of.ts'
+import { fieldsOf, findingOf, notesOn } from '../src/waivers/finding-of.ts'
 import { listedWaivers } from '../src/waivers/listed-waivers.ts'
 
 const { waiversPretty } = await import('@restate-preflight/reporters')
@@ -58,6 +58,13 @@ it('does not accept an outage that a finding causes', () => {
   const [cause] = findings
   const hung = { ...cause, severity: 'critical', note: 'critical because of …' } as Finding
   expect(fieldsOf(hung, report({}))).not.toHaveProperty('severity')
+})
+
+it('warns that the waiver of a text without a key also covers other texts', () => {
+  const text = { ...finding('f-4', 'acme/up:reported:cluster=cluster'), message: 'reported', key: null }
+  expect(notesOn(text, 'high')).toEqual([expect.stringContaining('The finding of acme/up has no key')])
+  expect(notesOn({ ...text, key: 'biller' }, undefined)).toEqual([])
+  expect(notesOn({ ...text, message: 'down' }, undefined)).toEqual([])
 })
 
 describe('the expiry of a new waiver', () => {

@@ -10,7 +10,7 @@ import { writeOutput } from '../outputs.ts'
 import { prepare } from '../prepare.ts'
 import { readReport } from '../source.ts'
 import { expiryOf } from '../waivers/expiry.ts'
-import { fieldsOf, findingOf } from '../waivers/finding-of.ts'
+import { fieldsOf, findingOf, notesOn } from '../waivers/finding-of.ts'
 import { waiverFileOf } from '../waivers/waiver-file.ts'
 import { named } from '../waivers/waiver-names.ts'
 
@@ -109,46 +109,43 @@ export default class WaiverAdd extends PreflightCommand {
     }))
     writeOutput(withWaivers(file.text, file.label, entries, context), file.path)
     this.log(`${file.label}: added ${entries.map(({ id }) => id).join(', ')}, until ${expires}.`)
-    if (flags.severity === undefined) for (const note of notes) this.log(note)
+    for (const note of notes) this.log(note)
   }
 }
 
 interface SubjectFlags {
   readonly from?: string | undefined
   readonly all: boolean
+  readonly severity?: string | undefined
   readonly check?: string | undefined
   readonly target?: readonly string[] | undefined
 }
 
 interface Subjects {
   readonly subjects: readonly Readonly<Record<string, unknown>>[]
-  /** What the waivers do not accept. */
+  /** What the waivers accept or do not accept, if it is not obvious. */
   readonly notes: readonly string[]
 }
 
 /** What to accept: one finding of a report, all counted findings, or a check with targets. */
 const subjectsOf = async (
   finding: string | undefined,
-  { from, all, check, target }: SubjectFlags,
+  { from, all, check, target, severity }: SubjectFlags,
   allOf: (report: Report) => readonly Finding[],
 ): Promise<Subjects> => {
   const ofReport = check === undefined && target === undefined
   if (from !== undefined && ofReport && all !== (finding !== undefined)) {
     const report = await readReport(from)
     const findings = finding === undefined ? allOf(report) : [findingOf(report, finding)]
-    return { subjects: findings.map((one) => fieldsOf(one, report)), notes: findings.flatMap(limitOf) }
+    return {
+      subjects: findings.map((one) => fieldsOf(one, report)),
+      notes: [...new Set(findings.flatMap((one) => notesOn(one, severity)))],
+    }
   }
   if (check !== undefined && finding === undefined && from === undefined)
     return { subjects: [{ check, ...given('targets', target) }], notes: [] }
   throw new PreflightError('RP1007', 'Give a finding or --all with --from REPORT, or use --check CHECK.')
 }
-
-const limitOf = ({ check, severity, note }: Finding): readonly string[] =>
-  note === null
-    ? []
-    : [
-        `${check} still counts while it is ${note}. To accept this too, remove the waiver and add it with --severity ${severity}.`,
-      ]
 
 const given = (name: string, value: unknown): Readonly<Record<string, unknown>> =>
   value === undefined ? {} : { [name]: value }

@@ -35,3 +35,20 @@ export const fieldsOf = (
   maxMagnitude: magnitude,
   ...(cluster.fingerprint === null ? {} : { cluster: cluster.fingerprint }),
 })
+
+/** What a user may not expect of the waiver for a finding. `acceptedSeverity` is the value of `--severity`. */
+export const notesOn = (
+  { check, message, key, severity, note }: Finding,
+  acceptedSeverity: string | undefined,
+): readonly string[] => [
+  ...(note === null || acceptedSeverity !== undefined
+    ? []
+    : [
+        `${check} still counts while it is ${note}. To accept this too, remove the waiver and add it with --severity ${severity}.`,
+      ]),
+  ...(message === 'reported' && key === null
+    ? [
+        `The finding of ${check} has no key, so the waiver also covers findings of this check with a different title. To tell them apart, pass a \`key\` to \`report\` in the check.`,
+      ]
+    : []),
+]
