@@ -90,6 +90,9 @@ describe('a cluster with data in two zones', () => {
   })
 
   it('can write again after a node has started with the wrong location, once this is corrected', async () => {
+    // A log whose sequencer is on n3 can be sealed when n3 restarts. It then has no nodeset that could be checked.
+    const sequencer = (await cluster.nodeIds()).get('n1') ?? ''
+    await operatorOf(() => cluster).ctl('logs', 'reconfigure', '--log-id', '0-1', '--sequencer', sequencer)
     await solve(cluster, {
       ask: ['n1'],
       args: ['consistency/nodesets-span-locations', 'consistency/replica-set-complete'],
