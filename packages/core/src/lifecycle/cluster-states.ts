@@ -12,7 +12,7 @@ import type { ClusterStateDefinition } from './definition.ts'
 
 /**
  * The states of a cluster in the order in which they are tested. The first one that applies is the state of the cluster, and the last
- * one always applies. ADR 0005 explains why `degraded` comes before `reconfiguring`.
+ * one always applies. docs/explanation/lifecycle.md explains why `degraded` comes before `reconfiguring`.
  */
 export const clusterStateTable: readonly ClusterStateDefinition[] = [
   noContact,
