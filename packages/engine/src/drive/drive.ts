@@ -1,0 +1,56 @@
+import type { Clock } from '../clock.ts'
+import type { SnapshotSource } from '../source.ts'
+import type { Decide, NextRead } from './decide.ts'
+import type { Read, Timeline } from './timeline.ts'
+
+export interface DriveInput<Progress = never> {
+  readonly source: SnapshotSource
+  readonly clock: Clock
+  /** Fires on interruption and at the deadline of the run. */
+  readonly signal: AbortSignal
+  /** Called before each pause for which the decision names its progress. */
+  readonly onProgress?: ((progress: Progress) => void) | undefined
+}
+
+/** Reads and waits as a decision asks, until it has a result. All waiting of the engine happens here, and no judging. */
+export const drive = async <Result, Progress = never>(
+  first: Decide<Result, Progress>,
+  input: DriveInput<Progress>,
+): Promise<Result> => {
+  const { source, clock, signal } = input
+  let decide = first
+  let timeline: Timeline = { startedMs: clock.now(), reads: [] }
+  for (;;) {
+    const now = {
+      nowMs: clock.now(),
+      isAborted: signal.aborted,
+      isLive: source.live,
+      random: clock.random(),
+    }
+    const next = decide(timeline, now)
+    if (next.kind === 'done') return next.result
+    if (next.progress !== undefined) input.onProgress?.(next.progress)
+    if (source.live && next.atMs !== undefined)
+      await clock.sleep(Math.max(next.atMs - clock.now(), 0), signal)
+    // A read after an interruption would be empty, so the decision is asked whether it still wants one.
+    if (signal.aborted && !now.isAborted) continue
+    if (next.handOver !== undefined) {
+      decide = next.handOver
+      timeline = { startedMs: clock.now(), reads: [] }
+    }
+    timeline = { ...timeline, reads: [...timeline.reads, await read(next, input)] }
+  }
+}
+
+const read = async (
+  { request, deadlineMs }: Pick<NextRead<unknown>, 'request' | 'deadlineMs'>,
+  { source, clock, signal: ofRun }: Pick<DriveInput, 'source' | 'clock' | 'signal'>,
+): Promise<Read> => {
+  const startedMs = clock.now()
+  const signal =
+    deadlineMs === undefined
+      ? ofRun
+      : AbortSignal.any([ofRun, AbortSignal.timeout(Math.max(Math.ceil(deadlineMs - startedMs), 0))])
+  const snapshot = await source.collect({ ...request, signal })
+  return { request, snapshot, startedMs, endedMs: clock.now(), isCutShort: signal.aborted }
+}

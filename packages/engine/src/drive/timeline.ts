@@ -1,0 +1,20 @@
+import type { Snapshot } from '@restate-preflight/core'
+import type { CollectRequest } from '../source.ts'
+
+/** The reads of one run, oldest first. Times are milliseconds since the epoch, on the clock of the run. */
+export interface Timeline {
+  readonly startedMs: number
+  readonly reads: readonly Read[]
+}
+
+/** A snapshot with the request that it answers. */
+export interface Read {
+  readonly request: ReadRequest
+  readonly snapshot: Snapshot
+  readonly startedMs: number
+  readonly endedMs: number
+  /** Whether an interruption or a deadline ended the read early, so that facts may be missing. */
+  readonly isCutShort: boolean
+}
+
+export type ReadRequest = Omit<CollectRequest, 'signal'>
