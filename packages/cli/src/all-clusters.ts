@@ -1,14 +1,8 @@
-import { randomUUID } from 'node:crypto'
 import type { LoadedConfig, Settings } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
-import {
-  type AllClustersReport,
-  allClustersReport,
-  runChecks,
-  type WaiverSet,
-} from '@restate-preflight/engine'
+import { type AllClustersReport, allClustersReport } from '@restate-preflight/engine'
+import { checkCluster, type CheckClusterInput } from './check-cluster.ts'
 import type { Recorder } from './history/recorder.ts'
-import { judgingOf, type Judging } from './judging.ts'
 import { openOrExplain } from './open-or-explain.ts'
 import type { Prepared } from './prepare.ts'
 import type { Progress } from './progress.ts'
@@ -25,12 +19,9 @@ export const configuredClusters = ({ config }: LoadedConfig): readonly string[] 
   })
 }
 
-interface AllClusters extends Prepared {
+interface AllClusters extends Prepared, Pick<CheckClusterInput, 'waivers' | 'tool' | 'signal'> {
   /** The settings for each cluster. */
   readonly clusters: readonly Settings[]
-  readonly waivers: WaiverSet | undefined
-  readonly tool: Omit<Judging['tool'], 'plugins'>
-  readonly signal: AbortSignal
   readonly progress: Progress
   /** Opens the history for a cluster; undefined if the runs are not recorded. */
   readonly openRecorder?: ((settings: Settings) => Recorder) | undefined
@@ -38,17 +29,18 @@ interface AllClusters extends Prepared {
 
 /** Checks several clusters in parallel. */
 export const checkAll = async (all: AllClusters): Promise<AllClustersReport> => {
-  const { clusters, waivers, tool, signal, progress, openRecorder, ...prepared } = all
+  const { clusters, progress, openRecorder, waivers, tool, signal, ...prepared } = all
   const reports = await inParallel(clusters, progress, async (settings) => {
-    await using source = await openOrExplain(settings, prepared.collectors)
-    using recorder = openRecorder?.(settings)
-    const result = await runChecks({
-      ...judgingOf(settings, prepared, waivers, tool),
-      source: recorder?.comparing(source) ?? source,
-      runId: randomUUID(),
+    const { report } = await checkCluster({
+      settings,
+      prepared,
+      waivers,
+      tool,
       signal,
+      open: () => openOrExplain(settings, prepared.collectors),
+      openRecorder: openRecorder && (() => openRecorder(settings)),
     })
-    return recorder?.record(result) ?? result.report
+    return report
   })
   return allClustersReport(reports)
 }

@@ -1,4 +1,4 @@
-import type { FactDefinition } from '@restate-preflight/core'
+import type { FactDefinition, Snapshot } from '@restate-preflight/core'
 import type { Recording } from '@restate-preflight/core/host'
 import type { Clock } from './clock.ts'
 import type { ConfirmMode } from './confirm/confirm.ts'
@@ -31,6 +31,17 @@ export interface RunInput {
   readonly onWait?: ((pending: number, ms: number) => void) | undefined
   /** Called before each pause while the run waits for the cluster to settle, with what it is waiting for. */
   readonly onSettling?: ((awaited: readonly string[], remainingMs: number) => void) | undefined
+  /** Called before each pause, with the snapshot that is being checked. */
+  readonly onPause?: ((snapshot: Snapshot) => void) | undefined
+  /** Repeats the run until the gate passes or the signal fires. The result is that of the last complete attempt. */
+  readonly untilPassed?: UntilPassed | undefined
+}
+
+export interface UntilPassed {
+  /** The time limit of each attempt, in milliseconds. */
+  readonly attemptMs: number
+  /** Called after each attempt that did not pass, with whether anything has changed since the previous one. */
+  readonly onNotPassed: (report: Report, hasChanged: boolean) => void
 }
 
 export interface RunResult {

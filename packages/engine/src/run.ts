@@ -9,10 +9,29 @@ import { skipped } from './report/judged-check.ts'
 import type { RunInput, RunResult } from './run-types.ts'
 import { checksFor } from './select/plan.ts'
 import { everyRunReads } from './source.ts'
+import { untilPassed } from './wait/until-passed.ts'
 import { mayBeWaivedBy } from './waive/waiver.ts'
 
+/** Checks a cluster once, or until the gate passes. */
+export const runChecks = (input: RunInput): Promise<RunResult> => {
+  if (input.untilPassed === undefined) return runOnce(input)
+  const { attemptMs, onNotPassed } = input.untilPassed
+  return untilPassed({
+    run: (signal) => {
+      const limit = new AbortController()
+      const timer = setTimeout(() => limit.abort('deadline'), attemptMs)
+      return runOnce({ ...input, signal: AbortSignal.any([signal, limit.signal]) }).finally(() =>
+        clearTimeout(timer),
+      )
+    },
+    signal: input.signal,
+    clock: input.clock ?? systemClock,
+    onRun: onNotPassed,
+  })
+}
+
 /** One run: snapshot → judged → confirmed → waived → report. */
-export const runChecks = async (input: RunInput): Promise<RunResult> => {
+const runOnce = async (input: RunInput): Promise<RunResult> => {
   const { source, plan, policy, signal, waivers, tool, also = [], clock = systemClock, settleMs = 0 } = input
   const compared = new Set<string>()
   const planned = plan.planned.map((each) => notingPrevious(each, compared))
@@ -22,6 +41,7 @@ export const runChecks = async (input: RunInput): Promise<RunResult> => {
     ...{ source, signal, clock, settleMs, onSettling: input.onSettling, onWait: input.onWait },
     needs: [...everyRunReads, ...neededFacts(planned.map(({ check }) => check)), ...also],
     checksFor: (current) => checksFor(planned, current),
+    onPause: input.onPause,
     mode: input.confirm,
     failOn: policy.failOn,
     mayBeExcused: mayBeWaivedBy(waivers?.waivers ?? []),

@@ -25,8 +25,6 @@ export interface CollectRequest {
   readonly silent?: ReadonlySet<string>
   /** Do not read the epochs of partitions together with the stored metadata, because no requested fact needs them. */
   readonly withoutEpochs?: boolean
-  /** Whether it only reads what some findings need. */
-  readonly isRecheck?: boolean
   readonly signal: AbortSignal
 }
 

@@ -1,11 +1,10 @@
-import { randomUUID } from 'node:crypto'
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import type { InferredFlags } from '@oclif/core/interfaces'
 import type { LoadedConfig } from '@restate-preflight/config'
 import { allClustersFormatNames, formatNames } from '@restate-preflight/reporters/formats'
-import { comparedWith, runChecks } from '@restate-preflight/engine'
 import { PreflightCommand } from '../base-command.ts'
+import { checkCluster } from '../check-cluster.ts'
 import {
   acceptanceFlags,
   allFlag,
@@ -17,7 +16,6 @@ import {
   recordFlags,
 } from '../flags.ts'
 import { interruptible } from '../interruption.ts'
-import { judgingOf } from '../judging.ts'
 import { outputsForAll, parseOutputs, writeOutput } from '../outputs.ts'
 import { prepare, waiversOf } from '../prepare.ts'
 import { showProgress } from '../progress.ts'
@@ -106,21 +104,18 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     const streams = standardStreams(flags['no-color'])
     using interruption = interruptible(settings.timeoutMs)
     using progress = showProgress(streams.stderr)
-    await using source = await openSource(settings, flags.from, progress, collectors)
-    using recorder = flags.record
-      ? (await import('../history/recorder.ts')).openRecorder(settings, streams.stderr)
-      : undefined
-    const recorded = recorder?.comparing(source) ?? source
-    const result = await runChecks({
-      ...judgingOf(settings, prepared, waivers, this.tool),
-      source: earlier === undefined ? recorded : comparedWith(recorded, earlier),
-      runId: randomUUID(),
+    const history = flags.record ? await import('../history/recorder.ts') : undefined
+    const { report, recording } = await checkCluster({
+      settings,
+      prepared,
+      waivers,
+      tool: this.tool,
+      open: () => openSource(settings, flags.from, progress, collectors),
+      openRecorder: history && (() => history.openRecorder(settings, streams.stderr)),
+      earlier,
       signal: interruption.signal,
-      onWait: progress.waiting,
-      onSettling: progress.settling,
+      progress,
     })
-    progress.done()
-    const report = recorder?.record(result) ?? result.report
     process.exitCode = report.gate.exitCode
     const { sayUnwritten, writeFormats } = await import('../write-formats.ts')
     const context = { flags, stdout: streams.stdout, plugins, env: process.env }
@@ -128,7 +123,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     sayUnwritten(await writeFormats(outputs, completed, context), streams.stderr)
     // Last, because an error must not prevent the reports.
     if (flags['save-snapshot'] !== undefined)
-      writeOutput(`${JSON.stringify(result.recording)}\n`, flags['save-snapshot'])
+      writeOutput(`${JSON.stringify(recording)}\n`, flags['save-snapshot'])
   }
 
   private async checkAll(
@@ -150,7 +145,12 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     const { signal } = interruption
     const history = flags.record ? await import('../history/recorder.ts') : undefined
     const report = await checkAll({
-      ...{ ...prepared, clusters, waivers, tool: this.tool, signal, progress },
+      ...prepared,
+      clusters,
+      waivers,
+      tool: this.tool,
+      signal,
+      progress,
       openRecorder: history && ((settings) => history.openRecorder(settings, streams.stderr)),
     })
     progress.done()

@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto'
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import type { LoadedConfig, Settings } from '@restate-preflight/config'
@@ -8,15 +7,13 @@ import {
   gateAgain,
   type GatePolicy,
   type Report,
-  runChecks,
-  type RunResult,
   signalExitCode,
   systemClock,
-  untilPassed,
 } from '@restate-preflight/engine'
 import { PreflightError } from '@restate-preflight/core'
 import { formatNames } from '@restate-preflight/reporters/formats'
 import { PreflightCommand } from '../base-command.ts'
+import { checkCluster } from '../check-cluster.ts'
 import { describeError } from '../errors.ts'
 import {
   acceptanceFlags,
@@ -28,10 +25,8 @@ import {
   recordFlags,
 } from '../flags.ts'
 import { durationOf } from '../flag-values.ts'
-import { limitedSignal } from '../limited-signal.ts'
 import type { RunOptions } from '../gate/run-command.ts'
 import { interruptible } from '../interruption.ts'
-import { judgingOf } from '../judging.ts'
 import { parseOutputs } from '../outputs.ts'
 import { prepare, waiversOf, wantedOf, type Prepared } from '../prepare.ts'
 import { showProgress } from '../progress.ts'
@@ -114,7 +109,11 @@ export default class Gate extends PreflightCommand {
     const report =
       flags.report === undefined
         ? await this.check(loaded, settings, {
-            ...{ prepared, policy, from: flags.from, waitMs, streams },
+            prepared,
+            policy,
+            from: flags.from,
+            waitMs,
+            streams,
             isRecorded: flags.record,
           })
         : gateAgain(await readReport(flags.report), policy, {
@@ -161,41 +160,27 @@ export default class Gate extends PreflightCommand {
     { prepared, policy, from, waitMs, streams, isRecorded }: CheckOptions,
   ): Promise<Report> {
     const waivers = await waiversOf(loaded, settings, prepared.plugins)
-    const judging = { ...judgingOf(settings, prepared, waivers, this.tool), policy }
     using interruption = interruptible(waitMs ?? settings.timeoutMs)
     using progress = showProgress(streams.stderr)
-    await using source = await openSource(settings, from, progress, prepared.collectors)
-    using recorder = isRecorded
-      ? (await import('../history/recorder.ts')).openRecorder(settings, streams.stderr)
-      : undefined
-    const compared = recorder?.comparing(source) ?? source
-    const runOnce = async (signal: AbortSignal): Promise<RunResult> => {
-      using limited = limitedSignal(signal, settings.timeoutMs)
-      const result = await runChecks({
-        ...judging,
-        source: compared,
-        runId: randomUUID(),
-        signal: limited.signal,
-        onWait: progress.waiting,
-        onSettling: progress.settling,
-      })
+    const history = isRecorded ? await import('../history/recorder.ts') : undefined
+    const onNotPassed = ({ gate }: Report, hasChanged: boolean): void => {
       progress.done()
-      return result
+      if (hasChanged)
+        process.stderr.write(`… gate not passed yet: ${gate.reasons[0]?.text ?? 'unknown reason'}\n`)
     }
-    if (waitMs === null) {
-      const result = await runOnce(interruption.signal)
-      return recorder?.record(result) ?? result.report
-    }
-    const result = await untilPassed({
-      run: runOnce,
+    const { report } = await checkCluster({
+      settings,
+      prepared,
+      waivers,
+      tool: this.tool,
+      policy,
+      open: () => openSource(settings, from, progress, prepared.collectors),
+      openRecorder: history && (() => history.openRecorder(settings, streams.stderr)),
+      untilPassed: waitMs === null ? undefined : { attemptMs: settings.timeoutMs, onNotPassed },
       signal: interruption.signal,
-      clock: systemClock,
-      onRun: ({ gate }, moved) => {
-        if (moved)
-          process.stderr.write(`… gate not passed yet: ${gate.reasons[0]?.text ?? 'unknown reason'}\n`)
-      },
+      progress,
     })
-    return withInterruption(recorder?.record(result) ?? result.report, interruption.signal)
+    return waitMs === null ? report : withInterruption(report, interruption.signal)
   }
 }
 

@@ -1,14 +1,13 @@
-import { randomUUID } from 'node:crypto'
 import type { LoadedConfig, Settings } from '@restate-preflight/config'
-import type { Snapshot } from '@restate-preflight/core'
-import { type CollectRequest, type Report, runChecks, type StatusReport } from '@restate-preflight/engine'
+import type { Report, StatusReport } from '@restate-preflight/engine'
 import { type History, historyReader, openHistory } from '@restate-preflight/history'
 import type { Probe } from '@restate-preflight/server'
+import { checkCluster } from '../check-cluster.ts'
 import { describeError } from '../errors.ts'
 import { historyFileOf } from '../history/history-file.ts'
 import { limitedSignal } from '../limited-signal.ts'
 import { openRecorder } from '../history/recorder.ts'
-import { judgingOf, type Judging } from '../judging.ts'
+import type { Judging } from '../judging.ts'
 import { openOrExplain } from '../open-or-explain.ts'
 import { type Prepared, waiversOf } from '../prepare.ts'
 import { type ClusterFlags, onSameCluster } from '../same-cluster.ts'
@@ -40,31 +39,21 @@ export const probeOf = (
       const { signal } = limited
       const completed = <R extends Report | StatusReport>(report: R): R =>
         onSameCluster(report, flagsFor(settings), settings)
-      // Read again, because waivers are added and expire.
-      const waivers = await waiversOf(loaded, settings, prepared.plugins)
-      await using source = await openOrExplain(settings, prepared.collectors)
-      using recorder = openRecorder(settings, stderr, { ...recording, readHistory })
-      let latest: Snapshot | undefined
-      const collect = async (request: CollectRequest) => {
-        const snapshot = await source.collect(request)
-        // Re-checks read only a part.
-        if (request.isRecheck !== true) latest = snapshot
-        return snapshot
-      }
-      /** Without a pause, the report follows immediately. */
-      const onPause = () => {
-        if (latest !== undefined)
-          onStatus(completed(statusIn(latest, settings, { tool, withStore: false, signal })))
-      }
-      const result = await runChecks({
-        ...judgingOf(settings, prepared, waivers, tool),
-        source: recorder.comparing({ live: source.live, collect }),
-        runId: randomUUID(),
+      const { report } = await checkCluster({
+        settings,
+        prepared,
+        // Read again, because waivers are added and expire.
+        waivers: await waiversOf(loaded, settings, prepared.plugins),
+        tool,
+        open: () => openOrExplain(settings, prepared.collectors),
+        openRecorder: () => openRecorder(settings, stderr, { ...recording, readHistory }),
+        shouldRecord: () => !stopped.aborted,
         signal,
-        onSettling: onPause,
-        onWait: onPause,
+        // Without a pause, the report follows immediately.
+        onPause: (snapshot) =>
+          onStatus(completed(statusIn(snapshot, settings, { tool, withStore: false, signal }))),
       })
-      return completed(stopped.aborted ? result.report : recorder.record(result))
+      return completed(report)
     },
   }
 }

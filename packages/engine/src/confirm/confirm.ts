@@ -42,6 +42,7 @@ export interface ConfirmInput {
   readonly mayBeExcused: (check: Check, draft: FindingDraft) => boolean
   readonly signal: AbortSignal
   readonly clock: Clock
+  readonly onPause?: ((snapshot: Snapshot) => void) | undefined
   readonly onWait?: ((pending: number, ms: number) => void) | undefined
 }
 
@@ -100,6 +101,7 @@ const recheck = async (
   const { first, source, signal } = input
   if (source.live) {
     const ms = Math.max(Date.parse(first.endedAt) + settleMs - input.clock.now(), 0)
+    input.onPause?.(first)
     input.onWait?.(pending.length, ms)
     await input.clock.sleep(ms, signal)
   }
@@ -109,7 +111,7 @@ const recheck = async (
     neededAgain(pending).flatMap(({ id }) => (withoutEpochs && id === facts.epoch.id ? [] : [id])),
   )
   const silent = silentNodes(first, settleMs)
-  const again = await source.collect({ needs, silent, withoutEpochs, isRecheck: true, signal })
+  const again = await source.collect({ needs, silent, withoutEpochs, signal })
   const judgements = new Map(
     judgeSnapshot(plan, again, lifecycleOf(again)).map((judged) => [
       judged.planned,

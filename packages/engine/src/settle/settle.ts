@@ -27,6 +27,7 @@ export interface SettleInput {
   readonly mayBeExcused: (check: Check, draft: FindingDraft) => boolean
   readonly signal: AbortSignal
   readonly clock: Clock
+  readonly onPause?: ((snapshot: Snapshot) => void) | undefined
   readonly onSettling?: ((awaited: readonly string[], remainingMs: number) => void) | undefined
 }
 
@@ -62,6 +63,7 @@ export const settle = async (input: SettleInput): Promise<Settled> => {
     const awaited = awaitedIn(settled, startMs)
     if (!source.live || signal.aborted || remainingMs <= 0 || awaited.length === 0) break
     if (failsInAnyCase(settled, input)) break
+    input.onPause?.(settled.snapshot)
     input.onSettling?.(awaited, remainingMs)
     await clock.sleep(Math.min(pauseMs, remainingMs), signal)
     if (signal.aborted) break

@@ -1,0 +1,57 @@
+import { randomUUID } from 'node:crypto'
+import type { Settings } from '@restate-preflight/config'
+import type { Snapshot } from '@restate-preflight/core'
+import {
+  comparedWith,
+  type RunInput,
+  type RunResult,
+  runChecks,
+  type WaiverSet,
+} from '@restate-preflight/engine'
+import type { Recorder } from './history/recorder.ts'
+import { type Judging, judgingOf } from './judging.ts'
+import type { Prepared } from './prepare.ts'
+import type { Progress } from './progress.ts'
+import type { OpenSource } from './source.ts'
+
+export interface CheckClusterInput extends Pick<RunInput, 'signal' | 'onPause' | 'untilPassed'> {
+  readonly settings: Settings
+  readonly prepared: Prepared
+  readonly waivers: WaiverSet | undefined
+  readonly tool: Omit<Judging['tool'], 'plugins'>
+  /** Opens the cluster or a saved snapshot. */
+  readonly open: () => Promise<OpenSource>
+  /** Opens the history; undefined if the run is not recorded. */
+  readonly openRecorder?: (() => Recorder) | undefined
+  /** Whether to record the run once it has ended. Default: always. */
+  readonly shouldRecord?: () => boolean
+  /** The snapshot to compare with, instead of the last recorded one. */
+  readonly earlier?: Snapshot | undefined
+  /** Default: the policy in the settings. */
+  readonly policy?: RunInput['policy']
+  /** Default: a random ID. */
+  readonly runId?: string
+  readonly progress?: Progress
+}
+
+/** Checks a cluster and records the run. The report of a recorded run has the history of its findings. */
+export const checkCluster = async (input: CheckClusterInput): Promise<RunResult> => {
+  const { settings, prepared, waivers, tool, earlier, progress, shouldRecord = () => true } = input
+  await using opened = await input.open()
+  using recorder = input.openRecorder?.()
+  const source = recorder?.comparing(opened) ?? opened
+  const result = await runChecks({
+    ...judgingOf(settings, prepared, waivers, tool),
+    policy: input.policy ?? settings,
+    source: earlier === undefined ? source : comparedWith(source, earlier),
+    runId: input.runId ?? randomUUID(),
+    signal: input.signal,
+    untilPassed: input.untilPassed,
+    onWait: progress?.waiting,
+    onSettling: progress?.settling,
+    onPause: input.onPause,
+  })
+  progress?.done()
+  if (recorder === undefined || !shouldRecord()) return result
+  return { ...result, report: recorder.record(result) }
+}
