@@ -30,4 +30,17 @@ export interface Ident {
   }
   /** The advertised addresses, as the node formats them. */
   readonly advertisedAddresses: readonly string[]
+  /** Where the ingress and the Admin API of the node listen. Missing in snapshots of older versions. */
+  readonly listeners?: {
+    readonly ingress: Listener
+    readonly admin: Listener
+  }
+}
+
+/** Where a server of a node listens, on the host of the node. Both fields are null if the server does not run. */
+export interface Listener {
+  /** The TCP port. The advertised address is not used, because it can belong to a load balancer. */
+  readonly port: number | null
+  /** The path of the Unix socket. */
+  readonly socketPath: string | null
 }

@@ -1,4 +1,10 @@
-import type { Ident, MetadataServerStatus, NodeStatus, RoleStatus } from '@restate-preflight/core/model'
+import type {
+  Ident,
+  Listener,
+  MetadataServerStatus,
+  NodeStatus,
+  RoleStatus,
+} from '@restate-preflight/core/model'
 import {
   AdminStatus as Admin,
   LogServerStatus as LogServer,
@@ -27,7 +33,21 @@ export const toIdent = (response: IdentResponse): Ident => ({
     schema: response.schemaVersion,
   },
   advertisedAddresses: response.advertisedAddresses.map(({ address }) => address),
+  listeners: {
+    ingress: listenerOf(response, 'http-ingress-server'),
+    admin: listenerOf(response, 'admin-api-server'),
+  },
 })
+
+/** A bound address is `IP:PORT` or the path of a socket. */
+const listenerOf = ({ boundAddresses }: IdentResponse, server: string): Listener => {
+  const addresses = boundAddresses.filter(({ name }) => name === server).map(({ address }) => address)
+  const ports = addresses.flatMap((address) => /^[^/]+:(\d{1,5})$/.exec(address)?.[1] ?? [])
+  return {
+    port: ports.map(Number).find((port) => port > 0 && port <= 65_535) ?? null,
+    socketPath: addresses.find((address) => address.startsWith('/')) ?? null,
+  }
+}
 
 export const toMetadataServerStatus = (status: number): MetadataServerStatus =>
   metadataServerStatuses.get(status) ?? 'unknown'

@@ -25,6 +25,10 @@ describe('toIdent', () => {
       metadataServerStatus: 'unknown',
       cachedVersions: { nodesConfiguration: 0, partitionTable: 0, logs: 0, schema: 0 },
       advertisedAddresses: [],
+      listeners: {
+        ingress: { port: null, socketPath: null },
+        admin: { port: null, socketPath: null },
+      },
     })
   })
 
@@ -44,6 +48,12 @@ describe('toIdent', () => {
       schemaVersion: 12,
       partitionTableVersion: 13,
       advertisedAddresses: [{ name: 'a', address: 'http://h:1/' }, { address: 'http://h:2/' }],
+      boundAddresses: [
+        { name: 'http-ingress-server', address: '[::]:8080' },
+        { name: 'http-ingress-server', address: '/data/n:1/ingress.sock' },
+        { name: 'admin-api-server', address: '0.0.0.0:9070' },
+        { name: 'message-fabric-server', address: '0.0.0.0:5122' },
+      ],
     })
     expect(toIdent(response)).toEqual({
       status: 'shutting-down',
@@ -57,6 +67,10 @@ describe('toIdent', () => {
       metadataServerStatus: 'standby',
       cachedVersions: { nodesConfiguration: 10, partitionTable: 13, logs: 11, schema: 12 },
       advertisedAddresses: ['http://h:1/', 'http://h:2/'],
+      listeners: {
+        ingress: { port: 8080, socketPath: '/data/n:1/ingress.sock' },
+        admin: { port: 9070, socketPath: null },
+      },
     })
   })
 

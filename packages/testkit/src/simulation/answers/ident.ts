@@ -46,6 +46,7 @@ export const identOf = (model: ClusterModel, node: NodeModel): Ident => {
     partitionTableVersion: cache.table?.version ?? 0,
     logsVersion: cache.logs?.version ?? 0,
     schemaVersion: 0,
+    boundAddresses: [],
     advertisedAddresses: [{ name: 'fabric', address: node.address }],
   }
 }

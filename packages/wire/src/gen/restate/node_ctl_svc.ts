@@ -41,6 +41,7 @@ export interface IdentResponse {
   partitionTableVersion: number;
   logsVersion: number;
   schemaVersion: number;
+  boundAddresses: IdentResponse_NetAddress[];
   advertisedAddresses: IdentResponse_NetAddress[];
   _unknownFields?: { [key: number]: Uint8Array[] } | undefined;
 }
@@ -190,6 +191,7 @@ function createBaseIdentResponse(): IdentResponse {
     partitionTableVersion: 0,
     logsVersion: 0,
     schemaVersion: 0,
+    boundAddresses: [],
     advertisedAddresses: [],
     _unknownFields: {},
   };
@@ -238,6 +240,9 @@ export const IdentResponse: MessageFns<IdentResponse> = {
     }
     if (message.schemaVersion !== 0) {
       writer.uint32(96).uint32(message.schemaVersion);
+    }
+    for (const v of message.boundAddresses) {
+      IdentResponse_NetAddress.encode(v!, writer.uint32(114).fork()).join();
     }
     for (const v of message.advertisedAddresses) {
       IdentResponse_NetAddress.encode(v!, writer.uint32(122).fork()).join();
@@ -368,6 +373,14 @@ export const IdentResponse: MessageFns<IdentResponse> = {
             }
 
             message.schemaVersion = reader.uint32();
+            continue;
+          }
+          case 14: {
+            if (tag !== 114) {
+              break;
+            }
+
+            message.boundAddresses.push(IdentResponse_NetAddress.decode(reader, reader.uint32()));
             continue;
           }
           case 15: {
