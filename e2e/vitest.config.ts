@@ -19,6 +19,8 @@ const commands = files(
   'plugin-new',
   'plugins',
   'recipes',
+  'release-files',
+  'release-surface',
   'start',
   'trends',
   'tutorial',

@@ -31,6 +31,8 @@ const tracked = execFileSync('git', ['ls-files', '--cached', '--others', '--excl
 })
   .split('\n')
   .filter((file) => file !== '' && existsSync(join(root, file)))
+  // Files of earlier releases are frozen.
+  .filter((file) => !/^e2e\/fixtures\/releases\/.+\//u.test(file))
 
 const isText = (file: string): boolean => /\.(?:ts|mts|js|mjs|json|md|sh|ya?ml|proto)$|^\.[^/]+$/u.test(file)
 const isGenerated = (file: string): boolean => /(?:^|\/)gen\/|\.gen\.ts$/u.test(file)
