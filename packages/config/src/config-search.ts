@@ -1,51 +1,51 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { readdirSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { dirname, join, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
+import { configLimits } from './file/limits.ts'
+import { readTextFile } from './file/read-file.ts'
 
 export type Environment = { readonly [name: string]: string | undefined }
 
 export const moduleName = 'restate-preflight'
 
+const dataExtensions = ['json', 'yaml', 'yml']
+const moduleExtensions = ['js', 'mjs', 'ts', 'cjs', 'mts', 'cts']
+
 /** In order of priority within a folder. */
 const searchPlaces = [
   'package.json',
   `.${moduleName}rc`,
-  ...['json', 'yaml', 'yml', 'js', 'mjs', 'ts'].map((extension) => `.${moduleName}rc.${extension}`),
-  ...['js', 'mjs', 'ts', 'json', 'yaml', 'yml'].map((extension) => `${moduleName}.config.${extension}`),
+  ...[...dataExtensions, ...moduleExtensions].map((extension) => `.${moduleName}rc.${extension}`),
+  ...[...moduleExtensions, ...dataExtensions].map((extension) => `${moduleName}.config.${extension}`),
 ]
 
 /** For the folder of the user configuration, which contains nothing else. */
-const userSearchPlaces = ['json', 'yaml', 'yml', 'js', 'mjs', 'ts'].map((extension) => `config.${extension}`)
-
-export interface SearchFolder {
-  readonly path: string
-  readonly places: readonly string[]
-}
+const userSearchPlaces = [...dataExtensions, ...moduleExtensions].map((extension) => `config.${extension}`)
 
 /**
- * The folders that may contain a configuration, nearest first. Only reads file names (and the key in a package.json), so that a run
+ * The files that may contain a configuration, nearest first. Only reads file names (and the key in a package.json), so that a run
  * without a configuration does not load any parser.
  *
  * Searches the working directory and its parents up to the root of the repository, or else up to the home directory. Outside of both,
  * only the working directory is searched, because a configuration can run code, and other users can write to a shared parent such as
  * a temporary directory. They can also create a `.git` there, so it does not count. The user configuration comes last.
  */
-export const findConfigFolders = (cwd: string, env: Environment): readonly SearchFolder[] => {
-  const start = resolve(cwd)
+export const findConfigFiles = (cwd: string, env: Environment): readonly string[] => {
   const home = resolve(env['HOME'] || env['USERPROFILE'] || homedir())
-  return [...projectFolders(start, home), ...userFolders(home, env)]
+  const userFolder = join(env['XDG_CONFIG_HOME'] || env['APPDATA'] || join(home, '.config'), moduleName)
+  return [...projectFiles(resolve(cwd), home), ...filesIn(userFolder, namesIn(userFolder), userSearchPlaces)]
 }
 
-const projectFolders = (start: string, home: string): readonly SearchFolder[] => {
-  const found: SearchFolder[] = []
+const projectFiles = (start: string, home: string): readonly string[] => {
+  const found: string[] = []
   for (const path of ancestors(start)) {
     if (path !== start && isShared(path)) break
     const names = namesIn(path)
-    if (holdsConfig(path, names)) found.push({ path, places: searchPlaces })
+    found.push(...filesIn(path, names, searchPlaces))
     // Without a home directory, `home` is the root, which contains the folders of all users.
-    if (names.has('.git') || (path === home && dirname(home) !== home)) return found
+    if (names.includes('.git') || (path === home && dirname(home) !== home)) return found
   }
-  return found.filter(({ path }) => path === start)
+  return found.filter((file) => dirname(file) === start)
 }
 
 /**
@@ -60,32 +60,36 @@ const isShared = (path: string): boolean => {
   }
 }
 
-const userFolders = (home: string, env: Environment): readonly SearchFolder[] => {
-  const path = join(env['XDG_CONFIG_HOME'] || env['APPDATA'] || join(home, '.config'), moduleName)
-  const names = namesIn(path)
-  return userSearchPlaces.some((place) => names.has(place)) ? [{ path, places: userSearchPlaces }] : []
-}
-
 const ancestors = (path: string): readonly string[] => {
   const parent = dirname(path)
   return parent === path ? [path] : [path, ...ancestors(parent)]
 }
 
 /** A folder that cannot be read is treated as empty. */
-const namesIn = (path: string): ReadonlySet<string> => {
+const namesIn = (path: string): readonly string[] => {
   try {
-    return new Set(readdirSync(path))
+    return readdirSync(path)
   } catch {
-    return new Set()
+    return []
   }
 }
 
-const holdsConfig = (path: string, names: ReadonlySet<string>): boolean => {
-  const [manifest = '', ...others] = searchPlaces
-  if (others.some((place) => names.has(place))) return true
-  if (!names.has(manifest)) return false
+/** Names match in any case. Of two names that differ only in case, the one in lower case comes first. */
+const filesIn = (folder: string, names: readonly string[], places: readonly string[]): readonly string[] =>
+  places
+    .flatMap((place) =>
+      names
+        .filter((name) => name.toLowerCase() === place)
+        .toSorted()
+        .toReversed(),
+    )
+    .map((name) => join(folder, name))
+    .filter(mayHoldConfig)
+
+const mayHoldConfig = (file: string): boolean => {
   try {
-    return readFileSync(join(path, manifest), 'utf8').includes(`"${moduleName}"`)
+    if (basename(file).toLowerCase() !== 'package.json') return statSync(file).isFile()
+    return readTextFile(file, file, configLimits).includes(`"${moduleName}"`)
   } catch {
     return false
   }

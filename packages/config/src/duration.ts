@@ -1,34 +1,48 @@
-import { dayMs, hourMs } from '@restate-preflight/core/host'
+import { dayMs } from '@restate-preflight/core/host'
+import parse from 'parse-duration'
 
-const units = { ms: 1, s: 1_000, m: 60_000, h: hourMs, d: dayMs } as const
+/** Timers of Node.js fire immediately if they exceed 24.8 days. The rest is room for timeouts that are added up. */
+const longestDays = 14
+const longestPeriodMs = 100 * 366 * dayMs
 
-/** Timers of Node.js fire immediately if they exceed 24.8 days, and a run never needs more than a day. */
-const longestMs = dayMs
+export const durationWords = `a duration with a unit, such as 500ms, 30s or 2m (at most ${longestDays}d)`
+export const waitWords = `${durationWords}, or 0`
 
 /**
- * Parses a duration such as `500ms`, `3s`, `2m` or `1.5h`, in milliseconds. Null if it is invalid, has no unit, is zero, or is longer
- * than 24 hours.
+ * Parses a duration such as `500ms`, `1.5h`, `1h30m`, `5 min` or `PT5M`, in milliseconds. Null if it is invalid, has no unit, is zero,
+ * or is too long for a timer.
  */
 export const parseDuration = (value: string): number | null => {
   const ms = parsePeriod(value)
-  return ms !== null && ms <= longestMs ? ms : null
+  return ms !== null && ms <= longestDays * dayMs ? ms : null
 }
 
-/** The same, but without a maximum, for periods that no timer waits for, such as `7d`. */
+/** Parses a period that no timer waits for, such as `90d`. It may be up to 100 years long. */
 export const parsePeriod = (value: string): number | null => {
   const ms = parseText(value)
-  return Number.isInteger(ms) && ms > 0 ? ms : null
+  return Number.isInteger(ms) && ms > 0 && ms <= longestPeriodMs ? ms : null
 }
 
-/** The same, but 0 is also valid, with or without a unit, and means no waiting. */
+/** Parses a duration, or 0 with or without a unit, which means no waiting. */
 export const parseWait = (value: string | 0): number | null =>
-  value === 0 || /^\s*0+\s*(?:ms|s|m|h)?\s*$/.test(value) ? 0 : parseDuration(value)
+  value === 0 || /^0+$/.test(value.trim()) || parseText(value) === 0 ? 0 : parseDuration(value)
 
-const parseText = (text: string): number => {
-  const [, amount = '', unit = ''] = /^\s*(\d+(?:\.\d+)?)\s*(ms|s|m|h|d)\s*$/.exec(text) ?? []
-  if (!isUnit(unit)) return Number.NaN
+const part = /(\d+(?:\.\d+)?|\.\d+) *(\p{L}+)(?:,? +(?:and +)?)?/guy
+const iso8601 = /^P(?:\d+W)?(?:\d+D)?(?:T(?:\d+H)?(?:\d+M)?(?:[\d.]+S)?)?$/
+
+/**
+ * The library skips what it does not know, and reads `1,5h` as 15 hours. So it gets only a number and its unit at a time. `M` is refused,
+ * because it means months in some tools and minutes in others.
+ */
+const parseText = (written: string): number => {
+  const trimmed = written.trim().replaceAll(/\s/g, ' ')
+  const text = iso8601.test(trimmed) ? trimmed.replaceAll(/[PT]/g, '').toLowerCase() : trimmed
+  const parts = [...text.matchAll(part)]
+  if (text === '' || parts.map(([all]) => all).join('') !== text) return Number.NaN
+  const sum = parts.reduce(
+    (ms, [, amount, unit]) => ms + Number(amount) * ((unit === 'M' ? null : parse(`1${unit}`)) ?? Number.NaN),
+    0,
+  )
   // In floating point, 0.3 s is 299.99999999999994 ms.
-  return Math.round(Number(amount) * units[unit] * 1000) / 1000
+  return Math.round(sum * 1000) / 1000
 }
-
-const isUnit = (text: string): text is keyof typeof units => Object.hasOwn(units, text)

@@ -1,6 +1,12 @@
 export { parseDuration, parsePeriod } from './duration.ts'
 export { isLoopback, type Listen, parseListen } from './listen.ts'
-export { type InspectedConfig, inspectConfig, loadConfig, type LoadedConfig } from './load-config.ts'
+export {
+  type InspectedConfig,
+  inspectConfig,
+  loadConfig,
+  type LoadedConfig,
+  type LoadOptions,
+} from './load-config.ts'
 export { nearestWord } from './nearest-word.ts'
 export { builtinProfiles, profileNames } from './profiles.ts'
 export { resolveSettings, type SettingsInput } from './resolve-settings.ts'
@@ -15,6 +21,5 @@ export {
 } from './waivers/load-waivers.ts'
 export { refusalOf, shortPath } from './validation/refusal.ts'
 export { checkMistakes, validateChecks } from './validate-checks.ts'
-export { configMistakes } from './validation/config-fields.ts'
-export { type Mistake } from './validation/field.ts'
+export { type Mistake } from './validation/mistake.ts'
 export { outputMistakes, validateOutput } from './validate-output.ts'

@@ -1,14 +1,12 @@
-import { dirname, extname, resolve } from 'node:path'
-import { type Config, PreflightError } from '@restate-preflight/core'
-import type { Loader } from 'cosmiconfig'
-import { findConfigFolders, moduleName, type Environment, type SearchFolder } from './config-search.ts'
-import { loadModule } from './load-module.ts'
-import { parseFailure } from './position/parse-failure.ts'
-import { configMistakes } from './validation/config-fields.ts'
-import type { Mistake } from './validation/field.ts'
+import { dirname, resolve } from 'node:path'
+import type { Config, PreflightError } from '@restate-preflight/core'
+import { type Environment, findConfigFiles } from './config-search.ts'
+import { withoutExtensions } from './file/extensions.ts'
+import { readConfig } from './read-config.ts'
+import type { Mistake } from './validation/mistake.ts'
+import { type ConfigSource, formatPath, refusalOf } from './validation/refusal.ts'
 import { withoutMistakes } from './validation/without-mistakes.ts'
 import { withVariables } from './variables.ts'
-import { formatPath, formatPosition, refusalOf, shortPath, type ConfigSource } from './validation/refusal.ts'
 
 /** A valid configuration and its source. */
 export interface LoadedConfig {
@@ -33,13 +31,15 @@ export interface LoadOptions {
   readonly env: Environment
   /** Timeout for loading a module. Default: 10 s. */
   readonly limitMs?: number
+  /** Rewrites the content of the file before it is validated. Its variables are already replaced. Not called if there is no file. */
+  readonly translate?: (value: unknown, source: ConfigSource) => unknown
 }
 
 const loadLimitMs = 10_000
 
 /**
  * Finds, reads and validates the configuration. Variables of clusters and of `serve` may be missing until they are used.
- * @throws PreflightError RP1004 with all errors in it, RP1005 if it does not exist or cannot be parsed.
+ * @throws PreflightError RP1004 with all errors in it, RP1005 if it does not exist or cannot be parsed, RP1026 if it exceeds a limit.
  */
 export const loadConfig = async (options: LoadOptions): Promise<LoadedConfig> => {
   const { mistakes, ...loaded } = await findConfig(options)
@@ -67,7 +67,7 @@ export interface InspectedConfig extends LoadedConfig {
 
 /**
  * Finds and reads the configuration. Its valid parts can be validated further, so that all errors are reported together.
- * @throws PreflightError RP1005 if it does not exist or cannot be parsed.
+ * @throws PreflightError RP1005 if it does not exist or cannot be parsed, RP1026 if it exceeds a limit.
  */
 export const inspectConfig = async (options: LoadOptions): Promise<InspectedConfig> => {
   const found = await findConfig(options)
@@ -80,26 +80,26 @@ const findConfig = async ({
   path,
   env,
   limitMs = loadLimitMs,
+  translate = (value) => value,
 }: LoadOptions): Promise<InspectedConfig> => {
   const given = path ?? (env['RESTATE_PREFLIGHT_CONFIG'] || undefined)
-  const places: readonly Place[] =
-    given === undefined
-      ? findConfigFolders(cwd, env).map((folder) => ({ folder }))
-      : [{ file: resolve(cwd, given) }]
-  for (const place of places) {
-    const found = await readConfig(place, limitMs, cwd)
-    if (found === null) continue
-    const { value, source } = found
+  for (const file of given === undefined ? findConfigFiles(cwd, env) : [resolve(cwd, given)]) {
+    const parsed = await readConfig(file, cwd, limitMs)
+    if (parsed.value === undefined && given === undefined) continue
+    const { source } = parsed
+    const value = withoutExtensions(parsed.value ?? {})
     // Modules can read process.env themselves.
     const expanded = source.text === null ? { value, mistakes: [] } : withVariables(value, env)
+    const config = await translate(expanded.value, source)
+    const { configMistakes } = await import('./validation/config-schema.ts')
     const unset = new Set(expanded.mistakes.map(({ path }) => formatPath(path)))
     const mistakes = [
       ...expanded.mistakes,
-      ...configMistakes(expanded.value).filter(({ path }) => !unset.has(formatPath(path))),
+      ...configMistakes(config).filter(({ path }) => !unset.has(formatPath(path))),
     ]
     return {
       mistakes,
-      config: expanded.value as Config,
+      config: config as Config,
       file: source.file,
       directory: dirname(source.file),
       origin: path !== undefined ? 'flag' : given !== undefined ? 'environment' : 'search',
@@ -107,61 +107,4 @@ const findConfig = async ({
     }
   }
   return { mistakes: [], config: {}, file: null, directory: resolve(cwd), origin: 'none', source: null }
-}
-
-type Place = { readonly file: string } | { readonly folder: SearchFolder }
-
-interface Found {
-  readonly value: unknown
-  readonly source: ConfigSource
-}
-
-const moduleExtensions = ['.js', '.mjs', '.ts', '.mts'] as const
-
-const readConfig = async (place: Place, limitMs: number, cwd: string): Promise<Found | null> => {
-  const { cosmiconfig, defaultLoaders } = await import('./cosmiconfig.ts')
-  const texts = new Map<string, string>()
-  const remembering =
-    (load: Loader): Loader =>
-    async (file, text) => {
-      texts.set(file, text)
-      try {
-        return (await load(file, text)) as unknown
-      } catch (cause) {
-        throw unreadable(file, text, cause, cwd)
-      }
-    }
-  const module: Loader = (file) => loadModule(file, limitMs)
-  const loaders = {
-    ...Object.fromEntries(Object.entries(defaultLoaders).map(([name, load]) => [name, remembering(load)])),
-    ...Object.fromEntries(moduleExtensions.map((name) => [name, remembering(module)])),
-  }
-  const explorer = cosmiconfig(moduleName, {
-    loaders,
-    searchStrategy: 'none',
-    ...('folder' in place ? { searchPlaces: [...place.folder.places] } : {}),
-  })
-  try {
-    const result = await ('folder' in place ? explorer.search(place.folder.path) : explorer.load(place.file))
-    if (result === null) return null
-    const file = result.filepath
-    const isModule = moduleExtensions.some((name) => name === extname(file))
-    const root = file.endsWith('package.json') ? [moduleName] : []
-    return {
-      value: result.config ?? {},
-      source: { file, label: shortPath(file, cwd), text: isModule ? null : (texts.get(file) ?? ''), root },
-    }
-  } catch (error) {
-    if (PreflightError.is(error)) throw error
-    const file = 'file' in place ? place.file : place.folder.path
-    throw unreadable(file, '', error, cwd)
-  }
-}
-
-const unreadable = (file: string, text: string, cause: unknown, cwd: string): PreflightError => {
-  const { reason, position } = parseFailure(file, text, cause)
-  return new PreflightError('RP1005', `${shortPath(file, cwd)}${formatPosition(position)}: ${reason}`, {
-    target: file,
-    cause,
-  })
 }

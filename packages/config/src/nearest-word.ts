@@ -1,8 +1,13 @@
+/** Comparing two words takes the product of their lengths. */
+const longestWord = 100
+
 /** The candidate that the user probably meant; null if none is similar. Ignores case. A swap of two letters counts as one error. */
 export const nearestWord = (word: string, candidates: Iterable<string>): string | null => {
+  if (word.length > longestWord) return null
   let nearest: string | null = null
   let least = Math.max(1, Math.floor(word.length / 3)) + 1
   for (const candidate of candidates) {
+    if (Math.abs(word.length - candidate.length) >= least) continue
     const slips = slipsBetween(word.toLowerCase(), candidate.toLowerCase())
     if (slips < least) [nearest, least] = [candidate, slips]
   }

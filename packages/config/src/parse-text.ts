@@ -1,8 +1,10 @@
-import { list } from '@restate-preflight/core'
-import { parseDuration, parseWait } from './duration.ts'
+import { durationWords, parseDuration, parseWait, waitWords } from './duration.ts'
 import type { Parse } from './layers.ts'
-import { durationWords, maxConcurrency, waitWords } from './validation/config-fields.ts'
-import { shown, suggestion } from './validation/field.ts'
+import { notOneOf, shown } from './validation/mistake.ts'
+
+export const failOnWords = ['low', 'medium', 'high', 'critical', 'never'] as const
+export const failOnUnknownWords = ['required', 'any', 'never'] as const
+export const maxConcurrency = 1_000
 
 /** Any text. */
 export const asText: Parse<string> = (text) =>
@@ -21,9 +23,7 @@ export const asWord =
   <const Word extends string>(words: readonly Word[]): Parse<Word> =>
   (text) => {
     const word = words.find((known) => known === text)
-    return word === undefined
-      ? { ok: false, reason: `${shown(text)} is not ${list(words, 'or')}${suggestion(text, words)}` }
-      : { ok: true, value: word }
+    return word === undefined ? { ok: false, reason: notOneOf(text, words) } : { ok: true, value: word }
   }
 
 const asTime =

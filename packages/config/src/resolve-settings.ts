@@ -13,7 +13,17 @@ import type { Environment } from './config-search.ts'
 import { parseDuration, parseWait } from './duration.ts'
 import { firstOf, said, textReader, type Layer, type Misuse, type Parse, type Sourced } from './layers.ts'
 import type { LoadedConfig } from './load-config.ts'
-import { asConcurrency, asDuration, asList, asText, asTruth, asWait, asWord } from './parse-text.ts'
+import {
+  asConcurrency,
+  asDuration,
+  asList,
+  asText,
+  asTruth,
+  asWait,
+  asWord,
+  failOnUnknownWords,
+  failOnWords,
+} from './parse-text.ts'
 import { profileOf } from './profiles.ts'
 import {
   builtinPluginNames,
@@ -23,8 +33,7 @@ import {
   type SettingName,
   type Settings,
 } from './settings.ts'
-import { failOnUnknownWords, failOnWords } from './validation/config-fields.ts'
-import { suggestion } from './validation/field.ts'
+import { suggestion } from './validation/mistake.ts'
 import { formatPath } from './validation/refusal.ts'
 
 export interface SettingsInput {

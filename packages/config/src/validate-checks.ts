@@ -2,7 +2,7 @@ import { type Check, type Config, type Options, PreflightError } from '@restate-
 import { type Collector, isStandardSchema, resolveOptions } from '@restate-preflight/core/host'
 import { matchesPattern } from '@restate-preflight/engine'
 import type { LoadedConfig } from './load-config.ts'
-import { isRecord, shown, suggestion, type Mistake } from './validation/field.ts'
+import { isRecord, shown, suggestion, type Mistake } from './validation/mistake.ts'
 import { refusalOf } from './validation/refusal.ts'
 
 /** An object with options: a check or a collector. */

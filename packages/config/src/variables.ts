@@ -1,5 +1,5 @@
 import type { Environment } from './config-search.ts'
-import { isRecord, type Mistake, type Path } from './validation/field.ts'
+import { isRecord, type Mistake, type Path } from './validation/mistake.ts'
 
 interface Expanded {
   readonly value: unknown

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 
 /** A temporary folder with files in it; `await using` removes it. */
-export const folderWith = async (files: Readonly<Record<string, string>>) => {
+export const folderWith = async (files: Readonly<Record<string, string | Uint8Array>>) => {
   const path = await mkdtemp(join(tmpdir(), 'preflight-config-'))
   for (const [name, text] of Object.entries(files)) {
     await mkdir(dirname(join(path, name)), { recursive: true })

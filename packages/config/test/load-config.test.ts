@@ -152,7 +152,7 @@ describe('loadConfig refuses', () => {
       'YAML that does not parse',
       { 'a.yaml': 'failOn: [low\nx: 1\n' },
       'a.yaml',
-      'a.yaml:2:1: deficient indentation',
+      'a.yaml:2:1: Flow sequence in block collection must be sufficiently indented',
     ],
     ['JSON that ends early', { 'a.json': '{\n  "failOn": "low"' }, 'a.json', /^a\.json:2:18: /],
     ['JSON with a missing colon', { 'a.json': '{\n  "failOn" "low" }' }, 'a.json', /^a\.json:2:12: /],
@@ -187,7 +187,7 @@ describe('loadConfig refuses', () => {
   "failOn": "hgih",
   "profles": {},
   "clusters": { "prod": { "addresses": [] }, "dev": {} },
-  "profiles": { "night": { "failOn": "low", "timeout": "2 weeks" } },
+  "profiles": { "night": { "failOn": "low", "timeout": "3 weeks" } },
   "checks": { "health/node-alive": { "severty": "low" }, "node-alive": "off" }
 }`
     await using folder = await folderWith({ 'restate-preflight.config.json': text })
@@ -198,7 +198,7 @@ describe('loadConfig refuses', () => {
       'restate-preflight.config.json:3:14: profles: unknown setting (did you mean "profiles"?)',
       'restate-preflight.config.json:4:40: clusters.prod.addresses: the list is empty; it needs at least one entry',
       'restate-preflight.config.json:4:53: clusters.dev: missing setting "addresses"',
-      'restate-preflight.config.json:5:56: profiles.night.timeout: "2 weeks" is not a duration with a unit, such as 500ms, 30s or 2m (at most 24h)',
+      'restate-preflight.config.json:5:56: profiles.night.timeout: "3 weeks" is not a duration with a unit, such as 500ms, 30s or 2m (at most 14d)',
       'restate-preflight.config.json:6:49: checks["health/node-alive"].severty: unknown setting (did you mean "severity"?)',
       'restate-preflight.config.json:6:72: checks.node-alive: "node-alive" is not a check ID of the form plugin/condition',
     ])

@@ -305,7 +305,7 @@ describe('invalid values', () => {
     expect(failure(() => resolved({ flags, env }))).toEqual({
       code: 'RP1007',
       message: [
-        '--rpc-timeout: "soon" is not a duration with a unit, such as 500ms, 30s or 2m (at most 24h)',
+        '--rpc-timeout: "soon" is not a duration with a unit, such as 500ms, 30s or 2m (at most 14d)',
         '--concurrency: "0" is not a whole number from 1 to 1000',
         '--fail-on: "hgih" is not low, medium, high, critical or never (did you mean "high"?)',
         'RESTATE_PREFLIGHT_CONFIRM: "never" is not off, findings or all',
@@ -318,8 +318,8 @@ describe('invalid values', () => {
     expect(failure(() => resolved({ flags: { timeout: '30', settle: '30' } }))).toEqual({
       code: 'RP1007',
       message: [
-        '--timeout: "30" is not a duration with a unit, such as 500ms, 30s or 2m (at most 24h)',
-        '--settle: "30" is not a duration with a unit, such as 500ms, 30s or 2m (at most 24h), or 0',
+        '--timeout: "30" is not a duration with a unit, such as 500ms, 30s or 2m (at most 14d)',
+        '--settle: "30" is not a duration with a unit, such as 500ms, 30s or 2m (at most 14d), or 0',
       ].join('\n'),
     })
   })

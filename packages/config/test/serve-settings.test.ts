@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import type { ServeConfig } from '@restate-preflight/core/host'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { configMistakes, parseListen, serveSettings } from '../src/index.ts'
+import { parseListen, serveSettings } from '../src/index.ts'
+import { configMistakes } from '../src/validation/config-schema.ts'
 
 let directory: string
 beforeAll(() => {

@@ -27,7 +27,7 @@ const reasonsOf = (text: string): readonly string[] => {
 describe('a file of waivers', () => {
   it('explains that globs need quotes', () => {
     expect(reasonsOf('waivers:\n  - check: */node-alive\n')).toEqual([
-      'waivers.yaml: YAML aliases are not supported. Put text that starts with * in quotes',
+      'unknown YAML alias */node-alive. Put text that starts with * in quotes',
     ])
   })
 
@@ -211,6 +211,13 @@ describe('a time', () => {
   it.each([
     ['2026-12-24T18:00Z', '2026-12-24T18:00:00.000Z'],
     ['2026-12-24T18:00:00.5Z', '2026-12-24T18:00:00.500Z'],
+    ['2026-12-24T18:00:00+00:00', '2026-12-24T18:00:00.000Z'],
+    ['2026-12-24T00:30:00+02:00', '2026-12-23T22:30:00.000Z'],
+    ['2026-12-24 18:00:00-0530', '2026-12-24T23:30:00.000Z'],
+    ['2026-12-24 18:00:00.123456+01', '2026-12-24T17:00:00.123Z'],
+    ['2026-12-24 18:00:00 +0100 CET', '2026-12-24T17:00:00.000Z'],
+    ['2026-12-24 18:00 UTC', '2026-12-24T18:00:00.000Z'],
+    ['2026-12-24t18:00z', '2026-12-24T18:00:00.000Z'],
     // A date includes the whole day.
     ['2026-12-24', '2026-12-25T00:00:00.000Z'],
   ])('may be %s', (text, value) => {
@@ -220,7 +227,8 @@ describe('a time', () => {
   it.each([
     ['2026-12-24T18:00:00', 'for UTC, use "2026-12-24T18:00:00Z"'],
     ['2026-12-24 18:00', 'for UTC, use "2026-12-24T18:00Z"'],
-    ['2026-12-24T18:00:00+02:00', 'use "2026-12-24T16:00:00Z"'],
+    ['2026-12-24T18:00:00+25:00', 'use a value such as 2026-12-24 or 2026-12-24T18:00:00Z'],
+    ['2026-12-24 18:00 CET', 'use a value such as 2026-12-24 or 2026-12-24T18:00:00Z'],
     ['2026-02-30T00:00:00Z', 'use a value such as 2026-12-24 or 2026-12-24T18:00:00Z'],
     ['2026-02-30', 'use a value such as 2026-12-24 or 2026-12-24T18:00:00Z'],
     ['tomorrow', 'use a value such as 2026-12-24 or 2026-12-24T18:00:00Z'],

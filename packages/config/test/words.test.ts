@@ -11,16 +11,40 @@ describe('parseDuration', () => {
     ['1.5m', 90_000],
     [' 2 m ', 120_000],
     ['24h', 86_400_000],
+    ['1h30m', 5_400_000],
+    ['1h 30m 0s', 5_400_000],
+    ['1 hour, 30 minutes', 5_400_000],
+    ['5min', 300_000],
+    ['5 min', 300_000],
+    ['5\u00a0Mins', 300_000],
+    ['3 seconds', 3_000],
+    ['.5s', 500],
+    ['2d', 172_800_000],
+    ['2w', 1_209_600_000],
+    ['PT1H30M', 5_400_000],
   ])('reads %j as %i ms', (value, ms) => {
     expect(parseDuration(value)).toBe(ms)
   })
 
-  it.each(['', '3', '0s', '-1s', '25h', '3 seconds', '1m30s', '0.1ms', '1e3ms', '86400001ms'])(
-    'refuses %j',
-    (value) => {
-      expect(parseDuration(value)).toBeNull()
-    },
-  )
+  it.each([
+    '',
+    '3',
+    '0s',
+    '-1s',
+    '15d',
+    '1h30',
+    '1,5h',
+    '1h 5x',
+    '5M',
+    'P1M',
+    'P',
+    '1:30',
+    'in 5m',
+    '0.1ms',
+    '1e3ms',
+  ])('refuses %j', (value) => {
+    expect(parseDuration(value)).toBeNull()
+  })
 
   it('reads the output of formatDuration', () => {
     fc.assert(

@@ -1,3 +1,4 @@
+import { fileProblem } from '@restate-preflight/core/host'
 import type { Position } from './positions.ts'
 
 export interface ParseFailure {
@@ -5,23 +6,21 @@ export interface ParseFailure {
   readonly position: Position | null
 }
 
-/**
- * Why a file could not be parsed, and where. js-yaml returns a position, JSON.parse often an offset, and the stack trace of a module
- * contains its line.
- */
-export const parseFailure = (file: string, text: string, cause: unknown): ParseFailure => {
-  if (hasMark(cause)) {
-    return { reason: cause.reason, position: { line: cause.mark.line + 1, column: cause.mark.column + 1 } }
-  }
-  const message = cause instanceof Error ? cause.message : String(cause)
-  const code = cause instanceof Error && 'code' in cause ? cause.code : undefined
-  if (code === 'ENOENT') return { reason: 'file not found', position: null }
-  const reason = message
-    .replace(/^(?:JSON|YAML) Error in .*:\n/, '')
-    .replace(/ (?:in JSON )?at position \d+.*$/s, '')
-  const isJson = cause instanceof SyntaxError && message.startsWith('JSON Error in')
-  return { reason, position: isJson ? positionAt(text, brokenOffset(text)) : stackPosition(file, cause) }
+/** Why a file could not be read, or why a module could not be loaded. The stack trace of a module contains its line. */
+export const loadFailure = (file: string, cause: unknown): ParseFailure => {
+  const isOwnFile =
+    cause instanceof Error && 'syscall' in cause && (!('path' in cause) || cause.path === file)
+  if (isOwnFile) return { reason: fileProblem(cause), position: null }
+  return { reason: messageOf(cause), position: stackPosition(file, cause) }
 }
+
+/** Why `JSON.parse` refused a text, and where. */
+export const jsonFailure = (text: string, cause: unknown): ParseFailure => ({
+  reason: messageOf(cause).replace(/ (?:in JSON )?at position \d+.*$/s, ''),
+  position: positionAt(text, brokenOffset(text)),
+})
+
+const messageOf = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause))
 
 const stackPosition = (file: string, cause: unknown): Position | null => {
   const stack = cause instanceof Error ? (cause.stack ?? '') : ''
@@ -58,15 +57,3 @@ const isBroken = (beginning: string): boolean => {
     return offset === undefined || Number(offset) < beginning.length
   }
 }
-
-interface Marked {
-  readonly reason: string
-  readonly mark: { readonly line: number; readonly column: number }
-}
-
-const hasMark = (value: unknown): value is Marked =>
-  value instanceof Error &&
-  'mark' in value &&
-  'reason' in value &&
-  value.mark !== null &&
-  value.mark !== undefined

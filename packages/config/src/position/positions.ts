@@ -1,5 +1,5 @@
-import { isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml'
-import type { Path } from '../validation/field.ts'
+import { isMap, isNode, isScalar, isSeq, LineCounter, type Pair, parseDocument, type YAMLMap } from 'yaml'
+import type { Path } from '../validation/mistake.ts'
 
 /** A position in a text, starting at 1. The column can be unknown. */
 export interface Position {
@@ -13,15 +13,19 @@ export interface Position {
  */
 export const positionsIn = (text: string): ((path: Path) => Position | null) => {
   const lines = new LineCounter()
-  const { contents } = parseDocument(text, { lineCounter: lines })
+  const { contents } = parseDocument(text, { lineCounter: lines, uniqueKeys: false, prettyErrors: false })
   const isJson = /^\s*[{[]/.test(text)
+  const pairsByMap = new Map<YAMLMap, ReadonlyMap<string, Pair>>()
+  const pairIn = (map: YAMLMap, name: string): Pair | undefined => {
+    const pairs = pairsByMap.get(map) ?? new Map(map.items.map((pair) => [nameOf(pair), pair]))
+    pairsByMap.set(map, pairs)
+    return pairs.get(name)
+  }
   return (path) => {
     let value: unknown = contents
     let place: unknown = isJson ? contents : null
     for (const part of path) {
-      const pair = isMap(value)
-        ? value.items.find(({ key }) => isScalar(key) && String(key.value) === String(part))
-        : undefined
+      const pair = isMap(value) ? pairIn(value, String(part)) : undefined
       value = isSeq(value) ? value.items[Number(part)] : pair?.value
       if (value == null) break
       place = isJson ? value : (pair?.key ?? value)
@@ -31,3 +35,5 @@ export const positionsIn = (text: string): ((path: Path) => Position | null) => 
     return isJson ? { line, column: col } : { line }
   }
 }
+
+const nameOf = ({ key }: Pair): string => (isScalar(key) ? String(key.value) : '')

@@ -1,7 +1,7 @@
 import { relative } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import type { Position } from '../position/positions.ts'
-import type { Mistake, Path } from './field.ts'
+import type { Mistake, Path } from './mistake.ts'
 
 /** The source text of a configuration, for the positions of errors. */
 export interface ConfigSource {
@@ -27,12 +27,17 @@ export const refusalOf = async (
   const lines = mistakes
     .map((mistake) => ({ ...mistake, position: positionOf(mistake.path) }))
     .toSorted(byPlace)
-  const listed = lines.slice(0, maxListed).map(({ path, reason, position }) => {
+  const listed = lines.map(({ path, reason, position }) => {
     const subject = path.length === 0 ? '' : `${formatPath(path)}: `
     return `${file}${formatPosition(position)}: ${subject}${reason}`
   })
+  return new PreflightError('RP1004', firstLines(listed), { target: source?.file ?? null })
+}
+
+/** The first errors, one per line, and the number of the others. */
+export const firstLines = (lines: readonly string[]): string => {
   const more = lines.length > maxListed ? [`and ${lines.length - maxListed} more`] : []
-  return new PreflightError('RP1004', [...listed, ...more].join('\n'), { target: source?.file ?? null })
+  return [...lines.slice(0, maxListed), ...more].join('\n')
 }
 
 /** The YAML parser is loaded only if there are errors. */

@@ -1,4 +1,4 @@
-import { isRecord, type Mistake, type Path } from './field.ts'
+import { isRecord, type Mistake, type Path } from './mistake.ts'
 import { formatPath } from './refusal.ts'
 
 /**

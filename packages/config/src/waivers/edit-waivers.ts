@@ -2,7 +2,7 @@ import { PreflightError } from '@restate-preflight/core'
 import { formatPath } from '../validation/refusal.ts'
 import { readWaivers } from './read-waivers.ts'
 import { waiverMistakes, type WaiverContext } from './waiver-entry.ts'
-import { isMap, isSeq, type Document } from 'yaml'
+import { type Alias, type Document, isSeq, type Node, visit, type YAMLSeq } from 'yaml'
 
 /** An entry of the waiver file. */
 export type WaiverFields = Readonly<Record<string, unknown>> & { readonly id: string }
@@ -26,10 +26,9 @@ export const withWaivers = (
     return taken.has(entry.id) ? [...own, `${file} already has a waiver with the ID ${entry.id}`] : own
   })
   if (mistakes.length > 0) throw new PreflightError('RP1015', mistakes.join('\n'), { target: file })
-  const list = document.get('waivers')
-  if (!isSeq(list) || list.items.length === 0) document.set('waivers', document.createNode(entries))
-  else for (const entry of entries) list.add(document.createNode(entry))
-  return printed(document)
+  if (waivers.length === 0) document.set('waivers', document.createNode(entries))
+  else for (const entry of entries) listIn(document, file).add(document.createNode(entry))
+  return printed(document, text)
 }
 
 /**
@@ -46,15 +45,26 @@ export const withoutWaivers = (
   const unknown = [...ids].find((id) => !waivers.some((waiver) => waiver.id === id))
   if (unknown !== undefined)
     throw new PreflightError('RP1016', `${file} has no waiver "${unknown}".`, { target: unknown })
+  const sources = new Map<Alias, Node | undefined>()
+  visit(document, { Alias: (_, alias) => void sources.set(alias, alias.resolve(document)) })
+  const list = listIn(document, file)
+  list.items = list.items.filter((_, index) => !ids.has(waivers[index]?.id ?? ''))
+  // An anchor in a removed waiver moves to the first alias that needs it.
+  visit(document, {
+    Alias: (_, alias) => (alias.resolve(document) === sources.get(alias) ? undefined : sources.get(alias)),
+  })
+  return printed(document, text)
+}
+
+/** The list that is written under `waivers`. */
+const listIn = (document: Document, file: string): YAMLSeq => {
   const list = document.get('waivers')
-  if (isSeq(list)) list.items = list.items.filter((entry) => !ids.has(idOf(entry) ?? ''))
-  return printed(document)
+  if (isSeq(list)) return list
+  throw new PreflightError('RP1014', `${file}: \`waivers\` is a YAML alias. Write the list in its place.`, {
+    target: file,
+  })
 }
 
-const idOf = (entry: unknown): string | null => {
-  const id: unknown = isMap(entry) ? entry.get('id') : null
-  return typeof id === 'string' ? id : null
-}
-
-/** Reasons are sentences and should stay on one line. */
-const printed = (document: Document): string => document.toString({ lineWidth: 0 })
+/** Reasons are sentences and should stay on one line. The file keeps its line endings. */
+const printed = (document: Document, original: string): string =>
+  document.toString({ lineWidth: 0 }).replaceAll(/\r?\n/g, original.includes('\r\n') ? '\r\n' : '\n')

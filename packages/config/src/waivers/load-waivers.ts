@@ -1,8 +1,10 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import { fileProblem } from '@restate-preflight/core/host'
 import type { WaiverSet } from '@restate-preflight/engine'
+import { waiverLimits } from '../file/limits.ts'
+import { readTextFile } from '../file/read-file.ts'
 import { shortPath } from '../validation/refusal.ts'
 
 /** The waiver file next to the configuration, which is used by default. */
@@ -40,12 +42,13 @@ export const loadWaivers = async (source: WaiverSource): Promise<WaiverSet | und
 
 /**
  * The text of a waiver file.
- * @throws PreflightError RP1013
+ * @throws PreflightError RP1013, or RP1026 if it is too large.
  */
 export const readWaiversText = (path: string, label: string): string => {
   try {
-    return readFileSync(path, 'utf8')
+    return readTextFile(path, label, waiverLimits)
   } catch (cause) {
+    if (PreflightError.is(cause)) throw cause
     throw new PreflightError('RP1013', `${label}: ${fileProblem(cause)}`, { target: path, cause })
   }
 }

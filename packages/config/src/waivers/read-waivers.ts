@@ -1,9 +1,12 @@
 import { PreflightError } from '@restate-preflight/core'
 import type { Waiver, WaiverSet } from '@restate-preflight/engine'
-import { isRecord, shown } from '../validation/field.ts'
-import { formatPath } from '../validation/refusal.ts'
+import { withoutExtensions } from '../file/extensions.ts'
+import { waiverLimits } from '../file/limits.ts'
+import { parseYaml } from '../file/parse-yaml.ts'
+import { isRecord, shown } from '../validation/mistake.ts'
+import { firstLines, formatPath } from '../validation/refusal.ts'
 import { waiverMistakes, waiverOf, type WaiverContext } from './waiver-entry.ts'
-import { isMap, isScalar, isSeq, LineCounter, parseDocument, type Document } from 'yaml'
+import { type Document, isMap, isNode, isSeq, type LineCounter } from 'yaml'
 
 /** A parsed waiver file, with its text for changes. */
 export interface WaiverFile extends WaiverSet {
@@ -15,15 +18,13 @@ const maxWaivers = 1_000
 
 /**
  * Parses a waiver file.
- * @throws PreflightError RP1014 with all errors in it.
+ * @throws PreflightError RP1014 with the errors in it, RP1026 if it exceeds a limit.
  */
 export const readWaivers = (text: string, file: string, context: WaiverContext): WaiverFile => {
-  const lines = new LineCounter()
-  const document = parseDocument(text, { lineCounter: lines })
-  const [broken] = document.errors
-  if (broken !== undefined)
-    throw notWaivers(file, broken.message.split('\n')[0] ?? '', broken.linePos?.[0].line)
-  const value = contentsOf(document, file) ?? {}
+  const parsed = parseYaml(text, file, waiverLimits)
+  if ('reason' in parsed) throw notWaivers(file, parsed.reason, parsed.position?.line)
+  const { document, lines } = parsed
+  const value = withoutExtensions(parsed.value ?? {})
   if (!isRecord(value)) throw notWaivers(file, 'it does not contain a `waivers` list')
   const stray = Object.keys(value).find((name) => name !== 'waivers')
   if (stray !== undefined) throw notWaivers(file, `unknown setting ${shown(stray)}; use waivers`)
@@ -42,17 +43,8 @@ export const readWaivers = (text: string, file: string, context: WaiverContext):
     const place = `${placeOf(document, index, file, lines)}${id === null ? '' : ` (${id})`}`
     mistakes.push(...own.map((reason) => `${place}: ${reason}`))
   }
-  if (mistakes.length > 0) throw new PreflightError('RP1014', mistakes.join('\n'), { target: file })
+  if (mistakes.length > 0) throw new PreflightError('RP1014', firstLines(mistakes), { target: file })
   return { file, waivers: [...waivers.values()], document }
-}
-
-/** The parser reads text that starts with * as a reference to another place. */
-const contentsOf = (document: Document, file: string): unknown => {
-  try {
-    return document.toJS({ maxAliasCount: 0 })
-  } catch {
-    throw notWaivers(file, 'YAML aliases are not supported. Put text that starts with * in quotes')
-  }
 }
 
 const notWaivers = (file: string, reason: string, line?: number): PreflightError =>
@@ -61,6 +53,6 @@ const notWaivers = (file: string, reason: string, line?: number): PreflightError
 const placeOf = (document: Document, index: number, file: string, lines: LineCounter): string => {
   const list = isMap(document.contents) ? document.get('waivers', true) : undefined
   const entry: unknown = isSeq(list) ? list.items[index] : undefined
-  const range = isMap(entry) || isSeq(entry) || isScalar(entry) ? entry.range : undefined
+  const range = isNode(entry) ? entry.range : undefined
   return range == null ? file : `${file}:${lines.linePos(range[0]).line}`
 }

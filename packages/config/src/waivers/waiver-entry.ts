@@ -1,17 +1,9 @@
 import { matchesPattern, type Waiver } from '@restate-preflight/engine'
 import { severities, type Severity, type Target, type TargetKind } from '@restate-preflight/core'
 import { dayMs, type WaiverEntry } from '@restate-preflight/core/host'
-import {
-  accepted,
-  isRecord,
-  listOf,
-  oneOf,
-  record,
-  shown,
-  suggestion,
-  type Field,
-  type Mistake,
-} from '../validation/field.ts'
+import * as z from 'zod/mini'
+import { isRecord, type Mistake, shown, suggestion } from '../validation/mistake.ts'
+import { accepted, acceptedText, filledList, mistakesIn, settings } from '../validation/schema.ts'
 import { readInstant } from './instant.ts'
 
 /** The data to validate a waiver. */
@@ -27,53 +19,51 @@ const longestDays = 180
 /** Tolerated clock difference between the machine that wrote the waiver and this one. */
 const clockSkewMs = dayMs
 
-const text: Field = (value, path) => {
-  if (typeof value !== 'string') return [{ path, reason: `${shown(value)} is not a string` }]
-  return value.trim() === '' ? [{ path, reason: 'it is empty' }] : []
-}
+const text = z.string().check(z.refine((value) => value.trim() !== '', 'it is empty'))
 
-const instant: Field = (value, path) => {
-  const read = readInstant(value)
-  return read.ok ? [] : [{ path, reason: read.reason }]
-}
+const instant = z.custom((value) => readInstant(value).ok, {
+  error: ({ input }) => {
+    const read = readInstant(input)
+    return read.ok ? undefined : read.reason
+  },
+})
 
 const targetKinds: readonly TargetKind[] = ['cluster', 'address', 'node', 'partition', 'log', 'metadata-key']
 
-const target: Field = (value, path) =>
-  typeof value === 'string' && targetOf(value) !== null
-    ? []
-    : [{ path, reason: `${shown(value)} is not of the form KIND=ID, for example node=N3 or partition=4` }]
-
-const fields = record(
+const entry = settings<WaiverEntry>(
   {
-    id: accepted(
-      'an ID of letters, digits, dots, hyphens and underscores',
-      (value) => typeof value === 'string' && /^[A-Za-z0-9][\w.-]{0,99}$/.test(value),
+    id: acceptedText('an ID of letters, digits, dots, hyphens and underscores', (value) =>
+      /^[A-Za-z0-9][\w.-]{0,99}$/.test(value),
     ),
     check: text,
-    fingerprint: accepted(
+    fingerprint: acceptedText(
       'a fingerprint from a report, for example health/node-alive:no-answer:node=N3',
-      (value) => typeof value === 'string' && fingerprintParts(value) !== null,
+      (value) => fingerprintParts(value) !== null,
     ),
-    targets: listOf(target, 1),
+    targets: filledList(
+      acceptedText(
+        'of the form KIND=ID, for example node=N3 or partition=4',
+        (value) => targetOf(value) !== null,
+      ),
+    ),
     reason: text,
     created: instant,
     expires: instant,
     owner: text,
     ticket: text,
     maxMagnitude: accepted('a number of at least 0', (value) => typeof value === 'number' && value >= 0),
-    severity: oneOf(severities.filter((severity) => severity !== 'info')),
-    cluster: accepted(
+    severity: z.enum(severities.filter((severity) => severity !== 'info')),
+    cluster: acceptedText(
       'a cluster name, or a cluster fingerprint in quotes',
-      (value) => typeof value === 'string' && value.trim() !== '',
+      (value) => value.trim() !== '',
     ),
-  } satisfies Readonly<Record<keyof WaiverEntry, unknown>>,
+  },
   ['id', 'reason', 'expires'],
 )
 
 /** All errors in an entry. */
 export const waiverMistakes = (value: unknown, context: WaiverContext): readonly Mistake[] => {
-  const mistakes = fields(value, [])
+  const mistakes = mistakesIn(entry, value)
   if (!isRecord(value)) return mistakes
   return [...mistakes, ...subjectMistakes(value, context), ...timeMistakes(value, context)]
 }

@@ -108,4 +108,11 @@ export const usageErrors = {
     meaning: '`serve` cannot listen on this address.',
     fix: ['Stop the process that uses the port, or choose another address with --listen.'],
   },
+  RP1026: {
+    title: 'configuration or waiver file too large',
+    meaning: 'The file exceeds a limit for its size, its number of values or its nesting.',
+    fix: [
+      'Check that it is the right file. Remove entries that are not needed, and aliases that repeat other aliases.',
+    ],
+  },
 } as const satisfies Readonly<Record<`RP${number}`, ErrorDefinition>>

@@ -1,0 +1,44 @@
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import { type FileLimits, mebibyte, pastLimit } from './limits.ts'
+
+/**
+ * Reads a text file.
+ * @throws PreflightError with the code of the limits, or the error of the file system.
+ */
+export const readTextFile = (path: string, label: string, limits: FileLimits): string => {
+  const bytes = readAtMost(path, limits.bytes)
+  if (bytes === null) throw pastLimit(label, limits, limits.bytes / mebibyte, 'MiB')
+  return decodeText(bytes)
+}
+
+/**
+ * The content of a file, a pipe or a device; null if it has more than `maxBytes`.
+ * @throws Error of the file system.
+ */
+export const readAtMost = (path: string, maxBytes: number): Buffer | null => {
+  const file = openSync(path, 'r')
+  try {
+    if (fstatSync(file).size > maxBytes) return null
+    // Pipes have no size. The operating system allocates only the part of the buffer that is written.
+    const buffer = Buffer.allocUnsafeSlow(maxBytes + 1)
+    let length = 0
+    while (length <= maxBytes) {
+      const count = readSync(file, buffer, length, buffer.length - length, null)
+      if (count === 0) return buffer.subarray(0, length)
+      length += count
+    }
+    return null
+  } finally {
+    closeSync(file)
+  }
+}
+
+/** Decodes UTF-8, or UTF-16 as `>` in Windows PowerShell writes it. Removes the byte order mark. */
+export const decodeText = (bytes: Uint8Array): string => new TextDecoder(encodingOf(bytes)).decode(bytes)
+
+/** Without a byte order mark, the zero byte of the first ASCII character shows the byte order. */
+const encodingOf = ([first, second]: Uint8Array): string => {
+  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le'
+  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be'
+  return 'utf-8'
+}

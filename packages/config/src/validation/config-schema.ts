@@ -1,0 +1,154 @@
+import { type Config, severities } from '@restate-preflight/core'
+import {
+  type AlertConfig,
+  alertFormats,
+  type CheckConfig,
+  type ClusterConfig,
+  type CollectorConfig,
+  confirmModes,
+  type HistoryConfig,
+  parseByteSize,
+  pluginDefect,
+  type PolicyConfig,
+  type ProfileConfig,
+  type ServeConfig,
+} from '@restate-preflight/core/host'
+import * as z from 'zod/mini'
+import { durationWords, parseDuration, parseWait, waitWords } from '../duration.ts'
+import { parseListen } from '../listen.ts'
+import { failOnUnknownWords, failOnWords, maxConcurrency } from '../parse-text.ts'
+import { isRecord, type Mistake } from './mistake.ts'
+import { nameMistakes } from './names.ts'
+import { accepted, acceptedText, filledList, mistakesIn, settings, table } from './schema.ts'
+
+/** All errors in a configuration. */
+export const configMistakes = (value: unknown): readonly Mistake[] => [
+  ...(isRecord(value) ? nameMistakes(value) : []),
+  ...mistakesIn(config, value),
+]
+
+const text = acceptedText('a string', (value) => value.trim() !== '')
+const duration = acceptedText(durationWords, (value) => parseDuration(value) !== null)
+const wait = accepted(
+  waitWords,
+  (value) => (value === 0 || typeof value === 'string') && parseWait(value) !== null,
+)
+const count = accepted(
+  'a whole number of at least 0',
+  (value) => Number.isSafeInteger(value) && Number(value) >= 0,
+)
+const byteSize = accepted(
+  'a size such as 500GB, 1.8TB or 500GiB, or a number of bytes',
+  (value) => (typeof value === 'string' || typeof value === 'number') && parseByteSize(value) !== null,
+)
+const listen = acceptedText('an address such as 127.0.0.1:9122', (value) => parseListen(value) !== null)
+const tlsFiles = { ca: text, cert: text, key: text }
+
+/** The options of checks and collectors are unknown until the plugins are loaded: see validateChecks. */
+const options = accepted('an object', isRecord)
+
+const plugin = z.union([
+  z.string().check(z.refine((value) => value.trim() !== '', 'it is empty')),
+  z.custom((value) => pluginDefect(value) === null, {
+    error: ({ input }) => `this is not a plugin: ${pluginDefect(input)}`,
+  }),
+])
+
+const cluster = settings<ClusterConfig>(
+  {
+    addresses: filledList(text),
+    addressMap: table(text),
+    singleAddress: z.boolean(),
+    tls: settings({ ...tlsFiles, anyHost: z.boolean() }),
+    diskCapacity: byteSize,
+  },
+  ['addresses'],
+)
+
+const policy = settings<PolicyConfig>({
+  maxFindings: settings({ low: count, medium: count, high: count, critical: count }),
+  requiredChecks: filledList(
+    acceptedText('a check ID or a glob such as health/*', (value) =>
+      /^[a-z0-9*?-]+\/[a-z0-9*?-]+$/.test(value),
+    ),
+  ),
+  minCoverage: accepted(
+    'a number from 0 to 1',
+    (value) => typeof value === 'number' && value >= 0 && value <= 1,
+  ),
+  maxAge: duration,
+})
+
+const profile = settings<ProfileConfig>({
+  extends: text,
+  select: z.array(text),
+  skip: z.array(text),
+  costly: z.boolean(),
+  failOn: z.enum(failOnWords),
+  failOnUnknown: z.enum(failOnUnknownWords),
+  confirm: z.enum(confirmModes),
+  settle: wait,
+  timeout: duration,
+  policy,
+})
+
+const check = z.union([
+  z.pipe(z.string(), z.enum(['off', ...severities])),
+  settings<CheckConfig>({
+    severity: z.enum(severities),
+    required: z.boolean(),
+    options,
+  }),
+])
+
+const collector = settings<CollectorConfig>({ options, tls: settings(tlsFiles) })
+
+/** The message does not contain the URL, because it often contains a secret. */
+const webhookUrl = z.custom(
+  (value) => typeof value === 'string' && /^https?:$/.test(URL.parse(value)?.protocol ?? ''),
+  'the value is not an HTTP URL',
+)
+
+const alert = settings<AlertConfig>(
+  {
+    url: webhookUrl,
+    format: z.enum(alertFormats),
+  },
+  ['url'],
+)
+
+const serve = settings<ServeConfig>({
+  interval: duration,
+  listen,
+  grpc: listen,
+  tokenFile: text,
+  tls: settings(tlsFiles, ['cert', 'key']),
+  alerts: z.array(alert),
+})
+
+const config = settings<Config>({
+  $schema: text,
+  clusters: table(cluster),
+  defaultCluster: text,
+  plugins: z.array(plugin),
+  builtinPlugins: z.boolean(),
+  profiles: table(profile),
+  checks: table(check),
+  collectors: table(collector),
+  connectTimeout: duration,
+  rpcTimeout: duration,
+  timeout: duration,
+  concurrency: accepted(
+    `a whole number from 1 to ${maxConcurrency}`,
+    (value) => Number.isInteger(value) && Number(value) >= 1 && Number(value) <= maxConcurrency,
+  ),
+  failOn: z.enum(failOnWords),
+  failOnUnknown: z.enum(failOnUnknownWords),
+  confirm: z.enum(confirmModes),
+  settle: wait,
+  waivers: text,
+  history: settings<HistoryConfig>({ file: text }),
+  diskCapacity: byteSize,
+  serve,
+  output: z.array(text),
+})

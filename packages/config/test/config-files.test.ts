@@ -1,0 +1,147 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { loadConfig, type LoadedConfig } from '../src/index.ts'
+import { folderWith } from './folder.ts'
+
+const load = async (name: string, content: string | Uint8Array): Promise<LoadedConfig> => {
+  await using folder = await folderWith({ [name]: content })
+  return await loadConfig({ cwd: folder.path, path: name, env: folder.env })
+}
+
+const yaml = 'waivers: größe.yaml\r\n'
+const json = '{\r\n  "waivers": "größe.yaml"\r\n}\r\n'
+const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le')
+
+describe('a configuration is found and read', () => {
+  it.each<readonly [string, string, string | Uint8Array]>([
+    ['.YAML', 'restate-preflight.config.YAML', yaml],
+    ['.Yml', '.restate-preflightrc.Yml', yaml],
+    ['.JSON', 'restate-preflight.config.JSON', json],
+    ['JSON with a byte order mark', 'restate-preflight.config.json', `\uFEFF${json}`],
+    ['package.json with a byte order mark', 'package.json', `\uFEFF{ "restate-preflight": ${json} }`],
+    ['JSON in UTF-16', 'restate-preflight.config.json', utf16(`\uFEFF${json}`)],
+    ['YAML in UTF-16', 'restate-preflight.config.yaml', utf16(`\uFEFF${yaml}`)],
+    ['big-endian UTF-16', 'restate-preflight.config.yaml', utf16(`\uFEFF${yaml}`).swap16()],
+    ['UTF-16 without a byte order mark', 'restate-preflight.config.yaml', utf16(yaml)],
+    ['.cjs', 'restate-preflight.config.cjs', "module.exports = { waivers: 'größe.yaml' }"],
+    ['.mts', '.restate-preflightrc.mts', "export default { waivers: 'größe.yaml' as string }"],
+  ])('as %s', async (_, name, content) => {
+    await using folder = await folderWith({ [name]: content })
+    const { config } = await loadConfig({ cwd: folder.path, env: folder.env })
+    expect(config).toEqual({ waivers: 'größe.yaml' })
+  })
+
+  it('as YAML if it is given with an unknown extension', async () => {
+    expect((await load('preflight.conf', yaml)).config).toEqual({ waivers: 'größe.yaml' })
+  })
+
+  it('with merge keys, and anchors under x- keys', async () => {
+    const { config } = await load(
+      'a.yaml',
+      `x-tls: &tls { tls: { ca: ca.pem } }
+clusters:
+  prod: &prod { <<: *tls, addresses: [p:5122] }
+  dev:
+    addresses: [d:5122]
+    <<: [*prod, { singleAddress: true }]
+`,
+    )
+    expect(config).toEqual({
+      clusters: {
+        prod: { tls: { ca: 'ca.pem' }, addresses: ['p:5122'] },
+        dev: { tls: { ca: 'ca.pem' }, addresses: ['d:5122'], singleAddress: true },
+      },
+    })
+  })
+
+  it('through a translation', async () => {
+    await using folder = await folderWith({ 'a.yaml': 'old: low\n' })
+    const translate = (value: unknown): unknown => ({ failOn: (value as { old: string }).old })
+    const { config } = await loadConfig({ cwd: folder.path, path: 'a.yaml', env: folder.env, translate })
+    expect(config).toEqual({ failOn: 'low' })
+  })
+
+  it('without running or parsing the files of other tools', async () => {
+    await using folder = await folderWith({
+      '.config/config.mjs':
+        "import { writeFileSync } from 'node:fs'\nwriteFileSync('ran', '')\nexport default {}\n",
+      '.config/config.yaml': 'a: 1\n---\nb: 2\n',
+      'package.yaml': 'a: !include b.yaml\n',
+      'restate-preflight.config.yaml': 'failOn: low\n',
+    })
+    const before = process.cwd()
+    process.chdir(folder.path)
+    try {
+      expect((await loadConfig({ cwd: folder.path, env: folder.env })).config).toEqual({ failOn: 'low' })
+    } finally {
+      process.chdir(before)
+    }
+    expect(existsSync(join(folder.path, 'ran'))).toBe(false)
+  })
+})
+
+describe('a configuration is refused with the cause', () => {
+  it.each([
+    ['$import: other.yaml\n', 'RP1004', /^a\.yaml:1: \$import: unknown setting; use one of clusters, /],
+    ['failOn: low\nfailOn: high\n', 'RP1005', /^a\.yaml:2:1: duplicate key "failOn"$/],
+    [
+      'failOn: low\n---\nfailOn: high\n',
+      'RP1005',
+      /^a\.yaml:2:1: the file contains more than one YAML document/,
+    ],
+    ['clusters: !include b.yaml\n', 'RP1005', /^a\.yaml:1:11: Unresolved tag: !include$/],
+    ['clusters: &a { b: *a }\n', 'RP1005', /^a\.yaml:1:19: the YAML alias \*a is inside its own anchor$/],
+    ['clusters: { <<: 1 }\n', 'RP1005', /^a\.yaml: Merge sources must be maps/],
+    ['clusters: { __proto__: null }\n', 'RP1004', /^a\.yaml:1: clusters: the name __proto__ is reserved$/],
+    ['checks: { a/b: hgih }\n', 'RP1004', /"hgih" is not off, info, .* \(did you mean "high"\?\)$/],
+    ['checks: { a/b: 5 }\n', 'RP1004', /: 5 is not an object$/],
+  ])('%j', async (text, code, message) => {
+    await expect(load('a.yaml', text)).rejects.toMatchObject({
+      code,
+      message: expect.stringMatching(message),
+    })
+  })
+})
+
+const lines = (count: number, line: (index: number) => string): string =>
+  Array.from({ length: count }, (_, index) => `${line(index)}\n`).join('')
+
+describe('a configuration exceeds a limit', () => {
+  it.each([
+    [
+      'with nested aliases',
+      'a.yaml',
+      `a0: &a0 x\n${lines(30, (n) => `a${n + 1}: &a${n + 1} [*a${n}, *a${n}, *a${n}]`)}`,
+      '10,000 values, with aliases expanded',
+    ],
+    [
+      'with nested merge keys',
+      'a.yaml',
+      `a0: &a0 {}\n${lines(30, (n) => `a${n + 1}: &a${n + 1} { <<: [*a${n}, *a${n}] }`)}`,
+      '10,000 values, with aliases expanded',
+    ],
+    [
+      'with many aliases of a long text',
+      'a.yaml',
+      `a: &a ${'x'.repeat(20_000)}\nb:\n${lines(100, () => '- *a')}`,
+      '1,048,576 characters, with aliases expanded',
+    ],
+    ['with many keys', 'a.yaml', lines(20_000, (n) => `key${n}: 1`), '10,000 values'],
+    ['with a long JSON list', 'a.json', `[${'0,'.repeat(20_000)}0]`, '10,000 values'],
+    ['with deep JSON', 'a.json', '['.repeat(100_000), '100 levels of nesting'],
+    ['with deep YAML', 'a.yaml', `${'['.repeat(101)}${']'.repeat(101)}`, '100 levels of nesting'],
+    ['with YAML that is too deep for the parser', 'a.yaml', '['.repeat(5_000), '100 levels of nesting'],
+    ['with its size', 'a.yaml', '#'.repeat(2 ** 20 + 1), '1 MiB'],
+  ])('%s', async (_, name, text, limit) => {
+    await expect(load(name, text)).rejects.toMatchObject({
+      code: 'RP1026',
+      message: `${name} exceeds the limit for a configuration: ${limit}.`,
+    })
+  })
+
+  it('but not with 1,000 clusters', async () => {
+    const text = `clusters:\n${lines(1_000, (n) => `  c${n}: { addresses: [a, b, c], tls: { ca: a, cert: b, key: c } }`)}`
+    expect(Object.keys((await load('a.yaml', text)).config.clusters ?? {})).toHaveLength(1_000)
+  })
+})
