@@ -95,14 +95,14 @@ describe('a cluster of three nodes and 24 partitions', () => {
     }, eventually)
   })
 
-  it('has partitions that stand still because nodes hang, which status shows immediately', async () => {
+  it('has partitions that are stalled because nodes hang, which status shows immediately', async () => {
     // Two of three, so that no other node can take over their partitions before the status is read.
     const hanging = [cluster.node('n2'), cluster.node('n3')]
     for (const node of hanging) await node.pause()
     await vi.waitFor(async () => {
       const { stdout } = await preflight(['status', '-s', address])
       expect(stdout.split('\n')[1]).toMatch(
-        /^ {2}(?:All|\d+ of) 24 partitions stand still because n[23] \(N\d\) and n[23] \(N\d\) hang\. /,
+        /^ {2}(?:All|\d+ of) 24 partitions are stalled because n[23] \(N\d\) and n[23] \(N\d\) hang\. /,
       )
     }, eventually)
     for (const node of hanging) await node.resume()

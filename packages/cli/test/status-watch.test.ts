@@ -22,12 +22,12 @@ const texts = (...[before, after]: Parameters<typeof statusChanges>) =>
 
 describe('the changes of a status', () => {
   const before = report('serving', 'serving')
-  const after = report('degraded', 'unreachable', '1 of 4 partitions stands still')
+  const after = report('degraded', 'unreachable', '1 of 4 partitions is stalled')
 
   it('are the states of the cluster and of its nodes', () => {
     expect(texts(before, before)).toEqual([])
     expect(texts(before, after)).toEqual([
-      'cluster serving → degraded (1 of 4 partitions stands still)',
+      'cluster serving → degraded (1 of 4 partitions is stalled)',
       'n2 (N2) serving → unreachable',
     ])
   })

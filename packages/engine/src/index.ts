@@ -56,6 +56,7 @@ export {
   reportSchemaVersion,
   type StatusReport,
 } from './report/report.ts'
+export type { Scope, ScopePart } from './report/scope/examination.ts'
 export {
   exitCodes,
   type GatePolicy,

@@ -3,7 +3,7 @@ import { clusterTitle } from './phrases.ts'
 
 /** The first lines of every report format. */
 export interface Headline {
-  /** Whether the cluster works: `shop: 5 of 8 partitions stand still because n1 (N2) hangs`. */
+  /** Whether the cluster works: `shop: 5 of 8 partitions are stalled because n1 (N2) hangs`. */
   readonly answer: string
   /** The impact on callers, in sentences. */
   readonly effect: string

@@ -14,7 +14,7 @@ export interface ClusterSummary {
   readonly healthy: boolean
   /** Null until the first check ends. */
   readonly verdict: Verdict | null
-  /** The verdict for people, for example `5 of 8 partitions stand still because n1 (N2) hangs`. */
+  /** The verdict for people, for example `5 of 8 partitions are stalled because n1 (N2) hangs`. */
   readonly answer: string
   /** Whether the last check that ended is too old, because checks fail or hang. */
   readonly outdated: boolean

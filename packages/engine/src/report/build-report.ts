@@ -34,6 +34,7 @@ import { findingsOf } from './findings.ts'
 import { gateOf } from './gate.ts'
 import { impactOf } from './impact.ts'
 import { applicableCount, judgedCount, type JudgedCheck } from './judged-check.ts'
+import { type Examinations, examine, scopeOf } from './scope/scope.ts'
 import { waiversReport } from './waivers-report.ts'
 import {
   closedPartitions,
@@ -83,12 +84,12 @@ const maxListed = 100
 export const buildStatus = (
   input: Pick<ReportInput, 'tool' | 'run' | 'snapshot' | 'lifecycle' | 'withStore'>,
 ): StatusReport => {
-  const { schemaVersion, tool, run, cluster, errors } = buildReport({
+  const { schemaVersion, tool, run, scope, cluster, errors } = buildReport({
     ...input,
     policy: { failOn: 'never', failOnUnknown: 'never' },
     checks: [],
   })
-  return { schemaVersion, tool, run, cluster, errors }
+  return { schemaVersion, tool, run, scope, cluster, errors }
 }
 
 /**
@@ -105,6 +106,7 @@ export const buildReport = (input: ReportInput): Report => {
   const checks = judged.map((check) => checkReport(check, findings, { explain, advise }))
   const { id, profile, cluster = null, abortedBy } = input.run
   const coverage = coverageOf(judged)
+  const examined = examine(input)
   const endedMs = Date.parse(snapshot.endedAt)
   const nowMs = input.nowMs ?? endedMs
   const { verdict, gate } = gateOf(
@@ -124,7 +126,8 @@ export const buildReport = (input: ReportInput): Report => {
       ...snapshot.cost,
       addresses: snapshot.addresses,
     },
-    cluster: clusterReport(input, advise),
+    scope: scopeOf(examined),
+    cluster: clusterReport(input, examined, advise),
     verdict,
     grade: gradeOf(markOf(graded), verdict === 'inconclusive'),
     coverage,
@@ -218,6 +221,7 @@ const coverageOf = (judged: readonly JudgedCheck[]): number => {
 
 const clusterReport = (
   { snapshot, lifecycle, checks, withStore }: ReportInput,
+  examined: Examinations,
   advise: Advise,
 ): ClusterReport => {
   const configuration = valueOf(snapshot, facts.nodesConfiguration)
@@ -258,7 +262,7 @@ const clusterReport = (
     }),
   }
   const stopped = [...stoppedPartitions(snapshot, lifecycle), ...stuck]
-  return { ...cluster, impact: impactOf(cluster, stopped, closedPartitions(snapshot, lifecycle)) }
+  return { ...cluster, impact: impactOf(cluster, stopped, closedPartitions(snapshot, lifecycle), examined) }
 }
 
 const toleranceIn = (snapshot: Snapshot, lifecycle: Lifecycle): Tolerance | null => {

@@ -95,31 +95,31 @@ describe('the impact of the state of a cluster', () => {
     [
       'a leader that hangs',
       clusterBuilder({ partitions: 8 }).down('N2', 'RP3001'),
-      '3 of 8 partitions stand still because n2 (N2) hangs',
+      '3 of 8 partitions are stalled because n2 (N2) hangs',
       'Calls to their keys wait.',
     ],
     [
       'one partition whose leader is down',
       clusterBuilder().down('N3'),
-      '1 of 4 partitions stands still because n3 (N3) is unreachable',
+      '1 of 4 partitions is stalled because n3 (N3) is unreachable',
       'Calls to their keys wait.',
     ],
     [
       'a lost majority',
       clusterBuilder().down('N1').down('N2').lose(facts.linearizableRead, 'N3', 'RP4003'),
-      'all 4 partitions stand still because n1 (N1) and n2 (N2) are unreachable',
+      'all 4 partitions are stalled because n1 (N1) and n2 (N2) are unreachable',
       'All calls wait. The metadata store has no quorum.',
     ],
     [
       'a partition without a leader',
       withoutLeader(clusterBuilder(), 1),
-      '1 of 4 partitions stands still because it has no leader',
+      '1 of 4 partitions is stalled because it has no leader',
       'Calls to their keys wait.',
     ],
     [
       'partitions without a leader',
       withoutLeader(clusterBuilder(), 1, 2),
-      '2 of 4 partitions stand still because they have no leader',
+      '2 of 4 partitions are stalled because they have no leader',
       'Calls to their keys wait.',
     ],
     [
@@ -128,7 +128,7 @@ describe('the impact of the state of a cluster', () => {
         ...configuration,
         nodes: configuration.nodes.map((node) => ({ ...node, storageState: 'read-only' as const })),
       })),
-      '1 of 4 partitions stands still because its log does not accept writes',
+      '1 of 4 partitions is stalled because its log does not accept writes',
       'Calls to their keys wait.',
     ],
     [
@@ -162,7 +162,7 @@ describe('the impact of the state of a cluster', () => {
     expect(impactOf(builder)).toMatchObject({ problem, effect })
   })
 
-  it('counts the partitions that stand still, and names the nodes that cause it', () => {
+  it('counts the partitions that are stalled, and names the nodes that cause it', () => {
     expect(impactOf(clusterBuilder({ partitions: 8 }).down('N2', 'RP3001'))).toMatchObject({
       stoppedPartitions: 3,
       nodes: ['N2'],

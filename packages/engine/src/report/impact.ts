@@ -1,6 +1,7 @@
 import { hasExternalMetadataStore, list, nodeName, type NodeState } from '@restate-preflight/core'
 import { type Tolerance, isSilent, type StoppedPartition } from '@restate-preflight/core/host'
 import type { ClusterReport, Impact, NodeReport } from './report.ts'
+import type { Examinations } from './scope/scope.ts'
 
 type Cluster = Omit<ClusterReport, 'impact'>
 
@@ -9,13 +10,16 @@ export const impactOf = (
   cluster: Cluster,
   stopped: readonly StoppedPartition[],
   closed: readonly number[],
+  examined: Examinations,
 ): Impact => {
   const stoppedPartitions = new Set([...stopped.map(({ partition }) => partition), ...closed]).size
   const impact =
     withoutService(cluster, stoppedPartitions) ??
     withoutPartitions(cluster, { count: stoppedPartitions, stopped, closed }) ??
+    examined.calls.failure ??
     withoutMetadata(cluster) ??
-    working(cluster)
+    examined.services.failure ??
+    working(cluster, examined)
   return { problem: null, nodes: [], stoppedPartitions, ...impact }
 }
 
@@ -66,7 +70,7 @@ const withoutPartitions = (
   const isPart = count < partitions.count
   const who = isPart ? `${count} of ${partitions.count} partitions` : allOf(count)
   return {
-    problem: `${who} ${count === 1 ? 'stands' : 'stand'} still because ${reasonOf(nodes, causes) ?? ownReason(count, stopped)}`,
+    problem: `${who} ${count === 1 ? 'is' : 'are'} stalled because ${reasonOf(nodes, causes) ?? ownReason(count, stopped)}`,
     effect: [
       isPart ? 'Calls to their keys wait.' : 'All calls wait.',
       ...(metadata?.quorum.reached === false ? ['The metadata store has no quorum.'] : []),
@@ -98,13 +102,17 @@ const withoutMetadata = ({ lifecycle, metadata, partitions, nodes }: Cluster): P
   }
 }
 
-const working = ({ partitions, metadata, tolerance, nodes }: Cluster): PartialImpact => {
+const working = (
+  { partitions, metadata, tolerance, nodes }: Cluster,
+  { services }: Examinations,
+): PartialImpact => {
   const count = partitions?.led == null ? null : partitions.count
   return {
     effect: [
       count === null
         ? 'It is unknown whether all partitions have a leader.'
         : `${capitalized(allOf(count))} ${count === 1 ? 'works' : 'work'}.`,
+      ...(services.summary === undefined ? [] : [services.summary]),
       ...(tolerance === null || nodes.length === 1 ? [] : [nextFailure(tolerance)]),
     ].join(' '),
     nodes: metadata?.missing ?? [],

@@ -18,6 +18,7 @@ import type {
   NodeDetail,
   PartitionsReport,
 } from './overview/index.ts'
+import type { Scope } from './scope/examination.ts'
 import type { WaiversReport } from './waivers-report.ts'
 
 /** The version of all reports. Its major version changes if a field is removed or changes its meaning. */
@@ -53,6 +54,8 @@ export interface Report {
     /** The addresses that were given. */
     readonly addresses: readonly string[]
   }
+  /** What was examined. Missing in reports of earlier versions. */
+  readonly scope?: Scope | undefined
   readonly cluster: ClusterReport
   readonly verdict: Verdict
   readonly grade: Grade
@@ -96,12 +99,12 @@ export interface GateRule {
 }
 
 /** A report without checks. */
-export type StatusReport = Pick<Report, 'schemaVersion' | 'tool' | 'run' | 'cluster' | 'errors'>
+export type StatusReport = Pick<Report, 'schemaVersion' | 'tool' | 'run' | 'scope' | 'cluster' | 'errors'>
 
 /** What the state of a cluster means for its callers: what every format shows first. */
 export interface Impact {
   /**
-   * What does not work, as a clause: `5 of 8 partitions stand still because n1 (N2) hangs`. Null if no impact on callers is
+   * What does not work, as a clause: `5 of 8 partitions are stalled because n1 (N2) hangs`. Null if no impact on callers is
    * known.
    */
   readonly problem: string | null

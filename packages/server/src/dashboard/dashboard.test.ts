@@ -66,7 +66,7 @@ it.each([
     'stops answering',
     clusterBuilder(),
     failing(),
-    '1 of 4 partitions stands still because n3 (N3) is unreachable (check not finished)',
+    '1 of 4 partitions is stalled because n3 (N3) is unreachable (check not finished)',
   ],
 ])('shows that a node %s while the check is still running', async (_, before, now, answer) => {
   const [report, status] = [await reportOf('shop', before), await reportOf('shop', now)]

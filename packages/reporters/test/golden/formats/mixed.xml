@@ -3,7 +3,7 @@
 <testsuite name="restate-preflight" tests="1" failures="0" errors="0" skipped="0" timestamp="2026-01-01T12:00:00" time="0.312">
   <properties><property name="cluster" value="test"/><property name="state" value="degraded"/><property name="profile" value="default"/><property name="verdict" value="failing"/><property name="grade" value="grade D 48"/><property name="coverage" value="80%"/><property name="exitCode" value="1"/></properties>
   <testcase classname="restate-preflight" name="run is complete" time="0.312"/>
-  <system-out>test: 1 of 4 partitions stands still because n2 (N2) is unreachable
+  <system-out>test: 1 of 4 partitions is stalled because n2 (N2) is unreachable
 Calls to their keys wait.
 Failed: 1 high finding · grade D · exit 1</system-out>
   <system-err>RP2101 connection refused</system-err>

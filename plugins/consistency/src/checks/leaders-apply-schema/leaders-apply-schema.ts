@@ -19,7 +19,7 @@ export const leadersApplySchema = defineCheck({
       details:
         '{node} {node|leads|lead} with schema version {applied}, but {node|knows|know} version {newest}.',
       impact:
-        'Services that were registered since then do not work in {partition|this partition|these partitions}. The log of {partition|the partition|each partition} probably stands still.',
+        'Services that were registered since then do not work in {partition|this partition|these partitions}. The log of {partition|the partition|each partition} probably is stalled.',
       fix: [
         { text: 'Check whether the applied LSN increases:', command: 'restatectl partitions list' },
         'If not, check the {node|log|logs} of {node} for the reason.',

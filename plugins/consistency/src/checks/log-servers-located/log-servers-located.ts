@@ -20,7 +20,7 @@ export const logServersLocated = defineCheck({
       details:
         'The log replication is {replication}, so every log server needs a {scope}. The location of {node} is {location}.',
       impact:
-        'Restate cannot choose log servers for new segments. A new cluster does not start to serve, and a log that has to move when a node fails stands still.',
+        'Restate cannot choose log servers for new segments. A new cluster does not start to serve, and a log that has to move when a node fails is stalled.',
       fix: [
         'Set `location` in the configuration of {node}, for example `location = "eu.a"`, and restart {node|it|them}.',
         {

@@ -31,7 +31,7 @@ export const nodesetsSpanLocations = defineCheck({
       details:
         'The log servers of {log|log|logs} {log} are in {has}, and the replication {replication} needs all of them. Log servers: {nodeset}.',
       impact:
-        'If one of these locations fails, {log|the log stands still until it gets|the logs stand still until they get} other log servers.',
+        'If one of these locations fails, {log|the log is stalled until it gets|the logs are stalled until they get} other log servers.',
       fix: [
         'Add log servers in another location.',
         {

@@ -20,7 +20,7 @@ export const logSealable = defineCheck({
       summary: '{log|Log|Logs} {log} cannot be sealed or read to {log|its|their} end',
       details: 'Sealing needs {needs} of the nodeset, but only {has} can answer, because {missing}.',
       impact:
-        'A new partition leader cannot find the end of its log. The partition stands still until enough log servers are back.',
+        'A new partition leader cannot find the end of its log. The partition is stalled until enough log servers are back.',
       fix: [
         'Bring the missing log servers back, with their disks. A new segment does not help, because it needs the same majority.',
         'Do not set the storage state of a log server with an empty disk by hand.',

@@ -20,7 +20,7 @@ export const logWritable = defineCheck({
       summary: '{log|Log|Logs} {log} {log|does|do} not accept writes',
       details: 'Writing needs {needs} of the nodeset, but only {has} can be written to, because {missing}.',
       impact:
-        '{log|The partition that uses this log stands|The partitions that use these logs stand} still until Restate moves {log|it|them} to other log servers, which takes 4 to 10 s, or until the missing ones are back.',
+        '{log|The partition that uses this log is|The partitions that use these logs are} stalled until Restate moves {log|it|them} to other log servers, which takes 4 to 10 s, or until the missing ones are back.',
       fix: [
         'Bring the missing log servers back.',
         {

@@ -56,7 +56,7 @@ export const partitionLed = defineCheck({
     },
     'leader-silent': {
       summary:
-        '{partition|Partition|Partitions} {partition} {partition|stands|stand} still: {node} {partition|leads it|leads them} and does not answer',
+        '{partition|Partition|Partitions} {partition} {partition|is|are} stalled: {node} {partition|leads it|leads them} and does not answer',
       details: '{node} {node|does|do} not answer, and no other node has taken over yet.',
       impact:
         'Calls to keys of {partition|this partition|these partitions} wait until another node takes over, usually within 15 s.',

@@ -15,7 +15,7 @@ export const storageNotStalled = defineCheck({
     'writes-stopped': {
       summary: 'The storage of {node} refuses writes',
       details: 'RocksDB has stopped writes to {databases}.',
-      impact: 'The partitions, logs or metadata in these databases stand still.',
+      impact: 'The partitions, logs or metadata in these databases are stalled.',
       fix: [
         'Check {node} for a full, slow or failing disk. RocksDB accepts writes again as soon as it has caught up.',
       ],

@@ -1,0 +1,53 @@
+import type { Lifecycle, Snapshot } from '@restate-preflight/core'
+import type { JudgedCheck } from '../judged-check.ts'
+
+/** What a run has examined. Its result applies only to these parts. */
+export interface Scope {
+  /** The nodes, through their fabric port. */
+  readonly nodes: ScopePart
+  /** The path of a call to each partition, through the ingress port. */
+  readonly calls: ScopePart
+  /** Services and their invocations, through the Admin API. */
+  readonly services: ScopePart
+}
+
+/** Whether a part of the cluster was examined. */
+export type ScopePart =
+  | {
+      readonly status: 'examined'
+      /** What was not examined within this part, in sentences. Missing if nothing was left out. */
+      readonly leftOut?: string
+    }
+  | {
+      readonly status: 'not-examined'
+      /** A clause that can follow "because": `port 8080 is closed to this machine`. */
+      readonly reason: string
+    }
+
+/** What a run has seen of one part of the scope. */
+export interface Examination {
+  readonly scope: ScopePart
+  /** What does not work in this part. It opens the report unless a part that it depends on has failed. */
+  readonly failure?: Failure | undefined
+  /** What works, as a sentence: `12 services have no stuck calls.` */
+  readonly summary?: string | undefined
+}
+
+/** Something that does not work for callers. */
+export interface Failure {
+  /** A clause: `all calls to Cart fail`. */
+  readonly problem: string
+  /** The impact on callers, in sentences. */
+  readonly effect: string
+  /** IDs of the nodes that cause it. */
+  readonly nodes?: readonly string[]
+}
+
+/** What an examination is derived from. A status report has no checks. */
+export interface Observations {
+  readonly snapshot: Snapshot
+  readonly lifecycle: Lifecycle
+  readonly checks: readonly JudgedCheck[]
+}
+
+export const notExamined = (reason: string): Examination => ({ scope: { status: 'not-examined', reason } })
