@@ -17,14 +17,15 @@ const maxResults = 5_000
 const maxNotifications = 500
 
 /**
- * SARIF 2.1.0 with a rule for each check that ran and a result for each finding. Checks that could not run are notifications, because
- * viewers show every result as an alert.
+ * SARIF 2.1.0 with a rule for each check that ran and a result for each finding that stands by itself. Waived, transient and folded
+ * findings and checks that could not run are notifications, because GitHub shows every result as an open alert, whatever its `kind` and
+ * `suppressions`.
  */
 export const sarif: Reporter = (original, options = {}) => {
   const report = printable(original)
   const rules = rulesOf(report, options.pages)
   const indexOf = new Map(rules.map(({ id }, index) => [id, index]))
-  const findings = countedFirst(report.findings)
+  const findings = countedFirst(report.findings).filter(isAlert)
   const { tool, run, gate, verdict, grade, coverage, cluster } = report
   const left = findings.length - maxResults
   const log = {
@@ -64,6 +65,8 @@ export const sarif: Reporter = (original, options = {}) => {
   return `${escapeControls(JSON.stringify(log, null, 2))}\n`
 }
 
+const isAlert = (finding: Finding): boolean => ['counted', 'info'].includes(standingOf(finding))
+
 const segment = (text: string): string => text.replaceAll('/', '-')
 
 const levels: Readonly<Record<Severity, 'error' | 'warning' | 'note'>> = {
@@ -75,15 +78,13 @@ const levels: Readonly<Record<Severity, 'error' | 'warning' | 'note'>> = {
 }
 
 const resultOf = (finding: Finding, report: Report, indexOf: ReadonlyMap<string, number>) => {
-  const { check, severity, id, fingerprint, confirmation, magnitude, waiver } = finding
+  const { check, severity, id, fingerprint, confirmation, magnitude } = finding
   const standing = standingOf(finding)
-  // The standard requires that results that are not failures have no level.
-  const isFailure = standing !== 'transient' && standing !== 'folded'
   return {
     ruleId: check,
     ruleIndex: indexOf.get(check) ?? -1,
-    kind: isFailure ? 'fail' : 'informational',
-    level: isFailure ? levels[severity] : 'none',
+    kind: 'fail',
+    level: levels[severity],
     message: { text: findingText(finding, report).join('\n') },
     locations: [locationOf(finding, report)],
     // GitHub only uses the first fingerprint, which must end with a colon and a number.
@@ -91,11 +92,7 @@ const resultOf = (finding: Finding, report: Report, indexOf: ReadonlyMap<string,
       primaryLocationLineHash: `${id.replace(/^f-/u, '')}:1`,
       'restatePreflight/v1': fingerprint,
     },
-    // The standard requires this field for all results or for none.
-    suppressions:
-      waiver === null
-        ? []
-        : [{ kind: 'external', status: 'accepted', justification: standingText(finding, report) }],
+    suppressions: [],
     rank: (severities.indexOf(severity) * 100) / (severities.length - 1),
     properties: { severity, standing, confirmation, magnitude },
   }
@@ -115,7 +112,14 @@ const notifications = (report: Report, indexOf: ReadonlyMap<string, number>, lef
     message: { text: [`${code} ${message}`, ...actions.map(actionText)].join('\n') },
     descriptor: { id: code },
   }))
-  const all = [...unknown, ...errors]
+  const notCounted = report.findings
+    .filter((finding) => !isAlert(finding))
+    .map((finding) => ({
+      level: 'note',
+      message: { text: `${finding.summary} (${standingText(finding, report)})` },
+      associatedRule: { id: finding.check, index: indexOf.get(finding.check) ?? -1 },
+    }))
+  const all = [...unknown, ...errors, ...notCounted]
   return [
     ...all.slice(0, maxNotifications),
     ...(left > 0

@@ -21,7 +21,6 @@ interface Result {
     readonly logicalLocations: readonly { readonly fullyQualifiedName: string }[]
   }[]
   readonly partialFingerprints: Readonly<Record<string, string>>
-  readonly suppressions?: readonly { readonly justification: string }[]
 }
 
 interface Log {
@@ -49,7 +48,6 @@ describe.each(everyReport)('the SARIF of %s', (_, report) => {
 
   it('has what GitHub requires: a file, a line, a rule and one fingerprint for each result', () => {
     const { results, tool } = runIn(sarif(report))
-    expect(results).toHaveLength(report.findings.length)
     for (const { ruleId, ruleIndex, locations, partialFingerprints } of results) {
       expect(tool.driver.rules[ruleIndex]?.id).toBe(ruleId)
       expect(locations[0]?.physicalLocation).toMatchObject({
@@ -62,31 +60,30 @@ describe.each(everyReport)('the SARIF of %s', (_, report) => {
     expect(new Set(prints).size).toBe(prints.length)
   })
 
-  it('reports unknown checks as notifications, not as results', () => {
+  it('reports each finding once, and unknown checks as notifications', () => {
     const unknown = report.checks.filter((check) => check.unknown.length > 0 || check.outcome === 'error')
-    const { invocations } = runIn(sarif(report))
-    expect(invocations[0].toolExecutionNotifications).toHaveLength(unknown.length + report.errors.length)
+    const { invocations, results } = runIn(sarif(report))
+    expect(results.length + invocations[0].toolExecutionNotifications.length).toBe(
+      report.findings.length + unknown.length + report.errors.length,
+    )
   })
 })
 
 describe('SARIF', () => {
   const resultOf = (check: string) => runIn(sarif(mixed())).results.find(({ ruleId }) => ruleId === check)
 
-  it('suppresses waived findings, with the reason', () => {
-    expect(resultOf('consistency/cache-matches-store')).toMatchObject({
-      level: 'warning',
-      suppressions: [
-        { kind: 'external', status: 'accepted', justification: expect.stringContaining('OPS-7') },
-      ],
+  it.each([
+    ['consistency/cache-matches-store', 'OPS-7'],
+    ['health/role-ready', 'gone on the re-check'],
+    ['health/metadata-readable', 'caused by'],
+  ])('opens no alert for %s, which does not count, and shows why', (check, reason) => {
+    expect(resultOf(check)).toBeUndefined()
+    expect(runIn(sarif(mixed())).invocations[0].toolExecutionNotifications).toContainEqual({
+      level: 'note',
+      message: { text: expect.stringContaining(reason) },
+      associatedRule: { id: check, index: expect.any(Number) },
     })
   })
-
-  it.each(['health/role-ready', 'health/metadata-readable'])(
-    'does not report %s, transient or folded, as a failure',
-    (check) => {
-      expect(resultOf(check)).toMatchObject({ kind: 'informational', level: 'none' })
-    },
-  )
 
   it('has the targets of a finding as logical locations', () => {
     expect(resultOf('health/node-alive')?.locations[0]?.logicalLocations).toEqual([
