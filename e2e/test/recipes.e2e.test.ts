@@ -105,18 +105,19 @@ describe('the recipe', () => {
     ['healthy', 0, 'RESTATE OK'],
     ['node-killed', 2, 'RESTATE CRITICAL'],
     ['no-contact', 3, 'RESTATE UNKNOWN'],
-    ['nothing', 3, 'RP1201'],
-  ])('for Nagios prints the right status for %s', async (scenario, exitCode, word) => {
+    ['nothing', 3, 'RESTATE UNKNOWN'],
+  ])('for Nagios prints the right status for %s, before any warning', async (scenario, exitCode, word) => {
     // Checks the recording instead of the address that the script passes.
     const bin = await mkdtemp(join(tmpdir(), 'preflight-nagios-'))
     const command = join(inject('installation'), 'node_modules/.bin/restate-preflight')
-    const stub = `#!/bin/sh\nexec ${command} check --from ${recorded(scenario)} -o nagios\n`
+    const stub = `#!/bin/sh\necho A warning >&2\nexec ${command} check --from ${recorded(scenario)} -o nagios\n`
     await writeFile(join(bin, 'restate-preflight'), stub, { mode: 0o755 })
     const done = await execa(file('check_restate.sh'), ['http://127.0.0.1:1'], {
       reject: false,
       timeout: 30_000,
       env: { PATH: `${bin}:${process.env['PATH'] ?? ''}` },
     })
-    expect({ exitCode: done.exitCode, said: done.stdout.includes(word) }).toEqual({ exitCode, said: true })
+    expect(done.exitCode).toBe(exitCode)
+    expect(done.stdout).toMatch(new RegExp(`^${word} - [^]*\nA warning`))
   })
 })
