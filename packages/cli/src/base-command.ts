@@ -8,7 +8,7 @@ import {
   type SettingFlags,
   type Settings,
 } from '@restate-preflight/config'
-import { formatNames } from '@restate-preflight/reporters/formats'
+import { formatNames, printable } from '@restate-preflight/reporters/formats'
 import { meaningOf } from './check-words.ts'
 import { keepStdoutForOutput } from './standard-streams.ts'
 
@@ -23,7 +23,7 @@ export abstract class PreflightCommand extends Command {
 
   /** Prints to stdout, even after `keepStdoutForOutput`. */
   override log(message = ''): void {
-    process.stdout.write(`${message}\n`)
+    process.stdout.write(`${printable(message.split('\n')).join('\n')}\n`)
   }
 
   /** The name and version that reports carry. */

@@ -12,6 +12,7 @@ import { exitCodes } from '@restate-preflight/engine'
 import { commandNames } from './command-names.ts'
 import { clusterFlagsIn, completeSteps, withFlags } from './same-cluster.ts'
 import type { StreamTraits } from './streams.ts'
+import { printable } from '@restate-preflight/reporters/formats'
 
 /** The exit code for an error of a command: 2 for usage errors, 70 for bugs. */
 export const exitCodeFor = (error: unknown): number => {
@@ -31,13 +32,15 @@ export const describeError = (error: unknown, argv: readonly string[], { color }
   const title = isErrorCode(record.code) ? errorCatalogue[record.code].title : 'error'
   const lines = [
     `${paint(31, '✗')} ${paint(1, `${record.code} ${title}`)}`,
-    ...record.message.split('\n').map((line) => `  ${line}`),
-    ...record.layers.map((layer) => `  ${paint(2, `· ${layer}`)}`),
-    ...steps.map((action) => `  ${paint(36, '→')} ${actionText(action)}`),
+    ...printable(record.message.split('\n')).map((line) => `  ${line}`),
+    ...printable(record.layers).map((layer) => `  ${paint(2, `· ${layer}`)}`),
+    ...steps.map((action) => `  ${paint(36, '→')} ${printable(actionText(action))}`),
     ...(isErrorCode(record.code) ? [`  ${paint(2, `more: restate-preflight explain ${record.code}`)}`] : []),
   ]
   const stack =
-    record.code === 'RP9001' && error instanceof Error && error.stack ? [paint(2, error.stack)] : []
+    record.code === 'RP9001' && error instanceof Error && error.stack
+      ? printable(error.stack.split('\n')).map((line) => paint(2, line))
+      : []
   return `${[...lines, ...stack].join('\n')}\n`
 }
 

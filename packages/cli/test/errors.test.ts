@@ -10,6 +10,11 @@ import { explainedPage, explainedWords } from '../src/explained-pages.ts'
 const plain = { isTerminal: false, width: 100, color: false }
 
 describe('an error on stderr', () => {
+  it('does not let a name control the terminal or the pipeline', () => {
+    const error = new PreflightError('RP1010', 'The nodes are n\n::error::X\u001b[31mRED ##[error].')
+    expect(describeError(error, ['can-i'], plain)).toContain('\n  : :error::X [31mRED # #[error].\n')
+  })
+
   it('ends with a reference to its page', () => {
     const error = new PreflightError('RP1101', 'Nothing answers to "./x.ts".', { target: './x.ts' })
     expect(describeError(error, ['check'], plain)).toBe(

@@ -2,6 +2,7 @@ import { json } from './json.ts'
 import type { AllClustersReporter, Reporter } from './reporter.ts'
 
 export { printable } from './pretty/printable.ts'
+export { jsonLine } from './json.ts'
 export { json }
 
 /** A format of `check -o`. */

@@ -11,6 +11,7 @@ import { interruptible } from '../interruption.ts'
 import { prepare, waiversOf } from '../prepare.ts'
 import { replaceFile } from '../replace-file.ts'
 import { standardStreams } from '../streams.ts'
+import { printable } from '@restate-preflight/reporters/formats'
 
 export default class Serve extends PreflightCommand {
   static override summary =
@@ -80,7 +81,7 @@ export default class Serve extends PreflightCommand {
       assets: join(import.meta.dirname, 'dashboard'),
       alertsFile: { path: `${historyFileOf(common, process.env)}.alerts.json`, replace: replaceFile },
       signal: interruption.signal,
-      log: (line) => void process.stderr.write(`${new Date().toISOString()} ${line}\n`),
+      log: (line) => void process.stderr.write(`${new Date().toISOString()} ${printable(line)}\n`),
     })
   }
 }

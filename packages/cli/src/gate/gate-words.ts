@@ -2,6 +2,7 @@ import { isCounted } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { headlineOf, resultText } from '@restate-preflight/reporters'
 import { type ClusterFlags, withFlags } from '../same-cluster.ts'
+import { printable } from '@restate-preflight/reporters/formats'
 
 /** Why the gate did not pass, in three lines. */
 export const refusalLines = (
@@ -19,13 +20,13 @@ export const refusalLines = (
     `✗ ${headlineOf(report).answer}${worst === undefined ? '' : `: ${worst.summary}`}`,
     `  ${resultText(report)}`,
     `  ${program === undefined ? '' : `Not run: ${program}. `}To see what to do, run: ${withFlags(check, flags)}`,
-  ].map(oneLine)
+  ].map(printable)
 }
 
 /** The message for a passed gate, with its remarks. */
 export const passLines = (report: Report): readonly string[] =>
   [`✓ gate passed: ${headlineOf(report).answer}`, ...report.gate.reasons.map(({ text }) => `  ${text}`)].map(
-    oneLine,
+    printable,
   )
 
 /** All rules of the gate, with a mark at the one that decided. */
@@ -35,7 +36,7 @@ export const ruleLines = ({ gate }: Report): readonly string[] => {
     Math.max(...gate.rules.map(({ name, limit }) => String(column === 0 ? name : limit).length)),
   )
   return gate.rules.map((rule) =>
-    oneLine(
+    printable(
       [
         rule.held ? '✓' : '✗',
         rule.name.padEnd(widths[0] ?? 0),
@@ -55,7 +56,3 @@ const decisive = (rules: Report['gate']['rules']): Report['gate']['rules'][numbe
   const broken = rules.filter(({ held }) => !held)
   return broken.find(({ name }) => name === 'fail-on' || name.startsWith('max-findings-')) ?? broken[0]
 }
-
-/** Removes control characters, because text from the network must not control the terminal. */
-const oneLine = (text: string): string =>
-  text.replaceAll(/[\p{Cc}\u2028\u2029\u202a-\u202e\u2066-\u2069]+/gu, ' ')

@@ -4,6 +4,7 @@ import { nodeNames, type ErrorRecord, type NameOf } from '@restate-preflight/cor
 import type { MetadataContent } from '@restate-preflight/core/host'
 import { isStdoutLost } from '../standard-streams.ts'
 import type { PlaceContents } from './contents.ts'
+import { jsonLine, printable } from '@restate-preflight/reporters/formats'
 
 /** A change, as text and as data. */
 export interface WatchedChange {
@@ -97,4 +98,4 @@ export const lineOf = (change: MetadataChange, name: NameOf): string => {
 
 /** `14:03:21.123  nodes_config: n1 (N3): storage state read-write → data-loss`, or one line of JSON. */
 export const watchLine = (at: string, { text, data }: WatchedChange, asJson: boolean): string =>
-  asJson ? `${JSON.stringify({ at, text, ...data })}\n` : `${at.slice(11, 23)}  ${text}\n`
+  asJson ? jsonLine({ at, text, ...data }) : `${at.slice(11, 23)}  ${printable(text)}\n`

@@ -1,6 +1,7 @@
 import { type AlertFormat, isCounted } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { type ClusterSummary, currentHeadline } from '../summary.ts'
+import { printable } from '@restate-preflight/reporters/formats'
 
 /** What alerts distinguish: whether the gate passes, and if not, why. An outdated result is inconclusive. */
 export type AlertState = 'ok' | 'failing' | 'inconclusive'
@@ -37,7 +38,7 @@ const alertOf = ({ summary, report }: Change) => ({
 })
 
 const slackText = (change: Change): string => {
-  const { status, answer, effect, findings } = alertOf(change)
+  const { status, answer, effect, findings } = printable(alertOf(change))
   const lines = [
     `*${status === 'resolved' ? 'Resolved' : 'Alert'}: ${answer}*`,
     effect,
