@@ -138,5 +138,6 @@ export {
   type Tolerance,
   toleranceOf,
 } from './what-if/index.ts'
+export { listNodes } from './node-names.ts'
 export { minuteOf, secondOf } from './words.ts'
 export { withoutCredentials } from './without-credentials.ts'

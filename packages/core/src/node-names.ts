@@ -4,6 +4,8 @@
  */
 
 import { derived } from './derived.ts'
+import { compareText } from './finding.ts'
+import { list } from './words.ts'
 
 /** `n1 (N2)`. The name and the ID are both shown, because the node named n1 need not be N1. */
 export const nodeName = ({ id, name }: { readonly id: string; readonly name: string | null }): string =>
@@ -31,3 +33,10 @@ export const nodeNames = derived((nodes: readonly NamedNode[]): NameOf => {
     return name === key ? id : nodeName({ id, name })
   }
 })
+
+/** `n1 (N2) and n2 (N1)`. Nodes are sorted by name, because operators know them by name and IDs are assigned by chance. */
+export const listNodes = (
+  nodes: Iterable<string | number>,
+  nameOf: NameOf,
+  conjunction: 'and' | 'or' = 'and',
+): string => list(Array.from(nodes, (node) => nameOf(node)).sort(compareText), conjunction)

@@ -83,7 +83,7 @@ describe('the text of several findings', () => {
     ]
     const text = '{p|partition|partitions} {p} on {node}'
     expect(render({ details: text }, ...broken)).toBe('partition 1 on n1 (N2); partitions 0 and 2 on n2 (N1)')
-    expect(render({ fix: [text] }, ...broken)).toBe('partitions 0, 1 and 2 on n2 (N1) and n1 (N2)')
+    expect(render({ fix: [text] }, ...broken)).toBe('partitions 0, 1 and 2 on n1 (N2) and n2 (N1)')
   })
 
   it('does not let values from the cluster start another command', () => {
@@ -148,5 +148,17 @@ describe('fingerprintHash', () => {
 
   it('encodes texts beyond ASCII as UTF-8', () => {
     expect(fingerprintHash('ü')).not.toBe(fingerprintHash('u'))
+  })
+})
+
+describe('the text of findings about several nodes', () => {
+  it('lists the nodes by name, and their other values in the same order', () => {
+    expect(
+      render(
+        { summary: '{node} do not answer', details: ' at {address}' },
+        { node: 'N1', address: ':14000' },
+        { node: 'N2', address: ':26000' },
+      ),
+    ).toBe('n1 (N2) and n2 (N1) do not answer at :26000 and :14000')
   })
 })

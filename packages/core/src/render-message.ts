@@ -22,9 +22,13 @@ const maxSentences = 3
  */
 export const renderMessage = (
   { summary, details = '', impact = '', fix = [] }: Message,
-  all: readonly Data[],
+  findings: readonly Data[],
   nameOf: NameOf,
 ): FindingText => {
+  const byNode = inOrderOfNodes(findings, nameOf)
+  const all = byNode ?? findings
+  const order: Order = (texts) =>
+    byNode === null ? texts.toSorted((a, b) => compareText(nameOf(a), nameOf(b))) : texts
   const render = (template: string, values: Values): string =>
     template
       .split(/(`[^`]*`)/)
@@ -33,11 +37,13 @@ export const renderMessage = (
   const isText = summary === reported.summary
   const renderEach = (template: string): string => {
     const groups = isText ? all.map((data) => [data]) : groupsOf(template, all)
-    const texts = groups.map((group) => render(template, valuesIn(group))).filter((text) => text !== '')
-    const shown = firstOf([...new Set(texts)].sort(compareText), maxSentences)
+    const texts = groups
+      .map((group) => render(template, valuesIn(group, order)))
+      .filter((text) => text !== '')
+    const shown = firstOf(order([...new Set(texts)]), maxSentences)
     return shown.join(texts[0]?.endsWith('.') === true ? ' ' : '; ')
   }
-  const values = valuesIn(all)
+  const values = valuesIn(all, order)
   return {
     summary: renderEach(summary),
     details: renderEach(details),
@@ -48,6 +54,22 @@ export const renderMessage = (
       return { text: withChoices(filled, command, values), command: fillCommand(command, values) }
     }),
   }
+}
+
+/** The order of the values or sentences of several findings. */
+type Order = (texts: readonly string[]) => readonly string[]
+
+/**
+ * Findings about one node each, sorted by its name; null for other findings. All their values keep this order, so that the second address in
+ * a list belongs to the second node.
+ */
+const inOrderOfNodes = (all: readonly Data[], nameOf: NameOf): readonly Data[] | null => {
+  const names = all.map(({ node }) => (typeof node === 'string' ? nameOf(node) : ''))
+  if (names.includes('') || new Set(names).size < all.length) return null
+  return all
+    .map((data, index) => ({ data, name: names[index] ?? '' }))
+    .sort((a, b) => compareText(a.name, b.name))
+    .map(({ data }) => data)
 }
 
 /** Groups findings so that those in a group differ in at most one value of the text, with as few groups as possible. */
@@ -71,21 +93,21 @@ const keyOf = (value: MessageValue | undefined): string => textsOf(value).toSort
 /** Returns the values of a placeholder without duplicates; undefined if it does not exist. */
 type Values = (name: string) => readonly string[] | undefined
 
-const valuesIn = (all: readonly Data[]): Values => {
+const valuesIn = (all: readonly Data[], order: Order): Values => {
   const known = new Map<string, readonly string[] | undefined>()
   return (name) => {
     if (!known.has(name)) {
       const given = all.flatMap(({ [name]: value }) => (value === undefined ? [] : [value]))
-      known.set(name, given.length === 0 ? undefined : distinct(given))
+      known.set(name, given.length === 0 ? undefined : distinct(given, order))
     }
     return known.get(name)
   }
 }
 
 /** A single value keeps its order, several values are sorted. */
-const distinct = (values: readonly MessageValue[]): readonly string[] => {
+const distinct = (values: readonly MessageValue[], order: Order): readonly string[] => {
   const texts = [...new Set(values.flatMap(textsOf))]
-  return new Set(values.map(keyOf)).size === 1 ? texts : texts.sort(compareText)
+  return new Set(values.map(keyOf)).size === 1 ? texts : order(texts)
 }
 
 const instant = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/
@@ -146,7 +168,7 @@ const withChoices = (text: string, command: string, valuesOf: Values): string =>
 /** Several values in the short forms that `restatectl` accepts; none for other texts. */
 const partsOf = (values: readonly string[]): readonly string[] => {
   if (values.length < 2) return values
-  if (values.every((value) => /^N\d+$/.test(value))) return [values.join(',')]
+  if (values.every((value) => /^N\d+$/.test(value))) return [values.toSorted(compareText).join(',')]
   if (!values.every((value) => /^\d+$/.test(value))) return []
   const numbers = values.map(Number).sort((a, b) => a - b)
   const starts = numbers.filter((number) => !numbers.includes(number - 1))

@@ -1,4 +1,4 @@
-import { derived, nodeNames, type NameOf } from '@restate-preflight/core'
+import { derived, nodeNames, type NameOf, compareText } from '@restate-preflight/core'
 import type { StatusReport } from '@restate-preflight/engine'
 
 interface NodeOfReport {
@@ -14,6 +14,12 @@ export const namesOf = derived((nodes: readonly NodeOfReport[]): NameOf =>
 /** Node names for people, from the nodes of the cluster. */
 export const namesIn = ({ cluster }: Pick<StatusReport, 'cluster'>): NameOf => namesOf(cluster.nodes)
 
+/** Nodes in the order for people: by name, and those without a name last. In JSON, they are sorted by ID. */
+export const byName = <Node extends NodeOfReport>(nodes: readonly Node[]): readonly Node[] =>
+  nodes.toSorted(
+    (a, b) => Number(a.name === null) - Number(b.name === null) || compareText(a.name ?? '', b.name ?? ''),
+  )
+
 /** Replaces IDs by names in the data about the metadata store, for tables and sentences. */
 export const withNamedServers = <R extends StatusReport>(report: R): R => {
   const name = namesIn(report)
@@ -24,16 +30,22 @@ export const withNamedServers = <R extends StatusReport>(report: R): R => {
       ...report.cluster,
       metadata: metadata && {
         ...metadata,
-        members: metadata.members.map(name),
+        members: metadata.members.map(name).sort(compareText),
         leader: metadata.leader && name(metadata.leader),
-        missing: metadata.missing.map(name),
-        servers: metadata.servers.map((server) => ({
-          ...server,
-          node: name(server.node),
-          leader: server.leader && name(server.leader),
-        })),
+        missing: metadata.missing.map(name).sort(compareText),
+        servers: metadata.servers
+          .map((server) => ({
+            ...server,
+            node: name(server.node),
+            leader: server.leader && name(server.leader),
+          }))
+          .sort((a, b) => compareText(a.node, b.node)),
       },
-      store: store && { nodes: store.nodes.map((access) => ({ ...access, node: name(access.node) })) },
+      store: store && {
+        nodes: store.nodes
+          .map((access) => ({ ...access, node: name(access.node) }))
+          .sort((a, b) => compareText(a.node, b.node)),
+      },
     },
   }
 }

@@ -2,7 +2,6 @@ import {
   counted,
   derived,
   isOutOfReach,
-  list,
   logWithId,
   nodeKey,
   type Cause,
@@ -25,6 +24,7 @@ import type {
 } from '@restate-preflight/core/model'
 import { nodeIsDown, nodeWasRemoved, roleIsNotReady, storageIsLost } from './causes.ts'
 import type { Endings } from './silence.ts'
+import { listNodes } from '@restate-preflight/core/host'
 
 type ReplicatedLoglet = Extract<Loglet, { kind: 'replicated' }>
 
@@ -65,7 +65,7 @@ export const missedQuorum = (
   const servers = logServersOf(tail.nodeset, (node) => look('idents', node), lifecycle)
   const verdict = judgeQuorum(quorum, tail, configuration, servers)
   if (verdict.kind === 'unknown')
-    return unknown(`it depends on ${list(verdict.uncertain.map(nameOf))}, which could not be read`)
+    return unknown(`it depends on ${listNodes(verdict.uncertain, nameOf)}, which could not be read`)
   if (verdict.kind === 'reached') return null
   const { has, needs } = verdict.state
   return {

@@ -1,7 +1,7 @@
 import { identOf, secondsSince, settlingSeconds, type ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 import { isArriving, keysIn } from '../states-in.ts'
-import { list } from '../../words.ts'
+import { listNodes } from '../../node-names.ts'
 
 export const forming: ClusterStateDefinition = {
   state: 'forming',
@@ -36,7 +36,7 @@ export const forming: ClusterStateDefinition = {
     const pending = [...new Set([...(served.length === 0 ? arriving : newcomers), ...joinsStore])]
     if (pending.length === 0) return null
     return {
-      because: `${list(pending.map(view.nameOf))} ${pending.length === 1 ? 'has' : 'have'} not fully joined yet`,
+      because: `${listNodes(pending, view.nameOf)} ${pending.length === 1 ? 'has' : 'have'} not fully joined yet`,
       waitsFor: [
         ...Map.groupBy(pending, (key) =>
           joinsStore.includes(key)
@@ -44,7 +44,7 @@ export const forming: ClusterStateDefinition = {
             : nodes.get(key)?.because,
         ),
       ].map(
-        ([because = 'it gives no reason', keys]) => `${list(keys.map(view.nameOf))} to join (${because})`,
+        ([because = 'it gives no reason', keys]) => `${listNodes(keys, view.nameOf)} to join (${because})`,
       ),
     }
   },

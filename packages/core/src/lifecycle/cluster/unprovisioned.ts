@@ -1,7 +1,7 @@
 import type { ClusterStateDefinition } from '../definition.ts'
 import { reviewProvisioning } from '../provision-review.ts'
 import { isSilent, keysIn } from '../states-in.ts'
-import { list } from '../../words.ts'
+import { listNodes } from '../../node-names.ts'
 
 export const unprovisioned: ClusterStateDefinition = {
   state: 'unprovisioned',
@@ -19,7 +19,7 @@ export const unprovisioned: ClusterStateDefinition = {
     if (waiting.length === 0 || view.nodesConfiguration !== undefined) return null
     if (!rest.every((key) => nodes.get(key)?.state === 'booting')) return null
     return {
-      because: `${list(waiting.map(view.nameOf))} ${waiting.length === 1 ? 'is' : 'are'} waiting to be provisioned, and no node belongs to a cluster`,
+      because: `${listNodes(waiting, view.nameOf)} ${waiting.length === 1 ? 'is' : 'are'} waiting to be provisioned, and no node belongs to a cluster`,
       waitsFor: ['the cluster to be provisioned'],
     }
   },

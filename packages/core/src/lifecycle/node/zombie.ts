@@ -1,8 +1,8 @@
 import type { NodeEntry } from '../../snapshot.ts'
 import { identOf, type ClusterView } from '../cluster-view.ts'
 import type { NodeStateDefinition } from '../definition.ts'
-import { list } from '../../words.ts'
 import { whyOutdated } from './outdated.ts'
+import { listNodes } from '../../node-names.ts'
 
 /** Failure detectors need up to 6 s to notice that a node is back. This limit leaves a large margin. */
 const rejoinGraceSeconds = 30
@@ -25,7 +25,7 @@ export const zombie: NodeStateDefinition = {
     const ident = identOf(view, node.key)
     const accusers = nodesThatSeeItDead(view, node)
     if (ident === undefined || accusers.length === 0 || ident.ageSeconds < rejoinGraceSeconds) return null
-    return `it reports that it is alive, but ${list(accusers.map(view.nameOf))} cannot reach it`
+    return `it reports that it is alive, but ${listNodes(accusers, view.nameOf)} cannot reach it`
   },
   nextStep:
     'correct its advertised address or its network. If a newer process of the node is running, stop this one.',

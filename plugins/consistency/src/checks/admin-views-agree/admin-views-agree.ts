@@ -4,12 +4,12 @@ import {
   freshViews,
   freshness,
   leadersOf,
-  list,
   nodeKey,
   type Target,
 } from '@restate-preflight/core'
 import type { ClusterStateView, NodesConfiguration } from '@restate-preflight/core/model'
 import { isSilent, isStray, nodeIsDown } from '../../causes.ts'
+import { listNodes } from '@restate-preflight/core/host'
 
 export const adminViewsAgree = defineCheck({
   id: 'consistency/admin-views-agree',
@@ -86,7 +86,7 @@ export const adminViewsAgree = defineCheck({
       )
     }
     const described = [...views].map(
-      ([admin, view]) => `${nameOf(admin)} sees ${list(aliveIn(view).map(nameOf)) || 'no node'} alive`,
+      ([admin, view]) => `${nameOf(admin)} sees ${listNodes(aliveIn(view), nameOf) || 'no node'} alive`,
     )
     report(
       'views-differ',

@@ -1,13 +1,12 @@
 import {
   defineCheck,
   facts,
-  list,
   logWithId,
   nodeKey,
   type FindingDetails,
   type NameOf,
 } from '@restate-preflight/core'
-import { segmentAfter } from '@restate-preflight/core/host'
+import { segmentAfter, listNodes } from '@restate-preflight/core/host'
 import type { Loglet, RegisteredNode } from '@restate-preflight/core/model'
 import { undecoded } from '../../undecoded.ts'
 import { correctSegments } from '../../edited-logs.ts'
@@ -111,7 +110,7 @@ const becauseOf = (unlocated: readonly RegisteredNode[], nameOf: NameOf): Findin
   const nodes = unlocated.map(({ id }) => nodeKey(id))
   return {
     fix: {
-      text: `Logs are spread over locations, but the location of ${list(nodes.map(nameOf))} is missing or incomplete. For the steps, see:`,
+      text: `Logs are spread over locations, but the location of ${listNodes(nodes, nameOf)} is missing or incomplete. For the steps, see:`,
       command: 'restate-preflight explain consistency/log-servers-located',
     },
     follows: nodes.map((id) => ({ check: 'consistency/log-servers-located', target: { kind: 'node', id } })),

@@ -1,4 +1,4 @@
-import { compareText, defineCheck, facts, list, nodeKey } from '@restate-preflight/core'
+import { compareText, defineCheck, facts, nodeKey } from '@restate-preflight/core'
 import {
   settingNames,
   type NodeSettings,
@@ -7,6 +7,7 @@ import {
 } from '@restate-preflight/core/model'
 import { isSilent } from '../../causes.ts'
 import { severities } from './severities.ts'
+import { listNodes } from '@restate-preflight/core/host'
 
 export const settingsAgree = defineCheck({
   id: 'consistency/settings-agree',
@@ -59,7 +60,7 @@ export const settingsAgree = defineCheck({
         valueOf,
       )
       if (usual.value === value) continue
-      const difference = `${setting} is ${value} on ${nameOf(target.id)}, but ${usual.value} on ${list(usual.nodes.map(nameOf))}`
+      const difference = `${setting} is ${value} on ${nameOf(target.id)}, but ${usual.value} on ${listNodes(usual.nodes, nameOf)}`
       const details = isChanging ? { severity, fix: finishRestarts } : { severity }
       report('differs', { node: target.id, setting, difference }, details)
     }
