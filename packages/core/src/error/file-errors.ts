@@ -94,4 +94,19 @@ export const fileErrors = {
     meaning: 'No recorded run matches the request.',
     fix: [{ text: 'To record a run, run', command: 'restate-preflight check --record' }],
   },
+  RP1225: {
+    title: 'file has an unknown format version',
+    meaning: 'The file has a version of its format that this version of restate-preflight cannot read.',
+    fix: ['Use the version of restate-preflight that wrote the file, or a newer one.'],
+  },
+  RP1226: {
+    title: 'not a baseline',
+    meaning: 'The file is not a baseline that `baseline write` created.',
+    fix: [
+      {
+        text: 'Accept the findings of a report with waivers instead:',
+        command: 'restate-preflight waiver add --all --from report.json --for 30d --reason <TEXT>',
+      },
+    ],
+  },
 } as const satisfies Readonly<Record<`RP${number}`, ErrorDefinition>>

@@ -115,4 +115,9 @@ export const usageErrors = {
       'Check that it is the right file. Remove entries that are not needed, and aliases that repeat other aliases.',
     ],
   },
+  RP1040: {
+    title: 'feature was removed',
+    meaning: 'An earlier version had this feature, and it cannot be translated to a current one.',
+    fix: ['Use the replacement that the message names.'],
+  },
 } as const satisfies Readonly<Record<`RP${number}`, ErrorDefinition>>
