@@ -104,7 +104,7 @@ export const fileErrors = {
     meaning: 'The file is not a baseline that `baseline write` created.',
     fix: [
       {
-        text: 'Accept the findings of a report with waivers instead:',
+        text: 'Accept the findings of a report with waivers instead, using',
         command: 'restate-preflight waiver add --all --from report.json --for 30d --reason <TEXT>',
       },
     ],
