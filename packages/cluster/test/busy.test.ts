@@ -26,6 +26,7 @@ const asking = async (answer: (stream: ServerHttp2Stream) => void, rpcTimeoutMs 
   const signal = new AbortController().signal
   return {
     ask: () => session.call(rpcs.getIdent, {}, { signal, meter: createMeter() }),
+    query: () => session.query('config', { signal, meter: createMeter() }),
     [Symbol.dispose]: () => {
       session.close()
       server.close()
@@ -82,4 +83,39 @@ it('a request without an answer makes way for others', async () => {
   }, 60_000)
   void node.ask()
   expect(await node.ask()).toMatchObject({ ok: true })
+})
+
+it.each([
+  ['ask', '1 message'],
+  ['query', '4096 messages'],
+] as const)('an endless stream of empty messages ends at the limit (%s)', async (call, limit) => {
+  using node = await asking((stream) => {
+    respond(stream)
+    const flood = (): void => void stream.write(Buffer.alloc(50_000), (error) => error ?? flood())
+    flood()
+  }, 60_000)
+  expect(await node[call]()).toMatchObject({
+    ok: false,
+    error: { code: 'RP3003', message: expect.stringContaining(`exceeds the limit of ${limit}`) },
+  })
+})
+
+it('a stream that keeps sending slowly times out', async () => {
+  using node = await asking((stream) => {
+    respond(stream)
+    const timer = setInterval(() => stream.write(Buffer.from([0, 0, 0, 0, 2, 10, 0])), 100)
+    stream.on('close', () => clearInterval(timer))
+  }, 1_000)
+  expect(await node.query()).toMatchObject({ ok: false, error: { code: 'RP3001' } })
+})
+
+it('a message that is too large names the limit', async () => {
+  using node = await asking((stream) => {
+    respond(stream)
+    stream.write(Buffer.from([0, 0x7f, 0, 0, 0]))
+  })
+  expect(await node.ask()).toMatchObject({
+    ok: false,
+    error: { code: 'RP3003', message: expect.stringContaining('exceeds the limit of 32 MiB') },
+  })
 })

@@ -124,7 +124,7 @@ describe('a query', () => {
       },
       'RP5002',
     ],
-    ['more than 4096 messages', respond(Array.from({ length: 4_097 }, () => empty)), 'RP5002'],
+    ['more than 4096 messages', respond(Array.from({ length: 4_097 }, () => empty)), 'RP3003'],
     ['more than 4 MiB', respond([large, large, large, large, large]), 'RP3003'],
     [
       'a missing table',

@@ -139,8 +139,11 @@ const statusMeaning = ({ url, method, status, details, waitedMs }: CallFailure):
     }
   }
   // grpc-js has no specific code for this.
-  if (/received message larger than max/i.test(details)) {
-    return { code: 'RP3003', message: `the reply of ${url} to ${method} exceeds the size limit` }
+  const [isTooLarge, maxBytes] =
+    /received message larger than max(?: \(\d+ vs\.? (\d+)\))?/i.exec(details) ?? []
+  if (isTooLarge !== undefined) {
+    const limit = maxBytes === undefined ? 'the size limit' : `the limit of ${Number(maxBytes) / 2 ** 20} MiB`
+    return { code: 'RP3003', message: `the reply of ${url} to ${method} exceeds ${limit}` }
   }
   // The server also applies our deadline, and may be faster.
   const code = /timeout expired/i.test(details) ? 'RP3001' : statusCodes[status]

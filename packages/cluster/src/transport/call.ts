@@ -21,10 +21,8 @@ export const callUnary = async <Q, A>(
 ): Promise<CallOutcome<A>> => {
   const outcome = await callStreaming(connection, rpc, request, limits)
   if (!outcome.ok) return outcome
-  const [value, ...more] = outcome.value
-  return value === undefined || more.length > 0
-    ? undecodable(limits.url, rpc, `${outcome.value.length} messages instead of one`)
-    : { ok: true, value }
+  const [value] = outcome.value
+  return value === undefined ? undecodable(limits.url, rpc, '0 messages instead of one') : { ok: true, value }
 }
 
 /** Calls an RPC that returns a stream of messages. Returns all of them or none. */

@@ -8,6 +8,7 @@ import {
   type ServiceError,
   type StatusObject,
 } from '@grpc/grpc-js'
+import { counted } from '@restate-preflight/core'
 import type { Address } from '../address.ts'
 import { noContentType } from '../errors/classify.ts'
 import { tlsOptionsFor, type TlsMaterial } from '../tls.ts'
@@ -21,11 +22,13 @@ export interface Connection {
 }
 
 export interface ExchangeLimits {
-  /** On the clock of `performance.now()`. Each part of an answer may take as long again. */
+  /** On the clock of `performance.now()`. An answer that has begun may take as long again. */
   readonly deadline: number
   readonly signal: AbortSignal
   /** Bytes of all messages of an answer together. */
   readonly messageSizeLimit: number
+  /** Number of messages in an answer. Default: 1. */
+  readonly maxMessages?: number
   /** Called when an answer begins. */
   readonly heard?: () => void
 }
@@ -93,7 +96,7 @@ const exchange = (
   client: Client,
   path: string,
   message: Uint8Array,
-  { deadline, signal, messageSizeLimit, heard }: ExchangeLimits,
+  { deadline, signal, messageSizeLimit, maxMessages = 1, heard }: ExchangeLimits,
 ): Promise<Ended> =>
   new Promise((resolve) => {
     const timeoutMs = Math.max(1, Math.ceil(deadline - performance.now()))
@@ -136,10 +139,14 @@ const exchange = (
       heard?.()
     })
     stream.on('data', (bytes: Buffer) => {
+      if (givenUp !== undefined) return
       messages.push(bytes)
-      timer.refresh()
       size += frameBytes + bytes.length
-      if (size > messageSizeLimit) giveUp(codes.OUT_OF_RANGE, 'the reply exceeds the size limit')
+      if (size > messageSizeLimit) giveUp(codes.OUT_OF_RANGE, pastLimit(`${messageSizeLimit / 2 ** 20} MiB`))
+      if (messages.length > maxMessages)
+        giveUp(codes.OUT_OF_RANGE, pastLimit(counted(maxMessages, 'message')))
+      // Only the first message extends the deadline. Otherwise, a slow stream would never reach it.
+      if (messages.length === 1 && bytes.length > 0) timer.refresh()
     })
     stream.on('error', (error: ServiceError) => finish(error))
     stream.on('end', () => finish({ code: codes.OK, details: '', metadata: new Metadata() }))
@@ -147,7 +154,9 @@ const exchange = (
     if (signal.aborted) onAbort()
   })
 
-/** Before each message, so that a stream of empty ones is limited, too. */
+const pastLimit = (limit: string): string => `the reply exceeds the limit of ${limit}`
+
+/** The header of each message. */
 const frameBytes = 5
 
 const textIn = (headers: Metadata, name: string): string | null => headers.get(name)[0]?.toString() ?? null

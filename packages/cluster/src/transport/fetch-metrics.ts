@@ -41,7 +41,10 @@ export const fetchMetrics = async (
       chunks.push(chunk)
       size += chunk.length
       if (size > maxBytes)
-        return failed('RP3003', `the reply of ${url} to GET /metrics exceeds the size limit`)
+        return failed(
+          'RP3003',
+          `the reply of ${url} to GET /metrics exceeds the limit of ${maxBytes / 2 ** 20} MiB`,
+        )
     }
     received(size)
     const { statusCode } = response

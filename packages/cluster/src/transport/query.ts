@@ -18,6 +18,7 @@ export interface QueryWarning {
 
 /** The settings of a node take one or two messages of 1 kB, so this is enough for a thousand nodes. */
 const maxBytes = 4 << 20
+const maxMessages = 4_096
 
 /** Runs a predefined query. Never rejects. An answer that cannot be read is RP5002. */
 export const askQuery = async (
@@ -26,7 +27,11 @@ export const askQuery = async (
   limits: CallLimits,
 ): Promise<CallOutcome<QueryAnswer>> => {
   const messageSizeLimit = Math.min(limits.messageSizeLimit, maxBytes)
-  const outcome = await callStreaming(connection, rpcs.query, name, { ...limits, messageSizeLimit })
+  const outcome = await callStreaming(connection, rpcs.query, name, {
+    ...limits,
+    messageSizeLimit,
+    maxMessages,
+  })
   if (!outcome.ok) return outcome
   const decoded = await decodeRows(
     outcome.value.map(({ encoded }) => encoded),
