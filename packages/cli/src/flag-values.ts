@@ -1,4 +1,4 @@
-import { parseDuration } from '@restate-preflight/config'
+import { parseDuration, parsePeriod } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { parseByteSize } from '@restate-preflight/core/host'
 import { isVersion } from '@restate-preflight/engine'
@@ -28,10 +28,8 @@ export const durationOf = (flag: string, text: string | undefined, example: stri
   if (text === undefined) return undefined
   const ms = parseDuration(text)
   if (ms !== null) return ms
-  throw new PreflightError(
-    'RP1007',
-    `Invalid duration for --${flag}: "${text}". Use a value such as ${example}.`,
-  )
+  const advice = parsePeriod(text) === null ? `Use a value such as ${example}.` : 'The limit is 14d.'
+  throw new PreflightError('RP1007', `Invalid duration for --${flag}: "${text}". ${advice}`)
 }
 
 /**

@@ -42,6 +42,7 @@ describe('parseAddress', () => {
     ['n1:0', '"0" is not a port from 1 to 65535', 'http://n1:5122'],
     ['n1:65536', '"65536" is not a port from 1 to 65535', 'http://n1:5122'],
     ['n1:', '"" is not a port from 1 to 65535', 'http://n1:5122'],
+    ['http://n1:5122 http://n2:5122', 'unexpected text after host and port', 'http://n1:5122'],
     ['n 1:5122', '"n 1" is not a host name', 'http://n1:5122'],
   ])('refuses %j with a suggestion', (text, wrong, suggestion) => {
     expect(errorOf(text)).toEqual({

@@ -31,6 +31,9 @@ export const parseAddress = (text: string): Address => {
   const [, path] = /^unix:(.*)$/is.exec(trimmed) ?? []
   // `unix` can also be a host name.
   if (path !== undefined && !/^\d+$/.test(path)) return socketAt(text, path)
+  const [first = '', ...others] = trimmed.split(/\s+/)
+  if (others.length > 0 && /:\d+\/?$/.test(first))
+    throw malformed(text, 'unexpected text after host and port', withoutCredentials(first))
   const { scheme, rest } = splitScheme(text, trimmed)
   const authority = rest.replace(/\/$/, '')
   if (authority.includes('@')) {

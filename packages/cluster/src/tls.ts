@@ -1,4 +1,5 @@
-import { readFile } from 'node:fs/promises'
+import { createReadStream } from 'node:fs'
+import { buffer } from 'node:stream/consumers'
 import { isIP } from 'node:net'
 import { checkServerIdentity, createSecureContext, type PeerCertificate } from 'node:tls'
 import { PreflightError } from '@restate-preflight/core'
@@ -80,13 +81,20 @@ const checkPair = (material: TlsMaterial, { cert = '', key = '' }: TlsPaths, pre
   }
 }
 
+/** The certificates of all public CAs take 250 kB. */
+const maxPemBytes = 16 << 20
+
 const readPem = async (name: keyof TlsPaths, path: string, prefix: string): Promise<Uint8Array> => {
-  const bytes = await readFile(path).catch((cause: unknown) => {
+  const bytes = await buffer(createReadStream(path, { end: maxPemBytes })).catch((cause: unknown) => {
     throw new PreflightError('RP1008', `${prefix}${name} ${path}: ${fileProblem(cause)}`, {
       target: path,
       cause,
     })
   })
+  if (bytes.length > maxPemBytes)
+    throw new PreflightError('RP1008', `${prefix}${name} ${path}: the file exceeds the limit of 16 MiB`, {
+      target: path,
+    })
   const label = name === 'key' ? /-----BEGIN [A-Z ]*PRIVATE KEY-----/ : /-----BEGIN CERTIFICATE-----/
   if (!label.test(bytes.toString('latin1'))) {
     const expected = name === 'key' ? 'private key' : 'certificate'

@@ -1,4 +1,5 @@
 export { parseDuration, parsePeriod } from './duration.ts'
+export { readAtMost } from './file/read-file.ts'
 export { isLoopback, type Listen, parseListen } from './listen.ts'
 export {
   type InspectedConfig,
@@ -10,7 +11,7 @@ export {
 export { nearestWord } from './nearest-word.ts'
 export { builtinProfiles, profileNames } from './profiles.ts'
 export { resolveSettings, type SettingsInput } from './resolve-settings.ts'
-export { type ServeSettings, serveSettings } from './serve-settings.ts'
+export { serveDefaults, type ServeSettings, serveSettings } from './serve-settings.ts'
 export { defaultSettings, type SettingFlags, type Settings } from './settings.ts'
 export {
   loadWaiverEditing,
@@ -19,7 +20,8 @@ export {
   waiversFileName,
   waiversPath,
 } from './waivers/load-waivers.ts'
-export { refusalOf, shortPath } from './validation/refusal.ts'
+export { readInstant } from './waivers/instant.ts'
+export { formatPath, refusalOf, shortPath } from './validation/refusal.ts'
 export { checkMistakes, validateChecks } from './validate-checks.ts'
 export { type Mistake } from './validation/mistake.ts'
 export { outputMistakes, validateOutput } from './validate-output.ts'

@@ -19,6 +19,17 @@ export const asList: Parse<readonly string[]> = (text) => {
   return items.length === 0 ? { ok: false, reason: 'the value is empty' } : { ok: true, value: items }
 }
 
+/** Addresses that are separated by commas or spaces. The path of a socket can contain spaces. */
+export const asAddresses: Parse<readonly string[]> = (text) =>
+  asList(
+    text
+      .split(',')
+      .flatMap((item) =>
+        /^\s*unix:\//i.test(item) ? item.split(/\s(?=unix:\/|https?:\/\/)/i) : item.split(/\s/),
+      )
+      .join(','),
+  )
+
 export const asWord =
   <const Word extends string>(words: readonly Word[]): Parse<Word> =>
   (text) => {
@@ -45,9 +56,9 @@ export const asConcurrency: Parse<number> = (text) => {
     : { ok: false, reason: `${shown(text)} is not a whole number from 1 to ${maxConcurrency}` }
 }
 
-const truths = { true: true, '1': true, yes: true, false: false, '0': false, no: false } as const
-
-export const asTruth: Parse<boolean> = (text) =>
-  Object.hasOwn(truths, text)
-    ? { ok: true, value: truths[text as keyof typeof truths] }
-    : { ok: false, reason: `${shown(text)} is not true or false` }
+export const asTruth: Parse<boolean> = (text) => {
+  const word = text.trim().toLowerCase()
+  if (['true', '1', 'yes', 'on'].includes(word)) return { ok: true, value: true }
+  if (['false', '0', 'no', 'off'].includes(word)) return { ok: true, value: false }
+  return { ok: false, reason: `${shown(text)} is not true or false` }
+}

@@ -14,6 +14,7 @@ import { parseDuration, parseWait } from './duration.ts'
 import { firstOf, said, textReader, type Layer, type Misuse, type Parse, type Sourced } from './layers.ts'
 import type { LoadedConfig } from './load-config.ts'
 import {
+  asAddresses,
   asConcurrency,
   asDuration,
   asList,
@@ -207,9 +208,9 @@ type Target = Pick<
  */
 const targetOf = (flags: SettingFlags, { config, file, directory }: LoadedConfig, reader: Reader): Target => {
   const address = variable('ADDRESS')
-  const addressFlag = reader.flag('address', flags.address?.join(','), asList)
+  const addressFlag = reader.flag('address', flags.address?.join(','), asAddresses)
   const clusterFlag = reader.flag('cluster', flags.cluster, asText)
-  const addressVariable = reader.variable([address], asList)
+  const addressVariable = reader.variable([address], asAddresses)
   const clusterVariable =
     addressFlag === undefined ? reader.variable([variable('CLUSTER')], asText) : undefined
   const given = addressFlag ?? (clusterFlag === undefined ? addressVariable : undefined)

@@ -1,9 +1,9 @@
-import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import { type AlertConfig, fileProblem } from '@restate-preflight/core/host'
 import type { Environment } from './config-search.ts'
 import { parseDuration } from './duration.ts'
+import { decodeText, readAtMost } from './file/read-file.ts'
 import { isLoopback, type Listen, parseListen } from './listen.ts'
 import type { LoadedConfig } from './load-config.ts'
 
@@ -19,6 +19,9 @@ export interface ServeSettings {
   readonly tls: { readonly ca?: string; readonly cert?: string; readonly key?: string }
   readonly alerts: readonly Required<AlertConfig>[]
 }
+
+/** The defaults, as they would be written in a configuration. */
+export const serveDefaults = { interval: '1m', listen: '127.0.0.1:9122' } as const
 
 interface ServeFlags {
   readonly interval?: string | undefined
@@ -38,12 +41,18 @@ export const serveSettings = (
   const refusal = unset?.get('serve')
   if (refusal !== undefined) throw refusal
   const at = (path: string) => resolve(directory, path)
-  const token = env['RESTATE_PREFLIGHT_TOKEN'] || (serve.tokenFile && tokenIn(at(serve.tokenFile))) || null
+  const token =
+    env['RESTATE_PREFLIGHT_TOKEN']?.trim() || (serve.tokenFile && tokenIn(at(serve.tokenFile))) || null
   const settings: ServeSettings = {
-    intervalMs: valid('--interval', flags.interval ?? serve.interval ?? '1m', parseDuration, '1m'),
+    intervalMs: valid(
+      '--interval',
+      flags.interval ?? serve.interval ?? serveDefaults.interval,
+      parseDuration,
+      '1m',
+    ),
     listen: valid(
       '--listen',
-      flags.listen ?? serve.listen ?? '127.0.0.1:9122',
+      flags.listen ?? serve.listen ?? serveDefaults.listen,
       parseListen,
       '127.0.0.1:9122',
     ),
@@ -69,15 +78,20 @@ const valid = <T>(name: string, text: string, parse: (text: string) => T | null,
   )
 }
 
+/** Node.js accepts no larger headers. */
+const maxTokenBytes = 16 << 10
+
 const tokenIn = (file: string): string => {
   const refuse = (reason: string, cause?: unknown) =>
     new PreflightError('RP1201', `serve.tokenFile ${file}: ${reason}`, { target: file, cause })
-  let text: string
+  let bytes: Buffer | null
   try {
-    text = readFileSync(file, 'utf8').trim()
+    bytes = readAtMost(file, maxTokenBytes)
   } catch (cause) {
     throw refuse(fileProblem(cause), cause)
   }
+  if (bytes === null) throw refuse('the file exceeds the limit of 16 KiB')
+  const text = decodeText(bytes).trim()
   if (text === '') throw refuse('the file is empty')
   return text
 }

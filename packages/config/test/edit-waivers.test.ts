@@ -89,3 +89,23 @@ describe('waivers are removed', () => {
     expect(readWaivers(after, file, context)).toMatchObject({ waivers: [] })
   })
 })
+
+describe('a file with anchors', () => {
+  const shared = `waivers:
+  - &first { id: a, check: health/node-alive, reason: r, expires: 2026-12-01 }
+  - { <<: *first, id: b }
+  - { <<: *first, id: c }
+`
+
+  it('keeps its other waivers if the one with the anchor is removed', () => {
+    const rest = withoutWaivers(shared, file, new Set(['a']), context)
+    expect(readWaivers(rest, file, context).waivers).toEqual(
+      readWaivers(shared, file, context).waivers.slice(1),
+    )
+  })
+
+  it('keeps its aliases and line endings if a waiver is added', () => {
+    const windows = shared.replaceAll('\n', '\r\n')
+    expect(withWaivers(windows, file, [entry], context).slice(0, windows.length)).toBe(windows)
+  })
+})

@@ -11,6 +11,8 @@ let directory: string
 beforeAll(() => {
   directory = mkdtempSync(join(tmpdir(), 'serve-'))
   writeFileSync(join(directory, 'token'), 'secret\n')
+  writeFileSync(join(directory, 'utf-16'), '\uFEFFsecret\r\n', 'utf16le')
+  writeFileSync(join(directory, 'large'), 'x'.repeat(20_000))
   writeFileSync(join(directory, 'empty'), '\n')
 })
 afterAll(() => {
@@ -39,6 +41,14 @@ describe('the settings of serve', () => {
       tls: {},
       alerts: [],
     })
+  })
+
+  it('read a token that PowerShell wrote', () => {
+    expect(settings({ tokenFile: 'utf-16' }).token).toBe('secret')
+  })
+
+  it('refuse a token that does not fit into a header', () => {
+    expect(() => settings({ tokenFile: 'large' })).toThrow('the file exceeds the limit of 16 KiB')
   })
 
   it('prefer flags and variables to the configuration', () => {

@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { formatDuration } from '@restate-preflight/core/host'
 import { nearestWord, parseDuration } from '../src/index.ts'
+import { asAddresses, asTruth } from '../src/parse-text.ts'
 
 describe('parseDuration', () => {
   it.each([
@@ -96,4 +97,22 @@ describe('nearestWord', () => {
       ),
     )
   })
+})
+
+describe('a list of addresses', () => {
+  it.each([
+    ['a:1 b:2', ['a:1', 'b:2']],
+    [' a:1,\n  http://b:2\tc ', ['a:1', 'http://b:2', 'c']],
+    ['unix:/my data/a.sock unix:/b.sock,c', ['unix:/my data/a.sock', 'unix:/b.sock', 'c']],
+  ])('may be %j', (text, value) => {
+    expect(asAddresses(text)).toEqual({ ok: true, value })
+  })
+})
+
+it.each([
+  ['True', true],
+  ['ON', true],
+  ['False', false],
+])('a variable with the value %s is %s', (text, value) => {
+  expect(asTruth(text)).toEqual({ ok: true, value })
 })

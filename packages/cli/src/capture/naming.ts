@@ -1,7 +1,7 @@
+import { readAtMost } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import type { Redaction } from '@restate-preflight/core/host'
 import { createHash, createHmac, randomBytes } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import type { Naming } from '@restate-preflight/engine'
 
 /** How names are replaced in one file, and the key that was used. */
@@ -51,7 +51,8 @@ const readKey = (file: string): Buffer => {
   const refused = (reason: string, cause?: unknown) =>
     new PreflightError('RP1020', `${file}: ${reason}`, { target: file, cause })
   try {
-    const key = readFileSync(file)
+    const key = readAtMost(file, 2 ** 20)
+    if (key === null) throw new Error('the file exceeds the limit of 1 MiB')
     if (key.length >= minKeyBytes) return key
   } catch (cause) {
     throw refused(cause instanceof Error ? cause.message : String(cause), cause)

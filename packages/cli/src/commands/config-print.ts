@@ -1,8 +1,8 @@
 import * as Args from '@oclif/core/args'
-import { withoutCredentials } from '@restate-preflight/core/host'
 import { PreflightCommand } from '../base-command.ts'
 import { configFlags, connectionFlags, judgementFlags, outputFlags } from '../flags.ts'
 import { parseOutputs, writeOutput } from '../outputs.ts'
+import { settingRows, shownServe, withoutSecrets } from '../setting-rows.ts'
 import { settingsTable } from '../settings-table.ts'
 
 export default class ConfigPrint extends PreflightCommand {
@@ -28,27 +28,15 @@ export default class ConfigPrint extends PreflightCommand {
       clusterError: _error,
       ...values
     } = settings
-    const rows = Object.entries(values).map(
-      ([name, value]) =>
-        [name, JSON.stringify(value, withoutSecrets) ?? '', origins[name as keyof typeof origins]] as const,
-    )
-    const text = `configuration: ${loaded.file ?? 'none found, using defaults'}\n\n${settingsTable(rows)}`
+    const text = [
+      `configuration: ${loaded.file ?? 'none found, using defaults'}`,
+      `profile: ${settings.profile} (${origins.profile})`,
+      '',
+      settingsTable(settingRows(settings, loaded)),
+    ].join('\n')
+    const json = { file: loaded.file, settings: values, origins, serve: shownServe(loaded.config) }
     for (const { format, file } of outputs) {
-      writeOutput(
-        format === 'json'
-          ? `${JSON.stringify({ file: loaded.file, settings: values, origins }, withoutSecrets, 2)}\n`
-          : text,
-        file,
-      )
+      writeOutput(format === 'json' ? `${JSON.stringify(json, withoutSecrets, 2)}\n` : text, file)
     }
   }
-}
-
-const secretName = /authorization|cookie|credential|passw|secret|token|api-?_?key/i
-
-/** Options of checks and collectors may contain secrets, and so may URLs. */
-const withoutSecrets = (name: string, value: unknown): unknown => {
-  if (typeof value !== 'string') return value
-  if (secretName.test(name)) return '***'
-  return value.includes('://') ? withoutCredentials(value) : value
 }

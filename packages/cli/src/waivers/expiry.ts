@@ -1,6 +1,5 @@
-import { parsePeriod } from '@restate-preflight/config'
+import { parsePeriod, readInstant } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
-import { dayMs } from '@restate-preflight/core/host'
 
 interface ExpiryFlags {
   readonly for?: string | undefined
@@ -13,9 +12,9 @@ interface ExpiryFlags {
  */
 export const expiryOf = ({ for: period, until }: ExpiryFlags, nowMs: number): string => {
   if (until !== undefined) {
-    // A day ends at midnight UTC.
-    const endMs = Date.parse(until) + (/^\d{4}-\d{2}-\d{2}$/.test(until) ? dayMs : 0)
-    if (endMs <= nowMs) throw new PreflightError('RP1007', `The date of --until is in the past: "${until}".`)
+    const end = readInstant(until)
+    if (end.ok && Date.parse(end.value) <= nowMs)
+      throw new PreflightError('RP1007', `The date of --until is in the past: "${until}".`)
     return until
   }
   if (period === undefined)
