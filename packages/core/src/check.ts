@@ -222,8 +222,7 @@ export interface CheckSettings<FactName extends string = string> {
    */
   readonly isOneProblem?: boolean
   /**
-   * Whether a finding means that the leader of a partition does not execute calls. The data of the finding must contain the leader as
-   * `node`. Default false.
+   * Accepted for existing checks, and has no effect. To tell a stuck leader from a busy one, read `facts.stuckLeaders`.
    */
   readonly findsStuckPartitions?: boolean
   /**

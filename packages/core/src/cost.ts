@@ -111,6 +111,7 @@ const readsOfFacts: { readonly [Name in keyof typeof facts]: readonly Read[] } =
   settings: [reads.settings],
   earlierSnapshot: [],
   history: [],
+  stuckLeaders: [reads.storedPartitionTable, reads.clusterState],
   stored: [reads.storedPartitionTable, reads.storedLogs, reads.laterKeys, reads.epochs],
   storedAfter: [reads.storedVersions],
   nodesConfiguration: [reads.linearizableRead],

@@ -275,6 +275,12 @@ export const facts = {
     per: 'cluster',
     summary: 'restarts, outages, elections and forecasts from earlier runs (--record)',
   }),
+  stuckLeaders: declareFact<readonly string[], 'partition'>({
+    id: 'run.stuck-leaders',
+    per: 'partition',
+    summary:
+      'the nodes that lead the partition, have records to apply, and applied none for 6 seconds; derived from the re-checks of the run',
+  }),
   stored: declareFact<MetadataDigest | null, 'metadata-key'>({
     id: 'metadata.stored',
     per: 'metadata-key',

@@ -141,3 +141,4 @@ export {
 export { listNodes } from './node-names.ts'
 export { minuteOf, secondOf } from './words.ts'
 export { withoutCredentials } from './without-credentials.ts'
+export { stuckAfterMs, stuckPartitions, withStuckLeaders } from './stuck-leaders.ts'

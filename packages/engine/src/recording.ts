@@ -17,9 +17,8 @@ export const recordingOf = (
   }
 }
 
-/** The checked snapshot with the end time and the cost of the whole run. */
-export const wholeRun = (first: Snapshot, others: readonly Snapshot[]): Snapshot => {
-  const all = [first, ...others]
+/** The checked snapshot with the times and the cost of all reads of the run. */
+export const wholeRun = (first: Snapshot, all: readonly Snapshot[]): Snapshot => {
   const endedAt =
     all
       .map((snapshot) => snapshot.endedAt)

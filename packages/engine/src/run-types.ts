@@ -1,7 +1,7 @@
 import type { FactDefinition, Snapshot } from '@restate-preflight/core'
 import type { Recording } from '@restate-preflight/core/host'
 import type { Clock } from './clock.ts'
-import type { ConfirmMode } from './confirm/confirm.ts'
+import type { ConfirmMode } from './confirm/next-recheck.ts'
 import type { Report } from './report/report.ts'
 import type { GatePolicy } from './report/verdict.ts'
 import type { Plan } from './select/plan.ts'
@@ -46,6 +46,6 @@ export interface UntilPassed {
 
 export interface RunResult {
   readonly report: Report
-  /** All snapshots of the run, including re-checks. Checking them again gives the same report. */
+  /** The snapshot that was checked, with its re-checks. Checking them again gives the same report. */
   readonly recording: Recording
 }

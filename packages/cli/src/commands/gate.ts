@@ -11,7 +11,7 @@ import {
   systemClock,
 } from '@restate-preflight/engine'
 import { PreflightError } from '@restate-preflight/core'
-import { formatNames } from '@restate-preflight/reporters/formats'
+import { formatNames, printable } from '@restate-preflight/reporters/formats'
 import { PreflightCommand } from '../base-command.ts'
 import { checkCluster } from '../check-cluster.ts'
 import { describeError } from '../errors.ts'
@@ -166,7 +166,9 @@ export default class Gate extends PreflightCommand {
     const onNotPassed = ({ gate }: Report, hasChanged: boolean): void => {
       progress.done()
       if (hasChanged)
-        process.stderr.write(`… gate not passed yet: ${gate.reasons[0]?.text ?? 'unknown reason'}\n`)
+        process.stderr.write(
+          `… gate not passed yet: ${printable(gate.reasons[0]?.text ?? 'unknown reason')}\n`,
+        )
     }
     const { report } = await checkCluster({
       settings,

@@ -11,6 +11,8 @@ export interface Moment {
   readonly nowMs: number
   /** Whether the run was interrupted or has reached its deadline. */
   readonly isAborted: boolean
+  /** The signal that aborted the run, if it was not its deadline. */
+  readonly interruptedBy?: 'SIGINT' | 'SIGTERM' | undefined
   /** False for a recording: waiting does not change its snapshots. */
   readonly isLive: boolean
   /** From 0 to 1, for the jitter of pauses. */

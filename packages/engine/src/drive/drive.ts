@@ -1,6 +1,8 @@
+import type { AbortCause } from '@restate-preflight/core/host'
+import { abortCause } from '../abort-cause.ts'
 import type { Clock } from '../clock.ts'
 import type { SnapshotSource } from '../source.ts'
-import type { Decide, NextRead } from './decide.ts'
+import type { Decide, Moment, NextRead } from './decide.ts'
 import type { Read, Timeline } from './timeline.ts'
 
 export interface DriveInput<Progress = never> {
@@ -21,15 +23,10 @@ export const drive = async <Result, Progress = never>(
   let decide = first
   let timeline: Timeline = { startedMs: clock.now(), reads: [] }
   for (;;) {
-    const now = {
-      nowMs: clock.now(),
-      isAborted: signal.aborted,
-      isLive: source.live,
-      random: clock.random(),
-    }
+    const now = momentOf(input)
     const next = decide(timeline, now)
     if (next.kind === 'done') return next.result
-    if (next.progress !== undefined) input.onProgress?.(next.progress)
+    if (source.live && next.progress !== undefined) input.onProgress?.(next.progress)
     if (source.live && next.atMs !== undefined)
       await clock.sleep(Math.max(next.atMs - clock.now(), 0), signal)
     // A read after an interruption would be empty, so the decision is asked whether it still wants one.
@@ -42,15 +39,34 @@ export const drive = async <Result, Progress = never>(
   }
 }
 
+const momentOf = ({ source, clock, signal }: Omit<DriveInput, 'onProgress'>): Moment => {
+  const cause = abortCause(signal)
+  return {
+    nowMs: clock.now(),
+    isAborted: cause !== null,
+    interruptedBy: cause === null || cause === 'deadline' ? undefined : cause,
+    isLive: source.live,
+    random: clock.random(),
+  }
+}
+
 const read = async (
   { request, deadlineMs }: Pick<NextRead<unknown>, 'request' | 'deadlineMs'>,
-  { source, clock, signal: ofRun }: Pick<DriveInput, 'source' | 'clock' | 'signal'>,
+  { source, clock, signal: ofRun }: Omit<DriveInput, 'onProgress'>,
 ): Promise<Read> => {
   const startedMs = clock.now()
-  const signal =
+  const limit = new AbortController()
+  const signal = deadlineMs === undefined ? ofRun : AbortSignal.any([ofRun, limit.signal])
+  const timer =
     deadlineMs === undefined
-      ? ofRun
-      : AbortSignal.any([ofRun, AbortSignal.timeout(Math.max(Math.ceil(deadlineMs - startedMs), 0))])
-  const snapshot = await source.collect({ ...request, signal })
+      ? undefined
+      : setTimeout(
+          () => limit.abort('deadline' satisfies AbortCause),
+          Math.min(Math.max(deadlineMs - startedMs, 0), maxTimerMs),
+        )
+  const snapshot = await source.collect({ ...request, signal }).finally(() => clearTimeout(timer))
   return { request, snapshot, startedMs, endedMs: clock.now(), isCutShort: signal.aborted }
 }
+
+/** Node.js fires longer timers immediately. */
+const maxTimerMs = 2 ** 31 - 1

@@ -17,4 +17,7 @@ export interface Read {
   readonly isCutShort: boolean
 }
 
-export type ReadRequest = Omit<CollectRequest, 'signal'>
+export interface ReadRequest extends Omit<CollectRequest, 'signal'> {
+  /** For a re-check of the findings of an earlier read: how long after that read it is due, in milliseconds. */
+  readonly recheckAfterMs?: number
+}

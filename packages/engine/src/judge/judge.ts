@@ -1,4 +1,11 @@
-import { errorRecord, type Check, type Lifecycle, type Snapshot } from '@restate-preflight/core'
+import {
+  errorRecord,
+  type Check,
+  type FindingDraft,
+  type Lifecycle,
+  type Snapshot,
+  type Target,
+} from '@restate-preflight/core'
 import { evaluateCheck, type Judgement } from '@restate-preflight/core/host'
 import { outsideFor } from './applies.ts'
 import type { PlannedCheck } from '../select/plan.ts'
@@ -8,6 +15,13 @@ export interface JudgedPlan {
   readonly planned: PlannedCheck
   readonly judgements: readonly Judgement[]
   readonly durationMs: number
+}
+
+/** A finding with its check and target. */
+export interface FoundDraft {
+  readonly planned: PlannedCheck
+  readonly target: Target
+  readonly draft: FindingDraft
 }
 
 /**
@@ -44,6 +58,14 @@ export const judgeSnapshot = (
     return plan.map((planned) => judge(planned, (check, input) => evaluateWithin(limitMs, check, input)))
   }
 }
+
+/** Every finding in the results. */
+export const draftsIn = (judged: readonly JudgedPlan[]): readonly FoundDraft[] =>
+  judged.flatMap(({ planned, judgements }) =>
+    judgements.flatMap(({ target, outcome }) =>
+      outcome.kind === 'finding' ? outcome.drafts.map((draft) => ({ planned, target, draft })) : [],
+    ),
+  )
 
 const evaluateWithin = (
   limitMs: number,

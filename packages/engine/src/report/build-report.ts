@@ -21,8 +21,8 @@ import {
   type Tolerance,
   toleranceOf,
   worstSeverity,
-  type StoppedPartition,
   stoppedPartitions,
+  stuckPartitions,
 } from '@restate-preflight/core/host'
 import { gradeOf, markOf } from './grade.ts'
 import type { GatePolicy } from './verdict.ts'
@@ -220,7 +220,7 @@ const coverageOf = (judged: readonly JudgedCheck[]): number => {
 }
 
 const clusterReport = (
-  { snapshot, lifecycle, checks, withStore }: ReportInput,
+  { snapshot, lifecycle, withStore }: ReportInput,
   examined: Examinations,
   advise: Advise,
 ): ClusterReport => {
@@ -229,7 +229,7 @@ const clusterReport = (
   const versions = (configuration?.nodes ?? []).flatMap(({ binaryVersion }) => binaryVersion ?? [])
   const { state, because, waitsFor, nextSteps, settling, transitions } = lifecycle
   const details = nodeDetails(snapshot)
-  const stuck = stuckPartitions(checks)
+  const stuck = stuckPartitions(snapshot)
   const cluster = {
     name: configuration?.clusterName ?? idents[0]?.clusterName ?? null,
     fingerprint: configuration?.clusterFingerprint ?? null,
@@ -273,23 +273,6 @@ const toleranceIn = (snapshot: Snapshot, lifecycle: Lifecycle): Tolerance | null
     ? null
     : toleranceOf(components, brokenConnections(parts))
 }
-
-/** Partitions whose leader does not apply records, according to checks that compare several snapshots. */
-const stuckPartitions = (judged: readonly JudgedCheck[]): readonly StoppedPartition[] =>
-  judged
-    .filter(({ check }) => check.findsStuckPartitions)
-    .flatMap(({ judgements }) => judgements)
-    .flatMap(({ target, outcome }) =>
-      outcome.kind === 'finding'
-        ? outcome.drafts
-            .filter(({ confirmation }) => confirmation !== 'transient')
-            .map(({ draft: { data } }) => ({
-              partition: Number(target.id),
-              because: 'no-progress' as const,
-              node: typeof data['node'] === 'string' ? data['node'] : null,
-            }))
-        : [],
-    )
 
 /**
  * Why addresses and nodes could not be reached, and which checks failed, without duplicates. Nodes that were not asked are not

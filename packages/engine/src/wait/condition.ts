@@ -15,16 +15,14 @@ import {
   foundationFacts,
   leaderPositions,
   lifecycleFacts,
-  lifecycleOf,
   neededFacts,
   renderMessage,
   type Stage,
   clusterStates,
+  withStuckLeaders,
 } from '@restate-preflight/core/host'
-import { isSameFinding } from '../confirm/same-finding.ts'
 import { judgeSnapshot } from '../judge/judge.ts'
 import type { PlannedCheck } from '../select/plan.ts'
-import { draftsIn } from '../settle/sightings.ts'
 
 /** A condition of `wait`. */
 export type Condition =
@@ -161,14 +159,16 @@ const judgeCheck = (
   { snapshot, lifecycle, before }: Observation,
 ): ConditionOutcome => {
   const { check } = planned
-  const judged = judgeSnapshot([planned], snapshot, lifecycle)
+  // `wait` is stricter than `check`: a leader must have made progress since the previous snapshot.
+  const others = before === undefined ? [] : [{ snapshot: before, isConclusive: true }]
+  const needsStuck = neededFacts([check]).some(({ id }) => id === facts.stuckLeaders.id)
+  const judged = judgeSnapshot(
+    [planned],
+    needsStuck ? withStuckLeaders(snapshot, others) : snapshot,
+    lifecycle,
+  )
   const nameOf = nodeNames(snapshot.nodes)
   const outcomes = judged.flatMap(({ judgements }) => judgements)
-  // A busy leader always has records to apply. It is only stuck if the previous snapshot shows the same ones.
-  const earlier =
-    check.findsStuckPartitions && before !== undefined
-      ? draftsIn(judgeSnapshot([planned], before, lifecycleOf(before)))
-      : null
   const reasons = outcomes.flatMap(({ target, outcome }) => {
     switch (outcome.kind) {
       case 'pass':
@@ -180,12 +180,6 @@ const judgeCheck = (
           outcome.drafts
             // A finding of lower severity than usual does not count.
             .filter(({ severity }) => severity !== 'info' || check.severity === 'info')
-            .filter(
-              (draft) =>
-                earlier?.some(
-                  (was) => was.target.id === target.id && isSameFinding(check, was.draft, draft),
-                ) ?? true,
-            )
             .map(({ texts, data }) => renderMessage(texts, [data], nameOf).summary)
         )
       case 'unknown':

@@ -1,37 +1,58 @@
-import type { Clock } from '../clock.ts'
+import { type Decide, done, type Moment, type Next } from '../drive/decide.ts'
+import type { Timeline } from '../drive/timeline.ts'
 import type { Report } from '../report/report.ts'
 import type { RunResult } from '../run-types.ts'
-import { pauseMs } from './backoff.ts'
+import { pauseMs, type Streak, streakAfter } from './backoff.ts'
 
-export interface UntilPassedInput {
-  /** A complete run, which the signal can abort. */
-  readonly run: (signal: AbortSignal) => Promise<RunResult>
-  /** Fires at the deadline or on interruption. */
-  readonly signal: AbortSignal
-  readonly clock: Clock
-  /** Called after each run that did not pass, with whether anything has changed since the previous one. */
-  readonly onRun?: (report: Report, moved: boolean) => void
+/** The pause after an attempt that did not pass. */
+export interface NotPassed {
+  readonly kind: 'not-passed'
+  readonly report: Report
+  /** Whether anything has changed since the previous attempt. */
+  readonly hasChanged: boolean
 }
 
 /**
- * Repeats runs until the gate passes or the signal fires, and returns the last complete run. Pauses get longer while nothing changes.
+ * The decision of `gate --wait`: repeats attempts of at most `attemptMs` until the gate passes or the run is aborted, and ends with the last
+ * complete one. Pauses get longer while nothing changes.
  */
-export const untilPassed = async ({ run, signal, clock, onRun }: UntilPassedInput): Promise<RunResult> => {
-  let last: RunResult | undefined
-  let quiet = 0
-  for (;;) {
-    const result = await run(signal)
-    // An aborted run is incomplete, so the previous one is more useful.
-    if (signal.aborted) return last ?? result
-    if (result.report.gate.passed) return result
-    const moved = last === undefined || keyOf(last) !== keyOf(result)
-    quiet = moved ? 0 : quiet + 1
-    last = result
-    onRun?.(result.report, moved)
-    await clock.sleep(pauseMs(quiet, clock.random()), signal)
-    if (signal.aborted) return last
+export const untilPassed = <Progress>(
+  newAttempt: () => Decide<RunResult, Progress>,
+  attemptMs: number,
+  last?: { readonly result: RunResult; readonly streak: Streak },
+): Decide<RunResult, Progress | NotPassed> => {
+  const attempt = newAttempt()
+  return (timeline, now) => {
+    const next = within(timeline.startedMs + attemptMs, attempt, timeline, now)
+    if (next.kind === 'read') return next
+    const { result } = next
+    const { gate, cluster, run } = result.report
+    // An aborted attempt is incomplete, so the previous one is more useful.
+    if (now.isAborted) return done(run.aborted ? (last?.result ?? result) : result)
+    if (gate.passed) return next
+    const streak = streakAfter(last?.streak, [gate.reasons, cluster.lifecycle.state])
+    const atMs = now.nowMs + pauseMs(streak.unchangedCount, now.random)
+    const handOver = untilPassed(newAttempt, attemptMs, { result, streak })
+    const first = handOver({ startedMs: atMs, reads: [] }, now)
+    if (first.kind === 'done') return first
+    return {
+      ...first,
+      atMs,
+      progress: { kind: 'not-passed', report: result.report, hasChanged: streak.unchangedCount === 0 },
+      handOver,
+    }
   }
 }
 
-const keyOf = ({ report }: RunResult): string =>
-  JSON.stringify([report.gate.reasons, report.cluster.lifecycle.state])
+/** An attempt that needs no more reads is complete, even if the run was aborted afterwards. */
+const within = <Progress>(
+  deadlineMs: number,
+  attempt: Decide<RunResult, Progress>,
+  timeline: Timeline,
+  now: Moment,
+): Next<RunResult, Progress> => {
+  const next = attempt(timeline, { ...now, isAborted: timeline.reads.at(-1)?.isCutShort ?? false })
+  if (next.kind === 'done') return next
+  const isOver = now.isAborted || Math.max(next.atMs ?? 0, now.nowMs) >= deadlineMs
+  return isOver ? attempt(timeline, { ...now, isAborted: true }) : { ...next, deadlineMs }
+}

@@ -1,6 +1,7 @@
 import { defineCheck, facts, type Snapshot } from '@restate-preflight/core'
 import { clusterBuilder, unprovisionedBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
+import { applied, makesProgress } from '../../test/leaders.ts'
 import type { PlannedCheck } from '../select/plan.ts'
 import type { CollectRequest, SnapshotSource } from '../source.ts'
 import { conditionOf, type Condition } from './condition.ts'
@@ -32,25 +33,11 @@ const readsEpochs: PlannedCheck = {
   }),
 }
 
-/** Finds every busy node, like `health/partition-makes-progress`, and relies on a second look. */
-const isBusy = defineCheck({
-  id: 'test/progress',
-  should: 'work goes on',
-  severity: 'high',
-  facts: { ident: facts.ident },
-  findsStuckPartitions: true,
-  unchanged: ['done'],
-  messages: { busy: { summary: 'not making progress' } },
-  run({ read, report }) {
-    report('busy', { done: read('ident', 'N1').ageSeconds })
-  },
-})
-
 const condition = (word: string): Condition => {
   const found = conditionOf(word, [
     everyNodeAnswers,
     readsEpochs,
-    { ...everyNodeAnswers, check: isBusy },
+    { ...everyNodeAnswers, check: makesProgress },
     { ...everyNodeAnswers, check: isUpgraded },
   ])
   if (found === undefined) throw new Error(`no condition ${word}`)
@@ -167,31 +154,7 @@ describe('waiting', () => {
   })
 
   it('does not call a cluster serving while a leader applies nothing', async () => {
-    /** Every leader has applied this many of 1000 records. */
-    const at = (applied: number) =>
-      ['N1', 'N2', 'N3'].reduce(
-        (builder, admin) =>
-          builder.change(
-            facts.clusterState,
-            (view) => ({
-              ...view,
-              nodes: view.nodes.map((node) =>
-                node.state === 'dead'
-                  ? node
-                  : {
-                      ...node,
-                      partitions: node.partitions.map((replica) => ({
-                        ...replica,
-                        lastAppliedLsn: String(applied),
-                        targetTailLsn: '1000',
-                      })),
-                    },
-              ),
-            }),
-            admin,
-          ),
-        clusterBuilder({ partitions: 2 }),
-      )
+    const at = (records: number) => applied(records, 0, clusterBuilder({ partitions: 2 }))
     const busy = await wait([at(3), at(3), at(4)], ['serving'])
     expect(busy).toMatchObject({ met: true, polls: 3 })
     expect(busy.timeline[0]?.pending).toEqual([
@@ -213,10 +176,9 @@ describe('waiting', () => {
   })
 
   it('does not wait for a busy leader that makes progress', async () => {
-    const at = (ageSeconds: number) =>
-      clusterBuilder().change(facts.ident, (ident) => ({ ...ident, ageSeconds }), 'N1')
-    expect(await wait([at(1), at(1), at(2)], ['test/progress'])).toMatchObject({ met: true, polls: 3 })
-    expect(await wait([at(1)], ['test/progress'], { deadlineMs: 5_000 })).toMatchObject({ met: false })
+    const busy = [applied(1), applied(1), applied(2)]
+    expect(await wait(busy, ['test/progress'])).toMatchObject({ met: true, polls: 3 })
+    expect(await wait([applied(1)], ['test/progress'], { deadlineMs: 5_000 })).toMatchObject({ met: false })
   })
 
   it('requires all conditions to hold at the same time', async () => {

@@ -7,9 +7,12 @@ import {
   stageReached,
 } from '@restate-preflight/core/host'
 import type { Clock } from '../clock.ts'
+import { type Decide, done, type Moment } from '../drive/decide.ts'
+import { drive } from '../drive/drive.ts'
+import type { Read } from '../drive/timeline.ts'
 import type { WaitReport, WaitState, WaitStep } from '../report/wait-report.ts'
 import type { SnapshotSource } from '../source.ts'
-import { pauseMs } from './backoff.ts'
+import { pauseMs, type Streak, streakAfter } from './backoff.ts'
 import { judgeCondition, needsOf, type Condition, type ConditionOutcome } from './condition.ts'
 
 export interface WaitInput {
@@ -43,44 +46,100 @@ const maxTimeline = 1_000
  * changes.
  */
 export const waitFor = async (input: WaitInput): Promise<WaitOutcome> => {
-  const { source, conditions, holdMs, signal, clock } = input
-  const needs = needsOf(conditions)
-  const startedMs = clock.now()
-  const timeline: WaitStep[] = []
-  let last: Seen | undefined
-  let polls = 0
-  let rpcs = 0
-  let quiet = 0
-  let changedMs = startedMs
-  let heldSinceMs: number | null = null
-  let seenMs = startedMs
-  for (;;) {
-    const snapshot = await source.collect({ needs, signal })
-    const nowMs = clock.now()
-    polls += 1
-    rpcs += snapshot.cost.rpcs
-    // An aborted snapshot is incomplete, so the previous one is more useful.
-    const previous = signal.aborted ? last : undefined
-    if (previous === undefined) seenMs = nowMs
-    const seen: Seen = previous ?? see({ snapshot, before: last?.snapshot, conditions, timeline })
-    last = seen
-    const step = stepOf(seen, conditions, timeline, nowMs - startedMs)
-    const moved = timeline.length === 0 || keyOf(step) !== keyOf(timeline.at(-1))
-    quiet = moved ? 0 : quiet + 1
-    if (moved) {
-      changedMs = nowMs
-      if (timeline.length < maxTimeline) timeline.push(step)
-    }
-    heldSinceMs = seen.outcomes.every(({ met }) => met) ? (heldSinceMs ?? seenMs) : null
-    const heldMs = heldSinceMs === null ? null : seenMs - heldSinceMs
-    input.onSnapshot?.({ step, unchangedMs: nowMs - changedMs, heldMs })
-    const end = endOf({ heldMs, holdMs, outcomes: seen.outcomes, signal })
+  const { source, clock, signal, onSnapshot } = input
+  const { outcome, progress } = await drive(decideWait(input), {
+    source,
+    clock,
+    signal,
+    onProgress: onSnapshot,
+  })
+  onSnapshot?.(progress)
+  return outcome
+}
+
+type WaitPlan = Pick<WaitInput, 'conditions' | 'holdMs'>
+
+/** What a wait remembers of its reads. Only the last snapshot is kept, because a wait can take hours. */
+interface Watched {
+  readonly startedMs: number
+  readonly seen: Seen
+  readonly step: WaitStep
+  readonly timeline: readonly WaitStep[]
+  readonly streak: Streak
+  readonly changedMs: number
+  /** Since when all conditions are met; null if they are not. */
+  readonly heldSinceMs: number | null
+  readonly heldMs: number | null
+  readonly polls: number
+  readonly rpcs: number
+}
+
+/** The decision of `wait`. Each read is handed over to a new decision that has the summary of those before. */
+const decideWait =
+  (
+    plan: WaitPlan,
+    before?: Watched,
+  ): Decide<{ readonly outcome: WaitOutcome; readonly progress: WaitProgress }, WaitProgress> =>
+  ({ reads: [read] }, now) => {
+    const { conditions, holdMs } = plan
+    const request = { needs: needsOf(conditions) }
+    if (read === undefined) return { kind: 'read', request }
+    const watched = watchedAfter(before, read, conditions)
+    const { startedMs, seen, step, heldMs, polls, rpcs, timeline } = watched
+    const { nowMs, random } = now
+    const progress = { step, unchangedMs: read.endedMs - watched.changedMs, heldMs }
+    const end = endOf(watched, holdMs, now)
     if (end !== null) {
-      const times = { startedMs, nowMs, unchangedMs: nowMs - changedMs }
-      return { ...outcomeOf(end, seen, conditions, times), polls, rpcs, timeline }
+      const unchangedMs = nowMs - watched.changedMs
+      const outcome = outcomeOf(end, seen, conditions, { startedMs, nowMs, unchangedMs })
+      return done({ outcome: { ...outcome, polls, rpcs, timeline }, progress: { ...progress, unchangedMs } })
     }
-    const pause = pauseMs(quiet, clock.random())
-    await clock.sleep(heldMs === null ? pause : Math.min(pause, holdMs - heldMs), signal)
+    const pause = pauseMs(watched.streak.unchangedCount, random)
+    return {
+      kind: 'read',
+      request,
+      atMs: nowMs + (heldMs === null ? pause : Math.min(pause, holdMs - heldMs)),
+      progress,
+      handOver: decideWait(plan, watched),
+    }
+  }
+
+const endOf = ({ heldMs, seen }: Watched, holdMs: number, now: Moment): WaitReport['end'] | null => {
+  if (heldMs !== null && heldMs >= holdMs) return 'met'
+  if (seen.outcomes.some(({ hopeless }) => hopeless !== null)) return 'hopeless'
+  if (!now.isAborted) return null
+  return now.interruptedBy === undefined ? 'deadline' : 'interrupted'
+}
+
+const watchedAfter = (before: Watched | undefined, read: Read, conditions: readonly Condition[]): Watched => {
+  const { snapshot, endedMs } = read
+  const polls = (before?.polls ?? 0) + 1
+  const rpcs = (before?.rpcs ?? 0) + snapshot.cost.rpcs
+  // A snapshot that was cut short is incomplete, so the previous one is more useful.
+  if (read.isCutShort && before !== undefined) return { ...before, polls, rpcs }
+  const { startedMs = read.startedMs, timeline = [], changedMs = endedMs } = before ?? {}
+  const seen = see({ snapshot, before: before?.seen.snapshot, conditions, timeline })
+  const step = stepOf(seen, conditions, timeline, endedMs - startedMs)
+  const streak = streakAfter(before?.streak, [
+    step.state,
+    step.because,
+    step.waitsFor,
+    step.nodes,
+    step.pending,
+  ])
+  const hasChanged = streak.unchangedCount === 0
+  const heldSinceMs = seen.outcomes.every(({ met }) => met) ? (before?.heldSinceMs ?? endedMs) : null
+  return {
+    startedMs,
+    seen,
+    step,
+    timeline: hasChanged && timeline.length < maxTimeline ? [...timeline, step] : timeline,
+    streak,
+    changedMs: hasChanged ? endedMs : changedMs,
+    heldSinceMs,
+    heldMs: heldSinceMs === null ? null : endedMs - heldSinceMs,
+    polls,
+    rpcs,
   }
 }
 
@@ -175,26 +234,6 @@ const stateFor = (conditions: readonly Condition[], state: ClusterState): WaitSt
   state === 'serving' && !needsOf(conditions).has(facts.epoch.id) ? 'provisioned' : state
 
 const stateBehind = (state: WaitState): ClusterState => (state === 'provisioned' ? 'serving' : state)
-
-/** Equal for two snapshots without a difference. */
-const keyOf = (step: WaitStep | undefined): string =>
-  step === undefined
-    ? ''
-    : JSON.stringify([step.state, step.because, step.waitsFor, step.nodes, step.pending])
-
-interface EndInput {
-  readonly heldMs: number | null
-  readonly holdMs: number
-  readonly outcomes: readonly ConditionOutcome[]
-  readonly signal: AbortSignal
-}
-
-const endOf = ({ heldMs, holdMs, outcomes, signal }: EndInput): WaitReport['end'] | null => {
-  if (heldMs !== null && heldMs >= holdMs) return 'met'
-  if (outcomes.some(({ hopeless }) => hopeless !== null)) return 'hopeless'
-  if (!signal.aborted) return null
-  return signal.reason === 'deadline' ? 'deadline' : 'interrupted'
-}
 
 const reasonFor = (
   end: Exclude<WaitReport['end'], 'met'>,

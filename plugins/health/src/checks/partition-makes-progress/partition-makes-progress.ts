@@ -14,11 +14,10 @@ export const partitionMakesProgress = defineCheck({
   tags: ['partitions', 'gate'],
   severity: 'critical',
   per: 'partition',
-  facts: { views: facts.clusterState },
+  facts: { views: facts.clusterState, stuck: facts.stuckLeaders },
   absence: { handled: ['views'] },
-  // Admin nodes poll every 1.5 s. A leader that works applies something within four polls.
+  // The time after which a leader counts as stuck.
   settleMs: 6_000,
-  findsStuckPartitions: true,
   options: freshness,
   messages: {
     stuck: {
@@ -35,9 +34,7 @@ export const partitionMakesProgress = defineCheck({
       ],
     },
   },
-  // A busy leader always has a backlog, but it applies records between two snapshots.
-  unchanged: ['applied'],
-  run({ target, options, available, report, unknown }) {
+  run({ facts, target, options, available, report, unknown }) {
     const partition = Number(target.id)
     const [newest] = [...freshViews(available('views'), options.maxAgeMs).values()].toSorted(
       (a, b) => (a.refreshedAgoMs ?? 0) - (b.refreshedAgoMs ?? 0),
@@ -46,6 +43,8 @@ export const partitionMakesProgress = defineCheck({
     for (const { node, replica } of replicasIn(newest, partition)) {
       const backlog = backlogOf(replica) ?? 0n
       if (replica.effectiveMode !== 'leader' || replica.brokenReason !== null || backlog === 0n) continue
+      // A busy leader always has a backlog, but it applies records between two snapshots.
+      if (!facts.stuck.includes(nodeKey(node.id))) continue
       const applied = replica.lastAppliedLsn ?? '0'
       report('stuck', { partition, node: nodeKey(node.id), applied, backlog: String(backlog) })
     }

@@ -1,7 +1,7 @@
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
-import { alive, run, sourceOf } from '../test/runs.ts'
-import { recordedSource } from './source.ts'
+import { alive, run, sourceOf } from '../../test/runs.ts'
+import { recordedSource } from '../source.ts'
 
 /** N2 and N3 take turns being down, so that each finding is gone when it is re-checked. */
 const flapping = (snapshots: number) =>

@@ -1,0 +1,56 @@
+import { facts, type Lifecycle, nodeKey, type Snapshot, valuesOf } from '@restate-preflight/core'
+import { leaderPositions, lifecycleOf, stoppedPartitions } from '@restate-preflight/core/host'
+
+/** How a re-check differs from the snapshot that was checked. */
+export interface Changes {
+  /** Whether something has stopped working, which contradicts a pass. */
+  readonly hasNewFailure: boolean
+  /** Whether something works again. */
+  readonly hasRecovery: boolean
+  readonly isLeaderBehind: boolean
+}
+
+export const noChanges: Changes = { hasNewFailure: false, hasRecovery: false, isLeaderBehind: false }
+
+/** Compares only facts that every re-check reads. */
+export const changesBetween = (first: Snapshot, later: Snapshot): Changes => {
+  const [known, now] = [troublesIn(first), troublesIn(later)]
+  return {
+    hasNewFailure: !now.isSubsetOf(known),
+    hasRecovery: !known.isSubsetOf(now),
+    isLeaderBehind: isFallingBehind(first, later),
+  }
+}
+
+/** What does not work: the cluster, nodes, connections between nodes, and partitions without a leader that answers. */
+const troublesIn = (snapshot: Snapshot): ReadonlySet<string> => {
+  const lifecycle = lifecycleOf(snapshot)
+  // Only the epochs of partitions show that replicas are moving, and not every re-check reads them.
+  const isUp = lifecycle.state === 'serving' || lifecycle.state === 'reconfiguring'
+  return new Set([
+    ...(isUp ? [] : [lifecycle.state]),
+    ...[...lifecycle.nodes].flatMap(([key, { state }]) => (state === 'serving' ? [] : [`${key} ${state}`])),
+    ...brokenConnections(snapshot, lifecycle),
+    ...stoppedPartitions(snapshot, lifecycle).map(({ partition }) => `partition ${partition}`),
+  ])
+}
+
+/** The nodes that are serving, but that an admin node sees as dead. */
+const brokenConnections = (snapshot: Snapshot, lifecycle: Lifecycle): readonly string[] =>
+  [...valuesOf(snapshot, facts.clusterState)].flatMap(([admin, { nodes }]) =>
+    nodes
+      .filter(({ id, state }) => state === 'dead' && lifecycle.nodes.get(nodeKey(id))?.state === 'serving')
+      .map(({ id }) => `${admin} cannot reach ${nodeKey(id)}`),
+  )
+
+/**
+ * Whether a leader has more records to apply than it has applied since the first snapshot. A busy leader catches up faster, so this one may
+ * have stopped.
+ */
+const isFallingBehind = (first: Snapshot, last: Snapshot): boolean => {
+  const before = leaderPositions(first)
+  return [...leaderPositions(last)].some(
+    ([partition, { applied, backlog }]) =>
+      backlog > 0n && backlog > BigInt(applied) - BigInt(before.get(partition)?.applied ?? 0),
+  )
+}

@@ -1,0 +1,60 @@
+import { type FactDefinition, facts, type Lifecycle, type Snapshot } from '@restate-preflight/core'
+import { lifecycleOf, withStuckLeaders } from '@restate-preflight/core/host'
+import { afterRecheck, type Confirming, startConfirming } from '../confirm/rechecks.ts'
+import type { ConfirmPolicy } from '../confirm/next-recheck.ts'
+import type { Read } from '../drive/timeline.ts'
+import { judgeSnapshot } from '../judge/judge.ts'
+import { checksFor, type PlannedCheck } from '../select/plan.ts'
+import { ageMs, type Sightings, sightingsAfter } from '../settle/sightings.ts'
+import { type Changes, changesBetween, noChanges } from './changes.ts'
+
+/** What a run is asked to do. */
+export interface RunPlan extends ConfirmPolicy {
+  readonly checks: readonly PlannedCheck[]
+  readonly needs: readonly FactDefinition<unknown>[]
+  /** How long to wait for a changing cluster, in milliseconds; 0 checks the first snapshot. */
+  readonly settleMs: number
+}
+
+/** What the reads of a run have shown so far. A round is the reads until the cluster has settled, and then their re-checks. */
+export interface Situation extends Confirming {
+  /** The read whose results are reported: the last one that is not a re-check. */
+  readonly read: Read
+  readonly lifecycle: Lifecycle
+  readonly sightings: Sightings
+  /** What differs in the last re-check. */
+  readonly changes: Changes
+  /** When each round started, the current one last. */
+  readonly roundsStartedMs: readonly number[]
+  /** Whether an earlier round ended with a leader that was falling behind. */
+  readonly wasBehind: boolean
+}
+
+/** Adds a read to the situation. */
+export const situationAfter = (before: Situation | undefined, read: Read, plan: RunPlan): Situation => {
+  const { recheckAfterMs } = read.request
+  if (before !== undefined && recheckAfterMs !== undefined)
+    return {
+      ...before,
+      ...afterRecheck(before, { snapshot: read.snapshot, afterMs: recheckAfterMs }),
+      changes: changesBetween(before.read.snapshot, read.snapshot),
+    }
+  const sameRound = before?.rechecks.length === 0 ? before : undefined
+  const snapshot = withDerivedFacts(read.snapshot, plan)
+  const lifecycle = lifecycleOf(snapshot)
+  const judged = judgeSnapshot(checksFor(plan.checks, snapshot), snapshot, lifecycle)
+  const sightings = sightingsAfter(sameRound?.sightings, judged, snapshot)
+  return {
+    ...startConfirming(snapshot, judged, (found) => ageMs(found, snapshot, sightings)),
+    read,
+    lifecycle,
+    sightings,
+    changes: noChanges,
+    roundsStartedMs: sameRound?.roundsStartedMs ?? [...(before?.roundsStartedMs ?? []), read.startedMs],
+    wasBehind: before !== undefined && (before.wasBehind || before.changes.isLeaderBehind),
+  }
+}
+
+/** Earlier reads are not compared, because only the re-checks are recorded, and a recording must give the same result. */
+const withDerivedFacts = (snapshot: Snapshot, { needs }: RunPlan): Snapshot =>
+  needs.some(({ id }) => id === facts.stuckLeaders.id) ? withStuckLeaders(snapshot, []) : snapshot
