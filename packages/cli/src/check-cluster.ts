@@ -38,7 +38,7 @@ export interface CheckClusterInput extends Pick<RunInput, 'signal' | 'onPause' |
 export const checkCluster = async (input: CheckClusterInput): Promise<RunResult> => {
   const { settings, prepared, waivers, tool, earlier, progress, shouldRecord = () => true } = input
   await using opened = await input.open()
-  using recorder = input.openRecorder?.()
+  await using recorder = input.openRecorder?.()
   const source = recorder?.comparing(opened) ?? opened
   const result = await runChecks({
     ...judgingOf(settings, prepared, waivers, tool),
@@ -53,5 +53,5 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
   })
   progress?.done()
   if (recorder === undefined || !shouldRecord()) return result
-  return { ...result, report: recorder.record(result) }
+  return { ...result, report: await recorder.record(result) }
 }

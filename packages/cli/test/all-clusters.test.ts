@@ -85,10 +85,8 @@ describe('all clusters of a configuration', () => {
       ...{ waivers: undefined, tool, signal, progress },
       openRecorder: (settings) => openRecorder(settings, { isTerminal: false, width: 100, color: false }),
     })
-    using history = openHistory(join(folder, 'history.db'))
-    expect(
-      ['healthy', 'degraded'].map((name) => history.find({ name, fingerprint: null, address: null })?.name),
-    ).toEqual(['healthy', 'degraded'])
+    await using history = await openHistory(join(folder, 'history.db'))
+    expect((await history.clusters()).map(({ name }) => name).toSorted()).toEqual(['degraded', 'healthy'])
   })
 
   it('show their states, worst first, each time they are read', async () => {

@@ -15,19 +15,19 @@ const shownAfter = async (
   unset: LoadedConfig['unset'] = new Map(),
 ): Promise<string> => {
   await using folder = await temporaryFolder()
-  using history = openHistory(folder.file('history.db'))
+  await using history = await openHistory(folder.file('history.db'))
   for (const [index, cluster] of recorded.entries()) {
     const report = await judge(clusterBuilder().build())
-    history.record({ report: { ...report, run: { ...report.run, id: `run-${index}`, cluster } } })
+    await history.record({ report: { ...report, run: { ...report.run, id: `run-${index}`, cluster } } })
   }
   const loaded = { config, file: null, directory: folder.path, origin: 'none', source: null, unset } as const
-  return recordedCluster(history, resolveSettings({ flags: {}, env: {}, config: loaded })).name
+  return (await recordedCluster(history, resolveSettings({ flags: {}, env: {}, config: loaded }))).name
 }
 
 /** The commands that the error suggests. */
-const commandsFor = (open: () => unknown): readonly (string | undefined)[] => {
+const commandsFor = async (open: () => Promise<unknown>): Promise<readonly (string | undefined)[]> => {
   try {
-    open()
+    await open()
   } catch (error) {
     return actionsFor(toErrorRecord(error)).map(({ command }) => command)
   }
@@ -63,12 +63,12 @@ describe('an error', () => {
   it('about a missing history suggests to record a run', async () => {
     await using folder = await temporaryFolder()
     const open = () => openRecorded({ history: folder.file('none.db') })
-    expect(commandsFor(open)).toEqual(['restate-preflight check --record'])
+    expect(await commandsFor(open)).toEqual(['restate-preflight check --record'])
   })
 
   it('about an unknown run suggests to list the runs', async () => {
     await using folder = await temporaryFolder()
-    using history = openHistory(folder.file('history.db'))
-    expect(commandsFor(() => recordedReport(history, 'x'))).toEqual(['restate-preflight history'])
+    await using history = await openHistory(folder.file('history.db'))
+    expect(await commandsFor(() => recordedReport(history, 'x'))).toEqual(['restate-preflight history'])
   })
 })

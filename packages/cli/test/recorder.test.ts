@@ -22,7 +22,7 @@ const result = async (recording: Snapshot): Promise<RunResult> => ({
 
 /** The time of the snapshot that a new one is compared with. */
 const comparedWith = async (history: string, cluster: string | null, snapshot: Snapshot) => {
-  using recorder = openRecorder({ history, cluster, diskCapacityBytes: null }, stderr)
+  await using recorder = openRecorder({ history, cluster, diskCapacityBytes: null }, stderr)
   const { collect } = recorder.comparing(recordedSource(snapshot))
   const collected = await collect({
     ...{ needs: new Set<string>() },
@@ -42,8 +42,8 @@ describe('a recorder', () => {
     const next = at('2026-01-05T13:00:00.000Z')
     expect(await comparedWith(file, null, next)).toBeUndefined()
     {
-      using recorder = openRecorder({ history: file, cluster: null, diskCapacityBytes: null }, stderr)
-      recorder.record(await result(at('2026-01-05T12:00:00.000Z')))
+      await using recorder = openRecorder({ history: file, cluster: null, diskCapacityBytes: null }, stderr)
+      await recorder.record(await result(at('2026-01-05T12:00:00.000Z')))
     }
     expect(await comparedWith(file, null, next)).toBe('2026-01-05T12:00:00.000Z')
     const other = clusterBuilder()
@@ -68,11 +68,14 @@ describe('a recorder', () => {
       withEarlierSnapshot(at('2026-01-05T13:00:00.000Z', withVersion(7)), withVersion(5)),
     ]
     for (const recording of runs) {
-      using recorder = openRecorder(settings, stderr)
+      await using recorder = openRecorder(settings, stderr)
       const { report } = await result(recording)
-      recorder.record({ report: { ...report, run: { ...report.run, id: recording.takenAt } }, recording })
+      await recorder.record({
+        report: { ...report, run: { ...report.run, id: recording.takenAt } },
+        recording,
+      })
     }
-    using recorder = openRecorder(settings, stderr)
+    await using recorder = openRecorder(settings, stderr)
     const { collect } = recorder.comparing(recordedSource(at('2026-01-05T14:00:00.000Z', withVersion(7))))
     const collected = await collect({ needs: new Set(), signal: new AbortController().signal })
     expect(valueOf(collected, facts.earlierSnapshot)?.metadata?.versions).toMatchObject({ bifrost_config: 9 })
@@ -84,8 +87,11 @@ describe('a recorder', () => {
     const run = await result(at('2026-01-05T12:00:00.000Z'))
     expect(await comparedWith(folder.path, null, run.recording)).toBeUndefined()
     expect(written).not.toHaveBeenCalled()
-    using recorder = openRecorder({ history: folder.path, cluster: null, diskCapacityBytes: null }, stderr)
-    expect(recorder.record(run)).toEqual(run.report)
+    await using recorder = openRecorder(
+      { history: folder.path, cluster: null, diskCapacityBytes: null },
+      stderr,
+    )
+    expect(await recorder.record(run)).toEqual(run.report)
     expect(written.mock.calls.flat()).toEqual([
       expect.stringMatching(/^The run was not recorded:\n✗ RP1221 history not accessible\n/u),
     ])

@@ -59,9 +59,11 @@ describe('several writers that are killed at random moments', { timeout: 120_000
     const interrupted = written.flatMap((one) => one.interrupted)
     expect(interrupted).not.toEqual([])
 
-    using history = openHistory(file)
-    const [cluster] = history.clusters()
-    const kept = new Set(history.runs(cluster?.id ?? 0, { from: 0, limit: 1_000_000 }).map(({ id }) => id))
+    await using history = await openHistory(file)
+    const [cluster] = await history.clusters()
+    const kept = new Set(
+      (await history.runs(cluster?.id ?? 0, { from: 0, limit: 1_000_000 })).map(({ id }) => id),
+    )
     expect(recorded().filter((id) => !kept.has(id))).toEqual([])
     // Killed writers must not leave more than the run that they were recording.
     const known = new Set([...recorded(), ...interrupted])

@@ -32,11 +32,11 @@ const textOf = ({ kind, node, value, before, since, lastSeenAt, until }: History
   ].join(' ')
 
 const reportOf = async (name: string, clusters: readonly ClusterBuilder[], fromMinute = 0) => {
-  using history = openHistory(join(folder, `${name}.db`))
-  for (const [minutes, cluster] of clusters.entries()) history.record(await runAt(minutes, { cluster }))
-  const [recorded] = history.clusters()
+  await using history = await openHistory(join(folder, `${name}.db`))
+  for (const [minutes, cluster] of clusters.entries()) await history.record(await runAt(minutes, { cluster }))
+  const [recorded] = await history.clusters()
   if (recorded === undefined) throw new Error('nothing was recorded')
-  return historyReport(history, recorded, minute(fromMinute))
+  return await historyReport(history, recorded, minute(fromMinute))
 }
 
 describe('the history report', () => {

@@ -20,11 +20,11 @@ const recorded = async (
   name: string,
   runs: readonly (readonly [minutes: number, cluster: ClusterBuilder])[],
 ): Promise<RecordedHistory | undefined> => {
-  using history = openHistory(join(folder, `${name}.db`))
-  for (const [minutes, cluster] of runs) history.record(await runAt(minutes, { cluster }))
-  const [cluster] = history.clusters()
+  await using history = await openHistory(join(folder, `${name}.db`))
+  for (const [minutes, cluster] of runs) await history.record(await runAt(minutes, { cluster }))
+  const [cluster] = await history.clusters()
   if (cluster === undefined) throw new Error('nothing was recorded')
-  const value = historyReader()(history, cluster, {
+  const value = await historyReader()(history, cluster, {
     now: minute(runs.at(-1)?.[0] ?? 0),
     diskCapacityBytes: null,
   })
@@ -92,13 +92,16 @@ describe('the recorded history of a cluster', () => {
   })
 
   it('is up to date for nodes, but computes growth only once an hour', async () => {
-    using history = openHistory(join(folder, 'hours.db'))
+    await using history = await openHistory(join(folder, 'hours.db'))
     const read = historyReader()
     const after = async (minutes: number, cluster: ClusterBuilder) => {
-      history.record(await runAt(minutes, { cluster }))
-      const [only] = history.clusters()
+      await history.record(await runAt(minutes, { cluster }))
+      const [only] = await history.clusters()
       if (only === undefined) throw new Error('nothing was recorded')
-      const { nodes, leaderChanges } = read(history, only, { now: minute(minutes), diskCapacityBytes: null })
+      const { nodes, leaderChanges } = await read(history, only, {
+        now: minute(minutes),
+        diskCapacityBytes: null,
+      })
       return [nodes['N2']?.restarts, leaderChanges?.lastDay]
     }
     for (const days of [0, 1, 2, 3]) await after(days * day, led(1))

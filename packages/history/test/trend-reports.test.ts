@@ -55,31 +55,31 @@ describe('reports about recorded numbers', () => {
   let history: History
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'history-'))
-    history = openHistory(join(folder, 'history.db'))
+    history = await openHistory(join(folder, 'history.db'))
     for (let hour = 0; hour <= 7 * 24; hour += 3)
-      history.record(
+      await history.record(
         await runAt(hour * 60, {
           cluster: cluster(10 + (5 * hour) / 24, 4 + hour / 24, 100 + hour / 12, 100 + 50 * hour),
         }),
       )
   })
-  afterAll(() => {
-    history[Symbol.dispose]()
+  afterAll(async () => {
+    await history[Symbol.asyncDispose]()
     rmSync(folder, { recursive: true })
   })
-  const recorded = () => {
-    const [only] = history.clusters()
+  const recorded = async () => {
+    const [only] = await history.clusters()
     if (only === undefined) throw new Error('nothing was recorded')
     return only
   }
-  const trendOf = (id: string, node: string | null = null) => {
+  const trendOf = async (id: string, node: string | null = null) => {
     const metric = metrics.find((one) => one.id === id)
     if (metric === undefined) throw new Error(`unknown metric ${id}`)
-    return trendReport(history, recorded(), { metric, node, from: minute(dayMinutes) })
+    return trendReport(history, await recorded(), { metric, node, from: minute(dayMinutes) })
   }
 
-  it('show a number of the cluster', () => {
-    const { series, ...report } = trendOf('metadata-size')
+  it('show a number of the cluster', async () => {
+    const { series, ...report } = await trendOf('metadata-size')
     expect(report).toMatchObject({
       metric: { id: 'metadata-size', unit: 'bytes' },
       from: '2026-01-06T12:00:00.000Z',
@@ -90,52 +90,56 @@ describe('reports about recorded numbers', () => {
     expect(series[0]?.samples).toHaveLength(49)
   })
 
-  it('show a number of all nodes or of one', () => {
-    expect(trendOf('memory-pool-usage').series.map(({ node, name }) => [node, name])).toEqual([
+  it('show a number of all nodes or of one', async () => {
+    expect((await trendOf('memory-pool-usage')).series.map(({ node, name }) => [node, name])).toEqual([
       ['N1', 'n1'],
       ['N2', 'n2'],
       ['N3', 'n3'],
     ])
-    expect(trendOf('memory-pool-usage', 'N2').series).toMatchObject([{ node: 'N2', latest: 45 }])
-    expect(trendOf('memory-pool-usage', 'n2').series).toMatchObject([{ node: 'N2', latest: 45 }])
+    expect((await trendOf('memory-pool-usage', 'N2')).series).toMatchObject([{ node: 'N2', latest: 45 }])
+    expect((await trendOf('memory-pool-usage', 'n2')).series).toMatchObject([{ node: 'N2', latest: 45 }])
   })
 
-  it('refuse a node that they cannot show', () => {
-    expect(() => trendOf('memory-pool-usage', 'n9')).toThrow('Unknown node "n9". The nodes are n1, n2, n3.')
-    expect(() => trendOf('metadata-size', 'n1')).toThrow(
+  it('refuse a node that they cannot show', async () => {
+    await expect(trendOf('memory-pool-usage', 'n9')).rejects.toThrow(
+      'Unknown node "n9". The nodes are n1, n2, n3.',
+    )
+    await expect(trendOf('metadata-size', 'n1')).rejects.toThrow(
       'metadata-size is recorded for the cluster, not for each node. Remove --node.',
     )
   })
 
-  it('show how large each database is', () => {
+  it('show how large each database is', async () => {
     const sizes = ['disk-usage', 'partition-store-size', 'log-store-size', 'metadata-store-size']
-    expect(sizes.map((id) => trendOf(id, 'N2').series[0]?.latest)).toEqual([114e9, 0, 114e9, 0])
+    expect(await Promise.all(sizes.map(async (id) => (await trendOf(id, 'N2')).series[0]?.latest))).toEqual([
+      114e9, 0, 114e9, 0,
+    ])
   })
 
-  it('show the length of each log, the longest first', () => {
-    expect(trendOf('log-length').series).toMatchObject([
+  it('show the length of each log, the longest first', async () => {
+    expect((await trendOf('log-length')).series).toMatchObject([
       { node: null, log: '1', minimum: 1_270, latest: 8_470 },
       { node: null, log: '0', latest: 30 },
     ])
-    expect(() => trendOf('log-length', 'n1')).toThrow(
+    await expect(trendOf('log-length', 'n1')).rejects.toThrow(
       'log-length is recorded for each log, not for each node. Remove --node.',
     )
   })
 
-  const forecastsWith = (diskCapacityBytes: number | null) =>
-    forecastReport(history, recorded(), diskCapacityBytes).forecasts.map(
+  const forecastsWith = async (diskCapacityBytes: number | null) =>
+    (await forecastReport(history, await recorded(), diskCapacityBytes)).forecasts.map(
       ({ metric, node, log, growthPerDay, limitReached }) => [
         ...[metric.id, node ?? log, growthPerDay && Math.round(growthPerDay)],
         limitReached?.at.slice(0, 10) ?? null,
       ],
     )
 
-  it('forecast when a disk is full', () => {
-    expect(forecastsWith(132e9)).toContainEqual(['disk-usage', 'N2', 2e9, '2026-01-21'])
+  it('forecast when a disk is full', async () => {
+    expect(await forecastsWith(132e9)).toContainEqual(['disk-usage', 'N2', 2e9, '2026-01-21'])
   })
 
-  it('forecast when limits are reached, and the growth of disks and logs without a limit', () => {
-    expect(forecastsWith(null)).toEqual([
+  it('forecast when limits are reached, and the growth of disks and logs without a limit', async () => {
+    expect(await forecastsWith(null)).toEqual([
       ['memory-pool-usage', 'N2', 5, '2026-01-23'],
       ['metadata-size', null, 1_024 ** 2, '2026-02-02'],
       ['disk-usage', 'N1', 0, null],
@@ -147,21 +151,21 @@ describe('reports about recorded numbers', () => {
     ])
   })
 
-  it('name the logs that grow, for checks', () => {
+  it('name the logs that grow, for checks', async () => {
     const read = historyReader()
-    const { growingLogs } = read(history, recorded(), {
+    const { growingLogs } = await read(history, await recorded(), {
       now: minute(7 * dayMinutes),
       diskCapacityBytes: null,
     })
     expect(growingLogs).toEqual(['1'])
   })
 
-  it('are not used for checks after a pause, because they no longer describe the cluster', () => {
-    const limitsAfter = (days: number) => {
+  it('are not used for checks after a pause, because they no longer describe the cluster', async () => {
+    const limitsAfter = async (days: number) => {
       const until = { now: minute(days * dayMinutes), diskCapacityBytes: null }
-      return Object.keys(historyReader()(history, recorded(), until).limits)
+      return Object.keys((await historyReader()(history, await recorded(), until)).limits)
     }
-    expect(limitsAfter(7)).toEqual(['memory-pool-usage', 'metadata-size'])
-    expect(limitsAfter(40)).toEqual([])
+    expect(await limitsAfter(7)).toEqual(['memory-pool-usage', 'metadata-size'])
+    expect(await limitsAfter(40)).toEqual([])
   })
 })

@@ -44,56 +44,70 @@ const titles: Partial<Record<MetricId, string>> = {
 }
 
 /** Null if no run of the cluster was recorded, or the history cannot be read. */
-export const pastOf = (history: History, cluster: LiveCluster, from: number): Past | null =>
+export const pastOf = (history: History, cluster: LiveCluster, from: number): Promise<Past | null> =>
   readRecorded(history, cluster, (recorded) => pastIn(history, recorded, from))
 
 /** Null if no run of the cluster was recorded, or the history cannot be read. */
-export const timelineOf = (history: History, cluster: LiveCluster, from: number): Timeline | null =>
-  readRecorded(history, cluster, (recorded) => ({
-    ...historyReport(history, recorded, from),
-    ...pastIn(history, recorded, from),
-    trends: metrics.flatMap((metric) => {
-      const title = titles[metric.id]
-      if (title === undefined) return []
-      const samples = history.series(recorded.id, { metric: metric.id, subject: null, from })
-      return [trendOf({ ...metric, title }, samples)]
-    }),
+export const timelineOf = (history: History, cluster: LiveCluster, from: number): Promise<Timeline | null> =>
+  readRecorded(history, cluster, async (recorded) => ({
+    ...(await historyReport(history, recorded, from)),
+    ...(await pastIn(history, recorded, from)),
+    trends: await trendsIn(history, recorded, from),
   }))
 
+const trendsIn = async (
+  history: History,
+  { id }: RecordedCluster,
+  from: number,
+): Promise<readonly Trend[]> => {
+  const trends: Trend[] = []
+  for (const metric of metrics) {
+    const title = titles[metric.id]
+    if (title === undefined) continue
+    const samples = await history.series(id, { metric: metric.id, subject: null, from })
+    trends.push(trendOf({ ...metric, title }, samples))
+  }
+  return trends
+}
+
 /** An error must not hide the results of the last check. The next check prints it, because it cannot be recorded. */
-const readRecorded = <T>(
+const readRecorded = async <T>(
   history: History,
   cluster: LiveCluster,
-  read: (recorded: RecordedCluster) => T,
-): T | null => {
+  read: (recorded: RecordedCluster) => Promise<T>,
+): Promise<T | null> => {
   try {
-    const recorded = recordedOf(history, cluster)
-    return recorded === undefined ? null : read(recorded)
+    const recorded = await recordedOf(history, cluster)
+    return recorded === undefined ? null : await read(recorded)
   } catch (error) {
     if (PreflightError.is(error)) return null
     throw error
   }
 }
 
-const recordedOf = (history: History, { name, report }: LiveCluster): RecordedCluster | undefined =>
+const recordedOf = (history: History, { name, report }: LiveCluster): Promise<RecordedCluster | undefined> =>
   history.find({
     name: report === null ? name : report.run.cluster,
     fingerprint: report?.cluster.fingerprint ?? null,
     address: report?.run.addresses[0] ?? null,
   })
 
-const pastIn = (history: History, { id, firstRunAt, lastRunAt }: RecordedCluster, from: number): Past => ({
+const pastIn = async (
+  history: History,
+  { id, firstRunAt, lastRunAt }: RecordedCluster,
+  from: number,
+): Promise<Past> => ({
   from: instant(Math.max(from, firstRunAt)),
   until: instant(lastRunAt),
-  states: history
-    .periods(id, { from, kinds: ['cluster', 'node'] })
-    .map(({ subject, value, since, until, ended }) => ({
+  states: (await history.periods(id, { from, kinds: ['cluster', 'node'] })).map(
+    ({ subject, value, since, until, ended }) => ({
       node: subject || null,
       state: value,
       since: instant(since),
       lastSeenAt: instant(until),
       until: ended === null ? null : instant(ended),
-    })),
+    }),
+  ),
 })
 
 const instant = (ms: number): string => new Date(ms).toISOString()

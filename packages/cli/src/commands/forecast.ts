@@ -23,7 +23,7 @@ export default class Forecast extends PreflightCommand {
     const settings = this.settingsFrom(await this.readConfig(flags), flags)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const { recordedForecasts } = await import('../history/open-recorded.ts')
-    const report = recordedForecasts(settings)
+    const report = await recordedForecasts(settings)
     const { forecastPretty } = await import('@restate-preflight/reporters')
     writeReport(outputs, standardStreams(flags['no-color']).stdout, report, forecastPretty)
   }

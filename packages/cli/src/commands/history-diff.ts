@@ -35,10 +35,10 @@ export default class HistoryDiff extends PreflightCommand {
     const settings = this.settingsFrom(await this.readConfig(flags), { history: flags.history })
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const { openRecorded, recordedReport } = await import('../history/open-recorded.ts')
-    using history = openRecorded(settings)
+    await using history = await openRecorded(settings)
     const report = compare(
-      sideOf(recordedReport(history, args.before)),
-      sideOf(recordedReport(history, args.after)),
+      sideOf(await recordedReport(history, args.before)),
+      sideOf(await recordedReport(history, args.after)),
     )
     const { diffPretty } = await import('@restate-preflight/reporters')
     writeReport(outputs, standardStreams(flags['no-color']).stdout, report, diffPretty)

@@ -22,8 +22,8 @@ export default class HistoryExport extends PreflightCommand {
     const { flags } = await this.parse(HistoryExport)
     const settings = this.settingsFrom(await this.readConfig(flags), flags)
     const { openRecorded, recordedCluster } = await import('../history/open-recorded.ts')
-    using history = openRecorded(settings)
-    for (const run of history.export(recordedCluster(history, settings).id)) {
+    await using history = await openRecorded(settings)
+    for await (const run of history.export((await recordedCluster(history, settings)).id)) {
       // Waits for the reader, because all runs together may not fit into memory.
       await new Promise((resolve) => process.stdout.write(`${JSON.stringify(run)}\n`, resolve))
       if (isStdoutLost()) return

@@ -27,8 +27,8 @@ export default class HistoryShow extends PreflightCommand {
     const settings = this.settingsFrom(await this.readConfig(flags), { history: flags.history })
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const { openRecorded, recordedReport } = await import('../history/open-recorded.ts')
-    using history = openRecorded(settings)
-    const report = recordedReport(history, args.run)
+    await using history = await openRecorded(settings)
+    const report = await recordedReport(history, args.run)
     const { pretty } = await import('@restate-preflight/reporters')
     writeReport(outputs, standardStreams(flags['no-color']).stdout, report, (_, style) =>
       pretty(report, { ...style, verbose: flags.verbose, problemsOnly: flags.problems }),

@@ -26,7 +26,7 @@ export default class History extends PreflightCommand {
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const from = startOf(flags.last)
     const { recordedHistory } = await import('../history/open-recorded.ts')
-    const report = recordedHistory(settings, from)
+    const report = await recordedHistory(settings, from)
     const { historyPretty } = await import('@restate-preflight/reporters')
     writeReport(outputs, standardStreams(flags['no-color']).stdout, report, historyPretty)
   }

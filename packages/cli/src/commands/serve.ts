@@ -71,7 +71,7 @@ export default class Serve extends PreflightCommand {
     setFlagsFromString('--semi-space-growth-factor=1')
     using interruption = interruptible()
     const tls = await readTlsFiles(settings.tls, 'serve.tls.')
-    using history = openForReading(common, stderr)
+    await using history = await openForReading(common, stderr)
     await serve({
       probes: clusters.map((cluster) => probeOf(cluster.cluster ?? 'default', cluster, probing)),
       settings,

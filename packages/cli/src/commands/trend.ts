@@ -40,7 +40,7 @@ export default class Trend extends PreflightCommand {
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json', 'svg'])
     const { recordedTrend } = await import('../history/open-recorded.ts')
     const query = { metric: args.metric, node: flags.node ?? null, from: startOf(flags.last) }
-    const report = recordedTrend(settings, query)
+    const report = await recordedTrend(settings, query)
     const { json, trendPretty, trendSvg } = await import('@restate-preflight/reporters')
     const { width, color } = standardStreams(flags['no-color']).stdout
     const texts = {

@@ -19,7 +19,7 @@ import { historyFileOf } from './history-file.ts'
  * Opens the history in the settings, but does not create it.
  * @throws PreflightError RP1224 if nothing was recorded, RP1221 to RP1223 if it cannot be read.
  */
-export const openRecorded = (settings: Pick<Settings, 'history'>): History => {
+export const openRecorded = async (settings: Pick<Settings, 'history'>): Promise<History> => {
   const file = historyFileOf(settings, process.env)
   if (existsSync(file)) return openHistory(file)
   throw new PreflightError('RP1224', `There is no history at ${file}.`, { target: file })
@@ -29,7 +29,7 @@ export const openRecorded = (settings: Pick<Settings, 'history'>): History => {
  * The cluster in the settings, or the only recorded one if none is selected.
  * @throws PreflightError RP1224 if it was not recorded, RP1007 if several clusters are possible, RP1001 for an invalid address.
  */
-export const recordedCluster = (
+export const recordedCluster = async (
   history: History,
   {
     cluster: name,
@@ -38,20 +38,22 @@ export const recordedCluster = (
     clusterError,
     origins,
   }: Pick<Settings, 'cluster' | 'addresses' | 'clusterNames' | 'clusterError' | 'origins'>,
-): RecordedCluster => {
+): Promise<RecordedCluster> => {
   if (addresses.length === 0) throw noneSelected('configuration', clusterNames)
   const isSelected = name !== null || origins.addresses !== 'default'
   // The name is enough if the address depends on a variable that is not set.
   const address = clusterError === null ? (parseAddresses(addresses)[0]?.url ?? null) : null
-  const found = isSelected ? history.find({ name, fingerprint: null, address }) : onlyCluster(history)
+  const found = isSelected
+    ? await history.find({ name, fingerprint: null, address })
+    : await onlyCluster(history)
   if (found !== undefined) return found
   const wanted = name ?? address ?? 'any cluster'
   throw new PreflightError('RP1224', `The history has no runs of ${wanted}.`, { target: wanted })
 }
 
 /** Clusters that were created one after the other at the same address count as one. The last one is shown. */
-const onlyCluster = (history: History): RecordedCluster | undefined => {
-  const clusters = history.clusters()
+const onlyCluster = async (history: History): Promise<RecordedCluster | undefined> => {
+  const clusters = await history.clusters()
   const names = new Set(clusters.map(({ name }) => name))
   if (names.size > 1) throw noneSelected('history', [...names])
   return clusters[0]
@@ -61,23 +63,23 @@ const onlyCluster = (history: History): RecordedCluster | undefined => {
  * What has happened since `from` to the cluster in the settings.
  * @throws PreflightError RP1001, RP1007, or RP1221 to RP1224.
  */
-export const recordedHistory = (settings: Settings, from: number): HistoryReport => {
-  using history = openRecorded(settings)
-  return historyReport(history, recordedCluster(history, settings), from)
+export const recordedHistory = async (settings: Settings, from: number): Promise<HistoryReport> => {
+  await using history = await openRecorded(settings)
+  return await historyReport(history, await recordedCluster(history, settings), from)
 }
 
 /**
  * A recorded number of the cluster in the settings since `from`.
  * @throws PreflightError RP1007 for an unknown metric or node, or if no cluster is selected, RP1001, or RP1221 to RP1224.
  */
-export const recordedTrend = (
+export const recordedTrend = async (
   settings: Settings,
   { metric: id, ...query }: { readonly metric: string; readonly node: string | null; readonly from: number },
-): TrendReport => {
+): Promise<TrendReport> => {
   const metric = metrics.find((one) => one.id === id)
   if (metric === undefined) throw unknownMetric(id)
-  using history = openRecorded(settings)
-  return trendReport(history, recordedCluster(history, settings), { metric, ...query })
+  await using history = await openRecorded(settings)
+  return await trendReport(history, await recordedCluster(history, settings), { metric, ...query })
 }
 
 const unknownMetric = (id: string): PreflightError => {
@@ -91,17 +93,17 @@ const unknownMetric = (id: string): PreflightError => {
  * When the recorded numbers of the cluster in the settings reach their limits.
  * @throws PreflightError RP1001, RP1007, or RP1221 to RP1224.
  */
-export const recordedForecasts = (settings: Settings): ForecastReport => {
-  using history = openRecorded(settings)
-  return forecastReport(history, recordedCluster(history, settings), settings.diskCapacityBytes)
+export const recordedForecasts = async (settings: Settings): Promise<ForecastReport> => {
+  await using history = await openRecorded(settings)
+  return await forecastReport(history, await recordedCluster(history, settings), settings.diskCapacityBytes)
 }
 
 /**
  * The report of a recorded run.
  * @throws PreflightError RP1224 if there is none, or several runs have an ID that begins like this.
  */
-export const recordedReport = (history: History, run: string): Report => {
-  const report = history.report(run)
+export const recordedReport = async (history: History, run: string): Promise<Report> => {
+  const report = await history.report(run)
   if (report !== null) return report
   throw new PreflightError(
     'RP1224',

@@ -16,11 +16,11 @@ import type { StreamTraits } from '../streams.ts'
 import { historyFileOf } from './history-file.ts'
 
 /** Records runs. Errors never affect a run: the first one is reported as a warning, and nothing more is recorded. */
-export interface Recorder extends Disposable {
+export interface Recorder extends AsyncDisposable {
   /** Adds to the snapshots of a source what was recorded of the same cluster: the last snapshot, and its history. */
   comparing(source: SnapshotSource): SnapshotSource
   /** Records a run, and returns its report with the history of its findings. */
-  record(result: RunResult): Report
+  record(result: RunResult): Promise<Report>
 }
 
 interface RecorderOptions extends HistoryOptions {
@@ -36,11 +36,11 @@ export const openRecorder = (
 ): Recorder => {
   let history: History | undefined
   let failure: unknown
-  const attempt = <T>(action: (opened: History) => T): T | undefined => {
+  const attempt = async <T>(action: (opened: History) => Promise<T>): Promise<T | undefined> => {
     if (failure !== undefined) return undefined
     try {
-      history ??= openHistory(historyFileOf(settings, process.env), options)
-      return action(history)
+      history ??= await openHistory(historyFileOf(settings, process.env), options)
+      return await action(history)
     } catch (error) {
       failure = error
       return undefined
@@ -55,22 +55,22 @@ export const openRecorder = (
       live: source.live,
       collect: async (request) => {
         const snapshot = await source.collect(request)
-        const recorded = attempt((opened) => {
-          const cluster = clusterOf(opened, settings.cluster, snapshot)
+        const recorded = await attempt(async (opened) => {
+          const cluster = await clusterOf(opened, settings.cluster, snapshot)
           if (cluster === undefined) return snapshot
-          const earlier = earlierOf(opened, cluster)
+          const earlier = await earlierOf(opened, cluster)
           const compared = earlier === null ? snapshot : withEarlierSnapshot(snapshot, earlier)
           return request.needs.has(facts.history.id)
-            ? withRecordedHistory(compared, historyOf(opened, cluster))
+            ? withRecordedHistory(compared, await historyOf(opened, cluster))
             : compared
         })
         return recorded ?? snapshot
       },
     }),
-    record: (result) => {
-      const report = attempt((opened) => {
-        const cluster = clusterOf(opened, settings.cluster, result.recording)
-        const earlier = cluster === undefined ? null : earlierOf(opened, cluster)
+    record: async (result) => {
+      const report = await attempt(async (opened) => {
+        const cluster = await clusterOf(opened, settings.cluster, result.recording)
+        const earlier = cluster === undefined ? null : await earlierOf(opened, cluster)
         if (earlier === null) return opened.record(result)
         // With `--since`, the run was compared with a file, which does not know what earlier runs have seen.
         return opened.record({ ...result, recording: withEarlierSnapshot(result.recording, earlier) })
@@ -79,8 +79,8 @@ export const openRecorder = (
         process.stderr.write(`The run was not recorded:\n${describeError(failure, [], stderr)}`)
       return report ?? result.report
     },
-    [Symbol.dispose]: () => {
-      history?.[Symbol.dispose]()
+    [Symbol.asyncDispose]: async () => {
+      await history?.[Symbol.asyncDispose]()
     },
   }
 }
@@ -89,7 +89,7 @@ const clusterOf = (
   history: History,
   name: string | null,
   snapshot: Snapshot,
-): RecordedCluster | undefined => {
+): Promise<RecordedCluster | undefined> => {
   const fingerprint = valueOf(snapshot, facts.nodesConfiguration)?.clusterFingerprint ?? null
   return history.find({ name, fingerprint, address: snapshot.addresses[0] ?? null })
 }

@@ -68,9 +68,9 @@ const flagsFor = ({ addresses, singleAddress, tls }: Settings): ClusterFlags => 
 })
 
 /** The history for timelines; null if it cannot be opened. The clusters are checked in any case. */
-export const openForReading = (settings: Settings, stderr: StreamTraits): History | null => {
+export const openForReading = async (settings: Settings, stderr: StreamTraits): Promise<History | null> => {
   try {
-    return openHistory(historyFileOf(settings, process.env))
+    return await openHistory(historyFileOf(settings, process.env))
   } catch (error) {
     process.stderr.write(`Timelines are not available:\n${describeError(error, [], stderr)}`)
     return null

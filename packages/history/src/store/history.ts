@@ -50,43 +50,46 @@ export interface Sample {
 }
 
 /** Recorded runs of all clusters. */
-export interface History extends Disposable {
+export interface History extends AsyncDisposable {
   /**
    * Saves a run, and returns its report with the history of its findings. When it returns, the run is on the disk. Once an hour, it
    * also deletes what has expired.
    * @throws PreflightError RP1221 or RP1222.
    */
-  record(run: { readonly report: Report; readonly recording?: Recording }): Report
+  record(run: { readonly report: Report; readonly recording?: Recording }): Promise<Report>
   /** All clusters, the last checked first. */
-  clusters(): readonly RecordedCluster[]
+  clusters(): Promise<readonly RecordedCluster[]>
   /** The cluster that a run of these settings belongs to; undefined if none was recorded. */
-  find(identity: Identity): RecordedCluster | undefined
+  find(identity: Identity): Promise<RecordedCluster | undefined>
   /** The newest runs first. */
-  runs(cluster: number, query: { readonly from: number; readonly limit: number }): readonly RecordedRun[]
+  runs(
+    cluster: number,
+    query: { readonly from: number; readonly limit: number },
+  ): Promise<readonly RecordedRun[]>
   /**
    * The report of a run with the history of its findings, by its ID or the unique beginning of it; null if it is unknown or only its
    * numbers are kept.
    */
-  report(run: string): Report | null
+  report(run: string): Promise<Report | null>
   /** All runs with their numbers and reports, the earliest first. Reads them one by one. */
-  export(cluster: number): Iterable<ExportedRun>
+  export(cluster: number): AsyncIterable<ExportedRun>
   /** The snapshot of the last run. */
-  latest(cluster: number): Snapshot | null
+  latest(cluster: number): Promise<Snapshot | null>
   /** Periods that ended after `from`, the earliest first. */
   periods(
     cluster: number,
     query: { readonly from: number; readonly kinds?: readonly HistoryEventKind[] },
-  ): readonly Period[]
+  ): Promise<readonly Period[]>
   /** The values of a metric, the oldest first. `subject` is the ID of a node or log, or null for metrics of the cluster. */
   series(
     cluster: number,
     query: { readonly metric: MetricId; readonly subject: string | null; readonly from: number },
-  ): readonly Sample[]
+  ): Promise<readonly Sample[]>
   /**
    * The last numbers in each hour since the cluster was provisioned, the oldest first. A number that the last run did not read is from an earlier
    * one. This is much faster than reading all runs.
    */
-  hourlyNumbers(cluster: number, from: number): readonly RecordedNumbers[]
+  hourlyNumbers(cluster: number, from: number): Promise<readonly RecordedNumbers[]>
 }
 
 /** What identifies a cluster in a run. */
@@ -183,20 +186,20 @@ export const createHistory = (database: DatabaseSync, guard: <T>(access: () => T
     )
   }
 
-  const periods: History['periods'] = (cluster, { from, kinds }) =>
+  const periods: History['periods'] = async (cluster, { from, kinds }) =>
     all<Period>(
       `select kind, subject, value, label, since, until, ended from period
        where cluster = ? and until >= ? and (? is null or kind in (select value from json_each(?))) order by since, kind, subject`,
       ...[cluster, from, kinds === undefined ? null : 1, JSON.stringify(kinds ?? [])],
     )
 
-  const withHistory = (report: Report, cluster: number): Report => {
+  const withHistory = async (report: Report, cluster: number): Promise<Report> => {
     const from = Date.parse(report.run.endedAt) - weekMs
-    return withFindingHistory(report, periods(cluster, { from, kinds: ['finding'] }))
+    return withFindingHistory(report, await periods(cluster, { from, kinds: ['finding'] }))
   }
 
   return {
-    record: ({ report, recording }) => {
+    record: async ({ report, recording }) => {
       const at = Date.parse(report.run.endedAt)
       const packed = pack(report)
       const snapshot = recording === undefined ? undefined : pack(firstSnapshot(recording))
@@ -229,18 +232,18 @@ export const createHistory = (database: DatabaseSync, guard: <T>(access: () => T
       })
       return withHistory(report, cluster)
     },
-    clusters: () => all<RecordedCluster>(`${clusterRows} order by lastRunAt desc`),
-    find: (identity) => {
+    clusters: async () => all<RecordedCluster>(`${clusterRows} order by lastRunAt desc`),
+    find: async (identity) => {
       const id = idOf(all, identity)
       return id === undefined ? undefined : all<RecordedCluster>(`${clusterRows} and cluster.id = ?`, id)[0]
     },
-    runs: (cluster, { from, limit }) =>
+    runs: async (cluster, { from, limit }) =>
       all<RecordedRun>(
         `select id, at, profile, verdict, state, findings from run
          where cluster = ? and at >= ? order by at desc limit ?`,
         ...[cluster, from, limit],
       ),
-    report: (id) => {
+    report: async (id) => {
       const [found, other] = all<{ report: Uint8Array | null; cluster: number }>(
         'select report, cluster from run where id >= ? and id < ? limit 2',
         ...[id, `${id}\u{10ffff}`],
@@ -249,7 +252,7 @@ export const createHistory = (database: DatabaseSync, guard: <T>(access: () => T
         ? null
         : withHistory(unpack(found.report) as Report, found.cluster)
     },
-    *export(cluster) {
+    async *export(cluster) {
       for (const { id } of all<{ id: string }>('select id from run where cluster = ? order by at', cluster)) {
         const [found] = all<RecordedRun & { numbers: string; report: Uint8Array | null }>(
           'select id, at, profile, verdict, state, findings, numbers, report from run where id = ?',
@@ -266,7 +269,7 @@ export const createHistory = (database: DatabaseSync, guard: <T>(access: () => T
         }
       }
     },
-    latest: (cluster) => {
+    latest: async (cluster) => {
       const [found] = all<{ recording: Uint8Array }>(
         'select recording from latest where cluster = ?',
         cluster,
@@ -274,13 +277,13 @@ export const createHistory = (database: DatabaseSync, guard: <T>(access: () => T
       return found === undefined ? null : (unpack(found.recording) as Snapshot)
     },
     periods,
-    series: (cluster, { metric, subject, from }) =>
+    series: async (cluster, { metric, subject, from }) =>
       all<Sample>(
         `select at, value from (select at, json_extract(numbers, ?) as value from run where cluster = ? and at >= ?)
          where value is not null order by at`,
         ...[`$."${numberKey(metric, subject)}"`, cluster, from],
       ),
-    hourlyNumbers: (cluster, from) =>
+    hourlyNumbers: async (cluster, from) =>
       all<{ at: number; numbers: string }>(
         `select at, numbers from hour where cluster = ?1 and hour >= ?3 and at >= ?2
          and fingerprint is (select fingerprint from cluster where id = ?1) order by hour`,
@@ -289,7 +292,7 @@ export const createHistory = (database: DatabaseSync, guard: <T>(access: () => T
         at,
         numbers: JSON.parse(numbers) as ExportedRun['numbers'],
       })),
-    [Symbol.dispose]: () => {
+    [Symbol.asyncDispose]: async () => {
       database.close()
     },
   }

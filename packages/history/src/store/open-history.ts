@@ -21,9 +21,12 @@ export interface HistoryOptions {
  * Opens the database of recorded runs and creates it if it does not exist. Several processes can use it at the same time.
  * @throws PreflightError RP1221 if it cannot be opened, RP1222 if it is damaged, RP1223 if a newer version of this tool has written it.
  */
-export const openHistory = (
+export const openHistory = (file: string, options: HistoryOptions = {}): Promise<History> =>
+  Promise.resolve().then(() => openFile(file, options))
+
+const openFile = (
   file: string,
-  { maxBytes, busyTimeoutMs = 5_000, synchronous = 'full' }: HistoryOptions = {},
+  { maxBytes, busyTimeoutMs = 5_000, synchronous = 'full' }: HistoryOptions,
 ): History => {
   const database = guarded(file, () => {
     mkdirSync(dirname(file), { recursive: true })

@@ -9,10 +9,14 @@ const maxEvents = 100
 const maxRuns = 10
 
 /** What has happened to a cluster since `from`, and its last runs. */
-export const historyReport = (history: History, cluster: RecordedCluster, from: number): HistoryReport => {
-  const periods = history.periods(cluster.id, { from })
+export const historyReport = async (
+  history: History,
+  cluster: RecordedCluster,
+  from: number,
+): Promise<HistoryReport> => {
+  const periods = await history.periods(cluster.id, { from })
   const events = eventsOf(periods)
-  const runs = history.runs(cluster.id, { from, limit: maxRuns })
+  const runs = await history.runs(cluster.id, { from, limit: maxRuns })
   return {
     schemaVersion: reportSchemaVersion,
     cluster: nameIn(periods.filter(({ kind }) => kind === 'cluster')) ?? cluster.name,

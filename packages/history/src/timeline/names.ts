@@ -6,12 +6,12 @@ export const nameIn = (periods: readonly Period[]): string | null =>
   periods.findLast(({ label }) => label !== '')?.label ?? null
 
 /** The name of a cluster, and its nodes since `from` with their names. */
-export const namesSince = (
+export const namesSince = async (
   history: History,
   cluster: RecordedCluster,
   from: number,
-): { readonly cluster: string; readonly nodes: ReadonlyMap<string, string | null> } => {
-  const periods = history.periods(cluster.id, { from, kinds: ['cluster', 'node'] })
+): Promise<{ readonly cluster: string; readonly nodes: ReadonlyMap<string, string | null> }> => {
+  const periods = await history.periods(cluster.id, { from, kinds: ['cluster', 'node'] })
   const nodes = Map.groupBy(
     periods.filter(({ kind }) => kind === 'node'),
     ({ subject }) => subject,

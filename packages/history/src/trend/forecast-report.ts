@@ -25,15 +25,15 @@ const maxLogs = 3
 export const recentMs = 25 * hourMs
 
 /** When the recorded numbers of a cluster reach their limits, and which logs grow. */
-export const forecastReport = (
+export const forecastReport = async (
   history: History,
   cluster: RecordedCluster,
   diskCapacityBytes: number | null,
-): ForecastReport => {
+): Promise<ForecastReport> => {
   const from = cluster.lastRunAt - forecastMs
-  const snapshot = history.latest(cluster.id)
-  const names = namesSince(history, cluster, from)
-  const runs = history.hourlyNumbers(cluster.id, from)
+  const snapshot = await history.latest(cluster.id)
+  const names = await namesSince(history, cluster, from)
+  const runs = await history.hourlyNumbers(cluster.id, from)
   const recentFrom = cluster.lastRunAt - recentMs
   const recent = Object.fromEntries(
     runs.filter(({ at }) => at > recentFrom).flatMap(({ numbers }) => Object.entries(numbers)),

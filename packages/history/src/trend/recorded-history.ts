@@ -30,31 +30,33 @@ export type HistoryReader = (
   history: History,
   cluster: RecordedCluster,
   until: { readonly now: number; readonly diskCapacityBytes: number | null },
-) => RecordedHistory
+) => Promise<RecordedHistory>
 
 /** Creates a reader that computes growth only once an hour: it uses the numbers of each hour, and is expensive for a process that checks often. */
 export const historyReader = (): HistoryReader => {
   let last: { readonly cluster: number; readonly hour: number; readonly growth: Growth } | undefined
-  return (history, cluster, { now, diskCapacityBytes }) => {
+  return async (history, cluster, { now, diskCapacityBytes }) => {
     const hour = Math.floor(now / hourMs)
     if (last?.cluster !== cluster.id || last.hour !== hour)
-      last = { cluster: cluster.id, hour, growth: growthOf(history, cluster, now, diskCapacityBytes) }
-    return { nodes: nodesOf(history, cluster, now - dayMs), ...last.growth }
+      last = { cluster: cluster.id, hour, growth: await growthOf(history, cluster, now, diskCapacityBytes) }
+    return { nodes: await nodesOf(history, cluster, now - dayMs), ...last.growth }
   }
 }
 
 type Growth = Omit<RecordedHistory, 'nodes'>
 
-const growthOf = (
+const growthOf = async (
   history: History,
   cluster: RecordedCluster,
   now: number,
   diskCapacityBytes: number | null,
-): Growth => {
-  const runs = history.hourlyNumbers(cluster.id, now - forecastMs)
+): Promise<Growth> => {
+  const runs = await history.hourlyNumbers(cluster.id, now - forecastMs)
   // After a pause, a forecast of that time says nothing about the current state.
   const isCurrent = now - cluster.lastRunAt < recentMs
-  const { forecasts } = isCurrent ? forecastReport(history, cluster, diskCapacityBytes) : { forecasts: [] }
+  const { forecasts } = isCurrent
+    ? await forecastReport(history, cluster, diskCapacityBytes)
+    : { forecasts: [] }
   return {
     elections: dailyCount(samplesOf(runs, 'elections', null), now),
     leaderChanges: dailyCount(samplesOf(runs, 'leader-changes', null), now),
@@ -63,8 +65,12 @@ const growthOf = (
   }
 }
 
-const nodesOf = (history: History, cluster: RecordedCluster, from: number): RecordedHistory['nodes'] => {
-  const periods = history.periods(cluster.id, { from, kinds: ['node', 'process'] })
+const nodesOf = async (
+  history: History,
+  cluster: RecordedCluster,
+  from: number,
+): Promise<RecordedHistory['nodes']> => {
+  const periods = await history.periods(cluster.id, { from, kinds: ['node', 'process'] })
   return Object.fromEntries(
     [...Map.groupBy(periods, ({ subject }) => subject)].map(([node, own]) => [
       node,

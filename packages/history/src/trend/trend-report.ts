@@ -21,7 +21,7 @@ const maxSamples = 500
  * each that was among the longest in the last run.
  * @throws PreflightError RP1007 if the node is unknown, or the number is not recorded for nodes.
  */
-export const trendReport = (
+export const trendReport = async (
   history: History,
   cluster: RecordedCluster,
   {
@@ -29,13 +29,13 @@ export const trendReport = (
     node,
     from,
   }: { readonly metric: MetricInfo; readonly node: string | null; readonly from: number },
-): TrendReport => {
+): Promise<TrendReport> => {
   if (node !== null && metric.per !== 'node')
     throw new PreflightError(
       'RP1007',
       `${metric.id} is recorded for ${metric.per === 'log' ? 'each log' : 'the cluster'}, not for each node. Remove --node.`,
     )
-  const names = namesSince(history, cluster, from)
+  const names = await namesSince(history, cluster, from)
   const nodes = [...names.nodes].filter(([id, name]) => node === null || id === node || name === node)
   if (node !== null && nodes.length === 0 && names.nodes.size > 0)
     throw new PreflightError(
@@ -45,32 +45,34 @@ export const trendReport = (
         [...names.nodes].map(([id, name]) => name ?? id),
       ),
     )
+  const series: TrendSeries[] = []
+  for (const subject of await subjectsOf(history, cluster, metric, nodes)) {
+    const query = { metric: metric.id, subject: subject.node ?? subject.log, from }
+    const samples = await history.series(cluster.id, query)
+    if (samples.length > 0) series.push({ ...subject, ...seriesOf(samples) })
+  }
   return {
     schemaVersion: reportSchemaVersion,
     cluster: names.cluster,
     metric: { id: metric.id, title: metric.title, unit: metric.unit },
     from: instant(from),
     until: instant(cluster.lastRunAt),
-    series: subjectsOf(history, cluster, metric, nodes).flatMap((subject) => {
-      const query = { metric: metric.id, subject: subject.node ?? subject.log, from }
-      const samples = history.series(cluster.id, query)
-      return samples.length === 0 ? [] : [{ ...subject, ...seriesOf(samples) }]
-    }),
+    series,
   }
 }
 
 type Subject = Pick<TrendSeries, 'node' | 'name' | 'log'>
 
-const subjectsOf = (
+const subjectsOf = async (
   history: History,
   cluster: RecordedCluster,
   { id, per }: MetricInfo,
   nodes: readonly (readonly [id: string, name: string | null])[],
-): readonly Subject[] => {
+): Promise<readonly Subject[]> => {
   if (per === 'cluster') return [{ node: null, name: null, log: null }]
   if (per === 'node')
     return nodes.toSorted(([a], [b]) => compareText(a, b)).map(([node, name]) => ({ node, name, log: null }))
-  const [last] = history.hourlyNumbers(cluster.id, cluster.lastRunAt)
+  const [last] = await history.hourlyNumbers(cluster.id, cluster.lastRunAt)
   return subjectsIn(last?.numbers ?? {}, id).map((log) => ({ node: null, name: null, log }))
 }
 

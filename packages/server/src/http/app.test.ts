@@ -63,8 +63,8 @@ it('has metrics of the clusters and of the process', async () => {
 
 it('has timelines, if the history is available', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'serve-'))
-  using history = openHistory(join(folder, 'history.db'))
-  history.record({ report: await reportOf('shop') })
+  await using history = await openHistory(join(folder, 'history.db'))
+  await history.record({ report: await reportOf('shop') })
   const get = await appOf({ history })
   const timeline = (await (await get('/api/clusters/shop/timeline?last=1h')).json()) as object
   expect(timeline).toMatchObject({
@@ -77,8 +77,8 @@ it('has timelines, if the history is available', async () => {
 
 it('shows the results if the history can no longer be read', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'serve-'))
-  const history = openHistory(join(folder, 'history.db'))
-  history[Symbol.dispose]()
+  const history = await openHistory(join(folder, 'history.db'))
+  await history[Symbol.asyncDispose]()
   const get = await appOf({ history })
   const statuses = await Promise.all(
     ['/', '/clusters/shop', '/api/clusters/shop/timeline'].map(async (path) => (await get(path)).status),

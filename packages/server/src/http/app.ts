@@ -65,7 +65,10 @@ export const createApp = (input: AppInput): Hono => {
     }),
   )
 
-  const known = (name: string, answer: (cluster: LiveCluster) => Response): Response => {
+  const known = (
+    name: string,
+    answer: (cluster: LiveCluster) => Response | Promise<Response>,
+  ): Response | Promise<Response> => {
     const cluster = live.get(name)
     return cluster === undefined
       ? Response.json({ error: `unknown cluster "${name}"` }, { status: 404 })
@@ -85,11 +88,11 @@ export const createApp = (input: AppInput): Hono => {
     ),
   )
   app.get('/api/clusters/:name/timeline', (context) =>
-    known(context.req.param('name'), (cluster) => {
+    known(context.req.param('name'), async (cluster) => {
       const periodMs = parsePeriod(context.req.query('last') ?? '24h')
       if (periodMs === null)
         return context.json({ error: 'Invalid duration. Use a value such as ?last=7d.' }, 400)
-      const timeline = history === null ? null : timelineOf(history, cluster, Date.now() - periodMs)
+      const timeline = history === null ? null : await timelineOf(history, cluster, Date.now() - periodMs)
       return timeline === null ? context.json({ error: 'no recorded runs' }, 503) : context.json(timeline)
     }),
   )

@@ -32,20 +32,22 @@ export const dashboard = ({ live, summarize, history, assets }: DashboardInput):
     app.get(`/assets/${name}`, (context) =>
       context.body(text, 200, { 'content-type': `${type}; charset=utf-8` }),
     )
-  app.get('/', (context) => {
+  app.get('/', async (context) => {
     const from = Date.now() - dayMs
-    const rows = live.all().map((cluster) => ({
-      summary: summarize(cluster),
-      past: history && pastOf(history, cluster, from),
-    }))
+    const rows = await Promise.all(
+      live.all().map(async (cluster) => ({
+        summary: summarize(cluster),
+        past: history && (await pastOf(history, cluster, from)),
+      })),
+    )
     return context.html(overviewPage(rows))
   })
-  app.get('/clusters/:name', (context) => {
+  app.get('/clusters/:name', async (context) => {
     const cluster = live.get(context.req.param('name'))
     if (cluster === undefined) return context.notFound()
     const last = context.req.query('last') ?? '24h'
     const from = Date.now() - (parsePeriod(last) ?? dayMs)
-    const timeline = history && timelineOf(history, cluster, from)
+    const timeline = history && (await timelineOf(history, cluster, from))
     return context.html(clusterPage({ cluster, summary: summarize(cluster), timeline, last }))
   })
   app.get('/clusters/:name/report', (context) => {
