@@ -1,7 +1,8 @@
-import { randomUUID } from 'node:crypto'
+import { randomBytes, randomUUID } from 'node:crypto'
+import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { startCluster, type LocalCluster, mountDisk } from '@restate-preflight/local-cluster'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { callAll } from '../../bench/truth-proof/calls.ts'
 import { answerMs, graceMs, suspects, verdictOn } from '../../bench/truth-proof/verdicts.ts'
 import { counterIn, type Counter } from '../src/counter.ts'
@@ -34,13 +35,16 @@ describe.concurrent('a cluster that executes no calls', () => {
   it('fails if the snapshot repository does not answer, and the finding names the store', async () => {
     await using store = await startObjectStore()
     store.pause()
-    await using cluster = await startCluster({ driver: 'processes', nodes: 1, env: snapshotSettings(store) })
-    await cluster.provision()
-    const report = await check(cluster.addresses[0] ?? '', { args: ['--settle', '5s'] })
-    expect(report.gate.exitCode).toBe(1)
-    const finding = findingOf(report, 'health/partition-led')
-    expect(finding).toMatchObject({ message: 'no-replica-starts', severity: 'critical' })
-    expect(stepsText(finding.actions)).toContain('the snapshot repository is reachable')
+    await using cluster = await startCluster({ driver: 'processes', nodes: 2, env: snapshotSettings(store) })
+    await cluster.provision({ logReplication: 2, partitionReplication: 2 })
+    await vi.waitFor(async () => {
+      const report = await check(cluster.addresses[0] ?? '', { args: ['--settle', '5s'] })
+      expect(report.gate.exitCode).toBe(1)
+      const finding = findingOf(report, 'health/partition-led')
+      expect(finding).toMatchObject({ message: 'no-replica-starts', severity: 'critical', causedBy: null })
+      expect(finding.actions[0]?.text).toContain('Check that the snapshot repository answers')
+      expect(findingOf(report, 'consistency/partition-has-log').causedBy).toBe(finding.id)
+    }, eventually)
     await solve(cluster, {
       args: ['health/partition-led'],
       faults: [
@@ -51,6 +55,30 @@ describe.concurrent('a cluster that executes no calls', () => {
         },
       ],
     })
+  })
+
+  it('fails if the disk of the only node is full, and the advice is about the disk', async ({ skip }) => {
+    const mounted = mountDisk()
+    if ('unavailable' in mounted) return skip(`cannot mount a disk: ${mounted.unavailable}`)
+    using disk = mounted
+    const env = { RESTATE_BASE_DIR: join(disk.path, 'n1') }
+    await using cluster = await startCluster({ driver: 'processes', nodes: [{ env }] })
+    await cluster.provision()
+    await cluster.waitUntilServing({ settled: false })
+    await using counter = await counterIn(cluster)
+    disk.fill()
+    const load = new AbortController()
+    using _ = { [Symbol.dispose]: () => load.abort() }
+    void counter.callUntil(load.signal, randomBytes(300_000).toString('base64'))
+    await vi.waitFor(async () => {
+      const { gate, findings } = await check(cluster.addresses[0] ?? '', { args: ['--settle', '0'] })
+      expect(gate.exitCode).toBe(1)
+      const advice = stepsText(
+        findings.filter(({ causedBy }) => causedBy === null).flatMap(({ actions }) => actions),
+      )
+      expect(advice).toMatch(/disk/)
+      expect(advice).not.toMatch(/snapshot repository/)
+    }, eventually)
   })
 })
 

@@ -34,9 +34,18 @@ testCheck({ describe, it }, partitionHasLog, {
       name: 'a cluster whose logs have not been created yet',
       snapshot: clusterBuilder({ partitions: 2 }).change(facts.logs, (logs) => ({ ...logs, logs: [] })),
       findings: [
-        { message: 'log-missing', targets: ['0'], follows: ['consistency/partition-has-epoch 0'] },
+        { message: 'log-missing', targets: ['0'], follows: ['health/partition-led 0'] },
         { message: 'log-missing', targets: ['1'] },
       ],
+    },
+    {
+      name: 'logs that need more log servers than there are',
+      snapshot: clusterBuilder({ partitions: 1 }).change(facts.logs, (logs) => ({
+        ...logs,
+        logs: [],
+        defaultProvider: { kind: 'replicated' as const, replication: { node: 4 }, targetNodesetSize: 0 },
+      })),
+      findings: [{ message: 'log-missing', targets: ['0'], follows: ['consistency/partition-has-epoch 0'] }],
     },
     {
       name: 'logs that cannot be created because of a log server without a location',

@@ -9,6 +9,7 @@ import {
 } from '@restate-preflight/core'
 import type { PartitionTable } from '@restate-preflight/core/model'
 import { unlocatedServers } from '../../locations.ts'
+import { canCreateLogs } from '@restate-preflight/core/host'
 
 export const partitionHasLog = defineCheck({
   id: 'consistency/partition-has-log',
@@ -53,12 +54,15 @@ export const partitionHasLog = defineCheck({
       ],
     },
   },
-  run({ target, facts, report }) {
+  run({ target, facts, lifecycle, report }) {
     const { logsOf, partitionsOf } = assignments(facts.table)
     const unlocated = unlocatedServers(facts.logs, facts.register)
+    const cause = canCreateLogs(facts.logs, facts.register, lifecycle)
+      ? 'health/partition-led'
+      : 'consistency/partition-has-epoch'
     const follows: readonly Cause[] =
       unlocated.length === 0
-        ? [{ check: 'consistency/partition-has-epoch', target }]
+        ? [{ check: cause, target }]
         : unlocated.map(({ id }) => ({
             check: 'consistency/log-servers-located',
             target: { kind: 'node', id: nodeKey(id) },

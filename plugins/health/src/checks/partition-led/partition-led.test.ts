@@ -7,6 +7,16 @@ import { partitionLed } from './partition-led.ts'
 const all = ['N1', 'N2', 'N3']
 const follower = { effectiveMode: 'follower' } as const
 const leader = { effectiveMode: 'leader' } as const
+const notStarting = (destination: string | null) =>
+  [1, 2].reduce(
+    (builder, node) =>
+      withReplica(builder, all, node, 0, { ...follower, replayStatus: 'starting', lastAppliedLsn: null }).set(
+        facts.settings,
+        { 'worker.snapshots.destination': destination },
+        `N${node}`,
+      ),
+    clusterBuilder(),
+  )
 /** N1 still sees itself as the leader of partition 0, which N2 has claimed, and the other nodes have no view. */
 const ownWord = (code: 'RP6005' | 'RP3001') =>
   clusterBuilder({ partitions: 1 })
@@ -106,22 +116,19 @@ testCheck({ describe, it }, partitionLed, {
     },
     {
       name: 'a partition whose replicas wait for a snapshot repository that does not answer',
-      snapshot: [1, 2].reduce(
-        (builder, node) =>
-          withReplica(builder, all, node, 0, {
-            ...follower,
-            replayStatus: 'starting',
-            lastAppliedLsn: null,
-          }),
-        clusterBuilder(),
-      ),
+      snapshot: notStarting('s3:#0c5f2d'),
       findings: [
-        {
-          message: 'no-replica-starts',
-          targets: ['0'],
-          data: { replicas: ['N1', 'N2'] },
-          follows: ['consistency/partition-has-log 0'],
-        },
+        { message: 'no-replica-starts', targets: ['0'], data: { replicas: ['N1', 'N2'] }, follows: [] },
+      ],
+    },
+    {
+      name: 'a partition whose replicas wait for a log that too few log servers could store',
+      snapshot: notStarting(null).change(facts.logs, (logs) => ({
+        ...logs,
+        defaultProvider: { kind: 'replicated' as const, replication: { node: 4 }, targetNodesetSize: 0 },
+      })),
+      findings: [
+        { message: 'no-replica-starts', targets: ['0'], follows: ['consistency/partition-has-log 0'] },
       ],
     },
     {

@@ -13,6 +13,8 @@ import { epochKey, freezeReason, type ClusterStateView } from '@restate-prefligh
 import { hasNoPlace, hasNoReplicas, logIsMissing, nodeIsDown } from '../../causes.ts'
 import { claimsOf, newestClaimants } from './claims.ts'
 import { causesOfLoss } from './causes-of-loss.ts'
+import { canCreateLogs } from '@restate-preflight/core/host'
+import { stepsToStart } from './start-steps.ts'
 
 export const partitionLed = defineCheck({
   id: 'health/partition-led',
@@ -25,8 +27,15 @@ export const partitionLed = defineCheck({
     epoch: facts.epoch,
     reads: facts.linearizableRead,
     idents: facts.ident,
+    settings: facts.settings,
+    logs: facts.logs,
+    register: facts.nodesConfiguration,
   },
-  absence: { judged: ['idents'], spared: ['epoch', 'idents'], handled: ['reads', 'views'] },
+  absence: {
+    judged: ['idents'],
+    spared: ['epoch', 'idents', 'settings', 'logs', 'register'],
+    handled: ['reads', 'views'],
+  },
   settleMs: 6_000,
   transitional: true,
   isOneProblem: true,
@@ -49,10 +58,7 @@ export const partitionLed = defineCheck({
         '{partition|Partition|Partitions} {partition} {partition|has|have} no leader, because no replica starts',
       details: 'Still starting: the {replicas|replica|replicas} on {replicas}.',
       impact: 'Calls to keys of {partition|this partition|these partitions} wait.',
-      fix: [
-        'If `worker.snapshots.destination` is set, check that the snapshot repository is reachable. A replica without local data does not start until it has read its latest snapshot.',
-        'Check the {replicas|log|logs} of {replicas} for what the {replicas|replica waits|replicas wait} for.',
-      ],
+      fix: stepsToStart([undefined]),
     },
     'leader-silent': {
       summary:
@@ -123,7 +129,19 @@ export const partitionLed = defineCheck({
     const starting = views.map((view) => replicasIn(view, partition)).find(noneHasStarted)
     if (allServe && starting !== undefined) {
       const replicas = starting.map(({ node }) => nodeKey(node.id))
-      return report('no-replica-starts', { partition, replicas }, { follows: [logIsMissing(partition)] })
+      const [logs, register, settings] = [look('logs'), look('register'), available('settings')]
+      const lacksLogServers =
+        logs.status === 'collected' &&
+        register.status === 'collected' &&
+        !canCreateLogs(logs.value, register.value, lifecycle)
+      return report(
+        'no-replica-starts',
+        { partition, replicas },
+        {
+          fix: stepsToStart(replicas.map((node) => settings.get(node))),
+          follows: lacksLogServers ? [logIsMissing(partition)] : [],
+        },
+      )
     }
     const replicas = stored === null ? ['unknown'] : stored.current.replicaSet.map(nodeKey)
     const reason = freezeReason(stored?.leadershipPolicy ?? null)

@@ -1,0 +1,27 @@
+import type { ActionText } from '@restate-preflight/core'
+import type { NodeSettings } from '@restate-preflight/core/model'
+
+const checkDisk =
+  'Check whether the disk of {replicas} is full or failing. Once it works and has free space, restart {replicas}.'
+
+const checkStore: ActionText = {
+  text: 'Check that the snapshot repository answers {replicas} and accepts the credentials. A replica without local data waits for it. To show its address:',
+  command: `restatectl sql "select plain_node_id, value from config where key = 'worker.snapshots.destination'"`,
+}
+
+const checkPossibleStore =
+  'If `worker.snapshots.destination` is set, check that the snapshot repository answers. A replica without local data waits for it.'
+
+const readLog =
+  'The restate-server log of {replicas} shows why the {replicas|replica does|replicas do} not start.'
+
+/**
+ * What to do about replicas that do not start, from the settings of their nodes (undefined if unknown). A replica needs its disk, and the
+ * snapshot repository only if there is one.
+ */
+export const stepsToStart = (settings: readonly (NodeSettings | undefined)[]): readonly ActionText[] => {
+  const destinations = settings.map((own) => own?.['worker.snapshots.destination'])
+  if (destinations.some((destination) => typeof destination === 'string'))
+    return [checkStore, checkDisk, readLog]
+  return destinations.includes(undefined) ? [checkDisk, checkPossibleStore, readLog] : [checkDisk, readLog]
+}
