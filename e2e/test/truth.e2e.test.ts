@@ -42,7 +42,7 @@ describe.concurrent('a cluster that executes no calls', () => {
       expect(report.gate.exitCode).toBe(1)
       const finding = findingOf(report, 'health/partition-led')
       expect(finding).toMatchObject({ message: 'no-replica-starts', severity: 'critical', causedBy: null })
-      expect(finding.actions[0]?.text).toContain('Check that the snapshot repository answers')
+      expect(stepsText(finding.actions)).toContain('Check that the snapshot repository answers')
       expect(findingOf(report, 'consistency/partition-has-log').causedBy).toBe(finding.id)
     }, eventually)
     await solve(cluster, {

@@ -138,7 +138,10 @@ export const partitionLed = defineCheck({
         'no-replica-starts',
         { partition, replicas },
         {
-          fix: stepsToStart(replicas.map((node) => settings.get(node))),
+          fix: [
+            ...(lifecycle.state === 'bootstrapping' ? ['Right after provisioning, wait 30 s.'] : []),
+            ...stepsToStart(replicas.map((node) => settings.get(node))),
+          ],
           follows: lacksLogServers ? [logIsMissing(partition)] : [],
         },
       )
