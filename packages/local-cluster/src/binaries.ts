@@ -1,31 +1,77 @@
+import { execFileSync } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
+import { homedir } from 'node:os'
+import { dirname, join } from 'node:path'
 import { serverPackages, type ServerVersion } from './versions.ts'
 
-const require = createRequire(import.meta.url)
-
-/** The path of the server binary for this platform. Throws if npm has not installed it. */
+/** The path of the server binary for this platform. */
 export function serverBinary(version: ServerVersion): string {
-  return platformBinary(serverPackages[version], 'restate-server')
+  return platformBinary(installBinaries(), serverPackages[version], 'restate-server')
 }
 
-/** The path of the `restate` command for this platform. Throws if npm has not installed it. */
+/** The path of the `restate` command for this platform. */
 export function restateBinary(): string {
-  return platformBinary('@restatedev/restate', 'restate')
+  return platformBinary(installBinaries(), '@restatedev/restate', 'restate')
 }
 
-/** The path of restatectl for this platform. Throws if npm has not installed it. */
+/** The path of restatectl for this platform. */
 export function restatectlBinary(): string {
-  return platformBinary('@restatedev/restatectl', 'restatectl')
+  return platformBinary(installBinaries(), '@restatedev/restatectl', 'restatectl')
+}
+
+/**
+ * Installs the binaries unless they are in the cache, and returns their folder. They take 900 MB, so they are not dependencies of the
+ * workspace: npm would download them for every installation from Git. Checkouts with the same lock file share the folder.
+ */
+export function installBinaries(): string {
+  const lock = createHash('sha256').update(readFileSync(join(pinned, 'package-lock.json')))
+  const cache = process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache')
+  const name = `${process.platform}-${process.arch}-${lock.digest('hex').slice(0, 16)}`
+  const folder = join(cache, 'restate-preflight-binaries', name)
+  if (!existsSync(folder)) installInto(folder)
+  return folder
+}
+
+const pinned = join(import.meta.dirname, '../binaries')
+const installTimeoutMs = 600_000
+
+/** The folder appears only when it is complete, so concurrent and interrupted installations are safe. */
+function installInto(folder: string): void {
+  process.stderr.write(`Installing the Restate binaries into ${folder} …\n`)
+  mkdirSync(dirname(folder), { recursive: true })
+  const draft = mkdtempSync(`${folder}.draft-`)
+  try {
+    cpSync(pinned, draft, { recursive: true })
+    // Like `npm ci`, this installs what the lock file pins. It also accepts a release that lacks the build for another platform.
+    execFileSync(
+      'npm',
+      ['install', '--prefix', draft, '--ignore-scripts', '--no-audit', '--prefer-offline'],
+      {
+        stdio: ['ignore', 'ignore', 'inherit'],
+        timeout: installTimeoutMs,
+      },
+    )
+    for (const owner of Object.values(serverPackages)) platformBinary(draft, owner, 'restate-server')
+    for (const program of ['restate', 'restatectl']) platformBinary(draft, `@restatedev/${program}`, program)
+    renameSync(draft, folder)
+  } catch (error) {
+    // Another process may have finished first.
+    if (!existsSync(folder)) throw error
+  } finally {
+    rmSync(draft, { recursive: true, force: true })
+  }
 }
 
 /**
  * Each package has an optional dependency with the binary for each platform. It must be resolved from the package, because several
  * versions are installed.
  */
-function platformBinary(owner: string, program: string): string {
-  const fromOwner = createRequire(require.resolve(`${owner}/package.json`))
+function platformBinary(folder: string, owner: string, program: string): string {
+  const fromOwner = createRequire(join(folder, 'node_modules', owner, 'package.json'))
   const platform = `@restatedev/${program}-${process.platform}-${process.arch}`
-  const { version } = require(`${owner}/package.json`) as { readonly version: string }
+  const { version } = fromOwner('./package.json') as { readonly version: string }
   try {
     const found = fromOwner(`${platform}/package.json`) as { readonly version: string }
     // If the nested package is missing, another version is found.
@@ -33,7 +79,7 @@ function platformBinary(owner: string, program: string): string {
     return fromOwner.resolve(`${platform}/bin/${program}`)
   } catch (cause) {
     throw new Error(
-      `${platform}@${version} is not installed. npm skips optional dependencies if there is no build for this platform or the download fails. Run: npm ci`,
+      `${platform}@${version} is not installed. npm skips optional dependencies if there is no build for this platform or the download fails. Check the connection to the registry, and try again.`,
       { cause },
     )
   }
