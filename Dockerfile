@@ -2,7 +2,7 @@
 FROM node:24-slim AS build
 WORKDIR /source
 COPY . .
-RUN npm ci --ignore-scripts --workspace=restate-preflight
+RUN npm ci --ignore-scripts --workspace=packages/cli
 RUN cd packages/cli && node esbuild.config.mjs
 
 FROM node:24-slim

@@ -50,6 +50,9 @@ if check node-killed; then
   echo 'image-proof: the gate passed although a node is down' >&2
   exit 1
 fi
+# A custom check imports the API, and has no node_modules next to it.
+docker run --rm --read-only --network none -v "$PWD/packages/cli/test/recorded:/recorded:ro" -v "$PWD/e2e/fixtures/standalone:/checks:ro" \
+  "$IMAGE" check acme --config /checks/restate-preflight.config.yaml --from /recorded/healthy.json --fail-on never | grep 'Only 3 of 5'
 # As in docs/how-to/serve.md.
 docker run --rm --read-only --volume /history --entrypoint node "$IMAGE" -e "fs.writeFileSync('/history/history.db', '')"
 echo 'image-proof: the image works'

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the programs that some end-to-end tests need: from Debian, or from conda-forge with micromamba if Debian does not have them.
+# Installs the programs that some tests need: from Debian, or from conda-forge with micromamba if Debian does not have them.
 # Does nothing for those that are installed.
 #
 #   tools/programs.sh
@@ -22,7 +22,7 @@ command -v etcd > /dev/null || debian+=(etcd-server)
 command -v promtool > /dev/null || debian+=(prometheus)
 command -v iptables > /dev/null || debian+=(iptables)
 conda=()
-for name in kube-apiserver kubectl minio; do
+for name in actionlint kube-apiserver kubectl minio; do
   command -v "$name" > /dev/null || conda+=("$name")
 done
 missing=("${debian[@]}" "${conda[@]}")
@@ -42,8 +42,11 @@ install_from_debian() {
 
 install_from_conda_forge() {
   command -v micromamba > /dev/null || fail "there is no micromamba; install these programs by hand: ${conda[*]}"
-  timeout "$INSTALL_TIMEOUT_S" micromamba create -q -y -p "$CONDA_FOLDER" -c conda-forge \
-    kubernetes-server kubernetes-client minio-server > "$log" 2>&1 || fail "micromamba create failed: $(tail -n 3 "$log")"
+  # `create` would replace the programs that are already there.
+  local verb=create
+  [ ! -d "$CONDA_FOLDER/conda-meta" ] || verb=install
+  timeout "$INSTALL_TIMEOUT_S" micromamba "$verb" -q -y -p "$CONDA_FOLDER" -c conda-forge \
+    actionlint kubernetes-server kubernetes-client minio-server > "$log" 2>&1 || fail "micromamba $verb failed: $(tail -n 3 "$log")"
   ln -sf "${conda[@]/#/$CONDA_FOLDER/bin/}" /usr/local/bin/
 }
 

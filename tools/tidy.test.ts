@@ -6,15 +6,6 @@ import { describe, expect, it } from 'vitest'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 
-/** The published packages. The others are bundled into the CLI or only used in this repository. */
-const publishable = [
-  '@restate-preflight/cluster',
-  '@restate-preflight/core',
-  '@restate-preflight/testkit',
-  '@restate-preflight/wire',
-  'restate-preflight',
-]
-
 interface Manifest {
   readonly folder: string
   readonly name: string
@@ -51,7 +42,7 @@ const linesThat = (
   })
 
 const manifests: readonly Manifest[] = globSync(
-  ['packages/*/package.json', 'plugins/*/package.json', 'e2e/package.json'],
+  ['package.json', 'packages/*/package.json', 'plugins/*/package.json', 'e2e/package.json'],
   {
     cwd: root,
   },
@@ -160,29 +151,10 @@ describe('packages', () => {
     expect(loose).toEqual([])
   })
 
-  it('are private unless they are published', () => {
-    const open = manifests.filter((manifest) => manifest.private !== true).map(({ name }) => name)
-    expect(open.toSorted()).toEqual(publishable)
-  })
-
-  it('depend only on published packages if they are published', () => {
-    const own = new Set(manifests.map(({ name }) => name))
-    const missing = manifests
-      .filter(({ name }) => publishable.includes(name))
-      .flatMap(({ name, dependencies = {} }) =>
-        Object.keys(dependencies)
-          .filter((wanted) => own.has(wanted) && !publishable.includes(wanted))
-          .map((wanted) => `${name} → ${wanted}`),
-      )
-    expect(missing).toEqual([])
-  })
-
-  it('have a README if they are published', () => {
-    const without = manifests
-      .filter(
-        ({ name, folder }) => publishable.includes(name) && !existsSync(join(root, folder, 'README.md')),
-      )
-      .map(({ name }) => name)
-    expect(without).toEqual([])
+  it('are private, except for the command, which has no dependencies', () => {
+    const published = manifests.filter((manifest) => manifest.private !== true)
+    expect(published.map(({ name, dependencies }) => ({ name, dependencies }))).toEqual([
+      { name: 'restate-preflight', dependencies: undefined },
+    ])
   })
 })

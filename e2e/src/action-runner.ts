@@ -1,7 +1,6 @@
 import { mkdir, mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import { inject } from 'vitest'
 import { parse } from 'yaml'
 
 interface Step {
@@ -43,7 +42,7 @@ export const runAction = async (
   { inputs: declared, outputs: named, runs }: Action,
   given: Readonly<Record<string, string>>,
   folder: string,
-  done: Done = new Map(),
+  { done = new Map(), actionPath = repository }: { readonly done?: Done; readonly actionPath?: string } = {},
 ): Promise<ActionRun> => {
   const inputs = new Map(
     Object.entries(declared).map(([name, input]) => [name, given[name] ?? input.default]),
@@ -60,7 +59,7 @@ export const runAction = async (
       const [scope, name = '', kind, output = ''] = expression.split('.')
       if (scope === 'inputs') return inputs.get(name) ?? unknown(expression)
       if (scope === 'steps' && kind === 'outputs') return results.get(name)?.get(output) ?? ''
-      return expression === 'github.action_path' ? repository : unknown(expression)
+      return expression === 'github.action_path' ? actionPath : unknown(expression)
     })
   for (const step of runs.steps.filter(({ id }) => !done.has(id))) {
     if (step.shell !== 'bash') throw new Error(`the step ${step.id} has the shell ${step.shell}`)
@@ -73,12 +72,12 @@ export const runAction = async (
       cwd: workspace,
       reject: false,
       all: true,
-      timeout: 60_000,
+      timeout: 600_000,
       extendEnv: false,
       env: {
         PATH: process.env['PATH'] ?? '',
         HOME: process.env['HOME'] ?? '',
-        ...inject('npmEnv'),
+        ...registryAccess(),
         CI: 'true',
         GITHUB_ACTIONS: 'true',
         RUNNER_TEMP: temporary,
@@ -101,6 +100,14 @@ export const runAction = async (
     logs,
   }
 }
+
+/** The settings with which npm reaches its registry on this machine. */
+const registryAccess = (): NodeJS.ProcessEnv =>
+  Object.fromEntries(
+    Object.entries(process.env).filter(([name]) =>
+      /^(?:npm_config_(?:registry|cache)|NODE_EXTRA_CA_CERTS|(?:https?|no)_proxy)$/i.test(name),
+    ),
+  )
 
 const outputsIn = (text: string): ReadonlyMap<string, string> =>
   new Map(

@@ -1,4 +1,4 @@
-import { readdir, readFile, writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { validateAction } from '@action-validator/core'
@@ -16,16 +16,12 @@ import { preflight } from '../src/preflight.ts'
 const recorded = (scenario: string) => join(repository, `packages/cli/test/recorded/${scenario}.json`)
 
 let action: Action
-let packed = ''
 let installed: Done
 beforeAll(async () => {
   action = await readAction()
-  const tarballs = join(inject('installation'), 'tarballs')
-  const name = (await readdir(tarballs)).find((file) => /^restate-preflight-\d.*\.tgz$/.test(file))
-  packed = join(tarballs, name ?? 'none')
   const { results } = await runAction(
     action,
-    { version: packed, from: 'nothing.json' },
+    { version: inject('tarball'), from: 'nothing.json' },
     inject('installation'),
   )
   const install = results.get('install')
@@ -35,7 +31,7 @@ beforeAll(async () => {
 
 /** Everything after the installation. */
 const run = (inputs: Readonly<Record<string, string>>): Promise<ActionRun> =>
-  runAction(action, inputs, inject('installation'), installed)
+  runAction(action, inputs, inject('installation'), { done: installed })
 
 describe('the action', () => {
   it('is a valid GitHub action', async () => {

@@ -112,7 +112,7 @@ describe('a real cluster in a pipeline', () => {
       await readAction(),
       { addresses: address },
       installation,
-      installed,
+      { done: installed },
     )
     expect({ exitCode, verdict: outputs['verdict'] }).toEqual({ exitCode: 1, verdict: 'failing' })
     expect(summary).toContain('health/node-alive')

@@ -1,6 +1,6 @@
 import { mkdtemp, readFile, readdir, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
 import { execa } from 'execa'
@@ -13,6 +13,7 @@ const example = join(root, 'docs/examples/a-plugin-of-your-own')
 
 let workshop = ''
 let plugin = ''
+let nextSteps: readonly string[] = []
 let cluster: SimulatedCluster
 
 const run = async (folder: string, command: string, ...args: readonly string[]) => {
@@ -21,14 +22,15 @@ const run = async (folder: string, command: string, ...args: readonly string[]) 
     // The npm settings of the user must not affect the test.
     env: {
       npm_config_loglevel: 'error',
-      ...inject('npmEnv'),
+      npm_config_offline: 'true',
+      npm_config_audit: 'false',
       NO_COLOR: '1',
       FORCE_COLOR: undefined,
       VITEST: undefined,
     },
     all: true,
     reject: false,
-    timeout: 60_000,
+    timeout: 180_000,
     stdin: 'ignore',
   })
   return { exitCode, text: all }
@@ -42,7 +44,7 @@ const done = async (folder: string, command: string, ...args: readonly string[])
   return text
 }
 
-/** `npm install` in a new plugin. The registry of the tests does not have its development tools, so they are linked. */
+/** Runs the npm commands that `plugin new` printed. The development tools are linked, so that the test needs no registry. */
 const install = async (folder: string): Promise<void> => {
   const file = join(folder, 'package.json')
   const manifest = JSON.parse(await readFile(file, 'utf8')) as { readonly devDependencies: object }
@@ -52,7 +54,7 @@ const install = async (folder: string): Promise<void> => {
   ])
   const devDependencies = { ...manifest.devDependencies, ...Object.fromEntries(tools) }
   await writeFile(file, JSON.stringify({ ...manifest, devDependencies }, null, 2))
-  await done(folder, 'npm', 'install')
+  for (const command of nextSteps) await done(folder, 'bash', '-c', command)
 }
 
 /** Checks the simulated cluster with a command that uses the checks of the plugin. */
@@ -82,11 +84,13 @@ afterAll(async () => {
 describe('plugin new', () => {
   it('writes a package with all files of the example', async () => {
     const printed = await done(workshop, binary(), 'plugin', 'new', '@acme/preflight-storage')
+    nextSteps = printed.match(/npm (?:pack|install) .*/g) ?? []
     expect(printed)
       .toBe(`Created 13 files in preflight-storage, with the example check storage/enough-workers. Next steps:
 
   cd preflight-storage
-  npm install
+  npm pack --ignore-scripts --loglevel=error ${join(inject('installation'), 'node_modules/restate-preflight')}
+  npm install --save-dev ./${basename(inject('tarball'))}
   npm test`)
     const { stdout } = await execa('git', ['ls-files'], { cwd: example })
     const files = await readdir(plugin, { recursive: true, withFileTypes: true })

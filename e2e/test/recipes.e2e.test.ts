@@ -26,7 +26,7 @@ describe('the recipe', () => {
     const { preflight: job } = parse(await text('gitlab-ci.yml')) as {
       readonly preflight: { readonly script: readonly [string] }
     }
-    const [, args = ''] = /^npx --yes restate-preflight@[\d.]+ (.+)$/.exec(job.script[0]) ?? []
+    const [, args = ''] = /^npx --yes --package \S+\.tgz restate-preflight (.+)$/.exec(job.script[0]) ?? []
     for (const [scenario, exitCode] of [
       ['healthy', 0],
       ['node-killed', 1],

@@ -1,6 +1,6 @@
-import { mkdtemp, rm } from 'node:fs/promises'
+import { copyFile, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest'
 import { followPage, pageFile } from '../src/tutorial.ts'
 import { binary } from '../src/preflight.ts'
@@ -24,9 +24,10 @@ describe('the tutorial', () => {
     await expect(followed).toMatchFileSnapshot(page)
   })
 
-  it('your-first-check.md ends with a check that passes', { timeout: 120_000 }, async () => {
+  it('your-first-check.md ends with a check that passes', async () => {
     const page = pageFile('tutorial/your-first-check.md')
-    const followed = await followPage(page, { folder, env: inject('npmEnv') })
+    await copyFile(inject('tarball'), join(folder, basename(inject('tarball'))))
+    const followed = await followPage(page, { folder, env: { npm_config_offline: 'true' } })
     expect(followed).toMatch(/^✓ \S+ works /m)
     await expect(followed).toMatchFileSnapshot(page)
   })

@@ -1,4 +1,7 @@
-/** Bundles the CLI with its built-in plugins and all dependencies. Chunks are loaded when a command needs them. */
+/**
+ * Bundles the CLI with its built-in plugins, the API for checks and all dependencies. Chunks are loaded when a command needs them, and
+ * the command and the API share them.
+ */
 import { cp, glob, mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { basename, dirname, join } from 'node:path'
@@ -6,6 +9,7 @@ import { build } from 'esbuild'
 import { Plugin } from '@oclif/core'
 import { reportSchemas } from '@restate-preflight/engine/schema'
 import { createGenerator } from 'ts-json-schema-generator'
+import { thirdPartyLicenses } from './build/licenses.mjs'
 
 /** Only the health service of `serve` uses the loader for .proto files, and expects its file in its own package. */
 const protoLoader = {
@@ -21,9 +25,11 @@ const protoLoader = {
   },
 }
 
+const api = await Array.fromAsync(glob('src/api/**/*.ts', { exclude: ['**/*.test.ts'] }))
+
 await rm('dist', { recursive: true, force: true })
-await build({
-  entryPoints: ['src/program.ts'],
+const program = await build({
+  entryPoints: ['src/program.ts', ...api],
   outdir: 'dist',
   bundle: true,
   splitting: true,
@@ -33,19 +39,26 @@ await build({
   minifySyntax: true,
   minifyWhitespace: true,
   conditions: ['@restate-preflight/source'],
-  // oclif looks for these when a plugin is developed in TypeScript; the packed CLI never does.
-  external: ['typescript', 'ts-node', 'tsconfig-paths'],
+  external: [
+    // oclif looks for these when a plugin is developed in TypeScript; the packed CLI never does.
+    'typescript',
+    'ts-node',
+    'tsconfig-paths',
+    // The test kit must use the copy that runs the tests.
+    'vitest',
+  ],
   plugins: [protoLoader],
   // Some dependencies are CommonJS and use what ES modules do not have.
   banner: {
     js: `import { createRequire as __createRequire } from 'node:module'
 const require = __createRequire(import.meta.url), __filename = import.meta.filename, __dirname = import.meta.dirname`,
   },
+  metafile: true,
   logLevel: 'warning',
 })
 
 // The script and the style of the dashboard of `serve`.
-await build({
+const dashboard = await build({
   entryPoints: [
     { in: '../server/src/browser/main.ts', out: 'dashboard' },
     { in: '../server/src/browser/dashboard.css', out: 'dashboard' },
@@ -56,12 +69,12 @@ await build({
   format: 'esm',
   target: 'es2023',
   conditions: ['@restate-preflight/source'],
+  metafile: true,
   logLevel: 'warning',
 })
 
-// What authors of checks import. These files only re-export packages, so each is valid JavaScript and a valid declaration file.
-for await (const file of glob('api/**/*.ts', { cwd: 'src' }))
-  for (const extension of ['.js', '.d.ts']) await cp(`src/${file}`, `dist/${file.replace('.ts', extension)}`)
+await cp('../../LICENSE', 'dist/LICENSE')
+await writeFile('dist/THIRD-PARTY-LICENSES.txt', thirdPartyLicenses([program.metafile, dashboard.metafile]))
 
 // With these, editors complete and check configuration and waiver files.
 await mkdir('dist/schema')

@@ -1,4 +1,5 @@
 # Checks the cluster before a deployment. The runner must be able to reach the fabric ports of the nodes.
+# The package file of restate-preflight is committed to the repository of the pipeline.
 stages: [gate, deploy]
 
 preflight:
@@ -7,7 +8,7 @@ preflight:
   variables:
     RESTATE_PREFLIGHT_ADDRESS: http://restate.internal:5122
   script:
-    - npx --yes restate-preflight@0.1.0 check pre-deploy -o pretty -o json=report.json -o junit=preflight.xml
+    - npx --yes --package ./restate-preflight-0.1.0.tgz restate-preflight check pre-deploy -o pretty -o json=report.json -o junit=preflight.xml
   artifacts:
     when: always
     paths: [report.json]

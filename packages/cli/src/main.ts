@@ -5,6 +5,7 @@ import manifest from '../package.json' with { type: 'json' }
 import type { Interfaces } from '@oclif/core'
 import { exitOnUncaughtErrors, reportEarlyExit } from './unexpected-end.ts'
 import { describeError, exitCodeFor } from './errors.ts'
+import { provideApi } from './provide-api.ts'
 import { keepStreamErrors, outputFailure } from './standard-streams.ts'
 import { standardStreams } from './streams.ts'
 
@@ -12,6 +13,7 @@ import { standardStreams } from './streams.ts'
 export const main = async (argv: readonly string[]): Promise<void> => {
   // With NODE_ENV=test, which is common in CI, oclif would search for TypeScript sources and show a warning.
   settings.enableAutoTranspile = false
+  provideApi()
   keepStreamErrors()
   exitOnUncaughtErrors(argv)
   const hasEnded = reportEarlyExit(argv)

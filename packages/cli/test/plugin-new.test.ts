@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { builtinPlugins } from '../src/builtin-plugins.ts'
-import { installCommand, newPlugin, type WrittenPlugin } from '../src/new-plugin/new-plugin.ts'
+import { installCommands, newPlugin, type WrittenPlugin } from '../src/new-plugin/new-plugin.ts'
 import { pluginNames } from '../src/new-plugin/names.ts'
 import { filesOf, templateNames } from '../src/new-plugin/template.ts'
 import { writeFiles } from '../src/new-plugin/write-files.ts'
@@ -171,11 +171,11 @@ describe('plugin new', () => {
   })
 })
 
-it('is installed with the command from a checkout, or else from npm', async () => {
-  await using folder = await temporaryFolder()
-  expect(installCommand(folder.path)).toBe('npm install')
-  mkdirSync(folder.file('src'))
-  expect(installCommand(folder.path)).toBe(`npm install --save-dev ${folder.path}`)
+it('is installed with a copy of the running command, also from a folder with spaces', () => {
+  expect(installCommands('/opt/my tools/restate-preflight', '1.2.3')).toEqual([
+    "npm pack --ignore-scripts --loglevel=error '/opt/my tools/restate-preflight'",
+    'npm install --save-dev ./restate-preflight-1.2.3.tgz',
+  ])
 })
 
 describe('the namespace of a new plugin', () => {

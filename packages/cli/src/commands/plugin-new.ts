@@ -7,7 +7,7 @@ import { builtinPlugins, optionalPlugins } from '../builtin-plugins.ts'
 export default class PluginNew extends PreflightCommand {
   static override summary =
     'Create a package for a custom plugin, with an example check, test, page and CI workflow.'
-  static override description = `The folder must be new or empty. The new package is ready for npm install and npm test.
+  static override description = `The folder must be new or empty. The output shows how to install and test the new package.
 
 Exit codes: 0 created, 2 invalid usage; nothing was written.`
   static override args = {
@@ -34,7 +34,7 @@ Exit codes: 0 created, 2 invalid usage; nothing was written.`
 
   override async run(): Promise<void> {
     const { args, flags } = await this.parse(PluginNew)
-    const { installCommand, newPlugin } = await import('../new-plugin/new-plugin.ts')
+    const { installCommands, newPlugin } = await import('../new-plugin/new-plugin.ts')
     const { folder, files, check } = newPlugin({
       name: args.name,
       namespace: flags.namespace,
@@ -47,7 +47,7 @@ Exit codes: 0 created, 2 invalid usage; nothing was written.`
     this.log(`Created ${files} files in ${shown}, with the example check ${check}. Next steps:
 
   cd ${shown}
-  ${installCommand(dirname(import.meta.dirname))}
+  ${installCommands(dirname(import.meta.dirname), this.config.version).join('\n  ')}
   npm test`)
   }
 }

@@ -1,5 +1,4 @@
-import { existsSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import { shellWord } from '@restate-preflight/core/host'
 import { lastPart, pluginNames } from './names.ts'
 import { filesOf, templateCheck } from './template.ts'
@@ -37,9 +36,14 @@ export const newPlugin = ({ name, namespace, dir, cwd, template, packages }: New
   return { folder, files: files.size, check: `${names.namespace}/${templateCheck}` }
 }
 
-/** The command that installs the dependencies of a new plugin. A checkout installs itself, because it may not be released. */
-export const installCommand = (cli: string): string =>
-  existsSync(join(cli, 'src')) ? `npm install --save-dev ${shellWord(cli)}` : 'npm install'
+/**
+ * The commands that install the dependencies of a new plugin, with a copy of the package in the folder `cli`. They do not need that
+ * version in a registry. A link would not work: the test kit would search for vitest next to the command.
+ */
+export const installCommands = (cli: string, version: string): readonly string[] => [
+  `npm pack --ignore-scripts --loglevel=error ${shellWord(cli)}`,
+  `npm install --save-dev ./restate-preflight-${version}.tgz`,
+]
 
 /** The namespace of a built-in plugin is part of its package name. */
 const namespaceOfOurs = (name: string): string => lastPart(name).replace(/^plugin-/, '')

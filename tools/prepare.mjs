@@ -1,0 +1,13 @@
+/**
+ * npm cannot install a subfolder of a Git repository, so the root package stands for packages/cli: it has the same name, and its `bin`,
+ * `exports` and `files` point there. npm runs this script in its clone before it packs the root.
+ */
+import { execSync } from 'node:child_process'
+import { cpSync, existsSync } from 'node:fs'
+
+// npm runs the script twice for one installation. The manifest is the last file that the bundler writes.
+if (!existsSync('packages/cli/oclif.manifest.json'))
+  execSync('npm run build', { cwd: 'packages/cli', stdio: 'inherit' })
+
+// Configuration files refer to node_modules/restate-preflight/dist/schema.
+cpSync('packages/cli/dist/schema', 'dist/schema', { recursive: true })
