@@ -47,6 +47,7 @@ const testsMayImport = {
   'local-cluster': [],
   e2e: mayImport.e2e,
   wire: ['core', 'local-cluster'],
+  history: [...mayImport.history, 'testkit', 'local-cluster'],
   cluster: [...mayImport.cluster, 'testkit', 'local-cluster'],
 }
 

@@ -21,6 +21,7 @@ command -v chromium chromium-browser google-chrome > /dev/null || debian+=(chrom
 command -v etcd > /dev/null || debian+=(etcd-server)
 command -v promtool > /dev/null || debian+=(prometheus)
 command -v iptables > /dev/null || debian+=(iptables)
+{ command -v initdb || compgen -G "/usr/lib/postgresql/*/bin/initdb"; } > /dev/null || debian+=(postgresql)
 conda=()
 for name in actionlint kube-apiserver kubectl minio; do
   command -v "$name" > /dev/null || conda+=("$name")
