@@ -49,7 +49,7 @@ inputs:
     description: PEM file with the private key of the client certificate.
     default: ''
   version:
-    description: Version of the npm package restate-preflight, or path of a packed file. The default is the version of this action.
+    description: Version of the npm package restate-preflight, or path of a packed file. By default, the action builds the command from its own source.
     default: ''
   fail:
     description: Whether to fail the job if the gate fails. If false, only the outputs are set.

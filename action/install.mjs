@@ -1,47 +1,64 @@
 /**
- * Installs restate-preflight into a new folder under RUNNER_TEMP, with Node.js if the version of the runner is too old.
+ * Installs restate-preflight into a new folder under RUNNER_TEMP, with Node.js if the version of the runner is too old. Without a
+ * version, it builds the command from the repository of this action.
  * Environment: RUNNER_TEMP, GITHUB_OUTPUT, INPUT_VERSION. Output: folder.
  */
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
-import { isAbsolute, join, resolve } from 'node:path'
+import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { basename, delimiter, join, resolve } from 'node:path'
 import { env, exit, versions } from 'node:process'
+import { fileURLToPath } from 'node:url'
 import { setOutputs } from './outputs.mjs'
 
-const limitMs = 300_000
+const limitMs = 600_000
 const neededNode = 24
 
-const own = (file) => JSON.parse(readFileSync(new URL(file, import.meta.url), 'utf8'))
+const repository = fileURLToPath(new URL('..', import.meta.url))
+const folder = mkdtempSync(join(env.RUNNER_TEMP, 'restate-preflight-'))
+
+const manifestOf = (path) => JSON.parse(readFileSync(join(path, 'package.json'), 'utf8'))
+
+const run = (cwd, command, ...args) => {
+  const { status, error } = spawnSync(command, args, {
+    cwd,
+    env: { ...env, PATH: `${join(folder, 'node_modules', '.bin')}${delimiter}${env.PATH ?? ''}` },
+    stdio: ['ignore', 'inherit', 'inherit'],
+    timeout: limitMs,
+  })
+  if (status === 0) return
+  const reason = error === undefined ? '' : `: ${error.message}`
+  console.error(`Could not install restate-preflight. "${[command, ...args].join(' ')}" failed${reason}`)
+  exit(2)
+}
+
+const install = (name) => run(folder, 'npm', 'install', '--no-audit', '--no-fund', '--', name)
 
 /** A version, a tag, or a packed file; never a flag of npm, nor a package of another name. */
 const packageOf = (version) => {
-  if (/^[^-].*\.tgz$/.test(version)) return isAbsolute(version) ? version : resolve(version)
-  const wanted = version === '' ? own('../packages/cli/package.json').version : version
-  if (/^[0-9A-Za-z][0-9A-Za-z.+-]*$/.test(wanted)) return `restate-preflight@${wanted}`
-  console.error(`Invalid version of restate-preflight: "${wanted}".`)
+  if (/^[^-].*\.tgz$/.test(version)) return resolve(version)
+  if (/^[0-9A-Za-z][0-9A-Za-z.+-]*$/.test(version)) return `restate-preflight@${version}`
+  console.error(`Invalid version of restate-preflight: "${version}".`)
   exit(2)
 }
 
-const packages = [packageOf(env.INPUT_VERSION ?? '')]
-if (Number(versions.node.split('.')[0]) < neededNode)
-  packages.push(`node@${own('../package.json').devDependencies.node}`)
+/** Returns the package file. It builds in a copy, because the repository can be the workspace of the job (`uses: ./`). */
+const build = () => {
+  const source = join(folder, 'source')
+  cpSync(repository, source, {
+    recursive: true,
+    filter: (path) => !['.git', 'node_modules'].includes(basename(path)),
+  })
+  run(source, 'npm', 'ci', '--ignore-scripts', '--prefer-offline', '--workspace=packages/cli')
+  const cli = join(source, 'packages', 'cli')
+  run(cli, 'node', 'esbuild.config.mjs')
+  run(cli, 'npm', 'pack', '--ignore-scripts')
+  return join(cli, `restate-preflight-${manifestOf(cli).version}.tgz`)
+}
 
-const folder = mkdtempSync(join(env.RUNNER_TEMP, 'restate-preflight-'))
+const named = env.INPUT_VERSION ? packageOf(env.INPUT_VERSION) : undefined
 // Since version 12, npm only runs the scripts of packages that are listed here. The one of `node` downloads the program.
 writeFileSync(join(folder, 'package.json'), '{"private":true,"allowScripts":{"node":true}}\n')
-const { status, error } = spawnSync(
-  'npm',
-  ['install', '--no-audit', '--no-fund', '--no-save', '--', ...packages],
-  {
-    cwd: folder,
-    stdio: ['ignore', 'inherit', 'inherit'],
-    timeout: limitMs,
-  },
-)
-if (status !== 0) {
-  console.error(
-    `npm could not install ${packages.join(', ')}${error === undefined ? '' : `: ${error.message}`}`,
-  )
-  exit(2)
-}
+if (Number(versions.node.split('.')[0]) < neededNode)
+  install(`node@${manifestOf(repository).devDependencies.node}`)
+install(named ?? build())
 setOutputs({ folder })
