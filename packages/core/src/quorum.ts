@@ -34,7 +34,7 @@ export interface QuorumState {
 
 /**
  * Whether new records can be written: at each scope, enough locations have a node that is writable and ready. Source:
- * `replicated_loglet/replication/checker.rs` (`check_write_quorum`). A node is writable according to `StorageState::can_write_to`.
+ * `crates/types/src/replication/checker.rs` (`check_write_quorum`). A node is writable according to `StorageState::can_write_to`.
  */
 export const writeQuorum = (view: NodesetView): QuorumState => {
   const usable = effectiveNodeset(view).filter(
@@ -106,7 +106,7 @@ export const canPlaceReplicas = (
 ): boolean => {
   const property = replication ?? { node: 1 }
   const nodes = nodesConfiguration.nodes
-    .filter((node) => node.workerState === 'active' && up.has(node.id) && isLocated(node, property))
+    .filter((node) => isActiveWorker(node) && up.has(node.id) && isLocated(node, property))
     .map((node) => ({ ...node, storageState: 'read-write' as const }))
   const nodeset = nodes.map(({ id }) => id)
   return writeQuorum({
@@ -116,6 +116,10 @@ export const canPlaceReplicas = (
     ready: up,
   }).reached
 }
+
+/** Whether Restate places partitions on a node. A node that lost the role keeps its worker state. Source: `worker_candidate_filter`. */
+export const isActiveWorker = ({ roles, workerState }: RegisteredNode): boolean =>
+  roles.includes('worker') && workerState === 'active'
 
 interface EffectiveMember {
   readonly id: number

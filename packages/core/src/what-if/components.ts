@@ -12,7 +12,7 @@ import type { Component, Failure, Readiness } from './component.ts'
 import { logComponents } from './logs.ts'
 import { partitionComponents } from './partitions.ts'
 import type { ClusterParts } from './parts-of.ts'
-import { memberReadiness, nodesInRole, readinessOf, roleReadiness } from './readiness.ts'
+import { memberReadiness, nodesInRole, readinessOf, roleReadiness, withStorage } from './readiness.ts'
 
 /** All components of a cluster. */
 export const componentsOf = (parts: ClusterParts): readonly Component[] => [
@@ -49,15 +49,27 @@ const metadataComponent = (parts: ClusterParts): readonly Component[] => {
  * may vote even if the admin nodes cannot reach the node, because Raft also uses the connections that the member opens itself.
  */
 const memberReadinessIn = (parts: ClusterParts, id: number): Readiness => {
-  const readiness = readinessOf(parts, id, memberReadiness)
+  const readiness = withStorage(parts, id, 'metadata-server', readinessOf(parts, id, memberReadiness))
   const leader = parts.servers.get(nodeKey(id))?.leader
   const ident = parts.identOf(nodeKey(id))
   const isMember = ident.status === 'collected' && ident.value.metadataServerStatus === 'member'
-  if (hasLostItsStore(ident)) return 'down'
+  if (hasLostItsStore(ident) || parts.alreadyDown?.has(id) === true) return 'down'
   if (readiness === 'down' && isMember && leader !== null) return 'unknown'
   const isLeftOut = leader === null && [...parts.servers.values()].some((server) => server.leader !== null)
-  return readiness === 'ready' && isLeftOut ? 'arriving' : readiness
+  return readiness === 'ready' && (isLeftOut || isBehind(parts, id)) ? 'arriving' : readiness
 }
+
+/** A member that lacks entries cannot confirm new ones, so it adds nothing to a quorum until it has caught up. */
+const isBehind = ({ servers }: ClusterParts, id: number): boolean => {
+  const own = servers.get(nodeKey(id))?.raft ?? null
+  return (
+    own !== null &&
+    [...servers.values()].some(({ raft }) => BigInt(raft?.committed ?? 0) - BigInt(own.applied) > maxRaftLag)
+  )
+}
+
+/** Number of entries. Servers report their indexes only every 5 s, so a small lag is normal. */
+const maxRaftLag = 1_000n
 
 /**
  * A member that stands by for longer than a start takes has lost its store. The leader never accepts it again. Source: `join_cluster` in
@@ -89,7 +101,6 @@ const roleComponent = (
   const nodes = nodesInRole(parts, role, ({ adminStatus }) =>
     subsystem === 'admin' ? roleReadiness(adminStatus) : 'ready',
   )
-  if (nodes.size === 0) return []
   return [
     {
       subsystem,

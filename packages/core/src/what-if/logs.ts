@@ -19,11 +19,13 @@ export const logComponents = (parts: ClusterParts): readonly Component[] => {
   const idsOf = (has: (loglet: Loglet) => boolean) =>
     tails.flatMap(({ id, loglet }) => (has(loglet) ? [id] : []))
   const servers = nodesInRole(parts, 'log-server', ({ logServerStatus }) => roleReadiness(logServerStatus))
+  const impairedFor = impairedSequencers(parts, servers)
   const groups = Map.groupBy(
     tails.filter(({ loglet }) => isReplicated(loglet) || (loglet.kind === 'sealed' && !loglet.permanent)),
     ({ log, loglet }) =>
       JSON.stringify([
         lastNodesetOf(log),
+        impairedFor(log.id),
         ...(isReplicated(loglet) ? [loglet.replication, loglet.sequencer] : []),
       ]),
   )
@@ -33,7 +35,8 @@ export const logComponents = (parts: ClusterParts): readonly Component[] => {
       if (first === undefined) return []
       const { log, loglet } = first
       const ids = group.map(({ id }) => id)
-      const next = segmentAfter(log, logs, configuration)
+      const segment = segmentAfter(log, logs, configuration)
+      const next = segment && withAnySequencer(segment, impairedFor(log.id))
       if (!isReplicated(loglet)) return next === null ? [] : [extendable(ids, servers, next)]
       const nodes = withSequencer(servers, loglet, parts)
       return [sealable(ids, loglet, configuration, nodes), writable(ids, loglet, parts, nodes, next)]
@@ -48,6 +51,34 @@ export const logComponents = (parts: ClusterParts): readonly Component[] => {
     ),
   ]
 }
+
+/**
+ * For the ID of a log, the workers that could become its sequencer although their own log server does not store. These are the replicas of its
+ * partition, or any worker if the partition has no second replica.
+ */
+const impairedSequencers = (
+  parts: ClusterParts,
+  servers: ReadonlyMap<number, Readiness>,
+): ((log: number) => readonly number[]) => {
+  const workers = nodesInRole(parts, 'worker', ({ workerStatus }) => roleReadiness(workerStatus))
+  const impaired = [...servers].flatMap(([id, own]) =>
+    own !== 'ready' && (workers.get(id) ?? 'down') !== 'down' ? [id] : [],
+  )
+  const epochs = new Map(parts.table.partitions.map(({ id, logId }) => [logId, parts.epochs.get(String(id))]))
+  return (log) => {
+    const epoch = epochs.get(log)
+    const replicas = [...(epoch?.current.replicaSet ?? []), ...(epoch?.next?.replicaSet ?? [])]
+    const spared = replicas.filter((id) => workers.get(id) === 'ready')
+    return spared.length < 2 ? impaired : impaired.filter((id) => replicas.includes(id))
+  }
+}
+
+/** A segment that can only be written to if it can with each of these sequencers. Their log servers take the place of one that works. */
+const withAnySequencer = (next: NextSegment, sequencers: readonly number[]): NextSegment => ({
+  ...next,
+  quorumOf: (up) =>
+    sequencers.map((id) => next.quorumOf(up, id)).find(({ reached }) => !reached) ?? next.quorumOf(up),
+})
 
 /** The log servers, and the node of the sequencer, which can be a worker without a log server. */
 const withSequencer = (

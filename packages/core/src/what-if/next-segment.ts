@@ -12,8 +12,8 @@ import type { NodeSet } from './component.ts'
 
 /** The next segment of a log. */
 export interface NextSegment {
-  /** Whether records can be written to it if these nodes run. */
-  quorumOf(up: NodeSet): QuorumState
+  /** Whether records can be written to it if these nodes run. Restate always selects the log server on the node of the `sequencer`. */
+  quorumOf(up: NodeSet, sequencer?: number): QuorumState
   /**
    * Whether Restate starts it within about 5 s even if the leader stays, because it prefers other log servers. Source:
    * `ReplicatedLogletProvider::may_improve_params`.
@@ -41,15 +41,15 @@ const nextSegment = (
   const fewest = locations.reduce((sum, ids) => sum + Math.min(ids.length, perLocation), 0)
   const selected = Math.max(fewest, Math.min(size, candidates.length))
   /** In each round, one node of each location is selected. */
-  const roundsFor = (up: NodeSet): readonly (readonly number[])[] => {
-    const order = (id: number) => (lastNodeset.includes(id) ? 0 : 2) + (up.has(id) ? 1 : 0)
+  const roundsFor = (up: NodeSet, sequencer: number | undefined): readonly (readonly number[])[] => {
+    const order = (id: number) => id === sequencer ? -1 : (lastNodeset.includes(id) ? 0 : 2) + (up.has(id) ? 1 : 0)
     const ordered = locations.map((ids) => ids.toSorted((a, b) => order(a) - order(b)))
     const rounds = Math.max(0, ...ordered.map(({ length }) => length))
     return Array.from({ length: rounds }, (_, round) => ordered.flatMap((ids) => ids.slice(round, round + 1)))
   }
   return {
-    quorumOf: (up) => {
-      const rounds = roundsFor(up)
+    quorumOf: (up, sequencer) => {
+      const rounds = roundsFor(up, sequencer)
       const nodeset = rounds
         .filter((_, index) => index < perLocation || rounds.slice(0, index + 1).flat().length <= size)
         .flat()

@@ -1,13 +1,14 @@
-import { logWithId, replicasIn } from '../derived.ts'
+import { logWithId } from '../derived.ts'
 import { freshness, freshViews } from '../fresh-views.ts'
 import { leadersOf } from '../leaders.ts'
-import type { ClusterStateView, EpochMetadata, Json } from '../model/index.ts'
-import { canPlaceReplicas, sealMajority } from '../quorum.ts'
-import { backlogOf } from '../stopped-partitions.ts'
+import type { Json } from '../model/index.ts'
+import { canPlaceReplicas, isActiveWorker, sealMajority } from '../quorum.ts'
 import type { Component, Failure, NodeSet, Readiness } from './component.ts'
 import type { ClusterParts } from './parts-of.ts'
 import { nodesInRole, roleReadiness } from './readiness.ts'
+import { lastLsnOf, replicaReadiness } from './replicas.ts'
 import { segmentsToReplay, type StoredSegment } from './replay.ts'
+import { needsRepository, usableSnapshotLsn } from './snapshots.ts'
 
 /**
  * Partitions with replicas on the same nodes. A partition works as long as one replica that has applied its log is left. Without one, it can
@@ -26,22 +27,29 @@ export const partitionComponents = (parts: ClusterParts): readonly Component[] =
       readiness === 'down' ? 'down' : 'unknown',
     ]),
   )
+  // Restate selects among these by hashes, and does not know which of them can get the data.
+  const candidates = parts.configuration.nodes
+    .filter((node) => isActiveWorker(node) && workers.get(node.id) !== 'down')
+    .map(({ id }) => id)
+  const seen = { ...parts, views, workers }
   const placed = table.partitions.flatMap(({ id, logId }) => {
     const epoch = epochs.get(String(id))
     if (epoch === undefined) return [{ id: String(id), nodes: unreadReplicas, needed: [], replay: null }]
     // Without a replica set, it is not placed yet, or was stopped on purpose.
     if (epoch === null || epoch.current.replicaSet.length === 0) return []
     const chain = logWithId(logs, String(logId))?.chain ?? []
-    const nodes = replicaReadiness(id, epoch, BigInt(chain.at(-1)?.baseLsn ?? 0), views, workers)
+    const nodes = replicaReadiness(id, epoch, BigInt(chain.at(-1)?.baseLsn ?? 0), seen)
     const states = [...nodes.values()]
     const leader = leaders?.get(id) ?? null
     const needed = isFrozen(epoch.leadershipPolicy) ? (leader === null ? [...nodes.keys()] : [leader]) : []
     // Waiting until another replica has caught up is better than starting a new one.
     const isCatchingUp = states.includes('ready') && states.includes('arriving')
-    const archivedLsn = archivedLsnOf(id, views)
+    const others = candidates.filter((node) => !nodes.has(node))
+    const archivedLsn = usableSnapshotLsn(id, others, seen)
+    const isBlocked = parts.isRepositoryDown === true && others.some((node) => needsRepository(parts, node))
     const takesLong = parts.isBeforeStep === true && lastLsnOf(id, views) - (archivedLsn ?? 0n) > maxReplay
     const replay =
-      isCatchingUp || takesLong || chain.length === 0 || isFrozen(epoch.placementPolicy)
+      isCatchingUp || takesLong || isBlocked || chain.length === 0 || isFrozen(epoch.placementPolicy)
         ? null
         : segmentsToReplay({ chain, archivedLsn, trimPoint: trimPoints.get(String(id)) })
     return [{ id: String(id), nodes, needed, replay }]
@@ -74,58 +82,10 @@ export const partitionComponents = (parts: ClusterParts): readonly Component[] =
 }
 
 /**
- * The nodes with a replica, and whether it can lead. During a reconfiguration, old and new replicas count. But as soon as one of the new set has
- * caught up, Restate switches to this set and stops the others. Source: `should_complete_reconfiguration` in `scheduler.rs`.
- */
-const replicaReadiness = (
-  partition: number,
-  { current, next }: EpochMetadata,
-  lastSegment: bigint,
-  views: ReadonlyMap<string, ClusterStateView>,
-  workers: ReadonlyMap<number, Readiness>,
-): ReadonlyMap<number, Readiness> => {
-  const seen = [...views.values()].flatMap((view) => replicasIn(view, partition))
-  const backlogs = seen.map(({ replica }) => backlogOf(replica) ?? 0n)
-  const least = backlogs.reduce((a, b) => (a < b ? a : b), backlogs[0] ?? 0n)
-  const readinessOn = (id: number): Readiness => {
-    const worker = workers.get(id) ?? 'down'
-    if (worker === 'down') return worker
-    const own = seen.filter(({ node }) => node.id === id).map(({ replica }) => replica)
-    if (own.length === 0) return views.size === 0 ? 'unknown' : 'arriving'
-    if (own.some(({ brokenReason }) => brokenReason !== null)) return 'down'
-    // Restate never takes `active` back, not even if the replica falls behind later.
-    const isActive = own.every(
-      (replica) => replica.replayStatus === 'active' && (backlogOf(replica) ?? 0n) <= least + maxBacklog,
-    )
-    const isInLastSegment = own.some(({ lastAppliedLsn }) => BigInt(lastAppliedLsn ?? 0) + 1n >= lastSegment)
-    return isActive && isInLastSegment ? worker : 'arriving'
-  }
-  const readinessIn = (ids: readonly number[]) => new Map(ids.map((id) => [id, readinessOn(id)]))
-  const following = readinessIn(next?.replicaSet ?? [])
-  if ([...following.values()].includes('ready')) return following
-  return new Map([...readinessIn(current.replicaSet), ...following].toSorted(([a], [b]) => a - b))
-}
-
-const archivedLsnOf = (partition: number, views: ReadonlyMap<string, ClusterStateView>): bigint | null =>
-  [...views.values()]
-    .flatMap((view) => replicasIn(view, partition))
-    .flatMap(({ replica }) => (replica.archivedLsn === null ? [] : [BigInt(replica.archivedLsn)]))
-    .reduce<bigint | null>((latest, lsn) => (latest === null || lsn > latest ? lsn : latest), null)
-
-/**
  * For a planned step, which can wait for what Restate repairs by itself. A partition then does not count as able to start on another node if it
- * has many records to apply again, and neither does a log that is about to get a better segment.
+ * has many records to apply again, and neither does a log that is about to get a better segment. A replica must be as far as the others.
  */
 export const beforeStep = (parts: ClusterParts): ClusterParts => ({ ...parts, isBeforeStep: true })
-
-/** The last record that a replica has applied. */
-const lastLsnOf = (partition: number, views: ReadonlyMap<string, ClusterStateView>): bigint =>
-  [...views.values()]
-    .flatMap((view) => replicasIn(view, partition))
-    .reduce((last, { replica }) => {
-      const applied = BigInt(replica.lastAppliedLsn ?? 0)
-      return applied > last ? applied : last
-    }, 0n)
 
 /** Whether a copy of each record is left. Sealing needs the same majority, but a node that has lost its data can take part in that. */
 const canRead = (
@@ -149,9 +109,6 @@ const canRead = (
 
 /** Number of records. A new replica that has to apply more needs minutes before it can lead. */
 const maxReplay = 1_000_000n
-
-/** Number of records. A replica that is this far behind another one needs much longer than usual before it can lead. */
-const maxBacklog = 100_000n
 
 /** `{"freeze": {"reason": …}}` */
 const isFrozen = (policy: Json): boolean =>

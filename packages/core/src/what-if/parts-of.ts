@@ -2,7 +2,7 @@ import type { ErrorRecord } from '../error/error-record.ts'
 import { clusterSubject } from '../fact.ts'
 import { facts } from '../facts.ts'
 import type { Lifecycle } from '../lifecycle/state.ts'
-import type { Logs, MetadataServerView, NodesConfiguration, PartitionTable, U64 } from '../model/index.ts'
+import type { ClusterStateView, NodeSettings, Logs, MetadataServerView, NodesConfiguration, PartitionTable, U64 } from '../model/index.ts'
 import { type NameOf, nodeNames } from '../node-names.ts'
 import { factOf, type Snapshot, valuesOf } from '../snapshot.ts'
 import type { NodeReports } from './readiness.ts'
@@ -17,8 +17,14 @@ export interface ClusterParts extends NodeReports {
   /** By metadata server. */
   readonly servers: ReadonlyMap<string, MetadataServerView>
   readonly nameOf: NameOf
+  /** By node. Default: no settings are known. */
+  readonly settings?: ReadonlyMap<string, NodeSettings>
+  /** The views of the admin nodes a few seconds earlier. They show which replicas keep up under load. */
+  readonly earlierViews?: ReadonlyMap<string, ClusterStateView> | undefined
   /** See `beforeStep`. Default false. */
   readonly isBeforeStep?: boolean
+  /** Whether to assume that no snapshot repository answers. Default false. */
+  readonly isRepositoryDown?: boolean
 }
 
 /** The parts of the cluster in a snapshot, or the error of metadata that could not be read. */
@@ -41,6 +47,8 @@ export const partsOf = (
     views: valuesOf(snapshot, facts.clusterState),
     servers: valuesOf(snapshot, facts.metadataServer),
     identOf: (node) => factOf(snapshot, facts.ident, node),
+    metricsOf: (node) => factOf(snapshot, facts.metrics, node),
+    settings: valuesOf(snapshot, facts.settings),
     nameOf: nodeNames(snapshot.nodes),
     lifecycle,
   }

@@ -8,22 +8,27 @@ import type {
   ClusterStateView,
   EpochMetadata,
   Ident,
+  NodeMetrics,
   NodesConfiguration,
   Role,
   RoleStatus,
 } from '../model/index.ts'
 import { nodeKey } from '../snapshot.ts'
-import type { Readiness } from './component.ts'
+import type { NodeSet, Readiness } from './component.ts'
 
 /** What nodes report about themselves and about each other. */
 export interface NodeReports {
   /** What a node reports about itself, by node key. */
   identOf(node: string): Fact<Ident>
+  /** The metrics of a node, by node key. Without them, its storage counts as working. */
+  readonly metricsOf?: (node: string) => Fact<NodeMetrics>
   /** By partition ID. */
   readonly epochs: ReadonlyMap<string, EpochMetadata | null>
   /** By admin node. */
   readonly views: ReadonlyMap<string, ClusterStateView>
   readonly lifecycle: Pick<Lifecycle, 'nodes'>
+  /** Nodes that count as down even if they answer. Default: none. */
+  readonly alreadyDown?: NodeSet | undefined
 }
 
 /** Whether a node can do its part in a role, from what it reports and from its state in the cluster. */
@@ -33,6 +38,7 @@ export const readinessOf = (
   statusOf: (ident: Ident) => Readiness,
 ): Readiness => {
   const { identOf, lifecycle } = reports
+  if (reports.alreadyDown?.has(id) === true) return 'down'
   const ident = identOf(nodeKey(id))
   if (ident.status === 'unavailable') {
     // Only this machine cannot reach it. An admin node sees it alive.
@@ -68,8 +74,35 @@ export const nodesInRole = (
   new Map(
     parts.configuration.nodes
       .filter(({ roles }) => roles.includes(role))
-      .map(({ id }) => [id, readinessOf(parts, id, statusOf)]),
+      .map(({ id }) => [id, withStorage(parts, id, role, readinessOf(parts, id, statusOf))]),
   )
+
+/**
+ * A role reports that it is ready while RocksDB blocks its writes, because only errors make it fail. A node that has no metrics is judged by
+ * the status of its roles, but one that does not answer the request for them may be stalled.
+ */
+export const withStorage = (
+  { metricsOf }: NodeReports,
+  id: number,
+  role: Role,
+  readiness: Readiness,
+): Readiness => {
+  const database = databases[role]
+  const metrics = metricsOf?.(nodeKey(id))
+  if (readiness !== 'ready' || database === undefined || metrics === undefined) return readiness
+  if (metrics.status === 'unavailable') return isSilence(metrics.error) ? 'unknown' : 'ready'
+  const isStalled = metrics.value.databases?.some(
+    ({ name, isWriteStopped }) => isWriteStopped === true && database.test(name),
+  )
+  return isStalled === true ? 'arriving' : 'ready'
+}
+
+/** The names of the databases that a role writes to. A worker has one for all partitions, or one for each. */
+const databases: { readonly [Name in Role]?: RegExp } = {
+  'metadata-server': /^replicated-metadata-server$/,
+  'log-server': /^log-server$/,
+  worker: /^db(-\d+)?$/,
+}
 
 /** Whether a role can do its part. */
 export const roleReadiness = (status: RoleStatus): Readiness => {

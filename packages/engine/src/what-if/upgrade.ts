@@ -21,7 +21,7 @@ export const isVersion = (text: string): boolean => parse(text) !== null
 
 /**
  * Why nodes cannot be upgraded to this version; null if they can. Restate does not start on data that is more than one minor version older.
- * Source: `crates/node/src/cluster_marker.rs`.
+ * Source: `crates/types/src/cluster_marker.rs`.
  */
 export const upgradeProblem = (
   { configuration: { nodes }, nameOf }: ClusterParts,

@@ -1,0 +1,34 @@
+import { replicasIn } from '../derived.ts'
+import { nodeKey } from '../snapshot.ts'
+import type { ClusterParts } from './parts-of.ts'
+
+/** Where a node keeps snapshots; null if it has no repository, undefined if it does not report its settings. */
+export const destinationOf = (
+  { settings }: Pick<ClusterParts, 'settings'>,
+  id: number,
+): string | null | undefined => settings?.get(nodeKey(id))?.['worker.snapshots.destination']
+
+/**
+ * The last LSN of the latest snapshot that all of these workers would find; null if there is none. A worker with another repository, or without
+ * one, starts with an empty store and stops at the trim point. Source: `Snapshots::download_latest_snapshot`.
+ */
+export const usableSnapshotLsn = (
+  partition: number,
+  workers: readonly number[],
+  parts: Pick<ClusterParts, 'settings' | 'views'>,
+): bigint | null => {
+  const isShared = (source: string | null | undefined) =>
+    workers
+      .map((id) => destinationOf(parts, id))
+      .every((own) => own !== null && (own === undefined || source === undefined || own === source))
+  return [...parts.views.values()]
+    .flatMap((view) => replicasIn(view, partition))
+    .flatMap(({ node, replica: { archivedLsn } }) =>
+      archivedLsn !== null && isShared(destinationOf(parts, node.id)) ? [BigInt(archivedLsn)] : [],
+    )
+    .reduce<bigint | null>((latest, lsn) => (latest === null || lsn > latest ? lsn : latest), null)
+}
+
+/** A worker with a repository asks it before it starts a new replica, even if the log is complete, and waits until it answers. */
+export const needsRepository = (parts: Pick<ClusterParts, 'settings'>, id: number): boolean =>
+  destinationOf(parts, id) !== null
