@@ -216,7 +216,7 @@ describe('the consistency checks on a real cluster', () => {
       causedBy: finding.id,
     })
     const { exitCode, stdout } = await preflight(['can-i', 'restart', 'n1', '-s', address])
-    expect(stdout).toContain('No: a node that stops now may not start again')
+    expect(stdout).toMatch(/No: .* cannot \w+; a node that stops now may not start again/)
     expect(exitCode).toBe(5)
   })
 

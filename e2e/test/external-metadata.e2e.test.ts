@@ -62,8 +62,8 @@ const stepsWith = (kind: string, startStore: typeof startEtcd | typeof startMini
       expect(await shown('status', ...brief)).toContain(
         '✗ metadata stored outside of the cluster · no answer',
       )
-      expect(await shown('can-i', 'stop', 'n2', ...brief)).toContain(
-        '✗ No: the metadata store outside of the cluster does not answer.',
+      expect(await shown('can-i', 'stop', 'n2', ...brief)).toMatch(
+        /✗ No: n2 \(N\d\) cannot stop; the metadata store outside of the cluster does not answer\./,
       )
     }, eventually)
     await solve(cluster, {

@@ -1,13 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import {
-  askCluster,
-  buildCanIReport,
   buildStatus,
-  nodesNamed,
+  canI,
   planChecks,
   recordedSource,
   systemClock,
 } from '@restate-preflight/engine'
+import { facts, valueOf } from '@restate-preflight/core'
 import { lifecycleOf, parseRecording } from '@restate-preflight/core/host'
 import { describe, expect, it } from 'vitest'
 import { builtinPlugins } from '../src/builtin-plugins.ts'
@@ -43,18 +42,17 @@ const statusOf = (scenario: string) => {
 /** The answer to `can-i stop n2`; null if the recorded cluster has no such node. */
 const answerOf = async (scenario: string) => {
   const snapshot = recording(scenario)
-  const found = nodesNamed(snapshot, { names: ['n2'], zone: undefined })
-  if ('problem' in found) return null
-  const asked = await askCluster({
+  if (valueOf(snapshot, facts.nodesConfiguration)?.nodes.every(({ name }) => name !== 'n2')) return null
+  const { report } = await canI({
+    tool: { name: 'restate-preflight', version: '0.0.0' },
     source: recordedSource(snapshot),
     checks: planChecks(plugins, { select: [], skip: [], settings: {} }).planned,
-    questionFor: () => ({ step: 'stop', nodes: found.nodes }),
-    waitMs: 0,
+    step: 'stop',
+    nodes: { names: ['n2'] },
     signal: new AbortController().signal,
     clock: { ...systemClock, random: () => 0 },
   })
-  const tool = { name: 'restate-preflight', version: '0.0.0' }
-  return buildCanIReport(asked, { tool, withLargest: false, abortedBy: null })
+  return report
 }
 
 /** With commands as in the output of the CLI without flags. */

@@ -1,3 +1,4 @@
+import { list, nodeName } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
 import type { CanIReport } from '@restate-preflight/engine'
 import { hanging, wrap } from './pretty/layout.ts'
@@ -28,7 +29,7 @@ export const canIPretty = (original: CanIReport, options: ReporterOptions = {}):
     report.nodes.length === 0 && report.largest !== null && report.answer === 'yes'
       ? []
       : [
-          ...title(page, `${page.style[tone](glyph)} `, `${word}: ${report.because}.`),
+          ...title(page, `${page.style[tone](glyph)} `, `${word}: ${aboutNodes(report)}${report.because}.`),
           ...report.blockers.slice(1, maxBlockers).flatMap(({ reason }) => sentence(`Also, ${reason}.`)),
           ...pauseOf(report).flatMap(sentence),
           ...report.notes.flatMap(sentence),
@@ -40,6 +41,25 @@ export const canIPretty = (original: CanIReport, options: ReporterOptions = {}):
         ],
     largestLines(page, report),
   ])
+}
+
+const verbs: Readonly<Record<CanIReport['step'], string>> = {
+  stop: 'stop',
+  restart: 'restart',
+  remove: 'be removed',
+  upgrade: 'be upgraded',
+}
+
+/** `n3 (N2) can stop; `. The reader sees which nodes the words of the question were taken for. */
+const aboutNodes = ({ nodes, step, answer }: CanIReport): string => {
+  const verb = verbs[step]
+  const claims = {
+    yes: `can ${verb}`,
+    no: `cannot ${verb}`,
+    'not-now': `cannot ${verb} yet`,
+    unknown: 'may be needed',
+  }
+  return nodes.length === 0 ? '' : `${list(nodes.map(nodeName))} ${claims[answer]}; `
 }
 
 const pauseOf = ({ pause }: CanIReport): readonly string[] =>

@@ -24,10 +24,22 @@ const report: CanIReport = {
 }
 
 it('shows the command of a step on its own line', () => {
-  expect(canIPretty(report)).toBe(`✓ Yes: nothing is left on N2.
+  expect(canIPretty(report)).toBe(`✓ Yes: N2 can be removed; nothing is left on N2.
   → Remove the node:
     restatectl nodes remove --nodes N2
 `)
+})
+
+it.each([
+  ['yes', '✓ Yes: n3 (N2) can stop; reason.'],
+  ['no', '✗ No: n3 (N2) cannot stop; reason.'],
+  ['not-now', '… Not now: n3 (N2) cannot stop yet; reason.'],
+  ['unknown', '? Unknown: n3 (N2) may be needed; reason.'],
+] as const)('names the node in the answer %s', (answer, line) => {
+  const asked = [{ id: 'N2', name: 'n3', address: 'http://n3:5122' }]
+  expect(
+    canIPretty({ ...report, step: 'stop', nodes: asked, answer, because: 'reason', nextSteps: [] }),
+  ).toBe(`${line}\n`)
 })
 
 it('shows what stops for how long', () => {

@@ -1,17 +1,7 @@
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
-import { PreflightError, type Snapshot } from '@restate-preflight/core'
-import {
-  abortCause,
-  askCluster,
-  buildCanIReport,
-  nodesNamed,
-  type Question,
-  removalFacts,
-  type Step,
-  steps,
-  systemClock,
-} from '@restate-preflight/engine'
+import { PreflightError } from '@restate-preflight/core'
+import { canI, type Step, steps, systemClock } from '@restate-preflight/engine'
 import { nearestWord } from '@restate-preflight/config'
 import { PreflightCommand } from '../base-command.ts'
 import { configFlags, connectionFlags, outputFlags } from '../flags.ts'
@@ -45,7 +35,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     node: Args.string({
       ignoreStdin: true,
       name: 'NODE…',
-      description: 'nodes by name, ID or address',
+      description: 'nodes by name, ID or address, separated by spaces or commas',
     }),
   }
   static override flags = {
@@ -97,11 +87,15 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     using interruption = interruptible(settings.timeoutMs + waitMs)
     using progress = showProgress(streams.stderr)
     await using source = await openSource(settings, flags.from, progress, collectors)
-    const asked = await askCluster({
+    const { report: answer, snapshot } = await canI({
+      tool: this.tool,
       source,
       checks: plan.planned,
-      alsoReads: step === 'remove' ? removalFacts : [],
-      questionFor: (snapshot) => ({ step, nodes: nodesIn(snapshot, names, flags.zone), to, downtimeMs }),
+      step,
+      nodes: { names, zone: flags.zone },
+      to,
+      downtimeMs,
+      withLargest: flags.max,
       waitMs,
       signal: interruption.signal,
       clock: systemClock,
@@ -109,12 +103,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
       onAnswer: ({ because }, leftMs) => progress.blocked(because, leftMs),
     })
     progress.done()
-    const answer = buildCanIReport(asked, {
-      tool: this.tool,
-      withLargest: flags.max,
-      abortedBy: abortCause(interruption.signal),
-    })
-    const report = onSameCluster(answer, flags, { ...settings, addresses: asked.snapshot.addresses })
+    const report = onSameCluster(answer, flags, { ...settings, addresses: snapshot.addresses })
     process.exitCode = report.exitCode
     const { canIPretty } = await import('@restate-preflight/reporters')
     writeReport(outputs, streams.stdout, report, (_, style) =>
@@ -129,15 +118,4 @@ const stepIn = (word: string): Step => {
   const nearest = nearestWord(word, steps)
   const hint = nearest === null ? `Use one of: ${steps.join(', ')}.` : `Did you mean "${nearest}"?`
   throw new PreflightError('RP1007', `Unknown step for can-i: "${word}". ${hint}`)
-}
-
-/** The plain IDs of the nodes that a user named. */
-const nodesIn = (
-  snapshot: Snapshot,
-  names: readonly string[],
-  zone: string | undefined,
-): Question['nodes'] => {
-  const found = nodesNamed(snapshot, { names, zone })
-  if ('problem' in found) throw new PreflightError('RP1007', found.problem)
-  return found.nodes
 }

@@ -35,7 +35,7 @@ export const buildCanIReport = (
       ? null
       : danger !== null || lifecycle.state === 'metadata-unavailable'
         ? { sets: [[]], count: 1, exact: true }
-        : largestOf(parts)
+        : largestOf({ ...parts, alreadyDown: question.alreadyDown })
   // Without nodes, the largest sets are the answer.
   const isUnanswered = withLargest && largest === null && question.nodes.size === 0 && asked.answer === 'yes'
   const judged = isUnanswered && !('unread' in parts) ? stopUnseen(parts, [...unseenNodes(parts)]) : asked
@@ -52,6 +52,7 @@ export const buildCanIReport = (
     takenAt: snapshot.endedAt,
     exitCode: signalExitCode(abortedBy) ?? exitCodeOf[judged.answer],
     ...judged,
+    notes: [...(question.ambiguities ?? []), ...judged.notes],
     largest,
   }
 }

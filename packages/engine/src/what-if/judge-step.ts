@@ -13,7 +13,7 @@ export const judgeStep = (snapshot: Snapshot, lifecycle: Lifecycle, question: Qu
     const because = `the metadata could not be read: ${unread.message}`
     return { ...silent, answer: 'unknown', because, nextSteps: actionsFor(unread) }
   }
-  const parts = beforeStep(known)
+  const parts = beforeStep({ ...known, alreadyDown: question.alreadyDown })
   return question.step === 'remove'
     ? judgeRemoval(parts, valuesOf(snapshot, facts.settings), lifecycle, question)
     : (judgeVersions(parts, question) ?? judgeStopNow(parts, lifecycle, question))

@@ -8,6 +8,12 @@ export interface Question {
   readonly step: Step
   /** Plain node IDs. */
   readonly nodes: ReadonlySet<number>
+  /** Other nodes that count as down even if they answer. Default: none. */
+  readonly alreadyDown?: ReadonlySet<number>
+  /** Warnings about words that could also mean other nodes. Default: none. */
+  readonly ambiguities?: readonly string[]
+  /** Whether `plan` asks, so that advice names its flags. Default false. */
+  readonly isForPlan?: boolean
   /** The new version, for an upgrade. */
   readonly to?: string | undefined
   /** How long calls may wait until nodes that restart are back, in milliseconds. Default: not at all. */

@@ -49,7 +49,10 @@ export const judgeStop = (
     blockerOf(loss, effect.answer === 'unknown' ? 'might' : 'would'),
   )
   const others = [...lifecycle.nodes].filter(([key]) => ![...question.nodes].map(nodeKey).includes(key))
-  const down = others.flatMap(([key, { state }]) => (isSilent(state) ? [parts.nameOf(key)] : []))
+  const countedAsDown = [...(question.alreadyDown ?? [])].map(nodeKey)
+  const down = others.flatMap(([key, { state }]) =>
+    isSilent(state) || countedAsDown.includes(key) ? [parts.nameOf(key)] : [],
+  )
   const cutOff = others.flatMap(([key, { state }]) => (state === 'zombie' ? [parts.nameOf(key)] : []))
   return {
     answer: effect.answer,
