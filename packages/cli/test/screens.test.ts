@@ -1,11 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import {
-  buildStatus,
-  canI,
-  planChecks,
-  recordedSource,
-  systemClock,
-} from '@restate-preflight/engine'
+import { buildStatus, canI, planChecks, recordedSource, systemClock } from '@restate-preflight/engine'
 import { facts, valueOf } from '@restate-preflight/core'
 import { lifecycleOf, parseRecording } from '@restate-preflight/core/host'
 import { describe, expect, it } from 'vitest'

@@ -113,7 +113,7 @@ export {
   snapshotSchemaVersion,
 } from './snapshot.ts'
 export { closedLogs } from './closed-logs.ts'
-export { canPlaceReplicas } from './quorum.ts'
+export { canPlaceReplicas, isActiveWorker } from './quorum.ts'
 export { plainJson } from './plain-json.ts'
 export { isStandardSchema } from './standard-schema.ts'
 export {
@@ -125,7 +125,8 @@ export {
 export { shellWord } from './shell-word.ts'
 export type { WaiverEntry, WaiverFile } from './waiver-file.ts'
 export {
-  addCopies,
+  destinationOf,
+  remediesFor,
   beforeStep,
   brokenBeside,
   isHidden,
@@ -135,6 +136,7 @@ export {
   runningNodes,
   segmentAfter,
   spareLogServer,
+  unfreezeElections,
   type Tolerance,
   toleranceOf,
 } from './what-if/index.ts'

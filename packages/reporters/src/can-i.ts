@@ -1,4 +1,4 @@
-import { list, nodeName } from '@restate-preflight/core'
+import { compareText, list, nodeName } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
 import type { CanIReport } from '@restate-preflight/engine'
 import { hanging, wrap } from './pretty/layout.ts'
@@ -59,7 +59,7 @@ const aboutNodes = ({ nodes, step, answer }: CanIReport): string => {
     'not-now': `cannot ${verb} yet`,
     unknown: 'may be needed',
   }
-  return nodes.length === 0 ? '' : `${list(nodes.map(nodeName))} ${claims[answer]}; `
+  return nodes.length === 0 ? '' : `${list(nodes.map(nodeName).sort(compareText))} ${claims[answer]}; `
 }
 
 const pauseOf = ({ pause }: CanIReport): readonly string[] =>

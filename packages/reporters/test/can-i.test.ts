@@ -12,6 +12,7 @@ const report: CanIReport = {
   cluster: { name: 'shop', versions: ['1.8.1'], nodes },
   takenAt: '2026-01-01T12:00:00.000Z',
   answer: 'yes',
+  rule: 'nothing-left-on-node',
   because: 'nothing is left on N2',
   blockers: [],
   alreadyBroken: [],

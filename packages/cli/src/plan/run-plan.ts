@@ -2,11 +2,10 @@ import { facts, list, nodeName, nodeNames, PreflightError, valueOf } from '@rest
 import { dayMs, shellWord } from '@restate-preflight/core/host'
 import {
   abortCause,
-  buildPlanReport,
   exitCodes,
-  readCluster,
   type PlannedNode,
   type PlanReport,
+  planRestart,
   type RollEvent,
   rollThrough,
   signalExitCode,
@@ -53,10 +52,17 @@ export const runPlan = async (input: PlanInput): Promise<PlanReport> => {
   await using source = await openSource(settings, undefined, progress, prepared.collectors)
   const { signal } = interruption
   const checks = prepared.plan.planned
-  const reading = await readCluster({ source, checks, signal, clock: systemClock, onWait: progress.waiting })
-  const { snapshot } = reading
+  const { report: plan, snapshot } = await planRestart({
+    tool,
+    source,
+    checks,
+    to,
+    downtimeMs,
+    signal,
+    clock: systemClock,
+    onWait: progress.waiting,
+  })
   progress.done()
-  const plan = buildPlanReport(reading, { tool, to, downtimeMs })
   if (command === undefined || plan.stoppedBy !== null) return plan
   // Before the first restart, so that no name can stop the plan halfway.
   for (const node of plan.nodes) fill(command, node)
@@ -90,19 +96,18 @@ export const runPlan = async (input: PlanInput): Promise<PlanReport> => {
   progress.done()
   if (rolled.stoppedBy === null || rolled.done.length === 0) removeState(stateFile)
   const whereDone = rolled.done.length === 0 ? '' : ` ${stateFile} contains the nodes that are done.`
+  // Waiting does not help the only node of a cluster.
+  const canContinue = rolled.stoppedBy !== null && rolled.asked?.rule !== 'only-node'
   return {
     ...plan,
     nodes: rolled.left,
     done: rolled.done,
     stoppedBy: rolled.stoppedBy,
     notes: [],
-    nextSteps:
-      rolled.stoppedBy === null
-        ? []
-        : [
-            ...(rolled.asked?.nextSteps ?? []),
-            { text: `Run the same command again to continue.${whereDone}` },
-          ],
+    nextSteps: [
+      ...(rolled.asked?.nextSteps ?? []),
+      ...(canContinue ? [{ text: `Run the same command again to continue.${whereDone}` }] : []),
+    ],
     exitCode:
       signalExitCode(abortCause(signal)) ??
       (rolled.stoppedBy === null ? exitCodes.passed : exitCodeOf(rolled.asked?.answer)),

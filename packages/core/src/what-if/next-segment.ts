@@ -42,7 +42,8 @@ const nextSegment = (
   const selected = Math.max(fewest, Math.min(size, candidates.length))
   /** In each round, one node of each location is selected. */
   const roundsFor = (up: NodeSet, sequencer: number | undefined): readonly (readonly number[])[] => {
-    const order = (id: number) => id === sequencer ? -1 : (lastNodeset.includes(id) ? 0 : 2) + (up.has(id) ? 1 : 0)
+    const order = (id: number) =>
+      id === sequencer ? -1 : (lastNodeset.includes(id) ? 0 : 2) + (up.has(id) ? 1 : 0)
     const ordered = locations.map((ids) => ids.toSorted((a, b) => order(a) - order(b)))
     const rounds = Math.max(0, ...ordered.map(({ length }) => length))
     return Array.from({ length: rounds }, (_, round) => ordered.flatMap((ids) => ids.slice(round, round + 1)))

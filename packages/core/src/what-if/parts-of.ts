@@ -2,7 +2,15 @@ import type { ErrorRecord } from '../error/error-record.ts'
 import { clusterSubject } from '../fact.ts'
 import { facts } from '../facts.ts'
 import type { Lifecycle } from '../lifecycle/state.ts'
-import type { ClusterStateView, NodeSettings, Logs, MetadataServerView, NodesConfiguration, PartitionTable, U64 } from '../model/index.ts'
+import type {
+  ClusterStateView,
+  NodeSettings,
+  Logs,
+  MetadataServerView,
+  NodesConfiguration,
+  PartitionTable,
+  U64,
+} from '../model/index.ts'
 import { type NameOf, nodeNames } from '../node-names.ts'
 import { factOf, type Snapshot, valuesOf } from '../snapshot.ts'
 import type { NodeReports } from './readiness.ts'

@@ -1,8 +1,7 @@
 import type { Snapshot } from '@restate-preflight/core'
 import { recheckRequest } from '../decide/requests.ts'
 import { type Decide, done, type NextRead } from '../drive/decide.ts'
-import { drive, type DriveInput } from '../drive/drive.ts'
-import { ageMs, type Sightings } from '../settle/sightings.ts'
+import { ageMs } from '../settle/sightings.ts'
 import type { JudgedPlan } from '../judge/judge.ts'
 import type { JudgedCheck } from '../report/judged-check.ts'
 import {
@@ -60,21 +59,4 @@ export const recheckRead = (
     atMs,
     progress: { pending: due.length + doubtsIn(state), ms: Math.max(atMs - nowMs, 0) },
   }
-}
-
-export interface ConfirmInput extends ConfirmPolicy, Omit<DriveInput, 'onProgress'> {
-  readonly first: Snapshot
-  readonly sightings: Sightings
-  readonly judged: readonly JudgedPlan[]
-  readonly onWait?: ((pending: number, ms: number) => void) | undefined
-}
-
-/** Confirms the findings of a snapshot that was read outside of a timeline. */
-export const confirmFindings = (input: ConfirmInput): Promise<Confirmed> => {
-  const request = { needs: new Set<string>() }
-  const first = { request, snapshot: input.first, startedMs: 0, endedMs: 0, isCutShort: false }
-  return drive<Confirmed, RecheckProgress>(
-    (timeline, now) => confirming(input)({ ...timeline, reads: [first, ...timeline.reads] }, now),
-    { ...input, onProgress: ({ pending, ms }) => input.onWait?.(pending, ms) },
-  )
 }

@@ -54,5 +54,3 @@ const waitedInVainMs = (fact: Fact<unknown> | undefined): number | null =>
   fact?.status === 'unavailable' && timeouts.has(fact.error.code)
     ? Date.parse(fact.gaveUpAt) - Date.parse(fact.askedAt)
     : null
-
-export const noSightings: Sightings = new Map()

@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
 import { clusterBuilder } from '@restate-preflight/testkit'
-import { expect, it, vi } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { testClock } from '../../test/runs.ts'
 import { systemClock } from '../clock.ts'
 import type { CollectRequest } from '../source.ts'
@@ -29,9 +29,10 @@ it('does not wait twice for a node that hangs', async () => {
 
 it('gives the previous answer if a cluster hangs at the end of the wait', async () => {
   let reads = 0
-  const soon = AbortSignal.timeout(10)
-  const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(soon)
-  const { answer } = await askCluster({
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const answered = vi.fn()
+  void askCluster({
     source: {
       live: true,
       collect: async ({ signal }) => {
@@ -44,12 +45,15 @@ it('gives the previous answer if a cluster hangs at the end of the wait', async 
     waitMs: 5_000,
     signal: new AbortController().signal,
     clock: { ...systemClock, now: () => 0, sleep: async () => {} },
-  })
-  expect(answer).toBe('no')
-  expect(timeout).toHaveBeenCalledWith(15_000)
+  }).then(({ answer }) => answered(answer))
+  await vi.advanceTimersByTimeAsync(14_999)
+  expect(answered).not.toHaveBeenCalled()
+  await vi.advanceTimersByTimeAsync(1)
+  expect(answered).toHaveBeenCalledWith('no')
 })
 
 it('does not say yes while an admin node is waiting for the answer of another node', async () => {
+  const startMs = Date.now()
   let elapsedMs = 0
   const ask = (answersAtMs: number) =>
     askCluster({
@@ -70,6 +74,7 @@ it('does not say yes while an admin node is waiting for the answer of another no
       signal: new AbortController().signal,
       clock: {
         ...systemClock,
+        now: () => startMs + elapsedMs,
         sleep: async (ms) => {
           elapsedMs += ms
         },
@@ -183,4 +188,43 @@ it('accepts a pause if the other replicas do not catch up while it waits', async
   expect(new Set(answers)).toEqual(new Set(['not-now']))
   expect({ answer, maxMs: pause?.maxMs }).toEqual({ answer: 'yes', maxMs: 120_000 })
   expect(waits.reduce((sum, ms) => sum + ms, 0)).toBe(20_000)
+})
+
+it.each([
+  ['keeps up with a busy leader', 1_000, 'yes'],
+  ['is cut off from its log', 0, 'not-now'],
+])('watches a follower that is behind, and %s', async (_, perSecond, expected) => {
+  const { clock } = testClock()
+  const startMs = clock.now()
+  const busy = () => {
+    const seconds = Math.floor((clock.now() - startMs) / 1_000)
+    const lsnOn = (id: number) => String(id === 1 ? 500 + 1_000 * seconds : 100 + perSecond * seconds)
+    const builder = clusterBuilder({ partitions: 1 })
+    for (const admin of ['N1', 'N2', 'N3'])
+      builder.change(
+        facts.clusterState,
+        (view) => ({
+          ...view,
+          nodes: view.nodes.map((node) =>
+            node.state === 'dead'
+              ? node
+              : {
+                  ...node,
+                  partitions: node.partitions.map((own) => ({ ...own, lastAppliedLsn: lsnOn(node.id) })),
+                },
+          ),
+        }),
+        admin,
+      )
+    return builder.build()
+  }
+  const { answer } = await askCluster({
+    source: { live: true, collect: async () => busy() },
+    checks: [],
+    questionFor: () => ({ step: 'stop', nodes: new Set([1]) }),
+    waitMs: 0,
+    signal: new AbortController().signal,
+    clock,
+  })
+  expect(answer).toBe(expected)
 })

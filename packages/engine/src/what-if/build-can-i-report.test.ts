@@ -1,19 +1,14 @@
 import { facts } from '@restate-preflight/core'
-import { lifecycleOf } from '@restate-preflight/core/host'
 import { clusterBuilder, type ClusterBuilder, withExternalMetadata } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
+import { answerFor } from '../../test/answers.ts'
 import { buildCanIReport } from './build-can-i-report.ts'
-import { judgeStep } from './judge-step.ts'
-import { type Judged, silent } from './question.ts'
+import { type Judged, noDetails } from './question.ts'
 
 const reportOf = (builder: ClusterBuilder, danger: Judged | null = null) => {
-  const snapshot = builder.build()
-  const lifecycle = lifecycleOf(snapshot)
-  const question = { step: 'stop' as const, nodes: new Set<number>() }
-  const judged = danger ?? judgeStep(snapshot, lifecycle, question)
-  const asked = { snapshot, lifecycle, question, danger, doubt: null, ...judged }
+  const asked = answerFor(builder, { step: 'stop', nodes: new Set(), withLargest: true }, { danger })
   const tool = { name: 'restate-preflight', version: '0.0.0' }
-  return buildCanIReport(asked, { tool, withLargest: true, abortedBy: null })
+  return buildCanIReport(asked, { tool, abortedBy: null })
 }
 const setsIn = (builder: ClusterBuilder, danger: Judged | null = null) =>
   reportOf(builder, danger).largest?.sets
@@ -26,7 +21,7 @@ it('lists no nodes that can stop while the metadata store does not answer', () =
 })
 
 it('lists no nodes that can stop while a node that stops may not start again', () => {
-  const danger: Judged = { ...silent, answer: 'no', because: 'a node that stops now may not start again' }
+  const danger: Judged = { ...noDetails, answer: 'no', because: 'a node that stops now may not start again' }
   expect(setsIn(clusterBuilder())).toEqual([['N1'], ['N2'], ['N3']])
   expect(setsIn(clusterBuilder(), danger)).toEqual([[]])
 })

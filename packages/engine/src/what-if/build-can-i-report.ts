@@ -1,44 +1,23 @@
-import {
-  assuming,
-  brokenConnections,
-  type ClusterParts,
-  componentsOf,
-  facts,
-  type NodeEntry,
-  valueOf,
-  versionsInUse,
-} from '@restate-preflight/core'
-import { type AbortCause, largestSets, partsOf, beforeStep } from '@restate-preflight/core/host'
+import { facts, type NodeEntry, valueOf, versionsInUse } from '@restate-preflight/core'
+import type { AbortCause } from '@restate-preflight/core/host'
 import { reportSchemaVersion } from '../report/report.ts'
 import { exitCodes, signalExitCode } from '../report/verdict.ts'
 import type { Asked } from './ask.ts'
 import type { CanIReport } from './can-i-report.ts'
-import { stopUnseen, unseenNodes } from './stopping.ts'
+import { largestWithinReach } from './reach.ts'
+import type { Situation } from './situation.ts'
+import { isInOutage } from './steadiness.ts'
 
 export interface CanIOptions {
   readonly tool: CanIReport['tool']
-  /** Whether to search for the largest sets of nodes that can stop together. */
-  readonly withLargest: boolean
   readonly abortedBy: AbortCause | null
 }
 
 /** The report with the answer. */
-export const buildCanIReport = (
-  { snapshot, lifecycle, danger, doubt, question, ...asked }: Asked,
-  { tool, withLargest, abortedBy }: CanIOptions,
-): CanIReport => {
-  const parts = partsOf(snapshot, lifecycle)
+export const buildCanIReport = (asked: Asked, { tool, abortedBy }: CanIOptions): CanIReport => {
+  const { snapshot, question } = asked.situation
   const configuration = valueOf(snapshot, facts.nodesConfiguration)
   const versions = configuration === undefined ? [] : versionsInUse(configuration)
-  const largest =
-    !withLargest || doubt !== null || 'unread' in parts
-      ? null
-      : danger !== null || lifecycle.state === 'metadata-unavailable'
-        ? { sets: [[]], count: 1, exact: true }
-        : largestOf({ ...parts, alreadyDown: question.alreadyDown })
-  // Without nodes, the largest sets are the answer.
-  const isUnanswered = withLargest && largest === null && question.nodes.size === 0 && asked.answer === 'yes'
-  const judged = isUnanswered && !('unread' in parts) ? stopUnseen(parts, [...unseenNodes(parts)]) : asked
   return {
     schemaVersion: reportSchemaVersion,
     tool,
@@ -50,21 +29,26 @@ export const buildCanIReport = (
       nodes: nodesOf(snapshot.nodes),
     },
     takenAt: snapshot.endedAt,
-    exitCode: signalExitCode(abortedBy) ?? exitCodeOf[judged.answer],
-    ...judged,
-    notes: [...(question.ambiguities ?? []), ...judged.notes],
-    largest,
+    exitCode: signalExitCode(abortedBy) ?? exitCodeOf[asked.answer],
+    answer: asked.answer,
+    rule: asked.rule,
+    because: asked.because,
+    blockers: asked.blockers,
+    alreadyBroken: asked.alreadyBroken,
+    waitFor: asked.waitFor,
+    pause: asked.pause,
+    notes: [...(question.ambiguities ?? []), ...asked.notes],
+    nextSteps: asked.nextSteps,
+    largest: question.withLargest === true ? largestIn(asked.situation) : null,
   }
 }
 
-/** Null if it depends on nodes that this machine cannot reach. */
-const largestOf = (parts: ClusterParts): CanIReport['largest'] => {
-  const unseen = unseenNodes(parts)
-  const largest = largestSets(
-    assuming(componentsOf(beforeStep(parts)), unseen, 'unknown'),
-    brokenConnections(parts),
-  )
-  return unseen.size > 0 && largest.sets[0]?.length === 0 ? null : largest
+/** Null if it is not known which nodes can stop. */
+const largestIn = (situation: Situation): CanIReport['largest'] => {
+  if (situation.doubt !== null || 'unread' in situation) return null
+  const mustAllRun =
+    situation.danger !== null || situation.lifecycle.state === 'metadata-unavailable' || isInOutage(situation)
+  return mustAllRun ? { sets: [[]], count: 1, exact: true } : largestWithinReach(situation.parts)
 }
 
 const nodesOf = (nodes: readonly NodeEntry[]): CanIReport['nodes'] =>

@@ -23,6 +23,8 @@ export interface CanIReport {
   }
   readonly takenAt: Instant
   readonly answer: Answer
+  /** The name of the rule that gave the answer, for example `component-stops`. */
+  readonly rule: string
   /** 0 yes, 3 unknown, 4 not now, 5 no, 130 or 143 interrupted. */
   readonly exitCode: number
   /** The answer in a sentence. */

@@ -5,12 +5,11 @@ import { buildCanIReport } from './build-can-i-report.ts'
 import type { CanIReport } from './can-i-report.ts'
 import { nodesMatching, nodesNamed, type NodeWords } from './nodes-named.ts'
 import type { Question } from './question.ts'
-import { removalFacts } from './removal.ts'
 
 export interface CanIInput
   extends
     Pick<AskInput, 'source' | 'checks' | 'signal' | 'clock' | 'onWait' | 'onAnswer'>,
-    Pick<Question, 'step' | 'to' | 'downtimeMs'> {
+    Pick<Question, 'step' | 'to' | 'downtimeMs' | 'withLargest'> {
   readonly tool: CanIReport['tool']
   readonly nodes: NodeWords
   /**
@@ -20,8 +19,6 @@ export interface CanIInput
   readonly alreadyDown?: readonly string[] | undefined
   /** How long to wait until the answer is yes, in milliseconds. Default 0. */
   readonly waitMs?: number | undefined
-  /** Whether to search for the largest sets of nodes that can stop together. Default false. */
-  readonly withLargest?: boolean | undefined
 }
 
 /**
@@ -31,20 +28,19 @@ export interface CanIInput
 export const canI = async (
   input: CanIInput,
 ): Promise<{ readonly report: CanIReport; readonly snapshot: Snapshot }> => {
-  const { tool, signal, waitMs = 0, withLargest = false } = input
+  const { tool, signal, waitMs = 0 } = input
   const asked = await askCluster({
     ...input,
     waitMs,
-    alsoReads: input.step === 'remove' ? removalFacts : [],
     questionFor: (snapshot) => questionIn(snapshot, input),
   })
-  const report = buildCanIReport(asked, { tool, withLargest, abortedBy: abortCause(signal) })
-  return { report, snapshot: asked.snapshot }
+  const report = buildCanIReport(asked, { tool, abortedBy: abortCause(signal) })
+  return { report, snapshot: asked.situation.snapshot }
 }
 
 const questionIn = (
   snapshot: Snapshot,
-  { step, nodes: words, alreadyDown = [], to, downtimeMs }: CanIInput,
+  { step, nodes: words, alreadyDown = [], to, downtimeMs, withLargest }: CanIInput,
 ): Question => {
   const found = nodesNamed(snapshot, words)
   if ('problem' in found) throw new PreflightError('RP1007', found.problem)
@@ -56,5 +52,6 @@ const questionIn = (
     alreadyDown: nodesMatching(snapshot, alreadyDown).difference(nodes),
     to,
     downtimeMs,
+    withLargest,
   }
 }

@@ -1,12 +1,11 @@
 import { type Check, defineCheck, facts } from '@restate-preflight/core'
-import { lifecycleOf } from '@restate-preflight/core/host'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
+import { answerFor } from '../../test/answers.ts'
 import { fiveNodes } from '../../test/five-nodes.ts'
 import { systemClock } from '../clock.ts'
-import { askCluster, judgeReading, readCluster } from './ask.ts'
-import { buildPlanReport } from './build-plan-report.ts'
-import { silent } from './question.ts'
+import { askCluster } from './ask.ts'
+import { noDetails } from './question.ts'
 
 const check = defineCheck({
   id: 'test/guard',
@@ -122,10 +121,8 @@ describe('a finding that forbids restarts', () => {
     ['counts for a node that was not asked', fiveNodes().down('N5', 'RP3004'), [5], 'unknown'],
     ['counts if no node is named', clusterBuilder(), [], 'unknown'],
   ])('without a result, %s', (_, builder, nodes, answer) => {
-    const snapshot = builder.build()
-    const doubt = { ...silent, answer: 'unknown', because: 'the check failed' } as const
-    const reading = { snapshot, lifecycle: lifecycleOf(snapshot), danger: null, doubt }
-    expect(judgeReading(reading, { step: 'restart', nodes: new Set(nodes) }).answer).toBe(answer)
+    const doubt = { ...noDetails, answer: 'unknown', because: 'the check failed' } as const
+    expect(answerFor(builder, { step: 'restart', nodes: new Set(nodes) }, { doubt }).answer).toBe(answer)
   })
 
   const forEachNode = defineCheck({
@@ -186,33 +183,19 @@ describe('a finding that forbids restarts', () => {
       messages: { wrong: { summary: 'A version is wrong', keepNodesRunning: true } },
       run: ({ facts: { versions } }) => void versions,
     })
-    const { danger, doubt, lifecycle } = await readCluster({
+    const { situation } = await askCluster({
+      questionFor: () => ({ step: 'restart', nodes: new Set([2]) }),
+      waitMs: 0,
       source: { live: false, collect: async () => builder.build() },
       checks: [{ check: guard, required: true, options: {} }],
       signal: new AbortController().signal,
       clock: systemClock,
     })
+    const { danger, doubt, lifecycle } = situation
     expect({ danger, doubt, state: lifecycle.state }).toEqual({
       danger: null,
       doubt: null,
       state: 'metadata-unavailable',
     })
-  })
-
-  it('keeps a plan from showing how to restart the nodes', () => {
-    const snapshot = clusterBuilder().build()
-    const danger = {
-      ...silent,
-      answer: 'no',
-      because: 'it is damaged',
-      nextSteps: [{ text: 'Repair it.' }],
-    } as const
-    const tool = { name: 'restate-preflight', version: '0.0.0' }
-    expect(
-      buildPlanReport(
-        { snapshot, lifecycle: lifecycleOf(snapshot), danger, doubt: null },
-        { tool, to: undefined },
-      ),
-    ).toMatchObject({ notes: ['The first node has to wait: it is damaged.'], nextSteps: danger.nextSteps })
   })
 })

@@ -7,22 +7,15 @@ import {
   type Snapshot,
   type Target,
 } from '@restate-preflight/core'
-import { compareFindings, isSilent, neededFacts } from '@restate-preflight/core/host'
-import type { Clock } from '../clock.ts'
-import { confirmFindings, type ConfirmInput } from '../confirm/confirm.ts'
+import { compareFindings, isSilent, lifecycleOf, neededFacts } from '@restate-preflight/core/host'
+import { confirming, type RecheckProgress } from '../confirm/confirm.ts'
+import { done, type Done, type Moment, type NextRead } from '../drive/decide.ts'
+import type { Timeline } from '../drive/timeline.ts'
 import { judgeSnapshot, type JudgedPlan } from '../judge/judge.ts'
 import { findingsOf } from '../report/findings.ts'
 import type { JudgedCheck } from '../report/judged-check.ts'
-import type { PlannedCheck } from '../select/plan.ts'
-import { noSightings } from '../settle/sightings.ts'
-import { type Judged, silent } from './question.ts'
-
-/** What a re-check needs. */
-export interface RecheckInput extends Pick<ConfirmInput, 'source' | 'signal'> {
-  readonly clock: Clock
-  /** Called before findings that forbid to stop any node are checked again. */
-  readonly onWait?: ConfirmInput['onWait']
-}
+import { checksFor, type PlannedCheck } from '../select/plan.ts'
+import { type Judged, noDetails } from './question.ts'
 
 /** The checks that can find a reason to keep all nodes running. */
 export const guardsAmong = (planned: readonly PlannedCheck[]): readonly PlannedCheck[] =>
@@ -30,44 +23,54 @@ export const guardsAmong = (planned: readonly PlannedCheck[]): readonly PlannedC
     Object.values<Message>(check.messages).some(({ keepNodesRunning }) => keepNodesRunning),
   )
 
-/** The results of the checks that can forbid stopping any node. */
-export interface Guarded {
+/** A snapshot with the state of the cluster, and the results of the checks that can forbid stopping any node. */
+export interface ClusterReading {
+  readonly snapshot: Snapshot
+  readonly lifecycle: Lifecycle
   /** The answer to every question while nodes that stop may not start again, or lose data that only they have; otherwise null. */
   readonly danger: Judged | null
   /** The answer instead of yes while a check has no result; otherwise null. */
   readonly doubt: Judged | null
 }
 
-/** Findings are re-checked like in any run, because nodes need a few seconds to notice changed metadata. */
-export const dangerIn = async (
-  guards: readonly PlannedCheck[],
-  { snapshot, lifecycle }: { readonly snapshot: Snapshot; readonly lifecycle: Lifecycle },
-  { source, signal, clock, onWait }: RecheckInput,
-): Promise<Guarded> => {
-  const { checks } = await confirmFindings({
-    mode: 'findings',
-    first: snapshot,
-    sightings: noSightings,
-    judged: judgeSnapshot(guards, snapshot, lifecycle).map(withDangersOnly),
-    failOn: 'low',
-    mayBeExcused: () => false,
-    ...{ source, signal, clock, onWait },
-  })
+/**
+ * Runs these checks on the first read of a timeline. Their findings are re-checked like in any run, because nodes need a few seconds to notice
+ * changed metadata.
+ */
+export const guarding = (
+  checks: readonly PlannedCheck[],
+  snapshot: Snapshot,
+  timeline: Timeline,
+  now: Moment,
+): Done<ClusterReading> | Omit<NextRead<never, RecheckProgress>, 'handOver'> => {
+  const lifecycle = lifecycleOf(snapshot)
+  const guards = checksFor(guardsAmong(checks), snapshot)
+  const judged = judgeSnapshot(guards, snapshot, lifecycle).map(withDangersOnly)
+  const next = confirming({ mode: 'findings', failOn: 'low', mayBeExcused: () => false, judged })(
+    timeline,
+    now,
+  )
+  if (next.kind === 'read') return next
+  const danger = dangerIn(next.result.checks, snapshot)
+  const doubt = danger === null ? doubtIn(next.result.checks, { snapshot, lifecycle }) : null
+  return done({ snapshot, lifecycle, danger, doubt })
+}
+
+const dangerIn = (checks: readonly JudgedCheck[], snapshot: Snapshot): Judged | null => {
   const found = findingsOf(checks, [], nodeNames(snapshot.nodes))
     .graded.map(({ finding }) => finding)
     .filter(({ confirmation }) => confirmation !== 'transient')
     .toSorted((a, b) => Number(isUncertain(a)) - Number(isUncertain(b)) || compareFindings(a, b))
   const worst = found.find(({ causedBy }) => causedBy === null) ?? found[0]
-  if (worst === undefined) return { danger: null, doubt: doubtIn(checks, { snapshot, lifecycle }) }
+  if (worst === undefined) return null
   const { summary, actions, targets } = worst
-  const danger: Judged = {
-    ...silent,
+  return {
+    ...noDetails,
     answer: 'no',
     because: `a node that stops now may not start again: ${summary}`,
     blockers: [{ subsystem: 'metadata', reason: summary, count: targets.length, examples: [] }],
     nextSteps: actions,
   }
-  return { danger, doubt: null }
 }
 
 /**
@@ -76,7 +79,7 @@ export const dangerIn = async (
  */
 const doubtIn = (
   checks: readonly JudgedCheck[],
-  { snapshot, lifecycle: { state, nodes } }: { readonly snapshot: Snapshot; readonly lifecycle: Lifecycle },
+  { snapshot, lifecycle: { state, nodes } }: Pick<ClusterReading, 'snapshot' | 'lifecycle'>,
 ): Judged | null => {
   if (state === 'metadata-unavailable') return null
   const isDown = (node: string) => isSilent(nodes.get(node)?.state)
@@ -94,7 +97,7 @@ const doubtIn = (
     })
   if (lacking === undefined) return null
   return {
-    ...silent,
+    ...noDetails,
     answer: 'unknown',
     because: `${lacking.id} has no result, and could forbid this: ${lacking.reason}`,
     nextSteps: [{ text: 'Find out why:', command: `restate-preflight check ${lacking.id}` }],

@@ -46,7 +46,10 @@ describe('nodesNamed', () => {
   })
 
   it('accepts addresses with and without scheme', () => {
-    expect(named('127.0.0.1:5001', 'http://127.0.0.1:5003/')).toEqual({ nodes: new Set([1, 3]), ambiguities: [] })
+    expect(named('127.0.0.1:5001', 'http://127.0.0.1:5003/')).toEqual({
+      nodes: new Set([1, 3]),
+      ambiguities: [],
+    })
   })
 
   it('finds the nodes of a region and of a zone', () => {
@@ -56,9 +59,16 @@ describe('nodesNamed', () => {
   })
 
   it('names the word that matches nothing', () => {
-    expect(named('n1', 'n9')).toEqual({ problem: 'Unknown node "n9". The nodes are n1, n3, n2.' })
+    expect(named('n1', 'n9')).toEqual({ problem: 'Unknown node "n9". The nodes are n1, n2, n3.' })
     expect(nodesNamed(snapshot, { names: [], zone: 'e' })).toEqual({
       problem: 'Unknown location "e". The locations are eu.a, eu.b.',
+    })
+  })
+
+  it('quotes names that could be misread in a list', () => {
+    const odd = clusterBuilder({ names: ['a b', 'c,d', 'e\nf'] }).build()
+    expect(nodesNamed(odd, { names: ['x\ny'] })).toEqual({
+      problem: String.raw`Unknown node "x\ny". The nodes are "a b", "c,d", "e\nf".`,
     })
   })
 

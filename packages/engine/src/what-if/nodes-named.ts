@@ -1,4 +1,4 @@
-import { facts, nodeKey, nodeName, type Snapshot, valueOf } from '@restate-preflight/core'
+import { compareText, facts, nodeKey, nodeName, type Snapshot, valueOf } from '@restate-preflight/core'
 
 /** Nodes as users name them. */
 export interface NodeWords {
@@ -86,12 +86,15 @@ const ambiguityOf = (word: string, known: readonly KnownNode[]): string | null =
 
 /** The error message for a node that is none of these. */
 export const unknownNodeText = (word: string, nodes: readonly string[]): string =>
-  `Unknown node "${word}". ${choices('nodes', nodes)}`
+  `Unknown node ${JSON.stringify(word)}. ${choices('nodes', nodes)}`
 
 const choices = (what: string, names: readonly string[]): string =>
   names.length === 0
     ? `No ${what} are known.`
-    : `The ${what} are ${[...new Set(names)].slice(0, 20).join(', ')}.`
+    : `The ${what} are ${[...new Set(names)].toSorted(compareText).slice(0, 20).map(quotedIfOdd).join(', ')}.`
+
+/** A list of plain names needs no quotes. */
+const quotedIfOdd = (name: string): string => (/[\s,"\p{C}]/u.test(name) ? JSON.stringify(name) : name)
 
 /** `10.0.0.1:5122` of `http://10.0.0.1:5122/`. */
 const hostOf = (address: string): string => address.replace(/^[a-z]+:\/\//u, '').replace(/\/$/u, '')

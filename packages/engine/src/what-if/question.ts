@@ -18,8 +18,8 @@ export interface Question {
   readonly to?: string | undefined
   /** How long calls may wait until nodes that restart are back, in milliseconds. Default: not at all. */
   readonly downtimeMs?: number | undefined
-  /** Whether waiting is over. A pause is then also accepted if the cluster would usually be ready soon. Default false. */
-  readonly hasWaited?: boolean
+  /** Whether to search for the largest sets of nodes that can stop together. Default false. */
+  readonly withLargest?: boolean | undefined
 }
 
 /** The command that asks it again. */
@@ -30,17 +30,20 @@ export const sameQuestion = (
   const names = [...nodes].map((id) => all.find((node) => node.id === id)?.name ?? nodeKey(id)).map(shellWord)
   const version = to === undefined ? '' : ` --to ${to}`
   const downtime = downtimeMs === undefined ? '' : ` --downtime ${formatDuration(downtimeMs)}`
-  return `restate-preflight can-i ${step} ${names.join(' ')}${version}${downtime}`
+  return `restate-preflight can-i ${step} ${names.join(' ') || '--max'}${version}${downtime}`
 }
 
-/** The answer for one snapshot. */
-export type Judged = Pick<
+/** The answer of a rule. */
+export interface Judged extends Pick<
   CanIReport,
   'answer' | 'because' | 'blockers' | 'alreadyBroken' | 'waitFor' | 'pause' | 'notes' | 'nextSteps'
->
+> {
+  /** Set if another read after this many milliseconds may give a better answer, even without `--wait`. */
+  readonly recheckMs?: number | undefined
+}
 
 /** An answer without details. */
-export const silent = {
+export const noDetails = {
   blockers: [],
   alreadyBroken: [],
   waitFor: [],

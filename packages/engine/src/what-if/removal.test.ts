@@ -1,15 +1,12 @@
 import { facts } from '@restate-preflight/core'
-import { lifecycleOf } from '@restate-preflight/core/host'
 import type { Loglet } from '@restate-preflight/core/model'
 import { clusterBuilder, type ClusterBuilder, withExternalMetadata } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
-import { judgeStep } from './judge-step.ts'
+import { answerFor } from '../../test/answers.ts'
 import type { Judged } from './question.ts'
 
-const remove = (builder: ClusterBuilder, nodes: readonly number[]): Judged => {
-  const snapshot = builder.build()
-  return judgeStep(snapshot, lifecycleOf(snapshot), { step: 'remove', nodes: new Set(nodes) })
-}
+const remove = (builder: ClusterBuilder, nodes: readonly number[]): Judged =>
+  answerFor(builder, { step: 'remove', nodes: new Set(nodes) })
 
 describe('can-i remove', () => {
   it('lists what is left on the node, and the commands that move it away', () => {

@@ -15,6 +15,7 @@ const clusterOf = (
   const generations = new Map(ids.map((id) => [id, 1]))
   const versions = new Map(ids.map((id) => [id, '1.7.12']))
   const down = new Set<string>()
+  const catchingUp = new Set<number>()
   const snapshot = (): Snapshot => {
     const builder = healthy().change(facts.nodesConfiguration, (configuration) => ({
       ...configuration,
@@ -26,6 +27,24 @@ const clusterOf = (
     }))
     for (const [id, generation] of generations)
       builder.change(facts.ident, (ident) => ({ ...ident, nodeId: { id, generation } }), `N${id}`)
+    for (const id of ids)
+      builder.change(
+        facts.clusterState,
+        (view) => ({
+          ...view,
+          nodes: view.nodes.map((node) => {
+            if (node.state === 'dead') return node
+            const replayStatus = catchingUp.has(node.id) ? ('catching-up' as const) : ('active' as const)
+            return {
+              ...node,
+              nodeId: { id: node.id, generation: generations.get(node.id) ?? 1 },
+              partitions: node.partitions.map((replica) => ({ ...replica, replayStatus })),
+            }
+          }),
+        }),
+        `N${id}`,
+      )
+    for (const id of ids) builder.set(facts.settings, { 'worker.snapshots.destination': null }, `N${id}`)
     for (const node of down) builder.down(node)
     return builder.build()
   }
@@ -33,6 +52,7 @@ const clusterOf = (
   return {
     restarted,
     down,
+    catchingUp,
     versions,
     restart: async ({ id, plainId }: { readonly id: string; readonly plainId: number }) => {
       restarted.push(id)
@@ -119,6 +139,17 @@ describe('a rolling restart', () => {
 
     cluster.down.clear()
     await expect(roll(cluster, { done })).resolves.toMatchObject({ stoppedBy: null })
+    expect(cluster.restarted).toEqual(['N2', 'N3', 'N1'])
+  })
+
+  it('is complete only when the last node is ready to serve', async () => {
+    const cluster = clusterOf()
+    const onDone = (done: readonly string[]) => done.length === 3 && cluster.catchingUp.add(1)
+    const { stoppedBy, done } = await roll(cluster, { onDone })
+    expect(stoppedBy).toBe('n1 (N1) is not ready to serve (waited 60.0 s)')
+
+    const onEvent = () => cluster.catchingUp.clear()
+    await expect(roll(cluster, { done, onEvent })).resolves.toMatchObject({ stoppedBy: null })
     expect(cluster.restarted).toEqual(['N2', 'N3', 'N1'])
   })
 

@@ -1,9 +1,11 @@
-import { facts, type Lifecycle, nodeKey, nodeName, type Snapshot, valueOf } from '@restate-preflight/core'
-import { partsOf, secondsText } from '@restate-preflight/core/host'
-import type { RegisteredNode } from '@restate-preflight/core/model'
-import { pauseMs } from '../wait/backoff.ts'
-import { type Asked, askCluster, type AskInput, readCluster } from './ask.ts'
-import { type PlannedNode, restartOrder } from './rolling-plan.ts'
+import { nodeName, type Snapshot } from '@restate-preflight/core'
+import { lifecycleOf, partsOf } from '@restate-preflight/core/host'
+import { fullRequest } from '../decide/requests.ts'
+import { drive } from '../drive/drive.ts'
+import { everyRunReads } from '../source.ts'
+import { type Asked, askCluster, type AskInput } from './ask.ts'
+import { type Awaited, generationOf, untilNothingMissing, whyNotBack, whyNotReady } from './node-return.ts'
+import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
 
 /** What happens during a rolling restart, for people who watch it. */
 export type RollEvent =
@@ -39,104 +41,106 @@ export interface Rolled {
 
 /**
  * Restarts all nodes, one at a time. Before each one, the cluster must be able to do without it; afterwards, the node must serve again in a new
- * generation. The order is computed again after each node, because leaders have moved.
+ * generation. The order is computed again after each node, because leaders have moved. The plan is complete when all restarted nodes are ready.
  */
 export const rollThrough = async (input: RollInput): Promise<Rolled> => {
-  const { source, checks, signal, clock, onWait, to, waitMs, downtimeMs } = input
-  let done = input.done
-  let left: readonly PlannedNode[] = []
+  const { signal, to, waitMs, downtimeMs } = input
+  let progress: Progress = { done: input.done, left: [], mustServe: [] }
   const end = (stoppedBy: string | null, asked: Asked | null = null): Rolled => ({
-    done,
-    left: left.filter(({ id }) => !done.includes(id)),
+    done: progress.done,
+    left: progress.left.filter(({ id }) => !progress.done.includes(id)),
     stoppedBy,
     asked,
   })
-  const ask = (nodes: ReadonlySet<number>): Promise<Asked> =>
+  const ask = (node: PlannedNode | undefined, maxMs: number): Promise<Asked> =>
     askCluster({
-      source,
-      checks,
-      questionFor: () => ({ step: to === undefined ? 'restart' : 'upgrade', nodes, to, downtimeMs }),
-      waitMs,
-      signal,
-      clock,
-      onWait,
+      ...input,
+      waitMs: maxMs,
+      questionFor: () => planQuestion(node, input),
       onAnswer: ({ because }, leftMs) => input.onEvent({ kind: 'waiting', because, leftMs }),
     })
   for (;;) {
-    const { snapshot, lifecycle } = await readCluster({ ...input, checks: [] })
+    const { done } = progress
+    const turn = await waitUntil(input, waitMs, (snapshot) => whyNotNext(snapshot, done, input))
     // After an interruption, the snapshot is incomplete.
     if (signal.aborted) return end('it was interrupted')
-    const parts = partsOf(snapshot, lifecycle)
-    if ('unread' in parts) {
-      // Without nodes, the answer is yes as soon as the metadata can be read again.
-      const asked = await ask(new Set())
-      if (asked.answer === 'yes') continue
-      return signal.aborted ? end('it was interrupted') : end(asked.because, asked)
-    }
-    const nodes = restartOrder(parts)
-    // A node that was upgraded by an earlier run may have been rolled back.
-    if (to !== undefined) done = done.filter((id) => nodes.find((node) => node.id === id)?.version === to)
-    left = nodes.filter(({ id, version }) => !done.includes(id) && (to === undefined || version !== to))
-    const [node] = left
-    // A node that fails after its restart may fail because of it, for example because of the new version. And an accepted pause is only for the
-    // next node.
-    const finished = nodes.filter((one) =>
-      downtimeMs === undefined || node === undefined ? done.includes(one.id) : !left.includes(one),
-    )
-    for (const earlier of finished.filter(({ id }) => !isServing(lifecycle, id))) {
-      const problem = await untilBack(input, earlier, -1)
-      if (problem !== null) return end(signal.aborted ? 'it was interrupted' : problem)
-    }
-    if (node === undefined) return end(null)
-    const asked = await ask(new Set([node.plainId]))
+    const found = progressIn(turn.snapshot, done, input)
+    // The answer of `can-i` has the advice and the exit code for metadata that cannot be read.
+    if (found === null) return end(turn.missing, await ask(undefined, 0))
+    progress = found
+    const [node] = progress.left
+    if (turn.missing !== null || node === undefined) return end(turn.missing)
+    const asked = await ask(node, waitMs)
     if (signal.aborted) return end('it was interrupted')
     if (asked.answer !== 'yes') return end(asked.because, asked)
     input.onEvent({ kind: 'restarting', node })
-    const before = generationOf(asked.snapshot, node)
+    const before = generationOf(asked.situation.snapshot, node)
     const exitCode = await input.restart(node)
-    const problem =
+    const { missing } =
       exitCode === 0
-        ? await untilBack(input, node, before)
-        : `the command for ${nodeName(node)} failed with exit code ${exitCode}`
-    if (problem !== null)
-      return end(signal.aborted ? `it was interrupted while ${nodeName(node)} restarted` : problem)
-    done = [...done, node.id]
-    input.onDone(done)
+        ? await waitUntil(input, downtimeMs ?? waitMs, (snapshot) =>
+            whyNotBack(snapshot, node, { before, to }),
+          )
+        : { missing: `the command for ${nodeName(node)} failed with exit code ${exitCode}` }
+    if (missing !== null)
+      return end(signal.aborted ? `it was interrupted while ${nodeName(node)} restarted` : missing)
+    progress = { ...progress, done: [...progress.done, node.id] }
+    input.onDone(progress.done)
     input.onEvent({ kind: 'restarted', node })
   }
 }
 
-const isServing = ({ nodes }: Lifecycle, id: string): boolean => nodes.get(id)?.state === 'serving'
-
-/** From the node itself, or from nodes_config if this machine cannot reach it. */
-const generationOf = (snapshot: Snapshot, { id }: PlannedNode): number =>
-  valueOf(snapshot, facts.ident, id)?.nodeId?.generation ??
-  registeredIn(snapshot, id)?.currentGeneration.generation ??
-  0
-
-const registeredIn = (snapshot: Snapshot, id: string): RegisteredNode | undefined =>
-  valueOf(snapshot, facts.nodesConfiguration)?.nodes.find((node) => nodeKey(node.id) === id)
-
-/** Waits until the node serves in a new generation. Resolves to what is missing at the end of the time; null if nothing is. */
-const untilBack = async (input: RollInput, node: PlannedNode, before: number): Promise<string | null> => {
-  const { signal, clock, to } = input
-  const maxMs = input.downtimeMs ?? input.waitMs
-  const untilMs = clock.now() + maxMs
-  const name = nodeName(node)
-  for (let unchanged = 0; ; unchanged++) {
-    const { snapshot, lifecycle } = await readCluster({ ...input, checks: [] })
-    const state = lifecycle.nodes.get(node.id)?.state
-    const version = registeredIn(snapshot, node.id)?.binaryVersion
-    const missing =
-      state !== 'serving'
-        ? `${name} is ${state ?? 'missing'}`
-        : generationOf(snapshot, node) <= before
-          ? `${name} has not restarted`
-          : to !== undefined && version !== to
-            ? `${name} still runs ${version ?? 'another version'}`
-            : null
-    if (missing === null) return null
-    if (signal.aborted || clock.now() >= untilMs) return `${missing} (waited ${secondsText(maxMs)})`
-    await clock.sleep(pauseMs(unchanged, clock.random()), signal)
-  }
+/** How far a rolling restart has come. */
+interface Progress extends Pick<Rolled, 'done' | 'left'> {
+  /** The nodes that must serve before the plan goes on. */
+  readonly mustServe: readonly PlannedNode[]
 }
+
+/** Null if the metadata could not be read. */
+const progressIn = (
+  snapshot: Snapshot,
+  earlier: readonly string[],
+  { to, downtimeMs }: RollInput,
+): Progress | null => {
+  const parts = partsOf(snapshot, lifecycleOf(snapshot))
+  if ('unread' in parts) return null
+  const nodes = restartOrder(parts)
+  // A node that was upgraded by an earlier run may have been rolled back.
+  const done = earlier.filter(
+    (id) => to === undefined || nodes.find((node) => node.id === id)?.version === to,
+  )
+  const left = nodes.filter(({ id, version }) => !done.includes(id) && (to === undefined || version !== to))
+  // A node that fails after its restart may fail because of it, for example because of the new version. And an accepted pause is only for the
+  // next node.
+  const mustServe = nodes.filter((node) =>
+    downtimeMs === undefined || left.length === 0 ? done.includes(node.id) : !left.includes(node),
+  )
+  return { done, left, mustServe }
+}
+
+/** Why the plan can neither go on to the next node nor end; null if it can. */
+const whyNotNext = (snapshot: Snapshot, done: readonly string[], input: RollInput): string | null => {
+  const progress = progressIn(snapshot, done, input)
+  if (progress === null) return whyNotReady(snapshot, [])
+  const { left, mustServe } = progress
+  const [away] = mustServe.flatMap((node) => whyNotBack(snapshot, node, { before: -1, to: input.to }) ?? [])
+  return away ?? (left.length === 0 && mustServe.length > 0 ? whyNotReady(snapshot, mustServe) : null)
+}
+
+const waitUntil = (
+  input: RollInput,
+  maxMs: number,
+  missingIn: (snapshot: Snapshot) => string | null,
+): Promise<Awaited> =>
+  drive(
+    untilNothingMissing({
+      request: fullRequest(everyRunReads),
+      missingIn,
+      startedMs: input.clock.now(),
+      maxMs,
+    }),
+    {
+      ...input,
+      onProgress: ({ because, leftMs }) => input.onEvent({ kind: 'waiting', because, leftMs }),
+    },
+  )

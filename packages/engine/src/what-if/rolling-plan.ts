@@ -1,6 +1,7 @@
 import { type ClusterParts, leadersOf, nodeKey } from '@restate-preflight/core'
 import { newestView } from '../report/overview/metadata-service.ts'
 import type { NodeOfReport } from './can-i-report.ts'
+import type { Question } from './question.ts'
 
 /** A node in a plan, and what happens when it restarts. */
 export interface PlannedNode extends NodeOfReport {
@@ -40,3 +41,15 @@ export const restartOrder = ({
         Number(a.leadsMetadata) - Number(b.leadsMetadata) || a.leads - b.leads || a.plainId - b.plainId,
     )
 }
+
+/** The question that a plan asks before it restarts a node. */
+export const planQuestion = (
+  node: PlannedNode | undefined,
+  { to, downtimeMs }: Pick<Question, 'to' | 'downtimeMs'>,
+): Question => ({
+  step: to === undefined ? 'restart' : 'upgrade',
+  nodes: new Set(node === undefined ? [] : [node.plainId]),
+  to,
+  downtimeMs,
+  isForPlan: true,
+})

@@ -1,15 +1,16 @@
 import { type ClusterParts, list } from '@restate-preflight/core'
 import type { NodesConfiguration } from '@restate-preflight/core/model'
 import { parse } from 'semver'
-import { type Judged, type Question, silent } from './question.ts'
+import { type Judged, noDetails } from './question.ts'
+import type { Modelled } from './situation.ts'
 
 /** Null if the versions allow the upgrade. */
-export const judgeVersions = (parts: ClusterParts, { to }: Question): Judged | null => {
+export const versionUnsupported = ({ parts, question: { to } }: Modelled): Judged | null => {
   const reason = to === undefined ? null : upgradeProblem(parts, to)
   return reason === null
     ? null
     : {
-        ...silent,
+        ...noDetails,
         answer: 'no',
         because: reason,
         blockers: [{ subsystem: 'versions', reason, count: 1, examples: [] }],

@@ -1,14 +1,11 @@
 import { facts } from '@restate-preflight/core'
-import { lifecycleOf } from '@restate-preflight/core/host'
 import { clusterBuilder, type ClusterBuilder, seeingDead } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
-import { judgeStep } from './judge-step.ts'
+import { answerFor } from '../../test/answers.ts'
 import type { Judged } from './question.ts'
 
-const askToStop = (builder: ClusterBuilder, node: number): Judged => {
-  const snapshot = builder.build()
-  return judgeStep(snapshot, lifecycleOf(snapshot), { step: 'stop', nodes: new Set([node]) })
-}
+const askToStop = (builder: ClusterBuilder, node: number): Judged =>
+  answerFor(builder, { step: 'stop', nodes: new Set([node]) })
 
 describe('the way out if a node cannot stop', () => {
   it('names a node that runs, but whose log server does not work', () => {
@@ -59,8 +56,25 @@ describe('the way out if a node cannot stop', () => {
       }))
     expect(askToStop(readOnly, 1)).toMatchObject({
       answer: 'no',
-      nextSteps: [{ command: 'restate-preflight check health/survives-node-loss' }],
+      nextSteps: [
+        { command: 'restatectl nodes set-storage-state --node N3 --storage-state read-write' },
+        { text: expect.stringContaining('Enough copies are configured.') },
+        { text: expect.stringContaining('Restate creates the missing copies') },
+      ],
     })
+  })
+
+  it('unfreezes all partitions whose election is frozen', () => {
+    const frozen = clusterBuilder()
+    for (const partition of ['0', '3'])
+      frozen.change(
+        facts.epoch,
+        (epoch) => epoch && { ...epoch, leadershipPolicy: { freeze: {} } },
+        partition,
+      )
+    expect(askToStop(frozen, 1).nextSteps).toMatchObject([
+      { command: 'restatectl partitions leadership unfreeze 0 3' },
+    ])
   })
 
   it('is to reach the nodes that the cluster would need, because their roles may have failed', () => {

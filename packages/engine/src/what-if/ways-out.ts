@@ -1,79 +1,77 @@
-import type { Action, ClusterParts, Effect, Failure } from '@restate-preflight/core'
-import { list, nodeKey } from '@restate-preflight/core'
-import { addCopies, spareLogServer } from '@restate-preflight/core/host'
+import {
+  type Action,
+  type ClusterParts,
+  compareText,
+  list,
+  type Loss,
+  nodeKey,
+} from '@restate-preflight/core'
+import { isSilent, remediesFor } from '@restate-preflight/core/host'
 import { isMetadataMember } from '@restate-preflight/core/model'
 import { acceptPause } from './pause.ts'
-import { type Question, sameQuestion } from './question.ts'
+import { sameQuestion } from './question.ts'
+import type { Modelled } from './situation.ts'
 
-/** Other nodes that are already unavailable, formatted as `n1 (N2)`. */
-interface Unavailable {
-  readonly down: readonly string[]
-  readonly cutOff: readonly string[]
+/** What to do if something would stop: repair another node, stop fewer nodes, or add what the cluster lacks. */
+export const waysOut = (situation: Modelled): readonly Action[] => {
+  const { effect, question } = situation
+  const down = otherNodesDown(situation)
+  if (down.length > 0) return [askAgain(situation, `Bring ${list(down)} back, then ask again:`)]
+  const repair = repairOfRunningNode(situation)
+  if (repair !== null) return [repair, askAgain(situation, 'Then ask again:')]
+  if (question.nodes.size > 1)
+    return [
+      {
+        text: 'Stop fewer nodes at a time. To see which nodes can stop together:',
+        command: `restate-preflight can-i ${question.step} --max`,
+      },
+    ]
+  return [...remediesIn(situation, effect.blockers), ...acceptPause(situation)]
 }
 
-/** What to do if a step is not safe. */
-export const waysOut = (
-  parts: ClusterParts,
-  effect: Effect,
-  question: Question,
-  { down, cutOff }: Unavailable,
-): readonly Action[] => {
+/** The remedies for these losses. Several losses can have the same one. */
+export const remediesIn = ({ parts }: Modelled, losses: readonly Loss[]): readonly Action[] => [
+  ...new Map(losses.flatMap((loss) => remediesFor(parts, loss)).map((step) => [step.text, step])).values(),
+]
+
+export const askAgain = (
+  { parts, question }: Modelled,
+  text = 'Ask again in a moment, or wait until the answer is yes:',
+): Action => ({ text, command: `${sameQuestion(parts.configuration, question)} --wait 5m` })
+
+export const findOutWhy = (text: string): Action => ({ text, command: 'restate-preflight status' })
+
+/** The other nodes that are down or count as down, formatted as `n1 (N2)`. */
+export const otherNodesDown = ({ parts, lifecycle, question }: Modelled): readonly string[] =>
+  parts.configuration.nodes
+    .map(({ id }) => id)
+    .filter((id) => !question.nodes.has(id))
+    .filter((id) => isSilent(lifecycle.nodes.get(nodeKey(id))?.state) || question.alreadyDown?.has(id))
+    .map(parts.nameOf)
+    .sort(compareText)
+
+/** Null unless another node runs, but does not do its part. */
+const repairOfRunningNode = ({ parts, lifecycle, question }: Modelled): Action | null => {
   const { configuration, nameOf } = parts
-  const { answer, blockers, dependsOn } = effect
-  const { step, nodes } = question
-  const failed = failedNodes(parts)
-    .filter((id) => !nodes.has(id))
-    .map(nameOf)
-  const again = `${sameQuestion(configuration, question)} --wait 5m`
-  switch (answer) {
-    case 'yes':
-      return []
-    case 'not-now':
-      return [{ text: 'Ask again in a moment, or wait until the answer is yes:', command: again }]
-    case 'unknown':
-      return [
-        {
-          text: `Find out why ${dependsOn[0] === undefined ? 'a node' : nameOf(dependsOn[0].node)} could not be read:`,
-          command: 'restate-preflight status',
-        },
-      ]
-    case 'no':
-      if (down.length > 0) return [{ text: `Bring ${list(down)} back, then ask again:`, command: again }]
-      if (cutOff.length > 0)
-        return [
-          {
-            text: `${list(cutOff)} ${cutOff.length === 1 ? 'runs, but is' : 'run, but are'} cut off from the other nodes. Find out why:`,
-            command: 'restate-preflight status',
-          },
-          { text: 'Then ask again:', command: again },
-        ]
-      if (failed.length > 0)
-        return [
-          {
-            text: `A role of ${list(failed)} does not work. Find out which one:`,
-            command: 'restate-preflight check health/roles-ready',
-          },
-          { text: 'Then ask again:', command: again },
-        ]
-      if (lostMembers(parts).length > 0)
-        return [
-          {
-            text: `${list(lostMembers(parts).map(nameOf))} cannot vote in the metadata store. For the steps, see:`,
-            command: 'restate-preflight explain consistency/raft-members-keep-up',
-          },
-          { text: 'Then ask again:', command: again },
-        ]
-      if (nodes.size > 1)
-        return [
-          {
-            text: 'Stop fewer nodes at a time. To see which nodes can stop together:',
-            command: `restate-preflight can-i ${step} --max`,
-          },
-        ]
-      return [
-        ...unique(blockers.flatMap(({ kind, ids }) => wayOutOf(kind, ids, moreCopies(parts)))),
-        ...acceptPause(parts, effect, question),
-      ]
+  const isOther = (id: number) => !question.nodes.has(id)
+  const cutOff = configuration.nodes
+    .filter(({ id }) => isOther(id) && lifecycle.nodes.get(nodeKey(id))?.state === 'zombie')
+    .map(({ id }) => nameOf(id))
+  if (cutOff.length > 0)
+    return findOutWhy(
+      `${list(cutOff)} ${cutOff.length === 1 ? 'runs, but is' : 'run, but are'} cut off from the other nodes. Find out why:`,
+    )
+  const failed = failedNodes(parts).filter(isOther).map(nameOf)
+  if (failed.length > 0)
+    return {
+      text: `A role of ${list(failed)} does not work. Find out which one:`,
+      command: 'restate-preflight check health/roles-ready',
+    }
+  const lost = lostMembers(parts).map(nameOf)
+  if (lost.length === 0) return null
+  return {
+    text: `${list(lost)} cannot vote in the metadata store. For the steps, see:`,
+    command: 'restate-preflight explain consistency/raft-members-keep-up',
   }
 }
 
@@ -95,55 +93,3 @@ const lostMembers = ({ configuration, identOf }: ClusterParts): readonly string[
       const ident = identOf(node)
       return ident.status === 'collected' && ident.value.metadataServerStatus === 'standby'
     })
-
-/** Several problems can have the same way out. */
-const unique = (actions: readonly Action[]): readonly Action[] => [
-  ...new Map(actions.map((action) => [action.text, action])).values(),
-]
-
-const moreCopies = (parts: ClusterParts): Action => {
-  const step = addCopies(parts) ?? spareLogServer(parts)
-  if (step !== null) return step
-  const { defaultProvider } = parts.logs
-  const { zone = 1, region = 1 } = defaultProvider.kind === 'replicated' ? defaultProvider.replication : {}
-  return Math.max(zone, region) > 1
-    ? { text: 'Run nodes in more zones or regions than the replication requires.' }
-    : {
-        text: 'Enough copies are configured, but too few nodes can take over. See what is missing:',
-        command: 'restate-preflight check health/survives-node-loss',
-      }
-}
-
-/** Why a single node may be missed although all others run. */
-const wayOutOf = (kind: Failure['kind'], ids: readonly string[], moreCopies: Action): readonly Action[] => {
-  switch (kind) {
-    case 'no-quorum':
-      return [
-        {
-          text: 'Run at least three nodes with the role `metadata-server`. If a new one does not become a member of the metadata store by itself, add it. For <NODE>, use its ID:',
-          command: 'restatectl metadata-server add-node <NODE>',
-        },
-      ]
-    case 'too-few-log-servers':
-    case 'no-replica':
-      return [moreCopies]
-    case 'log-on-one-node':
-      return [
-        {
-          text: 'See how to replicate the logs:',
-          command: 'restate-preflight explain provisioning/log-provider-replicated',
-        },
-      ]
-    case 'election-frozen':
-      return [
-        {
-          text: 'Unfreeze the leader election:',
-          command: `restatectl partitions leadership unfreeze ${ids.slice(0, 1).join('')}`,
-        },
-      ]
-    case 'no-admin':
-      return [{ text: 'Run a second node with the role `admin`.' }]
-    case 'no-ingress':
-      return [{ text: 'Run a second node with the role `http-ingress`.' }]
-  }
-}

@@ -155,6 +155,24 @@ testCheck({ describe, it }, survivesNodeLoss, {
       ],
     },
     {
+      name: 'the only node with an ingress',
+      snapshot: clusterBuilder().change(facts.nodesConfiguration, (configuration) => ({
+        ...configuration,
+        nodes: configuration.nodes.map((node) =>
+          node.id === 2 ? node : { ...node, roles: node.roles.filter((role) => role !== 'http-ingress') },
+        ),
+      })),
+      findings: [{ message: 'ingress', targets: ['N2'], severity: 'medium' }],
+    },
+    {
+      name: 'a partition whose snapshot only its own node can read',
+      snapshot: withReplica(oneCopy(), ['N1', 'N2', 'N3'], 2, 0, { archivedLsn: '30' })
+        .set(facts.trimPoint, '30', '0')
+        .set(facts.settings, { 'worker.snapshots.destination': 's3:#1' }, 'N2')
+        .set(facts.settings, { 'worker.snapshots.destination': null }, 'N3'),
+      findings: [{ message: 'partitions', targets: ['N2'] }],
+    },
+    {
       name: 'what is left while a node is being removed, without advising to add it again',
       snapshot: leaving(),
       findings: [

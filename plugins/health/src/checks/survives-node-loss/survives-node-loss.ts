@@ -1,5 +1,4 @@
 import {
-  type ActionText,
   assuming,
   brokenConnections,
   type ClusterParts,
@@ -10,7 +9,6 @@ import {
   type FindingDetails,
   isOutOfReach,
   isSilence,
-  list,
   type Loss,
   nodeKey,
   type Subsystem,
@@ -18,8 +16,8 @@ import {
   working,
   workWithout,
 } from '@restate-preflight/core'
-import { addCopies, spareLogServer } from '@restate-preflight/core/host'
-import type { NodesConfiguration, PartitionTable, RegisteredNode } from '@restate-preflight/core/model'
+import { remediesFor, unfreezeElections } from '@restate-preflight/core/host'
+import type { PartitionTable } from '@restate-preflight/core/model'
 import {
   adminViewsDiffer,
   memberIsLost,
@@ -44,8 +42,9 @@ export const survivesNodeLoss = defineCheck({
     servers: facts.metadataServer,
     idents: facts.ident,
     trimPoints: facts.trimPoint,
+    settings: facts.settings,
   },
-  absence: { judged: ['idents'], spared: ['servers', 'views', 'trimPoints'] },
+  absence: { judged: ['idents'], spared: ['servers', 'views', 'trimPoints', 'settings'] },
   settleMs: 6_000,
   messages: {
     'single-node': {
@@ -58,13 +57,11 @@ export const survivesNodeLoss = defineCheck({
       summary: 'A single failure would stop the metadata store',
       details: '{node} {node|is|are} needed. Without {node|it|one of them}: {servers}.',
       impact: 'Partitions would get no new leader, and nothing could be deployed.',
-      fix: [
-        'Run at least three nodes with the role `metadata-server`.',
-        {
-          text: 'If a new one does not become a member of the metadata store by itself, add it. For <NODE>, use its ID:',
-          command: 'restatectl metadata-server add-node <NODE>',
-        },
-      ],
+    },
+    ingress: {
+      summary: 'A single failure would leave no node that accepts calls',
+      details: '{node} is the only working node with the role `http-ingress`.',
+      impact: 'Calls over HTTP would be refused until the node is back.',
     },
     connection: {
       summary: 'A single failure would stop a part of the cluster, because nodes cannot reach each other',
@@ -80,24 +77,13 @@ export const survivesNodeLoss = defineCheck({
       summary: 'A single failure would stop {partition|partition|partitions} {partition}',
       details: '{partition|Partition|Partitions} {partition} {partition|depends|depend} on {node}.',
       impact: 'Calls to {partition|its|their} keys would wait until the node is back.',
-      fix: [
-        {
-          text: 'Keep two copies of all partitions and logs:',
-          command: 'restatectl config set --replication 2',
-        },
-      ],
     },
     'election-frozen': {
       summary:
         'A single failure would stop {partition|partition|partitions} {partition}, because the leader election is frozen',
       details: '{partition|Partition|Partitions} {partition} {partition|depends|depend} on {node}.',
       impact: 'Calls to {partition|its|their} keys would wait until the node is back.',
-      fix: [
-        {
-          text: 'Unfreeze the {partition|election|elections}:',
-          command: 'restatectl partitions leadership unfreeze {partition}',
-        },
-      ],
+      fix: [unfreezeElections('{partition}')],
     },
   },
   run({ facts, look, available, lifecycle, nameOf, report, unknown }) {
@@ -116,6 +102,7 @@ export const survivesNodeLoss = defineCheck({
       logs,
       epochs: facts.epochs,
       trimPoints: available('trimPoints'),
+      settings: available('settings'),
       views: available('views'),
       servers: available('servers'),
       identOf: (node) => look('idents', node),
@@ -123,7 +110,7 @@ export const survivesNodeLoss = defineCheck({
       lifecycle,
     }
     // Others report what is broken. What may work is unknown, not broken.
-    const components = working(dataComponents(parts), new Set(['ready', 'arriving', 'unknown']))
+    const components = working(callComponents(parts), new Set(['ready', 'arriving', 'unknown']))
     const repaired = repairedParts(parts, components)
     const broken = brokenConnections(parts)
     const unread = new Set<string>()
@@ -143,18 +130,21 @@ export const survivesNodeLoss = defineCheck({
         targets: [{ kind: 'node', id: node }],
         follows: wouldSurvive ? repaired.causes : [],
       }
-      for (const { kind, detail } of blockers)
-        if (kind === 'no-quorum')
-          report('metadata', { node, servers: detail }, { ...details, ...stepsForMetadata(configuration) })
+      for (const loss of blockers) {
+        const fix = remediesFor(parts, loss)
+        if (loss.kind === 'no-quorum') report('metadata', { node, servers: loss.detail }, { ...details, fix })
+        if (loss.kind === 'no-ingress') report('ingress', { node }, { ...details, fix, severity: 'medium' })
+      }
       const frozen = blockers.filter(({ kind }) => kind === 'election-frozen').flatMap(({ ids }) => ids)
       if (frozen.length > 0)
         report('election-frozen', { node, partition: frozen }, { ...details, magnitude: frozen.length })
       const partition = partitionsIn(blockers, table).filter((id) => !frozen.includes(id))
+      const kind = blockers.some((loss) => loss.kind === 'no-replica') ? 'no-replica' : 'too-few-log-servers'
       if (partition.length > 0)
         report(
           'partitions',
           { node, partition },
-          { ...details, ...stepsForPartitions(parts), magnitude: partition.length },
+          { ...details, fix: remediesFor(parts, { kind, ids: partition }), magnitude: partition.length },
         )
     }
     const [first] = unread
@@ -162,60 +152,9 @@ export const survivesNodeLoss = defineCheck({
   },
 })
 
-/** Draining is the first step to remove a node. */
-const isLeaving = ({ workerState }: RegisteredNode): boolean => workerState === 'draining'
-
-/** Names the nodes that can join the metadata store. */
-const stepsForMetadata = ({ nodes }: NodesConfiguration): Pick<FindingDetails, 'fix'> => {
-  const servers = nodes.filter(({ roles }) => roles.includes('metadata-server'))
-  const isMember = ({ metadataServerState }: RegisteredNode) => metadataServerState === 'member'
-  const others = servers.filter((node) => !isMember(node) && !isLeaving(node))
-  const missing = Math.max(1, 3 - servers.filter(isMember).length)
-  if (others.length < missing) return {}
-  const added = others.slice(0, missing).map(({ id }) => nodeKey(id))
-  return {
-    fix: {
-      text: 'Make three metadata servers members of the metadata store:',
-      command: `restatectl metadata-server add-node ${added.join(' ')}`,
-    },
-  }
-}
-
-const moreLocations =
-  'Run nodes in more zones or regions than the replication requires, so that the others have all copies.'
-
-/** What is missing if two copies are configured already. */
-const stepsForPartitions = (parts: ClusterParts): Pick<FindingDetails, 'fix'> => {
-  const step = addCopies(parts) ?? spareLogServer(parts)
-  if (step !== null) return { fix: step }
-  const { configuration, table, logs } = parts
-  const configured = [
-    ...(logs.defaultProvider.kind === 'replicated' ? [logs.defaultProvider.replication] : []),
-    ...(table.replication === null ? [] : [table.replication]),
-  ]
-  if (configured.some(({ zone, region }) => (zone ?? region ?? 1) > 1)) return { fix: moreLocations }
-  const readOnly = configuration.nodes
-    .filter(
-      (node) => node.roles.includes('log-server') && node.storageState === 'read-only' && !isLeaving(node),
-    )
-    .map(({ id }) => nodeKey(id))
-  const steps: readonly ActionText[] = [
-    'Enough copies are configured. Run at least three nodes with the roles `log-server` and `worker`, so that another node can replace each one.',
-    'If there are enough nodes, Restate creates the missing copies within a few minutes.',
-  ]
-  if (readOnly.length === 0) return { fix: steps }
-  const command = `restatectl nodes set-storage-state --node ${readOnly.join(',')} --storage-state read-write`
-  return {
-    fix: [
-      { text: `Let ${list(readOnly.map(parts.nameOf))} store new log segments again:`, command },
-      ...steps,
-    ],
-  }
-}
-
-/** The metadata store, the logs and the partitions. */
-const dataComponents = (parts: ClusterParts): readonly Component[] =>
-  componentsOf(parts).filter(({ subsystem }) => subsystem !== 'admin' && subsystem !== 'ingress')
+/** What calls need. Without an admin node, they continue as long as the leaders stay. */
+const callComponents = (parts: ClusterParts): readonly Component[] =>
+  componentsOf(parts).filter(({ subsystem }) => subsystem !== 'admin')
 
 /** The components as if all nodes worked that other findings are about, and the causes of these findings. */
 const repairedParts = (parts: ClusterParts, components: readonly Component[]) => {
@@ -238,7 +177,7 @@ const repairedParts = (parts: ClusterParts, components: readonly Component[]) =>
   const removed = configuration.tombstones.filter((id) => used.has(id))
   const configured = { ...parts, configuration: repairedConfiguration(configuration, lost, removed) }
   return {
-    components: assuming(dataComponents(configured), new Set([...down, ...lost, ...removed]), 'ready'),
+    components: assuming(callComponents(configured), new Set([...down, ...lost, ...removed]), 'ready'),
     causes: [
       ...down
         .filter((id) => !lost.includes(id))

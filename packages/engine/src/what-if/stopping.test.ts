@@ -1,5 +1,4 @@
 import { type ErrorCode, facts } from '@restate-preflight/core'
-import { lifecycleOf } from '@restate-preflight/core/host'
 import {
   clusterBuilder,
   type ClusterBuilder,
@@ -7,20 +6,15 @@ import {
   withExternalMetadata,
 } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
+import { answerFor } from '../../test/answers.ts'
 import type { Step } from './can-i-report.ts'
-import { judgeStep } from './judge-step.ts'
 import type { Judged } from './question.ts'
 
-const ask = (builder: ClusterBuilder, step: Step, nodes: readonly number[], to?: string): Judged => {
-  const snapshot = builder.build()
-  return judgeStep(snapshot, lifecycleOf(snapshot), { step, nodes: new Set(nodes), to })
-}
+const ask = (builder: ClusterBuilder, step: Step, nodes: readonly number[], to?: string): Judged =>
+  answerFor(builder, { step, nodes: new Set(nodes), to })
 
-const restart = (builder: ClusterBuilder, downtimeMs?: number, node = 2): Judged => {
-  const snapshot = builder.build()
-  const question = { step: 'restart' as const, nodes: new Set([node]), downtimeMs }
-  return judgeStep(snapshot, lifecycleOf(snapshot), question)
-}
+const restart = (builder: ClusterBuilder, downtimeMs?: number, node = 2): Judged =>
+  answerFor(builder, { step: 'restart', nodes: new Set([node]), downtimeMs })
 
 const withVersion = (version: string | null): ClusterBuilder =>
   clusterBuilder().change(facts.nodesConfiguration, (configuration) => ({
@@ -30,7 +24,7 @@ const withVersion = (version: string | null): ClusterBuilder =>
 
 describe('can-i stop', () => {
   it('says yes, how many leaders move, and that no other node can stop', () => {
-    expect(ask(clusterBuilder(), 'stop', [1])).toEqual({
+    expect(ask(clusterBuilder(), 'stop', [1])).toMatchObject({
       answer: 'yes',
       because: 'everything keeps working on n2 (N2) and n3 (N3)',
       blockers: [],
@@ -230,19 +224,61 @@ describe('can-i stop', () => {
     expect(ask(old, 'stop', [1]).answer).toBe('unknown')
   })
 
-  it('says which partitions have to start on another node, which may need a snapshot', () => {
-    const oneCopy = clusterBuilder().change(
-      facts.epoch,
-      (epoch) => epoch && { ...epoch, current: { ...epoch.current, replicaSet: [2] } },
-      '1',
-    )
-    expect(ask(oneCopy, 'stop', [2])).toMatchObject({
-      answer: 'yes',
-      notes: expect.arrayContaining([
-        'Partition 1 has no other replica, and has to start on another node. If a snapshot repository is configured, it must be reachable.',
-      ]),
+  describe('for the only replica of a partition', () => {
+    const oneCopy = (destination: string | null | undefined) => {
+      const builder = clusterBuilder().change(
+        facts.epoch,
+        (epoch) => epoch && { ...epoch, current: { ...epoch.current, replicaSet: [2] } },
+        '1',
+      )
+      const settings = destination === undefined ? {} : { 'worker.snapshots.destination': destination }
+      for (const node of ['N1', 'N2', 'N3']) builder.set(facts.settings, settings, node)
+      return builder
+    }
+
+    it('says yes if other nodes need only its log, and that calls wait for them', () => {
+      expect(ask(oneCopy(null), 'stop', [2])).toMatchObject({
+        answer: 'yes',
+        notes: expect.arrayContaining([
+          'Partition 1 has no other replica. Its calls wait until another node has applied its log.',
+        ]),
+      })
+      expect(ask(oneCopy(null), 'stop', [1]).notes.join()).not.toContain('replica')
     })
-    expect(ask(oneCopy, 'stop', [1]).notes.join()).not.toContain('snapshot')
+
+    it.each([
+      ['have', 's3:#1'],
+      ['may have', undefined],
+    ])('does not hope that a snapshot repository answers if other nodes %s one', (_, destination) => {
+      expect(ask(oneCopy(destination), 'stop', [2])).toMatchObject({ answer: 'unknown', notes: [] })
+      expect(ask(oneCopy(destination), 'stop', [1]).answer).toBe('yes')
+      expect(restart(oneCopy(destination), 120_000)).toMatchObject({
+        answer: 'yes',
+        pause: { stops: [{ examples: ['1'] }] },
+      })
+    })
+  })
+
+  it('says no for the last node with an ingress, and does not claim that calls work without any', () => {
+    const withIngress = (...ids: readonly number[]) =>
+      clusterBuilder().change(facts.nodesConfiguration, (configuration) => ({
+        ...configuration,
+        nodes: configuration.nodes.map((node) => ({
+          ...node,
+          roles: node.roles.filter((role) => role !== 'http-ingress' || ids.includes(node.id)),
+        })),
+      }))
+    expect(ask(withIngress(1), 'stop', [1])).toMatchObject({
+      answer: 'no',
+      because: 'no ingress would be left, so no calls are accepted',
+      nextSteps: [{ text: 'Run a second node with the role `http-ingress`.' }],
+    })
+    // A restart is how a node gets the role.
+    expect(ask(withIngress(), 'restart', [1])).toMatchObject({
+      answer: 'yes',
+      because: 'something is broken already, but nothing else stops',
+      alreadyBroken: [{ subsystem: 'ingress' }],
+    })
   })
 
   it('does not count on running nodes that cannot reach each other', () => {
@@ -296,7 +332,7 @@ describe('can-i stop', () => {
     expect(ask(twoZones, 'stop', [4])).toMatchObject({
       answer: 'no',
       because: '4 logs would have too few log servers (1 zone left, 2 needed)',
-      nextSteps: [{ text: 'Run nodes in more zones or regions than the replication requires.' }],
+      nextSteps: [{ text: expect.stringContaining('Run nodes in more zones or regions') }],
     })
   })
 

@@ -1,0 +1,168 @@
+import type { Action } from '../action.ts'
+import type { RegisteredNode, ReplicationProperty } from '../model/index.ts'
+import { canStoreLogs, isActiveWorker } from '../quorum.ts'
+import { nodeKey } from '../snapshot.ts'
+import { list } from '../words.ts'
+import type { ClusterParts } from './parts-of.ts'
+import { destinationOf } from './snapshots.ts'
+import type { Loss } from './without.ts'
+
+/** What to change so that a single node no longer causes this loss. */
+export const remediesFor = (
+  parts: ClusterParts,
+  { kind, ids }: Pick<Loss, 'kind' | 'ids'>,
+): readonly Action[] => {
+  switch (kind) {
+    case 'no-quorum':
+      return addMembers(parts)
+    case 'too-few-log-servers':
+      return moreCopies(parts)
+    case 'no-replica':
+      return [...shareSnapshots(parts), ...moreCopies(parts)]
+    case 'log-on-one-node':
+      return [replicateLogs]
+    case 'election-frozen':
+      return [unfreezeElections(ids.join(' '))]
+    case 'no-admin':
+      return [{ text: 'Run a second node with the role `admin`.' }]
+    case 'no-ingress':
+      return [{ text: 'Run a second node with the role `http-ingress`.' }]
+  }
+}
+
+/** `partitions` are IDs separated by spaces, or a placeholder of a message. */
+export const unfreezeElections = (partitions: string): Action => ({
+  text: 'Unfreeze the leader election:',
+  command: `restatectl partitions leadership unfreeze ${partitions}`,
+})
+
+const replicateLogs: Action = {
+  text: 'Replicate the logs first. For the steps, see:',
+  command: 'restate-preflight explain provisioning/log-provider-replicated',
+}
+
+/** Draining is the first step to remove a node. */
+const isLeaving = ({ workerState }: RegisteredNode): boolean => workerState === 'draining'
+
+/** Names the nodes that can join the metadata store, if there are enough. */
+const addMembers = ({ configuration }: ClusterParts): readonly Action[] => {
+  const servers = configuration.nodes.filter(({ roles }) => roles.includes('metadata-server'))
+  const isMember = ({ metadataServerState }: RegisteredNode) => metadataServerState === 'member'
+  const others = servers.filter((node) => !isMember(node) && !isLeaving(node))
+  const missing = Math.max(1, 3 - servers.filter(isMember).length)
+  if (others.length < missing)
+    return [
+      { text: 'Run at least three nodes with the role `metadata-server`.' },
+      {
+        text: 'If a new one does not become a member of the metadata store by itself, add it. For <NODE>, use its ID:',
+        command: 'restatectl metadata-server add-node <NODE>',
+      },
+    ]
+  const added = others.slice(0, missing).map(({ id }) => nodeKey(id))
+  return [
+    {
+      text: 'Make three metadata servers members of the metadata store:',
+      command: `restatectl metadata-server add-node ${added.join(' ')}`,
+    },
+  ]
+}
+
+/** A worker gets a copy of a partition with a trimmed log only from the repository that has its snapshot. */
+const shareSnapshots = (parts: ClusterParts): readonly Action[] => {
+  const destinations = parts.configuration.nodes
+    .filter(isActiveWorker)
+    .map(({ id }) => destinationOf(parts, id))
+    .filter((destination) => destination !== undefined)
+  return new Set(destinations).size < 2
+    ? []
+    : [
+        {
+          text: 'Give all workers the `destination` that has the snapshots, in the section `[worker.snapshots]` of the configuration, and restart those that had another one or none.',
+        },
+      ]
+}
+
+/** Two copies, or what is missing if they are configured already. */
+const moreCopies = (parts: ClusterParts): readonly Action[] => {
+  const step = addCopies(parts) ?? spareLogServer(parts)
+  if (step !== null) return [step]
+  const { configuration, table, logs, nameOf } = parts
+  const configured = [
+    ...(logs.defaultProvider.kind === 'replicated' ? [logs.defaultProvider.replication] : []),
+    ...(table.replication === null ? [] : [table.replication]),
+  ]
+  if (configured.some(({ zone, region }) => (zone ?? region ?? 1) > 1))
+    return [
+      {
+        text: 'Run nodes in more zones or regions than the replication requires, so that the others have all copies.',
+      },
+    ]
+  const readOnly = configuration.nodes
+    .filter(
+      (node) => node.roles.includes('log-server') && node.storageState === 'read-only' && !isLeaving(node),
+    )
+    .map(({ id }) => nodeKey(id))
+  const storeAgain = {
+    text: `Let ${list(readOnly.map(nameOf))} store new log segments again:`,
+    command: `restatectl nodes set-storage-state --node ${readOnly.join(',')} --storage-state read-write`,
+  }
+  return [
+    ...(readOnly.length === 0 ? [] : [storeAgain]),
+    {
+      text: 'Enough copies are configured. Run at least three nodes with the roles `log-server` and `worker`, so that another node can replace each one.',
+    },
+    { text: 'If there are enough nodes, Restate creates the missing copies within a few minutes.' },
+  ]
+}
+
+/**
+ * How to keep two copies of logs and partitions. What has more copies, or copies in several zones, is not changed. Null if there are two. This
+ * requires three log servers, because new records need two copies even while one of them is down.
+ */
+const addCopies = ({
+  configuration,
+  logs: { defaultProvider },
+  table: { replication },
+}: Pick<ClusterParts, 'configuration' | 'logs' | 'table'>): Action | null => {
+  if (defaultProvider.kind !== 'replicated') return replicateLogs
+  const ofLogs = copiesIn(defaultProvider.replication) < 2
+  // Null is the deprecated replication to all nodes.
+  const ofPartitions = replication !== null && copiesIn(replication) < 2
+  if (!ofLogs && !ofPartitions) return null
+  const lacksWorkers = ofPartitions && configuration.nodes.filter(isActiveWorker).length < 2
+  if (lacksWorkers || !canStoreLogs(configuration, { node: 3 })) {
+    return {
+      text: 'Run at least three nodes with the roles `log-server` and `worker`. Then run this command again to get the next step.',
+    }
+  }
+  const [what, flag] = ofLogs
+    ? ofPartitions
+      ? ['all logs and partitions', '--replication']
+      : ['all logs', '--log-replication']
+    : ['all partitions', '--partition-replication']
+  return { text: `Keep two copies of ${what}:`, command: `restatectl config set ${flag} 2` }
+}
+
+/** What to do if new records need all log servers, so that none of them can stop; null if they do not. */
+export const spareLogServer = ({
+  configuration,
+  logs: { defaultProvider },
+}: Pick<ClusterParts, 'configuration' | 'logs'>): Action | null => {
+  if (defaultProvider.kind !== 'replicated') return null
+  const { node: copies = 1, zone = 1, region = 1 } = defaultProvider.replication
+  const servers = configuration.nodes.filter(({ storageState }) => storageState === 'read-write').length
+  // An operator can let it store logs again.
+  const hasReserve = configuration.nodes.some(
+    ({ roles, storageState, workerState }) =>
+      roles.includes('log-server') && storageState === 'read-only' && workerState === 'active',
+  )
+  return hasReserve || copies < 3 || copies < servers || Math.max(zone, region) > 1
+    ? null
+    : {
+        text: `New records need all ${servers} log servers, so none of them can stop. Add another one, or keep fewer copies:`,
+        command: `restatectl config set --log-replication ${copies - 1}`,
+      }
+}
+
+const copiesIn = ({ node = 1, zone = 1, region = 1 }: ReplicationProperty): number =>
+  Math.max(node, zone, region)

@@ -1,0 +1,84 @@
+import type { Action, Snapshot } from '@restate-preflight/core'
+import { formatDuration, lifecycleOf, partsOf } from '@restate-preflight/core/host'
+import { reportSchemaVersion } from '../report/report.ts'
+import { exitCodes } from '../report/verdict.ts'
+import { type Asked, askCluster, type AskInput } from './ask.ts'
+import type { PlanReport } from './plan-report.ts'
+import type { Question } from './question.ts'
+import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
+import { irreversibleChange, upgradeProblem } from './upgrade.ts'
+
+export interface PlanInput
+  extends
+    Pick<AskInput, 'source' | 'checks' | 'signal' | 'clock' | 'onWait'>,
+    Pick<Question, 'to' | 'downtimeMs'> {
+  readonly tool: PlanReport['tool']
+}
+
+/** The plan for a cluster, without running it, and the snapshot that it rests on. */
+export const planRestart = async (
+  input: PlanInput,
+): Promise<{ readonly report: PlanReport; readonly snapshot: Snapshot }> => {
+  const asked = await askCluster({
+    ...input,
+    waitMs: 0,
+    questionFor: (snapshot) => planQuestion(nodesLeft(snapshot, input.to)[0], input),
+  })
+  return { report: buildPlanReport(asked, input.tool), snapshot: asked.situation.snapshot }
+}
+
+/** `asked` is the answer for the first node. */
+const buildPlanReport = (asked: Asked, tool: PlanReport['tool']): PlanReport => {
+  const { situation, answer, because, nextSteps } = asked
+  const { question, danger, snapshot } = situation
+  const { to } = question
+  const base = {
+    schemaVersion: reportSchemaVersion,
+    tool,
+    plan: to === undefined ? ('rolling-restart' as const) : ('upgrade' as const),
+    to: to ?? null,
+    done: [],
+    nodes: [],
+    notes: [],
+    nextSteps: [],
+  }
+  if ('unread' in situation)
+    return { ...base, stoppedBy: because, nextSteps, exitCode: exitCodes.inconclusive }
+  const { parts } = situation
+  const change = to === undefined ? null : irreversibleChange(parts.configuration, to)
+  const notes = change === null ? [] : [change]
+  const refused = to === undefined ? null : upgradeProblem(parts, to)
+  if (refused !== null) return { ...base, notes, stoppedBy: refused, exitCode: exitCodes.unsafe }
+  const nodes = nodesLeft(snapshot, to)
+  if (nodes.length === 0) return { ...base, notes, stoppedBy: null, exitCode: exitCodes.passed }
+  return {
+    ...base,
+    nodes,
+    stoppedBy: null,
+    notes: [...notes, ...(answer === 'yes' ? [] : [`The first node has to wait: ${because}.`])],
+    nextSteps: [...nextSteps, ...(danger === null ? waysToRun(question) : [])],
+    exitCode: exitCodes.passed,
+  }
+}
+
+const nodesLeft = (snapshot: Snapshot, to: string | undefined): readonly PlannedNode[] => {
+  const parts = partsOf(snapshot, lifecycleOf(snapshot))
+  return 'unread' in parts
+    ? []
+    : restartOrder(parts).filter(({ version }) => to === undefined || version !== to)
+}
+
+const waysToRun = ({ step, to, downtimeMs }: Question): readonly Action[] => {
+  const version = to === undefined ? '' : ` --to ${to}`
+  const flags = downtimeMs === undefined ? version : `${version} --downtime ${formatDuration(downtimeMs)}`
+  return [
+    {
+      text: 'Before you restart a node, wait until the answer is yes:',
+      command: `restate-preflight can-i ${step} <NODE>${flags} --wait 5m`,
+    },
+    {
+      text: 'Or let this command do all of it. Add the command that restarts one node:',
+      command: `restate-preflight plan ${step === 'restart' ? 'rolling-restart' : step}${flags} --run 'ssh {name} …'`,
+    },
+  ]
+}

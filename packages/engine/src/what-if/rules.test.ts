@@ -1,0 +1,179 @@
+import { facts } from '@restate-preflight/core'
+import { lifecycleOf } from '@restate-preflight/core/host'
+import { clusterBuilder, type ClusterBuilder, seeingDead } from '@restate-preflight/testkit'
+import { expect, it } from 'vitest'
+import { answerFor } from '../../test/answers.ts'
+import { type Judged, noDetails, type Question } from './question.ts'
+import { rules } from './rules.ts'
+import type { Asking } from './situation.ts'
+
+const stop = (...nodes: readonly number[]): Question => ({ step: 'stop', nodes: new Set(nodes) })
+const remove = (...nodes: readonly number[]): Question => ({ step: 'remove', nodes: new Set(nodes) })
+const pause = (node: number): Question => ({ step: 'restart', nodes: new Set([node]), downtimeMs: 120_000 })
+
+const objection = (answer: Judged['answer']): Judged => ({ ...noDetails, answer, because: 'of a check' })
+
+/** A live cluster that looked like this some time ago. */
+const after = (builder: ClusterBuilder, agoMs = 100): Partial<Asking> => {
+  const snapshot = builder.build()
+  return { earlier: [{ snapshot, lifecycle: lifecycleOf(snapshot), agoMs }] }
+}
+
+const onAll = (
+  change: (builder: ClusterBuilder, node: string) => ClusterBuilder,
+  builder = clusterBuilder(),
+) => builder.build().nodes.reduce((changed, { key }) => change(changed, key), builder)
+
+const withDestination = (destination: string | null, builder: ClusterBuilder): ClusterBuilder =>
+  onAll(
+    (own, node) => own.set(facts.settings, { 'worker.snapshots.destination': destination }, node),
+    builder,
+  )
+
+const withEpoch = (change: object): ClusterBuilder =>
+  clusterBuilder().change(facts.epoch, (epoch) => epoch && { ...epoch, ...change }, '1')
+
+const onlyReplica = (): ClusterBuilder =>
+  withEpoch({ current: { version: 2, replication: null, replicaSet: [2], modifiedAt: null } })
+
+/** N2 and N3 have the replicas of partition 1, and neither leads it. */
+const leaderless = (): ClusterBuilder =>
+  onAll((builder, admin) =>
+    builder.change(
+      facts.clusterState,
+      (view) => ({
+        ...view,
+        nodes: view.nodes.map((node) =>
+          node.state === 'dead'
+            ? node
+            : {
+                ...node,
+                partitions: node.partitions.map((replica) =>
+                  replica.partitionId === 1 ? { ...replica, effectiveMode: 'follower' as const } : replica,
+                ),
+              },
+        ),
+      }),
+      admin,
+    ),
+  )
+
+/** N4 has no role that stores anything. */
+const withSpare = (): ClusterBuilder =>
+  clusterBuilder().change(facts.nodesConfiguration, (configuration) => ({
+    ...configuration,
+    nodes: configuration.nodes.flatMap((node) =>
+      node.id < 3
+        ? [node]
+        : [
+            node,
+            {
+              ...node,
+              id: 4,
+              name: 'n4',
+              roles: [],
+              workerState: 'disabled' as const,
+              storageState: 'disabled' as const,
+              metadataServerState: 'standby' as const,
+            },
+          ],
+    ),
+  }))
+
+const silentStore = () => onAll((builder, node) => builder.lose(facts.linearizableRead, node, 'RP4099'))
+const parted = () =>
+  clusterBuilder({ partitions: 1 })
+    .change(facts.clusterState, seeingDead(3), 'N1')
+    .change(facts.clusterState, seeingDead(1), 'N3')
+
+type Row = readonly [
+  rule: string,
+  answer: Judged['answer'],
+  builder: ClusterBuilder,
+  question: Question,
+  asking?: Partial<Asking>,
+]
+
+const table: readonly Row[] = [
+  ['node-may-not-start-again', 'no', clusterBuilder().lose(facts.logs), stop(1), { danger: objection('no') }],
+  ['metadata-unread', 'unknown', clusterBuilder().lose(facts.logs), stop(1)],
+  ['version-unsupported', 'no', clusterBuilder(), { ...pause(1), step: 'upgrade', to: '1.6.2' }],
+  ['no-node-left', 'no', clusterBuilder(), remove(1, 2, 3)],
+  ['too-few-nodes-left', 'no', clusterBuilder(), remove(1, 2)],
+  ['only-node', 'no', clusterBuilder({ nodes: 1 }), stop(1)],
+  ['component-stops', 'no', clusterBuilder().down('N3'), stop(1), { doubt: objection('unknown') }],
+  ['metadata-store-silent', 'no', silentStore(), stop(1)],
+  ['metadata-store-silent', 'no', silentStore().down('N3'), pause(1)],
+  [
+    'node-hidden',
+    'unknown',
+    clusterBuilder().down('N2', 'RP2103').down('N3', 'RP2103').lose(facts.clusterState, 'N1', 'RP4001'),
+    stop(2),
+  ],
+  ['node-unread', 'unknown', clusterBuilder().lose(facts.metrics, 'N2', 'RP3001'), stop(1)],
+  [
+    'node-not-ready',
+    'not-now',
+    clusterBuilder().change(facts.metadataServer, (view) => ({ ...view, leader: null }), 'N3'),
+    stop(1),
+  ],
+  ['connection-broken', 'not-now', parted(), stop(2)],
+  ['node-out-of-reach', 'unknown', clusterBuilder().down('N3', 'RP6006'), stop(1)],
+  ['repository-needed', 'unknown', withDestination('s3:#1', onlyReplica()), stop(2)],
+  ['snapshots-missing', 'no', withDestination(null, clusterBuilder({ nodes: 4 })), remove(4)],
+  ['node-still-used', 'no', clusterBuilder({ nodes: 4 }), remove(4)],
+  ['replicas-unread', 'unknown', withSpare().lose(facts.epoch, '1'), remove(4)],
+  ['check-without-result', 'unknown', clusterBuilder(), stop(1), { doubt: objection('unknown') }],
+  [
+    'largest-out-of-reach',
+    'unknown',
+    clusterBuilder().down('N2', 'RP6006'),
+    { ...stop(), withLargest: true },
+  ],
+  ['leaders-changing', 'not-now', leaderless(), stop(1)],
+  [
+    'leaders-changing',
+    'not-now',
+    withEpoch({ leader: { nodeId: { id: 3, generation: 1 }, partitionId: 1 } }),
+    stop(1),
+  ],
+  ['leaders-changing', 'not-now', clusterBuilder(), stop(1), after(withEpoch({ epoch: '2' }))],
+  ['leaders-changing', 'not-now', leaderless(), pause(1)],
+  ['read-once', 'not-now', clusterBuilder(), stop(1), { earlier: [] }],
+  [
+    'view-overdue',
+    'not-now',
+    clusterBuilder().change(facts.clusterState, (view) => ({ ...view, refreshedAgoMs: 3_000 }), 'N1'),
+    stop(3),
+    after(clusterBuilder()),
+  ],
+  ['placement-moving', 'not-now', clusterBuilder(), stop(1), after(onlyReplica())],
+  ['nothing-left-on-node', 'yes', withSpare(), remove(4)],
+  ['pause-accepted', 'yes', clusterBuilder({ nodes: 1 }), pause(1)],
+  ['others-take-over', 'yes', clusterBuilder(), stop(1), after(clusterBuilder())],
+  ['others-take-over', 'yes', clusterBuilder(), pause(1)],
+  ['others-take-over', 'yes', leaderless().down('N1'), stop(1)],
+  ['others-take-over', 'yes', leaderless(), pause(1), { hasWaited: true }],
+]
+
+it.each(table.map(([rule, answer, ...given]) => ({ rule, answer, given })))(
+  'the rule $rule answers $answer',
+  ({ rule, answer, given }) => {
+    const asked = answerFor(...given)
+    expect({ rule: asked.rule, answer: asked.answer }).toEqual({ rule, answer })
+  },
+)
+
+it('has a row for each rule, in their order', () => {
+  expect([...new Set(table.map(([rule]) => rule))]).toEqual(rules.map(({ name }) => name))
+})
+
+it.each([
+  ['a partition has no leader', leaderless(), pause(1)],
+  ['two nodes cannot reach each other', parted(), stop(1)],
+])('does not say that everything keeps working while %s', (_, builder, question) => {
+  expect(answerFor(builder, question, { hasWaited: true })).toMatchObject({
+    answer: 'yes',
+    because: 'something is broken already, but nothing else stops',
+  })
+})

@@ -1,0 +1,91 @@
+import { actionsFor } from '@restate-preflight/core/host'
+import { isPauseAccepted, pauseAccepted } from './pause.ts'
+import { type Judged, noDetails } from './question.ts'
+import { largestOutOfReach, nodeHidden, nodeOutOfReach } from './reach.ts'
+import * as removal from './removal.ts'
+import type { Modelled, Situation } from './situation.ts'
+import * as steadiness from './steadiness.ts'
+import * as stopping from './stopping.ts'
+import { versionUnsupported } from './upgrade.ts'
+import { othersTakeOver } from './yes.ts'
+
+/** An answer with the name of the rule that gave it. */
+export interface Ruling extends Judged {
+  readonly rule: string
+}
+
+/** The answer of the first rule that applies. */
+export const applyRules = (situation: Situation): Ruling => {
+  for (const { name, judge } of rules) {
+    const judged = judge(situation)
+    if (judged !== null) return { ...judged, rule: name }
+  }
+  throw new Error('the last rule of can-i always applies')
+}
+
+interface Rule<Input> {
+  readonly name: string
+  /** The answer; null if the rule does not apply. */
+  readonly judge: (situation: Input) => Judged | null
+}
+
+/** Rules that need the components of the cluster. */
+const modelled = (own: readonly Rule<Modelled>[]): readonly Rule<Situation>[] =>
+  own.map(({ name, judge }) => ({
+    name,
+    judge: (situation) => ('unread' in situation ? null : judge(situation)),
+  }))
+
+/** Rules that only prevent a pause, which `--downtime` can accept. */
+const unlessPaused = (own: readonly Rule<Modelled>[]): readonly Rule<Modelled>[] =>
+  own.map(({ name, judge }) => ({
+    name,
+    judge: (situation) => (isPauseAccepted(situation) ? null : judge(situation)),
+  }))
+
+const metadataUnread = (situation: Situation): Judged | null =>
+  'unread' in situation
+    ? {
+        ...noDetails,
+        answer: 'unknown',
+        because: `the metadata could not be read: ${situation.unread.message}`,
+        nextSteps: actionsFor(situation.unread),
+      }
+    : null
+
+/** In the order in which they are tried. The rules that say yes come last, so a yes means that no rule objects. */
+export const rules: readonly Rule<Situation>[] = [
+  { name: 'node-may-not-start-again', judge: ({ danger }) => danger },
+  { name: 'metadata-unread', judge: metadataUnread },
+  ...modelled([
+    { name: 'version-unsupported', judge: versionUnsupported },
+    { name: 'no-node-left', judge: removal.noNodeLeft },
+    { name: 'too-few-nodes-left', judge: removal.tooFewNodesLeft },
+    ...unlessPaused([
+      { name: 'only-node', judge: stopping.onlyNode },
+      { name: 'component-stops', judge: stopping.componentStops },
+    ]),
+    // After the components, because a lost quorum explains more.
+    { name: 'metadata-store-silent', judge: stopping.metadataStoreSilent },
+    ...unlessPaused([
+      { name: 'node-hidden', judge: nodeHidden },
+      { name: 'node-unread', judge: stopping.nodeUnread },
+      { name: 'node-not-ready', judge: stopping.nodeNotReady },
+      { name: 'connection-broken', judge: stopping.connectionBroken },
+      { name: 'node-out-of-reach', judge: nodeOutOfReach },
+      { name: 'repository-needed', judge: stopping.repositoryNeeded },
+    ]),
+    { name: 'snapshots-missing', judge: removal.snapshotsMissing },
+    { name: 'node-still-used', judge: removal.nodeStillUsed },
+    { name: 'replicas-unread', judge: removal.replicasUnread },
+    { name: 'check-without-result', judge: ({ doubt, areDown }) => (areDown ? null : doubt) },
+    { name: 'largest-out-of-reach', judge: largestOutOfReach },
+    { name: 'leaders-changing', judge: steadiness.leadersChanging },
+    { name: 'read-once', judge: steadiness.readOnce },
+    { name: 'view-overdue', judge: steadiness.viewOverdue },
+    { name: 'placement-moving', judge: steadiness.placementMoving },
+    { name: 'nothing-left-on-node', judge: removal.nothingLeftOnNode },
+    { name: 'pause-accepted', judge: pauseAccepted },
+    { name: 'others-take-over', judge: othersTakeOver },
+  ]),
+]

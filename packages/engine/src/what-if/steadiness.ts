@@ -1,0 +1,102 @@
+import { type ClusterParts, counted, facts, leadersOf, valueOf, valuesOf } from '@restate-preflight/core'
+import { overdueViews } from '@restate-preflight/core/host'
+import type { ClusterReading } from './danger.ts'
+import { type Judged, noDetails } from './question.ts'
+import type { Modelled } from './situation.ts'
+import { askAgain, findOutWhy } from './ways-out.ts'
+
+/** Admin nodes refresh their view every 1.5 s, so an earlier read would mostly show the same. */
+export const viewPauseMs = 1_000
+
+/** Once a leader was seen to change, it must stay this long. */
+const calmMs = 2_500
+
+/** Partitions have no leader, or have just got one. Stopping a node in the middle of an election can prolong it. */
+export const leadersChanging = (situation: Modelled): Judged | null => {
+  const changing = changingPartitions(situation).filter((id) => !isOnlyOn(id, situation))
+  if (changing.length === 0 || mayAddToOutage(situation)) return null
+  const partitions =
+    changing.length === 1 ? `partition ${changing[0]}` : counted(changing.length, 'partition')
+  return {
+    ...notNow(
+      situation,
+      `${partitions} ${changing.length === 1 ? 'has' : 'have'} no steady leader`,
+      viewPauseMs,
+    ),
+    waitFor: ['all partitions to have a leader that stays'],
+    nextSteps: [askAgain(situation), findOutWhy('If this lasts, find out why:')],
+  }
+}
+
+/** Whether some calls wait already. */
+export const isInOutage = (situation: Modelled): boolean => changingPartitions(situation).length > 0
+
+/** The facts of one read are from different moments, so a yes needs a second read that agrees. */
+export const readOnce = (situation: Modelled): Judged | null =>
+  situation.earlier?.length === 0 ? notNow(situation, 'the cluster was read only once', 0) : null
+
+/** An admin node that waits for a node may be about to find it dead. */
+export const viewOverdue = (situation: Modelled): Judged | null => {
+  const { snapshot, parts, earlier, startedMs } = situation
+  const [waiting] = earlier === null ? [] : overdueViews(snapshot, startedMs)
+  return waiting === undefined
+    ? null
+    : notNow(
+        situation,
+        `${parts.nameOf(waiting)} is still waiting for an answer from another node`,
+        viewPauseMs,
+      )
+}
+
+/** The last two reads differ in nodes, logs or replicas. */
+export const placementMoving = (situation: Modelled): Judged | null => {
+  const before = situation.earlier?.at(-1)
+  return before === undefined || placementIn(before) === placementIn(situation)
+    ? null
+    : notNow(situation, 'nodes, logs or replicas keep moving', 0)
+}
+
+const notNow = (situation: Modelled, because: string, recheckMs: number): Judged => ({
+  ...noDetails,
+  answer: 'not-now',
+  because,
+  nextSteps: [askAgain(situation)],
+  recheckMs,
+})
+
+/** Nodes that are down make no outage worse. And a restart may be the cure, so an accepted pause ends the wait for calls to work. */
+const mayAddToOutage = ({ areDown, question, hasWaited }: Modelled): boolean =>
+  areDown || (hasWaited && question.downtimeMs !== undefined)
+
+/** The partitions without a leader, with another one than the metadata store names, or with a new one since an earlier read. */
+const changingPartitions = ({ parts: { table, views, epochs }, earlier }: Modelled): readonly number[] => {
+  const leaders = leadersOf(views, epochs)
+  const recent = (earlier ?? []).filter(({ agoMs }, index, all) => agoMs < calmMs || index === all.length - 1)
+  const before = recent.map(({ snapshot }) => valuesOf(snapshot, facts.epoch))
+  return table.partitions.flatMap(({ id }) => {
+    const stored = epochs.get(String(id))
+    // Without views or the epoch, the components already count the replicas as unknown.
+    if (leaders === null || stored === undefined) return []
+    // Without a replica set, it was stopped on purpose.
+    if (stored?.current.replicaSet.length === 0) return []
+    const isLed = leaders.has(id) && leaders.get(id) === stored?.leader?.nodeId.id
+    const isNew = before.some((own) => (own.get(String(id))?.epoch ?? stored?.epoch) !== stored?.epoch)
+    return isLed && !isNew ? [] : [id]
+  })
+}
+
+/** If all replicas of a partition stop, the components decide whether it starts again. */
+const isOnlyOn = (partition: number, { parts, question }: Modelled): boolean =>
+  replicaSetOf(partition, parts)?.every((id) => question.nodes.has(id)) ?? false
+
+const replicaSetOf = (partition: number, { epochs }: ClusterParts): readonly number[] | undefined =>
+  epochs.get(String(partition))?.current.replicaSet
+
+/** Equal for two snapshots between which no node, log or replica has moved. */
+const placementIn = ({ snapshot, lifecycle }: Pick<ClusterReading, 'snapshot' | 'lifecycle'>): string =>
+  JSON.stringify([
+    [...lifecycle.nodes].map(([key, { state }]) => [key, state]),
+    valueOf(snapshot, facts.nodesConfiguration)?.version,
+    valueOf(snapshot, facts.logs)?.version,
+    [...valuesOf(snapshot, facts.epoch)].map(([id, epoch]) => [id, epoch?.current, epoch?.next]),
+  ])

@@ -1,0 +1,80 @@
+import {
+  assuming,
+  brokenConnections,
+  componentsOf,
+  counted,
+  hasExternalMetadataStore,
+  leadersOf,
+  without,
+} from '@restate-preflight/core'
+import { listNodes, runningNodes, toleranceOf } from '@restate-preflight/core/host'
+import { type Judged, noDetails } from './question.ts'
+import type { Modelled } from './situation.ts'
+import { isInOutage } from './steadiness.ts'
+import { alreadyBrokenIn, recheckForReplicas } from './stopping.ts'
+import { irreversibleChange } from './upgrade.ts'
+
+/** Yes, with what the step means for callers and for the next step. */
+export const othersTakeOver = (situation: Modelled): Judged => {
+  const { question } = situation
+  const alreadyBroken = alreadyBrokenIn(situation)
+  const isBroken =
+    alreadyBroken.length > 0 || isInOutage(situation) || brokenConnections(situation.parts).length > 0
+  return {
+    ...noDetails,
+    answer: 'yes',
+    because: claimFor(situation, isBroken),
+    alreadyBroken,
+    notes: consequences(situation),
+    // The largest sets depend on all replicas, not only on those that take over from these nodes.
+    recheckMs: question.withLargest === true ? recheckForReplicas(situation) : undefined,
+  }
+}
+
+const maxNamed = 5
+
+/** Claims no more than was seen. */
+const claimFor = (
+  { parts, components, question: { nodes }, areDown }: Modelled,
+  isBroken: boolean,
+): string => {
+  if (nodes.size === 0) return 'no node was named'
+  if (areDown) return `${listNodes(nodes, parts.nameOf)} ${nodes.size === 1 ? 'is' : 'are'} already down`
+  if (isBroken) return 'something is broken already, but nothing else stops'
+  const left = runningNodes(components).filter((id) => !nodes.has(id))
+  const others = left.length > maxNamed ? `the other ${left.length} nodes` : listNodes(left, parts.nameOf)
+  return `everything keeps working on ${others}`
+}
+
+const consequences = (situation: Modelled): readonly string[] => {
+  const { parts, withoutRepository } = situation
+  const { nodes, to } = situation.question
+  const moving = [...(leadersOf(parts.views, parts.epochs)?.values() ?? [])].filter(
+    (leader) => leader !== null && nodes.has(leader),
+  ).length
+  const after = toleranceOf(assuming(withoutRepository.components, nodes, 'down'), brokenConnections(parts))
+  const away = listNodes(nodes, parts.nameOf)
+  return [
+    to === undefined ? null : irreversibleChange(parts.configuration, to),
+    moving === 0
+      ? null
+      : `${counted(moving, 'partition')} ${moving === 1 ? 'moves' : 'move'} to another leader (about 5 s).`,
+    startedElsewhere(situation),
+    hasExternalMetadataStore(parts.configuration)
+      ? 'The metadata is stored outside of the cluster, so it stays available.'
+      : null,
+    after.survives > 0 || nodes.size === 0
+      ? null
+      : `Until ${away} ${nodes.size === 1 ? 'is' : 'are'} back, no other node can stop safely.`,
+  ].filter((note) => note !== null)
+}
+
+/** Without trim points, only partitions with another replica count as safe. */
+const startedElsewhere = ({ parts, question }: Modelled): string | null => {
+  const { blockers } = without(componentsOf({ ...parts, trimPoints: new Map() }), question.nodes)
+  const ids = blockers.flatMap((loss) => (loss.kind === 'no-replica' ? loss.ids : []))
+  if (ids.length === 0) return null
+  return ids.length === 1
+    ? `Partition ${ids[0]} has no other replica. Its calls wait until another node has applied its log.`
+    : `${counted(ids.length, 'partition')} have no other replica. Their calls wait until other nodes have applied their logs.`
+}
