@@ -3,18 +3,31 @@
  * @packageDocumentation
  */
 
+import { type Command, commandText } from './command.ts'
+
 /** A step that solves a problem: a sentence, and the command for it, if there is one. */
 export interface Action {
   readonly text: string
   readonly command?: string
 }
 
-/** A step as authors write it. A text alone has no command. */
-export type ActionText = string | Action
+/** A step as authors write it. A text alone has no command. A command that is a string is printed as it is. */
+export type ActionText = string | { readonly text: string; readonly command?: Command | string }
 
-/** A step with a text and maybe a command. */
-export const toAction = (action: ActionText): Action =>
-  typeof action === 'string' ? { text: action } : action
+/** Reports and files have only the text of a command, so its data is kept in a property that is not enumerable. */
+const data = Symbol.for('restate-preflight.command')
+
+/** A step with its command printed. `commandOf` returns the data of the command. */
+export const toAction = (step: ActionText): Action => {
+  if (typeof step === 'string') return { text: step }
+  const { text, command } = step
+  if (typeof command !== 'object') return step as Action
+  return Object.defineProperty({ text, command: commandText(command) }, data, { value: command })
+}
+
+/** The command of a step: as data, or as a string if it was written as one or read from a file. */
+export const commandOf = (action: Action & { readonly [data]?: Command }): Command | string | undefined =>
+  action[data] ?? action.command
 
 /** A step in one line of text, with the command in backticks. */
 export const actionText = ({ text, command }: Action): string =>

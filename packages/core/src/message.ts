@@ -4,6 +4,7 @@
  */
 
 import type { Action, ActionText } from './action.ts'
+import type { Command } from './command.ts'
 
 /**
  * The texts of a finding. `{name}` is a placeholder, for which the check must provide a value; the compiler verifies it. Findings with the
@@ -40,11 +41,13 @@ type PlaceholdersOf<Text> = Text extends `${string}{${infer Placeholder}}${infer
   ? NameOf<Placeholder> | PlaceholdersOf<Rest>
   : never
 
+type WordsOf<Given> = Given extends Command<infer Args> ? Args[number] : Given
+
 type TextsOf<M extends Message> =
   | M[keyof M & ('summary' | 'details' | 'impact')]
   | (M['fix'] extends readonly (infer Step)[]
-      ? Step extends Action
-        ? Step[keyof Step & ('text' | 'command')]
+      ? Step extends { readonly text: string }
+        ? Step['text'] | WordsOf<Step[keyof Step & 'command']>
         : Step
       : never)
 
@@ -63,8 +66,12 @@ export const textsIn = ({ summary, details = '', impact = '', fix = [] }: Messag
   summary,
   details,
   impact,
-  ...fix.flatMap((step) => (typeof step === 'string' ? [step] : [step.text, step.command ?? ''])),
+  ...fix.flatMap((step) => (typeof step === 'string' ? [step] : [step.text, ...wordsIn(step.command)])),
 ]
+
+/** The templates in a command. */
+export const wordsIn = (command: Command | string = ''): readonly string[] =>
+  typeof command === 'string' ? [command] : command.args
 
 /** A text with the placeholders of a single target, for reference pages. */
 export const inSingular = (text: string): string =>

@@ -1,6 +1,14 @@
 import { toAction, type Action } from './action.ts'
+import type { Command } from './command.ts'
 import { compareText } from './finding.ts'
-import { placeholder, placeholdersIn, type FindingText, type Message, type MessageValue } from './message.ts'
+import {
+  placeholder,
+  placeholdersIn,
+  type FindingText,
+  type Message,
+  type MessageValue,
+  wordsIn,
+} from './message.ts'
 import type { NameOf } from './node-names.ts'
 import { reported } from './reported.ts'
 import { shellWord } from './shell-word.ts'
@@ -48,10 +56,12 @@ export const renderMessage = (
     summary: renderEach(summary),
     details: renderEach(details),
     impact: isText ? renderEach(impact) : render(impact, values),
-    actions: fix.map(toAction).map(({ text, command }): Action => {
-      const filled = render(text, values)
-      if (command === undefined) return { text: filled }
-      return { text: withChoices(filled, command, values), command: fillCommand(command, values) }
+    actions: fix.map((step): Action => {
+      const { text, command } = typeof step === 'string' ? { text: step } : step
+      if (command === undefined) return { text: render(text, values) }
+      const filled =
+        typeof command === 'string' ? fillCommand(command, values) : fillArguments(command, values)
+      return toAction({ text: withChoices(render(text, values), command, filled, values), command: filled })
     }),
   }
 }
@@ -123,28 +133,49 @@ const fillText = (text: string, valuesOf: Values, nameOf: NameOf): string =>
   })
 
 /**
- * Several values are inserted next to each other, and many numbers as ranges, such as `0-3 5`. After a flag, they become a list of nodes, such
- * as `N1,N2`, or a single range. If that is not possible, the command contains `<NODE>` instead.
+ * The words for the values of a placeholder. Several values are inserted next to each other, and many numbers as ranges, such as `0-3 5`. After
+ * a flag, they become a list of nodes, such as `N1,N2`, or a single range. If that is not possible, the word is `<NODE>` instead.
  */
+const wordsFor = (name: string, values: readonly string[], flag: string | undefined): readonly string[] => {
+  const isShort = values.length > 0 && values.length <= maxValues
+  const parts = isShort && flag === undefined ? values : partsOf(values)
+  if (parts.length > 1 && flag === '--log-id') return [rangeOver(values)]
+  return parts.length === 1 || (parts.length > 0 && flag === undefined) ? parts : [choiceOf(name)]
+}
+
+/** An argument that is only a placeholder can become several arguments. */
+const fillArguments = ({ program, args }: Command, valuesOf: Values): Command => ({
+  program,
+  args: args.flatMap((argument, index) => {
+    const flag = [argument.split('=')[0], args[index - 1]].find((word) => word?.startsWith('--'))
+    const words = (found: string, name: string): readonly string[] => {
+      const values = valuesOf(name)
+      return values === undefined ? [found] : wordsFor(name, values, flag)
+    }
+    const [name] = placeholdersIn(argument)
+    return name !== undefined && argument === `{${name}}`
+      ? words(argument, name)
+      : argument.replaceAll(placeholder, (found: string, each: string) => words(found, each).join(' '))
+  }),
+})
+
+/** Fills a command that is text: one in a sentence, or one that a custom check gives as a string. */
 const fillCommand = (text: string, valuesOf: Values): string =>
   text.replaceAll(placeholder, (found: string, name: string, _one, _many, offset: number) => {
     const values = valuesOf(name)
     if (values === undefined) return found
     const [flag] = /--\S+(?=[ =]$)/.exec(text.slice(0, offset)) ?? []
-    const isShort = values.length > 0 && values.length <= maxValues
-    const parts = isShort && flag === undefined ? values : partsOf(values)
-    if (parts.length > 1 && flag === '--log-id') return rangeOver(values)
-    const isPossible = parts.length === 1 || (parts.length > 0 && flag === undefined)
-    if (!isPossible) return choiceOf(name)
     const isQuoted = text.slice(0, offset).split("'").length % 2 === 0
-    return parts.map((part) => (isQuoted ? part.replaceAll("'", quote) : harmless(part))).join(' ')
+    return wordsFor(name, values, flag)
+      .map((word) => (isQuoted ? word.replaceAll("'", quote) : harmless(word)))
+      .join(' ')
   })
 
 const quote = String.raw`'\''`
 
 /** Values can come from the cluster, and must not start another command when someone copies this one. */
 const harmless = (value: string): string =>
-  /[;&|$`\n<>]/.test(value.replaceAll(/<[A-Z-]+>/g, '')) ? shellWord(value) : value
+  /[;&|$`\n<>]/.test(value.replaceAll(/<[A-Z0-9-]+>/g, '')) ? shellWord(value) : value
 
 /** `restatectl` accepts a single range of logs. What it does to the logs in between is harmless. */
 const rangeOver = (values: readonly string[]): string => {
@@ -155,11 +186,15 @@ const rangeOver = (values: readonly string[]): string => {
 const choiceOf = (name: string): string => `<${name.toUpperCase()}>`
 
 /** Adds to the text of a command which values to use if it does not accept all of them at once. */
-const withChoices = (text: string, command: string, valuesOf: Values): string => {
-  const filled = fillCommand(command, valuesOf)
-  const choices = [...new Set(placeholdersIn(command))].flatMap((name) => {
+const withChoices = (
+  text: string,
+  template: Command | string,
+  filled: Command | string,
+  valuesOf: Values,
+): string => {
+  const choices = [...new Set(wordsIn(template).flatMap(placeholdersIn))].flatMap((name) => {
     const values = valuesOf(name) ?? []
-    const isOpen = values.length > 1 && filled.includes(choiceOf(name))
+    const isOpen = values.length > 1 && wordsIn(filled).some((word) => word.includes(choiceOf(name)))
     return isOpen ? [`use each of ${listed(values)} as ${choiceOf(name)}`] : []
   })
   return choices.length === 0 ? text : `${text.replace(/:$/, '')} (${choices.join(', and ')}):`

@@ -8,6 +8,8 @@ export const mistakeIn = (
   { message, data }: Pick<FindingDraft, 'message' | 'data'>,
   details: FindingDetails,
 ): string | null => {
+  if (!listOf(isStep)(texts.fix ?? []))
+    return `the fix of the message "${message}" must be a list of steps, with commands as texts or { program, args }`
   const missing = textsIn(texts)
     .flatMap(placeholdersIn)
     .find((name) => data[name] === undefined)
@@ -44,7 +46,12 @@ const isMessageValue = (value: unknown): boolean =>
 const isTarget = (value: unknown): boolean => isRecord(value) && isText(value['kind']) && isText(value['id'])
 const isCause = (value: unknown): boolean =>
   isRecord(value) && isText(value['check']) && isTarget(value['target'])
-const isStep = (value: unknown): boolean => isText(value) || (isRecord(value) && isText(value['text']))
+const isCommand = (value: unknown): boolean =>
+  value === undefined ||
+  isText(value) ||
+  (isRecord(value) && isText(value['program']) && listOf(isText)(value['args']))
+const isStep = (value: unknown): boolean =>
+  isText(value) || (isRecord(value) && isText(value['text']) && isCommand(value['command']))
 const listOf =
   (accepts: (value: unknown) => boolean) =>
   (value: unknown): boolean =>

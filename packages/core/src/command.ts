@@ -1,0 +1,35 @@
+/**
+ * Commands in advice, as data until they are printed.
+ * @packageDocumentation
+ */
+
+import { shellWord } from './shell-word.ts'
+
+/** A program with its arguments. They are quoted when the command is printed. `<NODE>` stands for a value that the operator inserts. */
+export interface Command<Args extends readonly string[] = readonly string[]> {
+  readonly program: string
+  readonly args: Args
+}
+
+/** A `restatectl` command. Reports add the address of the cluster, and adapt the command to its version. */
+export const restatectl = <const Args extends readonly string[]>(...args: Args): Command<Args> => ({
+  program: 'restatectl',
+  args,
+})
+
+/** A `restate-preflight` command. Reports add the flags with which the user selected the cluster. */
+export const preflight = <const Args extends readonly string[]>(...args: Args): Command<Args> => ({
+  program: 'restate-preflight',
+  args,
+})
+
+/** A command as it is typed into a shell. */
+export const commandText = ({ program, args }: Command): string =>
+  [program, ...args].map(argumentText).join(' ')
+
+/** Placeholders are not quoted, and neither is `=`. Double quotes keep SQL readable. */
+const argumentText = (argument: string): string => {
+  const rest = argument.replaceAll(/<[A-Z][A-Z0-9_-]*>|\{[A-Za-z][A-Za-z0-9]*\}|=/g, 'x')
+  if (shellWord(rest) === rest) return argument
+  return argument.includes("'") && !/["$`\\!]/.test(argument) ? `"${argument}"` : shellWord(argument)
+}
