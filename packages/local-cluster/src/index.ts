@@ -8,3 +8,10 @@ export { failed } from './restatectl.ts'
 export { whyNoContainers } from './containers/engine.ts'
 export { mountDisk, type Disk } from './small-disk.ts'
 export { serveRestarts, type RestartService } from './restart-service.ts'
+export {
+  developerAt,
+  serveEndpoint,
+  serveServices,
+  type Developer,
+  type ServiceEndpoint,
+} from './services.ts'

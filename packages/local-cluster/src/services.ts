@@ -1,0 +1,99 @@
+import { once } from 'node:events'
+import {
+  createServer,
+  type Http2ServerRequest,
+  type Http2ServerResponse,
+  type Http2Session,
+} from 'node:http2'
+import type { AddressInfo } from 'node:net'
+import { createEndpointHandler } from '@restatedev/restate-sdk'
+import type { LocalNode } from './types.ts'
+
+/** A running endpoint with services, which can be registered in clusters. */
+export interface ServiceEndpoint extends AsyncDisposable {
+  /** Without a trailing slash. Restate adds one. */
+  readonly uri: string
+  readonly port: number
+}
+
+type Definitions = Parameters<typeof createEndpointHandler>[0]['services']
+
+/** Runs services of the real SDK in this process, on 127.0.0.1. To start an endpoint again, pass its previous port. */
+export const serveServices = (services: Definitions, port = 0): Promise<ServiceEndpoint> =>
+  // The SDK logs each attempt that fails.
+  serveEndpoint(createEndpointHandler({ services, logger: () => undefined }), port)
+
+/** The same for the HTTP/2 handler of any version of the SDK. */
+export const serveEndpoint = async (
+  handler: (request: Http2ServerRequest, response: Http2ServerResponse) => void,
+  port = 0,
+): Promise<ServiceEndpoint> => {
+  const sessions = new Set<Http2Session>()
+  const server = createServer(handler)
+  server.on('session', (session) => {
+    sessions.add(session)
+    session.once('close', () => sessions.delete(session)).on('error', () => undefined)
+  })
+  server.listen(port, '127.0.0.1')
+  await once(server, 'listening')
+  const { port: used } = server.address() as AddressInfo
+  return {
+    uri: `http://127.0.0.1:${used}`,
+    port: used,
+    [Symbol.asyncDispose]: async () => {
+      for (const session of sessions) session.destroy()
+      await new Promise((resolve) => server.close(resolve))
+    },
+  }
+}
+
+/** What a developer does with the Admin API and the ingress of a node. Each method throws unless the status is 2xx. */
+export interface Developer {
+  /** Returns the ID of the deployment. `fields` are added to the request, for example `force`. */
+  register(endpoint: Pick<ServiceEndpoint, 'uri'>, fields?: object): Promise<string>
+  /** Removes a deployment by force, which is the only way that Restate offers. */
+  remove(deployment: string): Promise<void>
+  /** Calls a target such as `Cart/alice/add`, and returns its result. */
+  call(target: string, input?: unknown): Promise<unknown>
+  /** Starts a call without waiting for it, and returns the ID of the invocation. `delay` is a duration such as `5s`. */
+  send(target: string, options?: { readonly input?: unknown; readonly delay?: string }): Promise<string>
+  /** Any request to the Admin API. Returns the parsed body, or undefined if there is none. */
+  admin(method: string, path: string, body?: object): Promise<unknown>
+  /** The rows of a query to the Admin API. */
+  sql<Row>(query: string): Promise<readonly Row[]>
+}
+
+export const developerAt = ({
+  adminUrl,
+  ingressUrl,
+}: Pick<LocalNode, 'adminUrl' | 'ingressUrl'>): Developer => {
+  const admin: Developer['admin'] = (method, path, body) => request(method, `${adminUrl}${path}`, body)
+  return {
+    admin,
+    register: async ({ uri }, fields) =>
+      ((await admin('POST', '/deployments', { uri, ...fields })) as { readonly id: string }).id,
+    remove: async (deployment) => void (await admin('DELETE', `/deployments/${deployment}?force=true`)),
+    call: (target, input) => request('POST', `${ingressUrl}/${target}`, input),
+    send: async (target, { input, delay } = {}) => {
+      const url = `${ingressUrl}/${target}/send${delay === undefined ? '' : `?delay=${delay}`}`
+      return ((await request('POST', url, input)) as { readonly invocationId: string }).invocationId
+    },
+    sql: async <Row>(query: string) =>
+      ((await admin('POST', '/query', { query })) as { readonly rows: Row[] }).rows,
+  }
+}
+
+const request = async (method: string, url: string, body: unknown): Promise<unknown> => {
+  const response = await fetch(url, {
+    method,
+    headers: {
+      accept: 'application/json',
+      ...(body === undefined ? {} : { 'content-type': 'application/json' }),
+    },
+    body: body === undefined ? null : JSON.stringify(body),
+    signal: AbortSignal.timeout(60_000),
+  })
+  const text = await response.text()
+  if (!response.ok) throw new Error(`${method} ${url}: ${response.status} ${text}`)
+  return text === '' ? undefined : JSON.parse(text)
+}
