@@ -7,6 +7,7 @@ import { planFor } from './collect/plan.ts'
 import { sleep } from './collect/signals.ts'
 import { readerOf, type MetadataReader } from './metadata/metadata-reader.ts'
 import type { ClusterOptions, CollectOptions } from './options.ts'
+import { createProber } from './probes/probes.ts'
 import { openSessions } from './transport/sessions.ts'
 
 /** Connections to a cluster, which stay open between collections. When they are closed, running collections end with the data that they have. */
@@ -29,6 +30,7 @@ export interface DiscoverOptions {
 export const openCluster = (options: ClusterOptions): Cluster => {
   const now = options.now ?? (() => new Date())
   const sessions = openSessions(options, now)
+  const withProbes = createProber(options, now)
   const closing = new AbortController()
   let running = 0
   let failures: ReadonlyMap<string, ErrorRecord> = new Map()
@@ -51,10 +53,11 @@ export const openCluster = (options: ClusterOptions): Cluster => {
     // Other running collections still need their connections.
     if (running === 1) sessions.renew()
     try {
+      const plan = planFor(needs, withoutEpochs)
       const snapshot = assemble(
         await read({
           singleAddress: options.singleAddress ?? false,
-          plan: planFor(needs, withoutEpochs),
+          plan,
           signal: ending,
           skipped: (key) =>
             skip?.has(key) === true || skip?.has(keyOfAddress(key)) === true
@@ -63,7 +66,7 @@ export const openCluster = (options: ClusterOptions): Cluster => {
         }),
       )
       remember(snapshot)
-      return snapshot
+      return plan.wants(facts.probes) ? await withProbes(snapshot, ending) : snapshot
     } finally {
       running -= 1
     }

@@ -7,6 +7,8 @@ export interface ClusterOptions {
   readonly addresses: readonly Address[]
   /** Maps advertised addresses to addresses that this machine can reach. Default: none. */
   readonly addressMap?: AddressMap
+  /** How calls are tried. Default: through the ingress port of each node. */
+  readonly ingress?: IngressOptions
   /** Ask only the given addresses. Default: false. */
   readonly singleAddress?: boolean
   /** For https addresses. A function is called for each new connection, so that renewed files are used. */
@@ -21,6 +23,16 @@ export interface ClusterOptions {
   readonly now?: () => Date
   /** Waits until the time is over or the signal fires. Default: uses the system clock. */
   readonly sleep?: (ms: number, signal: AbortSignal) => Promise<void>
+}
+
+/** Options for the probes that try the path of a call. */
+export interface IngressOptions {
+  /** An ingress to try in addition to those of the nodes, for example behind a load balancer. */
+  readonly url?: URL | undefined
+  /** A bearer token. It is sent only to `url`. */
+  readonly token?: string | undefined
+  /** Whether to send probes. Default: true. */
+  readonly probes?: boolean | undefined
 }
 
 /** Options of a collection. */

@@ -26,6 +26,7 @@ describe('a healthy cluster', () => {
     const perNode = { N1: 'ok', N2: 'ok', N3: 'ok' }
     expect(gists(snapshot)).toEqual({
       'address.contact': { [a.address]: 'ok' },
+      'calls.probes': { cluster: 'ok' },
       'node.ident': perNode,
       'node.advertised': perNode,
       'node.fingerprint': perNode,

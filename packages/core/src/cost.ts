@@ -28,7 +28,7 @@ export interface ReadCost {
 
 /** Requests that are sent once, even if several facts and checks need them. */
 interface Read {
-  readonly per: 'node' | 'partition' | 'run'
+  readonly per: 'node' | 'partition' | 'ingress and partition' | 'run'
   /** Number of requests for each node or partition, or for the run. */
   readonly rpcs: number
   /** Size of the responses to these requests. */
@@ -84,6 +84,9 @@ const reads = {
   epochs: read('partition', 1, sized(330), proxyGet),
   /** One admin node asks the log servers. Logs that they have not used since they started need a request each, as do all logs before 1.7. */
   trimPoints: read('run', 1, sized(300, 0, 30), 'ClusterCtrlSvc.Query', 'ClusterCtrlSvc.DescribeLog'),
+  ingressHealth: read('node', 1, sized(60), 'GET /restate/health'),
+  /** Large clusters get fewer. */
+  probes: read('ingress and partition', 1, sized(80), 'GET /restate/invocation/ID/output'),
   storedPartitionTable: read('run', 1, partitionTable, proxyGet),
   storedLogs: read('run', 1, logs, proxyGet),
   /** Depends on what is deployed; this is the size for a few services. */
@@ -109,6 +112,7 @@ const readsOfFacts: { readonly [Name in keyof typeof facts]: readonly Read[] } =
   metrics: [reads.metrics],
   gossip: [reads.gossip],
   settings: [reads.settings],
+  probes: [reads.ingressHealth, reads.probes],
   earlierSnapshot: [],
   history: [],
   stuckLeaders: [reads.storedPartitionTable, reads.clusterState],
@@ -131,7 +135,12 @@ const readsOf = (needed: Iterable<FactDefinition<unknown>>): readonly Read[] => 
 
 /** The total cost of reading several facts from a healthy cluster that does not change. Shared requests count once. */
 export const costOf = (needed: Iterable<FactDefinition<unknown>>, size: ClusterSize): ReadCost => {
-  const times = { node: size.nodes, partition: size.partitions, run: 1 }
+  const times = {
+    node: size.nodes,
+    partition: size.partitions,
+    'ingress and partition': size.nodes * size.partitions,
+    run: 1,
+  }
   const sum = (count: (one: Read) => number) =>
     readsOf(needed).reduce((total, one) => total + (one.isRare ? 0 : times[one.per] * count(one)), 0)
   return { rpcs: sum(({ rpcs }) => rpcs), bytes: sum(({ bytes }) => bytes(size)) }
@@ -173,7 +182,7 @@ export const requestsOf = (fact: FactDefinition<unknown>): FactRequests => {
 }
 
 const timesText = (some: readonly Read[]): string =>
-  (['node', 'partition', 'run'] as const)
+  (['node', 'partition', 'ingress and partition', 'run'] as const)
     .flatMap((kind) => {
       const reads = some.filter((one) => one.per === kind)
       const rpcs = reads.reduce((total, one) => total + one.rpcs, 0)

@@ -7,6 +7,7 @@ import { declareFact } from './fact.ts'
 import type { ClusterState, NodeState, Stage } from './lifecycle/state.ts'
 import {
   formatNodeId,
+  type CallProbes,
   type ClusterStateView,
   type DecodeFailure,
   type EpochMetadata,
@@ -263,6 +264,18 @@ export const facts = {
     per: 'node',
     summary: 'a fixed list of node settings without secrets (ClusterCtrlSvc.Query of the table config)',
     brief: (settings) => ({ settings: Object.keys(settings).length }),
+  }),
+  probes: declareFact<CallProbes, 'cluster'>({
+    id: 'calls.probes',
+    per: 'cluster',
+    summary: 'which partitions answer through which ingress (GET /restate/invocation/ID/output)',
+    brief: ({ ingresses }) =>
+      ingresses.slice(0, 10).map(({ node, answered, unanswered, error }) => ({
+        node,
+        answered: answered.length,
+        unanswered: unanswered.length,
+        error: error?.code ?? null,
+      })),
   }),
   earlierSnapshot: declareFact<EarlierSnapshot, 'cluster'>({
     id: 'run.earlier-snapshot',

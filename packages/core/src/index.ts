@@ -65,6 +65,14 @@ export {
   type TargetKind,
 } from './finding.ts'
 export { freshness, freshViews } from './fresh-views.ts'
+export {
+  type BrokenPath,
+  brokenPaths,
+  brokenPathsIn,
+  brokenPathText,
+  hasResults,
+  ingressNodes,
+} from './broken-paths.ts'
 export { leadersOf } from './leaders.ts'
 export type { ClusterState, Lifecycle, NodeLifecycle, NodeState } from './lifecycle/state.ts'
 export type { Message, MessageData, MessageValue } from './message.ts'

@@ -21,6 +21,7 @@ import {
   plainJson,
 } from '@restate-preflight/core/host'
 import {
+  callProbes,
   clusterStateView,
   epochMetadata,
   gossipView,
@@ -74,6 +75,8 @@ export interface ClusterBuilder {
   forget(fact: FactDefinition<unknown>, subject?: string): ClusterBuilder
   /** Makes all facts of a node unavailable. With `RP3001`, the node hangs. */
   down(node: string, code?: ErrorCode): ClusterBuilder
+  /** Makes the probes for these partitions through the ingress of a node go unanswered. */
+  unanswered(ingress: string, partitions: readonly number[]): ClusterBuilder
   /** Adds a node that is waiting to be provisioned. Its key is `addressOf(id)`, which is also a given address. */
   waiting(id: number): ClusterBuilder
   /** Replaces the list of nodes. */
@@ -153,6 +156,7 @@ export const clusterBuilder = (shape: ClusterShape = {}): ClusterBuilder => {
     .set(facts.nodesConfiguration, nodesConfiguration(ids, names, shape.version))
     .set(facts.partitionTable, partitionTable(partitions, ids))
     .set(facts.logs, logs(partitions, ids))
+    .set(facts.probes, callProbes(ids, partitions))
 }
 
 /** Nodes that are waiting to be provisioned. Their keys are their addresses. */
@@ -166,6 +170,7 @@ export const unprovisionedBuilder = (shape: Pick<ClusterShape, 'nodes'> = {}): C
     .lose(facts.nodesConfiguration, clusterSubject, 'RP4001')
     .lose(facts.partitionTable, clusterSubject, 'RP4001')
     .lose(facts.logs, clusterSubject, 'RP4001')
+    .lose(facts.probes, clusterSubject, 'RP4001')
 }
 
 /** The fabric address of a node in built snapshots. */
@@ -242,8 +247,26 @@ const builderOf = (
       const address = entries.find(({ key }) => key === node)?.address
       if (address !== undefined && addresses.includes(address))
         builder.lose(facts.addressContact, address, code)
-      return builder
+      return table.get(facts.probes.id)?.get(clusterSubject)?.status === 'collected'
+        ? builder.change(facts.probes, (probes) => ({
+            ...probes,
+            ingresses: probes.ingresses.filter((ingress) => ingress.node !== node),
+          }))
+        : builder
     },
+    unanswered: (node, partitions) =>
+      builder.change(facts.probes, (probes) => ({
+        ...probes,
+        ingresses: probes.ingresses.map((ingress) =>
+          ingress.node === node
+            ? {
+                ...ingress,
+                answered: ingress.answered.filter((id) => !partitions.includes(id)),
+                unanswered: [...new Set([...ingress.unanswered, ...partitions])],
+              }
+            : ingress,
+        ),
+      })),
     waiting: (id) => {
       const entry = waitingEntry(id)
       const { key } = entry

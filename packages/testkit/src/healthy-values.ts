@@ -1,5 +1,6 @@
 import type { MetadataDigest } from '@restate-preflight/core'
 import type {
+  CallProbes,
   ClusterStateView,
   EpochMetadata,
   GossipView,
@@ -76,6 +77,22 @@ export const nodeMetrics = (ids: readonly number[]): NodeMetrics => ({
   snapshotAgeSeconds: null,
   absent: [],
 })
+
+/** Every partition answers through every ingress. A large cluster has probes only for its first partitions. */
+export const callProbes = (ids: readonly number[], partitions: readonly number[]): CallProbes => {
+  const answered = partitions.slice(0, Math.ceil(1_024 / ids.length))
+  return {
+    partitions: answered.map((id) => ({ id, node: `N${leaderOf(id, ids)}` })),
+    ingresses: ids.map((id) => ({
+      node: `N${id}`,
+      address: `http://127.0.0.1:${8000 + id}`,
+      answered,
+      unanswered: [],
+      error: null,
+    })),
+    leftOut: { partitions: partitions.length - answered.length, links: 0 },
+  }
+}
 
 export const gossipView = (ids: readonly number[]): GossipView => ({
   nodes: ids.map((id) => ({ id, state: 'alive' })),

@@ -43,9 +43,11 @@ const unordered = new Set([
   'addresses',
   'advertisedAddresses',
   'absent',
+  'answered',
   'blockedPartitions',
   'databases',
   'features',
+  'ingresses',
   'logs',
   'memoryPools',
   'nodes',
@@ -53,6 +55,7 @@ const unordered = new Set([
   'partitions',
   'roles',
   'tombstones',
+  'unanswered',
 ])
 
 const reordered: Change = (value, key) => {

@@ -1,5 +1,6 @@
 import type { ErrorDefinition } from './error-definition.ts'
 import { fileErrors } from './file-errors.ts'
+import { ingressErrors } from './ingress-errors.ts'
 import { pluginErrors } from './plugin-errors.ts'
 import { usageErrors } from './usage-errors.ts'
 
@@ -17,7 +18,7 @@ export const errorLayers = {
 
 const define = <const Catalogue extends Readonly<Record<`RP${number}`, ErrorDefinition>>>(
   catalogue: Catalogue,
-) => ({ ...catalogue, ...pluginErrors, ...fileErrors })
+) => ({ ...catalogue, ...ingressErrors, ...pluginErrors, ...fileErrors })
 
 /** All errors that restate-preflight reports. The texts about Restate are based on the answers of real servers (1.6.2 and 1.7.12). */
 export const errorCatalogue = define({

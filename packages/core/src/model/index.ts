@@ -3,6 +3,7 @@
  * others.
  * @packageDocumentation
  */
+export * from './call-probes.ts'
 export * from './cluster-state.ts'
 export * from './epoch-metadata.ts'
 export * from './freeze-reason.ts'

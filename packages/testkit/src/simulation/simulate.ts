@@ -5,6 +5,7 @@ import { nodeNamed } from './model/questions.ts'
 import type { ClusterModel, NodeModel, SimulatedRole, SimulatedVersion } from './model/state.ts'
 import { passTime } from './model/views.ts'
 import { isServedBy, missingService } from './answers/roles.ts'
+import { hasIngress, ingressAnswer } from './answers/ingress.ts'
 import { metricsOf } from './answers/metrics.ts'
 import { services } from './answers/services.ts'
 import { createEncoder } from './answers/stored-value.ts'
@@ -64,7 +65,7 @@ export interface SimulatedNode {
 }
 
 /**
- * A simulated cluster: real gRPC servers on ports of 127.0.0.1 that answer like Restate nodes. A step has taken effect when its
+ * A simulated cluster: real gRPC servers on ports of 127.0.0.1 that answer like Restate nodes, and an ingress for each of them that answers probes. A step has taken effect when its
  * promise resolves.
  */
 export interface SimulatedCluster extends AsyncDisposable {
@@ -75,7 +76,7 @@ export interface SimulatedCluster extends AsyncDisposable {
   node(name: string): SimulatedNode
   /** The clock of the cluster, for readers with a `now` option. */
   now(): Date
-  /** Number of requests by path, for all nodes. */
+  /** Number of requests by path, for all nodes. Probes count as `/restate/invocation/ID/output`. */
   asked(): ReadonlyMap<string, number>
   /** Starts a node with its previous data, optionally with another version. */
   start(node: string, version?: SimulatedVersion): Promise<void>
@@ -117,6 +118,7 @@ export const simulate = async (options: SimulationOptions = {}): Promise<Simulat
   let encoder: ReturnType<typeof createEncoder>
   const attempts = new Map<string, number>()
   const servers: NodeServer[] = []
+  const ingresses: NodeServer[] = []
   const nodeAt = (index: number): NodeModel => {
     const node = model.nodes[index]
     if (node === undefined) throw new RangeError(`there is no node ${index}`)
@@ -129,6 +131,13 @@ export const simulate = async (options: SimulationOptions = {}): Promise<Simulat
   const seenBetweenSteps = (): ClusterModel =>
     options.startsAt === undefined ? passTime(model, Math.max(model.now, Date.now() - epochMs)) : model
   for (const index of shape.nodes.keys()) {
+    const ingress = await openNodeServer({
+      paths: [],
+      rpc: () => missingService,
+      get: (path) => ingressAnswer(model, nodeAt(index), path),
+    })
+    const ingressPort = ingress.port
+    ingresses.push(ingress)
     servers.push(
       await openNodeServer({
         paths: [...routes.keys()],
@@ -139,14 +148,21 @@ export const simulate = async (options: SimulationOptions = {}): Promise<Simulat
           const attempt = attempts.get(node.name) ?? 0
           attempts.set(node.name, attempt + 1)
           if (path !== rpcs.getClusterState.path)
-            return rpc.answer(request, { model, node, encoder, epochMs, attempt })
+            return rpc.answer(request, { model, node, encoder, epochMs, attempt, ingressPort })
           const seen = seenBetweenSteps()
           return rpc.answer(request, {
-            ...{ model: seen, node: seen.nodes[index] ?? node },
-            ...{ encoder, epochMs, attempt },
+            model: seen,
+            node: seen.nodes[index] ?? node,
+            encoder,
+            epochMs,
+            attempt,
+            ingressPort,
           })
         },
-        get: (path) => (path === '/metrics' ? metricsOf(model, nodeAt(index)) : undefined),
+        get: (path) =>
+          path === '/metrics'
+            ? { status: 200, body: metricsOf(model, nodeAt(index)) }
+            : { status: 404, body: 'Not found' },
       }),
     )
   }
@@ -164,7 +180,12 @@ export const simulate = async (options: SimulationOptions = {}): Promise<Simulat
     model = next
     epochMs = options.startsAt?.getTime() ?? Date.now() - model.now
     encoder = createEncoder({ settings: model.settings, epochMs })
-    await Promise.all(servers.map((server, index) => server.become(modeOf(nodeAt(index)))))
+    await Promise.all([
+      ...servers.map((server, index) => server.become(modeOf(nodeAt(index)))),
+      ...ingresses.map((server, index) =>
+        server.become(hasIngress(nodeAt(index)) ? modeOf(nodeAt(index)) : 'down'),
+      ),
+    ])
   }
   const run = async (steps: readonly Step[]): Promise<void> => {
     for (const step of steps) await settleOn(applyStep(model, step))
@@ -172,7 +193,7 @@ export const simulate = async (options: SimulationOptions = {}): Promise<Simulat
   const only = (step: Step) => run([step])
   let stopped: Promise<unknown> | undefined
   const stop = async (): Promise<void> => {
-    stopped ??= Promise.all(servers.map((server) => server[Symbol.asyncDispose]()))
+    stopped ??= Promise.all([...servers, ...ingresses].map((server) => server[Symbol.asyncDispose]()))
     await stopped
   }
 
@@ -192,8 +213,11 @@ export const simulate = async (options: SimulationOptions = {}): Promise<Simulat
     now: () => new Date(epochMs + model.now),
     asked: () => {
       const counts = new Map<string, number>()
-      for (const { asked } of servers) {
-        for (const [path, count] of asked) counts.set(path, (counts.get(path) ?? 0) + count)
+      for (const { asked } of [...servers, ...ingresses]) {
+        for (const [url, count] of asked) {
+          const path = url.replace(/inv_\w+/, 'ID')
+          counts.set(path, (counts.get(path) ?? 0) + count)
+        }
       }
       return counts
     },

@@ -8,11 +8,12 @@ import {
   type rpcs,
 } from '@restate-preflight/wire'
 import type { ClusterModel, NodeModel, SimulatedRole } from '../model/state.ts'
+import { hasIngress } from './ingress.ts'
 
 type Ident = ResponseOf<typeof rpcs.getIdent>
 
 /** What a node reports about itself. After it has reported ALIVE once, it always does. */
-export const identOf = (model: ClusterModel, node: NodeModel): Ident => {
+export const identOf = (model: ClusterModel, node: NodeModel, ingressPort: number): Ident => {
   const { id, generation, roles, cache, life } = node
   const isAlive = life.phase === 'alive'
   const isJoined = isAlive || life.phase === 'starting'
@@ -46,7 +47,9 @@ export const identOf = (model: ClusterModel, node: NodeModel): Ident => {
     partitionTableVersion: cache.table?.version ?? 0,
     logsVersion: cache.logs?.version ?? 0,
     schemaVersion: 0,
-    boundAddresses: [],
+    boundAddresses: hasIngress(node)
+      ? [{ name: 'http-ingress-server', address: `127.0.0.1:${ingressPort}` }]
+      : [],
     advertisedAddresses: [{ name: 'fabric', address: node.address }],
   }
 }

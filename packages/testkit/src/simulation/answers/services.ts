@@ -19,6 +19,7 @@ export interface Asked {
   readonly epochMs: number
   /** Number of store requests that the node has forwarded before. */
   readonly attempt: number
+  readonly ingressPort: number
 }
 
 export interface ServedRpc {
@@ -115,7 +116,7 @@ const identityMismatch = (
 
 /** All supported RPCs. Others return UNIMPLEMENTED. */
 export const services: readonly ServedRpc[] = [
-  served(rpcs.getIdent, (_, { model, node }) => message(identOf(model, node))),
+  served(rpcs.getIdent, (_, { model, node, ingressPort }) => message(identOf(model, node, ingressPort))),
   {
     path: rpcs.getMetadata.path,
     service: rpcs.getMetadata.service,

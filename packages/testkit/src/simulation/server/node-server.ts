@@ -9,7 +9,7 @@ import { createGrpcServer, type RpcHandler } from './grpc-server.ts'
 /** The state of the process behind a port: `down`, `hung` (accepts connections but does not answer) or `up`. */
 export type PortMode = 'down' | 'hung' | 'up'
 
-/** The fabric port of a node on 127.0.0.1. */
+/** A port of a node on 127.0.0.1. */
 export interface NodeServer extends AsyncDisposable {
   readonly port: number
   /** Number of requests by path, for tests and measurements. */
@@ -21,9 +21,11 @@ export interface Routes {
   /** The paths of the supported RPCs. */
   readonly paths: readonly string[]
   readonly rpc: RpcHandler
-  /** The response to a GET request, or undefined. */
-  readonly get: (path: string) => string | undefined
+  readonly get: (path: string) => HttpAnswer
 }
+
+/** The response to a GET request. */
+export type HttpAnswer = { readonly status: number; readonly body: string } | 'silence'
 
 /** Serves gRPC and HTTP/1.1 on the same port, like Restate. Requests are answered immediately. */
 export const openNodeServer = async (routes: Routes): Promise<NodeServer> => {
@@ -38,9 +40,10 @@ export const openNodeServer = async (routes: Routes): Promise<NodeServer> => {
   }).createConnectionInjector(ServerCredentials.createInsecure())
   const http1 = createHttpServer(({ url: path = '' }, response) => {
     count(path)
-    const text = routes.get(path)
-    response.writeHead(text === undefined ? 404 : 200, { 'content-type': 'text/plain; charset=utf-8' })
-    response.end(text ?? 'Not found')
+    const answer = mode === 'up' ? routes.get(path) : 'silence'
+    if (answer === 'silence') return
+    response.writeHead(answer.status, { 'content-type': 'text/plain; charset=utf-8' })
+    response.end(answer.body)
   })
   const serve = (socket: Socket): void => {
     socket.once('data', (first: Buffer) => {

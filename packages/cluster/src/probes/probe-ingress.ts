@@ -1,0 +1,96 @@
+import { errorRecord, type ErrorRecord } from '@restate-preflight/core'
+import type { IngressProbes } from '@restate-preflight/core/model'
+import { createLimiter } from '../transport/limiter.ts'
+import type { Meter } from '../transport/meter.ts'
+import { endOfRun } from '../transport/session.ts'
+import type { Address } from '../address.ts'
+import type { IngressClient, IngressResponse } from './ingress-client.ts'
+import { invocationIdFor } from './invocation-id.ts'
+
+/** An open ingress, and what all its requests share. */
+export interface Ingress {
+  readonly client: IngressClient
+  readonly address: Address
+  readonly meter: Meter
+  readonly signal: AbortSignal
+}
+
+/**
+ * Null if a server responds at the address, or else the reason. The ingress answers this request by itself. Without it, silence could
+ * also come from a firewall or a forwarded port, and would show nothing about the cluster.
+ */
+export const greet = async (ingress: Ingress): Promise<ErrorRecord | null> => {
+  const response = await ask(ingress, '/restate/health')
+  // A proxy may forward only the path of the probes.
+  return response.kind === 'response' && response.status < 500 ? null : errorOf(response, ingress)
+}
+
+/** Number of connections to an ingress while probes are answered. */
+const lanes = 4
+/** A probe that waits this long gives its place to the next one, so that unanswered probes wait at the same time. */
+const turnMs = 20
+
+/** Tries partitions through an ingress. `keys` are partition keys by partition ID. */
+export const probeThrough = async (
+  ingress: Ingress,
+  keys: ReadonlyMap<number, bigint>,
+): Promise<Pick<IngressProbes, 'answered' | 'unanswered' | 'error'>> => {
+  const limiter = createLimiter(lanes)
+  const results = await Promise.all(
+    [...keys].map(([id, key]) =>
+      limiter.run(async (leave) => {
+        const yielding = setTimeout(leave, turnMs)
+        // Never `/attach`, which appends a command to the log even for an unknown ID.
+        const response = await ask(ingress, `/restate/invocation/${invocationIdFor(key)}/output`)
+        clearTimeout(yielding)
+        return { id, response, result: resultOf(response) }
+      }),
+    ),
+  )
+  const idsWith = (wanted: Result) => results.filter(({ result }) => result === wanted).map(({ id }) => id)
+  const unclear = results.find(({ result }) => result === 'unclear')
+  return {
+    answered: idsWith('answered'),
+    unanswered: idsWith('unanswered'),
+    error: unclear === undefined ? null : errorOf(unclear.response, ingress),
+  }
+}
+
+const ask = async ({ client, meter }: Ingress, path: string): Promise<IngressResponse> => {
+  const response = await client.get(path)
+  if (response.kind !== 'closed') meter.sent('local-read')
+  if (response.kind === 'response') meter.received(response.body.length)
+  return response
+}
+
+type Result = 'answered' | 'unanswered' | 'unclear'
+
+/** An ingress that cannot reach the leader retries without end. A proxy in front of it turns this silence into a status from 500. */
+const resultOf = (response: IngressResponse): Result => {
+  if (response.kind !== 'response') return response.kind === 'silent' ? 'unanswered' : 'unclear'
+  if (response.status >= 500) return 'unanswered'
+  return response.status === 404 && response.body.includes('invocation not found') ? 'answered' : 'unclear'
+}
+
+const errorOf = (response: IngressResponse, { address, signal }: Ingress): ErrorRecord => {
+  if (signal.aborted) return endOfRun(signal)
+  const { url: target } = address
+  switch (response.kind) {
+    case 'closed':
+      return errorRecord('RP2401', { target, message: closedText(address, response.cause) })
+    case 'silent':
+      return errorRecord('RP2402', { target, message: `${target} does not respond to GET /restate/health` })
+    case 'broken':
+      return errorRecord('RP2402', { target, message: `${target} closed the connection` })
+    case 'response': {
+      const code = response.status === 401 || response.status === 403 ? 'RP2403' : 'RP2402'
+      return errorRecord(code, { target, message: `${target} answers with HTTP ${response.status}` })
+    }
+  }
+}
+
+const blocked = new Set(['ECONNREFUSED', 'ETIMEDOUT', 'EHOSTUNREACH', 'ENETUNREACH'])
+
+/** A closed port has the same text on all nodes, so that a report shows it once. */
+const closedText = ({ url, port }: Address, cause: string): string =>
+  blocked.has(cause) ? `port ${port} is closed to this machine` : `the connection to ${url} failed (${cause})`

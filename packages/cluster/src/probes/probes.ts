@@ -1,0 +1,173 @@
+import {
+  clusterSubject,
+  errorRecord,
+  factOf,
+  facts,
+  ingressNodes,
+  leadersOf,
+  nodeKey,
+  nodeNames,
+  valueOf,
+  valuesOf,
+  type ErrorRecord,
+  type Fact,
+  type Snapshot,
+} from '@restate-preflight/core'
+import { lifecycleOf, stoppedPartitions } from '@restate-preflight/core/host'
+import type { CallProbes, IngressProbes, ProbedPartition } from '@restate-preflight/core/model'
+import { unavailable } from '../assemble/fact-of-reply.ts'
+import { listenerAddress } from '../listener-address.ts'
+import type { ClusterOptions } from '../options.ts'
+import { createMeter, type Meter } from '../transport/meter.ts'
+import { endOfRun } from '../transport/session.ts'
+import { openIngressClient, type IngressEndpoint } from './ingress-client.ts'
+import { planProbes } from './plan-probes.ts'
+import { greet, probeThrough, type Ingress } from './probe-ingress.ts'
+
+/** Adds `facts.probes` to a snapshot, which shows the ingresses and the leaders. Never rejects. */
+export type Prober = (snapshot: Snapshot, signal: AbortSignal) => Promise<Snapshot>
+
+const connectMs = 1_000
+const answerMs = 3_000
+/** How long an address that has wasted time is not tried again, so that it delays a run only once. */
+const avoidMs = 60_000
+
+export const createProber = (options: ClusterOptions, now: () => Date): Prober => {
+  const avoided = new Map<string, { readonly untilMs: number; readonly error: ErrorRecord }>()
+  const greetOnce = async (ingress: Ingress): Promise<ErrorRecord | null> => {
+    const known = avoided.get(ingress.address.url)
+    const startedMs = performance.now()
+    if (known !== undefined && startedMs < known.untilMs) return known.error
+    const error = await greet(ingress)
+    if (error?.code === 'RP2401' && performance.now() - startedMs > connectMs / 2)
+      avoided.set(ingress.address.url, { untilMs: startedMs + avoidMs, error })
+    return error
+  }
+
+  const read = async (snapshot: Snapshot, meter: Meter, signal: AbortSignal): Promise<Fact<CallProbes>> => {
+    const askedAt = now().toISOString()
+    const refuse = (error: ErrorRecord) => unavailable(error, askedAt, now().toISOString())
+    if (options.ingress?.probes === false)
+      return refuse(errorRecord('RP2404', { message: 'probes are switched off' }))
+    const table = factOf(snapshot, facts.partitionTable)
+    if (table.status === 'unavailable') return table
+    const limits = { connectMs, answerMs: Math.min(answerMs, options.rpcTimeoutMs ?? answerMs), signal }
+    using clients = new DisposableStack()
+    const greeted = await Promise.all(
+      endpointsOf(snapshot, options).map(async ({ node, endpoint }): Promise<Greeted> => {
+        if (endpoint === null) return { node, ingress: null, error: withoutAddress(node, snapshot) }
+        const client = clients.use(openIngressClient(endpoint, limits))
+        const ingress = { client, address: endpoint.address, meter, signal }
+        return { node, ingress, error: await greetOnce(ingress) }
+      }),
+    )
+    const keys = new Map(table.value.partitions.map(({ id, start }) => [id, BigInt(start)]))
+    const value = await probeAll(greeted, partitionsToTry(snapshot, keys), keys)
+    if (signal.aborted) return refuse(endOfRun(signal))
+    return { status: 'collected', value, node: null, readAt: now().toISOString() }
+  }
+
+  return async (snapshot, signal) => {
+    const startedMs = performance.now()
+    const meter = createMeter()
+    const fact = await read(snapshot, meter, signal)
+    const [before, own] = [snapshot.cost, meter.cost(performance.now() - startedMs)]
+    return {
+      ...snapshot,
+      endedAt: now().toISOString(),
+      facts: { ...snapshot.facts, [facts.probes.id]: { [clusterSubject]: fact } },
+      cost: {
+        rpcs: before.rpcs + own.rpcs,
+        bytesReceived: before.bytesReceived + own.bytesReceived,
+        durationMs: before.durationMs + own.durationMs,
+        effects: [...new Set([...before.effects, ...own.effects])].toSorted(),
+      },
+    }
+  }
+}
+
+interface Greeted {
+  readonly node: string | null
+  readonly ingress: Ingress | null
+  readonly error: ErrorRecord | null
+}
+
+const probeAll = async (
+  greeted: readonly Greeted[],
+  partitions: readonly ProbedPartition[],
+  keys: ReadonlyMap<number, bigint>,
+): Promise<CallProbes> => {
+  const open = greeted.filter(({ error }) => error === null)
+  const { through, leftOut } = planProbes(open.length, partitions)
+  const ingresses = await Promise.all(
+    greeted.map(async (each): Promise<IngressProbes> => {
+      const { node, ingress, error } = each
+      const ids = through[open.indexOf(each)]
+      const results =
+        ingress === null || ids === undefined
+          ? { answered: [], unanswered: [], error }
+          : await probeThrough(ingress, new Map(ids.map((id) => [id, keys.get(id) ?? 0n])))
+      return { node, address: ingress?.address.url ?? null, ...results }
+    }),
+  )
+  const planned = new Set(through.flat())
+  return { partitions: partitions.filter(({ id }) => planned.has(id)), ingresses, leftOut }
+}
+
+/** The ingress in the configuration, and those of the nodes that are up. */
+const endpointsOf = (
+  snapshot: Snapshot,
+  { ingress, addressMap }: ClusterOptions,
+): readonly { readonly node: string | null; readonly endpoint: IngressEndpoint | null }[] => {
+  const configuration = valueOf(snapshot, facts.nodesConfiguration)
+  const ofNodes = (configuration === undefined ? [] : ingressNodes(configuration))
+    .filter((node) => valueOf(snapshot, facts.ident, node)?.status === 'alive')
+    .map((node) => {
+      const address = listenerAddress(snapshot, node, 'ingress', addressMap)
+      return { node, endpoint: address === null ? null : { address } }
+    })
+  return ingress?.url === undefined
+    ? ofNodes
+    : [{ node: null, endpoint: endpointAt(ingress.url, ingress.token) }, ...ofNodes]
+}
+
+const endpointAt = (
+  { protocol, hostname, port, origin, pathname }: URL,
+  token: string | undefined,
+): IngressEndpoint => {
+  const scheme = protocol === 'https:' ? 'https' : 'http'
+  return {
+    address: {
+      url: origin,
+      scheme,
+      host: hostname.replace(/^\[|\]$/g, ''),
+      port: Number(port || (scheme === 'https' ? 443 : 80)),
+    },
+    pathPrefix: pathname.replace(/\/+$/, ''),
+    token,
+  }
+}
+
+const withoutAddress = (node: string | null, { nodes }: Snapshot): ErrorRecord =>
+  errorRecord('RP2401', {
+    target: node,
+    message: `the ingress of ${nodeNames(nodes)(node ?? '')} has no address for this machine`,
+  })
+
+/** Probes for a partition without a working leader would only confirm this, and delay every read by their timeout. */
+const partitionsToTry = (
+  snapshot: Snapshot,
+  keys: ReadonlyMap<number, bigint>,
+): readonly ProbedPartition[] => {
+  const epochs = valuesOf(snapshot, facts.epoch)
+  const leaders = leadersOf(valuesOf(snapshot, facts.clusterState), epochs)
+  const stopped = new Set(
+    stoppedPartitions(snapshot, lifecycleOf(snapshot)).map(({ partition }) => partition),
+  )
+  return [...keys.keys()]
+    .filter((id) => !stopped.has(id))
+    .map((id) => {
+      const leader = leaders?.get(id) ?? epochs.get(String(id))?.leader?.nodeId.id
+      return { id, node: leader === undefined ? null : nodeKey(leader) }
+    })
+}

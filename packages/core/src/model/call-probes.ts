@@ -1,0 +1,37 @@
+import type { ErrorRecord } from '../error/index.ts'
+
+/**
+ * The results of probes. A probe asks an ingress for the output of an invocation that does not exist. It travels to the leader of a
+ * partition and back, like a call, and writes nothing.
+ */
+export interface CallProbes {
+  /** The partitions that were to be tried. Those that are known to have no working leader are not among them. */
+  readonly partitions: readonly ProbedPartition[]
+  readonly ingresses: readonly IngressProbes[]
+  /** What was not tried, because the number of probes is limited. `links`: pairs of an ingress and a node that leads partitions. */
+  readonly leftOut: {
+    readonly partitions: number
+    readonly links: number
+  }
+}
+
+/** A partition, and its leader at the time of the probes. */
+export interface ProbedPartition {
+  readonly id: number
+  /** The key of the node, for example `N2`; null if it is unknown. */
+  readonly node: string | null
+}
+
+/** The probes through one ingress. A partition that is in neither list was not tried, or its result shows nothing. */
+export interface IngressProbes {
+  /** The key of its node; null for the URL in the configuration. */
+  readonly node: string | null
+  /** Null if this machine has no address for it. */
+  readonly address: string | null
+  /** IDs of the partitions that answered. */
+  readonly answered: readonly number[]
+  /** IDs of the partitions that did not answer in time, or for which the ingress reported a failure. */
+  readonly unanswered: readonly number[]
+  /** Why some or all probes have no result, for example a closed port; null if all have one. */
+  readonly error: ErrorRecord | null
+}
