@@ -8,6 +8,7 @@ import { clusterSubject, type Fact, type FactDefinition, type FactValue } from '
 import { facts } from './facts.ts'
 import type { Instant } from './model/index.ts'
 import { nodeNames } from './node-names.ts'
+import { recordingDefect } from './snapshot-shape.ts'
 
 /** The format name in a snapshot file. */
 export const snapshotFormat = 'restate-preflight/snapshot'
@@ -140,10 +141,10 @@ export const parseRecording = (text: string, source: string): Recording => {
       { target: source },
     )
   }
-  const rereads: unknown = value['rereads'] ?? []
-  const whole: readonly unknown[] = [value, ...(Array.isArray(rereads) ? (rereads as unknown[]) : [null])]
-  if (version !== snapshotSchemaVersion || !whole.every((part) => isRecord(part) && hasShape(part))) {
-    throw new PreflightError('RP1204', `${source} is an incomplete snapshot`, { target: source })
+  const defect = version === snapshotSchemaVersion ? recordingDefect(value) : 'schemaVersion'
+  if (defect !== null) {
+    const message = `${source} is an incomplete snapshot: ${defect} is missing or invalid`
+    throw new PreflightError('RP1204', message, { target: source })
   }
   return value as unknown as Recording
 }
@@ -155,24 +156,6 @@ const parseJson = (text: string, source: string): unknown => {
     throw new PreflightError('RP1202', `${source} is not valid JSON`, { target: source, cause })
   }
 }
-
-const hasShape = (value: Record<string, unknown>): boolean =>
-  typeof value['takenAt'] === 'string' &&
-  typeof value['endedAt'] === 'string' &&
-  Array.isArray(value['addresses']) &&
-  Array.isArray(value['nodes']) &&
-  isRecord(value['cost']) &&
-  areFacts(value['facts']) &&
-  (value['previous'] === undefined || areFacts(value['previous']))
-
-const areFacts = (value: unknown): boolean =>
-  isRecord(value) &&
-  Object.values(value).every((bySubject) => isRecord(bySubject) && Object.values(bySubject).every(isFact))
-
-const isFact = (value: unknown): boolean =>
-  isRecord(value) &&
-  ((value['status'] === 'collected' && 'value' in value) ||
-    (value['status'] === 'unavailable' && isRecord(value['error'])))
 
 const isRecord = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
