@@ -1,5 +1,6 @@
 export { parseDuration, parsePeriod } from './duration.ts'
-export { readAtMost } from './file/read-file.ts'
+export { type FileLimits, jsonCounter, mebibyte, pastLimit } from './file/limits.ts'
+export { encodingOf, readAtMost } from './file/read-file.ts'
 export { isLoopback, type Listen, parseListen } from './listen.ts'
 export {
   type InspectedConfig,

@@ -2,7 +2,7 @@ import { statSync } from 'node:fs'
 import { basename, extname } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import { moduleName } from './config-search.ts'
-import { configLimits, type FileLimits, refuseLargeJson } from './file/limits.ts'
+import { configLimits, type FileLimits, jsonCounter } from './file/limits.ts'
 import { readTextFile } from './file/read-file.ts'
 import { loadModule } from './load-module.ts'
 import { jsonFailure, loadFailure, type ParseFailure } from './position/parse-failure.ts'
@@ -57,7 +57,7 @@ const parseJson = (
   label: string,
   limits: FileLimits,
 ): { readonly value: unknown } | ParseFailure => {
-  refuseLargeJson(text, label, limits)
+  jsonCounter(label, limits)(text)
   try {
     return { value: JSON.parse(text) }
   } catch (cause) {

@@ -3,7 +3,7 @@ import { type Collector, isStandardSchema, resolveOptions } from '@restate-prefl
 import { matchesPattern } from '@restate-preflight/engine'
 import type { LoadedConfig } from './load-config.ts'
 import { isRecord, shown, suggestion, type Mistake } from './validation/mistake.ts'
-import { refusalOf } from './validation/refusal.ts'
+import { maxListed, refusalOf } from './validation/refusal.ts'
 
 /** An object with options: a check or a collector. */
 interface Configurable {
@@ -86,13 +86,17 @@ const strangers = (
 ): readonly Mistake[] =>
   Object.keys(settings)
     .filter((id) => !known.includes(id))
-    .map((id) => ({
-      path: [key, id],
-      reason:
-        key === 'checks'
-          ? `unknown check${suggestion(id, known) || '; to list all checks, run `restate-preflight checks list`'}`
-          : `no loaded plugin collects this fact${suggestion(id, known)}`,
-    }))
+    .map((id, index) => {
+      // A suggestion takes a millisecond, and further errors are only counted.
+      const hint = index < maxListed ? suggestion(id, known) : ''
+      return {
+        path: [key, id],
+        reason:
+          key === 'checks'
+            ? `unknown check${hint || '; to list all checks, run `restate-preflight checks list`'}`
+            : `no loaded plugin collects this fact${hint}`,
+      }
+    })
 
 type Given = { readonly [name: string]: unknown }
 

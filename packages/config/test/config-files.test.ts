@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { loadConfig, type LoadedConfig } from '../src/index.ts'
+import { loadConfig, type LoadedConfig, loadWaivers } from '../src/index.ts'
 import { folderWith } from './folder.ts'
 
 const load = async (name: string, content: string | Uint8Array): Promise<LoadedConfig> => {
@@ -24,6 +24,7 @@ describe('a configuration is found and read', () => {
     ['YAML in UTF-16', 'restate-preflight.config.yaml', utf16(`\uFEFF${yaml}`)],
     ['big-endian UTF-16', 'restate-preflight.config.yaml', utf16(`\uFEFF${yaml}`).swap16()],
     ['UTF-16 without a byte order mark', 'restate-preflight.config.yaml', utf16(yaml)],
+    ['lines that end with CR', 'restate-preflight.config.yaml', '# ours\rwaivers: größe.yaml\r'],
     ['.cjs', 'restate-preflight.config.cjs', "module.exports = { waivers: 'größe.yaml' }"],
     ['.mts', '.restate-preflightrc.mts', "export default { waivers: 'größe.yaml' as string }"],
   ])('as %s', async (_, name, content) => {
@@ -95,6 +96,8 @@ describe('a configuration is refused with the cause', () => {
     ['clusters: { <<: 1 }\n', 'RP1005', /^a\.yaml: Merge sources must be maps/],
     ['clusters: { __proto__: null }\n', 'RP1004', /^a\.yaml:1: clusters: the name __proto__ is reserved$/],
     ['checks: { a/b: hgih }\n', 'RP1004', /"hgih" is not off, info, .* \(did you mean "high"\?\)$/],
+    ['concurrency: "16"\n', 'RP1004', /; write the number without quotes$/],
+    ['failOn:\u00A0low\nconfirm: all\n', 'RP1005', /; the line contains a no-break space$/],
     ['checks: { a/b: 5 }\n', 'RP1004', /: 5 is not an object$/],
   ])('%j', async (text, code, message) => {
     await expect(load('a.yaml', text)).rejects.toMatchObject({
@@ -132,6 +135,8 @@ describe('a configuration exceeds a limit', () => {
     ['with deep JSON', 'a.json', '['.repeat(100_000), '100 levels of nesting'],
     ['with deep YAML', 'a.yaml', `${'['.repeat(101)}${']'.repeat(101)}`, '100 levels of nesting'],
     ['with YAML that is too deep for the parser', 'a.yaml', '['.repeat(5_000), '100 levels of nesting'],
+    ['with its lines', 'a.yaml', `a: 1${'\n'.repeat(100_001)}`, '100,000 lines'],
+    ['with its aliases', 'a.yaml', `[&a 1${', *a'.repeat(5_001)}]`, '5,000 aliases'],
     ['with its size', 'a.yaml', '#'.repeat(2 ** 20 + 1), '1 MiB'],
   ])('%s', async (_, name, text, limit) => {
     await expect(load(name, text)).rejects.toMatchObject({
@@ -143,5 +148,34 @@ describe('a configuration exceeds a limit', () => {
   it('but not with 1,000 clusters', async () => {
     const text = `clusters:\n${lines(1_000, (n) => `  c${n}: { addresses: [a, b, c], tls: { ca: a, cert: b, key: c } }`)}`
     expect(Object.keys((await load('a.yaml', text)).config.clusters ?? {})).toHaveLength(1_000)
+  })
+})
+
+describe('a waiver file', () => {
+  const loadFrom = async (content: string | Uint8Array): ReturnType<typeof loadWaivers> => {
+    await using folder = await folderWith({ 'waivers.yaml': content })
+    const { path: cwd } = folder
+    return await loadWaivers({
+      cwd,
+      directory: cwd,
+      file: null,
+      checkIds: null,
+      nowMs: Date.parse('2026-11-24'),
+    })
+  }
+
+  it('may be UTF-16', async () => {
+    const text = '\uFEFFwaivers:\r\n- { id: a, check: a/b, reason: größer, expires: 2026-12-24 }\r\n'
+    expect(await loadFrom(utf16(text))).toMatchObject({ waivers: [{ reason: 'größer' }] })
+  })
+
+  it.each([
+    ['1 MiB', '#'.repeat(2 ** 20 + 1)],
+    ['30,000 values', `waivers: [${'a,'.repeat(100_000)}]`],
+  ])('may not exceed %s', async (limit, text) => {
+    await expect(loadFrom(text)).rejects.toMatchObject({
+      code: 'RP1026',
+      message: `waivers.yaml exceeds the limit for a waiver file: ${limit}.`,
+    })
   })
 })

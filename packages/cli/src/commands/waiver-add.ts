@@ -62,7 +62,8 @@ export default class WaiverAdd extends PreflightCommand {
       exclusive: ['until'],
     }),
     until: Flags.string({
-      description: 'last day (YYYY-MM-DD), or time in UTC (YYYY-MM-DDTHH:MMZ); at most 180 days ahead',
+      description:
+        'last day (YYYY-MM-DD), or time with Z or an offset (YYYY-MM-DDTHH:MMZ); at most 180 days ahead',
       helpValue: 'DATE',
     }),
     id: Flags.string({

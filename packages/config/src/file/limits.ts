@@ -43,23 +43,43 @@ export const pastLimit = (
     },
   )
 
+/** The largest list of a real file has one entry for each of 65,535 partitions. */
+const maxEntries = 1_000_000
+
 /**
  * Counts the values and the nesting of JSON without parsing it, because parsing takes up to 30 times the size of the text in memory.
- * @throws PreflightError with the code of the limits.
+ * Call the result with the text, or with each of its parts in order. It throws a PreflightError with the code of the limits.
  */
-export const refuseLargeJson = (text: string, label: string, limits: FileLimits): void => {
-  let depth = 0
-  let values = 0
-  let isInString = false
-  for (let index = 0; index < text.length; index++) {
-    const character = text[index]
-    if (character === '"') isInString = !isInString
-    else if (isInString) index += character === '\\' ? 1 : 0
-    else if (character === '}' || character === ']') depth--
-    else if (character === ',' || character === '{' || character === '[') {
-      if (character !== ',' && ++depth > maxDepth)
-        throw pastLimit(label, limits, maxDepth, 'levels of nesting')
-      if (++values > limits.values) throw pastLimit(label, limits, limits.values, 'values')
+export const jsonCounter = (label: string, limits: FileLimits): ((text: string) => void) => {
+  const commasByDepth = new Uint32Array(maxDepth + 1)
+  let state = { depth: 0, values: 0, isInString: false, skipped: 0 }
+  return (text) => {
+    // Local variables make the loop several times faster.
+    let { depth, values, isInString, skipped: index } = state
+    for (; index < text.length; index++) {
+      const code = text.charCodeAt(index)
+      if (code === quote) isInString = !isInString
+      else if (isInString) index += code === backslash ? 1 : 0
+      else if (code === comma) {
+        values++
+        commasByDepth[depth] = (commasByDepth[depth] ?? 0) + 1
+        if (commasByDepth[depth] === maxEntries)
+          throw pastLimit(label, limits, maxEntries, 'entries in a list or object')
+      } else if (code === openBrace || code === openBracket) {
+        values++
+        if (++depth > maxDepth) throw pastLimit(label, limits, maxDepth, 'levels of nesting')
+        commasByDepth[depth] = 0
+      } else if ((code === closeBrace || code === closeBracket) && depth > 0) depth--
     }
+    if (values > limits.values) throw pastLimit(label, limits, limits.values, 'values')
+    state = { depth, values, isInString, skipped: index - text.length }
   }
 }
+
+const quote = 0x22
+const comma = 0x2c
+const openBracket = 0x5b
+const backslash = 0x5c
+const closeBracket = 0x5d
+const openBrace = 0x7b
+const closeBrace = 0x7d

@@ -38,10 +38,13 @@ export const parseYaml = (text: string, label: string, limits: FileLimits): Yaml
     prettyErrors: false,
     logLevel: 'error',
   } as const
-  const document = parseDocument(text, options)
+  const document = withoutStackTraces(() => parseDocument(text, options))
   const failure = ({ reason, offset }: Problem): ParseFailure => {
     const { line, col } = lines.linePos(offset)
-    return { reason, position: { line, column: col } }
+    // Text that was copied from a web page often has them, and they look like spaces.
+    const hint =
+      text.split('\n')[line - 1]?.includes('\u00A0') === true ? '; the line contains a no-break space' : ''
+    return { reason: `${reason}${hint}`, position: { line, column: col } }
   }
   if (document.errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION'))
     throw pastLimit(label, limits, maxDepth, 'levels of nesting')
@@ -70,16 +73,34 @@ const reasons: Readonly<Record<string, string>> = {
   MULTIPLE_DOCS: 'the file contains more than one YAML document; remove this ---',
 }
 
+/** The parser creates an error for each invalid token, and their stack traces would take most of its time and memory. */
+const withoutStackTraces = <T>(action: () => T): T => {
+  const { stackTraceLimit } = Error
+  Error.stackTraceLimit = 0
+  try {
+    return action()
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit
+  }
+}
+
+const maxLines = 100_000
+/** The parser searches all earlier aliases for the anchor of each one. */
+const maxAliases = 5_000
 /** A key, a colon, a value and a comma. */
 const tokensPerValue = 4
-const layoutTokens = new Set(['space', 'newline', 'comment', 'scalar'])
 
 /** The parser needs about 1 kB for each token, so they are counted first. */
 const refuseManyTokens = (text: string, label: string, limits: FileLimits): void => {
-  let count = 0
+  let [lines, aliases, others] = [0, 0, 0]
   for (const token of new Lexer().lex(text)) {
-    if (layoutTokens.has(CST.tokenType(token) ?? '')) continue
-    if (++count > limits.values * tokensPerValue) throw pastLimit(label, limits, limits.values, 'values')
+    const type = CST.tokenType(token)
+    if (type === 'newline') lines++
+    else if (type === 'alias') aliases++
+    else if (type !== 'space' && type !== 'comment' && type !== 'scalar') others++
+    if (lines > maxLines) throw pastLimit(label, limits, maxLines, 'lines')
+    if (aliases > maxAliases) throw pastLimit(label, limits, maxAliases, 'aliases')
+    if (others > limits.values * tokensPerValue) throw pastLimit(label, limits, limits.values, 'values')
   }
 }
 

@@ -2,13 +2,13 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { type FileLimits, mebibyte, pastLimit } from './limits.ts'
 
 /**
- * Reads a text file.
+ * Reads a text file. A carriage return alone ends a line, as in YAML.
  * @throws PreflightError with the code of the limits, or the error of the file system.
  */
 export const readTextFile = (path: string, label: string, limits: FileLimits): string => {
   const bytes = readAtMost(path, limits.bytes)
   if (bytes === null) throw pastLimit(label, limits, limits.bytes / mebibyte, 'MiB')
-  return decodeText(bytes)
+  return decodeText(bytes).replaceAll(/\r(?!\n)/g, '\n')
 }
 
 /**
@@ -36,8 +36,8 @@ export const readAtMost = (path: string, maxBytes: number): Buffer | null => {
 /** Decodes UTF-8, or UTF-16 as `>` in Windows PowerShell writes it. Removes the byte order mark. */
 export const decodeText = (bytes: Uint8Array): string => new TextDecoder(encodingOf(bytes)).decode(bytes)
 
-/** Without a byte order mark, the zero byte of the first ASCII character shows the byte order. */
-const encodingOf = ([first, second]: Uint8Array): string => {
+/** The encoding of a text. Without a byte order mark, the zero byte of the first ASCII character shows the byte order. */
+export const encodingOf = ([first, second]: Uint8Array): string => {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le'
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be'
   return 'utf-8'

@@ -15,7 +15,7 @@ export interface ConfigSource {
 }
 
 /** Further errors are counted, not listed. */
-const maxListed = 10
+export const maxListed = 10
 
 /** Combines all errors into one, with file, position, path and allowed values. Code RP1004. */
 export const refusalOf = async (

@@ -11,7 +11,14 @@ export const mistakesIn = (schema: z.ZodMiniType, value: unknown): readonly Mist
 
 /** A value that satisfies a predicate. `allowed` describes the valid values. */
 export const accepted = (allowed: string, accepts: (value: unknown) => boolean): z.ZodMiniType =>
-  z.custom(accepts, { error: ({ input }) => `${shown(input)} is not ${allowed}` })
+  z.custom(accepts, {
+    error: ({ input }) => `${shown(input)} is not ${allowed}${quotesHint(input, accepts)}`,
+  })
+
+const quotesHint = (value: unknown, accepts: (value: unknown) => boolean): string =>
+  typeof value === 'string' && /^[\d.]+$/.test(value) && accepts(Number(value))
+    ? '; write the number without quotes'
+    : ''
 
 /** A string that satisfies a predicate. `allowed` describes the valid values. */
 export const acceptedText = (allowed: string, accepts: (text: string) => boolean): z.ZodMiniType =>
