@@ -1,16 +1,18 @@
 /**
- * Runs the property tests of the parsers (`*.fuzz.test.ts`) with a new seed, for much longer than `npm test` does.
+ * Runs the property tests of the parsers (those that read the variable FUZZ) with a new seed, for much longer than `npm test` does.
  *
  *     npm run proof:fuzz -- [SECONDS_PER_PROPERTY] [SEED]
  */
 import { spawnSync } from 'node:child_process'
 import { randomInt } from 'node:crypto'
-import { globSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
 
 const [seconds = 30, seed = randomInt(2 ** 31)] = process.argv.slice(2).map(Number)
 const packages = join(import.meta.dirname, '../packages')
-const files = globSync('*/{src,test}/**/*.fuzz.test.ts', { cwd: packages })
+const files = globSync('*/{src,test}/**/*.test.ts', { cwd: packages }).filter((file) =>
+  readFileSync(join(packages, file), 'utf8').includes("process.env['FUZZ']"),
+)
 const vitest = join(import.meta.dirname, '../node_modules/vitest/vitest.mjs')
 const parameters = { seed, numRuns: Number.MAX_SAFE_INTEGER, interruptAfterTimeLimit: seconds * 1_000 }
 
