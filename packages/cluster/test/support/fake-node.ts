@@ -155,6 +155,8 @@ const withPorts = (bytes: Buffer, replacements: ReadonlyMap<string, string>): Bu
   const text = bytes
     .toString('latin1')
     .replace(/(?<=127\.0\.0\.1:)\d{5}/g, (port) => replacements.get(port) ?? port)
+    // The recorded ports of the ingress and the Admin API may now belong to another process, which must not be contacted.
+    .replace(/(?<=(?:http-ingress|admin-api)-server..127\.0\.0\.1:)\d{5}/gs, '00000')
   return Buffer.from(text, 'latin1')
 }
 
