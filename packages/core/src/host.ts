@@ -45,6 +45,7 @@ export {
   type WaivedBy,
   worstSeverity,
 } from './finding.ts'
+export { refuseUnknownVersion } from './format-version.ts'
 export { overdueViews } from './fresh-views.ts'
 export { hostFacts } from './host-facts.ts'
 export { clusterStateTable } from './lifecycle/cluster-states.ts'

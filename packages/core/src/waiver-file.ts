@@ -7,6 +7,8 @@ import type { Severity } from './finding.ts'
 
 /** The waiver file, `waivers.yaml`: known findings that are accepted for a limited time. */
 export interface WaiverFile {
+  /** Version of the file format. The default is 1. */
+  readonly version?: 1
   readonly waivers: readonly WaiverEntry[]
 }
 

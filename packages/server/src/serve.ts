@@ -59,13 +59,13 @@ export const serve = async (input: ServeInput): Promise<void> => {
     token,
     hasClientCertificates: tls.ca !== undefined,
   })
+  const reported = reportedIn(input.alertsFile, log)
   await using http = await listen(app, settings.listen, tls)
   const healths = () =>
     new Map(live.all().map((cluster) => [cluster.name, cluster.report && summarize(cluster).healthy]))
   await using health = grpc === null ? null : await serveGrpcHealth({ listen: grpc, tls, token, healths })
   log(`serving ${http.url}${health === null ? '' : ` and gRPC health checks at ${health.url}`}`)
 
-  const reported = reportedIn(input.alertsFile, log)
   await using alerts = new AsyncDisposableStack()
   for (const webhook of settings.alerts)
     alerts.use(

@@ -1,7 +1,11 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { PreflightError } from '@restate-preflight/core'
+import { refuseUnknownVersion } from '@restate-preflight/core/host'
 import { orNotWritten } from '../outputs.ts'
 import { replaceFile } from '../replace-file.ts'
+
+/** The version of the file format. */
+const version = 1
 
 /** How far a rolling restart has come, so that it can continue after an interruption. */
 export interface PlanState {
@@ -15,12 +19,14 @@ export interface PlanState {
 
 /**
  * The state of an interrupted run with the same plan, or else a new one.
- * @throws PreflightError RP1007 if the file belongs to another cluster or plan.
+ * @throws PreflightError RP1007 if the file belongs to another cluster or plan, RP1225 if its format is newer.
  */
 export const openState = (file: string, plan: Omit<PlanState, 'done'>): PlanState => {
   if (!existsSync(file)) return { ...plan, done: [] }
   const state = parse(readFileSync(file, 'utf8'))
-  if (state !== null && state.fingerprint === plan.fingerprint && state.to === plan.to) return state
+  refuseUnknownVersion(file, state?.version, version)
+  if (Array.isArray(state?.done) && state.fingerprint === plan.fingerprint && state.to === plan.to)
+    return state
   throw new PreflightError(
     'RP1007',
     `${file} belongs to another cluster or plan. Delete it, or use another file with --state.`,
@@ -29,14 +35,13 @@ export const openState = (file: string, plan: Omit<PlanState, 'done'>): PlanStat
 }
 
 export const saveState = (file: string, state: PlanState): void =>
-  orNotWritten(file, () => replaceFile(file, `${JSON.stringify(state, null, 2)}\n`))
+  orNotWritten(file, () => replaceFile(file, `${JSON.stringify({ version, ...state }, null, 2)}\n`))
 
 export const removeState = (file: string): void => rmSync(file, { force: true })
 
-const parse = (text: string): PlanState | null => {
+const parse = (text: string): (PlanState & { readonly version?: unknown }) | null => {
   try {
-    const state = JSON.parse(text) as PlanState
-    return Array.isArray(state.done) ? state : null
+    return JSON.parse(text) as PlanState | null
   } catch {
     return null
   }

@@ -1,6 +1,6 @@
 import { PreflightError } from '@restate-preflight/core'
 import { formatPath } from '../validation/refusal.ts'
-import { readWaivers } from './read-waivers.ts'
+import { readWaivers, waiversVersion } from './read-waivers.ts'
 import { waiverMistakes, type WaiverContext } from './waiver-entry.ts'
 import { type Alias, type Document, isSeq, type Node, visit, type YAMLSeq } from 'yaml'
 
@@ -26,6 +26,8 @@ export const withWaivers = (
     return taken.has(entry.id) ? [...own, `${file} already has a waiver with the ID ${entry.id}`] : own
   })
   if (mistakes.length > 0) throw new PreflightError('RP1015', mistakes.join('\n'), { target: file })
+  // Existing files get no marker, so that versions without it can still read them.
+  if (document.contents === null) document.set('version', waiversVersion)
   if (waivers.length === 0) document.set('waivers', document.createNode(entries))
   else for (const entry of entries) listIn(document, file).add(document.createNode(entry))
   return printed(document, text)

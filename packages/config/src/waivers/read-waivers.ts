@@ -1,4 +1,5 @@
 import { PreflightError } from '@restate-preflight/core'
+import { refuseUnknownVersion } from '@restate-preflight/core/host'
 import type { Waiver, WaiverSet } from '@restate-preflight/engine'
 import { withoutExtensions } from '../file/extensions.ts'
 import { waiverLimits } from '../file/limits.ts'
@@ -13,12 +14,15 @@ export interface WaiverFile extends WaiverSet {
   readonly document: Document
 }
 
+/** The version of the file format. */
+export const waiversVersion = 1
+
 /** With more waivers, change the settings of the checks instead. */
 const maxWaivers = 1_000
 
 /**
  * Parses a waiver file.
- * @throws PreflightError RP1014 with the errors in it, RP1026 if it exceeds a limit.
+ * @throws PreflightError RP1014 with the errors in it, RP1026 if it exceeds a limit, RP1225 if its format is newer.
  */
 export const readWaivers = (text: string, file: string, context: WaiverContext): WaiverFile => {
   const parsed = parseYaml(text, file, waiverLimits)
@@ -26,7 +30,8 @@ export const readWaivers = (text: string, file: string, context: WaiverContext):
   const { document, lines } = parsed
   const value = withoutExtensions(parsed.value ?? {})
   if (!isRecord(value)) throw notWaivers(file, 'it does not contain a `waivers` list')
-  const stray = Object.keys(value).find((name) => name !== 'waivers')
+  refuseUnknownVersion(file, value['version'], waiversVersion)
+  const stray = Object.keys(value).find((name) => name !== 'waivers' && name !== 'version')
   if (stray !== undefined) throw notWaivers(file, `unknown setting ${shown(stray)}; use waivers`)
   const list: unknown = value['waivers'] ?? []
   if (!Array.isArray(list)) throw notWaivers(file, '`waivers` is not a list')

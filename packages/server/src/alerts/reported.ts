@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import type { AlertConfig } from '@restate-preflight/core/host'
+import { type AlertConfig, refuseUnknownVersion } from '@restate-preflight/core/host'
 import type { AlertState } from './message.ts'
 
 /** The last reported state of each cluster, by its name or address. */
@@ -19,7 +19,13 @@ export interface AlertsFile {
   readonly replace: (path: string, content: string) => void
 }
 
-/** Kept in a file, so that a restart does not repeat alerts. Without the file, the previous state of all clusters was `ok`. */
+/** The version of the file format. */
+const version = 1
+
+/**
+ * Kept in a file, so that a restart does not repeat alerts. Without the file, the previous state of all clusters was `ok`.
+ * @throws PreflightError RP1225 if the format of the file is newer.
+ */
 export const reportedIn = ({ path: file, replace }: AlertsFile, log: (line: string) => void): Reported => {
   const known = read(file)
   /** What this process has reported. Others can use the same file for other clusters. */
@@ -36,13 +42,12 @@ export const reportedIn = ({ path: file, replace }: AlertsFile, log: (line: stri
       }
     },
     save: () => {
-      const saved = read(file)
-      const ours = [...own].map(
-        ([id, states]) => [id, { ...saved[id], ...Object.fromEntries(states) }] as const,
-      )
-      const content = { ...saved, ...Object.fromEntries(ours) }
       try {
-        replace(file, JSON.stringify(content))
+        const saved = read(file)
+        const ours = [...own].map(
+          ([id, states]) => [id, { ...saved[id], ...Object.fromEntries(states) }] as const,
+        )
+        replace(file, JSON.stringify({ version, ...saved, ...Object.fromEntries(ours) }))
       } catch (error) {
         log(
           `alerts may be repeated after a restart: ${error instanceof Error ? error.message : String(error)}`,
@@ -52,10 +57,19 @@ export const reportedIn = ({ path: file, replace }: AlertsFile, log: (line: stri
   }
 }
 
-const read = (file: string): Readonly<Record<string, Readonly<Record<string, AlertState>>>> => {
+/** The states of the clusters by the ID of the webhook. */
+type Saved = Readonly<Record<string, Readonly<Record<string, AlertState>>>>
+
+const read = (file: string): Saved => {
+  const { version: found, ...saved } = parse(file) ?? {}
+  refuseUnknownVersion(file, found, version)
+  return saved
+}
+
+const parse = (file: string): Saved | null => {
   try {
-    return JSON.parse(readFileSync(file, 'utf8')) as ReturnType<typeof read>
+    return JSON.parse(readFileSync(file, 'utf8')) as Saved | null
   } catch {
-    return {}
+    return null
   }
 }
