@@ -20,6 +20,7 @@ const commands = files(
   'plugins',
   'recipes',
   'release-files',
+  'release-forms',
   'release-surface',
   'start',
   'trends',

@@ -29,7 +29,7 @@ const api = await Array.fromAsync(glob('src/api/**/*.ts', { exclude: ['**/*.test
 
 await rm('dist', { recursive: true, force: true })
 const program = await build({
-  entryPoints: ['src/program.ts', ...api],
+  entryPoints: ['src/program.ts', 'src/compat/plugin-api.ts', ...api],
   outdir: 'dist',
   bundle: true,
   splitting: true,

@@ -8,8 +8,10 @@ import {
   type SettingFlags,
   type Settings,
 } from '@restate-preflight/config'
-import { formatNames, printable } from '@restate-preflight/reporters/formats'
+import { printable } from '@restate-preflight/reporters/formats'
 import { meaningOf } from './check-words.ts'
+import { translateConfig } from './compat/config.ts'
+import { formatsFor } from './compat/formats.ts'
 import { keepStdoutForOutput } from './standard-streams.ts'
 
 type Flags = SettingFlags & { readonly config?: string | undefined }
@@ -38,8 +40,13 @@ export abstract class PreflightCommand extends Command {
   protected async readConfig(flags: Flags): Promise<LoadedConfig> {
     // Not earlier, because oclif logs help and versions.
     keepStdoutForOutput()
-    const loaded = await loadConfig({ cwd: process.cwd(), env: process.env, path: flags.config })
-    await validateOutput(loaded, formatNames)
+    const loaded = await loadConfig({
+      cwd: process.cwd(),
+      env: process.env,
+      path: flags.config,
+      translate: translateConfig,
+    })
+    await validateOutput(loaded, formatsFor(loaded.config.output))
     return loaded
   }
 

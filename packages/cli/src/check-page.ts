@@ -1,6 +1,7 @@
 import { nearestWord } from '@restate-preflight/config'
 import { PreflightError, type Plugin } from '@restate-preflight/core'
 import { composeCheckPage, pluginOf } from '@restate-preflight/core/host'
+import { withoutStoredHeader } from './compat/plugins.ts'
 
 /** The documentation of a check, ready to print; null if no plugin has this check. */
 export const checkPage = async (plugins: readonly Plugin[], id: string): Promise<string | null> => {
@@ -10,7 +11,7 @@ export const checkPage = async (plugins: readonly Plugin[], id: string): Promise
   const text = await plugin?.page?.(id)
   return text === undefined
     ? `There is no documentation for ${id}.\n`
-    : readablePage(composeCheckPage(check, text))
+    : readablePage(composeCheckPage(check, withoutStoredHeader(text)))
 }
 
 /** The ids of all checks. */

@@ -12,7 +12,7 @@ import {
 import { type Config, PreflightError, type Plugin } from '@restate-preflight/core'
 import { collectorsOf } from '@restate-preflight/core/host'
 import { loadPlugins, planChecks } from '@restate-preflight/engine'
-import { formatNames } from '@restate-preflight/reporters/formats'
+import { formatsFor } from './compat/formats.ts'
 import { pluginHost } from './prepare.ts'
 
 /**
@@ -24,7 +24,7 @@ export const validConfig = async ({ mistakes, ...loaded }: InspectedConfig): Pro
   const { config, directory, source } = loaded
   const found = [
     ...mistakes,
-    ...outputMistakes(config, formatNames),
+    ...outputMistakes(config, formatsFor(config.output)),
     ...(await clusterMistakes(config, directory)),
   ]
   // Without all plugins, it is unknown which checks exist.

@@ -1,8 +1,8 @@
 import { join } from 'node:path'
-import { run } from '@oclif/core/run'
 import { settings } from '@oclif/core/settings'
 import manifest from '../package.json' with { type: 'json' }
 import type { Interfaces } from '@oclif/core'
+import { runCommandLine } from './compat/command-line.ts'
 import { exitOnUncaughtErrors, reportEarlyExit } from './unexpected-end.ts'
 import { describeError, exitCodeFor } from './errors.ts'
 import { provideApi } from './provide-api.ts'
@@ -27,7 +27,7 @@ export const main = async (argv: readonly string[]): Promise<void> => {
     process.exitCode ||= exitCode
   }
   try {
-    await run([...argv], root)
+    await runCommandLine(argv, root)
   } catch (error) {
     fail(error)
   }

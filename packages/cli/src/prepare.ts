@@ -19,6 +19,9 @@ import {
 } from '@restate-preflight/config'
 import { checkIds } from './check-page.ts'
 import { builtinPlugins, optionalPlugins } from './builtin-plugins.ts'
+import { withBaseline } from './compat/files.ts'
+import { translatePlugin } from './compat/plugins.ts'
+import { readText } from './source.ts'
 
 /** The loaded plugins, and the checks to run. */
 export interface Prepared {
@@ -69,6 +72,7 @@ export const prepareForRestart = (loaded: LoadedConfig, settings: Settings): Pro
 export const pluginHost = ({ pluginDirectory }: Settings): PluginHost => ({
   baseDir: pluginDirectory,
   builtin: { ...builtinPlugins, ...optionalPlugins },
+  translate: translatePlugin,
 })
 
 /**
@@ -91,12 +95,14 @@ const waiversAt = ({ directory }: LoadedConfig, { waivers }: Settings) => ({
  * The waivers; undefined if there is no waiver file.
  * @throws PreflightError RP1013 or RP1014.
  */
-export const waiversOf = (
+export const waiversOf = async (
   loaded: LoadedConfig,
   settings: Settings,
   plugins: readonly Plugin[],
-): Promise<WaiverSet | undefined> =>
-  loadWaivers({ ...waiversAt(loaded, settings), checkIds: checkIds(plugins), nowMs: Date.now() })
+): Promise<WaiverSet | undefined> => {
+  const source = { ...waiversAt(loaded, settings), checkIds: checkIds(plugins), nowMs: Date.now() }
+  return withBaseline(await loadWaivers(source), settings.profile, readText)
+}
 
 /** A plain word could also be the name of a profile. */
 const unknownSelector = (

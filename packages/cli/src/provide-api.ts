@@ -1,4 +1,5 @@
 import { registerHooks } from 'node:module'
+import { earlierApiUrl } from './compat/plugins.ts'
 
 /**
  * Lets plugins and configuration files import `restate-preflight` where it is not installed, for example with a global command or in
@@ -7,6 +8,8 @@ import { registerHooks } from 'node:module'
 export const provideApi = (): void => {
   registerHooks({
     resolve: (specifier, context, nextResolve) => {
+      const url = earlierApiUrl(specifier)
+      if (url !== null) return { url, shortCircuit: true }
       if (!ownPackage.test(specifier) || context.parentURL === import.meta.url)
         return nextResolve(specifier, context)
       try {

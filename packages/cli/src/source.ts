@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs'
 import { PreflightError } from '@restate-preflight/core'
 import { completeCapture, fileProblem, parseRecording, type Recording } from '@restate-preflight/core/host'
 import {
-  parseReport,
   type PlannedCollector,
   recordedSource,
   type Report,
   type SnapshotSource,
 } from '@restate-preflight/engine'
 import type { Settings } from '@restate-preflight/config'
+import { parseAnyReport } from './compat/files.ts'
 import type { Progress } from './progress.ts'
 
 /** A source that keeps connections open until it is disposed. */
@@ -56,7 +56,7 @@ export const recordingIn = async (text: string, file: string): Promise<Recording
  * Reads a saved report.
  * @throws PreflightError RP1201, RP1202 or RP1214.
  */
-export const readReport = async (file: string): Promise<Report> => parseReport(await readText(file), file)
+export const readReport = async (file: string): Promise<Report> => parseAnyReport(await readText(file), file)
 
 /**
  * Reads a text file, which may be compressed.

@@ -1,13 +1,9 @@
 import type { Plugin } from '@restate-preflight/core'
 import type { AllClustersReport, Report } from '@restate-preflight/engine'
 import type { ReporterOptions } from '@restate-preflight/reporters'
-import {
-  type AllClustersFormat,
-  allClustersFormats,
-  formatOf,
-  type FormatName,
-} from '@restate-preflight/reporters/formats'
+import { type AllClustersFormat, allClustersFormats } from '@restate-preflight/reporters/formats'
 import { checkPage } from './check-page.ts'
+import { type AnyFormat, anyFormatOf } from './compat/formats.ts'
 import { describeError, exitCodeFor } from './errors.ts'
 import type { OutputFlags } from './flags.ts'
 import { writeOutput, type Output } from './outputs.ts'
@@ -22,7 +18,7 @@ interface FormatContext {
 
 /** Writes a report in all requested formats and returns the errors. A failed format does not prevent the others. */
 export const writeFormats = (
-  outputs: readonly Output<FormatName>[],
+  outputs: readonly Output<AnyFormat>[],
   report: Report,
   context: FormatContext,
 ): Promise<readonly unknown[]> => writeEach(outputs, (output) => writeFormat(output, report, context))
@@ -56,11 +52,11 @@ export const sayUnwritten = (failures: readonly unknown[], stderr: StreamTraits)
 }
 
 const writeFormat = async (
-  { format, file }: Output<FormatName>,
+  { format, file }: Output<AnyFormat>,
   report: Report,
   context: FormatContext,
 ): Promise<void> => {
-  const { load, withPages = false } = formatOf(format)
+  const { load, withPages = false } = anyFormatOf(format)
   const reporter = await load()
   const options = optionsFor(file, context)
   const pages = withPages ? await pagesOf(report, context.plugins) : new Map<string, string>()

@@ -5,6 +5,7 @@ import type { LoadedConfig } from '@restate-preflight/config'
 import { allClustersFormatNames, formatNames } from '@restate-preflight/reporters/formats'
 import { PreflightCommand } from '../base-command.ts'
 import { checkCluster } from '../check-cluster.ts'
+import { formatsFor } from '../compat/formats.ts'
 import {
   acceptanceFlags,
   allFlag,
@@ -96,7 +97,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     const loaded = await this.readConfig(flags)
     if (flags.all) return this.checkAll(loaded, flags, argv)
     const settings = this.settingsOfWords(loaded, flags, argv)
-    const outputs = parseOutputs(settings.output, formatNames)
+    const outputs = parseOutputs(settings.output, formatsFor(settings.output))
     const prepared = await prepare(loaded, settings)
     const { plugins, collectors } = prepared
     const waivers = await waiversOf(loaded, settings, plugins)

@@ -1,6 +1,7 @@
 import { inspectConfig } from '@restate-preflight/config'
 import { counted } from '@restate-preflight/core'
 import { PreflightCommand } from '../base-command.ts'
+import { translateConfig } from '../compat/config.ts'
 import { validConfig } from '../config-problems.ts'
 import { configFlags } from '../flags.ts'
 import { policyWords } from '../policy-words.ts'
@@ -15,7 +16,12 @@ export default class ConfigValidate extends PreflightCommand {
     const { flags } = await this.parse(ConfigValidate)
     keepStdoutForOutput()
     const loaded = await validConfig(
-      await inspectConfig({ cwd: process.cwd(), env: process.env, path: flags.config }),
+      await inspectConfig({
+        cwd: process.cwd(),
+        env: process.env,
+        path: flags.config,
+        translate: translateConfig,
+      }),
     )
     const settings = this.settingsFrom(loaded, flags)
     const { plugins, plan } = await prepare(loaded, settings)

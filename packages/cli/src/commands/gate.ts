@@ -14,6 +14,8 @@ import { PreflightError } from '@restate-preflight/core'
 import { formatNames, printable } from '@restate-preflight/reporters/formats'
 import { PreflightCommand } from '../base-command.ts'
 import { checkCluster } from '../check-cluster.ts'
+import { expectedIn } from '../compat/files.ts'
+import { formatsFor } from '../compat/formats.ts'
 import { describeError } from '../errors.ts'
 import {
   acceptanceFlags,
@@ -102,12 +104,14 @@ export default class Gate extends PreflightCommand {
     const loaded = await this.readConfig(flags)
     const settings = this.settingsOfWords(loaded, flags, argv)
     const policy: GatePolicy = { ...settings, waiversInForce: true }
-    const outputs = settings.output.length === 0 ? [] : parseOutputs(settings.output, formatNames)
+    const outputs =
+      settings.output.length === 0 ? [] : parseOutputs(settings.output, formatsFor(settings.output))
     const prepared = await prepare(loaded, settings)
     const waitMs = durationOf('wait', flags.wait, '5m') ?? null
     const streams = standardStreams(flags['no-color'])
+    const saved = flags.report === undefined ? null : await readReport(flags.report)
     const report =
-      flags.report === undefined
+      saved === null
         ? await this.check(loaded, settings, {
             prepared,
             policy,
@@ -116,9 +120,9 @@ export default class Gate extends PreflightCommand {
             streams,
             isRecorded: flags.record,
           })
-        : gateAgain(await readReport(flags.report), policy, {
+        : gateAgain(saved, policy, {
             nowMs: systemClock.now(),
-            wanted: wantedOf(prepared),
+            wanted: expectedIn(saved, wantedOf(prepared)),
           })
     process.exitCode = report.gate.exitCode
     if (outputs.length > 0) {

@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto'
 import {
   type Comparable,
   contentsOfSnapshot,
-  parseReport,
   type PlannedCollector,
   recordedSource,
   type Report,
@@ -11,6 +10,7 @@ import {
 import { PreflightError } from '@restate-preflight/core'
 import { secondOf, snapshotFormat, type Recording } from '@restate-preflight/core/host'
 import type { Settings } from '@restate-preflight/config'
+import { parseAnyReport } from '../compat/files.ts'
 import type { Judging } from '../judging.ts'
 import type { Progress } from '../progress.ts'
 import { openSource, readText, recordingIn } from '../source.ts'
@@ -35,7 +35,7 @@ export const readSide = async (word: string, context: SideContext): Promise<Comp
     throw new PreflightError('RP1007', `"${word}" is not a file. To read a cluster, use @${word}.`)
   const text = await readText(word)
   if (!isSnapshot(text)) {
-    const report = parseReport(text, word)
+    const report = await parseAnyReport(text, word)
     return {
       name: `the report ${word} from ${secondOf(report.run.endedAt)}`,
       kind: 'report',

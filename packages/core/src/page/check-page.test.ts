@@ -19,10 +19,6 @@ describe('the page of a check', () => {
     ['its ID as title', '# sample/lights-on\n\n'],
     ['another title', '# Lights\r\n\r\n'],
     ['no title', ''],
-    [
-      'a stored header',
-      '<!-- generated: header -->\n\n# sample/lights-on\n\nOld.\n\n<!-- /generated -->\n\n',
-    ],
   ])('has one current header if the text starts with %s', (_what, start) => {
     expect(composeCheckPage(check, `${start}${prose}`)).toBe(`# sample/lights-on
 

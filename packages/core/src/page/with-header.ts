@@ -1,9 +1,7 @@
-/** Earlier versions wrote the header into the file, between these comments. Pages of custom plugins can still contain it. */
-const storedHeader = /^<!-- generated: header -->[^]*?<!-- \/generated -->/
 const title = /^# .*/
 
 /** Replaces the title of a hand-written page, if it has one, with the parts of a header. */
 export const withHeader = (header: readonly string[], text: string): string => {
-  const body = text.trimStart().replace(storedHeader, '').replace(title, '').trimStart()
+  const body = text.trimStart().replace(title, '').trimStart()
   return [...header, body].join('\n\n')
 }

@@ -17,6 +17,8 @@ export interface PluginHost {
   readonly builtin: { readonly [name: string]: () => Promise<Plugin> }
   /** Timeout for importing a plugin, in milliseconds. Default 10000. */
   readonly limitMs?: number
+  /** Rewrites a plugin that is not built in before it is validated. */
+  readonly translate?: (plugin: unknown, specifier: string) => Promise<unknown>
 }
 
 /** The import of a plugin should only define it. */
@@ -32,11 +34,13 @@ export const loadPlugins = (
 ): Promise<readonly Plugin[]> => Promise.all(specifiers.map((specifier) => loadPlugin(specifier, host)))
 
 const loadPlugin = async (specifier: PluginSpecifier, host: PluginHost): Promise<Plugin> => {
-  if (typeof specifier !== 'string') return accept(specifier, nameOf(specifier))
+  const translated = async (value: unknown, name: string): Promise<Plugin> =>
+    accept((await host.translate?.(value, name)) ?? value, name)
+  if (typeof specifier !== 'string') return translated(specifier, nameOf(specifier))
   const builtin = host.builtin[specifier]
   if (builtin !== undefined) return builtin()
   const module = await importWithin(host.limitMs ?? loadLimitMs, pluginFile(specifier, host), specifier)
-  return accept(module['default'] ?? module['plugin'], specifier)
+  return translated(module['default'] ?? module['plugin'], specifier)
 }
 
 const nameOf = (value: unknown): string =>

@@ -1,0 +1,109 @@
+import { type Finding, PreflightError, severities } from '@restate-preflight/core'
+import { refuseUnknownVersion, worstSeverity } from '@restate-preflight/core/host'
+import type { Report, Waiver } from '@restate-preflight/engine'
+import { isRecord } from './is-record.ts'
+
+const format = 'restate-preflight/baseline'
+
+/** The findings of a cluster at one time. */
+export interface Baseline {
+  readonly format: typeof format
+  readonly schemaVersion: 1
+  readonly takenAt: string
+  readonly tool: { readonly name: string; readonly version: string }
+  readonly cluster: { readonly name: string | null; readonly fingerprint: string | null }
+  readonly findings: readonly KnownFinding[]
+}
+
+interface KnownFinding extends Pick<
+  Finding,
+  'fingerprint' | 'check' | 'message' | 'severity' | 'targets' | 'magnitude'
+> {
+  readonly symptom: string
+  readonly key?: string
+}
+
+/** What all waivers from a baseline have in common. Unlike waivers, baselines never expire. */
+export const knownInBaseline = {
+  reason: 'known in the baseline',
+  owner: null,
+  ticket: null,
+  expiresAt: '9999-12-31T00:00:00.000Z',
+} as const
+
+/** The baseline of a report, without transient findings. */
+export const baselineOf = ({ run, tool, cluster, findings }: Report): Baseline => ({
+  format,
+  schemaVersion: 1,
+  takenAt: run.endedAt,
+  tool: { name: tool.name, version: tool.version },
+  cluster: { name: cluster.name, fingerprint: cluster.fingerprint },
+  findings: findings
+    .filter(({ confirmation }) => confirmation !== 'transient')
+    .map(({ fingerprint, check, message, key, severity, summary, targets, magnitude }) => ({
+      fingerprint,
+      check,
+      message,
+      ...(key === null ? {} : { key }),
+      severity,
+      symptom: summary,
+      targets,
+      magnitude,
+    })),
+})
+
+/**
+ * Parses a baseline.
+ * @throws PreflightError RP1225 or RP1226.
+ */
+export const parseBaseline = (text: string, file: string): Baseline => {
+  const value = jsonOrNull(text)
+  if (isRecord(value) && value['format'] === format) {
+    refuseUnknownVersion(file, value['schemaVersion'], 1)
+    const { cluster, findings, takenAt } = value
+    if (
+      typeof takenAt === 'string' &&
+      isRecord(cluster) &&
+      Array.isArray(findings) &&
+      findings.every(isKnown)
+    )
+      return value as unknown as Baseline
+  }
+  throw new PreflightError('RP1226', `${file} is not a valid baseline`, { target: file })
+}
+
+/** One waiver for each kind of finding. It accepts their targets, their highest severity and the sum of their magnitudes. */
+export const waiversIn = ({ findings, cluster, takenAt }: Baseline): readonly Waiver[] =>
+  [...Map.groupBy(findings, idOf)].flatMap(([id, known]) =>
+    known.slice(0, 1).map(({ check, message, key = null }) => ({
+      ...knownInBaseline,
+      id,
+      check,
+      message,
+      key,
+      targets: known.flatMap(({ targets }) => targets),
+      createdAt: takenAt,
+      maxMagnitude: known.reduce((sum, { magnitude }) => sum + magnitude, 0),
+      severity: worstSeverity(known.map(({ severity }) => severity)),
+      cluster: cluster.fingerprint ?? null,
+    })),
+  )
+
+const idOf = ({ check, message, key }: KnownFinding): string =>
+  `baseline:${check}:${message}${key === undefined ? '' : `#${key}`}`
+
+const jsonOrNull = (text: string): unknown => {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return null
+  }
+}
+
+const isKnown = (value: unknown): boolean =>
+  isRecord(value) &&
+  ['check', 'message', 'symptom'].every((name) => typeof value[name] === 'string') &&
+  severities.some((severity) => severity === value['severity']) &&
+  typeof value['magnitude'] === 'number' &&
+  Array.isArray(value['targets']) &&
+  value['targets'].every((target) => isRecord(target) && typeof target['id'] === 'string')

@@ -1,0 +1,64 @@
+import { PreflightError } from '@restate-preflight/core'
+import { parseReport, type Report, type WaiverSet } from '@restate-preflight/engine'
+import { baselineFile, gatesOnNew } from './earlier-settings.ts'
+import { deprecated } from './notice.ts'
+import type { ReportV1 } from './report-v1.ts'
+
+const upgraded = new WeakSet<Report>()
+
+/**
+ * Parses a report of the current format or of 1.x.
+ * @throws PreflightError RP1202 or RP1214.
+ */
+export const parseAnyReport = async (text: string, file: string): Promise<Report> => {
+  const current = /"schemaVersion":\s*"1\./u.test(text) ? await upgradedText(text, file) : null
+  const report = parseReport(current ?? text, file)
+  if (current === null) return report
+  deprecated(`${file} has the report format 1`, 'Write a new report with: check -o json=FILE')
+  upgraded.add(report)
+  return report
+}
+
+/** Null if the text is not a report 1.x after all. */
+const upgradedText = async (text: string, file: string): Promise<string | null> => {
+  const { upgradeReport } = await import('./report-v1.ts')
+  try {
+    const report = JSON.parse(text) as ReportV1
+    return String(report.schemaVersion).startsWith('1.') ? JSON.stringify(upgradeReport(report)) : null
+  } catch (cause) {
+    if (cause instanceof SyntaxError) return null
+    throw new PreflightError('RP1214', `${file} is not a valid report: it is incomplete`, {
+      target: file,
+      cause,
+    })
+  }
+}
+
+/** The checks that a gate can require of a report. A report 1.x cannot contain checks that were added later. */
+export const expectedIn = (report: Report, wanted: readonly string[]): readonly string[] => {
+  if (!upgraded.has(report)) return wanted
+  const known = wanted.filter((id) => report.checks.some((check) => check.id === id))
+  // If the report knows none of the selected checks, it says nothing about them.
+  if (known.length === 0) return wanted
+  const lacking = wanted.filter((id) => !known.includes(id))
+  if (lacking.length > 0)
+    deprecated(`the report lacks ${lacking.join(', ')}`, 'The gate decides without them.')
+  return known
+}
+
+/**
+ * Adds the findings of the baseline to the waivers, if only new findings can fail the gate.
+ * @throws PreflightError RP1201, RP1225 or RP1226.
+ */
+export const withBaseline = async (
+  waivers: WaiverSet | undefined,
+  profile: string,
+  readText: (file: string) => Promise<string>,
+): Promise<WaiverSet | undefined> => {
+  const file = baselineFile()
+  if (file === undefined) return waivers
+  const { parseBaseline, waiversIn } = await import('./baseline.ts')
+  const baseline = parseBaseline(await readText(file), file)
+  if (!gatesOnNew(profile)) return waivers
+  return { file: waivers?.file ?? file, waivers: [...(waivers?.waivers ?? []), ...waiversIn(baseline)] }
+}

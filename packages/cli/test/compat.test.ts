@@ -1,0 +1,219 @@
+import { readFileSync } from 'node:fs'
+import { gunzipSync } from 'node:zlib'
+import { toErrorRecord } from '@restate-preflight/core/host'
+import { beforeEach, describe, expect, it, vi } from 'vitest'
+
+let stderr = ''
+// The translation remembers the settings and the notices of its process.
+beforeEach(() => {
+  vi.resetModules()
+  stderr = ''
+  const write = vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
+    stderr += String(text)
+    return true
+  })
+  return () => write.mockRestore()
+})
+
+const translate = async (line: string): Promise<string> =>
+  (await import('../src/compat/command-line.ts')).translateCommandLine(line.split(' ')).join(' ')
+const translateConfig = async (config: object): Promise<unknown> =>
+  (await import('../src/compat/config.ts')).translateConfig(config, { file: '/etc/a.yaml', label: 'a.yaml' })
+const release = (name: string): Buffer =>
+  readFileSync(new URL(`../../../e2e/fixtures/releases/5edecae/${name}`, import.meta.url))
+
+describe('an earlier command line', () => {
+  it.each([
+    ['checks show health/node-alive', 'explain health/node-alive', 'Use: explain'],
+    ['waiver expire disk', 'waiver remove disk', 'Use: waiver remove'],
+    ['waiver add --expires=2027-01-01T00:00:00Z', 'waiver add --until 2027-01-01T00:00:00Z', '--until'],
+    ['waiver list --cluster shop', 'waiver list', 'no effect'],
+    ['baseline write --help', 'waiver add --help', 'waiver add --all'],
+    ['check --isolate audit', 'check audit', 'no effect'],
+    ['plugin list --no-isolate', 'plugin list', 'no effect'],
+    ['capture --budget rpcs=10 -S', 'capture -S', 'Use a profile'],
+    ['status --detail developer', 'status -v', 'Use -v'],
+    ['check --detail=operator', 'check', 'no effect'],
+    ['check --timeout 30000', 'check --timeout 30000ms', 'Write 30000ms'],
+    ['wait --rpc-timeout=500', 'wait --rpc-timeout 500ms', 'Write 500ms'],
+    ['status --connect-timeout 500', 'status --connect-timeout 500ms', 'Write 500ms'],
+    ['check --skip waivers/*,health/*', 'check --skip health/*', 'waivers/*'],
+    ['gate --baseline b.json --gate-on new -- deploy', 'gate -- deploy', 'waiver add --all'],
+  ])('%s is %s', async (earlier, current, advice) => {
+    expect(await translate(earlier)).toBe(current)
+    expect(stderr).toMatch(/^Deprecated: .*\n$/u)
+    expect(stderr).toContain(advice)
+  })
+
+  it.each([
+    'check pre-deploy --timeout 30s --skip health/* -o json',
+    'gate -- deploy --isolate --timeout 30 --baseline x',
+    'wait --timeout 30',
+    'check --timeout 0',
+    'check --expires 2027-01-01',
+    'waiver add --reason --isolate-it',
+    'constructor',
+  ])('%s stays as it is', async (line) => {
+    expect(await translate(line)).toBe(line)
+    expect(stderr).toBe('')
+  })
+
+  it.each([
+    ['check --baseline', 'expects a value'],
+    ['check --baseline --gate-on new', 'expects a value'],
+    ['check --gate-on old', 'Use new or all'],
+  ])('%s is refused', async (line, message) => {
+    await expect(translate(line)).rejects.toThrow(message)
+  })
+
+  it.each([
+    ['plugins', 'with npm'],
+    ['plugins -o json', 'plugin list'],
+    ['plugins install acme', 'with npm'],
+    ['plugins uninstall acme', 'with npm'],
+    ['plugin verify ./acme.ts', 'pluginTester'],
+    ['report sign report.json', 'cosign'],
+    ['report verify report.json', 'cosign'],
+  ])('%s names what to use', async (line, advice) => {
+    const error: unknown = await translate(line).catch((thrown: unknown) => thrown)
+    expect(toErrorRecord(error)).toMatchObject({
+      code: 'RP1040',
+      actions: [{ text: expect.stringContaining(advice) }],
+    })
+  })
+})
+
+describe('an earlier configuration', () => {
+  it('loses the removed settings, and gets units', async () => {
+    const profile = { timeout: 9000, gateOn: 'new', skip: ['waivers/*'], policy: { maxAge: 60_000 } }
+    const config = await translateConfig({
+      isolate: false,
+      installedPlugins: true,
+      baseline: 'b.json',
+      gateOn: 'all',
+      connectTimeout: 100,
+      rpcTimeout: '5s',
+      timeout: 30_000,
+      concurrency: 4,
+      serve: { interval: 10_000 },
+      checks: { 'waivers/in-use': 'off', 'health/node-alive': 'low' },
+      profiles: { deploy: profile },
+    })
+    expect(config).toStrictEqual({
+      connectTimeout: '100ms',
+      rpcTimeout: '5s',
+      timeout: '30000ms',
+      concurrency: 4,
+      serve: { interval: '10000ms' },
+      checks: { 'health/node-alive': 'low' },
+      profiles: { deploy: { timeout: '9000ms', skip: [], policy: { maxAge: '60000ms' } } },
+    })
+    expect(stderr).toContain('Deprecated: a.yaml: profiles.deploy.policy.maxAge without a unit.')
+  })
+
+  it('keeps invalid values for the validation', async () => {
+    const config = { timeout: -1, profiles: { a: null }, checks: [], plugins: 5, baseline: 5, isolated: true }
+    expect(await translateConfig(config)).toStrictEqual(config)
+    expect(stderr).toBe('')
+  })
+
+  it('is refused if a plugin is a program', async () => {
+    await expect(translateConfig({ plugins: ['exec:./acme'] })).rejects.toMatchObject({ code: 'RP1040' })
+  })
+
+  it('has a lower priority than profiles, variables and flags', async () => {
+    const { baselineFile, gatesOnNew } = await import('../src/compat/earlier-settings.ts')
+    const { translateEnvironment } = await import('../src/compat/command-line.ts')
+    const profiles = { base: { gateOn: 'all' }, strict: { extends: 'base' }, audit: { extends: 'audit' } }
+    await translateConfig({ baseline: 'file.json', gateOn: 'new', profiles })
+    expect([baselineFile(), gatesOnNew('audit'), gatesOnNew('strict')]).toEqual([
+      '/etc/file.json',
+      true,
+      false,
+    ])
+    const env = {
+      RESTATE_PREFLIGHT_BASELINE: 'env.json',
+      RESTATE_PREFLIGHT_GATE_ON: 'new',
+      RESTATE_PREFLIGHT_RPC_TIMEOUT: '500',
+    }
+    translateEnvironment(env)
+    expect(env.RESTATE_PREFLIGHT_RPC_TIMEOUT).toBe('500ms')
+    expect([baselineFile(), gatesOnNew('strict')]).toEqual(['env.json', true])
+    await translate('check --baseline flag.json --gate-on all')
+    expect([baselineFile(), gatesOnNew('audit')]).toEqual(['flag.json', false])
+  })
+})
+
+describe('a baseline', () => {
+  const baseline = JSON.parse(release('baseline.json').toString()) as { findings: object[] }
+
+  it('accepts the findings of one kind together', async () => {
+    const { parseBaseline, waiversIn } = await import('../src/compat/baseline.ts')
+    const second = { ...baseline.findings[0], severity: 'low', targets: [{ kind: 'node', id: 'N2' }] }
+    const text = JSON.stringify({ ...baseline, findings: [...baseline.findings, second] })
+    expect(waiversIn(parseBaseline(text, 'b.json'))).toMatchObject([
+      {
+        severity: 'high',
+        maxMagnitude: 2,
+        targets: [{ id: 'N3' }, { id: 'N2' }],
+        cluster: '10674283740549740217',
+      },
+    ])
+  })
+
+  it.each([
+    ['waivers: []', 'RP1226'],
+    [JSON.stringify({ ...baseline, findings: [null] }), 'RP1226'],
+    [JSON.stringify({ ...baseline, schemaVersion: 2 }), 'RP1225'],
+  ])('is refused if it is invalid or newer (%#)', async (text, code) => {
+    const { parseBaseline } = await import('../src/compat/baseline.ts')
+    expect(() => parseBaseline(text, 'b.json')).toThrow(expect.objectContaining({ code }))
+  })
+})
+
+describe('a report 1.0.0', () => {
+  const text = gunzipSync(release('down.report.json.gz')).toString()
+  const parse = async (content: string) =>
+    (await import('../src/compat/files.ts')).parseAnyReport(content, 'r.json')
+
+  it('keeps its waivers and its review before provisioning', async () => {
+    const waived = {
+      id: 'disk',
+      reason: 'ordered',
+      owner: null,
+      ticket: null,
+      expiresAt: '2027-01-01T00:00:00Z',
+    }
+    const review = {
+      lines: [{ mend: 'Start n3.' }, { mend: null }],
+      plan: null,
+      nextSteps: ['Provision it.'],
+    }
+    const { findings, cluster } = await parse(
+      text
+        .replace('"waived": null', `"waived": ${JSON.stringify(waived)}`)
+        .replace('"provisioning": null', `"provisioning": ${JSON.stringify(review)}`),
+    )
+    expect(findings[0]?.waiver).toEqual(waived)
+    expect(cluster.provisioning).toEqual({
+      lines: [{ fix: { text: 'Start n3.' } }, { fix: null }],
+      plan: null,
+      nextSteps: [{ text: 'Provision it.' }],
+    })
+  })
+
+  it('accepts what its baseline knew, but only with --gate-on new', async () => {
+    const known = text.replace(/("waived": null,\s+"baseline": )null/u, '$1"unchanged"')
+    expect((await parse(known)).findings[0]?.waiver).toBeNull()
+    await translate('gate --gate-on new')
+    expect((await parse(known)).findings[0]?.waiver).toMatchObject({ id: 'baseline' })
+  })
+
+  it.each([
+    ['{ "schemaVersion": "1.0.0" }', 'RP1214'],
+    [text.replace('"symptom"', '"other"'), 'RP1214'],
+    [text.slice(0, 500), 'RP1202'],
+  ])('is refused if it is incomplete (%#)', async (content, code) => {
+    await expect(parse(content)).rejects.toMatchObject({ code })
+  })
+})
