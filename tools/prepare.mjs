@@ -6,8 +6,16 @@ import { execSync } from 'node:child_process'
 import { cpSync, existsSync } from 'node:fs'
 
 // npm runs the script twice for one installation. The manifest is the last file that the bundler writes.
-if (!existsSync('packages/cli/oclif.manifest.json'))
+if (!existsSync('packages/cli/oclif.manifest.json')) {
+  if (!existsSync('node_modules/esbuild')) {
+    console.error(
+      'Cannot build restate-preflight: npm does not install the build tools with --global or --omit=dev.\n' +
+        'Run `npm run release` in a checkout, and install the file in release/ instead.',
+    )
+    process.exit(1)
+  }
   execSync('npm run build', { cwd: 'packages/cli', stdio: 'inherit' })
+}
 
 // Configuration files refer to node_modules/restate-preflight/dist/schema.
 cpSync('packages/cli/dist/schema', 'dist/schema', { recursive: true })

@@ -78,8 +78,8 @@ function missingPackages() {
 }
 
 /**
- * Whether an optional package is a binary for this platform. npm leaves one out without a word if its download fails, and the servers that
- * tests start are such packages.
+ * Whether an optional package is a binary for this platform. npm leaves one out without a word if its download fails, and the build tools
+ * need such packages.
  */
 function isForThisMachine({ os, cpu, libc }) {
   return os?.includes(process.platform) === true && cpu?.includes(process.arch) === true && libc === undefined
