@@ -19,16 +19,13 @@ export const asList: Parse<readonly string[]> = (text) => {
   return items.length === 0 ? { ok: false, reason: 'the value is empty' } : { ok: true, value: items }
 }
 
-/** Addresses that are separated by commas or spaces. The path of a socket can contain spaces. */
+/** Addresses that are separated by commas or spaces. */
 export const asAddresses: Parse<readonly string[]> = (text) =>
-  asList(
-    text
-      .split(',')
-      .flatMap((item) =>
-        /^\s*unix:\//i.test(item) ? item.split(/\s(?=unix:\/|https?:\/\/)/i) : item.split(/\s/),
-      )
-      .join(','),
-  )
+  asList(text.split(',').flatMap(addressesIn).join(','))
+
+/** A space separates plain hosts, follows a port or precedes a scheme. Any other space is a typo, or in the path of a socket. */
+const addressesIn = (text: string): readonly string[] =>
+  text.split(text.includes(':') ? /(?<=:\d{1,5}\/?)\s|\s(?=unix:\/|https?:\/\/)/i : /\s/)
 
 export const asWord =
   <const Word extends string>(words: readonly Word[]): Parse<Word> =>

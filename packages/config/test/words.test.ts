@@ -101,6 +101,9 @@ describe('nearestWord', () => {
 
 describe('a list of addresses', () => {
   it.each([
+    ['a b', ['a', 'b']],
+    ['http://a http://b', ['http://a', 'http://b']],
+    ['http://exa mple:5122', ['http://exa mple:5122']],
     ['a:1 b:2', ['a:1', 'b:2']],
     [' a:1,\n  http://b:2\tc ', ['a:1', 'http://b:2', 'c']],
     ['unix:/my data/a.sock unix:/b.sock,c', ['unix:/my data/a.sock', 'unix:/b.sock', 'c']],
