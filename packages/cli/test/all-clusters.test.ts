@@ -92,7 +92,15 @@ describe('all clusters of a configuration', () => {
   it('show their states, worst first, each time they are read', async () => {
     const loaded = await configured()
     const clusters = configuredClusters(loaded).map(settingsIn(loaded))
-    await using all = await openAll(clusters, { tool, withStore: false, signal, progress })
+    const prepared = await prepare(loaded, settingsIn(loaded)())
+    await using all = await openAll(clusters, {
+      prepared,
+      waivers: undefined,
+      tool,
+      withStore: false,
+      signal,
+      progress,
+    })
     for (const { exitCode, reports } of [await all.read(), await all.read()]) {
       expect(exitCode).toBe(3)
       expect(reports.map(({ run, cluster }) => [run.cluster, cluster.lifecycle.state])).toEqual([

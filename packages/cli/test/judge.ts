@@ -5,6 +5,9 @@ import {
   type Report,
   runChecks,
   type WaiverSet,
+  type RunInput,
+  runStatus,
+  type StatusReport,
 } from '@restate-preflight/engine'
 import { facts, type Plugin, type Snapshot } from '@restate-preflight/core'
 import type { Recording } from '@restate-preflight/core/host'
@@ -41,12 +44,19 @@ export const checksAfter = (recording: Snapshot, plugins: readonly Plugin[]): re
 }
 
 /** Judges a recording by all checks, as `check --from` does. */
-export const judge = async (
+export const judge = async (recording: Recording, options?: JudgeOptions): Promise<Report> =>
+  (await runChecks(await inputFor(recording, options))).report
+
+/** The result of `status --from`. */
+export const statusOf = async (recording: Recording): Promise<StatusReport> =>
+  runStatus(await inputFor(recording))
+
+const inputFor = async (
   recording: Recording,
   { waivers, select = [], plugins: others, ...policy }: JudgeOptions = {},
-): Promise<Report> => {
+): Promise<RunInput> => {
   const plugins = others ?? (await Promise.all(Object.values(builtinPlugins).map((load) => load())))
-  const { report } = await runChecks({
+  return {
     source: recordedSource(recording),
     plan: planChecks(plugins, { select, skip: checksAfter(recording, plugins), settings: {} }),
     policy: { failOn: 'high', failOnUnknown: 'required', ...policy },
@@ -56,6 +66,5 @@ export const judge = async (
     profile: 'default',
     runId: 'replay',
     signal: new AbortController().signal,
-  })
-  return report
+  }
 }

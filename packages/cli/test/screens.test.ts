@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { buildStatus, canI, planChecks, recordedSource, systemClock } from '@restate-preflight/engine'
+import { canI, planChecks, recordedSource, systemClock } from '@restate-preflight/engine'
 import { facts, valueOf } from '@restate-preflight/core'
-import { lifecycleOf, parseRecording } from '@restate-preflight/core/host'
+import { parseRecording } from '@restate-preflight/core/host'
 import { describe, expect, it } from 'vitest'
 import { builtinPlugins } from '../src/builtin-plugins.ts'
 import { onSameCluster } from '../src/same-cluster.ts'
-import { judge } from './judge.ts'
+import { judge, statusOf } from './judge.ts'
 
 const plugins = await Promise.all(Object.values(builtinPlugins).map((load) => load()))
 const { canIPretty, pretty, statusPretty } = await import('@restate-preflight/reporters')
@@ -22,16 +22,6 @@ const scenarios = readdirSync(folder)
 
 const recording = (scenario: string) =>
   parseRecording(readFileSync(new URL(`${scenario}.json`, folder), 'utf8'), scenario)
-
-const statusOf = (scenario: string) => {
-  const snapshot = recording(scenario)
-  return buildStatus({
-    tool: { name: 'restate-preflight', version: '0.0.0', plugins: [] },
-    run: { id: 'replay', profile: 'default', abortedBy: null },
-    snapshot,
-    lifecycle: lifecycleOf(snapshot),
-  })
-}
 
 /** The answer to `can-i stop n2`; null if the recorded cluster has no such node. */
 const answerOf = async (scenario: string) => {
@@ -55,7 +45,7 @@ const copied = <Report extends object>(report: Report): Report =>
 
 describe.each(scenarios)('the screens of the real cluster %s', (scenario) => {
   it('match the golden file', async () => {
-    const [status, report] = [statusOf(scenario), await judge(recording(scenario))]
+    const [status, report] = [await statusOf(recording(scenario)), await judge(recording(scenario))]
     const answer = await answerOf(scenario)
     const screens = [60, 80].flatMap((width) =>
       Object.entries({

@@ -13,6 +13,8 @@ export interface RunInput {
   readonly plan: Plan
   /** Facts that are read in addition to those that the checks need. */
   readonly also?: readonly FactDefinition<unknown>[]
+  /** Whether the report includes the metadata store as seen by each node. Default false. */
+  readonly withStore?: boolean
   readonly policy: GatePolicy
   /** Accepted problems. */
   readonly waivers?: WaiverSet | undefined

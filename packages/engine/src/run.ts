@@ -52,6 +52,7 @@ const decideReport = (input: RunInput): Decide<RunResult, Pause> => {
       policy,
       lifecycle,
       waivers,
+      withStore: input.withStore === true,
       nowMs: now.nowMs,
       run: { id: input.runId, profile: input.profile, cluster: input.cluster, abortedBy },
       snapshot: wholeRun(

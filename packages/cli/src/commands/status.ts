@@ -15,6 +15,7 @@ import { parseOutputs, writeReport, watchesAsJson } from '../outputs.ts'
 import { withDefaultTimeouts } from '../default-timeouts.ts'
 import { showProgress } from '../progress.ts'
 import { onSameCluster, onSameClusters } from '../same-cluster.ts'
+import { prepareStatus } from '../status/checks.ts'
 import { openAll, openOne } from '../status/open.ts'
 import { standardStreams, type StreamTraits } from '../streams.ts'
 
@@ -26,7 +27,7 @@ const intervals = { usual: 2_000, withMetrics: 15_000 } as const
 export default class Status extends PreflightCommand {
   static override summary = 'Show the state of the cluster and its nodes, and what to do next.'
   static override description =
-    'Exit codes: 0 a node answered, whatever its state, 3 no node answered. With --all, 3 if no node of one of the clusters answered.'
+    'Also lists the findings on which check would fail, without waiting to confirm them.\n\nExit codes: 0 a node answered, whatever its state, 3 no node answered. With --all, 3 if no node of one of the clusters answered.'
   static override examples = [
     '<%= config.bin %> status -s http://10.0.0.1:5122',
     '<%= config.bin %> status --all --watch',
@@ -73,7 +74,8 @@ export default class Status extends PreflightCommand {
       isTerminal: streams.stderr.isTerminal && !flags.watch,
     })
     const { signal } = interruption
-    const context = { tool: this.tool, withStore: flags.metadata, signal, progress }
+    const checks = await prepareStatus(loaded, settings, streams.stderr)
+    const context = { ...checks, tool: this.tool, withStore: flags.metadata, signal, progress }
     await using clusters = flags.all
       ? await openAll(configuredClusters(loaded).map(settingsOf), context)
       : await openOne(settings, flags.from, context)

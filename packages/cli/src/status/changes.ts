@@ -16,9 +16,10 @@ const states = (status: StatusReport | AllClustersStatus): ReadonlyMap<string, s
   )
 
 const statesOf = (
-  { cluster: { lifecycle, impact, nodes } }: StatusReport,
+  { cluster: { lifecycle, impact, nodes }, failures = [] }: StatusReport,
   prefix: string,
 ): readonly (readonly [string, string])[] => [
   [`${prefix}cluster`, `${lifecycle.state}${impact.problem === null ? '' : ` (${impact.problem})`}`],
+  [`${prefix}failing checks`, [...new Set(failures.map(({ check }) => check))].sort().join(', ') || 'none'],
   ...nodes.map((node) => [`${prefix}${nodeName(node)}`, node.state] as const),
 ]

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import type { Settings } from '@restate-preflight/config'
 import { facts, type Snapshot } from '@restate-preflight/core'
-import { foundationFacts, lifecycleFacts, lifecycleOf } from '@restate-preflight/core/host'
+import { lifecycleOf } from '@restate-preflight/core/host'
 import {
   abortCause,
   allClustersStatus,
@@ -9,13 +9,16 @@ import {
   buildStatus,
   type SnapshotSource,
   type StatusReport,
+  runStatus,
 } from '@restate-preflight/engine'
 import { inParallel } from '../all-clusters.ts'
 import { openOrExplain } from '../open-or-explain.ts'
 import type { Progress } from '../progress.ts'
 import { openSource } from '../source.ts'
+import { judgingOf } from '../judging.ts'
+import type { StatusChecks } from './checks.ts'
 
-export interface StatusContext {
+export interface StatusContext extends StatusChecks {
   readonly tool: { readonly name: string; readonly version: string }
   /** Whether to read the metadata store as seen by each node. */
   readonly withStore: boolean
@@ -65,31 +68,28 @@ export const openAll = async (
   }
 }
 
-const readStatus = async (
+const readStatus = (
   source: SnapshotSource,
   settings: Settings,
   context: StatusContext,
 ): Promise<StatusReport> => {
-  const { withStore, signal } = context
-  const needs = [
-    ...foundationFacts,
-    ...lifecycleFacts,
+  const { prepared, waivers, tool, withStore, signal } = context
+  return runStatus({
+    ...judgingOf(settings, prepared, waivers, tool),
+    source,
     // Partitions with a single replica can start on another node if its log is complete.
-    facts.trimPoint,
-    ...(withStore ? [facts.metrics] : []),
-  ]
-  const snapshot = await source.collect({
-    needs: new Set(needs.map(({ id }) => id)),
+    also: [facts.trimPoint, ...(withStore ? [facts.metrics] : [])],
+    withStore,
+    runId: randomUUID(),
     signal,
   })
-  return statusIn(snapshot, settings, context)
 }
 
 /** The state of the cluster and its nodes in a snapshot. */
 export const statusIn = (
   snapshot: Snapshot,
   { profile, cluster }: Settings,
-  { tool, withStore, signal }: Omit<StatusContext, 'progress'>,
+  { tool, withStore, signal }: Pick<StatusContext, 'tool' | 'withStore' | 'signal'>,
 ): StatusReport =>
   buildStatus({
     tool: { ...tool, plugins: [] },

@@ -98,8 +98,14 @@ export interface GateRule {
   readonly held: boolean
 }
 
-/** A report without checks. */
-export type StatusReport = Pick<Report, 'schemaVersion' | 'tool' | 'run' | 'scope' | 'cluster' | 'errors'>
+/** The state of a cluster, without the results of single checks. */
+export interface StatusReport extends Pick<
+  Report,
+  'schemaVersion' | 'tool' | 'run' | 'scope' | 'cluster' | 'errors'
+> {
+  /** The findings on which a check of the same reads would fail. They have not been re-checked. */
+  readonly failures?: readonly Pick<Finding, 'check' | 'severity' | 'summary' | 'targets'>[]
+}
 
 /** What the state of a cluster means for its callers: what every format shows first. */
 export interface Impact {

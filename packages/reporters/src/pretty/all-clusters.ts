@@ -3,7 +3,8 @@ import type { AllClustersReport, AllClustersStatus, Report, StatusReport } from 
 import { answerOf } from '../headline.ts'
 import type { ReporterOptions } from '../reporter.ts'
 import { standingOf } from '../standing.ts'
-import { sizeOf, stateMarks } from './header.ts'
+import { isUntroubled, statusMark } from './failures.ts'
+import { sizeOf } from './header.ts'
 import { hanging, padEnd, visibleWidth, wrap } from './layout.ts'
 import { beside, joinBlocks, pageOf, textWidth, type Block, type Mark, type Page } from './page.ts'
 import { markOf, pretty } from './pretty.ts'
@@ -33,11 +34,12 @@ export const shortAnswerOf = (report: Report): string =>
 export const allStatusPretty = ({ reports }: AllClustersStatus, options: ReporterOptions = {}): string => {
   const rows = printable(reports).map((report): Row => {
     const { lifecycle, impact } = report.cluster
+    const problem = impact.problem ?? report.failures?.[0]?.summary
     return {
       report,
-      mark: stateMarks[lifecycle.state],
-      text: [lifecycle.state, ...(impact.problem === null ? [] : [impact.problem])].join(' · '),
-      hasProblem: lifecycle.state !== 'serving' || impact.problem !== null || report.run.aborted,
+      mark: statusMark(report),
+      text: [lifecycle.state, ...(problem === undefined ? [] : [problem])].join(' · '),
+      hasProblem: !isUntroubled(report) || report.run.aborted,
       details: statusPretty(report, options),
     }
   })

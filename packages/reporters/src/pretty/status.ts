@@ -2,8 +2,9 @@ import type { StatusReport } from '@restate-preflight/engine'
 import { withNamedServers } from '../node-names.ts'
 import { clusterTitle } from '../phrases.ts'
 import type { ReporterOptions } from '../reporter.ts'
+import { failureLines, isUntroubled, statusMark } from './failures.ts'
 import { errorLines } from './gaps.ts'
-import { headerLines, stateMarks } from './header.ts'
+import { headerLines } from './header.ts'
 import { storeLines } from './metadata-store.ts'
 import { nodeLines } from './nodes.ts'
 import { joinBlocks, pageOf, steps } from './page.ts'
@@ -20,20 +21,20 @@ export const statusPretty = (original: StatusReport, options: ReporterOptions = 
   const report = printable(original)
   const page = pageOf(options)
   const { nodes, lifecycle, impact } = report.cluster
-  const isServing = lifecycle.state === 'serving'
   const problemsOnly = options.problemsOnly === true
-  if (problemsOnly && isServing && impact.problem === null && !report.run.aborted) return ''
+  if (problemsOnly && isUntroubled(report) && !report.run.aborted) return ''
   const effect = impact.problem === null ? impact.effect : `${capitalized(impact.problem)}. ${impact.effect}`
   return joinBlocks([
     headerLines(
       page,
       report,
-      stateMarks[lifecycle.state],
+      statusMark(report),
       `${clusterTitle(report)} · ${lifecycle.state}`,
-      isServing && impact.problem === null ? '' : effect,
+      isUntroubled(report) ? '' : effect,
     ),
     nodeLines(page, problemsOnly ? nodes.filter(({ state }) => state !== 'serving') : nodes),
     serviceLines(page, report),
+    failureLines(page, report),
     ...storeLines(page, withNamedServers(report)),
     registrationLines(page, nodes),
     reviewLines(page, report),

@@ -1,0 +1,29 @@
+import type { StatusReport } from '@restate-preflight/engine'
+import { severityMarks } from './marks.ts'
+import { stateMarks } from './header.ts'
+import { beside, title, type Block, type Mark, type Page } from './page.ts'
+
+const maxFailures = 5
+
+/** Whether the cluster is serving, and a check would find nothing that fails. */
+export const isUntroubled = ({ cluster, failures = [] }: StatusReport): boolean =>
+  cluster.lifecycle.state === 'serving' && cluster.impact.problem === null && failures.length === 0
+
+/** The mark of the state. Nodes that are all serving do not earn a tick if something else fails. */
+export const statusMark = (report: StatusReport): Pick<Mark, 'glyph' | 'tone'> => {
+  const { state } = report.cluster.lifecycle
+  return state === 'serving' && !isUntroubled(report) ? { glyph: '✗', tone: 'bad' } : stateMarks[state]
+}
+
+/** A line for each finding on which `check` would fail. */
+export const failureLines = (page: Page, { failures = [] }: StatusReport): Block => {
+  if (failures.length === 0) return []
+  const left = failures.length - maxFailures
+  return [
+    ...failures.slice(0, maxFailures).flatMap(({ severity, summary, check }) => {
+      const word = page.style[severityMarks[severity].tone](severity.toUpperCase())
+      return beside(page, title(page, `${word}  `, summary), check)
+    }),
+    page.style.faint(`${left > 0 ? `${left} more. ` : ''}\`check\` confirms these findings and shows fixes.`),
+  ]
+}
