@@ -24,6 +24,6 @@ export const failureLines = (page: Page, { failures = [] }: StatusReport): Block
       const word = page.style[severityMarks[severity].tone](severity.toUpperCase())
       return beside(page, title(page, `${word}  `, summary), check)
     }),
-    page.style.faint(`${left > 0 ? `${left} more. ` : ''}\`check\` confirms these findings and shows fixes.`),
+    page.style.faint(`${left > 0 ? `${left} more. ` : ''}For details and fixes, run \`check\`.`),
   ]
 }

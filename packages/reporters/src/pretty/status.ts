@@ -23,7 +23,9 @@ export const statusPretty = (original: StatusReport, options: ReporterOptions = 
   const { nodes, lifecycle, impact } = report.cluster
   const problemsOnly = options.problemsOnly === true
   if (problemsOnly && isUntroubled(report) && !report.run.aborted) return ''
-  const effect = impact.problem === null ? impact.effect : `${capitalized(impact.problem)}. ${impact.effect}`
+  const unharmed =
+    lifecycle.state === 'serving' ? 'The nodes are serving, but a check would fail.' : impact.effect
+  const effect = impact.problem === null ? unharmed : `${capitalized(impact.problem)}. ${impact.effect}`
   return joinBlocks([
     headerLines(
       page,
