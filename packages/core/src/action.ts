@@ -11,8 +11,14 @@ export interface Action {
   readonly command?: string
 }
 
-/** A step as authors write it. A text alone has no command. A command that is a string is printed as it is. */
-export type ActionText = string | { readonly text: string; readonly command?: Command | string }
+/** A step before its command is printed. A command that is a string is printed as it is. */
+export interface ActionDraft {
+  readonly text: string
+  readonly command?: Command | string
+}
+
+/** A step as authors write it. A text alone has no command. */
+export type ActionText = string | ActionDraft
 
 /** Reports and files have only the text of a command, so its data is kept in a property that is not enumerable. */
 const data = Symbol.for('restate-preflight.command')

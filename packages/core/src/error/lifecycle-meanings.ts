@@ -1,3 +1,4 @@
+import { preflight } from '../command.ts'
 import type { ActionText } from '../action.ts'
 import type { ClusterState, NodeState } from '../lifecycle/state.ts'
 import type { ErrorCode } from './catalogue.ts'
@@ -54,7 +55,7 @@ export const lifecycleMeanings: Partial<Readonly<Record<ErrorCode, readonly Life
       fix: [
         {
           text: 'Make sure that no other node was provisioned before. To see which node to provision, run',
-          command: 'restate-preflight status',
+          command: preflight('status'),
         },
       ],
     },
@@ -234,7 +235,7 @@ export const lifecycleMeanings: Partial<Readonly<Record<ErrorCode, readonly Life
     {
       clusters: ['unprovisioned'],
       meaning: 'This data does not exist before the cluster is provisioned.',
-      fix: [{ text: 'Follow the steps of', command: 'restate-preflight status' }],
+      fix: [{ text: 'Follow the steps of', command: preflight('status') }],
     },
     {
       clusters: ['split'],

@@ -1,3 +1,4 @@
+import { preflight } from '../command.ts'
 import type { ErrorDefinition } from './error-definition.ts'
 
 /** Errors about the command line, the configuration and waivers. */
@@ -10,7 +11,7 @@ export const usageErrors = {
   RP1002: {
     title: 'no such check',
     meaning: 'The selected check, tag or plugin does not exist.',
-    fix: [{ text: 'To list all checks, run', command: 'restate-preflight checks list' }],
+    fix: [{ text: 'To list all checks, run', command: preflight('checks', 'list') }],
   },
   RP1003: {
     title: 'no such profile',
@@ -23,7 +24,7 @@ export const usageErrors = {
     fix: [
       {
         text: 'Correct the line that the message shows. To check the file again, run',
-        command: 'restate-preflight config validate',
+        command: preflight('config', 'validate'),
       },
     ],
   },
@@ -40,7 +41,7 @@ export const usageErrors = {
   RP1007: {
     title: 'invalid usage',
     meaning: 'The command line contains an unknown command, flag or value.',
-    fix: [{ text: 'Run', command: 'restate-preflight help' }],
+    fix: [{ text: 'Run', command: preflight('help') }],
   },
   RP1008: {
     title: 'unreadable TLS file',
@@ -51,12 +52,12 @@ export const usageErrors = {
   RP1009: {
     title: 'no such page',
     meaning: 'The word is not an error code, a check ID or a state.',
-    fix: [{ text: 'Use a code such as RP4001, or an ID from', command: 'restate-preflight checks list' }],
+    fix: [{ text: 'Use a code such as RP4001, or an ID from', command: preflight('checks', 'list') }],
   },
   RP1010: {
     title: 'no such node',
     meaning: 'No node of the cluster has this ID, name or address.',
-    fix: [{ text: 'Use an ID such as N1, a name or an address from', command: 'restate-preflight status' }],
+    fix: [{ text: 'Use an ID such as N1, a name or an address from', command: preflight('status') }],
   },
   RP1013: {
     title: 'unreadable waiver file',
@@ -64,7 +65,7 @@ export const usageErrors = {
     fix: [
       {
         text: 'Check the path and its permissions. To create a waiver file, run',
-        command: 'restate-preflight waiver add',
+        command: preflight('waiver', 'add'),
       },
     ],
   },
@@ -81,7 +82,7 @@ export const usageErrors = {
   RP1016: {
     title: 'no such waiver',
     meaning: 'The waiver file has no entry with this ID.',
-    fix: [{ text: 'Use an ID from', command: 'restate-preflight waiver list' }],
+    fix: [{ text: 'Use an ID from', command: preflight('waiver', 'list') }],
   },
   RP1017: {
     title: 'no such finding',

@@ -1,3 +1,4 @@
+import { type Command, commandText, restatectl } from '../command.ts'
 import { counted } from '../words.ts'
 import type { AnsweringNode, ReviewLine } from './review-line.ts'
 
@@ -30,17 +31,28 @@ export const planProvision = (
   const partitionReplication = copiesFor(servers.workers)
   const line = replicationLine(servers, logReplication, partitionReplication)
   if (seed === undefined || logReplication === 0 || partitionReplication === 0) return { plan: null, line }
-  const { address } = seed
-  const command = [
-    `restatectl provision --address ${address} --log-provider replicated`,
-    `--log-replication ${logReplication} --partition-replication ${partitionReplication}`,
-    `--num-partitions ${defaultPartitions}`,
-  ].join(' ')
+  const plan = { address: seed.address, logReplication, partitionReplication, partitions: defaultPartitions }
   return {
-    plan: { address, logReplication, partitionReplication, partitions: defaultPartitions, command },
+    plan: { ...plan, command: commandText(provisionCommand(plan)) },
     line,
   }
 }
+
+/** The command of a plan. */
+export const provisionCommand = (plan: Omit<ProvisionPlan, 'command'>): Command =>
+  restatectl(
+    'provision',
+    '--address',
+    plan.address,
+    '--log-provider',
+    'replicated',
+    '--log-replication',
+    String(plan.logReplication),
+    '--partition-replication',
+    String(plan.partitionReplication),
+    '--num-partitions',
+    String(plan.partitions),
+  )
 
 /** Two copies if there are two or more nodes, which is the usual choice. `restatectl config set` can increase it later. */
 const copiesFor = (nodes: number): number => Math.min(nodes, 2)

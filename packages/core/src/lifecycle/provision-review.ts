@@ -1,3 +1,4 @@
+import { preflight } from '../command.ts'
 import { toAction, type Action, type ActionText } from '../action.ts'
 import type { ErrorRecord } from '../error/index.ts'
 import { facts } from '../facts.ts'
@@ -5,7 +6,7 @@ import { compareText } from '../finding.ts'
 import { hasExternalMetadataStore } from '../metadata-store.ts'
 import { plainAddress } from '../model/index.ts'
 import { factOf, type Snapshot, valuesOf } from '../snapshot.ts'
-import { planProvision, type ProvisionPlan } from './provision-plan.ts'
+import { planProvision, provisionCommand, type ProvisionPlan } from './provision-plan.ts'
 import type { AnsweringNode, ReviewLine, ReviewTopic } from './review-line.ts'
 
 /** A review of an unprovisioned cluster: whether it is ready to be provisioned. */
@@ -37,25 +38,25 @@ export const reviewProvisioning = (snapshot: Snapshot): ProvisionReview => {
   return {
     lines,
     plan: fixes.length === 0 ? plan.plan : null,
-    nextSteps:
-      fixes.length > 0 || plan.plan === null
-        ? [
-            ...fixes,
-            {
-              text: 'Then check again:',
-              command: `restate-preflight status -s ${snapshot.addresses.join(',')}`,
-            },
-          ]
-        : stepsToProvision(plan.plan),
+    nextSteps: (fixes.length > 0 || plan.plan === null
+      ? [
+          ...fixes,
+          {
+            text: 'Then check again:',
+            command: preflight('status', '-s', snapshot.addresses.join(',')),
+          },
+        ]
+      : stepsToProvision(plan.plan)
+    ).map(toAction),
   }
 }
 
-const stepsToProvision = ({ address, command }: ProvisionPlan): readonly Action[] => [
+const stepsToProvision = (plan: ProvisionPlan): readonly ActionText[] => [
   {
     text: 'Make sure that all nodes of the cluster answer, and that none of them was provisioned before. If nodes are missing, add their addresses with --address and run this command again.',
   },
-  { text: 'Provision the cluster once, on this node only:', command },
-  { text: 'Then wait:', command: `restate-preflight wait --for serving -s ${address}` },
+  { text: 'Provision the cluster once, on this node only:', command: provisionCommand(plan) },
+  { text: 'Then wait:', command: preflight('wait', '--for', 'serving', '-s', plan.address) },
 ]
 
 /** Without node IDs, a node that was reached through several addresses is recognized by the addresses that it advertises. */
@@ -174,7 +175,7 @@ const metadataAddressesLine = (
         .join('; '),
       {
         text: `Check ${peers.join(', ')} as well. If a cluster answers, the node belongs to it and must not be provisioned. If not, correct its metadata-client.addresses and restart it.`,
-        command: `restate-preflight status -s ${[...new Set([...snapshot.addresses, ...peers])].join(',')}`,
+        command: preflight('status', '-s', [...new Set([...snapshot.addresses, ...peers])].join(',')),
       },
     )
   }

@@ -1,5 +1,6 @@
+import { preflight } from '../../command.ts'
 import { counted } from '../../words.ts'
-import { toAction, type Action } from '../../action.ts'
+import type { ActionDraft } from '../../action.ts'
 import { closedLogs } from '../../closed-logs.ts'
 import { stoppedPartitions } from '../../stopped-partitions.ts'
 import { factOfNode, nodeAt, type ClusterView } from '../cluster-view.ts'
@@ -73,8 +74,8 @@ export const degraded: ClusterStateDefinition = {
             ? removalStep(key)
             : stepForNode(nodes.get(key)?.state)
       if (step === null) return []
-      const { text, ...command } = toAction(step)
-      return [{ text: `${nodeAt(view, key, address)}: ${text}`, ...command }]
+      const draft = typeof step === 'string' ? { text: step } : step
+      return [{ ...draft, text: `${nodeAt(view, key, address)}: ${draft.text}` }]
     })
     if (steps.length > 0) return steps
     const [silent] = silentAdmins(view, nodes)
@@ -83,15 +84,15 @@ export const degraded: ClusterStateDefinition = {
 }
 
 /** The next step if every node is serving: the cluster usually recovers on its own, and if not, a check shows why. */
-const checkAgain = ({ snapshot }: ClusterView): Action => ({
+const checkAgain = ({ snapshot }: ClusterView): ActionDraft => ({
   text: 'Logs and leaders usually settle within 15 s. If something still fails, find out why:',
-  command: `restate-preflight check -s ${snapshot.addresses.join(',')}`,
+  command: preflight('check', '-s', snapshot.addresses.join(',')),
 })
 
 /** The next step if every node is serving, but no admin node reports the leaders. */
-const askTheAdmins = ({ nameOf }: ClusterView, { key, code }: SilentAdmin): Action => ({
+const askTheAdmins = ({ nameOf }: ClusterView, { key, code }: SilentAdmin): ActionDraft => ({
   text: `The admin node ${nameOf(key)} does not report the partition leaders. Find out why:`,
-  command: `restate-preflight explain ${code}`,
+  command: preflight('explain', code),
 })
 
 /** A log server without its log store exits after each start, so restarting it does not help. */
@@ -102,14 +103,14 @@ const isDraining = ({ nodesConfiguration }: ClusterView, id: number | null): boo
   nodesConfiguration?.nodes.some((node) => node.id === id && node.workerState === 'draining') === true
 
 /** The next step for a node that was stopped because it is being removed. */
-const removalStep = (key: string): Action => ({
+const removalStep = (key: string): ActionDraft => ({
   text: 'its removal is not complete. To get the next step:',
-  command: `restate-preflight can-i remove ${key}`,
+  command: preflight('can-i', 'remove', key),
 })
 
-const lostLogStep: Action = {
+const lostLogStep: ActionDraft = {
   text: 'its log store is lost, so it exits after each start. Do not restore a backup. To bring it back or replace it, see:',
-  command: 'restate-preflight explain health/log-storage-intact',
+  command: preflight('explain', 'health/log-storage-intact'),
 }
 
 /** Whether a node of another cluster now uses its address. */

@@ -1,3 +1,4 @@
+import { restatectl } from '../../command.ts'
 import type { ActionText } from '../../action.ts'
 import { cachedVersion } from '../../metadata/places.ts'
 import { identOf, type ClusterView } from '../cluster-view.ts'
@@ -39,7 +40,7 @@ const stepsFor = (view: ClusterView): readonly ActionText[] => [
   'Wait. This usually takes less than a second.',
   {
     text: 'If this takes longer than 30 s, provisioning was interrupted. Run it again on the same node with the same flags:',
-    command: `restatectl provision --address ${seedAddress(view)}`,
+    command: restatectl('provision', '--address', seedAddress(view)),
   },
 ]
 

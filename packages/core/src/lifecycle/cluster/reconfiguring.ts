@@ -1,5 +1,6 @@
+import { preflight, restatectl } from '../../command.ts'
 import { counted } from '../../words.ts'
-import type { Action } from '../../action.ts'
+import type { ActionDraft } from '../../action.ts'
 import { plainAddress, type RegisteredNode } from '../../model/index.ts'
 import { nodeKey } from '../../snapshot.ts'
 import { nodeAt, type ClusterView } from '../cluster-view.ts'
@@ -30,7 +31,7 @@ export const reconfiguring: ClusterStateDefinition = {
 interface Cause {
   readonly because: string
   readonly waitsFor: string
-  readonly steps: readonly Action[]
+  readonly steps: readonly ActionDraft[]
 }
 
 const causesIn = (view: ClusterView): readonly Cause[] => {
@@ -56,11 +57,11 @@ const drain = (view: ClusterView, { id, address }: RegisteredNode): Cause => {
     steps: [
       {
         text: `${nodeAt(view, key, plainAddress(address))} is being removed. To get the next step:`,
-        command: `restate-preflight can-i remove ${key}`,
+        command: preflight('can-i', 'remove', key),
       },
       {
         text: 'To keep it instead:',
-        command: `restatectl nodes set-worker-state --node ${key} --worker-state active`,
+        command: restatectl('nodes', 'set-worker-state', '--node', key, '--worker-state', 'active'),
       },
     ],
   }

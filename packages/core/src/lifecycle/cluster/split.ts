@@ -1,3 +1,4 @@
+import { preflight } from '../../command.ts'
 import { identOf, type ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 
@@ -28,7 +29,7 @@ export const split: ClusterStateDefinition = {
           'Find out who uses each cluster. Two teams may have used the same cluster name. Then check one cluster at a time.',
           {
             text: 'If one of them was provisioned by mistake and has no data, see:',
-            command: 'restate-preflight explain provisioning/one-cluster',
+            command: preflight('explain', 'provisioning/one-cluster'),
           },
         ],
 }
