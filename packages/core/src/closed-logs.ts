@@ -1,4 +1,4 @@
-import { isSilence } from './error/silence.ts'
+import { isDown } from './error/silence.ts'
 import { facts } from './facts.ts'
 import type { Lifecycle } from './lifecycle/state.ts'
 import type { Log } from './model/index.ts'
@@ -27,6 +27,6 @@ export const closedLogs = (snapshot: Snapshot, { nodes }: Pick<Lifecycle, 'nodes
 const mayTakeRecords = (snapshot: Snapshot, nodes: Lifecycle['nodes'], node: string): boolean => {
   const state = nodes.get(node)?.state
   const ident = factOf(snapshot, facts.ident, node)
-  if (ident.status === 'unavailable') return !isSilence(ident.error)
+  if (ident.status === 'unavailable') return !isDown(ident)
   return ident.value.logServerStatus === 'ready' && state !== 'zombie' && state !== 'shutting-down'
 }

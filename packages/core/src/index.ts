@@ -2,7 +2,8 @@
  * What authors of checks use: definitions, facts, findings and the rules of quorums.
  * @packageDocumentation
  */
-export type { Action, ActionText } from './action.ts'
+export type { Action, ActionDraft, ActionText } from './action.ts'
+export { type Command, preflight, restatectl } from './command.ts'
 export {
   type Absence,
   type Applies,
@@ -31,7 +32,8 @@ export { type Config, type ConfigFile, defineConfig } from './config.ts'
 export { derived, logWithId, type ReplicaOnNode, replicasIn } from './derived.ts'
 export type { ErrorCode } from './error/catalogue.ts'
 export { type ErrorRecord, isOutOfReach, isSkipped, whyNotAsked } from './error/error-record.ts'
-export { isSilence } from './error/silence.ts'
+export type { ErrorKind } from './error/error-definition.ts'
+export { errorKind, isDown, isSilence } from './error/silence.ts'
 export { errorRecord, PreflightError } from './error/preflight-error.ts'
 export {
   clusterSubject,

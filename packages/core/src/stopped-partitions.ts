@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import { isSilence } from './error/silence.ts'
+import { isDown } from './error/silence.ts'
 import { facts } from './facts.ts'
 import { leadersOf } from './leaders.ts'
 import { isSilent } from './lifecycle/states-in.ts'
@@ -39,15 +39,9 @@ export const stoppedPartitions = (
     if (leader === undefined) return [{ partition, because: 'no-leader', node: null }]
     if (leader === null) return []
     const node = nodeKey(leader)
-    const isDown = isSilent(nodes.get(node)?.state) && isKnownSilent(snapshot, node)
-    return isDown ? [{ partition, because: 'leader-silent', node }] : []
+    const isLost = isSilent(nodes.get(node)?.state) && isDown(factOf(snapshot, facts.ident, node))
+    return isLost ? [{ partition, because: 'leader-silent', node }] : []
   })
-}
-
-/** Nodes that were not asked, or whose certificate is not accepted here, may work. */
-const isKnownSilent = (snapshot: Snapshot, node: string): boolean => {
-  const ident = factOf(snapshot, facts.ident, node)
-  return ident.status === 'collected' || isSilence(ident.error)
 }
 
 /** Number of log records that a replica still has to apply; null if the server does not report it. */

@@ -1,4 +1,5 @@
 import type { Cause, Lifecycle } from '@restate-preflight/core'
+import { isSilent as isSilentState } from '@restate-preflight/core/host'
 
 /** The node is down or cut off, or the cluster does not count it as alive. */
 export const nodeIsDown = (node: string): Cause => ({
@@ -13,8 +14,7 @@ export const envelopeIsWrong = (key: string): Cause => ({
 })
 
 /** Whether a node does not answer at all. */
-export const isSilent = ({ nodes }: Lifecycle, node: string): boolean =>
-  ['unreachable', 'hung'].includes(nodes.get(node)?.state ?? '')
+export const isSilent = ({ nodes }: Lifecycle, node: string): boolean => isSilentState(nodes.get(node)?.state)
 
 /** Whether a node answers, but is cut off or not counted as alive. */
 export const isStray = ({ nodes }: Lifecycle, node: string): boolean =>

@@ -67,6 +67,7 @@ export const pluginErrors = {
   },
   RP5007: {
     title: 'external service did not answer',
+    kind: 'connection-failed',
     meaning:
       'An external service that a plugin reads, such as an endpoint, a bucket or a broker, did not answer.',
     fix: ['The message shows where the connection failed. Check the host that it names.'],

@@ -1,4 +1,4 @@
-import { isOutOfReach } from '../error/index.ts'
+import { isDown } from '../error/silence.ts'
 import { identOf, secondsSince, type ClusterView } from './cluster-view.ts'
 import type { ClusterJudgement, NodeStates } from './definition.ts'
 import { isArriving } from './states-in.ts'
@@ -42,18 +42,12 @@ export const transitionsIn = (
 const isBeingFormed = (state: ClusterState): boolean =>
   state === 'provisioning' || state === 'forming' || state === 'bootstrapping'
 
-/** Whether an admin node has seen a dead node alive within the last minute, or still sees a silent node as alive. */
+/** Whether an admin node has seen a dead node alive within the last minute, or still sees a node that is down as alive. */
 const wasJustLost = (view: ClusterView): boolean =>
   [...view.adminViews.values()]
     .flatMap((seen) => seen.nodes)
     .some((node) =>
       node.state === 'dead'
         ? secondsSince(view, node.lastSeenAliveAt) < recentSeconds
-        : isSilent(view, `N${node.id}`),
+        : isDown(view.idents.get(`N${node.id}`)),
     )
-
-/** A node that was not asked, or that only this machine cannot reach, is not lost. */
-const isSilent = (view: ClusterView, key: string): boolean => {
-  const ident = view.idents.get(key)
-  return ident?.status === 'unavailable' && !isOutOfReach(ident.error) && ident.error.code !== 'RP6005'
-}

@@ -1,4 +1,4 @@
-import { type ErrorRecord, nodeNames } from '@restate-preflight/core'
+import { errorKind, type ErrorRecord, nodeNames } from '@restate-preflight/core'
 import { overdueViews } from '@restate-preflight/core/host'
 import type { JudgedPlan } from '../judge/judge.ts'
 import { severityOf } from '../report/judged-check.ts'
@@ -39,4 +39,4 @@ const isPending = ({ planned, judgements }: JudgedPlan): boolean =>
   )
 
 /** Whether a node answered that it is not ready yet. If a node does not answer at all, waiting does not help. */
-const isTemporary = ({ code }: ErrorRecord): boolean => code.startsWith('RP4')
+const isTemporary = (error: ErrorRecord): boolean => errorKind(error) === 'error-reply'

@@ -1,4 +1,12 @@
-import { type Fact, factOf, facts, type FindingDraft, type Snapshot } from '@restate-preflight/core'
+import {
+  errorKind,
+  type ErrorKind,
+  type Fact,
+  factOf,
+  facts,
+  type FindingDraft,
+  type Snapshot,
+} from '@restate-preflight/core'
 import { isSameFinding } from '../confirm/same-finding.ts'
 import { draftsIn, type FoundDraft, type JudgedPlan } from '../judge/judge.ts'
 
@@ -47,10 +55,10 @@ export const silentNodes = (snapshot: Snapshot, minMs = 0): ReadonlySet<string> 
       .filter((key) => (waitedInVainMs(factOf(snapshot, facts.ident, key)) ?? -1) >= minMs),
   )
 
-const timeouts = new Set(['RP3001', 'RP2103'])
+const timeouts: ReadonlySet<ErrorKind | undefined> = new Set(['connect-timeout', 'hung'])
 
 /** How long a read waited for an answer that never came, in milliseconds; null if it did not time out. */
 const waitedInVainMs = (fact: Fact<unknown> | undefined): number | null =>
-  fact?.status === 'unavailable' && timeouts.has(fact.error.code)
+  fact?.status === 'unavailable' && timeouts.has(errorKind(fact.error))
     ? Date.parse(fact.gaveUpAt) - Date.parse(fact.askedAt)
     : null

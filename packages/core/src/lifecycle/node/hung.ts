@@ -1,3 +1,4 @@
+import { errorKind } from '../../error/silence.ts'
 import { factOfNode } from '../cluster-view.ts'
 import type { NodeStateDefinition } from '../definition.ts'
 
@@ -12,7 +13,7 @@ export const hung: NodeStateDefinition = {
   next: 'any',
   judge: (view, { key }) => {
     const fact = factOfNode(view, key)
-    if (fact?.status !== 'unavailable' || fact.error.code !== 'RP3001') return null
+    if (fact?.status !== 'unavailable' || errorKind(fact.error) !== 'hung') return null
     return 'it accepts connections but does not answer'
   },
   nextStep:

@@ -1,3 +1,4 @@
+import { errorKind } from '../../error/silence.ts'
 import { factOfNode, outOfReach } from '../cluster-view.ts'
 import type { NodeStateDefinition } from '../definition.ts'
 
@@ -11,7 +12,7 @@ export const unreachable: NodeStateDefinition = {
   next: 'any',
   judge: (view, { key }) => {
     const fact = factOfNode(view, key)
-    if (fact?.status === 'collected' || fact?.error.code === 'RP3001') return null
+    if (fact?.status === 'collected' || (fact !== undefined && errorKind(fact.error) === 'hung')) return null
     if (outOfReach(view, key) !== undefined) return null
     return fact?.error.message ?? 'it was not checked'
   },

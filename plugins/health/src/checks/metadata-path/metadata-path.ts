@@ -8,6 +8,7 @@ import {
   type NodeState,
   isSilence,
 } from '@restate-preflight/core'
+import { isSilent } from '@restate-preflight/core/host'
 import { metadataHasNoQuorum, nodeIsDown } from '../../causes.ts'
 import { doNotProvision } from '../../metadata-members.ts'
 import { registrationOf } from '../../registration.ts'
@@ -99,6 +100,5 @@ const troubledNode = (
   const own = stateOf(node)
   if (own === 'isolated' || own === 'zombie') return [nodeIsDown(node)]
   const peer = nodes.find(({ key, address }) => key !== node && (address === target || key === target))
-  const state = peer === undefined ? undefined : stateOf(peer.key)
-  return peer !== undefined && (state === 'unreachable' || state === 'hung') ? [nodeIsDown(peer.key)] : []
+  return peer !== undefined && isSilent(stateOf(peer.key)) ? [nodeIsDown(peer.key)] : []
 }

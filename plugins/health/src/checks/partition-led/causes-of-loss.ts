@@ -1,4 +1,5 @@
 import { nodeKey, replicasIn, type Cause, type Lifecycle } from '@restate-preflight/core'
+import { isSilent } from '@restate-preflight/core/host'
 import type { ClusterStateView, EpochMetadata } from '@restate-preflight/core/model'
 import { metadataHasNoQuorum, nodeIsDown } from '../../causes.ts'
 
@@ -13,18 +14,18 @@ export const causesOfLoss = (
   { nodes }: Lifecycle,
   canElect: boolean,
 ): readonly Cause[] => {
-  const isSilent = (node: string) => ['unreachable', 'hung'].includes(nodes.get(node)?.state ?? '')
+  const isLost = (node: string) => isSilent(nodes.get(node)?.state)
   const live = views
     .flatMap((view) => replicasIn(view, partition))
-    .flatMap(({ node, replica }) => (isSilent(nodeKey(node.id)) ? [] : [replica]))
+    .flatMap(({ node, replica }) => (isLost(nodeKey(node.id)) ? [] : [replica]))
   if (live.length === 0) {
-    const silent = [...nodes.keys()].filter(isSilent)
+    const silent = [...nodes.keys()].filter(isLost)
     const replicas = stored?.current.replicaSet.map(nodeKey) ?? silent
-    return replicas.every(isSilent) ? replicas.map(nodeIsDown) : []
+    return replicas.every(isLost) ? replicas.map(nodeIsDown) : []
   }
   const leader = live.toSorted((a, b) =>
     Number(BigInt(b.lastObservedLeaderEpoch ?? 0) - BigInt(a.lastObservedLeaderEpoch ?? 0)),
   )[0]?.lastObservedLeaderNode
-  if (leader == null || !isSilent(nodeKey(leader.id))) return []
+  if (leader == null || !isLost(nodeKey(leader.id))) return []
   return [nodeIsDown(nodeKey(leader.id)), ...(canElect ? [] : [metadataHasNoQuorum])]
 }
