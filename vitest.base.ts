@@ -3,8 +3,11 @@ import { join, relative } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import type { Reporter } from 'vitest/node'
 
-/** Tests read the sources: the source condition of our packages' exports makes a build unnecessary. */
-const conditions = ['@restate-preflight/source', 'node', 'import', 'default']
+/**
+ * Tests read the sources: the source condition of our packages' exports makes a build unnecessary. Node.js also gets these conditions, so
+ * with `import` among them, `require` would load ES modules.
+ */
+const conditions = ['@restate-preflight/source', 'node', 'default']
 
 /** Stores the duration of each test file, which `npm test` prints at its end (`tools/durations.ts`). */
 const durations: Reporter = {

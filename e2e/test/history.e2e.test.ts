@@ -1,9 +1,20 @@
 import { readdir, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import {
+  type LocalCluster,
+  startCluster,
+  startPostgres,
+  whyNoPostgres,
+} from '@restate-preflight/local-cluster'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { check, findingOf, fixture, preflight } from '../src/preflight.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
+
+/** The fields of `history -o json` that are asserted. */
+interface Listed {
+  readonly events: readonly { readonly kind: string; readonly value: string; readonly run: string | null }[]
+  readonly runs: readonly object[]
+}
 
 /** The steps build on each other. */
 describe('a cluster whose runs are recorded', () => {
@@ -87,6 +98,49 @@ describe('a cluster whose runs are recorded', () => {
     )
   })
 
+  it('has events whose run can be shown, and lists with pages', async () => {
+    const page = async (...args: readonly string[]) =>
+      JSON.parse(await history(...args, '-o', 'json')) as Listed
+    const all = await page()
+    const outage = all.events.find(({ value }) => value === 'unreachable')
+    expect(await history('show', outage?.run ?? '')).toContain('health/node-alive')
+
+    const before = /earlier runs: use --before (\S+)/u.exec(await history('--limit', '2'))?.[1] ?? ''
+    expect((await page('--before', before)).runs).toEqual(all.runs.slice(0, -2))
+  })
+
+  it.skipIf(whyNoPostgres())(
+    'has a history that moves to PostgreSQL, and never shows its password',
+    async () => {
+      await using postgres = await startPostgres()
+      const url = await postgres.createDatabase()
+      const run = async (exitCode: number, ...args: readonly string[]) => {
+        const { stdout, stderr, ...outcome } = await preflight(args, {
+          env: { RESTATE_PREFLIGHT_HISTORY: url },
+        })
+        expect(stdout + stderr).not.toContain(postgres.password)
+        expect(outcome.exitCode, stderr).toBe(exitCode)
+        return stdout + stderr
+      }
+      expect(await run(2, 'history')).toContain('There is no history at postgres://***@127.0.0.1:')
+      expect(await run(0, 'history', 'copy', file, url)).toContain(': 5 runs copied')
+      expect(await run(0, 'history')).toBe(await history())
+      await run(0, 'gate', '-s', address, '--record', '--', 'true')
+      expect((await run(0, 'history', 'export')).split('\n')).toHaveLength(6)
+      await run(0, 'trend', 'leaders')
+      await run(0, 'forecast')
+      await run(0, 'config', 'print')
+      await run(2, 'history', 'copy', file, file, url)
+      await run(2, 'history', url)
+      await run(2, 'check', `--histroy=${url}`)
+
+      await postgres.crash()
+      expect(await run(0, 'check', '-s', address, '--record')).toContain(
+        'The run was not recorded:\n✗ RP1242',
+      )
+    },
+  )
+
   it('is checked even if the history is damaged', async () => {
     await writeFile(fixture('damaged.db'), 'not a database'.repeat(1_000))
     const { exitCode, stdout, stderr } = await preflight([
@@ -95,5 +149,33 @@ describe('a cluster whose runs are recorded', () => {
     expect(exitCode).toBe(0)
     expect(stdout).toContain('All 4 partitions work.')
     expect(stderr).toContain('The run was not recorded:\n✗ RP1222 damaged history')
+  })
+})
+
+describe('the only node of a cluster', () => {
+  it('has a finding and an event if it restarts under a new name and provisions an empty cluster', async () => {
+    await using cluster = await startCluster({ driver: 'processes', nodes: 1 })
+    await cluster.provision({ partitions: 1 })
+    await cluster.waitUntilServing({ settled: false })
+    const address = cluster.addresses[0] ?? ''
+    const flags = ['--history', fixture('renamed.db')]
+    const record = () => check(address, { args: ['--record', ...flags] })
+    const { fingerprint } = (await record()).cluster
+
+    await cluster.node('n1').kill()
+    // The name is part of the path of the data.
+    await cluster.node('n1').start({ env: { RESTATE_NODE_NAME: 'renamed', RESTATE_AUTO_PROVISION: 'true' } })
+    await preflight(['wait', '--for', 'serving', '-s', address])
+
+    for (const report of [await record(), await record()]) {
+      expect(report.verdict).toBe('failing')
+      expect(findingOf(report, 'consistency/lifecycle-goes-forward')).toMatchObject({
+        message: 'other-cluster',
+        severity: 'critical',
+        details: expect.stringContaining(`it was ${fingerprint}`),
+      })
+    }
+    const { stdout } = await preflight(['history', ...flags])
+    expect(stdout).toContain('a different cluster answered, without the state of the earlier one')
   })
 })

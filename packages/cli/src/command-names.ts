@@ -14,6 +14,7 @@ export const commandNames = [
   'forecast',
   'gate',
   'help',
+  'history copy',
   'history diff',
   'history export',
   'history show',

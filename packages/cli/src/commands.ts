@@ -12,6 +12,7 @@ import Forecast from './commands/forecast.ts'
 import Gate from './commands/gate.ts'
 import Help from './commands/help.ts'
 import History from './commands/history.ts'
+import HistoryCopy from './commands/history-copy.ts'
 import HistoryDiff from './commands/history-diff.ts'
 import HistoryExport from './commands/history-export.ts'
 import HistoryShow from './commands/history-show.ts'
@@ -48,6 +49,7 @@ export const commands = {
   gate: Gate,
   help: Help,
   history: History,
+  'history:copy': HistoryCopy,
   'history:diff': HistoryDiff,
   'history:export': HistoryExport,
   'history:show': HistoryShow,

@@ -7,6 +7,7 @@ import {
   errorCatalogue,
   isErrorCode,
   toErrorRecord,
+  withoutCredentials,
 } from '@restate-preflight/core/host'
 import { exitCodes } from '@restate-preflight/engine'
 import { commandNames } from './command-names.ts'
@@ -49,13 +50,15 @@ const isUsage = (error: unknown): error is Error =>
   error instanceof Errors.CLIError && !(error instanceof Errors.ExitError)
 
 /** The unknown command, if oclif did not find it; undefined for other errors. */
-const unknownCommand = (error: unknown): string | undefined =>
-  isUsage(error) ? /^command (.+) not found\.?$/i.exec(error.message)?.[1] : undefined
+const unknownCommand = (message: string): string | undefined =>
+  /^command (.+) not found\.?$/i.exec(message)?.[1]
 
 const usageRecord = (error: Error): ErrorRecord => {
-  const unknown = unknownCommand(error)
+  // oclif repeats arguments, and the URL of a history can contain a password.
+  const message = error.message.replaceAll(/\w+:\/\/\S+/g, withoutCredentials)
+  const unknown = unknownCommand(message)
   if (unknown === undefined) {
-    const text = hasUnknownFlags(error) ? unknownFlagsText(error) : usageMessage(error.message)
+    const text = hasUnknownFlags(error) ? unknownFlagsText(error) : usageMessage(message)
     return toErrorRecord(new PreflightError('RP1007', text))
   }
   const words = unknown.replaceAll(':', ' ')

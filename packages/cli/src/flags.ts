@@ -126,8 +126,8 @@ export const recordFlags = {
     helpGroup: output,
   }),
   history: Flags.string({
-    description: 'history file (default: restate-preflight/history.db in ~/.local/state)',
-    helpValue: 'FILE',
+    description: 'history file, or postgres:// URL (default: restate-preflight/history.db in ~/.local/state)',
+    helpValue: 'FILE|URL',
     helpGroup: output,
   }),
 }

@@ -47,7 +47,11 @@ describe('a recorder', () => {
     }
     expect(await comparedWith(file, null, next)).toBe('2026-01-05T12:00:00.000Z')
     const other = clusterBuilder()
-      .change(facts.nodesConfiguration, (known) => ({ ...known, clusterFingerprint: '7' }))
+      .change(facts.nodesConfiguration, (known) => ({
+        ...known,
+        clusterFingerprint: '7',
+        clusterName: 'mail',
+      }))
       .build()
     expect(await comparedWith(file, null, at('2026-01-05T13:00:00.000Z', other))).toBeUndefined()
   })

@@ -1,3 +1,3 @@
-/** An address as it may be shown. User names and passwords are not supported in addresses, but may be there by mistake. */
+/** An address or URL as it may be shown: without the user and the password, also if the password is a parameter. */
 export const withoutCredentials = (address: string): string =>
-  address.replace(/^([a-z][a-z0-9+.-]*:\/\/)?.*@/is, '$1***@')
+  address.replace(/(password\s*=).*/is, '$1***').replace(/^([a-z][a-z0-9+.-]*:\/\/)?.*@/is, '$1***@')

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { defineCheck, facts, type Check } from '@restate-preflight/core'
 import { recordedSource, runChecks, type RunResult } from '@restate-preflight/engine'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import type { History } from '../src/index.ts'
 
 /** Reports each node that does not answer. */
 const alive: Check = defineCheck({
@@ -45,4 +46,11 @@ export const runAt = async (
     signal: new AbortController().signal,
   })
   return { report, recording }
+}
+
+/** The ID of the cluster that `runAt` checks by default. */
+export const shopIn = async (history: History): Promise<number> => {
+  const cluster = await history.find({ name: 'shop', fingerprint: null, address: null })
+  if (cluster === undefined) throw new Error('the cluster shop was not recorded')
+  return cluster.id
 }

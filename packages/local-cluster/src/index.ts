@@ -15,3 +15,4 @@ export {
   type Developer,
   type ServiceEndpoint,
 } from './services.ts'
+export { type Postgres, startPostgres, whyNoPostgres } from './postgres.ts'

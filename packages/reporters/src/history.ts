@@ -14,29 +14,40 @@ import { timeOf } from './time-of.ts'
 export const historyPretty = (original: HistoryReport, options: ReporterOptions = {}): string => {
   const page = pageOf(options)
   const report = printable(original)
-  const { cluster, from, until, events, omitted, runs } = report
+  const { cluster, from, until, before, events, omitted, runs } = report
+  if (runs.length === 0 && before !== null)
+    return `${cluster} has no runs from ${timeOf(from)} to ${timeOf(before)} UTC.\n`
   if (runs.length === 0)
     return `${cluster} has not been checked since ${timeOf(from)} UTC. The last run was on ${timeOf(until)}.\n`
-  const title = `${cluster} · ${timeOf(from)} to ${timeOf(until)} UTC`
+  const title = `${cluster} · ${timeOf(from)} to ${timeOf(before ?? until)} UTC`
   return joinBlocks([
     wrap(title, textWidth(page)).map(page.style.strong),
     [
-      ...(omitted === 0 ? [] : [`… ${counted(omitted, 'earlier event')}`]),
+      ...(omitted === 0 ? [] : [earlierLine(page, counted(omitted, 'earlier event'), events[0]?.since)]),
       ...events.flatMap((event) => eventLines(page, event, report)),
       ...(events.length === 0 ? ['Nothing has changed.'] : []),
     ],
     restartLines(page, report),
     runLines(page, runs),
+    report.hasEarlierRuns ? [earlierLine(page, 'earlier runs', runs[0]?.endedAt)] : [],
   ])
 }
 
-const timeWidth = 'Dec 12, 03:10'.length
+const earlierLine = (page: Page, what: string, before = ''): string =>
+  page.style.faint(`… ${what}: use --before ${before}`)
 
-const eventLines = (page: Page, event: HistoryEvent, { nodes, until }: HistoryReport): Block =>
-  hanging(
-    `${page.style.faint(padEnd(timeOf(event.since), timeWidth))}  `,
-    wrap(eventText(event, until, namesOf(nodes)), textWidth(page) - timeWidth - 2),
+const timeWidth = 'Dec 12, 03:10'.length
+const idWidth = 8
+
+const shortId = (id: string): string => id.slice(0, idWidth)
+
+const eventLines = (page: Page, event: HistoryEvent, { nodes, until }: HistoryReport): Block => {
+  const start = `${padEnd(timeOf(event.since), timeWidth)}  ${padEnd(shortId(event.run ?? ''), idWidth)}`
+  return hanging(
+    `${page.style.faint(start)}  `,
+    wrap(eventText(event, until, namesOf(nodes)), textWidth(page) - start.length - 2),
   )
+}
 
 /** An event as a sentence without its time: `n2 (N2) was unreachable for 4 m`. */
 export const eventText = (event: HistoryEvent, now: string, name: NameOf): string =>
@@ -56,6 +67,8 @@ const sentences: Readonly<Record<HistoryEventKind, Sentence>> = {
     `${name(node ?? '')} changed from version ${before} to ${value}`,
   'metadata-leader': ({ value, before }, _, name) =>
     `the leader of the metadata store moved from ${name(before ?? '')} to ${name(value)}`,
+  fingerprint: ({ value, before }) =>
+    `a different cluster answered, without the state of the earlier one (fingerprint ${value}, before ${before})`,
   finding: (event, now) =>
     event.until === null ? `${event.value} (until now)` : `${event.value} (${durationOf(event, now)})`,
 }
@@ -105,7 +118,7 @@ const runLines = (page: Page, runs: readonly HistoryRun[]): Block => {
 }
 
 const columns: readonly Column<HistoryRun>[] = [
-  { title: 'RUN', text: ({ id }) => id.slice(0, 8), rank: 0 },
+  { title: 'RUN', text: ({ id }) => shortId(id), rank: 0 },
   { title: 'TIME (UTC)', text: ({ endedAt }) => timeOf(endedAt), rank: 0 },
   { title: 'VERDICT', text: ({ verdict }) => verdict, rank: 0 },
   { title: 'FINDINGS', text: ({ findings }) => String(findings), alignRight: true, rank: 0 },

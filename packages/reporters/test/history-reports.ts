@@ -10,6 +10,7 @@ const event = (
 ): HistoryEvent => ({
   ...{ kind, value, node: null, before: null },
   ...{ since: at(since), lastSeenAt: at(lastSeen), until: until === undefined ? null : at(until) },
+  run: `${since.replace(':', '')}c7e1-6b1f-4c0a-9a52-3d8e5f7b2a90`,
   ...change,
 })
 
@@ -19,6 +20,7 @@ export const history: HistoryReport = {
   cluster: 'shop',
   from: '2026-12-05T09:00:00.000Z',
   until: at('09:00'),
+  before: null,
   nodes: [
     { id: 'N1', name: 'n1', restarts: 0 },
     { id: 'N2', name: 'n2', restarts: 3 },
@@ -31,6 +33,7 @@ export const history: HistoryReport = {
     event('process', '7', ['03:14', '09:00'], { node: 'N2', before: '6' }),
     event('process', '9', ['04:00', '09:00'], { node: 'N2', before: '7' }),
     event('version', '1.7.1', ['04:00', '09:00'], { node: 'N2', before: '1.7.0' }),
+    event('fingerprint', '4711', ['04:30', '09:00'], { before: '815', run: null }),
     event('finding', 'Partition 4 is not making progress', ['05:00', '05:00', '06:00']),
     event('finding', 'n2 (N2) has almost no disk space left', ['06:46', '09:00'], { node: 'N2' }),
     event('node', 'hung', ['06:46', '09:00'], { node: 'N3' }),
@@ -47,4 +50,5 @@ export const history: HistoryReport = {
       ...{ verdict: 'failing', state: 'degraded', findings: 2 },
     },
   ],
+  hasEarlierRuns: true,
 }

@@ -14,6 +14,11 @@ describe('the history of a cluster', () => {
     expect(text).toContain('shop · Dec 5, 09:00 to Dec 12, 09:00 UTC\n\nNothing has changed.\n\n  RUN')
   })
 
+  it('says so if an earlier page is empty', () => {
+    const text = historyPretty({ ...history, before: '2026-12-06T08:00:00.000Z', events: [], runs: [] })
+    expect(text).toBe('shop has no runs from Dec 5, 09:00 to Dec 6, 08:00 UTC.\n')
+  })
+
   it('says so if there was no run', () => {
     const text = historyPretty({ ...history, until: '2026-12-01T08:00:00.000Z', events: [], runs: [] })
     expect(text).toBe('shop has not been checked since Dec 5, 09:00 UTC. The last run was on Dec 1, 08:00.\n')

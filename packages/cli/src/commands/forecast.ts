@@ -1,5 +1,6 @@
 import { PreflightCommand } from '../base-command.ts'
 import { configFlags, connectionFlags, outputFlags, recordFlags } from '../flags.ts'
+import { historySettings } from '../history/history-settings.ts'
 import { parseOutputs, writeReport } from '../outputs.ts'
 import { standardStreams } from '../streams.ts'
 
@@ -20,7 +21,7 @@ export default class Forecast extends PreflightCommand {
 
   override async run(): Promise<void> {
     const { flags } = await this.parse(Forecast)
-    const settings = this.settingsFrom(await this.readConfig(flags), flags)
+    const settings = historySettings(await this.readConfig(flags), flags)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const { recordedForecasts } = await import('../history/open-recorded.ts')
     const report = await recordedForecasts(settings)

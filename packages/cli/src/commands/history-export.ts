@@ -1,5 +1,6 @@
 import { PreflightCommand } from '../base-command.ts'
 import { configFlags, connectionFlags, recordFlags } from '../flags.ts'
+import { historySettings } from '../history/history-settings.ts'
 import { isStdoutLost } from '../standard-streams.ts'
 
 export default class HistoryExport extends PreflightCommand {
@@ -20,7 +21,7 @@ export default class HistoryExport extends PreflightCommand {
 
   override async run(): Promise<void> {
     const { flags } = await this.parse(HistoryExport)
-    const settings = this.settingsFrom(await this.readConfig(flags), flags)
+    const settings = historySettings(await this.readConfig(flags), flags)
     const { openRecorded, recordedCluster } = await import('../history/open-recorded.ts')
     await using history = await openRecorded(settings)
     for await (const run of history.export((await recordedCluster(history, settings)).id)) {

@@ -1,12 +1,16 @@
+import * as Flags from '@oclif/core/flags'
+import { readInstant } from '@restate-preflight/config'
+import { PreflightError } from '@restate-preflight/core'
 import { PreflightCommand } from '../base-command.ts'
 import { lastFlag, startOf } from '../last-flag.ts'
 import { configFlags, connectionFlags, outputFlags, recordFlags } from '../flags.ts'
+import { historySettings } from '../history/history-settings.ts'
 import { parseOutputs, writeReport } from '../outputs.ts'
 import { standardStreams } from '../streams.ts'
 
 export default class History extends PreflightCommand {
   static override summary = 'Show what has happened to a cluster, from recorded runs.'
-  static override description = `Shows outages, restarts, updates and findings since the given time, and the last runs. Record runs with check --record. If several clusters were recorded, use --cluster or --address. All times are in UTC.`
+  static override description = `Shows outages, restarts, updates and findings since the given time, and the last runs. Each event has the ID of its run, for history show. Record runs with check --record. If several clusters were recorded, use --cluster or --address. All times are in UTC.`
   static override examples = [
     '<%= config.bin %> history',
     { description: 'Show the last month', command: '<%= config.bin %> history --cluster shop --last 30d' },
@@ -16,18 +20,37 @@ export default class History extends PreflightCommand {
     address: connectionFlags.address,
     history: recordFlags.history,
     last: lastFlag,
+    before: Flags.string({
+      description: 'list only events and runs before this time, for example 2026-12-24T18:00Z',
+      helpValue: 'TIME',
+    }),
+    limit: Flags.integer({
+      description: 'how many events and runs to list (default: 100 events and 10 runs)',
+      helpValue: 'NUMBER',
+      min: 1,
+      max: 10_000,
+    }),
     output: outputFlags.output,
     'no-color': outputFlags['no-color'],
   }
 
   override async run(): Promise<void> {
     const { flags } = await this.parse(History)
-    const settings = this.settingsFrom(await this.readConfig(flags), flags)
+    const settings = historySettings(await this.readConfig(flags), flags)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const from = startOf(flags.last)
+    const page = { before: timeOf(flags.before), limit: flags.limit }
     const { recordedHistory } = await import('../history/open-recorded.ts')
-    const report = await recordedHistory(settings, from)
+    const report = await recordedHistory(settings, from, page)
     const { historyPretty } = await import('@restate-preflight/reporters')
     writeReport(outputs, standardStreams(flags['no-color']).stdout, report, historyPretty)
   }
+}
+
+const timeOf = (text: string | undefined): number | undefined => {
+  if (text === undefined) return undefined
+  const time = readInstant(text)
+  if (!time.ok) throw new PreflightError('RP1007', `Invalid time for --before: ${time.reason}.`)
+  // `readInstant` takes a day as its end.
+  return Date.parse(/^\s*[\d-]+\s*$/.test(text) ? text.trim() : time.value)
 }

@@ -72,6 +72,7 @@ export default class Serve extends PreflightCommand {
     using interruption = interruptible()
     const tls = await readTlsFiles(settings.tls, 'serve.tls.')
     await using history = await openForReading(common, stderr)
+    const file = common.history?.includes('://') === true ? null : common.history
     await serve({
       probes: clusters.map((cluster) => probeOf(cluster.cluster ?? 'default', cluster, probing)),
       settings,
@@ -79,7 +80,10 @@ export default class Serve extends PreflightCommand {
       history,
       // The build creates it next to the bundle.
       assets: join(import.meta.dirname, 'dashboard'),
-      alertsFile: { path: `${historyFileOf(common, process.env)}.alerts.json`, replace: replaceFile },
+      alertsFile: {
+        path: `${historyFileOf({ history: file }, process.env)}.alerts.json`,
+        replace: replaceFile,
+      },
       signal: interruption.signal,
       log: (line) => void process.stderr.write(`${new Date().toISOString()} ${printable(line)}\n`),
     })

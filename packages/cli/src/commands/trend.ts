@@ -2,6 +2,7 @@ import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { PreflightCommand } from '../base-command.ts'
 import { configFlags, connectionFlags, formatFlag, outputFlags, recordFlags } from '../flags.ts'
+import { historySettings } from '../history/history-settings.ts'
 import { lastFlag, startOf } from '../last-flag.ts'
 import { parseOutputs, writeOutput } from '../outputs.ts'
 import { standardStreams } from '../streams.ts'
@@ -36,7 +37,7 @@ export default class Trend extends PreflightCommand {
 
   override async run(): Promise<void> {
     const { args, flags } = await this.parse(Trend)
-    const settings = this.settingsFrom(await this.readConfig(flags), flags)
+    const settings = historySettings(await this.readConfig(flags), flags)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json', 'svg'])
     const { recordedTrend } = await import('../history/open-recorded.ts')
     const query = { metric: args.metric, node: flags.node ?? null, from: startOf(flags.last) }

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs'
 import { parseAddresses } from '@restate-preflight/cluster'
 import { PreflightError } from '@restate-preflight/core'
 import { nearestWord, type Settings } from '@restate-preflight/config'
@@ -6,6 +5,7 @@ import type { ForecastReport, HistoryReport, Report, TrendReport } from '@restat
 import {
   forecastReport,
   type History,
+  type HistoryPage,
   historyReport,
   metrics,
   openHistory,
@@ -13,17 +13,15 @@ import {
   trendReport,
 } from '@restate-preflight/history'
 import { noneSelected } from '../connection.ts'
+import { warnAboutDamage } from './damage.ts'
 import { historyFileOf } from './history-file.ts'
 
 /**
  * Opens the history in the settings, but does not create it.
- * @throws PreflightError RP1224 if nothing was recorded, RP1221 to RP1223 if it cannot be read.
+ * @throws PreflightError RP1224 if nothing was recorded, or another error of `openHistory`.
  */
-export const openRecorded = async (settings: Pick<Settings, 'history'>): Promise<History> => {
-  const file = historyFileOf(settings, process.env)
-  if (existsSync(file)) return openHistory(file)
-  throw new PreflightError('RP1224', `There is no history at ${file}.`, { target: file })
-}
+export const openRecorded = (settings: Pick<Settings, 'history'>): Promise<History> =>
+  openHistory(historyFileOf(settings, process.env), { mustExist: true, onDamage: warnAboutDamage })
 
 /**
  * The cluster in the settings, or the only recorded one if none is selected.
@@ -39,10 +37,11 @@ export const recordedCluster = async (
     origins,
   }: Pick<Settings, 'cluster' | 'addresses' | 'clusterNames' | 'clusterError' | 'origins'>,
 ): Promise<RecordedCluster> => {
-  if (addresses.length === 0) throw noneSelected('configuration', clusterNames)
+  if (name === null && addresses.length === 0) throw noneSelected('configuration', clusterNames)
   const isSelected = name !== null || origins.addresses !== 'default'
   // The name is enough if the address depends on a variable that is not set.
-  const address = clusterError === null ? (parseAddresses(addresses)[0]?.url ?? null) : null
+  const address =
+    clusterError === null && addresses.length > 0 ? (parseAddresses(addresses)[0]?.url ?? null) : null
   const found = isSelected
     ? await history.find({ name, fingerprint: null, address })
     : await onlyCluster(history)
@@ -63,9 +62,13 @@ const onlyCluster = async (history: History): Promise<RecordedCluster | undefine
  * What has happened since `from` to the cluster in the settings.
  * @throws PreflightError RP1001, RP1007, or RP1221 to RP1224.
  */
-export const recordedHistory = async (settings: Settings, from: number): Promise<HistoryReport> => {
+export const recordedHistory = async (
+  settings: Settings,
+  from: number,
+  page: HistoryPage,
+): Promise<HistoryReport> => {
   await using history = await openRecorded(settings)
-  return await historyReport(history, await recordedCluster(history, settings), from)
+  return await historyReport(history, await recordedCluster(history, settings), from, page)
 }
 
 /**

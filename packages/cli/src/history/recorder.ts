@@ -4,18 +4,20 @@ import { withEarlierSnapshot } from '@restate-preflight/core/host'
 import type { Report, RunResult, SnapshotSource } from '@restate-preflight/engine'
 import {
   type History,
+  historyAt,
   type HistoryOptions,
   historyReader,
   type HistoryReader,
-  openHistory,
   type RecordedCluster,
+  type WatchedRun,
   withRecordedHistory,
 } from '@restate-preflight/history'
 import { describeError } from '../errors.ts'
 import type { StreamTraits } from '../streams.ts'
+import { warnAboutDamage } from './damage.ts'
 import { historyFileOf } from './history-file.ts'
 
-/** Records runs. Errors never affect a run: the first one is reported as a warning, and nothing more is recorded. */
+/** Records runs. Errors never affect a run: after the first one, nothing more is recorded. */
 export interface Recorder extends AsyncDisposable {
   /** Adds to the snapshots of a source what was recorded of the same cluster: the last snapshot, and its history. */
   comparing(source: SnapshotSource): SnapshotSource
@@ -23,65 +25,85 @@ export interface Recorder extends AsyncDisposable {
   record(result: RunResult): Promise<Report>
 }
 
-interface RecorderOptions extends HistoryOptions {
+interface RecorderOptions {
   /** Given by a process that opens several recorders for the same cluster. */
   readonly readHistory?: HistoryReader
+  /** What `serve` changes together with the run. */
+  readonly watched?: WatchedRun
+  /** Called if the run was not recorded. */
+  readonly onFailure: (error: unknown) => void
 }
 
-/** Opens the history in the settings. */
+type RecorderSettings = Pick<Settings, 'cluster' | 'diskCapacityBytes'>
+
+/** Opens the history in the settings. An error is printed as a warning. */
 export const openRecorder = (
-  settings: Pick<Settings, 'history' | 'cluster' | 'diskCapacityBytes'>,
+  settings: RecorderSettings & Pick<Settings, 'history'>,
   stderr: StreamTraits,
-  { readHistory = historyReader(), ...options }: RecorderOptions = {},
+  { readHistory = historyReader(), ...options }: HistoryOptions & Pick<RecorderOptions, 'readHistory'> = {},
 ): Recorder => {
-  let history: History | undefined
+  const history = historyAt(historyFileOf(settings, process.env), { onDamage: warnAboutDamage, ...options })
+  const onFailure = (error: unknown) =>
+    process.stderr.write(`The run was not recorded:\n${describeError(error, [], stderr)}`)
+  return {
+    ...recorderIn(history, settings, { readHistory, onFailure }),
+    [Symbol.asyncDispose]: history[Symbol.asyncDispose],
+  }
+}
+
+/** Records a run in a history that stays open. */
+export const recorderIn = (
+  history: History,
+  settings: RecorderSettings,
+  { readHistory = historyReader(), watched, onFailure }: RecorderOptions,
+): Recorder => {
   let failure: unknown
-  const attempt = async <T>(action: (opened: History) => Promise<T>): Promise<T | undefined> => {
+  const attempt = async <T>(action: () => Promise<T>): Promise<T | undefined> => {
     if (failure !== undefined) return undefined
     try {
-      history ??= await openHistory(historyFileOf(settings, process.env), options)
-      return await action(history)
+      return await action()
     } catch (error) {
       failure = error
       return undefined
     }
   }
-  const earlierOf = onceFor((opened, { id }) => opened.latest(id))
-  const historyOf = onceFor((opened, cluster) =>
-    readHistory(opened, cluster, { now: Date.now(), diskCapacityBytes: settings.diskCapacityBytes }),
+  const earlierOf = onceFor(({ id }) => history.latest(id))
+  const historyOf = onceFor((cluster) =>
+    readHistory(history, cluster, { now: Date.now(), diskCapacityBytes: settings.diskCapacityBytes }),
   )
   return {
     comparing: (source) => ({
       live: source.live,
       collect: async (request) => {
         const snapshot = await source.collect(request)
-        const recorded = await attempt(async (opened) => {
-          const cluster = await clusterOf(opened, settings.cluster, snapshot)
+        const recorded = await attempt(async () => {
+          const cluster = await clusterOf(history, settings.cluster, snapshot)
           if (cluster === undefined) return snapshot
-          const earlier = await earlierOf(opened, cluster)
+          const earlier = await earlierOf(cluster)
           const compared = earlier === null ? snapshot : withEarlierSnapshot(snapshot, earlier)
           return request.needs.has(facts.history.id)
-            ? withRecordedHistory(compared, await historyOf(opened, cluster))
+            ? withRecordedHistory(compared, await historyOf(cluster))
             : compared
         })
         return recorded ?? snapshot
       },
     }),
     record: async (result) => {
-      const report = await attempt(async (opened) => {
-        const cluster = await clusterOf(opened, settings.cluster, result.recording)
-        const earlier = cluster === undefined ? null : await earlierOf(opened, cluster)
-        if (earlier === null) return opened.record(result)
+      const report = await attempt(async () => {
+        const cluster = await clusterOf(history, settings.cluster, result.recording)
+        const earlier = cluster === undefined ? null : await earlierOf(cluster)
+        if (earlier === null) return history.record({ ...result, watched })
         // With `--since`, the run was compared with a file, which does not know what earlier runs have seen.
-        return opened.record({ ...result, recording: withEarlierSnapshot(result.recording, earlier) })
+        return history.record({
+          ...result,
+          watched,
+          recording: withEarlierSnapshot(result.recording, earlier),
+        })
       })
-      if (failure !== undefined)
-        process.stderr.write(`The run was not recorded:\n${describeError(failure, [], stderr)}`)
+      if (failure !== undefined) onFailure(failure)
       return report ?? result.report
     },
-    [Symbol.asyncDispose]: async () => {
-      await history?.[Symbol.asyncDispose]()
-    },
+    [Symbol.asyncDispose]: async () => undefined,
   }
 }
 
@@ -90,15 +112,20 @@ const clusterOf = (
   name: string | null,
   snapshot: Snapshot,
 ): Promise<RecordedCluster | undefined> => {
-  const fingerprint = valueOf(snapshot, facts.nodesConfiguration)?.clusterFingerprint ?? null
-  return history.find({ name, fingerprint, address: snapshot.addresses[0] ?? null })
+  const configuration = valueOf(snapshot, facts.nodesConfiguration)
+  return history.find({
+    name,
+    fingerprint: configuration?.clusterFingerprint ?? null,
+    address: snapshot.addresses[0] ?? null,
+    label: configuration?.clusterName ?? null,
+  })
 }
 
 /** Reads something about a cluster only once, so that all snapshots of a run are compared with the same data. */
-const onceFor = <T>(read: (history: History, cluster: RecordedCluster) => T) => {
+const onceFor = <T>(read: (cluster: RecordedCluster) => T) => {
   const known = new Map<number, { readonly value: T }>()
-  return (history: History, cluster: RecordedCluster): T => {
-    const found = known.get(cluster.id) ?? { value: read(history, cluster) }
+  return (cluster: RecordedCluster): T => {
+    const found = known.get(cluster.id) ?? { value: read(cluster) }
     known.set(cluster.id, found)
     return found.value
   }

@@ -109,4 +109,30 @@ export const fileErrors = {
       },
     ],
   },
+  RP1240: {
+    title: 'damaged value in the history',
+    meaning:
+      'A stored report, snapshot or list of numbers cannot be read. The rest of the history can be used.',
+    fix: ['Use another run. If more values get damaged, check the disk.'],
+  },
+  RP1241: {
+    title: 'not a history',
+    meaning: 'The database has tables of another program, so no history is created in it.',
+    fix: [
+      'Use a new file or an empty database.',
+      'To share a PostgreSQL database, create the schema `restate_preflight` in it.',
+    ],
+  },
+  RP1242: {
+    title: 'history database not available',
+    meaning: 'The PostgreSQL database of recorded runs cannot be reached, or has refused a request.',
+    fix: [
+      'Check that the server runs, that the database exists, and that the user can log in and write to it.',
+    ],
+  },
+  RP1243: {
+    title: 'invalid location of the history',
+    meaning: 'The location is neither a file nor a valid URL of a PostgreSQL database.',
+    fix: ['Use a file, or a URL such as postgres://USER@HOST:5432/DATABASE with the password in PGPASSWORD.'],
+  },
 } as const satisfies Readonly<Record<`RP${number}`, ErrorDefinition>>

@@ -10,32 +10,37 @@ export interface HistoryReport {
   readonly from: Instant
   /** The time of the last run. */
   readonly until: Instant
+  /** The lists contain only events and runs before this time; null if they end with the last ones. */
+  readonly before: Instant | null
   readonly nodes: readonly {
     readonly id: string
     readonly name: string | null
     /** Number of restarts since `from`. */
     readonly restarts: number
   }[]
-  /** The latest 100 events, in the order in which they began. */
+  /** The latest 100 events, in the order in which they began. There are more if the first ones began at the same time. */
   readonly events: readonly HistoryEvent[]
   /** Number of earlier events that are not included. */
   readonly omitted: number
   /** The last 10 runs, the earliest first. */
   readonly runs: readonly HistoryRun[]
+  /** Whether there are earlier runs since `from`. */
+  readonly hasEarlierRuns: boolean
 }
 
 /**
  * What runs follow over time. `cluster` and `node`: the state. `process`: the generation of a node, which increases with each start.
- * `finding`: a problem of a node, or of the cluster.
+ * `finding`: a problem of a node, or of the cluster. `fingerprint`: the identity of the cluster, which changes if it is provisioned again.
  */
-export type HistoryEventKind = 'cluster' | 'node' | 'process' | 'version' | 'metadata-leader' | 'finding'
+export type HistoryEventKind =
+  'cluster' | 'node' | 'process' | 'version' | 'metadata-leader' | 'finding' | 'fingerprint'
 
 /** A change of the cluster, or a state that is not its normal one. */
 export interface HistoryEvent {
   readonly kind: HistoryEventKind
   /** The ID of the node; null if the event is about the cluster. */
   readonly node: string | null
-  /** The state, generation, version or leader; for a finding, its title. */
+  /** The state, generation, version, leader or fingerprint; for a finding, its title. */
   readonly value: string
   /** The value before; null for states and findings. */
   readonly before: string | null
@@ -45,6 +50,8 @@ export interface HistoryEvent {
   readonly lastSeenAt: Instant
   /** The first run that no longer showed it; null if the last run still did. */
   readonly until: Instant | null
+  /** The ID of the first run that showed it, for `history show`; null if its report has expired. */
+  readonly run: string | null
 }
 
 /** A recorded run. `history show` prints its report. */

@@ -1,76 +1,115 @@
-import { closeSync, mkdirSync, openSync } from 'node:fs'
-import { dirname } from 'node:path'
-import { DatabaseSync } from 'node:sqlite'
-import { PreflightError } from '@restate-preflight/core'
-import { createHistory, type History } from './history.ts'
-import { migrate } from './migrations.ts'
-
-/** The default of SQLite. */
-const pageBytes = 4096
-
-export interface HistoryOptions {
-  /** Further runs are refused with RP1221, as on a full disk. Default: no limit. */
-  readonly maxBytes?: number
-  /** How long a writer waits for another process. It blocks this process. Default: 5 s. */
-  readonly busyTimeoutMs?: number
-  /** With `normal`, the last runs can be lost if the machine crashes, but runs do not wait for the disk. Default: `full`. */
-  readonly synchronous?: 'full' | 'normal'
-}
+import type { Snapshot } from '@restate-preflight/core'
+import { isCounted, type Recording } from '@restate-preflight/core/host'
+import type { Report } from '@restate-preflight/engine'
+import { numbersOf } from '../metrics/metrics.ts'
+import { weekMs, withFindingHistory } from '../rules/finding-history.ts'
+import { identityOf } from '../rules/identity.ts'
+import { type Access, accessTo, damageOf, type HistoryOptions } from './access.ts'
+import { watchIn, watchRun } from './alerts.ts'
+import { addressesIn, clusterIdOf, recordedClusters, saveCluster } from './clusters.ts'
+import type { Queries, Session } from './database.ts'
+import type { History, NewRun, RecordedCluster } from './history.ts'
+import { addToHour, hourlyNumbersOf } from './hours.ts'
+import { latestOf, saveLatest } from './latest.ts'
+import { followRun, periodsOf } from './periods.ts'
+import { prune } from './prune.ts'
+import { findRun, insertRun, listRuns, runsAfter, runsAt, seriesOf } from './runs.ts'
 
 /**
- * Opens the database of recorded runs and creates it if it does not exist. Several processes can use it at the same time.
- * @throws PreflightError RP1221 if it cannot be opened, RP1222 if it is damaged, RP1223 if a newer version of this tool has written it.
+ * Opens the history in a file or at a `postgres://` URL, and creates it if it does not exist. Several processes can use it at the same time.
+ * @throws PreflightError RP1221 or RP1242 if it cannot be opened, RP1222 if it is damaged, RP1223 if a newer version of this tool has
+ * written it, RP1241 if it belongs to another program.
  */
-export const openHistory = (file: string, options: HistoryOptions = {}): Promise<History> =>
-  Promise.resolve().then(() => openFile(file, options))
-
-const openFile = (
-  file: string,
-  { maxBytes, busyTimeoutMs = 5_000, synchronous = 'full' }: HistoryOptions,
-): History => {
-  const database = guarded(file, () => {
-    mkdirSync(dirname(file), { recursive: true })
-    // Snapshots contain names and addresses of the cluster.
-    closeSync(openSync(file, 'a', 0o600))
-    return new DatabaseSync(file, { timeout: busyTimeoutMs })
-  })
-  try {
-    const newer = guarded(file, () => {
-      // By default, a run that was reported as recorded survives a crash of the process and of the machine.
-      database.exec(
-        `pragma journal_mode = wal; pragma synchronous = ${synchronous}; pragma foreign_keys = on`,
-      )
-      if (maxBytes !== undefined) database.exec(`pragma max_page_count = ${Math.ceil(maxBytes / pageBytes)}`)
-      return migrate(database)
-    })
-    if (newer !== null)
-      throw new PreflightError('RP1223', `${file} has schema version ${newer}`, { target: file })
-  } catch (error) {
-    database.close()
-    throw error
-  }
-  return createHistory(database, (action) => guarded(file, action))
+export const openHistory = async (location: string, options: HistoryOptions = {}): Promise<History> => {
+  const access = accessTo(location, options)
+  await access.read(async () => undefined)
+  return historyIn(access, options)
 }
 
-/** Translates errors of the file system and of SQLite. */
-const guarded = <T>(file: string, action: () => T): T => {
-  try {
-    return action()
-  } catch (cause) {
-    if (PreflightError.is(cause)) throw cause
-    const reason = cause instanceof Error ? cause.message : String(cause)
-    throw new PreflightError(isDamage(cause) ? 'RP1222' : 'RP1221', `${file}: ${reason}`, {
-      target: file,
-      cause,
+/** Like `openHistory`, but it is opened when it is used. This is for a process that outlasts problems of its history. */
+export const historyAt = (location: string, options: HistoryOptions = {}): History =>
+  historyIn(accessTo(location, options), options)
+
+const historyIn = (access: Access, { now = Date.now }: HistoryOptions): History => {
+  const { read, write } = access
+  /** Reads a list about a cluster, which ends with its last run. */
+  const listOf = <T>(id: number, list: (db: Queries, cluster: RecordedCluster) => Promise<readonly T[]>) =>
+    read(async ({ db }) => {
+      const [cluster] = await recordedClusters(db, now(), id)
+      return cluster === undefined ? [] : list(db, cluster)
     })
+  return {
+    record: (run) => write((session) => record(session, run)),
+    clusters: () => read(({ db }) => recordedClusters(db, now())),
+    find: (identity) =>
+      read(async ({ db }) => {
+        const id = await clusterIdOf(db, identity)
+        return id === undefined ? undefined : (await recordedClusters(db, now(), id))[0]
+      }),
+    runs: (id, query) => listOf(id, (db, { lastRunAt }) => listRuns(db, id, query, lastRunAt)),
+    runsAt: (id, times) => read(({ db }) => runsAt(db, id, times)),
+    report: (id) =>
+      read(async (session) => {
+        let damage: string | undefined
+        const found = await findRun({ ...session, damaged: (what) => (damage ??= what) }, id)
+        if (found?.run.report != null) return withHistory(session.db, found.cluster, found.run.report)
+        if (damage !== undefined) throw damageOf(access.name, damage)
+        return null
+      }),
+    async *export(id) {
+      let page = await read((session) => runsAfter(session, id, undefined))
+      while (page.length > 0) {
+        for (const { at, numbers, report, ...run } of page)
+          yield { ...run, endedAt: new Date(at).toISOString(), numbers, report }
+        const last = page.at(-1)
+        page = await read((session) => runsAfter(session, id, last))
+      }
+    },
+    latest: (id) => read((session) => latestOf(session, id)),
+    periods: (id, query) => listOf(id, (db, { lastRunAt }) => periodsOf(db, id, query, lastRunAt)),
+    series: (id, query) => listOf(id, (db, { lastRunAt }) => seriesOf(db, id, query, lastRunAt)),
+    hourlyNumbers: (id, from) => listOf(id, (db, cluster) => hourlyNumbersOf(db, cluster, from)),
+    watch: watchIn(access),
+    [Symbol.asyncDispose]: access[Symbol.asyncDispose],
   }
 }
 
-/** SQLITE_CORRUPT and SQLITE_NOTADB. The upper bits of extended result codes contain details. */
-const damages = [11, 26]
+const record = async (session: Session, { report, recording, watched }: NewRun): Promise<Report> => {
+  const { db } = session
+  const run = {
+    id: report.run.id,
+    at: Date.parse(report.run.endedAt),
+    profile: report.run.profile,
+    verdict: report.verdict,
+    state: report.cluster.lifecycle.state,
+    findings: report.findings.filter(isCounted).length,
+    numbers: numbersOf(report, recording),
+    report,
+  }
+  const cluster = await saveCluster(session, identityOf(report), addressesIn(report))
+  if (!(await insertRun(db, cluster, run))) return withHistory(db, cluster, report)
+  const isFirstOfHour = await addToHour(db, cluster, run)
+  // Deleting more often would only cost time.
+  if (isFirstOfHour) await prune(db, cluster, run.at)
+  // What an aborted run did not read is unknown, not gone.
+  if (!report.run.aborted) {
+    await followRun(db, cluster, report)
+    if (recording !== undefined) await saveLatest(db, cluster, run.at, firstSnapshot(recording))
+  }
+  const recorded = await withHistory(db, cluster, report)
+  if (watched !== undefined) await watchRun(session, watched, recorded)
+  return recorded
+}
 
-const isDamage = (error: unknown): boolean =>
-  error instanceof Error &&
-  'errcode' in error &&
-  typeof error.errcode === 'number' &&
-  damages.includes(error.errcode & 0xff)
+const withHistory = async (db: Queries, cluster: number, report: Report): Promise<Report> => {
+  if (report.findings.length === 0) return report
+  const at = Date.parse(report.run.endedAt)
+  return withFindingHistory(
+    report,
+    await periodsOf(db, cluster, { from: at - weekMs, kinds: ['finding'] }, at),
+  )
+}
+
+/** Later runs are compared with the first snapshot of a run. The others only confirm its findings. */
+const firstSnapshot = ({ rereads: _rereads, previous: _previous, ...snapshot }: Recording): Snapshot =>
+  snapshot

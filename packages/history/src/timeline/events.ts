@@ -1,14 +1,17 @@
 import type { HistoryEvent, HistoryEventKind } from '@restate-preflight/engine'
-import type { Period } from '../store/observations.ts'
+import type { Period } from '../rules/observations.ts'
+
+/** An event without its run. */
+export type Change = Omit<HistoryEvent, 'run'>
 
 /**
  * The events in the given periods, in the order in which they began: states other than `serving`, findings, and changes of everything
  * else. A finding about a node that began together with such a state of the node is left out, because both are the same problem.
  */
-export const eventsOf = (periods: readonly Period[]): readonly HistoryEvent[] => {
+export const eventsOf = (periods: readonly Period[]): readonly Change[] => {
   const latest = new Map<string, Period>()
   const troubled = new Set<string>()
-  const events: HistoryEvent[] = []
+  const events: Change[] = []
   for (const period of periods.toSorted(byStartAndKind)) {
     const { kind, subject, value, since } = period
     const before = latest.get(`${kind} ${subject}`)
@@ -29,6 +32,7 @@ export const eventsOf = (periods: readonly Period[]): readonly HistoryEvent[] =>
 }
 
 const kinds: readonly HistoryEventKind[] = [
+  'fingerprint',
   'cluster',
   'node',
   'process',
@@ -40,7 +44,7 @@ const kinds: readonly HistoryEventKind[] = [
 const byStartAndKind = (a: Period, b: Period): number =>
   a.since - b.since || kinds.indexOf(a.kind) - kinds.indexOf(b.kind)
 
-const eventOf = (period: Period, value: string): HistoryEvent => ({
+const eventOf = (period: Period, value: string): Change => ({
   kind: period.kind,
   node: nodeOf(period),
   value,
@@ -54,7 +58,7 @@ const nodeOf = ({ kind, subject }: Period): string | null =>
   kind === 'finding' ? (/ (N\d+)$/.exec(subject)?.[1] ?? null) : subject === '' ? null : subject
 
 /** A finding about several nodes has a period for each of them. */
-const mergedFindings = (events: readonly HistoryEvent[]): readonly HistoryEvent[] => [
+const mergedFindings = (events: readonly Change[]): readonly Change[] => [
   ...new Map(
     events.map((event) => [
       event.kind === 'finding'

@@ -1,32 +1,58 @@
 import { compareText } from '@restate-preflight/core'
 import { type HistoryReport, reportSchemaVersion } from '@restate-preflight/engine'
 import type { History, RecordedCluster } from '../store/history.ts'
-import type { Period } from '../store/observations.ts'
-import { eventsOf, instant } from './events.ts'
+import type { Period } from '../rules/observations.ts'
+import { type Change, eventsOf, instant } from './events.ts'
 import { nameIn } from './names.ts'
 
 const maxEvents = 100
 const maxRuns = 10
+
+/** A part of the lists of events and runs. */
+export interface HistoryPage {
+  /** Only events and runs before this time. Default: the last ones. */
+  readonly before?: number | undefined
+  /** The length of both lists. Default: 100 events and 10 runs. */
+  readonly limit?: number | undefined
+}
 
 /** What has happened to a cluster since `from`, and its last runs. */
 export const historyReport = async (
   history: History,
   cluster: RecordedCluster,
   from: number,
+  { before = Infinity, limit }: HistoryPage = {},
 ): Promise<HistoryReport> => {
   const periods = await history.periods(cluster.id, { from })
-  const events = eventsOf(periods)
-  const runs = await history.runs(cluster.id, { from, limit: maxRuns })
+  const all = eventsOf(periods).filter(({ since }) => Date.parse(since) < before)
+  const events = lastOf(all, limit ?? maxEvents)
+  const runsAt = await history.runsAt(
+    cluster.id,
+    events.map(({ since }) => Date.parse(since)),
+  )
+  const runCount = limit ?? maxRuns
+  const runs = await history.runs(cluster.id, { from, before, limit: runCount + 1 })
   return {
     schemaVersion: reportSchemaVersion,
     cluster: nameIn(periods.filter(({ kind }) => kind === 'cluster')) ?? cluster.name,
     from: instant(Math.max(from, cluster.firstRunAt)),
     until: instant(cluster.lastRunAt),
+    before: before === Infinity ? null : instant(before),
     nodes: nodesOf(periods),
-    events: events.slice(-maxEvents),
-    omitted: Math.max(events.length - maxEvents, 0),
-    runs: runs.toReversed().map(({ at, ...run }) => ({ ...run, endedAt: instant(at) })),
+    events: events.map((event) => ({ ...event, run: runsAt.get(Date.parse(event.since)) ?? null })),
+    omitted: all.length - events.length,
+    runs: runs
+      .slice(0, runCount)
+      .toReversed()
+      .map(({ at, ...run }) => ({ ...run, endedAt: instant(at) })),
+    hasEarlierRuns: runs.length > runCount,
   }
+}
+
+/** The events of one run stay together, because the next page starts before their time. */
+const lastOf = (events: readonly Change[], count: number): readonly Change[] => {
+  const first = events.at(-count)?.since ?? ''
+  return events.filter(({ since }) => since >= first)
 }
 
 const nodesOf = (periods: readonly Period[]): HistoryReport['nodes'] => {

@@ -15,6 +15,8 @@ const clusterOf = async (name: string, builder = clusterBuilder()) => {
 const timeline: Timeline = {
   ...{ schemaVersion: '2.0.0', cluster: 'shop', events: [], omitted: 0, runs: [], trends: [] },
   ...{ from: '2026-01-05T12:00:00Z', until: '2026-01-05T13:00:00Z' },
+  before: null,
+  hasEarlierRuns: false,
   nodes: [{ id: 'N1', name: 'n1', restarts: 0 }],
   states: [
     ['serving', '12:00', '12:30'],

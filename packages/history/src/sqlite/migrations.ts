@@ -1,8 +1,5 @@
-import type { DatabaseSync } from 'node:sqlite'
-import { inTransaction } from './transaction.ts'
-
 /** Creates and updates the tables. Each entry takes the database to the next version. Released entries never change. */
-const migrations: readonly string[] = [
+export const migrations: readonly string[] = [
   `
   create table cluster (
     id integer primary key,
@@ -56,20 +53,43 @@ const migrations: readonly string[] = [
   insert into hour select run.cluster, at / 3600000, max(at), numbers, fingerprint
     from run join cluster on cluster.id = run.cluster group by run.cluster, at / 3600000;
   `,
+  // Runs that store only what has changed, and the state of `serve`. Existing runs stay whole, because rewriting them could take minutes.
+  `
+  alter table run add column base text;
+  create index base_by_time on run (cluster, at) where base is null and report is not null;
+
+  alter table cluster add column label text;
+  alter table cluster add column addresses text not null default '[]';
+  update cluster set label = (select label from period
+    where period.cluster = cluster.id and kind = 'cluster' and label != '' order by since desc limit 1);
+  insert into period select cluster.id, 'fingerprint', '', fingerprint, '', max(at), max(at), null
+    from cluster join run on run.cluster = cluster.id where fingerprint is not null group by cluster.id;
+
+  create table watched_run (
+    cluster text not null,
+    schedule text not null,
+    run text not null,
+    at integer not null,
+    primary key (cluster, schedule)
+  ) strict, without rowid;
+
+  create table alert_state (cluster text primary key, state text not null) strict;
+
+  create table alert (
+    position integer primary key autoincrement,
+    id text not null unique,
+    cluster text not null,
+    body text not null
+  ) strict;
+  create index alert_by_cluster on alert (cluster, position);
+
+  create table outbox (
+    receiver text not null,
+    alert integer not null references alert (position) on delete cascade,
+    attempts integer not null default 0,
+    error text,
+    retry_at integer,
+    primary key (receiver, alert)
+  ) strict, without rowid;
+  `,
 ]
-
-/** The version of a database that is newer than this program; null if the database was migrated or is current. */
-export const migrate = (database: DatabaseSync): number | null => {
-  const version = versionOf(database)
-  if (version > migrations.length) return version
-  if (version === migrations.length) return null
-  inTransaction(database, () => {
-    // Another process may have migrated the database in the meantime.
-    for (const migration of migrations.slice(versionOf(database))) database.exec(migration)
-    database.exec(`pragma user_version = ${migrations.length}`)
-  })
-  return null
-}
-
-const versionOf = (database: DatabaseSync): number =>
-  Number(database.prepare('pragma user_version').get()?.['user_version'] ?? 0)

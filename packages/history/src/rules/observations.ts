@@ -28,12 +28,15 @@ export interface Observation {
 
 /** All observations of a run. */
 export const observationsOf = ({ cluster, findings }: Report): readonly Observation[] => {
-  const { lifecycle, metadata, nodes } = cluster
+  const { lifecycle, metadata, nodes, fingerprint } = cluster
   const leader = metadata?.leader ?? null
   const state = { kind: 'cluster', subject: '', value: lifecycle.state, label: cluster.name ?? '' } as const
   if (isSilent(cluster)) return [state]
   return [
     state,
+    ...(fingerprint === null
+      ? []
+      : [{ kind: 'fingerprint', subject: '', value: fingerprint, label: '' } as const]),
     ...(leader === null ? [] : [{ kind: 'metadata-leader', subject: '', value: leader, label: '' } as const]),
     ...nodes.filter(wasAsked).flatMap(({ id, name, state, generation, version }): readonly Observation[] => {
       const about = { subject: id, label: name ?? '' }
@@ -64,12 +67,14 @@ export const observationsOf = ({ cluster, findings }: Report): readonly Observat
  * keeps its age when a second node goes down.
  */
 export const subjectsOf = ({ check, message, key, targets }: Finding): readonly string[] => {
-  const about = `${check}/${message}${key === null ? '' : `#${key}`}`
+  const about = `${check}/${message}${key === null ? '' : `#${key.slice(0, maxKeyLength)}`}`
   const nodes = targets.filter(({ kind }) => kind === 'node').slice(0, maxNodes)
   return nodes.length === 0 ? [about] : nodes.map(({ id }) => `${about} ${id}`)
 }
 
 const maxNodes = 100
+/** PostgreSQL limits the size of index entries. */
+const maxKeyLength = 500
 
 /** With `--single-address`, nothing is known about the other nodes, although their state is `unreachable`. */
 const wasAsked = ({ error }: NodeReport): boolean => error === null || !isSkipped(error)

@@ -1,0 +1,97 @@
+/**
+ * Measures how much space 14 days of one cluster take at one run a minute. The runs of one hour are real: a cluster with three nodes and 24
+ * partitions executes calls while it is checked 59 times and audited once. They are recorded again for each hour.
+ *
+ *   npm run bench:history [-- --postgres]      exit code 1 above 30 MB
+ */
+import { randomUUID } from 'node:crypto'
+import { mkdtemp, readFile, rm, stat } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { isDeepStrictEqual, parseArgs } from 'node:util'
+import { dayMs, type Recording } from '@restate-preflight/core/host'
+import type { Report } from '@restate-preflight/engine'
+import { openHistory } from '@restate-preflight/history'
+import { startCluster, startPostgres } from '@restate-preflight/local-cluster'
+import { execa } from 'execa'
+import { callAll } from './truth-proof/calls.ts'
+import { registerService, serveCounter } from './truth-proof/counter-service.ts'
+
+const cli = new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname
+const { values: options } = parseArgs({ options: { postgres: { type: 'boolean', default: false } } })
+const partitions = 24
+const minutes = 14 * 24 * 60
+const limitMegabytes = 30
+
+interface Run {
+  readonly report: Report
+  readonly recording: Recording
+}
+
+const realRuns = async (folder: string): Promise<readonly Run[]> => {
+  await using service = await serveCounter()
+  await using cluster = await startCluster({ driver: 'processes', nodes: 3, startTimeoutMs: 60_000 })
+  await cluster.provision({ partitions })
+  await registerService(cluster.nodes[0]?.adminUrl ?? '', service)
+  await cluster.waitUntilServing()
+  await using _callers = callAll(cluster.nodes, partitions)
+  const runs: Run[] = []
+  const snapshot = join(folder, 'snapshot.json')
+  for (const profile of [...Array.from({ length: 59 }, () => 'default'), 'audit']) {
+    const flags = ['-s', cluster.addresses[0] ?? '', '-o', 'json', '--save-snapshot', snapshot]
+    const { stdout } = await execa(process.execPath, [cli, 'check', profile, ...flags], { reject: false })
+    runs.push({ report: JSON.parse(stdout), recording: JSON.parse(await readFile(snapshot, 'utf8')) })
+  }
+  return runs
+}
+
+/** Records 14 days, and verifies that every report is whole. */
+const fill = async (location: string, hour: readonly Run[]): Promise<void> => {
+  await using history = await openHistory(location, { synchronous: 'normal' })
+  const start = (Math.floor(Date.now() / dayMs) - 14) * dayMs
+  const ids = Array.from({ length: minutes }, () => randomUUID())
+  const runAt = (minute: number): Run => {
+    const { report, recording } = hour[minute % hour.length] as Run
+    const run = {
+      ...report.run,
+      id: ids[minute] ?? '',
+      endedAt: new Date(start + minute * 60_000).toISOString(),
+    }
+    return { report: { ...report, run }, recording }
+  }
+  const before = process.cpuUsage()
+  for (let minute = 0; minute < minutes; minute++) await history.record(runAt(minute))
+  const { user, system } = process.cpuUsage(before)
+  console.log(`recording a run: ${((user + system) / 1_000 / minutes).toFixed(1)} ms of CPU time`)
+  const [cluster] = await history.clusters()
+  let whole = 0
+  for await (const { report } of history.export(cluster?.id ?? 0))
+    if (isDeepStrictEqual(report, runAt(whole).report)) whole++
+  if (whole !== minutes) throw new Error(`run ${whole} is not whole`)
+}
+
+const bytesInFile = async (file: string, hour: readonly Run[]): Promise<number> => {
+  await fill(file, hour)
+  return (await stat(file)).size
+}
+
+const bytesInPostgres = async (hour: readonly Run[]): Promise<number> => {
+  await using postgres = await startPostgres()
+  const url = await postgres.createDatabase()
+  await fill(url, hour)
+  const sizes = `select sum(pg_total_relation_size(relid)) from pg_stat_user_tables`
+  return Number((await postgres.query(url, sizes))[0])
+}
+
+const folder = await mkdtemp(join(tmpdir(), 'bench-history-'))
+try {
+  const hour = await realRuns(folder)
+  console.log(`a report: ${(JSON.stringify(hour[0]?.report).length / 1_000).toFixed(0)} kB of JSON`)
+  const bytes = await (options.postgres
+    ? bytesInPostgres(hour)
+    : bytesInFile(join(folder, 'history.db'), hour))
+  console.log(`${minutes} runs, all whole: ${(bytes / 1e6).toFixed(1)} MB (limit ${limitMegabytes})`)
+  process.exitCode = bytes / 1e6 > limitMegabytes ? 1 : 0
+} finally {
+  await rm(folder, { recursive: true })
+}

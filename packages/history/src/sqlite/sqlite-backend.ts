@@ -1,0 +1,98 @@
+import { closeSync, existsSync, mkdirSync, openSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
+import { PreflightError } from '@restate-preflight/core'
+import { Kysely, sql } from 'kysely'
+import type { Backend, Queries } from '../store/database.ts'
+import { checkedVersion, noHistoryAt, type OpenOptions } from '../store/schema-version.ts'
+import { resultCodeOf, sqliteDialect } from './driver.ts'
+import { migrations } from './migrations.ts'
+
+/** The default of SQLite. */
+const pageBytes = 4096
+
+export interface SqliteOptions extends OpenOptions {
+  /** Further runs are refused with RP1221, as on a full disk. Default: no limit. */
+  readonly maxBytes?: number
+  /** How long a writer waits for another process. Default: 5 s. */
+  readonly busyTimeoutMs?: number
+  /** With `normal`, the last runs can be lost if the machine crashes, but runs do not wait for the disk. Default: `full`. */
+  readonly synchronous?: 'full' | 'normal'
+}
+
+/** A history in a file. */
+export const sqliteBackend = (file: string, options: SqliteOptions): Backend => ({
+  open: async () => {
+    if (!existsSync(file)) {
+      if (options.mustExist === true) throw noHistoryAt(file)
+      mkdirSync(dirname(file), { recursive: true })
+      // Snapshots contain names and addresses of the cluster.
+      closeSync(openSync(file, 'a', 0o600))
+    }
+    try {
+      return await connect(file, options, 'normal')
+    } catch (error) {
+      const code = resultCodeOf(error)
+      if (options.mustExist !== true || (code !== 'io' && code !== 'full')) throw error
+      // On a full disk, there is no room for the file with which processes share the database.
+      return connect(file, options, 'exclusive')
+    }
+  },
+  // SQLite has one writer at a time.
+  serialize: async () => undefined,
+  errorOf: (cause) => {
+    const message = `${file}: ${cause instanceof Error ? cause.message : String(cause)}`
+    const code = resultCodeOf(cause)
+    return new PreflightError(code === 'damaged' ? 'RP1222' : 'RP1221', message, {
+      target: file,
+      cause,
+      ...(code === 'busy' && {
+        fix: { text: 'Another process is writing to this file. Try again when it has finished.' },
+      }),
+    })
+  },
+})
+
+const connect = async (
+  file: string,
+  { mustExist, maxBytes, busyTimeoutMs = 5_000, synchronous = 'full' }: SqliteOptions,
+  locking: 'normal' | 'exclusive',
+): Promise<Queries> => {
+  const database = new DatabaseSync(file)
+  const db: Queries = new Kysely({ dialect: sqliteDialect(database, busyTimeoutMs) })
+  const pragma = (setting: string) => sql.raw(`pragma ${setting}`).execute(db)
+  try {
+    await pragma(`locking_mode = ${locking}`)
+    // Nothing is written before the file is known to be a history.
+    const version = await versionOf(db, file)
+    if (version === 0 && mustExist === true) throw noHistoryAt(file)
+    await pragma('journal_mode = wal')
+    await pragma(`synchronous = ${synchronous}`)
+    if (maxBytes !== undefined) await pragma(`max_page_count = ${Math.ceil(maxBytes / pageBytes)}`)
+    if (version < migrations.length)
+      await db.transaction().execute(async (transaction) => {
+        // Another process may have migrated the database in the meantime.
+        for (const migration of migrations.slice(await versionOf(transaction, file))) database.exec(migration)
+        database.exec(`pragma user_version = ${migrations.length}`)
+      })
+    return db
+  } catch (error) {
+    database.close()
+    throw error
+  }
+}
+
+/** Other programs also set a version, so the tables decide. */
+const versionOf = async (db: Queries, file: string): Promise<number> => {
+  const { rows } = await sql<{ version: number; name: string | null }>`
+    select user_version as version, name from pragma_user_version left join sqlite_schema on type = 'table'`.execute(
+    db,
+  )
+  const version = rows[0]?.version ?? 0
+  const tables = rows.flatMap(({ name }) => name ?? [])
+  const isOurs = version === 0 ? tables.length === 0 : firstTables.every((name) => tables.includes(name))
+  return checkedVersion(file, { version, newest: migrations.length, foreignTables: isOurs ? null : tables })
+}
+
+/** The tables that every version has. */
+const firstTables = ['cluster', 'run', 'period', 'latest']

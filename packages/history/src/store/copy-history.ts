@@ -1,0 +1,140 @@
+import { knownAt } from '../rules/follow.ts'
+import { parsed } from '../rules/pack.ts'
+import { type Access, accessTo, type HistoryOptions } from './access.ts'
+import { addAlert } from './alerts.ts'
+import { recordedClusters, saveCluster } from './clusters.ts'
+import type { Session } from './database.ts'
+import type { RecordedCluster } from './history.ts'
+import { latestOf, saveLatest } from './latest.ts'
+import { followRun, periodsOf, savePeriods } from './periods.ts'
+import { insertRun, runsAfter } from './runs.ts'
+
+/** What was copied of a cluster. */
+export interface CopiedCluster {
+  readonly name: string
+  readonly added: number
+  /** Number of runs that the target already had. */
+  readonly known: number
+}
+
+/**
+ * Adds everything in one history to another one, and yields each cluster when it is done. It can be repeated, also after an interruption.
+ * @throws PreflightError RP1224 if the source does not exist, and the errors of `openHistory`.
+ */
+export async function* copyHistory(
+  from: string,
+  to: string,
+  options: HistoryOptions = {},
+): AsyncIterable<CopiedCluster> {
+  await using source = accessTo(from, { ...options, mustExist: true })
+  await using target = accessTo(to, options)
+  const clusters = await source.read(({ db }) => recordedClusters(db, options.now?.() ?? Date.now()))
+  // The IDs keep their order, because the last created cluster at an address is the current one.
+  for (const cluster of clusters.toSorted((a, b) => a.id - b.id))
+    yield await copyCluster(source, target, cluster)
+  await copyWatch(source, target)
+}
+
+const copyCluster = async (
+  source: Access,
+  target: Access,
+  cluster: RecordedCluster,
+): Promise<CopiedCluster> => {
+  const stored = await source.read((session) => readCluster(session, cluster.id))
+  /** Each step is a short transaction, so that other processes can record runs in the meantime. */
+  const step = <T>(action: (session: Session, id: number) => Promise<T>) =>
+    target.write(async (session) =>
+      action(session, await saveCluster(session, stored.identity, cluster.addresses)),
+    )
+  const followFrom = await step((session, id) => saveSummaries(session, id, stored))
+  let [added, known] = [0, 0]
+  let page = await source.read((session) => runsAfter(session, cluster.id, undefined))
+  while (page.length > 0) {
+    const runs = page
+    await step(async ({ db }, id) => {
+      for (const run of runs) {
+        const isNew = await insertRun(db, id, run)
+        if (isNew) added++
+        else known++
+        if (isNew && run.at >= followFrom && run.report?.run.aborted === false)
+          await followRun(db, id, run.report)
+      }
+    })
+    page = await source.read((session) => runsAfter(session, cluster.id, runs.at(-1)))
+  }
+  return { name: cluster.name, added, known }
+}
+
+const readCluster = async (session: Session, id: number) => {
+  const { db } = session
+  return {
+    identity: await db.selectFrom('cluster').selectAll().where('id', '=', id).executeTakeFirstOrThrow(),
+    periods: await periodsOf(db, id, { from: Number.MIN_SAFE_INTEGER }, Number.MAX_SAFE_INTEGER),
+    hours: await db.selectFrom('hour').selectAll().where('cluster', '=', id).execute(),
+    snapshot: await latestOf(session, id),
+  }
+}
+
+/**
+ * Saves the periods, the hours and the last snapshot. Periods outlast reports, so they are copied for the time before the target has any.
+ * Returns that time: later runs have to be followed like new ones.
+ */
+const saveSummaries = async (
+  { db }: Session,
+  cluster: number,
+  { periods, hours, snapshot }: Awaited<ReturnType<typeof readCluster>>,
+): Promise<number> => {
+  const own = await db
+    .selectFrom('period')
+    .select(({ fn }) => [
+      fn.min<number | null>('since').as('first'),
+      fn.max<number | null>('until').as('last'),
+    ])
+    .where('cluster', '=', cluster)
+    .executeTakeFirstOrThrow()
+  const first = own.first ?? Infinity
+  const earlier = periods.filter(({ since }) => since < first).map((period) => knownAt(period, first - 1))
+  await savePeriods(
+    db,
+    cluster,
+    earlier.map((period) => ({ ...period, ended: period.ended ?? own.first })),
+  )
+  for (const hour of hours)
+    await db
+      .insertInto('hour')
+      .values({ ...hour, cluster })
+      .onConflict((conflict) => conflict.doNothing())
+      .execute()
+  const at = Date.parse(snapshot?.endedAt ?? '')
+  if (snapshot !== null && at > (own.last ?? -Infinity)) await saveLatest(db, cluster, at, snapshot)
+  return first
+}
+
+/** With the alert state, `serve` does not report open incidents again after it has moved to the target. */
+const copyWatch = async (source: Access, target: Access): Promise<void> => {
+  const { runs, states, alerts, outbox } = await source.read(async ({ db }) => ({
+    runs: await db.selectFrom('watched_run').selectAll().execute(),
+    states: await db.selectFrom('alert_state').selectAll().execute(),
+    alerts: await db.selectFrom('alert').selectAll().orderBy('position').execute(),
+    outbox: Map.groupBy(await db.selectFrom('outbox').selectAll().execute(), ({ alert }) => alert),
+  }))
+  await target.write(async ({ db }) => {
+    for (const run of runs)
+      await db
+        .insertInto('watched_run')
+        .values(run)
+        .onConflict((conflict) => conflict.doNothing())
+        .execute()
+    for (const state of states)
+      await db
+        .insertInto('alert_state')
+        .values(state)
+        .onConflict((conflict) => conflict.doNothing())
+        .execute()
+    for (const { position, id, cluster, body: text } of alerts) {
+      const body = parsed(text)
+      const receivers = (outbox.get(position) ?? []).map(({ receiver }) => receiver)
+      if (body !== null) await addAlert(db, cluster, { id, body, receivers })
+    }
+  })
+}

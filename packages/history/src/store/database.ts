@@ -1,0 +1,69 @@
+import type { PreflightError } from '@restate-preflight/core'
+import type { HistoryEventKind } from '@restate-preflight/engine'
+import type { Generated, Kysely } from 'kysely'
+import type { RecordedRun } from './history.ts'
+
+/** What differs between SQLite and PostgreSQL. */
+export interface Backend {
+  /** Connects, and creates or migrates the tables. */
+  open(): Promise<Queries>
+  /** Makes other transactions with the same key wait until this one has ended. */
+  serialize(transaction: Queries, key: string): Promise<void>
+  /** Translates an error of the driver. */
+  errorOf(cause: unknown): PreflightError
+}
+
+/** An open database, or a transaction in it. */
+export type Queries = Kysely<Tables>
+
+/** What the functions of the store work with. */
+export interface Session {
+  readonly db: Queries
+  /** Makes other transactions with the same key wait until this one has ended. */
+  readonly serialize: (key: string) => Promise<void>
+  /** Reports a stored value that cannot be read, for example `the report of run 4f1c09a2`. */
+  readonly damaged: (what: string) => void
+}
+
+/** The tables, which are the same in both databases. Times are milliseconds since the epoch. */
+export interface Tables {
+  cluster: {
+    id: Generated<number>
+    name: string | null
+    fingerprint: string | null
+    address: string | null
+    /** The name that the cluster has in Restate. */
+    label: string | null
+    /** JSON: the addresses of its nodes. */
+    addresses: Generated<string>
+  }
+  run: RecordedRun & {
+    cluster: number
+    /** An earlier run of the same hour. `numbers` and `report` then contain only what differs from it. */
+    base: string | null
+    numbers: string
+    report: Uint8Array | null
+  }
+  period: {
+    cluster: number
+    kind: HistoryEventKind
+    subject: string
+    value: string
+    label: string
+    since: number
+    until: number
+    ended: number | null
+  }
+  latest: { cluster: number; at: number; recording: Uint8Array }
+  hour: { cluster: number; hour: number; at: number; numbers: string; fingerprint: string | null }
+  watched_run: { cluster: string; schedule: string; run: string; at: number }
+  alert_state: { cluster: string; state: string }
+  alert: { position: Generated<number>; id: string; cluster: string; body: string }
+  outbox: {
+    alert: number
+    receiver: string
+    attempts: Generated<number>
+    error: string | null
+    retry_at: number | null
+  }
+}

@@ -1,0 +1,37 @@
+import type { Snapshot } from '@restate-preflight/core'
+import { supersedes } from '../rules/clock.ts'
+import { pack, parsed, unpack } from '../rules/pack.ts'
+import type { Queries, Session } from './database.ts'
+
+/** Keeps the snapshot that the next run is compared with, unless a later run has left one. */
+export const saveLatest = async (
+  db: Queries,
+  cluster: number,
+  at: number,
+  snapshot: Snapshot,
+): Promise<void> => {
+  const stored = await db.selectFrom('latest').select('at').where('cluster', '=', cluster).executeTakeFirst()
+  if (!supersedes(at, stored?.at)) return
+  await db
+    .insertInto('latest')
+    .values({ cluster, at, recording: pack(JSON.stringify(snapshot)) })
+    .onConflict((conflict) =>
+      conflict
+        .column('cluster')
+        .doUpdateSet(({ ref }) => ({ at: ref('excluded.at'), recording: ref('excluded.recording') })),
+    )
+    .execute()
+}
+
+/** The snapshot of the last run; null if there is none, or it is damaged. */
+export const latestOf = async ({ db, damaged }: Session, cluster: number): Promise<Snapshot | null> => {
+  const stored = await db
+    .selectFrom('latest')
+    .select('recording')
+    .where('cluster', '=', cluster)
+    .executeTakeFirst()
+  if (stored === undefined) return null
+  const snapshot = parsed<Snapshot>(unpack(stored.recording))
+  if (snapshot === null) damaged('the snapshot of the last run')
+  return snapshot
+}

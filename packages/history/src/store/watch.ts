@@ -1,0 +1,77 @@
+import type { Report } from '@restate-preflight/engine'
+
+/** What `serve` keeps besides the runs. All processes with the same history share it. `cluster` is the name by which `serve` knows a cluster. */
+export interface Watch {
+  /** The last run of each schedule of each cluster. `History.report` has its report. */
+  latestRuns(): Promise<readonly LatestRun[]>
+  /** The alert state of each cluster that has one. */
+  states(): Promise<ReadonlyMap<string, unknown>>
+  /** Changes the alert state of a cluster without a run, for example because its last run is too old. */
+  change(cluster: string, decide: (state: unknown) => Decision): Promise<void>
+  /** Alerts, the newest first. To continue a list, pass the position of its last alert as `before`. */
+  alerts(query: AlertsQuery): Promise<readonly StoredAlert[]>
+  /** The alerts that a receiver has not accepted yet, the oldest first. */
+  pending(receiver: string, limit: number): Promise<readonly PendingAlert[]>
+  /** Removes alerts from the outbox of a receiver. */
+  delivered(receiver: string, positions: readonly number[]): Promise<void>
+  /** Notes that an attempt to send alerts has failed. They stay in the outbox. */
+  failed(receiver: string, positions: readonly number[], failure: Failure): Promise<void>
+}
+
+/** What changes together with a run of `serve`. */
+export interface WatchedRun {
+  readonly cluster: string
+  readonly schedule: string
+  /**
+   * Receives the alert state, null at first, and the report with the history of its findings. It is not called if the run is already
+   * recorded, or a later one of the same schedule is.
+   */
+  readonly decide?: (state: unknown, report: Report) => Decision
+}
+
+/** The next alert state of a cluster, and the alerts about the change. Both are plain JSON. */
+export interface Decision {
+  readonly state: object
+  readonly alerts: readonly NewAlert[]
+}
+
+export interface NewAlert {
+  /** An alert with a known ID is not added again. */
+  readonly id: string
+  readonly body: object
+  /** Whose outbox it enters. These names are stored, so they must not contain secrets. */
+  readonly receivers: readonly string[]
+}
+
+export interface StoredAlert {
+  /** Increases with each alert. */
+  readonly position: number
+  readonly id: string
+  readonly cluster: string
+  readonly body: object
+}
+
+export interface PendingAlert extends StoredAlert {
+  /** Number of failed attempts. */
+  readonly attempts: number
+  readonly failure: Failure | null
+}
+
+export interface Failure {
+  readonly error: string
+  /** When to try again. */
+  readonly retryAt: number
+}
+
+export interface LatestRun {
+  readonly cluster: string
+  readonly schedule: string
+  readonly run: string
+}
+
+export interface AlertsQuery {
+  /** Default: all clusters. */
+  readonly cluster?: string | undefined
+  readonly before?: number | undefined
+  readonly limit: number
+}

@@ -1,0 +1,28 @@
+import { whyNoPostgres } from '@restate-preflight/local-cluster'
+import { describe } from 'vitest'
+import { type TestBackend, usePostgres, useSqlite } from './backends.ts'
+import { describeClocks } from './contract/clocks.ts'
+import { describeCopies } from './contract/copies.ts'
+import { describeFaults } from './contract/faults.ts'
+import { describePostgres } from './contract/postgres.ts'
+import { describeRuns } from './contract/runs.ts'
+import { describeWatch } from './contract/watch.ts'
+
+/** What a history does, whatever its database is. */
+const describeContract = (backend: TestBackend) => {
+  describeRuns(backend)
+  describeClocks(backend)
+  describeFaults(backend)
+  describeWatch(backend)
+  describeCopies(useSqlite(), backend)
+}
+
+describe('a history in SQLite', { timeout: 60_000 }, () => {
+  describeContract(useSqlite())
+})
+
+describe.skipIf(whyNoPostgres())('a history in PostgreSQL', { timeout: 60_000 }, () => {
+  const backend = usePostgres()
+  describeContract(backend)
+  describePostgres(backend)
+})

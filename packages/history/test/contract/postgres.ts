@@ -1,0 +1,65 @@
+import { inspect } from 'node:util'
+import { describe, expect, it } from 'vitest'
+import { historyAt, openHistory } from '../../src/index.ts'
+import type { usePostgres } from '../backends.ts'
+import { runAt, shopIn } from '../runs.ts'
+
+/** What only a database server can do wrong. */
+export const describePostgres = ({ newLocation, execute, server }: ReturnType<typeof usePostgres>) =>
+  describe('its server', () => {
+    it('can share a database with another program if an administrator has created the schema', async () => {
+      const url = await newLocation()
+      await execute(
+        url,
+        `create table orders (id integer); create user guest password 'guest'; create schema restate_preflight authorization guest`,
+      )
+      await using history = await openHistory(url.replace(/\/\/.*@/, '//guest:guest@'))
+      await history.record(await runAt(0))
+      expect(
+        await server().query(url, `select tablename from pg_tables where schemaname = 'public'`),
+      ).toEqual(['orders'])
+    })
+
+    it.each([
+      [
+        'a wrong password',
+        (url: string) => url.replace('@', 'x@'),
+        'RP1242',
+        'password authentication failed',
+      ],
+      [
+        'a password as a parameter',
+        (url: string) => `${url.replace(/:(secret.*)@(.*)/, '@$2?password=$1')}x`,
+        'RP1242',
+        'password authentication failed',
+      ],
+      [
+        'no password',
+        (url: string) => url.replace(/:secret.*@/, '@'),
+        'RP1242',
+        'the server requires a password',
+      ],
+      ['an unknown database', (url: string) => `${url}x`, 'RP1242', 'does not exist'],
+      ['a password that is not encoded', (url: string) => url.replace('@', '#x@'), 'RP1243', '%23'],
+      [
+        'another scheme',
+        (url: string) => url.replace('postgres', 'mysql'),
+        'RP1243',
+        'a file or a postgres:// URL',
+      ],
+    ])('reports %s without the password', async (_, change, code, reason) => {
+      const error: unknown = await openHistory(change(await newLocation())).catch((error: unknown) => error)
+      expect(error).toMatchObject({ code, message: expect.stringContaining(reason) })
+      expect(inspect(error)).not.toContain(server().password)
+    })
+
+    it('can crash: the history has an error until it is back, and has lost nothing', async () => {
+      await using history = historyAt(await newLocation())
+      await history.record(await runAt(0))
+      await server().crash()
+      await expect(history.record(await runAt(1))).rejects.toMatchObject({ code: 'RP1242' })
+      await server().start()
+      await history.record(await runAt(2))
+      expect(await history.runs(await shopIn(history), { from: 0, limit: 9 })).toHaveLength(2)
+    })
+  })

@@ -1,0 +1,27 @@
+/** Work that `serve` repeats. If several processes share a history, any one of them runs it, so it keeps its state there. */
+export interface Task {
+  /** The same in all processes, and unique. It is stored, so it must not contain secrets. */
+  readonly key: string
+  /** Checks can take long, so they never keep services, such as the delivery of alerts, waiting. */
+  readonly kind: 'check' | 'service'
+  readonly intervalMs: number
+  /** The longest time that one turn can take. */
+  readonly timeoutMs: number
+  /** Only processes with this label run it; null for any process. */
+  readonly label: string | null
+  /** Rejects if the turn has to be repeated, for example because its run was not recorded. */
+  run(turn: Turn): Promise<void>
+}
+
+/** One execution of a task. */
+export interface Turn {
+  /** A UUID. If the turn is repeated, it stays the same. */
+  readonly id: string
+  readonly signal: AbortSignal
+}
+
+/** Runs tasks regularly. A task never runs twice at the same time. Disposing waits until running turns have ended. */
+export interface Scheduler extends AsyncDisposable {
+  /** Replaces the tasks. Those with the same key and interval keep their rhythm. */
+  set(tasks: readonly Task[]): void
+}
