@@ -5,6 +5,7 @@ import {
   freshness,
   leadersOf,
   nodeKey,
+  restatectl,
   type Target,
 } from '@restate-preflight/core'
 import type { ClusterStateView, NodesConfiguration } from '@restate-preflight/core/model'
@@ -30,7 +31,7 @@ export const adminViewsAgree = defineCheck({
         'Check the network from each admin node to {nodes}.',
         {
           text: 'Check the advertised {nodes|address|addresses} of {nodes}:',
-          command: 'restatectl nodes list',
+          command: restatectl('nodes', 'list'),
         },
       ],
     },
@@ -44,7 +45,7 @@ export const adminViewsAgree = defineCheck({
         'Check the network between {nodes}.',
         {
           text: 'Check the advertised {nodes|address|addresses} of {nodes}:',
-          command: 'restatectl nodes list',
+          command: restatectl('nodes', 'list'),
         },
       ],
     },

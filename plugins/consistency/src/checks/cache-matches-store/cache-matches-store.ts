@@ -1,4 +1,4 @@
-import { defineCheck, facts, type Fact, type Target } from '@restate-preflight/core'
+import { defineCheck, facts, type Fact, restatectl, type Target } from '@restate-preflight/core'
 import { cachedKeys, cachedVersion } from '@restate-preflight/core/host'
 import type { DecodeFailure } from '@restate-preflight/core/model'
 import { ifAllAreDown } from '../../causes.ts'
@@ -21,7 +21,10 @@ export const cacheMatchesStore = defineCheck({
       impact:
         '{node} {node|works|work} with an old view of nodes, partitions, logs or services. Requests may go to the wrong node.',
       fix: [
-        { text: 'Check whether {node} {node|catches|catch} up:', command: 'restatectl nodes list --extra' },
+        {
+          text: 'Check whether {node} {node|catches|catch} up:',
+          command: restatectl('nodes', 'list', '--extra'),
+        },
         'If not, check the {node|log|logs} of {node} for errors about metadata, and restart {node|it|them}.',
       ],
     },
@@ -35,11 +38,11 @@ export const cacheMatchesStore = defineCheck({
         'Do not restart any node.',
         {
           text: 'Check the logs of the nodes for the reason. To show the stored value:',
-          command: 'restatectl metadata get --key {key}',
+          command: restatectl('metadata', 'get', '--key', '{key}'),
         },
         {
           text: 'If the value can be decoded, correct it. Otherwise, ask the Restate team for help. For <PATCH>, use a JSON patch in quotes. The command applies the change immediately, even with --dry-run:',
-          command: 'restatectl metadata patch --key {key} --patch <PATCH>',
+          command: restatectl('metadata', 'patch', '--key', '{key}', '--patch', '<PATCH>'),
         },
       ],
     },

@@ -1,4 +1,4 @@
-import { defineCheck, facts } from '@restate-preflight/core'
+import { defineCheck, facts, restatectl } from '@restate-preflight/core'
 import { cachedKeys, cachedVersion } from '@restate-preflight/core/host'
 import { envelopeIsWrong } from '../../causes.ts'
 import { isRegistered, notRegistered } from '../../registered.ts'
@@ -22,9 +22,9 @@ export const cacheNotAhead = defineCheck({
         'Do not restart any node, and do not provision anything.',
         {
           text: 'Find out whether the metadata store was restored from a backup, overwritten or replaced. To show its members:',
-          command: 'restatectl metadata-server list-servers',
+          command: restatectl('metadata-server', 'list-servers'),
         },
-        { text: 'To show the stored value:', command: 'restatectl metadata get --key {key}' },
+        { text: 'To show the stored value:', command: restatectl('metadata', 'get', '--key', '{key}') },
       ],
     },
   },

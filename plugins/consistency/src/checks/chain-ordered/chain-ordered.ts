@@ -1,10 +1,10 @@
-import { defineCheck, facts, logWithId } from '@restate-preflight/core'
+import { defineCheck, facts, logWithId, restatectl } from '@restate-preflight/core'
 import type { Segment } from '@restate-preflight/core/model'
 import { correctSegments } from '../../edited-logs.ts'
 
 const restoreLogs = [
   'Stop writing to the cluster.',
-  { text: 'To show the segments:', command: 'restatectl logs describe {log} --all' },
+  { text: 'To show the segments:', command: restatectl('logs', 'describe', '{log}', '--all') },
   correctSegments,
 ] as const
 

@@ -1,4 +1,4 @@
-import { defineCheck, facts } from '@restate-preflight/core'
+import { defineCheck, facts, preflight } from '@restate-preflight/core'
 
 export const envelopeVersionMatchesBody = defineCheck({
   id: 'consistency/envelope-version-matches-body',
@@ -19,7 +19,7 @@ export const envelopeVersionMatchesBody = defineCheck({
         'Do not restart any node. Stop whatever writes to the metadata store directly.',
         {
           text: 'Ask the Restate team for help to restore {key}. It cannot be patched, because the versions differ. To show the value:',
-          command: 'restate-preflight metadata get {key}',
+          command: preflight('metadata', 'get', '{key}'),
         },
       ],
     },

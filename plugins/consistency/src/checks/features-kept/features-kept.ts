@@ -1,4 +1,4 @@
-import { clusterSubject, defineCheck, facts } from '@restate-preflight/core'
+import { clusterSubject, defineCheck, facts, preflight, restatectl } from '@restate-preflight/core'
 import { describeServers, knowsFeatures, nodeTargets, olderThan } from '../../older-servers.ts'
 import { isOtherCluster } from '../../other-cluster.ts'
 
@@ -20,11 +20,11 @@ export const featuresKept = defineCheck({
       fix: [
         {
           text: 'Upgrade the servers that are older than 1.7, and do not restart any other server. To show the versions:',
-          command: 'restate-preflight status -v',
+          command: preflight('status', '-v'),
         },
         {
           text: 'Then restore the features in nodes_config. The command applies the change immediately, even with --dry-run:',
-          command: "restatectl metadata patch --key nodes_config --patch '{patch}'",
+          command: restatectl('metadata', 'patch', '--key', 'nodes_config', '--patch', '{patch}'),
         },
         'Restart the nodes that have started since {earlierAt}, one at a time.',
       ],
@@ -46,7 +46,7 @@ export const featuresKept = defineCheck({
         'If you are upgrading from 1.6, there were no features to lose. Finish the upgrade.',
         {
           text: 'Otherwise, compare with an earlier snapshot. For <FILE>, use its path:',
-          command: 'restate-preflight check --since <FILE>',
+          command: preflight('check', '--since', '<FILE>'),
         },
       ],
     },

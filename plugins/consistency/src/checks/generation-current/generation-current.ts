@@ -1,4 +1,4 @@
-import { defineCheck, facts } from '@restate-preflight/core'
+import { defineCheck, facts, preflight, restatectl } from '@restate-preflight/core'
 import { formatNodeId } from '@restate-preflight/core/model'
 import { isRegistered, notRegistered } from '../../registered.ts'
 
@@ -19,7 +19,7 @@ export const generationCurrent = defineCheck({
         'Stop the old {node|process|processes} at {address}.',
         {
           text: 'Make sure that only one process runs as {node}. To show the registered {node|process|processes}:',
-          command: 'restatectl nodes list',
+          command: restatectl('nodes', 'list'),
         },
       ],
     },
@@ -31,11 +31,11 @@ export const generationCurrent = defineCheck({
       fix: [
         {
           text: 'Check whether the metadata store has lost changes:',
-          command: 'restate-preflight check consistency/cache-not-ahead',
+          command: preflight('check', 'consistency/cache-not-ahead'),
         },
         {
           text: 'If it has not, restart {node} to register again. To compare the generations:',
-          command: 'restatectl nodes list',
+          command: restatectl('nodes', 'list'),
         },
       ],
     },

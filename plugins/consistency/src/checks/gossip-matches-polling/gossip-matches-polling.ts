@@ -1,4 +1,4 @@
-import { defineCheck, facts, freshness, nodeKey, type Target } from '@restate-preflight/core'
+import { defineCheck, facts, freshness, nodeKey, restatectl, type Target } from '@restate-preflight/core'
 import type { ClusterStateView, NodeView } from '@restate-preflight/core/model'
 import { ifAllAreDown, isSilent } from '../../causes.ts'
 
@@ -23,7 +23,7 @@ export const gossipMatchesPolling = defineCheck({
         'Check the network from {node} to {nodes}.',
         {
           text: 'Check the advertised {nodes|address|addresses} of {nodes}:',
-          command: 'restatectl nodes list',
+          command: restatectl('nodes', 'list'),
         },
       ],
     },

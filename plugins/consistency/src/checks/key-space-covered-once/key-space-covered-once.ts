@@ -1,4 +1,11 @@
-import { type ActionText, defineCheck, facts, type Target } from '@restate-preflight/core'
+import {
+  type ActionText,
+  defineCheck,
+  facts,
+  preflight,
+  restatectl,
+  type Target,
+} from '@restate-preflight/core'
 import type { Partition } from '@restate-preflight/core/model'
 import { patchForRanges } from './original-ranges.ts'
 
@@ -6,7 +13,7 @@ const lastKey = 2n ** 64n - 1n
 
 const patchFormat = {
   text: 'To learn what to use for <PATCH>:',
-  command: 'restate-preflight explain consistency/key-space-covered-once',
+  command: preflight('explain', 'consistency/key-space-covered-once'),
 } as const
 
 export const keySpaceCoveredOnce = defineCheck({
@@ -26,7 +33,7 @@ export const keySpaceCoveredOnce = defineCheck({
         patchFormat,
         {
           text: 'Then extend the partition below or above the gap. The command applies the change immediately, even with --dry-run:',
-          command: 'restatectl metadata patch --key partition_table --patch <PATCH>',
+          command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', '<PATCH>'),
         },
       ],
     },
@@ -41,7 +48,7 @@ export const keySpaceCoveredOnce = defineCheck({
         patchFormat,
         {
           text: 'Then restore the old ranges. The command applies the change immediately, even with --dry-run:',
-          command: 'restatectl metadata patch --key partition_table --patch <PATCH>',
+          command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', '<PATCH>'),
         },
       ],
     },
@@ -55,7 +62,7 @@ export const keySpaceCoveredOnce = defineCheck({
         patchFormat,
         {
           text: 'Then correct the range. The command applies the change immediately, even with --dry-run:',
-          command: 'restatectl metadata patch --key partition_table --patch <PATCH>',
+          command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', '<PATCH>'),
         },
       ],
     },
@@ -79,7 +86,7 @@ const restoring = (patch: string, { kind }: Fault): readonly ActionText[] => [
   ...(kind === 'gap' ? [] : ['Do not restart any node.']),
   {
     text: 'Restore the original ranges. The command applies the change immediately, even with --dry-run:',
-    command: `restatectl metadata patch --key partition_table --patch '${patch}'`,
+    command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', patch),
   },
 ]
 

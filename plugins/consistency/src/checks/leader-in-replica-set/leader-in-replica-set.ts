@@ -1,4 +1,4 @@
-import { defineCheck, facts, freshViews, freshness, nodeKey } from '@restate-preflight/core'
+import { defineCheck, facts, freshViews, freshness, nodeKey, restatectl } from '@restate-preflight/core'
 import { epochKey, formatNodeId } from '@restate-preflight/core/model'
 import { ifAllAreDown } from '../../causes.ts'
 import { placementOf } from '../../placement.ts'
@@ -26,9 +26,9 @@ export const leaderInReplicaSet = defineCheck({
         'Do not stop {node} before another node leads.',
         {
           text: 'If replicas are being moved, wait until the move ends:',
-          command: 'restatectl partitions placement show',
+          command: restatectl('partitions', 'placement', 'show'),
         },
-        { text: 'If this lasts, check what each replica does:', command: 'restatectl partitions list' },
+        { text: 'If this lasts, check what each replica does:', command: restatectl('partitions', 'list') },
       ],
     },
   },

@@ -1,4 +1,4 @@
-import { defineCheck, facts, freshViews, freshness, nodeKey } from '@restate-preflight/core'
+import { defineCheck, facts, freshViews, freshness, nodeKey, restatectl } from '@restate-preflight/core'
 import { epochKey, formatNodeId } from '@restate-preflight/core/model'
 import { epochOf, leadersAmong, newestOf, replicasOf } from '../../seen-replicas.ts'
 
@@ -21,10 +21,10 @@ export const leaderMatchesEpoch = defineCheck({
       impact:
         'Two processes may consider themselves the leader. The log accepts writes from only one of them.',
       fix: [
-        { text: 'Check which node leads:', command: 'restatectl partitions list' },
+        { text: 'Check which node leads:', command: restatectl('partitions', 'list') },
         {
           text: 'Compare it with leader_metadata in the metadata store:',
-          command: 'restatectl metadata get --key {key}',
+          command: restatectl('metadata', 'get', '--key', '{key}'),
         },
         'If this lasts, restart {node}.',
       ],
@@ -39,7 +39,7 @@ export const leaderMatchesEpoch = defineCheck({
         'Do not restart the nodes of {partition|this partition|these partitions} yet.',
         {
           text: 'Find out who wrote {key}, or whether the metadata store was restored from a backup. To show the stored epoch:',
-          command: 'restatectl metadata get --key {key}',
+          command: restatectl('metadata', 'get', '--key', '{key}'),
         },
       ],
     },
@@ -50,7 +50,7 @@ export const leaderMatchesEpoch = defineCheck({
       impact: 'The old leader can no longer write once the new epoch is in the log, so calls may wait.',
       fix: [
         'Check the {stored|log|logs} of {stored} for the reason.',
-        { text: 'To show what each replica does:', command: 'restatectl partitions list' },
+        { text: 'To show what each replica does:', command: restatectl('partitions', 'list') },
       ],
     },
   },

@@ -1,4 +1,4 @@
-import { defineCheck, facts, freshViews, freshness, nodeKey } from '@restate-preflight/core'
+import { defineCheck, facts, freshViews, freshness, nodeKey, restatectl } from '@restate-preflight/core'
 import { formatNodeId } from '@restate-preflight/core/model'
 import { leadersAmong, newestOf, replicasOf } from '../../seen-replicas.ts'
 
@@ -21,7 +21,7 @@ export const leadersApplySchema = defineCheck({
       impact:
         'Services that were registered since then do not work in {partition|this partition|these partitions}. The log of {partition|the partition|each partition} probably is stalled.',
       fix: [
-        { text: 'Check whether the applied LSN increases:', command: 'restatectl partitions list' },
+        { text: 'Check whether the applied LSN increases:', command: restatectl('partitions', 'list') },
         'If not, check the {node|log|logs} of {node} for the reason.',
       ],
     },

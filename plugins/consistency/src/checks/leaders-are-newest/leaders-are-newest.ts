@@ -1,4 +1,12 @@
-import { defineCheck, facts, freshViews, freshness, nodeKey } from '@restate-preflight/core'
+import {
+  defineCheck,
+  facts,
+  freshViews,
+  freshness,
+  nodeKey,
+  preflight,
+  restatectl,
+} from '@restate-preflight/core'
 import { formatNodeId } from '@restate-preflight/core/model'
 import { ifAllAreDown } from '../../causes.ts'
 import { epochOf, leadersAmong, newestOf, replicasOf } from '../../seen-replicas.ts'
@@ -23,10 +31,10 @@ export const leadersAreNewest = defineCheck({
       impact:
         '{node} {node|accepts|accept} calls that {node|it|they} cannot complete, because the log ignores {node|its|their} writes.',
       fix: [
-        { text: 'Check whether {node} can reach the other nodes:', command: 'restate-preflight status' },
+        { text: 'Check whether {node} can reach the other nodes:', command: preflight('status') },
         {
           text: 'If not, restore the network, or stop the {node|process|processes}. To show the current {partition|leader|leaders}:',
-          command: 'restatectl partitions list',
+          command: restatectl('partitions', 'list'),
         },
       ],
     },

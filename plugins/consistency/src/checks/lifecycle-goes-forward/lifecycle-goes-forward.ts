@@ -1,4 +1,4 @@
-import { defineCheck, facts } from '@restate-preflight/core'
+import { defineCheck, facts, restatectl } from '@restate-preflight/core'
 import { canFollow, clusterStateTable, nodeStateTable } from '@restate-preflight/core/host'
 import { isOtherCluster } from '../../other-cluster.ts'
 
@@ -51,7 +51,7 @@ export const lifecycleGoesForward = defineCheck({
       fix: [
         {
           text: 'Find out who wrote nodes_config. To show its current value:',
-          command: 'restatectl metadata get --key nodes_config',
+          command: restatectl('metadata', 'get', '--key', 'nodes_config'),
         },
         'If nodes still have the newer version, consistency/cache-not-ahead shows it.',
       ],

@@ -1,4 +1,4 @@
-import { defineCheck, facts, nodeKey } from '@restate-preflight/core'
+import { defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
 import { formatReplication } from '@restate-preflight/core/model'
 import { unlocatedServers, widestScope } from '../../locations.ts'
 
@@ -25,7 +25,14 @@ export const logServersLocated = defineCheck({
         'Set `location` in the configuration of {node}, for example `location = "eu.a"`, and restart {node|it|them}.',
         {
           text: 'Or exclude {node|it|them} from new segments. For a node without the role `log-server`, add `--force`:',
-          command: 'restatectl nodes set-storage-state --node {node} --storage-state read-only',
+          command: restatectl(
+            'nodes',
+            'set-storage-state',
+            '--node',
+            '{node}',
+            '--storage-state',
+            'read-only',
+          ),
         },
       ],
     },

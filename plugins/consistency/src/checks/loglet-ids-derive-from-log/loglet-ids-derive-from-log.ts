@@ -1,4 +1,4 @@
-import { defineCheck, derived, facts, logWithId, type Target } from '@restate-preflight/core'
+import { defineCheck, derived, facts, logWithId, restatectl, type Target } from '@restate-preflight/core'
 import type { Log, Logs } from '@restate-preflight/core/model'
 import { undecoded } from '../../undecoded.ts'
 import { correctSegments } from '../../edited-logs.ts'
@@ -19,7 +19,10 @@ export const logletIdsDeriveFromLog = defineCheck({
         'Log servers store records by loglet, so the records of these segments overwrite each other or mix.',
       fix: [
         'Stop writing to these partitions.',
-        { text: 'To show the segments:', command: 'restatectl logs describe {log} --all --extra' },
+        {
+          text: 'To show the segments:',
+          command: restatectl('logs', 'describe', '{log}', '--all', '--extra'),
+        },
         correctSegments,
       ],
     },
@@ -32,7 +35,7 @@ export const logletIdsDeriveFromLog = defineCheck({
         'If the cluster was created by a very old version of Restate, skip this check.',
         {
           text: 'Otherwise, find out who wrote bifrost_config. To show the segments:',
-          command: 'restatectl logs describe {log} --all --extra',
+          command: restatectl('logs', 'describe', '{log}', '--all', '--extra'),
         },
       ],
     },

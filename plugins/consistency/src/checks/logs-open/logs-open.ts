@@ -5,6 +5,8 @@ import {
   nodeKey,
   type FindingDetails,
   type NameOf,
+  preflight,
+  restatectl,
 } from '@restate-preflight/core'
 import { segmentAfter, listNodes } from '@restate-preflight/core/host'
 import type { Loglet, RegisteredNode } from '@restate-preflight/core/model'
@@ -30,7 +32,7 @@ export const logsOpen = defineCheck({
       fix: [
         {
           text: 'Check why an operator sealed the {log|log|logs}:',
-          command: 'restatectl logs describe {log} --all',
+          command: restatectl('logs', 'describe', '{log}', '--all'),
         },
         'If this was a mistake, ask the Restate team for help before you change anything.',
       ],
@@ -43,7 +45,7 @@ export const logsOpen = defineCheck({
         'No action is needed.',
         {
           text: 'To create a new segment now:',
-          command: 'restatectl logs reconfigure --log-id {log}',
+          command: restatectl('logs', 'reconfigure', '--log-id', '{log}'),
         },
       ],
     },
@@ -54,11 +56,18 @@ export const logsOpen = defineCheck({
       fix: [
         {
           text: 'A new segment needs more log servers with the storage state `read-write`. To show the storage states:',
-          command: 'restatectl nodes list --extra',
+          command: restatectl('nodes', 'list', '--extra'),
         },
         {
           text: 'Let a log server store new segments again. For <NODE>, use its ID:',
-          command: 'restatectl nodes set-storage-state --node <NODE> --storage-state read-write',
+          command: restatectl(
+            'nodes',
+            'set-storage-state',
+            '--node',
+            '<NODE>',
+            '--storage-state',
+            'read-write',
+          ),
         },
       ],
     },
@@ -68,7 +77,7 @@ export const logsOpen = defineCheck({
       impact: 'Readers stop at the seal and miss all later records.',
       fix: [
         'Stop writing to the {log|log|logs}.',
-        { text: 'To show the segments:', command: 'restatectl logs describe {log} --all' },
+        { text: 'To show the segments:', command: restatectl('logs', 'describe', '{log}', '--all') },
         correctSegments,
       ],
     },
@@ -111,7 +120,7 @@ const becauseOf = (unlocated: readonly RegisteredNode[], nameOf: NameOf): Findin
   return {
     fix: {
       text: `Logs are spread over locations, but the location of ${listNodes(nodes, nameOf)} is missing or incomplete. For the steps, see:`,
-      command: 'restate-preflight explain consistency/log-servers-located',
+      command: preflight('explain', 'consistency/log-servers-located'),
     },
     follows: nodes.map((id) => ({ check: 'consistency/log-servers-located', target: { kind: 'node', id } })),
   }

@@ -4,6 +4,7 @@ import {
   facts,
   hasExternalMetadataStore,
   nodeKey,
+  restatectl,
   whyNotAsked,
   type Target,
 } from '@restate-preflight/core'
@@ -26,7 +27,7 @@ export const membersMatchNodesConfig = defineCheck({
       fix: [
         {
           text: 'Add {nodes|the node|the nodes} to the metadata store:',
-          command: 'restatectl metadata-server add-node {nodes}',
+          command: restatectl('metadata-server', 'add-node', '{nodes}'),
         },
       ],
     },
@@ -40,11 +41,11 @@ export const membersMatchNodesConfig = defineCheck({
         'Do not stop {nodes} yet.',
         {
           text: 'Remove {nodes|it|them} from the metadata store:',
-          command: 'restatectl metadata-server remove-node {nodes}',
+          command: restatectl('metadata-server', 'remove-node', '{nodes}'),
         },
         {
           text: 'If {nodes|it|they} should stay {nodes|a member|members}, add {nodes|it|them} again after that:',
-          command: 'restatectl metadata-server add-node {nodes}',
+          command: restatectl('metadata-server', 'add-node', '{nodes}'),
         },
       ],
     },

@@ -7,6 +7,7 @@ import {
   list,
   majority,
   nodeKey,
+  restatectl,
   whyNotAsked,
   type FindingDetails,
   type Target,
@@ -38,11 +39,11 @@ export const membersSpanLocations = defineCheck({
       fix: [
         {
           text: 'Add members in other locations, one at a time. For <NODE>, use the ID of a node with the role `metadata-server`:',
-          command: 'restatectl metadata-server add-node <NODE>',
+          command: restatectl('metadata-server', 'add-node', '<NODE>'),
         },
         {
           text: 'Then remove members in {place}, one at a time. For <NODE>, use the ID of one of them:',
-          command: 'restatectl metadata-server remove-node <NODE>',
+          command: restatectl('metadata-server', 'remove-node', '<NODE>'),
         },
       ],
     },
@@ -134,11 +135,11 @@ const stepsFor = (
     fix: [
       ...plan.added.map(({ id }) => ({
         text: `Add ${nameOf(id)}, which is in another ${scope}:`,
-        command: `restatectl metadata-server add-node ${nodeKey(id)}`,
+        command: restatectl('metadata-server', 'add-node', nodeKey(id)),
       })),
       ...plan.removed.map(({ id }) => ({
         text: `Then remove ${nameOf(id)}:`,
-        command: `restatectl metadata-server remove-node ${nodeKey(id)}`,
+        command: restatectl('metadata-server', 'remove-node', nodeKey(id)),
       })),
     ],
   }

@@ -1,4 +1,4 @@
-import { defineCheck, facts } from '@restate-preflight/core'
+import { defineCheck, facts, restatectl } from '@restate-preflight/core'
 
 export const metadataDecodable = defineCheck({
   id: 'consistency/metadata-decodable',
@@ -18,7 +18,10 @@ export const metadataDecodable = defineCheck({
         'Nodes keep the value that they have in memory. A node that restarts, or a leader election that needs {key}, fails.',
       fix: [
         'Do not restart any node.',
-        { text: 'Check whether Restate can read the value:', command: 'restatectl metadata get --key {key}' },
+        {
+          text: 'Check whether Restate can read the value:',
+          command: restatectl('metadata', 'get', '--key', '{key}'),
+        },
         'If Restate can read it, update restate-preflight. If not, the value is damaged. Ask the Restate team for help to restore it.',
       ],
     },

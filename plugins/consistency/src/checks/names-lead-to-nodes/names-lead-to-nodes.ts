@@ -1,4 +1,4 @@
-import { compareText, defineCheck, facts, list, nodeKey } from '@restate-preflight/core'
+import { compareText, defineCheck, facts, list, nodeKey, restatectl } from '@restate-preflight/core'
 import type { NodesConfiguration } from '@restate-preflight/core/model'
 
 export const namesLeadToNodes = defineCheck({
@@ -19,7 +19,7 @@ export const namesLeadToNodes = defineCheck({
         'Do not restart any node.',
         {
           text: 'Correct name_lookup in nodes_config, which was probably edited by hand. The command applies the change immediately, even with --dry-run:',
-          command: "restatectl metadata patch --key nodes_config --patch '{patch}'",
+          command: restatectl('metadata', 'patch', '--key', 'nodes_config', '--patch', '{patch}'),
         },
       ],
     },
@@ -46,7 +46,7 @@ export const namesLeadToNodes = defineCheck({
   },
 })
 
-/** The JSON patch that corrects these names in `name_lookup`, without the quotes in which the command puts it. */
+/** The JSON patch that corrects these names in `name_lookup`. */
 const patchFor = (
   names: readonly string[],
   lookup: NodesConfiguration['nameLookup'],

@@ -1,4 +1,4 @@
-import { counted, defineCheck, facts, logWithId } from '@restate-preflight/core'
+import { counted, defineCheck, facts, logWithId, restatectl } from '@restate-preflight/core'
 import { formatReplication } from '@restate-preflight/core/model'
 import { demandedPlaces, placesOf } from '../../locations.ts'
 
@@ -20,9 +20,12 @@ export const nodesetsSpanLocations = defineCheck({
       fix: [
         {
           text: 'Compare the locations of the nodes with their configuration. A node may have restarted with a different location:',
-          command: 'restatectl nodes list --extra',
+          command: restatectl('nodes', 'list', '--extra'),
         },
-        { text: 'Then choose new log servers:', command: 'restatectl logs reconfigure --log-id {log}' },
+        {
+          text: 'Then choose new log servers:',
+          command: restatectl('logs', 'reconfigure', '--log-id', '{log}'),
+        },
       ],
     },
     'no-place-to-lose': {
@@ -36,11 +39,11 @@ export const nodesetsSpanLocations = defineCheck({
         'Add log servers in another location.',
         {
           text: 'If there are some already, increase the nodeset size so that they are used. For <N>, use the number of log servers:',
-          command: 'restatectl config set --log-default-nodeset-size <N>',
+          command: restatectl('config', 'set', '--log-default-nodeset-size', '<N>'),
         },
         {
           text: 'If this lasts longer than a minute, choose the log servers again:',
-          command: 'restatectl logs reconfigure --log-id {log}',
+          command: restatectl('logs', 'reconfigure', '--log-id', '{log}'),
         },
       ],
     },

@@ -39,7 +39,7 @@ testCheck({ describe, it }, nothingFrozen, {
           message: 'election-frozen',
           targets: ['cluster', '0', '1'],
           magnitude: 2,
-          data: { partitions: ['0', '1'], range: '0 1', reason: 'repair', since: 'unknown' },
+          data: { partitions: ['0', '1'], reason: 'repair', since: 'unknown' },
         },
         { message: 'placement-frozen', targets: ['cluster', '1'], data: { reason: 'none given' } },
       ],

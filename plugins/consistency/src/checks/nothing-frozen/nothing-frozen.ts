@@ -1,4 +1,11 @@
-import { clusterSubject, compareText, defineCheck, facts, type Target } from '@restate-preflight/core'
+import {
+  clusterSubject,
+  compareText,
+  defineCheck,
+  facts,
+  restatectl,
+  type Target,
+} from '@restate-preflight/core'
 import { freezeReason } from '@restate-preflight/core/model'
 
 export const nothingFrozen = defineCheck({
@@ -27,9 +34,9 @@ export const nothingFrozen = defineCheck({
       fix: [
         {
           text: 'If the reason no longer applies, unfreeze the {partitions|election|elections}:',
-          command: 'restatectl partitions leadership unfreeze {range}',
+          command: restatectl('partitions', 'leadership', 'unfreeze', '{partitions}'),
         },
-        { text: 'To show all policies:', command: 'restatectl partitions leadership show' },
+        { text: 'To show all policies:', command: restatectl('partitions', 'leadership', 'show') },
       ],
     },
     'placement-frozen': {
@@ -40,9 +47,9 @@ export const nothingFrozen = defineCheck({
       fix: [
         {
           text: 'If the reason no longer applies, unfreeze the placement:',
-          command: 'restatectl partitions placement unfreeze {range}',
+          command: restatectl('partitions', 'placement', 'unfreeze', '{partitions}'),
         },
-        { text: 'To show all policies:', command: 'restatectl partitions placement show' },
+        { text: 'To show all policies:', command: restatectl('partitions', 'placement', 'show') },
       ],
     },
   },
@@ -72,7 +79,6 @@ export const nothingFrozen = defineCheck({
       const ids = held.map(({ id }) => id).sort(compareText)
       const data = {
         partitions: ids,
-        range: ids.join(' '),
         reason: first.reason,
         maxHours: options.maxHours,
         since: first.isLong ? `at least ${Math.floor(hours)} h` : 'unknown',

@@ -1,4 +1,4 @@
-import { defineCheck, facts, type Cause } from '@restate-preflight/core'
+import { defineCheck, facts, type Cause, restatectl } from '@restate-preflight/core'
 import type { Partition } from '@restate-preflight/core/model'
 import { faultsOf } from '../key-space-covered-once/key-space-covered-once.ts'
 
@@ -16,11 +16,11 @@ export const partitionCountMatches = defineCheck({
       fix: [
         {
           text: 'Check the table, which was probably edited by hand:',
-          command: 'restatectl metadata get --key partition_table',
+          command: restatectl('metadata', 'get', '--key', 'partition_table'),
         },
         {
           text: 'If no partition is missing, correct num_partitions. The command applies the change immediately, even with --dry-run:',
-          command: "restatectl metadata patch --key partition_table --patch '{patch}'",
+          command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', '{patch}'),
         },
       ],
     },
@@ -33,7 +33,7 @@ export const partitionCountMatches = defineCheck({
         'Do not restart any node.',
         {
           text: 'Correct the table. For <PATCH>, use a JSON patch in quotes. The command applies the change immediately, even with --dry-run:',
-          command: 'restatectl metadata patch --key partition_table --patch <PATCH>',
+          command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', '<PATCH>'),
         },
       ],
     },

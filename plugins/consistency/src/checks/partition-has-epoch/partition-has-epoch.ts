@@ -1,4 +1,4 @@
-import { defineCheck, facts, type Target } from '@restate-preflight/core'
+import { defineCheck, facts, preflight, restatectl, type Target } from '@restate-preflight/core'
 import { epochKey } from '@restate-preflight/core/model'
 
 export const partitionHasEpoch = defineCheck({
@@ -19,15 +19,15 @@ export const partitionHasEpoch = defineCheck({
       fix: [
         {
           text: 'Right after provisioning, wait 30 s. If this lasts, check how many nodes with the worker role are alive:',
-          command: 'restatectl nodes list --extra',
+          command: restatectl('nodes', 'list', '--extra'),
         },
         {
           text: 'If there are fewer than the partition replication needs, start more of them. To show the replication:',
-          command: 'restatectl config get',
+          command: restatectl('config', 'get'),
         },
         {
           text: 'If there are enough, check that placement is not frozen:',
-          command: 'restatectl partitions placement show',
+          command: restatectl('partitions', 'placement', 'show'),
         },
       ],
     },
@@ -38,15 +38,15 @@ export const partitionHasEpoch = defineCheck({
       fix: [
         {
           text: 'Finish the upgrade, so that no node runs an older version. To show the versions:',
-          command: 'restate-preflight status -v',
+          command: preflight('status', '-v'),
         },
         {
           text: 'After 30 s, check whether the {partition|partition has|partitions have} replicas again:',
-          command: 'restatectl partitions list',
+          command: restatectl('partitions', 'list'),
         },
         {
           text: 'If not, place {partition|it|them} on the nodes that have the data. For <PARTITION>, use one ID at a time, and for <NODES>, a list such as `N1,N2`:',
-          command: 'restatectl partitions placement set <PARTITION> --replicas <NODES>',
+          command: restatectl('partitions', 'placement', 'set', '<PARTITION>', '--replicas', '<NODES>'),
         },
       ],
     },

@@ -5,6 +5,7 @@ import {
   logWithId,
   nodeKey,
   type Cause,
+  restatectl,
   type Target,
 } from '@restate-preflight/core'
 import type { PartitionTable } from '@restate-preflight/core/model'
@@ -28,13 +29,13 @@ export const partitionHasLog = defineCheck({
       fix: [
         {
           text: 'Right after provisioning, wait 30 s. If this lasts, check how many log servers are alive:',
-          command: 'restatectl nodes list --extra',
+          command: restatectl('nodes', 'list', '--extra'),
         },
         {
           text: 'If there are fewer than the log replication needs, start more of them. To show the replication:',
-          command: 'restatectl config get',
+          command: restatectl('config', 'get'),
         },
-        { text: 'To show the existing logs:', command: 'restatectl logs list' },
+        { text: 'To show the existing logs:', command: restatectl('logs', 'list') },
       ],
     },
     'log-shared': {
@@ -45,11 +46,11 @@ export const partitionHasLog = defineCheck({
         'Stop writing to these partitions.',
         {
           text: 'Check the log_id of each partition. A partition without a log_id uses the log with its own ID:',
-          command: 'restatectl metadata get --key partition_table',
+          command: restatectl('metadata', 'get', '--key', 'partition_table'),
         },
         {
           text: 'Correct the wrong log_id. For <PATCH>, use a JSON patch in quotes. The command applies the change immediately, even with --dry-run:',
-          command: 'restatectl metadata patch --key partition_table --patch <PATCH>',
+          command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', '<PATCH>'),
         },
       ],
     },

@@ -1,4 +1,4 @@
-import { defineCheck, facts, isSilence, nodeKey } from '@restate-preflight/core'
+import { defineCheck, facts, isSilence, nodeKey, restatectl } from '@restate-preflight/core'
 import { epochKey } from '@restate-preflight/core/model'
 import { isSilent, nodeIsDown } from '../../causes.ts'
 import { pinnedNode } from '../../policies.ts'
@@ -20,10 +20,22 @@ export const pinsCanHold = defineCheck({
       impact: 'The pin has no effect. Any node with a replica can lead.',
       fix: [
         'If {node} {node|is|are} down, start {node|it|them}.',
-        { text: 'Otherwise, remove the pin:', command: 'restatectl partitions leadership unpin {partition}' },
+        {
+          text: 'Otherwise, remove the pin:',
+          command: restatectl('partitions', 'leadership', 'unpin', '{partition}'),
+        },
         {
           text: 'Or put a replica on {node}, and freeze the placement, because Restate moves the replica back otherwise. For <PARTITION>, use a single ID. For <NODES>, list all nodes of the partition, such as `N1,N2`. For <REASON>, use a word or a text in quotes:',
-          command: 'restatectl partitions placement set <PARTITION> --replicas <NODES> --freeze <REASON>',
+          command: restatectl(
+            'partitions',
+            'placement',
+            'set',
+            '<PARTITION>',
+            '--replicas',
+            '<NODES>',
+            '--freeze',
+            '<REASON>',
+          ),
         },
       ],
     },

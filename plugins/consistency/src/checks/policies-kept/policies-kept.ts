@@ -1,4 +1,4 @@
-import { defineCheck, facts } from '@restate-preflight/core'
+import { defineCheck, facts, preflight, restatectl } from '@restate-preflight/core'
 import { freezeReason, epochKey } from '@restate-preflight/core/model'
 import {
   describeServers,
@@ -28,11 +28,11 @@ export const policiesKept = defineCheck({
       fix: [
         {
           text: 'If no operator has unfrozen {partition|it|them}, one of the listed servers deleted the policy when it became the leader. Upgrade or stop these servers. To show their versions:',
-          command: 'restate-preflight status -v',
+          command: preflight('status', '-v'),
         },
         {
           text: 'Then freeze {partition|it|them} again. For <REASON>, use a word or a text in quotes:',
-          command: 'restatectl partitions {kind} freeze --reason <REASON> {partition}',
+          command: restatectl('partitions', '{kind}', 'freeze', '--reason', '<REASON>', '{partition}'),
         },
       ],
     },
@@ -45,11 +45,11 @@ export const policiesKept = defineCheck({
       fix: [
         {
           text: 'If no operator has removed it, one of the listed servers deleted the policy when it became the leader. Upgrade or stop these servers. To show their versions:',
-          command: 'restate-preflight status -v',
+          command: preflight('status', '-v'),
         },
         {
           text: 'Then set the policy again. For <NODE>, use the node in the earlier policy:',
-          command: 'restatectl partitions leadership pin --node <NODE> {partition}',
+          command: restatectl('partitions', 'leadership', 'pin', '--node', '<NODE>', '{partition}'),
         },
       ],
     },

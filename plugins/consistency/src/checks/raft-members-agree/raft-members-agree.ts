@@ -5,6 +5,8 @@ import {
   facts,
   hasExternalMetadataStore,
   list,
+  preflight,
+  restatectl,
   whyNotAsked,
   type NameOf,
 } from '@restate-preflight/core'
@@ -33,11 +35,11 @@ export const raftMembersAgree = defineCheck({
         'Stop writing, and do not provision anything.',
         {
           text: 'Compare the times above. A server whose disk was replaced has the same ID, but was created later. To show all servers:',
-          command: 'restatectl metadata-server list-servers',
+          command: restatectl('metadata-server', 'list-servers'),
         },
         {
           text: 'Then replace the data of this server. For the steps, see:',
-          command: 'restate-preflight explain consistency/raft-members-agree',
+          command: preflight('explain', 'consistency/raft-members-agree'),
         },
       ],
     },
@@ -50,7 +52,7 @@ export const raftMembersAgree = defineCheck({
         'After a change of members, wait a few seconds.',
         {
           text: 'If this lasts, check the log of the member with the oldest version, and whether the leader can reach its advertised address. To compare the versions:',
-          command: 'restatectl metadata-server list-servers',
+          command: restatectl('metadata-server', 'list-servers'),
         },
       ],
     },

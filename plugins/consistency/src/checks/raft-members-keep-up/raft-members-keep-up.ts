@@ -1,4 +1,4 @@
-import { defineCheck, facts, nodeKey } from '@restate-preflight/core'
+import { defineCheck, facts, nodeKey, preflight, restatectl } from '@restate-preflight/core'
 import type { MetadataServerView } from '@restate-preflight/core/model'
 import { isRegistered, notRegistered } from '../../registered.ts'
 import { ifAllAreDown } from '../../causes.ts'
@@ -34,9 +34,12 @@ export const raftMembersKeepUp = defineCheck({
         'If the data still exists, for example on a volume that is not mounted, stop {node}, mount the volume, and start {node|it|them} again.',
         {
           text: 'If the data is lost, remove {node|it|them} from the metadata store, one member at a time:',
-          command: 'restatectl metadata-server remove-node {node}',
+          command: restatectl('metadata-server', 'remove-node', '{node}'),
         },
-        { text: 'Then add {node|it|them} again:', command: 'restatectl metadata-server add-node {node}' },
+        {
+          text: 'Then add {node|it|them} again:',
+          command: restatectl('metadata-server', 'add-node', '{node}'),
+        },
       ],
     },
     'member-behind': {
@@ -49,9 +52,9 @@ export const raftMembersKeepUp = defineCheck({
         'Check the log and the disk of {node}, and the connection to {leader}.',
         {
           text: 'If a member does not catch up, remove it from the metadata store, one member at a time. For <NODE>, use its ID:',
-          command: 'restatectl metadata-server remove-node <NODE>',
+          command: restatectl('metadata-server', 'remove-node', '<NODE>'),
         },
-        { text: 'Then add it again:', command: 'restatectl metadata-server add-node <NODE>' },
+        { text: 'Then add it again:', command: restatectl('metadata-server', 'add-node', '<NODE>') },
       ],
     },
     'indexes-impossible': {
@@ -62,11 +65,11 @@ export const raftMembersKeepUp = defineCheck({
       fix: [
         {
           text: 'Check that the other members have a quorum:',
-          command: 'restatectl metadata-server list-servers',
+          command: restatectl('metadata-server', 'list-servers'),
         },
         {
           text: 'Then replace the damaged members, one at a time. For the steps, see:',
-          command: 'restate-preflight explain consistency/raft-members-keep-up',
+          command: preflight('explain', 'consistency/raft-members-keep-up'),
         },
       ],
     },

@@ -1,4 +1,4 @@
-import { defineCheck, facts, nodeKey } from '@restate-preflight/core'
+import { defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
 import { ifAllAreDown } from '../../causes.ts'
 import { activeReplicas } from '../../seen-replicas.ts'
 
@@ -29,7 +29,7 @@ export const reconfigurationEnds = defineCheck({
         'Do not stop {current} yet.',
         {
           text: 'Check the {next|log|logs} of {next} for what is missing. A new replica needs a snapshot or the whole log. To show the progress:',
-          command: 'restatectl partitions list',
+          command: restatectl('partitions', 'list'),
         },
       ],
     },

@@ -1,4 +1,11 @@
-import { defineCheck, facts, hasExternalMetadataStore, leadersOf, type Target } from '@restate-preflight/core'
+import {
+  defineCheck,
+  facts,
+  hasExternalMetadataStore,
+  leadersOf,
+  restatectl,
+  type Target,
+} from '@restate-preflight/core'
 import { newestConfiguration, raftConfigurations } from '../../raft-configuration.ts'
 import { strangersIn, usesOfNodes } from './uses.ts'
 
@@ -28,11 +35,11 @@ export const removedNodesUnused = defineCheck({
         'Keep the {node|disk|disks} of {node} until the replicas are on other nodes.',
         {
           text: 'Let Restate choose other nodes:',
-          command: 'restatectl partitions placement unfreeze {places}',
+          command: restatectl('partitions', 'placement', 'unfreeze', '{places}'),
         },
         {
           text: 'If the replicas do not move, check whether enough nodes with the worker role are alive:',
-          command: 'restatectl nodes list --extra',
+          command: restatectl('nodes', 'list', '--extra'),
         },
       ],
     },
@@ -46,11 +53,11 @@ export const removedNodesUnused = defineCheck({
       fix: [
         {
           text: 'Create new segments on other log servers:',
-          command: 'restatectl logs reconfigure --log-id {places}',
+          command: restatectl('logs', 'reconfigure', '--log-id', '{places}'),
         },
         {
           text: 'Then take snapshots, and trim the old segments. Repeat this until none of them is left. It needs a snapshot repository (`worker.snapshots.destination`):',
-          command: 'restatectl snapshots create {places} --trim-log',
+          command: restatectl('snapshots', 'create', '{places}', '--trim-log'),
         },
       ],
     },
@@ -71,8 +78,8 @@ export const removedNodesUnused = defineCheck({
       impact:
         'No other node has taken over since then, so {places|this partition|these partitions} may have no leader.',
       fix: [
-        { text: 'Check whether another node leads:', command: 'restatectl partitions list' },
-        { text: 'If not, check the replicas:', command: 'restatectl partitions placement show' },
+        { text: 'Check whether another node leads:', command: restatectl('partitions', 'list') },
+        { text: 'If not, check the replicas:', command: restatectl('partitions', 'placement', 'show') },
       ],
     },
     'is-sequencer': {

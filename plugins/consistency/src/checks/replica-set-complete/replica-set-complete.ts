@@ -1,4 +1,4 @@
-import { counted, defineCheck, facts, nodeKey } from '@restate-preflight/core'
+import { counted, defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
 import { freezeReason, epochKey, formatReplication, locationScopes } from '@restate-preflight/core/model'
 import { isSilent, nodeIsDown } from '../../causes.ts'
 import { placesOf } from '../../locations.ts'
@@ -22,11 +22,11 @@ export const replicaSetComplete = defineCheck({
       fix: [
         {
           text: 'Start or add nodes with the worker role. Restate then adds the replicas by itself. To show the nodes:',
-          command: 'restatectl nodes list',
+          command: restatectl('nodes', 'list'),
         },
         {
           text: 'If it does not, the placement may be frozen. To unfreeze it:',
-          command: 'restatectl partitions placement unfreeze {partition}',
+          command: restatectl('partitions', 'placement', 'unfreeze', '{partition}'),
         },
       ],
     },
@@ -39,11 +39,20 @@ export const replicaSetComplete = defineCheck({
       fix: [
         {
           text: 'If this is not intended, unfreeze the placement:',
-          command: 'restatectl partitions placement unfreeze {partition}',
+          command: restatectl('partitions', 'placement', 'unfreeze', '{partition}'),
         },
         {
           text: 'Or choose the nodes yourself. For <PARTITION>, use a single ID. For <NODES>, use a list such as `N1,N2`. For <REASON>, use a word or a text in quotes:',
-          command: 'restatectl partitions placement set <PARTITION> --replicas <NODES> --freeze <REASON>',
+          command: restatectl(
+            'partitions',
+            'placement',
+            'set',
+            '<PARTITION>',
+            '--replicas',
+            '<NODES>',
+            '--freeze',
+            '<REASON>',
+          ),
         },
       ],
     },

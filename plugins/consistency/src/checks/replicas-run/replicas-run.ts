@@ -5,6 +5,7 @@ import {
   freshViews,
   nodeKey,
   replicasIn,
+  restatectl,
   type Target,
 } from '@restate-preflight/core'
 import { ifAllAreDown } from '../../causes.ts'
@@ -28,10 +29,13 @@ export const replicasRun = defineCheck({
         '{partition|The partition has|The partitions have} fewer running copies than planned, and {partition|tolerates|tolerate} fewer failures.',
       fix: [
         'Check again in 30 seconds. A replica that was just moved, for example from a node that is down, may still be starting.',
-        { text: 'Start the nodes that are down. To list them:', command: 'restatectl nodes list --extra' },
+        {
+          text: 'Start the nodes that are down. To list them:',
+          command: restatectl('nodes', 'list', '--extra'),
+        },
         {
           text: 'On nodes that are up, check the log to see why the {partition|partition does|partitions do} not start. To show the replicas:',
-          command: 'restatectl partitions list',
+          command: restatectl('partitions', 'list'),
         },
       ],
     },

@@ -1,4 +1,12 @@
-import { defineCheck, facts, freshness, freshViews, nodeKey } from '@restate-preflight/core'
+import {
+  defineCheck,
+  facts,
+  freshness,
+  freshViews,
+  nodeKey,
+  preflight,
+  restatectl,
+} from '@restate-preflight/core'
 import { ifAllAreDown } from '../../causes.ts'
 import { activeReplicas } from '../../seen-replicas.ts'
 
@@ -27,7 +35,7 @@ export const replicasSettled = defineCheck({
       fix: [
         {
           text: 'Wait for the move to end:',
-          command: 'restate-preflight wait --for consistency/replicas-settled',
+          command: preflight('wait', '--for', 'consistency/replicas-settled'),
         },
         ifItLasts('{next}'),
       ],
@@ -40,11 +48,11 @@ export const replicasSettled = defineCheck({
       fix: [
         {
           text: 'Wait until {nodes} {nodes|is|are} drained:',
-          command: 'restate-preflight wait --for consistency/replicas-settled',
+          command: preflight('wait', '--for', 'consistency/replicas-settled'),
         },
         {
           text: 'To keep {nodes|it|them} instead:',
-          command: 'restatectl nodes set-worker-state --node {nodes} --worker-state active',
+          command: restatectl('nodes', 'set-worker-state', '--node', '{nodes}', '--worker-state', 'active'),
         },
       ],
     },
@@ -56,7 +64,7 @@ export const replicasSettled = defineCheck({
       fix: [
         {
           text: 'Wait until the {partition|replica is|replicas are} up to date:',
-          command: 'restate-preflight wait --for consistency/replicas-settled',
+          command: preflight('wait', '--for', 'consistency/replicas-settled'),
         },
         ifItLasts('{nodes}'),
       ],

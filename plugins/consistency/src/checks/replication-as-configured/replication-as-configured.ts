@@ -1,4 +1,4 @@
-import { defineCheck, facts, type Target } from '@restate-preflight/core'
+import { defineCheck, facts, restatectl, type Target } from '@restate-preflight/core'
 import { formatReplication, type ReplicationProperty } from '@restate-preflight/core/model'
 
 export const replicationAsConfigured = defineCheck({
@@ -19,7 +19,7 @@ export const replicationAsConfigured = defineCheck({
         'After a change of the configuration, wait a few minutes.',
         {
           text: 'If this lasts and enough log servers are alive, create new segments:',
-          command: "restatectl logs reconfigure --log-id {ids} --replication '{wanted}'",
+          command: restatectl('logs', 'reconfigure', '--log-id', '{ids}', '--replication', '{wanted}'),
         },
       ],
     },
@@ -31,9 +31,12 @@ export const replicationAsConfigured = defineCheck({
         'After a change of the configuration, wait a few minutes.',
         {
           text: 'If this lasts, the placement may be frozen. To unfreeze it:',
-          command: 'restatectl partitions placement unfreeze {ids}',
+          command: restatectl('partitions', 'placement', 'unfreeze', '{ids}'),
         },
-        { text: 'Check whether nodes with the worker role are missing:', command: 'restatectl nodes list' },
+        {
+          text: 'Check whether nodes with the worker role are missing:',
+          command: restatectl('nodes', 'list'),
+        },
       ],
     },
   },

@@ -1,4 +1,12 @@
-import { compareText, defineCheck, facts, list, type MetadataDigest } from '@restate-preflight/core'
+import {
+  compareText,
+  defineCheck,
+  facts,
+  list,
+  type MetadataDigest,
+  preflight,
+  restatectl,
+} from '@restate-preflight/core'
 import { isCachedKey } from '@restate-preflight/core/host'
 import { causesOfDifference } from '../../split-clusters.ts'
 import { undecoded } from '../../undecoded.ts'
@@ -36,11 +44,11 @@ export const sameVersionSameBody = defineCheck({
         'Check whether nodes of two clusters are mixed (provisioning/one-cluster), or whether the metadata store was edited by hand.',
         {
           text: 'Compare the content in the caches of the nodes. For <NODE>, use the ID of each node:',
-          command: 'restate-preflight metadata get {key} --at cached --node <NODE>',
+          command: preflight('metadata', 'get', '{key}', '--at', 'cached', '--node', '<NODE>'),
         },
         {
           text: 'Write the right content again. It gets a new version, which all nodes load. For <PATCH>, use a JSON patch in quotes. The command applies the change immediately, even with --dry-run:',
-          command: 'restatectl metadata patch --key {key} --patch <PATCH>',
+          command: restatectl('metadata', 'patch', '--key', '{key}', '--patch', '<PATCH>'),
         },
       ],
     },

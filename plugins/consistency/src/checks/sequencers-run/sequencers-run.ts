@@ -1,4 +1,4 @@
-import { defineCheck, facts, isSilence, logWithId, nodeKey } from '@restate-preflight/core'
+import { defineCheck, facts, isSilence, logWithId, nodeKey, restatectl } from '@restate-preflight/core'
 import { formatNodeId } from '@restate-preflight/core/model'
 import { isSilent, nodeIsDown } from '../../causes.ts'
 
@@ -18,7 +18,10 @@ export const sequencersRun = defineCheck({
       impact: 'The next write takes seconds longer, because the log first needs a new segment.',
       fix: [
         'Wait for the next write: the leader of the partition then creates the new segment.',
-        { text: 'If it does not, create one:', command: 'restatectl logs reconfigure --log-id {log}' },
+        {
+          text: 'If it does not, create one:',
+          command: restatectl('logs', 'reconfigure', '--log-id', '{log}'),
+        },
       ],
     },
     'sequencer-outdated': {
@@ -27,7 +30,7 @@ export const sequencersRun = defineCheck({
       impact: 'The next write takes longer, because the log first gets a new segment.',
       fix: [
         'No action is needed: the next write solves this.',
-        { text: 'To show the sequencers:', command: 'restatectl logs list' },
+        { text: 'To show the sequencers:', command: restatectl('logs', 'list') },
       ],
     },
   },

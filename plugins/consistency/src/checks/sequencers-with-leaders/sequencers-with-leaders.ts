@@ -1,4 +1,4 @@
-import { compareText, defineCheck, facts, logWithId, type Target } from '@restate-preflight/core'
+import { compareText, defineCheck, facts, logWithId, restatectl, type Target } from '@restate-preflight/core'
 
 export const sequencersWithLeaders = defineCheck({
   id: 'consistency/sequencers-with-leaders',
@@ -19,7 +19,7 @@ export const sequencersWithLeaders = defineCheck({
         'No action is needed: this ends when the log gets a new segment.',
         {
           text: 'To move the sequencer now, create a new segment. For <LOG>, use the ID of the log, and for <NODE>, the leader of the partition:',
-          command: 'restatectl logs reconfigure --log-id <LOG> --sequencer <NODE>',
+          command: restatectl('logs', 'reconfigure', '--log-id', '<LOG>', '--sequencer', '<NODE>'),
         },
       ],
     },

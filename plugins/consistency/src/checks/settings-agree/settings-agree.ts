@@ -1,4 +1,4 @@
-import { compareText, defineCheck, facts, nodeKey } from '@restate-preflight/core'
+import { compareText, defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
 import {
   settingNames,
   type NodeSettings,
@@ -29,7 +29,7 @@ export const settingsAgree = defineCheck({
       fix: [
         {
           text: 'Compare the values in use:',
-          command: 'restatectl sql "select key, plain_node_id, value from config order by key"',
+          command: restatectl('sql', 'select key, plain_node_id, value from config order by key'),
         },
         'Correct the wrong value in the configuration file or the RESTATE_ variables of the node, and restart the node.',
       ],

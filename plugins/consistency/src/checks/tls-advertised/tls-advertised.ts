@@ -1,4 +1,4 @@
-import { defineCheck, facts, nodeKey } from '@restate-preflight/core'
+import { defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
 import { isSilent } from '../../causes.ts'
 
 export const tlsAdvertised = defineCheck({
@@ -20,7 +20,7 @@ export const tlsAdvertised = defineCheck({
       fix: [
         {
           text: 'Make sure that `tls.mode` is not "off" on any node, because such a node cannot connect to an https:// address:',
-          command: `restatectl sql "select plain_node_id, value from config where key = 'tls.mode'"`,
+          command: restatectl('sql', "select plain_node_id, value from config where key = 'tls.mode'"),
         },
         'Set `tls.mode` of {node} to "prefer" and `advertised-address` (RESTATE_ADVERTISED_ADDRESS) to {node|an https:// address|https:// addresses}. Then restart {node|the node|the nodes one at a time}.',
       ],

@@ -1,4 +1,11 @@
-import { defineCheck, describeVersions, facts, nodeKey, versionsInUse } from '@restate-preflight/core'
+import {
+  defineCheck,
+  describeVersions,
+  facts,
+  nodeKey,
+  preflight,
+  versionsInUse,
+} from '@restate-preflight/core'
 import { nodeTargets } from '../../older-servers.ts'
 
 export const versionsAgree = defineCheck({
@@ -19,7 +26,7 @@ export const versionsAgree = defineCheck({
       fix: [
         {
           text: 'Upgrade the remaining nodes one at a time. To show the order:',
-          command: 'restate-preflight plan upgrade --to {newest}',
+          command: preflight('plan', 'upgrade', '--to', '{newest}'),
         },
       ],
     },
@@ -32,7 +39,7 @@ export const versionsAgree = defineCheck({
         'Upgrade the oldest nodes now, one minor version at a time. A node that skips one cannot read its data.',
         {
           text: 'After each node, wait until the cluster serves:',
-          command: 'restate-preflight wait --for serving',
+          command: preflight('wait', '--for', 'serving'),
         },
       ],
     },

@@ -1,4 +1,4 @@
-import { defineCheck, facts } from '@restate-preflight/core'
+import { defineCheck, facts, restatectl } from '@restate-preflight/core'
 import { envelopeIsWrong } from '../../causes.ts'
 import { isOtherCluster } from '../../other-cluster.ts'
 
@@ -23,11 +23,11 @@ export const versionsNeverFall = defineCheck({
         'Do not restart any node, because the nodes may have the only copy in memory. To see what they still have, check consistency/cache-not-ahead.',
         {
           text: 'Find out who wrote {key}. To show the stored value:',
-          command: 'restatectl metadata get --key {key}',
+          command: restatectl('metadata', 'get', '--key', '{key}'),
         },
         {
           text: 'Find out whether the metadata store was restored or replaced. To show its members:',
-          command: 'restatectl metadata-server list-servers',
+          command: restatectl('metadata-server', 'list-servers'),
         },
       ],
     },

@@ -4,6 +4,7 @@ import {
   freshViews,
   freshness,
   nodeKey,
+  restatectl,
   whyNotAsked,
   isSilence,
 } from '@restate-preflight/core'
@@ -36,7 +37,7 @@ export const advertisedAddressReachable = defineCheck({
         'Other nodes cannot call {node}. They still count {node|it|them} as alive and keep placing partitions and logs there, which then fail.',
       fix: [
         'Set `advertised-address` (RESTATE_ADVERTISED_ADDRESS) of {node} to an address that the other nodes can reach, and restart {node|it|them}.',
-        { text: 'To show the current addresses:', command: 'restatectl nodes list' },
+        { text: 'To show the current addresses:', command: restatectl('nodes', 'list') },
       ],
     },
     'other-node': {

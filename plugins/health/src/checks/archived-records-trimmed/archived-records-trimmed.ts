@@ -1,4 +1,12 @@
-import { defineCheck, derived, facts, freshness, logWithId, replicasIn } from '@restate-preflight/core'
+import {
+  defineCheck,
+  derived,
+  facts,
+  freshness,
+  logWithId,
+  replicasIn,
+  restatectl,
+} from '@restate-preflight/core'
 import type { PartitionTable } from '@restate-preflight/core/model'
 import { newestView } from '../../newest-view.ts'
 
@@ -39,7 +47,7 @@ export const archivedRecordsTrimmed = defineCheck({
         'If `durability-mode` in the section `[worker]` of the configuration is `none`, remove it, and restart the workers one at a time.',
         {
           text: 'Take snapshots and trim the logs. Run it again after a minute, because the first time may not trim all segments:',
-          command: 'restatectl snapshots create --trim-log',
+          command: restatectl('snapshots', 'create', '--trim-log'),
         },
       ],
     },

@@ -1,4 +1,4 @@
-import { defineCheck, facts, nodeKey, type Cause, type Lifecycle } from '@restate-preflight/core'
+import { defineCheck, facts, nodeKey, type Cause, type Lifecycle, restatectl } from '@restate-preflight/core'
 import { nodeIsDown } from '../../causes.ts'
 import { registrationOf } from '../../registration.ts'
 import { answerOf } from '../../silence.ts'
@@ -23,7 +23,7 @@ export const failureDetectorSeesPeers = defineCheck({
         'Check the network from {node} to the other nodes on their fabric ports (5122 by default).',
         {
           text: 'Check the advertised {node|address|addresses} of {node}:',
-          command: 'restatectl nodes list',
+          command: restatectl('nodes', 'list'),
         },
       ],
     },

@@ -43,7 +43,7 @@ testCheck({ describe, it }, leadersSpread, {
             total: 24,
             share: 8,
             other: 'N2',
-            partitions: '0 1 2 3 4 5 6 7 8 9',
+            partitions: ['0', '1', '2', '3', '4', '5', '6', '7', '8', '9'],
           },
         },
       ],

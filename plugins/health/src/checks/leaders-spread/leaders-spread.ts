@@ -1,4 +1,4 @@
-import { defineCheck, facts, nodeKey } from '@restate-preflight/core'
+import { defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
 import type { EpochMetadata, NodesConfiguration } from '@restate-preflight/core/model'
 import { allEpochs } from '../../all-epochs.ts'
 
@@ -22,7 +22,7 @@ export const leadersSpread = defineCheck({
       fix: [
         {
           text: 'Let {other} lead some of these partitions. It already has replicas of them:',
-          command: 'restatectl partitions leadership pin --node {other} {partitions}',
+          command: restatectl('partitions', 'leadership', 'pin', '--node', '{other}', '{partitions}'),
         },
         'If {node} still leads many partitions after that, run the check again to get the next step.',
       ],
@@ -52,7 +52,7 @@ export const leadersSpread = defineCheck({
       total: epochs.length,
       share: Math.round(share),
       other: nodeKey(other),
-      partitions: moved.map(({ id }) => id).join(' '),
+      partitions: moved.map(({ id }) => String(id)),
     })
   },
 })

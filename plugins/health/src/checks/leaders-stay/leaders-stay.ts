@@ -1,4 +1,4 @@
-import { defineCheck, facts } from '@restate-preflight/core'
+import { defineCheck, facts, preflight } from '@restate-preflight/core'
 import type { DailyCount } from '@restate-preflight/core/host'
 import { recordedIn } from '../../recorded.ts'
 
@@ -33,7 +33,7 @@ export const leadersStay = defineCheck({
       details: 'Leader changes in the last 24 hours: {lastDay}. On a usual day: {usual}.',
       impact: 'Calls to a partition wait until its new leader has started.',
       fix: [
-        { text: 'To find restarts and outages of nodes:', command: 'restate-preflight history' },
+        { text: 'To find restarts and outages of nodes:', command: preflight('history') },
         'If there are none, check the load of the nodes and the network between them.',
       ],
     },
@@ -42,7 +42,7 @@ export const leadersStay = defineCheck({
       details: 'Elections in the last 24 hours: {lastDay}. On a usual day: {usual}.',
       impact: 'During an election, metadata cannot be changed, so failovers and deployments wait.',
       fix: [
-        { text: 'To find restarts and outages of nodes:', command: 'restate-preflight history' },
+        { text: 'To find restarts and outages of nodes:', command: preflight('history') },
         'If there are none, check the disks of the nodes with the metadata-server role, and the network between them.',
       ],
     },

@@ -1,4 +1,4 @@
-import { counted, defineCheck, facts } from '@restate-preflight/core'
+import { counted, defineCheck, facts, preflight } from '@restate-preflight/core'
 import { dayMs } from '@restate-preflight/core/host'
 import { recordedIn } from '../../recorded.ts'
 
@@ -27,7 +27,7 @@ export const limitsAreDistant = defineCheck({
         'Restate rejects larger values. A new deployment, or a change of logs or partitions, then fails.',
       fix: [
         'Remove deployments that are no longer used, or increase `networking.message-size-limit` on all nodes, and `metadata-client.message-size-limit` if it is set.',
-        { text: 'To show the growth:', command: 'restate-preflight trend metadata-size' },
+        { text: 'To show the growth:', command: preflight('trend', 'metadata-size') },
       ],
     },
     memory: {
@@ -36,7 +36,7 @@ export const limitsAreDistant = defineCheck({
       impact: 'Requests and log writes on {node} then wait for memory, or are refused.',
       fix: [
         'Reduce the load of {node}, or give the pools more memory as explained for `health/memory-pools-have-room`.',
-        { text: 'To show the growth:', command: 'restate-preflight trend memory-pool-usage' },
+        { text: 'To show the growth:', command: preflight('trend', 'memory-pool-usage') },
       ],
     },
     disk: {
@@ -46,7 +46,7 @@ export const limitsAreDistant = defineCheck({
       fix: [
         'If `health/snapshots-taken`, `health/snapshots-recent` or `health/archived-records-trimmed` reports a problem, fix it first. Restate then removes old records.',
         'Otherwise, enlarge {node|the disk|the disks}, or add a node. Then update `diskCapacity` in the configuration.',
-        { text: 'To show what grows:', command: 'restate-preflight trend log-store-size' },
+        { text: 'To show what grows:', command: preflight('trend', 'log-store-size') },
       ],
     },
   },

@@ -1,4 +1,4 @@
-import { defineCheck, facts } from '@restate-preflight/core'
+import { defineCheck, facts, preflight, restatectl } from '@restate-preflight/core'
 import type { Logs } from '@restate-preflight/core/model'
 import { registrationOf } from '../../registration.ts'
 
@@ -20,12 +20,20 @@ export const logStorageIntact = defineCheck({
         'Stop restate-server on {node}, and mount the original data {node|directory|directories}. Do not use a backup, because it lacks the latest records.',
         {
           text: 'Only with the original data, allow {node} to write again:',
-          command: 'restatectl nodes set-storage-state --node {node} --storage-state read-write --force',
+          command: restatectl(
+            'nodes',
+            'set-storage-state',
+            '--node',
+            '{node}',
+            '--storage-state',
+            'read-write',
+            '--force',
+          ),
         },
         'Then start restate-server on {node}.',
         {
           text: 'If the data is gone for good, keep all other log servers running. To replace {node}, see:',
-          command: 'restate-preflight explain health/log-storage-intact',
+          command: preflight('explain', 'health/log-storage-intact'),
         },
       ],
     },

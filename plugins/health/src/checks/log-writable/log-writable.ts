@@ -1,4 +1,4 @@
-import { defineCheck, facts, writeQuorum } from '@restate-preflight/core'
+import { defineCheck, facts, restatectl, writeQuorum } from '@restate-preflight/core'
 import type { StorageState } from '@restate-preflight/core/model'
 import { missedQuorum } from '../../log-tail.ts'
 
@@ -25,7 +25,7 @@ export const logWritable = defineCheck({
         'Bring the missing log servers back.',
         {
           text: 'If health/log-sealable passes, Restate also moves the {log|log|logs} to other log servers as soon as enough of them are read-write. To start the move by hand:',
-          command: 'restatectl logs reconfigure --log-id {log}',
+          command: restatectl('logs', 'reconfigure', '--log-id', '{log}'),
         },
       ],
     },

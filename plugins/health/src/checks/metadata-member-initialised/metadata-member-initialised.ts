@@ -1,4 +1,4 @@
-import { defineCheck, facts } from '@restate-preflight/core'
+import { defineCheck, facts, restatectl } from '@restate-preflight/core'
 import { plainAddress } from '@restate-preflight/core/model'
 import { addressIsWrong } from '../../causes.ts'
 import { registrationOf } from '../../registration.ts'
@@ -24,7 +24,7 @@ export const metadataMemberInitialised = defineCheck({
         'Check whether the other nodes can reach {node} at {address}. If not, correct `advertised-address` (RESTATE_ADVERTISED_ADDRESS), and restart {node}.',
         {
           text: 'If {node} should not be in the metadata store, remove {node|it|them}:',
-          command: 'restatectl metadata-server remove-node {node}',
+          command: restatectl('metadata-server', 'remove-node', '{node}'),
         },
       ],
     },

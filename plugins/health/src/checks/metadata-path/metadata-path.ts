@@ -7,6 +7,7 @@ import {
   type NodeEntry,
   type NodeState,
   isSilence,
+  restatectl,
 } from '@restate-preflight/core'
 import { isSilent } from '@restate-preflight/core/host'
 import { metadataHasNoQuorum, nodeIsDown } from '../../causes.ts'
@@ -32,7 +33,7 @@ export const metadataPath = defineCheck({
       fix: [
         {
           text: 'Start the members of the metadata store that are down. To list all members:',
-          command: 'restatectl metadata-server list-servers',
+          command: restatectl('metadata-server', 'list-servers'),
         },
         'If all members run, check the network between the nodes.',
         doNotProvision,
@@ -56,7 +57,7 @@ export const metadataPath = defineCheck({
         'Check the network from {node} to {peer}.',
         {
           text: 'If the network works, compare `metadata-client.addresses` in the configuration of {node} with the members of the metadata store:',
-          command: 'restatectl metadata-server list-servers',
+          command: restatectl('metadata-server', 'list-servers'),
         },
       ],
     },

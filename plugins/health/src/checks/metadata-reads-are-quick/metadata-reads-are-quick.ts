@@ -1,4 +1,4 @@
-import { defineCheck, facts, isSilence } from '@restate-preflight/core'
+import { defineCheck, facts, isSilence, preflight } from '@restate-preflight/core'
 import { registrationOf } from '../../registration.ts'
 
 export const metadataReadsAreQuick = defineCheck({
@@ -32,7 +32,7 @@ export const metadataReadsAreQuick = defineCheck({
       details: 'One read of nodes_config through {node} took {tookMs} ms. The limit is {limit} ms.',
       impact: 'Leader elections, new log segments and deployments wait for such reads.',
       fix: [
-        { text: 'Compare the nodes:', command: 'restate-preflight status --metadata' },
+        { text: 'Compare the nodes:', command: preflight('status', '--metadata') },
         'If one node is slow, check its network and load. If all are slow, check the disk and the network of the leader of the metadata store.',
       ],
     },

@@ -1,4 +1,4 @@
-import { defineCheck, facts } from '@restate-preflight/core'
+import { defineCheck, facts, preflight, restatectl } from '@restate-preflight/core'
 import { bytesText } from '@restate-preflight/core/host'
 import { answerOf } from '../../silence.ts'
 
@@ -32,12 +32,20 @@ export const metadataStoreSmall = defineCheck({
         'Set `log-trim-threshold = 100` in the section `[metadata-server]` of the configuration of {node}, and restart {node|it|them one at a time}.',
         {
           text: 'Then free the disk space:',
-          command:
-            'restatectl storage compact --node {node} --database metadata-server --bottommost-level-compaction force-optimized',
+          command: restatectl(
+            'storage',
+            'compact',
+            '--node',
+            '{node}',
+            '--database',
+            'metadata-server',
+            '--bottommost-level-compaction',
+            'force-optimized',
+          ),
         },
         {
           text: 'To find the largest values:',
-          command: 'restate-preflight metadata list',
+          command: preflight('metadata', 'list'),
         },
       ],
     },

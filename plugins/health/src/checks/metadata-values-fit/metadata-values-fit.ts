@@ -50,10 +50,10 @@ const nearlyFull = 0.9
 const removeDeployments = [
   {
     text: 'List the deployments. Those with the status "Drained" are no longer used:',
-    command: 'restate deployments list --extra',
+    command: { program: 'restate', args: ['deployments', 'list', '--extra'] },
   },
   {
     text: 'Remove them one at a time. For <DEPLOYMENT>, use the ID:',
-    command: 'restate deployments remove <DEPLOYMENT>',
+    command: { program: 'restate', args: ['deployments', 'remove', '<DEPLOYMENT>'] },
   },
 ] as const

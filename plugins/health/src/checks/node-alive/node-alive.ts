@@ -1,4 +1,12 @@
-import { defineCheck, facts, type FindingDetails, isSilence, type NameOf } from '@restate-preflight/core'
+import {
+  defineCheck,
+  facts,
+  type FindingDetails,
+  isSilence,
+  type NameOf,
+  preflight,
+  restatectl,
+} from '@restate-preflight/core'
 import { addressIsWrong, metadataHasNoQuorum, processIsOutdated, storageIsLost } from '../../causes.ts'
 import { registrationOf } from '../../registration.ts'
 import { errorName } from '../../silence.ts'
@@ -40,7 +48,7 @@ export const nodeAlive = defineCheck({
         'If {node|it answers|they answer} there, check whether this machine can reach {address}.',
         {
           text: 'If {node} {node|is|are} gone for good, see how to remove {node|it|them}:',
-          command: 'restate-preflight explain health/node-alive',
+          command: preflight('explain', 'health/node-alive'),
         },
       ],
     },
@@ -82,7 +90,7 @@ export const nodeAlive = defineCheck({
       fix: [
         {
           text: 'Compare the registered {node|address|addresses} of {node} with the {node|one that it listens|ones that they listen} on, and check the network to {node|it|them}:',
-          command: 'restatectl nodes list',
+          command: restatectl('nodes', 'list'),
         },
         'If a newer process of the same node is running, stop the old one.',
       ],
@@ -146,6 +154,6 @@ export const nodeAlive = defineCheck({
 const stepToRemove = (node: string, nameOf: NameOf): Pick<FindingDetails, 'fix'> => ({
   fix: {
     text: `${nameOf(node)} is being removed. To get the next step:`,
-    command: `restate-preflight can-i remove ${node}`,
+    command: preflight('can-i', 'remove', node),
   },
 })

@@ -1,4 +1,4 @@
-import { counted, defineCheck, facts } from '@restate-preflight/core'
+import { counted, defineCheck, facts, restatectl } from '@restate-preflight/core'
 import { allEpochs } from '../../all-epochs.ts'
 import { registrationOf } from '../../registration.ts'
 import { answerOf } from '../../silence.ts'
@@ -36,9 +36,9 @@ export const nodesHaveWork = defineCheck({
       fix: [
         {
           text: 'If the placement of partitions is frozen, unfreeze it. Restate then moves some partitions to {node}:',
-          command: 'restatectl partitions placement unfreeze {range}',
+          command: restatectl('partitions', 'placement', 'unfreeze', '{range}'),
         },
-        { text: 'To see where the replicas are:', command: 'restatectl partitions list' },
+        { text: 'To see where the replicas are:', command: restatectl('partitions', 'list') },
       ],
     },
     'few-logs': {
@@ -48,7 +48,7 @@ export const nodesHaveWork = defineCheck({
       fix: [
         {
           text: 'Restate prefers the log servers that a log already has. Start new segments that also use {node}. This briefly pauses writes:',
-          command: 'restatectl logs reconfigure --log-id {range} --nodeset {node}',
+          command: restatectl('logs', 'reconfigure', '--log-id', '{range}', '--nodeset', '{node}'),
         },
       ],
     },

@@ -1,4 +1,4 @@
-import { defineCheck, facts } from '@restate-preflight/core'
+import { defineCheck, facts, preflight } from '@restate-preflight/core'
 import { recordedIn } from '../../recorded.ts'
 
 /** Finds nodes that work again whenever they are checked. */
@@ -45,7 +45,7 @@ export const nodesStayUp = defineCheck({
         'During each outage, the copies of partitions, logs and metadata on {node} are missing. If another node fails at the same time, calls can stop.',
       fix: [
         'Check the network to {node}, and {node|its|their} load: CPU, memory and disks.',
-        { text: 'To show when it happened:', command: 'restate-preflight history' },
+        { text: 'To show when it happened:', command: preflight('history') },
       ],
     },
   },

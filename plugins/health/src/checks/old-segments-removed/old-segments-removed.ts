@@ -1,4 +1,4 @@
-import { defineCheck, facts, logWithId } from '@restate-preflight/core'
+import { defineCheck, facts, logWithId, restatectl } from '@restate-preflight/core'
 
 export const oldSegmentsRemoved = defineCheck({
   id: 'health/old-segments-removed',
@@ -28,7 +28,7 @@ export const oldSegmentsRemoved = defineCheck({
         'If no snapshots are taken, set `destination` and `snapshot-interval` in the section `[worker.snapshots]` of the configuration, and restart the workers one at a time.',
         {
           text: 'Take snapshots and trim the logs. Run it again after a minute, because the first time may not remove all segments:',
-          command: 'restatectl snapshots create --trim-log',
+          command: restatectl('snapshots', 'create', '--trim-log'),
         },
       ],
     },

@@ -4,6 +4,7 @@ import {
   facts,
   hasExternalMetadataStore,
   majority,
+  restatectl,
   whyNotAsked,
   type Lifecycle,
   isSilence,
@@ -50,7 +51,7 @@ export const oneMetadataLeader = defineCheck({
         'Members with a different view refuse or delay requests. They do not help if another member fails.',
       fix: [
         'Check the network between the leader and the members that differ from it. A term that keeps growing means that a connection keeps failing.',
-        { text: 'To compare the views:', command: 'restatectl metadata-server list-servers' },
+        { text: 'To compare the views:', command: restatectl('metadata-server', 'list-servers') },
       ],
     },
     'two-leaders': {

@@ -8,6 +8,7 @@ import {
   replicasIn,
   type ReplicaOnNode,
   isSilence,
+  restatectl,
 } from '@restate-preflight/core'
 import { epochKey, freezeReason, type ClusterStateView } from '@restate-preflight/core/model'
 import { hasNoPlace, hasNoReplicas, logIsMissing, nodeIsDown } from '../../causes.ts'
@@ -49,7 +50,7 @@ export const partitionLed = defineCheck({
         'If a node with a replica is down, start it. Restate elects a leader within about 5 s once a replica, its log and the metadata store work.',
         {
           text: 'If all of these nodes run, check what each replica does:',
-          command: 'restatectl partitions list',
+          command: restatectl('partitions', 'list'),
         },
       ],
     },
@@ -77,9 +78,12 @@ export const partitionLed = defineCheck({
       fix: [
         {
           text: 'Find out who froze the election and why:',
-          command: 'restatectl partitions leadership show',
+          command: restatectl('partitions', 'leadership', 'show'),
         },
-        { text: 'Then unfreeze it:', command: 'restatectl partitions leadership unfreeze {partition}' },
+        {
+          text: 'Then unfreeze it:',
+          command: restatectl('partitions', 'leadership', 'unfreeze', '{partition}'),
+        },
       ],
     },
     'two-leaders': {
@@ -89,7 +93,7 @@ export const partitionLed = defineCheck({
       fix: [
         {
           text: 'If this lasts, restart the node that is not in leader_metadata. To show this field:',
-          command: 'restatectl metadata get --key {key}',
+          command: restatectl('metadata', 'get', '--key', '{key}'),
         },
       ],
     },

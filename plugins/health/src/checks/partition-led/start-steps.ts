@@ -1,4 +1,4 @@
-import type { ActionText } from '@restate-preflight/core'
+import { type ActionText, restatectl } from '@restate-preflight/core'
 import type { NodeSettings } from '@restate-preflight/core/model'
 
 const checkDisk =
@@ -6,7 +6,10 @@ const checkDisk =
 
 const checkStore: ActionText = {
   text: 'Check that the snapshot repository answers {replicas} and accepts the credentials. A replica without local data waits for it. To show its address:',
-  command: `restatectl sql "select plain_node_id, value from config where key = 'worker.snapshots.destination'"`,
+  command: restatectl(
+    'sql',
+    "select plain_node_id, value from config where key = 'worker.snapshots.destination'",
+  ),
 }
 
 const checkPossibleStore =

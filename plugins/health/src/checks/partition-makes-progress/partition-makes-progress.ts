@@ -6,6 +6,7 @@ import {
   freshViews,
   nodeKey,
   replicasIn,
+  restatectl,
 } from '@restate-preflight/core'
 
 export const partitionMakesProgress = defineCheck({
@@ -29,7 +30,7 @@ export const partitionMakesProgress = defineCheck({
         'Restart {node}, so that another replica takes over.',
         {
           text: 'If {partition|the partition is|the partitions are} still stuck after that, {partition|its log has a gap|their logs have gaps} that no replica can read past. Ask the Restate team for help before you change the segments. To show them:',
-          command: 'restatectl logs describe {partition}',
+          command: restatectl('logs', 'describe', '{partition}'),
         },
       ],
     },

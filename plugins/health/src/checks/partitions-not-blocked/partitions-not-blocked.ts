@@ -1,4 +1,4 @@
-import { defineCheck, facts, nodeKey, type ActionText } from '@restate-preflight/core'
+import { defineCheck, facts, nodeKey, type ActionText, preflight, restatectl } from '@restate-preflight/core'
 import { answerOf } from '../../silence.ts'
 
 const searchLog = [
@@ -57,11 +57,11 @@ const fixes: ReadonlyMap<string, readonly ActionText[]> = new Map([
       'Upgrading or downgrading {node} does not help, because the copy of the data on {node} is from before Restate 1.5.',
       {
         text: 'Check with `restatectl partitions list` that another node leads. Then take a snapshot:',
-        command: 'restatectl snapshots create {partitions}',
+        command: restatectl('snapshots', 'create', '{partitions}'),
       },
       {
         text: 'Then replace the old copy. For the steps, see:',
-        command: 'restate-preflight explain health/replicas-intact',
+        command: preflight('explain', 'health/replicas-intact'),
       },
     ],
   ],
@@ -69,7 +69,7 @@ const fixes: ReadonlyMap<string, readonly ActionText[]> = new Map([
     'ahead_of_log',
     [
       'Stop changing the cluster, and keep the data of all nodes. {node} {node|has|have} applied more records than the log holds, so the log has lost records.',
-      { text: 'To find out where, see:', command: 'restate-preflight explain health/replicas-intact' },
+      { text: 'To find out where, see:', command: preflight('explain', 'health/replicas-intact') },
     ],
   ],
   [

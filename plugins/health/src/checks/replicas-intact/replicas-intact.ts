@@ -1,4 +1,13 @@
-import { defineCheck, facts, freshness, freshViews, nodeKey, replicasIn } from '@restate-preflight/core'
+import {
+  defineCheck,
+  facts,
+  freshness,
+  freshViews,
+  nodeKey,
+  preflight,
+  replicasIn,
+  restatectl,
+} from '@restate-preflight/core'
 
 export const replicasIntact = defineCheck({
   id: 'health/replicas-intact',
@@ -19,12 +28,12 @@ export const replicasIntact = defineCheck({
       fix: [
         {
           text: 'Keep the other replicas running, and take a snapshot of them first:',
-          command: 'restatectl snapshots create {partition}',
+          command: restatectl('snapshots', 'create', '{partition}'),
         },
         'Find out why the log has lost records.',
         {
           text: 'To replace the broken {partition|replica|replicas}, see:',
-          command: 'restate-preflight explain health/replicas-intact',
+          command: preflight('explain', 'health/replicas-intact'),
         },
       ],
     },

@@ -1,4 +1,4 @@
-import { defineCheck, facts, freshness } from '@restate-preflight/core'
+import { defineCheck, facts, freshness, restatectl } from '@restate-preflight/core'
 import { periodText } from '@restate-preflight/core/host'
 import type { ReplicaView } from '@restate-preflight/core/model'
 import { isLed, partitionsOf } from '../../led-partitions.ts'
@@ -34,7 +34,7 @@ export const snapshotsRecent = defineCheck({
         'Check the access of {node} to `worker.snapshots.destination`, and the free space there.',
         {
           text: 'Restate then continues on its own. To take the missing snapshots now:',
-          command: 'restatectl snapshots create',
+          command: restatectl('snapshots', 'create'),
         },
       ],
     },

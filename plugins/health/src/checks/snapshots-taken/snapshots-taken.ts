@@ -1,4 +1,4 @@
-import { defineCheck, facts, freshness, replicasIn } from '@restate-preflight/core'
+import { defineCheck, facts, freshness, replicasIn, restatectl } from '@restate-preflight/core'
 import type { ClusterStateView, ReplicaView } from '@restate-preflight/core/model'
 import { partitionsOf } from '../../led-partitions.ts'
 import { answerOf } from '../../silence.ts'
@@ -39,7 +39,7 @@ export const snapshotsTaken = defineCheck({
         'Logs are never trimmed, so disks fill up. A replica on a new node has to replay the whole log before it can take over.',
       fix: [
         'Set `snapshot-interval` in the section `[worker.snapshots]` of the configuration, for example to "1h", and restart the workers one at a time.',
-        { text: 'To take the first snapshots now:', command: 'restatectl snapshots create' },
+        { text: 'To take the first snapshots now:', command: restatectl('snapshots', 'create') },
       ],
     },
     'repository-unreadable': {
@@ -51,7 +51,7 @@ export const snapshotsTaken = defineCheck({
       fix: [
         {
           text: 'To see the reason, try to take a snapshot:',
-          command: 'restatectl snapshots create',
+          command: restatectl('snapshots', 'create'),
         },
         'Correct the address or the credentials in the section `[worker.snapshots]` of the configuration of {node}, and restart {node|it|them one at a time}.',
       ],

@@ -12,6 +12,7 @@ import {
   type Loss,
   nodeKey,
   type Subsystem,
+  restatectl,
   without,
   working,
   workWithout,
@@ -70,7 +71,7 @@ export const survivesNodeLoss = defineCheck({
         'If {node|it|one of them} stops, calls can wait until it is back, although the other nodes run.',
       fix: [
         'Check the network between these nodes.',
-        { text: 'Check the advertised addresses of the nodes:', command: 'restatectl nodes list' },
+        { text: 'Check the advertised addresses of the nodes:', command: restatectl('nodes', 'list') },
       ],
     },
     partitions: {

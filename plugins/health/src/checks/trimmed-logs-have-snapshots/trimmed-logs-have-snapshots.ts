@@ -1,4 +1,4 @@
-import { defineCheck, facts, freshness, nodeKey, replicasIn } from '@restate-preflight/core'
+import { defineCheck, facts, freshness, nodeKey, replicasIn, restatectl } from '@restate-preflight/core'
 import type { ClusterStateView } from '@restate-preflight/core/model'
 import { newestView } from '../../newest-view.ts'
 
@@ -28,7 +28,7 @@ export const trimmedLogsHaveSnapshots = defineCheck({
       fix: [
         'Do not remove or replace {replicas} before a snapshot exists.',
         'If there is no snapshot destination yet, set `destination` and `snapshot-interval` in the section `[worker.snapshots]` of the configuration, and restart the workers one at a time.',
-        { text: 'Then take a snapshot of each partition:', command: 'restatectl snapshots create' },
+        { text: 'Then take a snapshot of each partition:', command: restatectl('snapshots', 'create') },
       ],
     },
   },

@@ -1,4 +1,4 @@
-import { defineCheck, facts } from '@restate-preflight/core'
+import { defineCheck, facts, preflight } from '@restate-preflight/core'
 
 export const clusterProvisioned = defineCheck({
   id: 'provisioning/cluster-provisioned',
@@ -23,7 +23,7 @@ export const clusterProvisioned = defineCheck({
       fix: [
         'Do not provision yet.',
         'Start the {silent|node|nodes} at {silent}, or remove addresses that are no longer in use.',
-        { text: 'Then check again:', command: 'restate-preflight status' },
+        { text: 'Then check again:', command: preflight('status') },
       ],
     },
   },

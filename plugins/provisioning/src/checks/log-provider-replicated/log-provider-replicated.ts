@@ -1,4 +1,4 @@
-import { canStoreLogs, defineCheck, facts } from '@restate-preflight/core'
+import { canStoreLogs, defineCheck, facts, restatectl } from '@restate-preflight/core'
 
 export const logProviderReplicated = defineCheck({
   id: 'provisioning/log-provider-replicated',
@@ -16,11 +16,11 @@ export const logProviderReplicated = defineCheck({
       fix: [
         {
           text: 'Use the replicated provider. Restate then creates new segments within seconds:',
-          command: 'restatectl config set --log-provider replicated --log-replication 2',
+          command: restatectl('config', 'set', '--log-provider', 'replicated', '--log-replication', '2'),
         },
         {
           text: 'Keep all nodes running until the old segments are trimmed, because each is on a single node. This needs a snapshot repository (`worker.snapshots.destination`):',
-          command: 'restatectl snapshots create --trim-log',
+          command: restatectl('snapshots', 'create', '--trim-log'),
         },
       ],
     },

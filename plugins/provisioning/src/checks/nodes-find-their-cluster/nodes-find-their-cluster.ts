@@ -1,4 +1,4 @@
-import { defineCheck, facts } from '@restate-preflight/core'
+import { defineCheck, facts, restatectl } from '@restate-preflight/core'
 import type { Ident } from '@restate-preflight/core/model'
 
 export const nodesFindTheirCluster = defineCheck({
@@ -24,7 +24,7 @@ export const nodesFindTheirCluster = defineCheck({
         'Correct `metadata-client.addresses` or the network, so that {node} {node|reaches|reach} a metadata server of the cluster, and restart {node|it|them}.',
         {
           text: 'To list the metadata servers:',
-          command: 'restatectl metadata-server list-servers --address {address}',
+          command: restatectl('metadata-server', 'list-servers', '--address', '{address}'),
         },
       ],
     },

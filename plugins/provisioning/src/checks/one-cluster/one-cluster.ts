@@ -1,4 +1,12 @@
-import { compareText, defineCheck, facts, type NodeEntry, type NameOf } from '@restate-preflight/core'
+import {
+  compareText,
+  defineCheck,
+  facts,
+  type NodeEntry,
+  type NameOf,
+  preflight,
+  restatectl,
+} from '@restate-preflight/core'
 
 export const oneCluster = defineCheck({
   id: 'provisioning/one-cluster',
@@ -21,12 +29,12 @@ export const oneCluster = defineCheck({
         'Do not write to either cluster, and do not provision anything.',
         {
           text: 'Find out who uses each of them. To show the partitions of one, use the address of one of its nodes for <ADDRESS>:',
-          command: 'restatectl partitions list --single-address <ADDRESS>',
+          command: restatectl('partitions', 'list', '--single-address', '<ADDRESS>'),
         },
         'If they belong to different teams, check one at a time, with only the addresses of its nodes.',
         {
           text: 'If one was provisioned by mistake, see:',
-          command: 'restate-preflight explain provisioning/one-cluster',
+          command: preflight('explain', 'provisioning/one-cluster'),
         },
       ],
     },

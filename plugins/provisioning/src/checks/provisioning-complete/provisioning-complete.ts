@@ -1,4 +1,4 @@
-import { defineCheck, facts } from '@restate-preflight/core'
+import { defineCheck, facts, restatectl } from '@restate-preflight/core'
 import { cachedVersion } from '@restate-preflight/core/host'
 import { metadataKeys, type MetadataKey } from '@restate-preflight/core/model'
 
@@ -19,7 +19,7 @@ export const provisioningComplete = defineCheck({
       fix: [
         {
           text: 'Provision again with the same flags, on the node where you provisioned first and on no other. This writes what is missing, and then reports that the cluster exists:',
-          command: 'restatectl provision --address {address}',
+          command: restatectl('provision', '--address', '{address}'),
         },
       ],
     },
@@ -33,7 +33,7 @@ export const provisioningComplete = defineCheck({
         'Do not provision, because that writes new, empty values. Do not stop any node, because the nodes have the last copies in memory.',
         {
           text: 'Check whether the nodes use the right metadata store: `metadata-client.addresses` must contain the addresses of these servers:',
-          command: 'restatectl metadata-server list-servers',
+          command: restatectl('metadata-server', 'list-servers'),
         },
         'If it does, the store has lost its data. Restore it from its disks or a backup.',
       ],

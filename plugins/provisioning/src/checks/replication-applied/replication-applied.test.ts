@@ -35,7 +35,7 @@ testCheck({ describe, it }, replicationApplied, {
           targets: ['cluster', 'N2', 'N3'],
           data: {
             used: 'the replication of logs is 3 and the replication of partitions is 2',
-            change: "--log-replication '{zone: 2, node: 3}' --partition-replication '{zone: 2}'",
+            change: ['--log-replication={zone: 2, node: 3}', '--partition-replication={zone: 2}'],
           },
         },
       ],
@@ -52,7 +52,7 @@ testCheck({ describe, it }, replicationApplied, {
             nodes: ['N2', 'N3'],
             wanted: '2',
             used: 'the replication of logs is 1',
-            change: "--log-replication '2'",
+            change: ['--log-replication=2'],
           },
           commands: ['restatectl config set {change}'],
         },

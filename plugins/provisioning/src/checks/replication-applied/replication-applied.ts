@@ -1,4 +1,4 @@
-import { canStoreLogs, defineCheck, facts, list } from '@restate-preflight/core'
+import { canStoreLogs, defineCheck, facts, list, restatectl } from '@restate-preflight/core'
 import {
   formatReplication,
   locationScopes,
@@ -32,7 +32,7 @@ export const replicationApplied = defineCheck({
       fix: [
         {
           text: 'Change the replication of logs and partitions:',
-          command: 'restatectl config set {change}',
+          command: restatectl('config', 'set', '{change}'),
         },
       ],
     },
@@ -106,10 +106,8 @@ const hasSpareServer = (register: NodesConfiguration, { of, copies }: Copies): b
   of === 'partitions' || canStoreLogs(register, { ...copies, node: copiesOver(copies, 'node') + 1 })
 
 /** The flags of `restatectl config set` that change only these. */
-const flagsFor = (raised: readonly Copies[]): string =>
-  raised
-    .map(({ of, copies }) => `--${of === 'logs' ? 'log' : 'partition'}-replication '${textOf(copies)}'`)
-    .join(' ')
+const flagsFor = (raised: readonly Copies[]): readonly string[] =>
+  raised.map(({ of, copies }) => `--${of === 'logs' ? 'log' : 'partition'}-replication=${textOf(copies)}`)
 
 /** As in the setting: `2` or `{zone: 2, node: 3}`. */
 const textOf = (replication: ReplicationProperty): string =>

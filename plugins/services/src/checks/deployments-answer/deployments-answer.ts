@@ -1,4 +1,4 @@
-import { counted, defineCheck } from '@restate-preflight/core'
+import { counted, defineCheck, preflight } from '@restate-preflight/core'
 import { deployments } from '../../deployments.ts'
 
 export const deploymentsAnswer = defineCheck({
@@ -16,11 +16,11 @@ export const deploymentsAnswer = defineCheck({
         'Start {services} at {uri} again. Invocations that are not paused then continue.',
         {
           text: 'Resume paused invocations. For <SERVICE>, use one name at a time:',
-          command: 'restate invocations resume <SERVICE>',
+          command: { program: 'restate', args: ['invocations', 'resume', '<SERVICE>'] },
         },
         {
           text: 'If this deployment cannot be started again, move or kill its invocations. For the steps, see:',
-          command: 'restate-preflight explain services/deployments-answer',
+          command: preflight('explain', 'services/deployments-answer'),
         },
       ],
     },
