@@ -87,10 +87,10 @@ for (const [name, file, type] of [
     tsconfig: '../core/tsconfig.lib.json',
     skipTypeCheck: true,
   })
-  await writeFile(
-    `dist/schema/${name}-v1.schema.json`,
-    `${JSON.stringify(generator.createSchema(type), null, 2)}\n`,
-  )
+  const schema = generator.createSchema(type)
+  // Top-level keys that start with `x-` hold YAML anchors.
+  schema.definitions[type].patternProperties = { '^x-': {} }
+  await writeFile(`dist/schema/${name}-v1.schema.json`, `${JSON.stringify(schema, null, 2)}\n`)
 }
 
 // Describes everything that `-o json` prints.

@@ -12,6 +12,7 @@ import { printable } from '@restate-preflight/reporters/formats'
 import { meaningOf } from './check-words.ts'
 import { translateConfig } from './compat/config.ts'
 import { formatsFor } from './compat/formats.ts'
+import { blamedOnSavedFiles } from './saved/suspects.ts'
 import { keepStdoutForOutput } from './standard-streams.ts'
 
 type Flags = SettingFlags & { readonly config?: string | undefined }
@@ -20,7 +21,7 @@ type Flags = SettingFlags & { readonly config?: string | undefined }
 export abstract class PreflightCommand extends Command {
   /** Rejects, so that `main` reports the error. oclif would set the exit code to 1, which means that a check failed. */
   protected override catch(error: Error): Promise<never> {
-    return Promise.reject(error)
+    return Promise.reject(blamedOnSavedFiles(error))
   }
 
   /** Prints to stdout, even after `keepStdoutForOutput`. */

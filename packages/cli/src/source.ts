@@ -1,6 +1,4 @@
-import { readFileSync } from 'node:fs'
-import { PreflightError } from '@restate-preflight/core'
-import { completeCapture, fileProblem, parseRecording, type Recording } from '@restate-preflight/core/host'
+import { completeCapture, parseRecording, type Recording } from '@restate-preflight/core/host'
 import {
   type PlannedCollector,
   recordedSource,
@@ -10,6 +8,7 @@ import {
 import type { Settings } from '@restate-preflight/config'
 import { parseAnyReport } from './compat/files.ts'
 import type { Progress } from './progress.ts'
+import { suspect } from './saved/suspects.ts'
 
 /** A source that keeps connections open until it is disposed. */
 export type OpenSource = SnapshotSource & AsyncDisposable
@@ -59,35 +58,11 @@ export const recordingIn = async (text: string, file: string): Promise<Recording
 export const readReport = async (file: string): Promise<Report> => parseAnyReport(await readText(file), file)
 
 /**
- * Reads a text file, which may be compressed.
- * @throws PreflightError RP1201, or RP1202 if it is truncated.
+ * Reads the text of a saved snapshot, capture or report.
+ * @throws PreflightError RP1201, RP1202 or RP1026.
  */
 export const readText = async (file: string): Promise<string> => {
-  const bytes = readBytes(file)
-  if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes.toString('utf8')
-  const { gunzipSync } = await import('node:zlib')
-  try {
-    return gunzipSync(bytes, { maxOutputLength: maxTextBytes }).toString('utf8')
-  } catch (cause) {
-    throw new PreflightError('RP1202', `${file} cannot be decompressed: ${reasonOf(cause)}`, {
-      target: file,
-      cause,
-    })
-  }
+  const { readSavedFile } = await import('./saved/read-saved-file.ts')
+  suspect(file)
+  return readSavedFile(file)
 }
-
-/** Protects against small files that unpack to a huge size. */
-const maxTextBytes = 2 ** 28
-
-const readBytes = (file: string): Buffer => {
-  try {
-    return readFileSync(file)
-  } catch (cause) {
-    throw new PreflightError('RP1201', `${file === '' ? '""' : file}: ${fileProblem(cause)}`, {
-      target: file,
-      cause,
-    })
-  }
-}
-
-const reasonOf = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause))

@@ -26,7 +26,7 @@ export interface WaiverEntry {
   readonly reason: string
   /** Time of creation. It must not be in the future. */
   readonly created?: string
-  /** The last day, or a time in UTC. At most 180 days after `created`, or from now if `created` is not set. */
+  /** The last day, or a time with `Z` or an offset. At most 180 days after `created`, or from now if `created` is not set. */
   readonly expires: string
   /** Who is responsible. */
   readonly owner?: string

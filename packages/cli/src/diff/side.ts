@@ -80,5 +80,5 @@ const contentsIn = (recording: Recording): Comparable['contents'] => {
   return contents.size === 0 ? null : contents
 }
 
-/** The format is in the file. Text that is not JSON is rejected later by the parser. */
-const isSnapshot = (text: string): boolean => text.slice(0, 200).includes(`"${snapshotFormat}"`)
+/** The key can be anywhere, because tools such as `jq -S` sort keys. Text that is not JSON is rejected later by the parser. */
+const isSnapshot = (text: string): boolean => new RegExp(`"format"\\s*:\\s*"${snapshotFormat}"`).test(text)

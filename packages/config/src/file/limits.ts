@@ -4,7 +4,6 @@ import { PreflightError } from '@restate-preflight/core'
 export interface FileLimits {
   /** The kind of file, for messages: `a configuration`. */
   readonly kind: string
-  readonly code: 'RP1026'
   readonly bytes: number
   /** Strings, numbers, lists and objects, together. */
   readonly values: number
@@ -17,26 +16,19 @@ export const maxDepth = 100
 
 export const configLimits: FileLimits = {
   kind: 'a configuration',
-  code: 'RP1026',
   bytes: mebibyte,
   values: 10_000,
 }
 export const waiverLimits: FileLimits = {
   kind: 'a waiver file',
-  code: 'RP1026',
   bytes: mebibyte,
   values: 30_000,
 }
 
 /** The error for a file that has more than `limit` of `what`. */
-export const pastLimit = (
-  label: string,
-  { kind, code }: FileLimits,
-  limit: number,
-  what: string,
-): PreflightError =>
+export const pastLimit = (label: string, { kind }: FileLimits, limit: number, what: string): PreflightError =>
   new PreflightError(
-    code,
+    'RP1026',
     `${label} exceeds the limit for ${kind}: ${limit.toLocaleString('en-US')} ${what}.`,
     {
       target: label,
@@ -48,7 +40,7 @@ const maxEntries = 1_000_000
 
 /**
  * Counts the values and the nesting of JSON without parsing it, because parsing takes up to 30 times the size of the text in memory.
- * Call the result with the text, or with each of its parts in order. It throws a PreflightError with the code of the limits.
+ * Call the result with the text, or with each of its parts in order. It throws a PreflightError RP1026.
  */
 export const jsonCounter = (label: string, limits: FileLimits): ((text: string) => void) => {
   const commasByDepth = new Uint32Array(maxDepth + 1)

@@ -25,7 +25,7 @@ export interface Yaml {
 
 /**
  * Parses YAML with anchors, aliases and merge keys (`<<`), or returns why it is invalid.
- * @throws PreflightError with the code of the limits.
+ * @throws PreflightError RP1026.
  */
 export const parseYaml = (text: string, label: string, limits: FileLimits): Yaml | ParseFailure => {
   refuseManyTokens(text, label, limits)

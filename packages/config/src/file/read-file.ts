@@ -3,7 +3,7 @@ import { type FileLimits, mebibyte, pastLimit } from './limits.ts'
 
 /**
  * Reads a text file. A carriage return alone ends a line, as in YAML.
- * @throws PreflightError with the code of the limits, or the error of the file system.
+ * @throws PreflightError RP1026, or the error of the file system.
  */
 export const readTextFile = (path: string, label: string, limits: FileLimits): string => {
   const bytes = readAtMost(path, limits.bytes)

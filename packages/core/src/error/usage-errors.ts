@@ -110,11 +110,9 @@ export const usageErrors = {
     fix: ['Stop the process that uses the port, or choose another address with --listen.'],
   },
   RP1026: {
-    title: 'configuration or waiver file too large',
+    title: 'file too large',
     meaning: 'The file exceeds a limit for its size, its number of values or its nesting.',
-    fix: [
-      'Check that it is the right file. Remove entries that are not needed, and aliases that repeat other aliases.',
-    ],
+    fix: ['Check that it is the right file, or make it smaller.'],
   },
   RP1040: {
     title: 'feature was removed',
