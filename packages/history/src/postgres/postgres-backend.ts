@@ -7,6 +7,8 @@ import { checkedVersion, noHistoryAt, type OpenOptions } from '../store/schema-v
 import { postgresConnection, postgresSchema } from './connection.ts'
 import { migrations } from './migrations.ts'
 
+const undefinedTable = '42P01'
+
 /** A history in a PostgreSQL database. */
 export const postgresBackend = (url: string, { mustExist }: OpenOptions): Backend => {
   const name = historyName(url)
@@ -25,6 +27,7 @@ export const postgresBackend = (url: string, { mustExist }: OpenOptions): Backen
       }
     },
     serialize,
+    isGone: (cause) => cause instanceof pg.DatabaseError && cause.code === undefinedTable,
     errorOf: (cause) => new PreflightError('RP1242', `${name}: ${reasonOf(cause)}`, { target: name }),
   }
 }

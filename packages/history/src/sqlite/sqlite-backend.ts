@@ -40,6 +40,8 @@ export const sqliteBackend = (file: string, options: SqliteOptions): Backend => 
   },
   // SQLite has one writer at a time.
   serialize: async () => undefined,
+  // An open file keeps its tables, even if it is deleted.
+  isGone: () => false,
   errorOf: (cause) => {
     const message = `${file}: ${cause instanceof Error ? cause.message : String(cause)}`
     const code = resultCodeOf(cause)

@@ -26,6 +26,12 @@ export const accessTo = (location: string, options: HistoryOptions): Access => {
   let opened: Promise<Queries> | undefined
   let isClosed = false
 
+  const close = async () => {
+    const closing = opened
+    opened = undefined
+    const db = await closing?.catch(() => undefined)
+    await db?.destroy()
+  }
   const use = async <T>(action: (db: Queries, backend: Backend) => Promise<T>): Promise<T> => {
     const kind = await (backend ??= backendOf(location, options))
     try {
@@ -36,6 +42,7 @@ export const accessTo = (location: string, options: HistoryOptions): Access => {
       })
       return await action(await opened, kind)
     } catch (error) {
+      if (kind.isGone(error)) await close()
       throw PreflightError.is(error) ? error : kind.errorOf(error)
     }
   }
@@ -50,8 +57,7 @@ export const accessTo = (location: string, options: HistoryOptions): Access => {
     write: (action) => use((db, kind) => db.transaction().execute((inner) => action(sessionOf(inner, kind)))),
     [Symbol.asyncDispose]: async () => {
       isClosed = true
-      const db = await opened?.catch(() => undefined)
-      await db?.destroy()
+      await close()
     },
   }
 }

@@ -9,6 +9,8 @@ export interface Backend {
   open(): Promise<Queries>
   /** Makes other transactions with the same key wait until this one has ended. */
   serialize(transaction: Queries, key: string): Promise<void>
+  /** Whether an error shows that the tables no longer exist, for example because the server has restarted without its data. */
+  isGone(cause: unknown): boolean
   /** Translates an error of the driver. */
   errorOf(cause: unknown): PreflightError
 }

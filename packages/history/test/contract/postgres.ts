@@ -53,6 +53,16 @@ export const describePostgres = ({ newLocation, execute, server }: ReturnType<ty
       expect(inspect(error)).not.toContain(server().password)
     })
 
+    it('can come back without its data: the history is created again', async () => {
+      const url = await newLocation()
+      await using history = historyAt(url)
+      await history.record(await runAt(0))
+      await execute(url, 'drop schema restate_preflight cascade')
+      await expect(history.clusters()).rejects.toMatchObject({ code: 'RP1242' })
+      await history.record(await runAt(1))
+      expect(await history.clusters()).toHaveLength(1)
+    })
+
     it('can crash: the history has an error until it is back, and has lost nothing', async () => {
       await using history = historyAt(await newLocation())
       await history.record(await runAt(0))
