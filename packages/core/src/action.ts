@@ -32,8 +32,9 @@ export const toAction = (step: ActionText): Action => {
 }
 
 /** The command of a step: as data, or as a string if it was written as one or read from a file. */
-export const commandOf = (action: Action & { readonly [data]?: Command }): Command | string | undefined =>
-  action[data] ?? action.command
+export const commandOf = (
+  action: ActionDraft & { readonly [data]?: Command },
+): Command | string | undefined => action[data] ?? action.command
 
 /** A step in one line of text, with the command in backticks. */
 export const actionText = ({ text, command }: Action): string =>

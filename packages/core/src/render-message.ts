@@ -1,4 +1,4 @@
-import { toAction, type Action } from './action.ts'
+import { commandOf, toAction, type Action } from './action.ts'
 import type { Command } from './command.ts'
 import { compareText } from './finding.ts'
 import {
@@ -57,7 +57,7 @@ export const renderMessage = (
     details: renderEach(details),
     impact: isText ? renderEach(impact) : render(impact, values),
     actions: fix.map((step): Action => {
-      const { text, command } = typeof step === 'string' ? { text: step } : step
+      const [text, command] = typeof step === 'string' ? [step] : [step.text, commandOf(step)]
       if (command === undefined) return { text: render(text, values) }
       const filled =
         typeof command === 'string' ? fillCommand(command, values) : fillArguments(command, values)

@@ -1,5 +1,5 @@
 import { parseAddresses } from '@restate-preflight/cluster'
-import { PreflightError } from '@restate-preflight/core'
+import { preflight, PreflightError } from '@restate-preflight/core'
 import { nearestWord, type Settings } from '@restate-preflight/config'
 import type { ForecastReport, HistoryReport, Report, TrendReport } from '@restate-preflight/engine'
 import {
@@ -113,7 +113,7 @@ export const recordedReport = async (history: History, run: string): Promise<Rep
     `There is no report of run "${run}", or several runs have an ID that starts with it.`,
     {
       target: run,
-      fix: { text: 'To list the recorded runs, run', command: 'restate-preflight history' },
+      fix: { text: 'To list the recorded runs, run', command: preflight('history') },
     },
   )
 }

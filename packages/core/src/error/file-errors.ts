@@ -1,3 +1,4 @@
+import { preflight } from '../command.ts'
 import type { ErrorDefinition } from './error-definition.ts'
 
 /** Errors about files: snapshots, captures, reports, signatures and keys. */
@@ -26,7 +27,7 @@ export const fileErrors = {
     title: 'not a snapshot',
     meaning: 'The file is JSON, but not a snapshot of restate-preflight.',
     fix: [
-      { text: 'Use a file that was created with', command: 'restate-preflight check --save-snapshot FILE' },
+      { text: 'Use a file that was created with', command: preflight('check', '--save-snapshot', 'FILE') },
     ],
   },
   RP1205: {
@@ -58,7 +59,7 @@ export const fileErrors = {
   RP1214: {
     title: 'not a report',
     meaning: 'The file is not a JSON report of restate-preflight.',
-    fix: [{ text: 'Use a file that was created with', command: 'restate-preflight check -o json=FILE' }],
+    fix: [{ text: 'Use a file that was created with', command: preflight('check', '-o', 'json=FILE') }],
   },
   RP1220: {
     title: 'redacted from the capture',
@@ -92,7 +93,7 @@ export const fileErrors = {
   RP1224: {
     title: 'not in the history',
     meaning: 'No recorded run matches the request.',
-    fix: [{ text: 'To record a run, run', command: 'restate-preflight check --record' }],
+    fix: [{ text: 'To record a run, run', command: preflight('check', '--record') }],
   },
   RP1225: {
     title: 'file has an unknown format version',
@@ -105,7 +106,17 @@ export const fileErrors = {
     fix: [
       {
         text: 'Accept the findings of a report with waivers instead, using',
-        command: 'restate-preflight waiver add --all --from report.json --for 30d --reason <TEXT>',
+        command: preflight(
+          'waiver',
+          'add',
+          '--all',
+          '--from',
+          'report.json',
+          '--for',
+          '30d',
+          '--reason',
+          '<TEXT>',
+        ),
       },
     ],
   },

@@ -1,4 +1,5 @@
-import type { Action } from '../action.ts'
+import { preflight, restatectl } from '../command.ts'
+import { type Action, toAction } from '../action.ts'
 import type { RegisteredNode, ReplicationProperty } from '../model/index.ts'
 import { canStoreLogs, isActiveWorker } from '../quorum.ts'
 import { nodeKey } from '../snapshot.ts'
@@ -22,7 +23,7 @@ export const remediesFor = (
     case 'log-on-one-node':
       return [replicateLogs]
     case 'election-frozen':
-      return [unfreezeElections(ids.join(' '))]
+      return [unfreezeElections(...ids)]
     case 'no-admin':
       return [{ text: 'Run a second node with the role `admin`.' }]
     case 'no-ingress':
@@ -30,16 +31,17 @@ export const remediesFor = (
   }
 }
 
-/** `partitions` are IDs separated by spaces, or a placeholder of a message. */
-export const unfreezeElections = (partitions: string): Action => ({
-  text: 'Unfreeze the leader election:',
-  command: `restatectl partitions leadership unfreeze ${partitions}`,
-})
+/** `partitions` are IDs, or a placeholder of a message. */
+export const unfreezeElections = (...partitions: readonly string[]): Action =>
+  toAction({
+    text: 'Unfreeze the leader election:',
+    command: restatectl('partitions', 'leadership', 'unfreeze', ...partitions),
+  })
 
-const replicateLogs: Action = {
+const replicateLogs: Action = toAction({
   text: 'Replicate the logs first. For the steps, see:',
-  command: 'restate-preflight explain provisioning/log-provider-replicated',
-}
+  command: preflight('explain', 'provisioning/log-provider-replicated'),
+})
 
 /** Draining is the first step to remove a node. */
 const isLeaving = ({ workerState }: RegisteredNode): boolean => workerState === 'draining'
@@ -53,17 +55,17 @@ const addMembers = ({ configuration }: ClusterParts): readonly Action[] => {
   if (others.length < missing)
     return [
       { text: 'Run at least three nodes with the role `metadata-server`.' },
-      {
+      toAction({
         text: 'If a new one does not become a member of the metadata store by itself, add it. For <NODE>, use its ID:',
-        command: 'restatectl metadata-server add-node <NODE>',
-      },
+        command: restatectl('metadata-server', 'add-node', '<NODE>'),
+      }),
     ]
   const added = others.slice(0, missing).map(({ id }) => nodeKey(id))
   return [
-    {
+    toAction({
       text: 'Make three metadata servers members of the metadata store:',
-      command: `restatectl metadata-server add-node ${added.join(' ')}`,
-    },
+      command: restatectl('metadata-server', 'add-node', ...added),
+    }),
   ]
 }
 
@@ -102,10 +104,17 @@ const moreCopies = (parts: ClusterParts): readonly Action[] => {
       (node) => node.roles.includes('log-server') && node.storageState === 'read-only' && !isLeaving(node),
     )
     .map(({ id }) => nodeKey(id))
-  const storeAgain = {
+  const storeAgain = toAction({
     text: `Let ${list(readOnly.map(nameOf))} store new log segments again:`,
-    command: `restatectl nodes set-storage-state --node ${readOnly.join(',')} --storage-state read-write`,
-  }
+    command: restatectl(
+      'nodes',
+      'set-storage-state',
+      '--node',
+      readOnly.join(','),
+      '--storage-state',
+      'read-write',
+    ),
+  })
   return [
     ...(readOnly.length === 0 ? [] : [storeAgain]),
     {
@@ -140,7 +149,7 @@ const addCopies = ({
       ? ['all logs and partitions', '--replication']
       : ['all logs', '--log-replication']
     : ['all partitions', '--partition-replication']
-  return { text: `Keep two copies of ${what}:`, command: `restatectl config set ${flag} 2` }
+  return toAction({ text: `Keep two copies of ${what}:`, command: restatectl('config', 'set', flag, '2') })
 }
 
 /** What to do if new records need all log servers, so that none of them can stop; null if they do not. */
@@ -158,10 +167,10 @@ export const spareLogServer = ({
   )
   return hasReserve || copies < 3 || copies < servers || Math.max(zone, region) > 1
     ? null
-    : {
+    : toAction({
         text: `New records need all ${servers} log servers, so none of them can stop. Add another one, or keep fewer copies:`,
-        command: `restatectl config set --log-replication ${copies - 1}`,
-      }
+        command: restatectl('config', 'set', '--log-replication', String(copies - 1)),
+      })
 }
 
 const copiesIn = ({ node = 1, zone = 1, region = 1 }: ReplicationProperty): number =>

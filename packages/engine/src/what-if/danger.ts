@@ -4,10 +4,11 @@ import {
   type Lifecycle,
   type Message,
   nodeNames,
+  preflight,
   type Snapshot,
   type Target,
 } from '@restate-preflight/core'
-import { compareFindings, isSilent, lifecycleOf, neededFacts } from '@restate-preflight/core/host'
+import { compareFindings, isSilent, lifecycleOf, neededFacts, toAction } from '@restate-preflight/core/host'
 import { confirming, type RecheckProgress } from '../confirm/confirm.ts'
 import { done, type Done, type Moment, type NextRead } from '../drive/decide.ts'
 import type { Timeline } from '../drive/timeline.ts'
@@ -100,7 +101,7 @@ const doubtIn = (
     ...noDetails,
     answer: 'unknown',
     because: `${lacking.id} has no result, and could forbid this: ${lacking.reason}`,
-    nextSteps: [{ text: 'Find out why:', command: `restate-preflight check ${lacking.id}` }],
+    nextSteps: [toAction({ text: 'Find out why:', command: preflight('check', lacking.id) })],
   }
 }
 

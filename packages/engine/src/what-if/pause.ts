@@ -1,5 +1,5 @@
 import type { Action } from '@restate-preflight/core'
-import { listNodes } from '@restate-preflight/core/host'
+import { listNodes, toAction } from '@restate-preflight/core/host'
 import { blockerOf } from './loss-text.ts'
 import { type Judged, noDetails, sameQuestion } from './question.ts'
 import type { Modelled } from './situation.ts'
@@ -34,9 +34,9 @@ export const acceptPause = (situation: Modelled): readonly Action[] => {
     ]
   }
   return [
-    {
+    toAction({
       text: 'If calls can wait until the node is back, accept the pause:',
       command: sameQuestion(parts.configuration, { ...question, downtimeMs: 120_000 }),
-    },
+    }),
   ]
 }

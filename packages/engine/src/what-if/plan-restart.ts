@@ -1,5 +1,5 @@
-import type { Action, Snapshot } from '@restate-preflight/core'
-import { formatDuration, lifecycleOf, partsOf } from '@restate-preflight/core/host'
+import { type Action, preflight, type Snapshot } from '@restate-preflight/core'
+import { formatDuration, lifecycleOf, partsOf, toAction } from '@restate-preflight/core/host'
 import { reportSchemaVersion } from '../report/report.ts'
 import { exitCodes } from '../report/verdict.ts'
 import { type Asked, askCluster, type AskInput } from './ask.ts'
@@ -69,16 +69,24 @@ const nodesLeft = (snapshot: Snapshot, to: string | undefined): readonly Planned
 }
 
 const waysToRun = ({ step, to, downtimeMs }: Question): readonly Action[] => {
-  const version = to === undefined ? '' : ` --to ${to}`
-  const flags = downtimeMs === undefined ? version : `${version} --downtime ${formatDuration(downtimeMs)}`
+  const flags = [
+    ...(to === undefined ? [] : ['--to', to]),
+    ...(downtimeMs === undefined ? [] : ['--downtime', formatDuration(downtimeMs)]),
+  ]
   return [
     {
       text: 'Before you restart a node, wait until the answer is yes:',
-      command: `restate-preflight can-i ${step} <NODE>${flags} --wait 5m`,
+      command: preflight('can-i', step, '<NODE>', ...flags, '--wait', '5m'),
     },
     {
       text: 'Or let this command do all of it. Add the command that restarts one node:',
-      command: `restate-preflight plan ${step === 'restart' ? 'rolling-restart' : step}${flags} --run 'ssh {name} …'`,
+      command: preflight(
+        'plan',
+        step === 'restart' ? 'rolling-restart' : step,
+        ...flags,
+        '--run',
+        'ssh {name} …',
+      ),
     },
-  ]
+  ].map(toAction)
 }

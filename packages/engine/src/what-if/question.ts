@@ -1,5 +1,5 @@
-import { nodeKey } from '@restate-preflight/core'
-import { formatDuration, shellWord } from '@restate-preflight/core/host'
+import { type Command, nodeKey, preflight } from '@restate-preflight/core'
+import { formatDuration } from '@restate-preflight/core/host'
 import type { NodesConfiguration } from '@restate-preflight/core/model'
 import type { CanIReport, Step } from './can-i-report.ts'
 
@@ -22,15 +22,21 @@ export interface Question {
   readonly withLargest?: boolean | undefined
 }
 
-/** The command that asks it again. */
+/** The command that asks it again, with further flags. */
 export const sameQuestion = (
   { nodes: all }: NodesConfiguration,
   { step, nodes, to, downtimeMs }: Question,
-): string => {
-  const names = [...nodes].map((id) => all.find((node) => node.id === id)?.name ?? nodeKey(id)).map(shellWord)
-  const version = to === undefined ? '' : ` --to ${to}`
-  const downtime = downtimeMs === undefined ? '' : ` --downtime ${formatDuration(downtimeMs)}`
-  return `restate-preflight can-i ${step} ${names.join(' ') || '--max'}${version}${downtime}`
+  ...flags: readonly string[]
+): Command => {
+  const names = [...nodes].map((id) => all.find((node) => node.id === id)?.name ?? nodeKey(id))
+  return preflight(
+    'can-i',
+    step,
+    ...(names.length === 0 ? ['--max'] : names),
+    ...(to === undefined ? [] : ['--to', to]),
+    ...(downtimeMs === undefined ? [] : ['--downtime', formatDuration(downtimeMs)]),
+    ...flags,
+  )
 }
 
 /** The answer of a rule. */

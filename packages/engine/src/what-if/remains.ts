@@ -1,5 +1,14 @@
-import { type Action, type ClusterParts, counted, list, nodeKey } from '@restate-preflight/core'
-import { isActiveWorker } from '@restate-preflight/core/host'
+import {
+  type Action,
+  type Command,
+  type ClusterParts,
+  counted,
+  list,
+  nodeKey,
+  preflight,
+  restatectl,
+} from '@restate-preflight/core'
+import { isActiveWorker, toAction } from '@restate-preflight/core/host'
 import {
   freezeReason,
   isMetadataMember,
@@ -82,52 +91,61 @@ export const remainsOn = (
       [
         active.length > 0,
         'Move the partitions to other nodes:',
-        `restatectl nodes set-worker-state --nodes ${idsOf(active)} --worker-state draining`,
+        restatectl('nodes', 'set-worker-state', '--nodes', idsOf(active), '--worker-state', 'draining'),
       ],
       [
         writable.length > 0,
         'Write new records to other nodes:',
         // A node that lost the role keeps its state.
-        `restatectl nodes set-storage-state --nodes ${idsOf(writable)} --storage-state read-only${writable.every(({ roles }) => roles.includes('log-server')) ? '' : ' --force'}`,
+        restatectl(
+          'nodes',
+          'set-storage-state',
+          '--nodes',
+          idsOf(writable),
+          '--storage-state',
+          'read-only',
+          ...(writable.every(({ roles }) => roles.includes('log-server')) ? [] : ['--force']),
+        ),
       ],
       // Restate does not do this on its own if the new segment would have fewer log servers.
       [
         written.length > 0,
         'Create new log segments, because some logs otherwise keep their log servers:',
-        `restatectl logs reconfigure --log-id ${rangeOf(written)}`,
+        restatectl('logs', 'reconfigure', '--log-id', rangeOf(written)),
       ],
       [
         voting.length > 0,
         'Remove it from the metadata store:',
-        `restatectl metadata-server remove-node ${voting.join(',')}`,
+        restatectl('metadata-server', 'remove-node', voting.join(',')),
       ],
       [
         onOneNode.length > 0,
         'See how to replicate the logs:',
-        'restate-preflight explain provisioning/log-provider-replicated',
+        preflight('explain', 'provisioning/log-provider-replicated'),
       ],
       [
         frozen.length > 0,
         'Unfreeze the placement of these partitions, because Restate does not move them otherwise:',
-        `restatectl partitions placement unfreeze ${frozen.join(' ')}`,
+        restatectl('partitions', 'placement', 'unfreeze', ...frozen),
       ],
       [
         partitions.length > 0,
         'Wait until the partitions have moved:',
-        'restate-preflight wait --for consistency/replicas-settled',
+        preflight('wait', '--for', 'consistency/replicas-settled'),
       ],
       [
         hasRecords,
         'Create snapshots of all partitions, and delete the older records. This requires a snapshot repository (`worker.snapshots.destination`):',
-        'restatectl snapshots create --trim-log',
+        restatectl('snapshots', 'create', '--trim-log'),
       ],
     ]),
   }
 }
 
 const neededSteps = (
-  steps: readonly (readonly [isNeeded: boolean, text: string, command: string])[],
-): readonly Action[] => steps.flatMap(([isNeeded, text, command]) => (isNeeded ? [{ text, command }] : []))
+  steps: readonly (readonly [isNeeded: boolean, text: string, command: Command])[],
+): readonly Action[] =>
+  steps.flatMap(([isNeeded, text, command]) => (isNeeded ? [toAction({ text, command })] : []))
 
 /** `0-3`. restatectl accepts an ID or a range, not a list. */
 const rangeOf = (ids: readonly string[]): string => {

@@ -1,5 +1,19 @@
-import { canStoreLogs, type ClusterParts, counted, list, nodeKey } from '@restate-preflight/core'
-import { canPlaceReplicas, destinationOf, isActiveWorker, spareLogServer } from '@restate-preflight/core/host'
+import {
+  canStoreLogs,
+  type ClusterParts,
+  counted,
+  list,
+  nodeKey,
+  preflight,
+  restatectl,
+} from '@restate-preflight/core'
+import {
+  canPlaceReplicas,
+  destinationOf,
+  isActiveWorker,
+  spareLogServer,
+  toAction,
+} from '@restate-preflight/core/host'
 import { formatReplication } from '@restate-preflight/core/model'
 import { type Judged, noDetails, sameQuestion } from './question.ts'
 import { remainsOn } from './remains.ts'
@@ -37,10 +51,10 @@ export const snapshotsMissing = ({ parts, question }: Modelled): Judged | null =
     answer: 'no',
     because: `the removal requires snapshots, but ${list(unable)} ${unable.length === 1 ? 'has' : 'have'} no snapshot destination`,
     nextSteps: [
-      {
+      toAction({
         text: 'Set `destination` and `snapshot-interval` in the section `[worker.snapshots]` of the configuration, and restart the workers one at a time. Then ask again:',
         command: sameQuestion(parts.configuration, question),
-      },
+      }),
     ],
   }
 }
@@ -59,10 +73,10 @@ export const nodeStillUsed = ({ parts, question: { step, nodes } }: Modelled): J
     notes: [...fewNodesLeft(parts, nodes), ...noSpareLogServer(parts, nodes)],
     nextSteps: [
       ...nextSteps,
-      {
+      toAction({
         text: 'Then ask again. If something is left, this shows the next step:',
-        command: `restate-preflight can-i remove ${[...nodes].map(nodeKey).join(' ')} --wait 1m`,
-      },
+        command: preflight('can-i', 'remove', ...[...nodes].map(nodeKey), '--wait', '1m'),
+      }),
     ],
   }
 }
@@ -87,10 +101,10 @@ export const nothingLeftOnNode = ({ parts, question: { step, nodes } }: Modelled
     because: `nothing is left on ${list(ids.map(parts.nameOf))}`,
     notes: fewNodesLeft(parts, nodes),
     nextSteps: [
-      {
+      toAction({
         text: 'Stop the server, and then remove the node:',
-        command: `restatectl nodes remove --nodes ${ids.join(',')}`,
-      },
+        command: restatectl('nodes', 'remove', '--nodes', ids.join(',')),
+      }),
     ],
   }
 }

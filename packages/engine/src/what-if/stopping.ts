@@ -8,9 +8,10 @@ import {
   type NameOf,
   nodeKey,
   type Subsystem,
+  restatectl,
   workWithout,
 } from '@restate-preflight/core'
-import { brokenBeside, isSilent, listNodes } from '@restate-preflight/core/host'
+import { brokenBeside, isSilent, listNodes, toAction } from '@restate-preflight/core/host'
 import type { Blocker } from './can-i-report.ts'
 import { blockerOf } from './loss-text.ts'
 import { acceptPause } from './pause.ts'
@@ -107,10 +108,10 @@ export const connectionBroken = (situation: Modelled): Judged | null => {
     because: `${from} cannot reach ${to}, and without ${stopped}, the cluster needs both`,
     waitFor: [`${from} to reach ${to}`],
     nextSteps: [
-      {
+      toAction({
         text: `Check the network from ${from} to ${to}, and the registered address of ${to}:`,
-        command: 'restatectl nodes list',
-      },
+        command: restatectl('nodes', 'list'),
+      }),
       askAgain(situation),
     ],
   }

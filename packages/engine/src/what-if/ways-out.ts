@@ -5,8 +5,9 @@ import {
   list,
   type Loss,
   nodeKey,
+  preflight,
 } from '@restate-preflight/core'
-import { isSilent, remediesFor } from '@restate-preflight/core/host'
+import { isSilent, remediesFor, toAction } from '@restate-preflight/core/host'
 import { isMetadataMember } from '@restate-preflight/core/model'
 import { acceptPause } from './pause.ts'
 import { sameQuestion } from './question.ts'
@@ -21,10 +22,10 @@ export const waysOut = (situation: Modelled): readonly Action[] => {
   if (repair !== null) return [repair, askAgain(situation, 'Then ask again:')]
   if (question.nodes.size > 1)
     return [
-      {
+      toAction({
         text: 'Stop fewer nodes at a time. To see which nodes can stop together:',
-        command: `restate-preflight can-i ${question.step} --max`,
-      },
+        command: preflight('can-i', question.step, '--max'),
+      }),
     ]
   return [...remediesIn(situation, effect.blockers), ...acceptPause(situation)]
 }
@@ -37,9 +38,9 @@ export const remediesIn = ({ parts }: Modelled, losses: readonly Loss[]): readon
 export const askAgain = (
   { parts, question }: Modelled,
   text = 'Ask again in a moment, or wait until the answer is yes:',
-): Action => ({ text, command: `${sameQuestion(parts.configuration, question)} --wait 5m` })
+): Action => toAction({ text, command: sameQuestion(parts.configuration, question, '--wait', '5m') })
 
-export const findOutWhy = (text: string): Action => ({ text, command: 'restate-preflight status' })
+export const findOutWhy = (text: string): Action => toAction({ text, command: preflight('status') })
 
 /** The other nodes that are down or count as down, formatted as `n1 (N2)`. */
 export const otherNodesDown = ({ parts, lifecycle, question }: Modelled): readonly string[] =>
@@ -63,16 +64,16 @@ const repairOfRunningNode = ({ parts, lifecycle, question }: Modelled): Action |
     )
   const failed = failedNodes(parts).filter(isOther).map(nameOf)
   if (failed.length > 0)
-    return {
+    return toAction({
       text: `A role of ${list(failed)} does not work. Find out which one:`,
-      command: 'restate-preflight check health/roles-ready',
-    }
+      command: preflight('check', 'health/roles-ready'),
+    })
   const lost = lostMembers(parts).map(nameOf)
   if (lost.length === 0) return null
-  return {
+  return toAction({
     text: `${list(lost)} cannot vote in the metadata store. For the steps, see:`,
-    command: 'restate-preflight explain consistency/raft-members-keep-up',
-  }
+    command: preflight('explain', 'consistency/raft-members-keep-up'),
+  })
 }
 
 /** Nodes that run without one of their roles, for example because their disk was full. */
