@@ -40,7 +40,7 @@ export const prepare = async (
   settings: Settings,
   { all = false }: { readonly all?: boolean } = {},
 ): Promise<Prepared> => {
-  const { select, skip, checks, costly } = settings
+  const { select, skip, advisory, checks, costly } = settings
   const plugins = await loadPlugins(settings.plugins, pluginHost(settings))
   await validateChecks(
     loaded,
@@ -50,8 +50,12 @@ export const prepare = async (
   const collectors = planCollectors(plugins, settings.collectors)
   try {
     const plan = planChecks(plugins, {
-      ...{ select, skip, settings: checks },
-      ...{ costly: costly || all, onRequest: all },
+      select,
+      skip,
+      advisory,
+      settings: checks,
+      costly: costly || all,
+      onRequest: all,
     })
     return { plugins, collectors, plan }
   } catch (error) {

@@ -19,6 +19,7 @@ export const settingRows = (settings: Settings, { config, file }: LoadedConfig):
     row(`${cluster}.tls.anyHost`, settings.tlsAnyHost, origins.tlsAnyHost),
     row(`${profile}.select`, settings.select, origins.select),
     row(`${profile}.skip`, settings.skip, origins.skip),
+    row(`${profile}.advisory`, settings.advisory, origins.advisory),
     row(`${profile}.costly`, settings.costly, origins.costly),
     row(`${profile}.policy`, { ...rules, maxAge: maxAgeMs && formatDuration(maxAgeMs) }, origins.policy),
     row('connectTimeout', formatDuration(settings.connectTimeoutMs), origins.connectTimeoutMs),

@@ -111,6 +111,7 @@ export const resolveSettings = ({ flags, env, config: loaded, profile: named }: 
       [...both('skip', list(flags.skip), asList), said(profile.skip, inProfile)],
       defaultSettings.skip,
     ),
+    advisory: firstOf<readonly string[]>([said(profile.advisory, inProfile)], defaultSettings.advisory),
     costly: firstOf<boolean>([said(profile.costly, inProfile)], defaultSettings.costly),
     failOn: firstOf(
       [

@@ -25,6 +25,8 @@ export interface Settings {
   readonly concurrency: number
   readonly select: readonly string[]
   readonly skip: readonly string[]
+  /** Checks whose findings are shown but do not count. */
+  readonly advisory: readonly string[]
   /** Whether to run checks that read a lot of data from every node. */
   readonly costly: boolean
   readonly failOn: FailOn
@@ -112,6 +114,7 @@ export const defaultSettings = {
   concurrency: 64,
   select: [],
   skip: [],
+  advisory: [],
   costly: false,
   failOn: 'high',
   failOnUnknown: 'required',

@@ -54,6 +54,7 @@ describe('resolveSettings', () => {
       concurrency: 64,
       select: [],
       skip: [],
+      advisory: [],
       costly: false,
       failOn: 'high',
       failOnUnknown: 'required',

@@ -93,6 +93,8 @@ export interface Finding {
   readonly waiver: WaivedBy | null
   /** ID of the finding that causes this one. If set, this finding does not count. */
   readonly causedBy: string | null
+  /** Set if the profile shows the findings of this check without counting them. */
+  readonly advisory?: true
   /** Set if the finding has the higher severity of its consequences, and names them. */
   readonly note: string | null
   /** When recorded runs showed the finding. Missing unless the run was recorded with `--record`. */
@@ -108,6 +110,7 @@ export interface Finding {
 export const isCounted = (finding: Finding): boolean =>
   finding.severity !== 'info' &&
   finding.confirmation !== 'transient' &&
+  finding.advisory !== true &&
   finding.waiver === null &&
   finding.causedBy === null
 

@@ -4,18 +4,25 @@ import type { Report } from '@restate-preflight/engine'
 
 /**
  * Whether a finding counts for the verdict, or the first reason why it does not. `info`: its severity is `info`. `folded`: another
- * finding causes it.
+ * finding causes it. `advisory`: the profile only shows it.
  */
-export type Standing = 'counted' | 'waived' | 'transient' | 'folded' | 'info'
+export type Standing = 'counted' | 'waived' | 'transient' | 'folded' | 'info' | 'advisory'
 
-export const standings = ['counted', 'waived', 'transient', 'folded', 'info'] as const satisfies Standing[]
+export const standings = [
+  'counted',
+  'waived',
+  'transient',
+  'folded',
+  'info',
+  'advisory',
+] as const satisfies Standing[]
 
-export const standingOf = ({ waiver, confirmation, causedBy, severity }: Finding): Standing => {
+export const standingOf = ({ waiver, confirmation, causedBy, severity, advisory }: Finding): Standing => {
   if (waiver !== null) return 'waived'
   if (confirmation === 'transient') return 'transient'
   if (causedBy !== null) return 'folded'
   if (severity === 'info') return 'info'
-  return 'counted'
+  return advisory === true ? 'advisory' : 'counted'
 }
 
 /** Why a finding does not count, in words; empty if it does. */
@@ -33,6 +40,8 @@ export const standingText = (finding: Finding, report: Pick<Report, 'findings'>)
     }
     case 'info':
       return 'informational'
+    case 'advisory':
+      return `${finding.severity}, but does not count in this profile`
   }
 }
 

@@ -4,7 +4,7 @@ import { countedFirst, standingOf, standingText } from './standing.ts'
 
 /**
  * A check as a test case, for formats that only support tests. `failed`: a finding counts. `error`: the check could not run, which
- * makes the result inconclusive. `tolerated`: all findings are waived, transient, folded or informational. `skipped`: the check did
+ * makes the result inconclusive. `tolerated`: all findings are waived, transient, folded, advisory or informational. `skipped`: the check did
  * not run, but the gate does not need it. A check without a result never passes.
  */
 export interface TestCase {
@@ -31,7 +31,9 @@ export const suitesOf = (report: Report): readonly TestSuite[] => {
 
 const caseOf = (check: CheckReport, all: readonly Finding[], report: Report): TestCase => {
   const findings = countedFirst(all)
-  const tolerated = all.filter((finding) => ['waived', 'transient', 'folded'].includes(standingOf(finding)))
+  const tolerated = all.filter((finding) =>
+    ['waived', 'transient', 'folded', 'advisory'].includes(standingOf(finding)),
+  )
   if (findings.some((finding) => standingOf(finding) === 'counted'))
     return { check, result: 'failed', reason: '', findings }
   if (isIncomplete(check)) {

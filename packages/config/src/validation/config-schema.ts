@@ -83,6 +83,7 @@ const profile = settings<ProfileConfig>({
   extends: text,
   select: z.array(text),
   skip: z.array(text),
+  advisory: z.array(text),
   costly: z.boolean(),
   failOn: z.enum(failOnWords),
   failOnUnknown: z.enum(failOnUnknownWords),

@@ -27,6 +27,7 @@ export const failingIn = (
   findings.filter(
     ({ state, planned, draft }) =>
       state !== 'transient' &&
+      planned.advisory !== true &&
       fails(severityOf(planned, draft), failOn) &&
       !mayBeExcused(planned.check, draft),
   )

@@ -91,9 +91,10 @@ export const confirmedChecks = ({ judged, findings }: Confirming): readonly Judg
     const state = states.get(draft) ?? 'pending'
     return { draft, confirmation: state === 'pending' ? 'unconfirmed' : state } as const
   }
-  return judged.map(({ planned: { check, required, severity }, judgements, durationMs }) => ({
+  return judged.map(({ planned: { check, required, advisory, severity }, judgements, durationMs }) => ({
     check,
     required,
+    advisory,
     durationMs,
     judgements: judgements.map(({ target, outcome }) => ({
       target,

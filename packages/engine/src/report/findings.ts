@@ -94,7 +94,11 @@ const gradedFinding = (group: readonly OwnEntry[], cover: Cover<OwnEntry>, nameO
   const { check } = first.judged
   const waiver = cover.waiverOf(first)
   const drafts = group.map(({ draft }) => draft)
-  const finding = { ...merged(check, first, drafts, nameOf), waiver: waiver && waivedBy(waiver) }
+  const finding: Finding = {
+    ...merged(check, first, drafts, nameOf),
+    waiver: waiver && waivedBy(waiver),
+    ...(first.judged.advisory && { advisory: true }),
+  }
   const own = finding.targets.filter(({ kind }) => kind === check.per).length
   const affected = check.per === 'cluster' ? 1 : Math.max(own, 1)
   return { finding, spread: Math.min(affected / Math.max(applicableCount(first.judged), 1), 1) }

@@ -63,6 +63,7 @@ export const gateOf = (
         ...gapReasons(evidence, policy, verdict === 'failing'),
         ...brokenReasons(byPolicy, 'inconclusive'),
         ...remarks(evidence),
+        ...advisories(evidence),
       ],
       rules: [...ownRules(evidence, gated, policy), ...byPolicy.map(published)],
     },
@@ -182,6 +183,17 @@ const remarks = ({ findings }: GateEvidence): readonly GateReason[] =>
     checks: [check],
     text: `${check} is ${severity}, waived until ${minuteOf(waiver.expiresAt)} by ${waiver.id}`,
   }))
+
+/** What the gate ignores because of the profile. */
+const advisories = ({ findings }: GateEvidence): readonly GateReason[] =>
+  findings
+    .filter(({ advisory, ...finding }) => advisory === true && isCounted(finding))
+    .slice(0, maxListed)
+    .map(({ check, severity, summary }) => ({
+      rule: 'advisory',
+      checks: [check],
+      text: `${check} is ${severity}, but only advisory: ${summary}`,
+    }))
 
 /** The maximum number of checks in a reason. */
 const maxListed = 100

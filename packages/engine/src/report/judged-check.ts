@@ -18,6 +18,8 @@ export interface JudgedCheck {
   /** The severity from the configuration, which replaces the severity of the check. */
   readonly severity?: Severity
   readonly required: boolean
+  /** Whether its findings are shown without counting. */
+  readonly advisory?: true | undefined
   readonly durationMs: number
   readonly judgements: readonly { readonly target: Target; readonly outcome: ConfirmedOutcome }[]
 }

@@ -145,13 +145,17 @@ const maxAge = ({ ageMs }: Evidence, { maxAgeMs }: PolicyRules): readonly Policy
 /** A report contains no results for checks that its run left out, so all wanted checks must have been part of the run. */
 export const checksInReport = ({
   checks,
+  findings,
   wanted,
 }: {
+  readonly findings: readonly Finding[]
   readonly checks: readonly CheckReport[]
   readonly wanted?: readonly string[] | undefined
 }): readonly PolicyRule[] => {
   if (wanted === undefined) return []
   const took = new Set(checks.filter((check) => !isLeftOut(check)).map(({ id }) => id))
+  // The profile of the report did not count these findings, but this one would.
+  for (const { check, advisory } of findings) if (advisory === true) took.delete(check)
   const missing = wanted.filter((id) => !took.has(id))
   return [
     {

@@ -23,6 +23,8 @@ export interface Selection {
   /** IDs, globs, `tag:…` or plugin names; empty selects all checks. */
   readonly select: readonly string[]
   readonly skip: readonly string[]
+  /** Checks whose findings do not count. These selectors may match nothing, also in `select`. Default: none. */
+  readonly advisory?: readonly string[]
   readonly settings: { readonly [checkId: string]: CheckSetting }
   /**
    * Whether to run checks that read expensive facts. They can always be selected, but not by selecting their whole plugin. Default
@@ -38,6 +40,8 @@ export interface PlannedCheck {
   readonly check: Check
   readonly severity?: Severity
   readonly required: boolean
+  /** Whether its findings are shown without counting. */
+  readonly advisory?: true
   readonly options: { readonly [name: string]: unknown }
   /** Called for each fact that the check asks for. */
   readonly onRead?: EvaluationInput['onRead']
@@ -61,15 +65,19 @@ export interface LeftOut {
 export const planChecks = (plugins: readonly Plugin[], selection: Selection): Plan => {
   const checks = plugins.flatMap((plugin) => plugin.checks)
   refuseDuplicates(plugins)
-  for (const selector of [...selection.select, ...selection.skip]) refuseUnmatched(selector, checks)
+  const { advisory = [] } = selection
+  for (const selector of [...selection.select, ...selection.skip])
+    if (!advisory.includes(selector)) refuseUnmatched(selector, checks)
   const planned: PlannedCheck[] = []
   const left: { check: Check; reason: string }[] = []
   for (const check of checks) {
     if (waitsForRequest(check, selection)) continue
     const setting = selection.settings[check.id]
     const reason = reasonToLeave(check, selection, setting)
-    if (reason === null) planned.push(plannedCheck(check, setting))
-    else left.push({ check, reason })
+    if (reason !== null) left.push({ check, reason })
+    else if (advisory.some((selector) => matches(selector, check)))
+      planned.push({ ...plannedCheck(check, setting), required: false, advisory: true })
+    else planned.push(plannedCheck(check, setting))
   }
   return { planned, left }
 }

@@ -15,13 +15,18 @@ const maxValueLength = 200
 const indent = 6
 
 /**
- * A block for each finding that counts: the problem, its targets and the steps to fix it. Waived findings are shown as a title with
+ * A block for each finding that counts or is advisory: the problem, its targets and the steps to fix it. Waived findings are shown as a title with
  * the reason. All others are only counted, or omitted, unless `verbose` is set.
  */
 export const findingBlocks = (page: Page, report: Report, problemsOnly: boolean): readonly Block[] => {
   const shown = countedFirst(report.findings).filter((finding) => {
     const standing = standingOf(finding)
-    return page.verbose || standing === 'counted' || (standing === 'waived' && !problemsOnly)
+    return (
+      page.verbose ||
+      standing === 'counted' ||
+      standing === 'advisory' ||
+      (standing === 'waived' && !problemsOnly)
+    )
   })
   const ofChecks = Map.groupBy(shown, ({ check }) => check)
   return shown.flatMap((finding) => {
@@ -50,7 +55,7 @@ const findingBlock = (page: Page, report: Report, finding: Finding): Block => {
     ...beside(page, head, check),
     ...(isShort ? text(page, standingText(finding, report)) : []),
     ...text(page, findingHistoryText(finding, report.run.endedAt)),
-    ...(isShort && !page.verbose ? [] : shown),
+    ...(isShort && word !== 'advisory' && !page.verbose ? [] : shown),
   ]
 }
 
