@@ -4,6 +4,9 @@
  * @packageDocumentation
  */
 export { parseAddress, parseAddresses, parseAddressMap } from './address.ts'
+export { openAdminClient, type AdminClient } from './admin/admin-client.ts'
+export { parseAdminUrl, parseToken, readTokenFile } from './admin/admin-url.ts'
+export type { AdminEndpoint } from './admin/exchange.ts'
 export type { ReaderNode, MetadataReader } from './metadata/metadata-reader.ts'
 export { contentOf } from './metadata/content.ts'
 export type { MetadataRead } from './metadata/read.ts'

@@ -1,5 +1,7 @@
 import { setMaxListeners } from 'node:events'
 import { errorRecord, factOf, facts, type ErrorRecord, type Snapshot } from '@restate-preflight/core'
+import { snapshotFormat, snapshotSchemaVersion } from '@restate-preflight/core/host'
+import { servicesReader } from './admin/with-services.ts'
 import { assemble } from './assemble/assemble.ts'
 import { collect } from './collect/collect.ts'
 import type { CollectContext } from './collect/collection.ts'
@@ -31,6 +33,7 @@ export const openCluster = (options: ClusterOptions): Cluster => {
   const now = options.now ?? (() => new Date())
   const sessions = openSessions(options, now)
   const withProbes = createProber(options, now)
+  const withServices = servicesReader(options, now)
   const closing = new AbortController()
   let running = 0
   let failures: ReadonlyMap<string, ErrorRecord> = new Map()
@@ -49,6 +52,7 @@ export const openCluster = (options: ClusterOptions): Cluster => {
     const ending = AbortSignal.any([closing.signal, signal])
     // Each call adds a listener, which is not a leak.
     setMaxListeners(0, ending)
+    if (options.addresses.length === 0) return withServices(withoutNodes(now()), needs, ending)
     running += 1
     // Other running collections still need their connections.
     if (running === 1) sessions.renew()
@@ -66,7 +70,8 @@ export const openCluster = (options: ClusterOptions): Cluster => {
         }),
       )
       remember(snapshot)
-      return plan.wants(facts.probes) ? await withProbes(snapshot, ending) : snapshot
+      const probed = plan.wants(facts.probes) ? await withProbes(snapshot, ending) : snapshot
+      return await withServices(probed, needs, ending)
     } finally {
       running -= 1
     }
@@ -112,6 +117,17 @@ const discoveryPlan = {
   ...planFor(new Set([facts.metadataServer.id, facts.cachedNodesConfiguration.id])),
   storeKeys: [],
 }
+
+const withoutNodes = (now: Date): Snapshot => ({
+  format: snapshotFormat,
+  schemaVersion: snapshotSchemaVersion,
+  takenAt: now.toISOString(),
+  endedAt: now.toISOString(),
+  addresses: [],
+  nodes: [],
+  facts: {},
+  cost: { rpcs: 0, bytesReceived: 0, durationMs: 0, effects: [] },
+})
 
 const unknownSilence = (key: string): ErrorRecord =>
   errorRecord('RP6004', { target: key, message: 'the node was skipped because it did not answer before' })

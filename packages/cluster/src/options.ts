@@ -1,12 +1,15 @@
 import type { Address, AddressMap } from './address.ts'
+import type { AdminEndpoint } from './admin/exchange.ts'
 import type { TlsMaterial } from './tls.ts'
 
 /** How to connect to a cluster. Times are in milliseconds. */
 export interface ClusterOptions {
-  /** At least one. Other nodes are discovered. */
+  /** Other nodes are discovered. Without an address, only `admin` is read. */
   readonly addresses: readonly Address[]
   /** Maps advertised addresses to addresses that this machine can reach. Default: none. */
   readonly addressMap?: AddressMap
+  /** Returns the Admin API for each collection, so that renewed files are used. Default: that of a node, without a token. */
+  readonly admin?: (() => Promise<AdminEndpoint>) | undefined
   /** How calls are tried. Default: through the ingress port of each node. */
   readonly ingress?: IngressOptions
   /** Ask only the given addresses. Default: false. */
@@ -37,7 +40,7 @@ export interface IngressOptions {
 
 /** Options of a collection. */
 export interface CollectOptions {
-  /** Fact IDs; undefined reads all facts except expensive ones. The basic facts of every snapshot are always read. */
+  /** Fact IDs; undefined reads all facts except expensive ones, and those of services only with `admin`. The basic facts of every snapshot are always read. */
   readonly needs?: ReadonlySet<string> | undefined
   /** Keys of nodes that did not answer before. They are not contacted, and their facts are unavailable with the previous error. */
   readonly skip?: ReadonlySet<string> | undefined

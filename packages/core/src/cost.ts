@@ -95,6 +95,14 @@ const reads = {
   storedVersions: rarely(read('run', 4, sized(40), proxyGetVersion)),
   /** Only if a given address is not the registered one. */
   advertised: rarely(read('run', 1, sized(260), getIdent)),
+  adminApi: read('run', 1, sized(600), 'GET /version'),
+  /** The sizes from here on are those for a few services. */
+  deployments: read('run', 1, sized(2_000), 'GET /deployments'),
+  services: read('run', 1, sized(5_000), 'GET /services'),
+  subscriptions: read('run', 1, sized(20), 'GET /subscriptions'),
+  counts: read('run', 1, sized(2_000), 'POST /query'),
+  /** Only if the counts show calls that may be stuck, or if there are subscriptions. */
+  details: rarely(read('run', 5, sized(1_000), 'POST /query')),
 } as const
 
 /** The requests that the collector sends for each fact. */
@@ -123,6 +131,14 @@ const readsOfFacts: { readonly [Name in keyof typeof facts]: readonly Read[] } =
   logs: [reads.storedLogs],
   epoch: [reads.storedPartitionTable, reads.epochs],
   trimPoint: [reads.storedPartitionTable, reads.storedLogs, reads.trimPoints],
+  adminApi: [reads.adminApi],
+  deployments: [reads.adminApi, reads.deployments],
+  services: [reads.adminApi, reads.services],
+  subscriptions: [reads.adminApi, reads.subscriptions],
+  invocations: [reads.adminApi, reads.subscriptions, reads.counts],
+  failingCalls: [reads.adminApi, reads.counts, reads.details],
+  callsWithoutSlot: [reads.adminApi, reads.counts, reads.details],
+  deadlockedCalls: [reads.adminApi, reads.counts, reads.details],
 }
 
 const readsById = new Map<string, readonly Read[]>(

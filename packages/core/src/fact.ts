@@ -17,6 +17,8 @@ export interface FactDefinition<T, Per extends SubjectKind = SubjectKind> {
   readonly id: string
   readonly per: Per
   readonly summary: string
+  /** Set if the fact is read from the Admin API. A check that uses it is skipped if services are not examined. */
+  readonly scope?: 'services'
   /** Whether the fact is large or expensive for the cluster. It is then only read if requested explicitly. */
   readonly costly?: true
   /**

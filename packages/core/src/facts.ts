@@ -25,6 +25,7 @@ import {
   type PartitionTable,
   type U64,
 } from './model/index.ts'
+import { serviceFacts } from './service-facts.ts'
 
 /** The node that answered on a given address. */
 export interface AddressContact {
@@ -347,4 +348,5 @@ export const facts = {
     summary:
       'the last LSN that was trimmed from the log of the partition; 0 if none was (ClusterCtrlSvc.Query of the table loglet_workers)',
   }),
+  ...serviceFacts,
 } as const

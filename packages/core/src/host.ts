@@ -123,6 +123,7 @@ export {
   type StoppedPartition,
   stoppedPartitions,
 } from './stopped-partitions.ts'
+export { serviceFacts } from './service-facts.ts'
 export { shellWord } from './shell-word.ts'
 export type { WaiverEntry, WaiverFile } from './waiver-file.ts'
 export {

@@ -90,6 +90,8 @@ export {
   sealMajority,
   writeQuorum,
 } from './quorum.ts'
+export { elapsed } from './quantities.ts'
+export { type RejectedDeployment, rejectedDeployments } from './service-protocol.ts'
 export { factOf, type NodeEntry, nodeKey, type Snapshot, valueOf, valuesOf } from './snapshot.ts'
 export type { StandardSchema } from './standard-schema.ts'
 export { backlogOf } from './stopped-partitions.ts'

@@ -45,6 +45,8 @@ export interface Snapshot {
   readonly endedAt: Instant
   /** The given addresses, normalized. */
   readonly addresses: readonly string[]
+  /** The given URL of the Admin API. Without `addresses`, nothing else was read. */
+  readonly adminUrl?: string | undefined
   /** All nodes that are registered or that answered, sorted by ID, then by address. */
   readonly nodes: readonly NodeEntry[]
   /** Fact id → subject → fact. */

@@ -35,6 +35,7 @@ import {
   partitionTable,
   testFingerprint,
 } from './healthy-values.ts'
+import { invocations } from './service-builders.ts'
 
 /** The size of the cluster, and other properties. */
 export interface ClusterShape {
@@ -101,7 +102,7 @@ const factsOfNodes = [
   facts.settings,
 ] as const
 
-/** A healthy cluster. */
+/** A healthy cluster without services. */
 export const clusterBuilder = (shape: ClusterShape = {}): ClusterBuilder => {
   const ids = Array.from({ length: shape.nodes ?? 3 }, (_, index) => index + 1)
   const names = ids.map((id, index) => shape.names?.[index] ?? `n${id}`)
@@ -156,6 +157,14 @@ export const clusterBuilder = (shape: ClusterShape = {}): ClusterBuilder => {
     .set(facts.nodesConfiguration, nodesConfiguration(ids, names, shape.version))
     .set(facts.partitionTable, partitionTable(partitions, ids))
     .set(facts.logs, logs(partitions, ids))
+    .set(facts.adminApi, { address: 'http://127.0.0.1:9070', version: shape.version ?? '1.8.1' })
+    .set(facts.deployments, [])
+    .set(facts.services, [])
+    .set(facts.subscriptions, [])
+    .set(facts.invocations, invocations())
+    .set(facts.failingCalls, [])
+    .set(facts.callsWithoutSlot, [])
+    .set(facts.deadlockedCalls, [])
     .set(facts.probes, callProbes(ids, partitions))
 }
 

@@ -15,4 +15,5 @@ export { testPlugin, type AsyncTestRunner, type PluginTestOptions } from './plug
 export { recorded } from './recorded.ts'
 export { sampleClusters } from './sample-clusters.ts'
 export { seeingDead } from './seeing-dead.ts'
+export * from './service-builders.ts'
 export { stability } from './stability.ts'

@@ -1,4 +1,5 @@
 import { preflight } from '../command.ts'
+import { adminErrors } from './admin-errors.ts'
 import type { ErrorDefinition } from './error-definition.ts'
 import { fileErrors } from './file-errors.ts'
 import { ingressErrors } from './ingress-errors.ts'
@@ -20,7 +21,7 @@ export const errorLayers = {
 
 const define = <const Catalogue extends Readonly<Record<`RP${number}`, ErrorDefinition>>>(
   catalogue: Catalogue,
-) => ({ ...catalogue, ...ingressErrors, ...pluginErrors, ...fileErrors })
+) => ({ ...catalogue, ...adminErrors, ...ingressErrors, ...pluginErrors, ...fileErrors })
 
 /** All errors that restate-preflight reports. The texts about Restate are based on the answers of real servers (1.6.2 and 1.7.12). */
 export const errorCatalogue = define({

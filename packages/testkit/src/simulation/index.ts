@@ -10,6 +10,7 @@ export {
   type SimulatedNodeOptions,
   type SimulationOptions,
 } from './simulate.ts'
+export type { SimulatedServices } from './answers/admin-api.ts'
 export type { Step } from './steps.ts'
 export type { Damage, DamagedKey } from './model/corrupt.ts'
 export type { SimulatedRole, SimulatedVersion } from './model/state.ts'

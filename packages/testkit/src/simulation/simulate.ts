@@ -5,10 +5,12 @@ import { nodeNamed } from './model/questions.ts'
 import type { ClusterModel, NodeModel, SimulatedRole, SimulatedVersion } from './model/state.ts'
 import { passTime } from './model/views.ts'
 import { isServedBy, missingService } from './answers/roles.ts'
+import type { SimulatedServices } from './answers/admin-api.ts'
 import { hasIngress, ingressAnswer } from './answers/ingress.ts'
 import { metricsOf } from './answers/metrics.ts'
 import { services } from './answers/services.ts'
 import { createEncoder } from './answers/stored-value.ts'
+import { openAdminServer } from './server/admin-server.ts'
 import { openNodeServer, type NodeServer, type PortMode } from './server/node-server.ts'
 import { applyStep, type Step } from './steps.ts'
 
@@ -36,6 +38,10 @@ export interface SimulationOptions {
    * step has simulated, so that readers with their own clock see correct ages.
    */
   readonly startsAt?: Date
+  /** What the Admin API shows. Default: the cluster has no Admin API. */
+  readonly services?: SimulatedServices
+  /** The bearer token that the Admin API requires. Default: none. */
+  readonly adminToken?: string
 }
 
 /** The options of a simulated node. */
@@ -72,6 +78,10 @@ export interface SimulatedCluster extends AsyncDisposable {
   /** Fabric addresses of all nodes, in order. */
   readonly addresses: readonly string[]
   readonly nodes: readonly SimulatedNode[]
+  /** The URL of the Admin API; null without the option `services`. */
+  readonly adminUrl: string | null
+  /** Replaces what the Admin API shows. */
+  setServices(services: SimulatedServices): void
   /** @throws RangeError if there is no such node. */
   node(name: string): SimulatedNode
   /** The clock of the cluster, for readers with a `now` option. */
@@ -130,6 +140,13 @@ export const simulate = async (options: SimulationOptions = {}): Promise<Simulat
    */
   const seenBetweenSteps = (): ClusterModel =>
     options.startsAt === undefined ? passTime(model, Math.max(model.now, Date.now() - epochMs)) : model
+  let shown = options.services ?? {}
+  const adminView = () => ({
+    services: shown,
+    version:
+      model.nodes.find((node) => node.roles.includes('admin') && modeOf(node) === 'up')?.version ?? null,
+  })
+  const admin = options.services && (await openAdminServer(adminView, options.adminToken))
   for (const index of shape.nodes.keys()) {
     const ingress = await openNodeServer({
       paths: [],
@@ -148,7 +165,15 @@ export const simulate = async (options: SimulationOptions = {}): Promise<Simulat
           const attempt = attempts.get(node.name) ?? 0
           attempts.set(node.name, attempt + 1)
           if (path !== rpcs.getClusterState.path)
-            return rpc.answer(request, { model, node, encoder, epochMs, attempt, ingressPort })
+            return rpc.answer(request, {
+              model,
+              node,
+              encoder,
+              epochMs,
+              attempt,
+              ingressPort,
+              adminPort: admin?.port,
+            })
           const seen = seenBetweenSteps()
           return rpc.answer(request, {
             model: seen,
@@ -193,7 +218,9 @@ export const simulate = async (options: SimulationOptions = {}): Promise<Simulat
   const only = (step: Step) => run([step])
   let stopped: Promise<unknown> | undefined
   const stop = async (): Promise<void> => {
-    stopped ??= Promise.all([...servers, ...ingresses].map((server) => server[Symbol.asyncDispose]()))
+    stopped ??= Promise.all(
+      [...servers, ...ingresses, admin].map(async (server) => server?.[Symbol.asyncDispose]()),
+    )
     await stopped
   }
 
@@ -209,6 +236,8 @@ export const simulate = async (options: SimulationOptions = {}): Promise<Simulat
     get nodes() {
       return model.nodes.map(described)
     },
+    adminUrl: admin === undefined ? null : `http://127.0.0.1:${admin.port}`,
+    setServices: (next) => void (shown = next),
     node: (name) => described(nodeNamed(model, name)),
     now: () => new Date(epochMs + model.now),
     asked: () => {

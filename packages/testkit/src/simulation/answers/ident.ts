@@ -13,7 +13,12 @@ import { hasIngress } from './ingress.ts'
 type Ident = ResponseOf<typeof rpcs.getIdent>
 
 /** What a node reports about itself. After it has reported ALIVE once, it always does. */
-export const identOf = (model: ClusterModel, node: NodeModel, ingressPort: number): Ident => {
+export const identOf = (
+  model: ClusterModel,
+  node: NodeModel,
+  ingressPort: number,
+  adminPort?: number,
+): Ident => {
   const { id, generation, roles, cache, life } = node
   const isAlive = life.phase === 'alive'
   const isJoined = isAlive || life.phase === 'starting'
@@ -47,9 +52,12 @@ export const identOf = (model: ClusterModel, node: NodeModel, ingressPort: numbe
     partitionTableVersion: cache.table?.version ?? 0,
     logsVersion: cache.logs?.version ?? 0,
     schemaVersion: 0,
-    boundAddresses: hasIngress(node)
-      ? [{ name: 'http-ingress-server', address: `127.0.0.1:${ingressPort}` }]
-      : [],
+    boundAddresses: [
+      ...(hasIngress(node) ? [{ name: 'http-ingress-server', address: `127.0.0.1:${ingressPort}` }] : []),
+      ...(adminPort !== undefined && roles.includes('admin')
+        ? [{ name: 'admin-api-server', address: `127.0.0.1:${adminPort}` }]
+        : []),
+    ],
     advertisedAddresses: [{ name: 'fabric', address: node.address }],
   }
 }

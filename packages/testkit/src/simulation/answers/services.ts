@@ -20,6 +20,7 @@ export interface Asked {
   /** Number of store requests that the node has forwarded before. */
   readonly attempt: number
   readonly ingressPort: number
+  readonly adminPort?: number | undefined
 }
 
 export interface ServedRpc {
@@ -116,7 +117,9 @@ const identityMismatch = (
 
 /** All supported RPCs. Others return UNIMPLEMENTED. */
 export const services: readonly ServedRpc[] = [
-  served(rpcs.getIdent, (_, { model, node, ingressPort }) => message(identOf(model, node, ingressPort))),
+  served(rpcs.getIdent, (_, { model, node, ingressPort, adminPort }) =>
+    message(identOf(model, node, ingressPort, adminPort)),
+  ),
   {
     path: rpcs.getMetadata.path,
     service: rpcs.getMetadata.service,

@@ -1,0 +1,79 @@
+import { PreflightError, type ErrorCode } from '@restate-preflight/core'
+import { openExchange, type AdminEndpoint, type AdminReply } from './exchange.ts'
+
+/** Reads from one Admin API. Each request has a deadline, and rejects with a PreflightError that does not contain the token. */
+export interface AdminClient extends Disposable {
+  readonly url: string
+  /** The parsed body of a GET of a path such as `/services`. */
+  get(path: string, signal: AbortSignal): Promise<unknown>
+  /** The rows of a SQL query. Restate rejects statements that would change data. Columns that are null are missing. */
+  query<Row>(sql: string, signal: AbortSignal): Promise<readonly Row[]>
+  /** The number of requests so far, and the size of their responses. */
+  cost(): { readonly requests: number; readonly bytes: number }
+}
+
+/** Creates a client. The first request opens a connection. */
+export const openAdminClient = async (endpoint: AdminEndpoint): Promise<AdminClient> => {
+  const exchange = await openExchange(endpoint)
+  const cost = { requests: 0, bytes: 0 }
+  const json = async (path: string, body: object | undefined, signal: AbortSignal): Promise<unknown> => {
+    cost.requests += 1
+    const reply = await exchange.send(path, body, signal)
+    cost.bytes += Buffer.byteLength(reply.text)
+    return jsonOf(reply, `${body === undefined ? 'GET' : 'POST'} ${endpoint.url}${path}`, endpoint)
+  }
+  return {
+    url: endpoint.url,
+    get: (path, signal) => json(path, undefined, signal),
+    query: async <Row>(query: string, signal: AbortSignal) => {
+      const { rows } = Object(await json('/query', { query }, signal)) as Record<string, unknown>
+      if (Array.isArray(rows)) return rows as readonly Row[]
+      throw new PreflightError('RP2422', `POST ${endpoint.url}/query: the response has no rows`, {
+        target: endpoint.url,
+      })
+    },
+    cost: () => ({ ...cost }),
+    [Symbol.dispose]: () => exchange[Symbol.dispose](),
+  }
+}
+
+/**
+ * The parsed body of a successful response.
+ * @throws PreflightError RP2422, RP4020 or RP4021.
+ */
+const jsonOf = (
+  { status, location, text }: AdminReply,
+  what: string,
+  { url, basicAuth, token = basicAuth }: AdminEndpoint,
+): unknown => {
+  // A proxy can repeat the headers of the request in its response.
+  const hidden = (shown: string): string => (token === undefined ? shown : shown.replaceAll(token, '***'))
+  const failure = (code: ErrorCode, reason: string) =>
+    new PreflightError(code, `${what}: ${reason}`, { target: url })
+  if (status === 401 || status === 403)
+    throw failure(
+      'RP4020',
+      `HTTP ${status}, ${token === undefined ? 'and no token was sent' : 'the credentials were not accepted'}`,
+    )
+  if (status >= 300 && status < 400)
+    throw failure('RP2422', `redirects to ${hidden(URL.parse(location ?? '', url)?.origin ?? 'another URL')}`)
+  const body = parsed(text)
+  if (status >= 200 && status < 300) {
+    if (body === undefined) throw failure('RP2422', 'the response is not JSON')
+    return body
+  }
+  const { message } = Object(body) as { readonly message?: unknown }
+  const reason = typeof message === 'string' ? `: ${firstLine(hidden(message))}` : ''
+  throw failure(status >= 500 || status === 429 ? 'RP4021' : 'RP2422', `HTTP ${status}${reason}`)
+}
+
+const parsed = (text: string): unknown => {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}
+
+/** The first line of a text of the server, with at most 300 characters. */
+export const firstLine = (text: string): string => text.trim().replace(/\n.*/s, '').slice(0, 300)

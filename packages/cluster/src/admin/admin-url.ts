@@ -1,0 +1,60 @@
+import { readFile } from 'node:fs/promises'
+import { unescape } from 'node:querystring'
+import { PreflightError } from '@restate-preflight/core'
+import { fileProblem, withoutCredentials } from '@restate-preflight/core/host'
+import type { AdminEndpoint } from './exchange.ts'
+
+const defaultPort = 9070
+
+/**
+ * Normalizes the URL of an Admin API: no trailing slash, and `http://` and port 9070 for a host alone. A path is kept, for proxies.
+ * Credentials are taken out of the URL.
+ * @throws PreflightError RP1045
+ */
+export const parseAdminUrl = (text: string): Pick<AdminEndpoint, 'url' | 'basicAuth'> => {
+  const trimmed = text.trim()
+  const hasScheme = /^[a-z][a-z0-9+.-]*:\/\//i.test(trimmed)
+  const url = URL.parse(hasScheme ? trimmed : `http://${trimmed}`)
+  if (url === null) throw invalid(text, 'it is not a URL')
+  if (url.protocol !== 'http:' && url.protocol !== 'https:')
+    throw invalid(text, 'it must start with http:// or https://')
+  if (url.search !== '' || url.hash !== '') throw invalid(text, 'it has a query or a fragment')
+  if (!hasScheme && !/^[^/]*:\d+(?:\/|$)/.test(trimmed)) url.port = String(defaultPort)
+  const plain = `${url.origin}${url.pathname.replace(/\/+$/, '')}`
+  if (url.username === '' && url.password === '') return { url: plain }
+  return {
+    url: plain,
+    basicAuth: Buffer.from(unescape(`${url.username}:${url.password}`)).toString('base64'),
+  }
+}
+
+const invalid = (text: string, reason: string): PreflightError => {
+  // A query can contain credentials too.
+  const shown = withoutCredentials(text).replace(/[?#].*/s, '')
+  return new PreflightError('RP1045', `Invalid admin URL "${shown}": ${reason}.`, { target: shown })
+}
+
+/**
+ * The token as it is sent. `origin` names where the text is from, for errors.
+ * @throws PreflightError RP1046
+ */
+export const parseToken = (text: string, origin: string): string => {
+  const token = text.trim().replace(/^bearer\s+/i, '')
+  if (/^[!-~]+$/.test(token)) return token
+  const problem = token === '' ? 'is empty' : 'contains white space or characters that are not ASCII'
+  throw new PreflightError('RP1046', `The token in ${origin} ${problem}.`, { target: origin })
+}
+
+/**
+ * Reads a token from a file.
+ * @throws PreflightError RP1046
+ */
+export const readTokenFile = async (file: string): Promise<string> => {
+  const text = await readFile(file, 'utf8').catch((cause: unknown) => {
+    throw new PreflightError('RP1046', `Cannot read the token file ${file}: ${fileProblem(cause)}`, {
+      target: file,
+      cause,
+    })
+  })
+  return parseToken(text, file)
+}

@@ -1,0 +1,54 @@
+import type { DeadlockedCalls, Service } from '@restate-preflight/core/model'
+import { secondsSince } from './queries.ts'
+
+/** A row of `queries.waits`: a call with its caller and, if the call is queued, one call that has started on its key. */
+export type WaitRow = { readonly id: string; readonly caller: string } & (
+  HolderRow | { readonly holder?: undefined }
+)
+
+interface HolderRow {
+  readonly holder: string
+  readonly service: string
+  readonly handler: string
+  readonly deployment?: string
+  readonly since: string
+  readonly queued: number
+  readonly now: string
+}
+
+/** The rows whose calls are part of a cycle, if each caller waits for its call, and each queued call for the holder of its key. */
+export const inCycles = (rows: readonly WaitRow[], services: readonly Service[]): readonly WaitRow[] => {
+  const shared = new Set(
+    services.flatMap(({ name, handlers }) =>
+      handlers.flatMap((handler) => (handler.kind === 'shared' ? [`${name}/${handler.name}`] : [])),
+    ),
+  )
+  let left = rows.filter((row) => row.holder === undefined || !shared.has(`${row.service}/${row.handler}`))
+  // A call in a cycle waits for another one in it, and so does its caller.
+  for (;;) {
+    const waiting = new Set(left.map(({ caller }) => caller))
+    const awaited = new Set(left.flatMap(({ id, holder }) => (holder === undefined ? [id] : [holder])))
+    const kept = left.filter(({ id, caller, holder = id }) => waiting.has(holder) && awaited.has(caller))
+    if (kept.length === left.length) return kept
+    left = kept
+  }
+}
+
+/** The holders of keys in these rows, by handler and deployment. */
+export const deadlocksIn = (rows: readonly WaitRow[]): readonly DeadlockedCalls[] => {
+  const holders = new Map(
+    rows.flatMap((row) => (row.holder === undefined ? [] : [[row.holder, row] as const])),
+  )
+  const groups = Map.groupBy(holders.values(), (row) => `${row.service}/${row.handler} ${row.deployment}`)
+  return [...groups.values()].flatMap((group) =>
+    group.slice(0, 1).map(({ service, handler, deployment = null, holder }) => ({
+      service,
+      handler,
+      deployment,
+      count: group.length,
+      example: holder,
+      oldestSeconds: Math.max(...group.map(({ since, now }) => secondsSince(since, now))),
+      queued: group.reduce((sum, { queued }) => sum + queued, 0),
+    })),
+  )
+}

@@ -1,0 +1,143 @@
+import { once } from 'node:events'
+import { Agent, request, type IncomingMessage } from 'node:http'
+import type { Socket } from 'node:net'
+import { PreflightError } from '@restate-preflight/core'
+import { formatDuration } from '@restate-preflight/core/host'
+import { classifyConnection } from '../errors/connection.ts'
+import { tlsOptions, type TlsMaterial } from '../tls.ts'
+
+/** Where an Admin API is, and how to connect to it. */
+export interface AdminEndpoint {
+  /** As `parseAdminUrl` returns it. */
+  readonly url: string
+  /** A Unix socket to connect to instead of the host in the URL. */
+  readonly socketPath?: string | undefined
+  /** Sent as a bearer token, only to `url`. */
+  readonly token?: string | undefined
+  /** User name and password in Base64. Sent if there is no token. */
+  readonly basicAuth?: string | undefined
+  readonly tls?: TlsMaterial | undefined
+  /** Default: 3000. */
+  readonly connectTimeoutMs?: number | undefined
+  /** Timeout for each request, including the connection. Default: 13000. */
+  readonly timeoutMs?: number | undefined
+}
+
+/** A response with any status. */
+export interface AdminReply {
+  readonly status: number
+  readonly location: string | undefined
+  readonly text: string
+}
+
+/** HTTP requests to one Admin API. Not exported from the package, because it can send any POST. */
+export interface Exchange extends Disposable {
+  /**
+   * A GET, or a POST if there is a body. Redirects are not followed.
+   * @throws PreflightError RP2420 to RP2423, RP4021, RP4022, or RP6001 and RP6002 if the signal fires.
+   */
+  send(path: string, body: object | undefined, signal: AbortSignal): Promise<AdminReply>
+}
+
+const maxConnections = 4
+const maxMiB = 64
+
+/** Opens connections on demand, and keeps them for further requests. `undici` is not used, because loading it takes longer than these requests. */
+export const openExchange = async (endpoint: AdminEndpoint): Promise<Exchange> => {
+  const {
+    url,
+    socketPath,
+    token,
+    basicAuth,
+    tls = {},
+    connectTimeoutMs = 3_000,
+    timeoutMs = 13_000,
+  } = endpoint
+  // The timeout closes idle connections before a proxy does.
+  const pool = { keepAlive: true, maxSockets: maxConnections, timeout: 4_000 }
+  const agent = url.startsWith('https:')
+    ? new (await import('node:https')).Agent({ ...pool, ...tlsOptions(tls) })
+    : new Agent(pool)
+  // Without `accept`, queries are answered in a binary format.
+  const headers = {
+    accept: 'application/json',
+    'content-type': 'application/json',
+    ...(basicAuth === undefined ? {} : { authorization: `Basic ${basicAuth}` }),
+    ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
+  }
+  return {
+    send: async (path, body, signal) => {
+      const method = body === undefined ? 'GET' : 'POST'
+      const what = `${method} ${url}${path}`
+      const deadline = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)])
+      const sent = request(`${url}${path}`, { method, headers, agent, socketPath, signal: deadline })
+      let used: Socket | undefined
+      sent.once('socket', (socket) => {
+        used = socket
+        if (socket.connecting) limitConnecting(socket, connectTimeoutMs, url)
+      })
+      // An error after the response has begun also ends its body, where it is handled.
+      sent.on('error', () => undefined)
+      let hasBegun = false
+      try {
+        const [response] = (await once(sent.end(JSON.stringify(body)), 'response')) as [IncomingMessage]
+        hasBegun = true
+        const text = await textOf(response, what, url)
+        return { status: response.statusCode ?? 0, location: response.headers.location, text }
+      } catch (error) {
+        if (PreflightError.is(error)) throw error
+        if (signal.aborted) throw endedEarly(signal, what, url)
+        if (!deadline.aborted) throw hasBegun ? brokeOff(what, url) : connectionFailure(url, error)
+        if (used?.bytesWritten === 0) throw notConnected(url, timeoutMs)
+        throw new PreflightError('RP2423', `${what}: no response within ${formatDuration(timeoutMs)}`, {
+          target: url,
+        })
+      }
+    },
+    [Symbol.dispose]: () => agent.destroy(),
+  }
+}
+
+const limitConnecting = (socket: Socket, ms: number, url: string): void => {
+  const timer = setTimeout(() => socket.destroy(notConnected(url, ms)), ms)
+  const stop = () => clearTimeout(timer)
+  socket.once('connect', stop).once('close', stop)
+}
+
+const notConnected = (url: string, ms: number): PreflightError =>
+  new PreflightError('RP2420', `${url}: no connection within ${formatDuration(ms)}`, { target: url })
+
+/** The server sends its status before the rows, so a query can fail after HTTP 200. */
+const brokeOff = (what: string, target: string): PreflightError =>
+  new PreflightError('RP4021', `${what}: the response is incomplete`, { target })
+
+const endedEarly = ({ reason }: AbortSignal, what: string, target: string): PreflightError =>
+  reason === 'deadline'
+    ? new PreflightError('RP6001', `${what}: the run timed out`, { target })
+    : new PreflightError('RP6002', `${what}: the run was interrupted`, { target })
+
+const textOf = async (response: IncomingMessage, what: string, target: string): Promise<string> => {
+  const chunks: Buffer[] = []
+  let size = 0
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    size += chunk.length
+    if (size > maxMiB * 2 ** 20)
+      throw new PreflightError('RP4022', `${what}: the response is larger than ${maxMiB} MiB`, { target })
+    chunks.push(chunk)
+  }
+  return Buffer.concat(chunks).toString('utf8')
+}
+
+const connectionFailure = (url: string, cause: unknown): PreflightError => {
+  const { code = '', message: text } = cause as NodeJS.ErrnoException
+  if (code.startsWith('HPE_'))
+    return new PreflightError('RP2422', `${url}: the response is not HTTP/1.1`, { target: url, cause })
+  const isTls = /TLS|SSL|CERT|ISSUER|SIGN|INVALID_CA|EPROTO/.test(code)
+  const stage = isTls ? 'tls' : /ENOTFOUND|ENODATA|EAI_/.test(code) ? 'dns' : 'tcp'
+  const { message, layers } = classifyConnection(url, {
+    stage,
+    passed: [],
+    obstacle: { kind: 'error', code, text },
+  })
+  return new PreflightError(isTls ? 'RP2421' : 'RP2420', message, { target: url, layers, cause })
+}

@@ -1,0 +1,102 @@
+import type {
+  CallsWithoutSlot,
+  FailingCalls,
+  InvocationCounts,
+  InvocationStatus,
+  OpenCalls,
+} from '@restate-preflight/core/model'
+import { firstLine } from './admin-client.ts'
+import { secondsSince } from './queries.ts'
+
+/** The columns that rows about calls share. */
+interface CallsRow {
+  readonly service: string
+  readonly handler: string
+  readonly deployment?: string
+  readonly count: number
+  readonly example: string
+  readonly now: string
+}
+
+/** A row of `queries.counts`. */
+export interface CountRow extends CallsRow {
+  readonly status: InvocationStatus | 'completed'
+  readonly created: string
+  readonly first_change: string
+  readonly last_change: string
+  readonly last_due?: string
+  readonly last_success?: string
+  readonly from_services: number
+}
+
+/** A row of `queries.failing`. */
+export interface FailingRow extends CallsRow {
+  readonly is_paused: boolean
+  readonly code?: string
+  readonly since: string
+  readonly newest: readonly string[]
+  /** The beginning of a JSON string, without the quotes. */
+  readonly escaped_message?: string
+  readonly last_failure?: string
+  readonly queued?: number
+}
+
+/** A row of `queries.ready` and `queries.blocked`. */
+export interface SlotRow extends Pick<CallsRow, 'service' | 'count' | 'now'> {
+  readonly since: string
+}
+
+export const countsIn = (rows: readonly CountRow[], delivering: readonly string[]): InvocationCounts => ({
+  open: rows.flatMap((row): readonly OpenCalls[] =>
+    row.status === 'completed'
+      ? []
+      : [
+          {
+            ...callsIn(row),
+            status: row.status,
+            oldestSeconds: secondsSince(row.created, row.now),
+            maxIdleSeconds: secondsSince(row.first_change, row.now),
+            minIdleSeconds: secondsSince(row.last_change, row.now),
+            lastDueInSeconds:
+              row.status === 'scheduled' && row.last_due !== undefined
+                ? 0 - secondsSince(row.last_due, row.now)
+                : null,
+          },
+        ],
+  ),
+  succeeded: rows.flatMap(({ service, last_success: time, now }) =>
+    time === undefined ? [] : [{ service, lastSeconds: secondsSince(time, now) }],
+  ),
+  delivering,
+})
+
+export const failingIn = (row: FailingRow): FailingCalls => {
+  const message = row.escaped_message === undefined ? row.last_failure : unescaped(row.escaped_message)
+  return {
+    ...callsIn(row),
+    status: row.is_paused ? 'paused' : 'retrying',
+    code: row.code ?? null,
+    reason: message === undefined ? null : firstLine(message),
+    oldestSeconds: secondsSince(row.since, row.now),
+    newestSeconds: row.newest.map((time) => secondsSince(time, row.now)),
+    queued: row.queued ?? 0,
+  }
+}
+
+export const withoutSlotIn = ({ service, count, since, now }: SlotRow): CallsWithoutSlot => ({
+  service,
+  count,
+  oldestSeconds: secondsSince(since, now),
+})
+
+const callsIn = ({ service, handler, deployment, count, example }: CallsRow) => ({
+  service,
+  handler,
+  deployment: deployment ?? null,
+  count,
+  example,
+})
+
+/** The server shortens the text, possibly in the middle of an escape sequence. */
+const unescaped = (text: string): string =>
+  JSON.parse(`"${/^(?:[^\\]|\\u[0-9a-f]{4}|\\[^u])*/i.exec(text)?.[0]}"`) as string

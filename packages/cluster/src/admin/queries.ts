@@ -1,0 +1,110 @@
+/** The most rows that a query for counts may return. */
+export const maxRows = 50_000
+
+/** The most calls between services in which deadlocks are searched, and the most callers whose journals are read. */
+const maxWaits = 5_000
+export const maxSuspects = 200
+
+/**
+ * All SQL that is sent to the Admin API. The server aggregates, and no query selects keys, state or payloads. Each query returns the clock of
+ * the server, so that ages do not depend on the clock of this machine. Its first line identifies it in logs and for simulated clusters.
+ */
+export const queries = {
+  /**
+   * One scan counts open calls and finds the last success. Completed calls keep their pin, so it is ignored for them. Restate fills
+   * `scheduled_start_at` only if a query also reads `scheduled_at`.
+   */
+  counts: `-- restate-preflight: counts
+    SELECT target_service_name AS service, status,
+      CASE WHEN status <> 'completed' THEN target_handler_name END AS handler,
+      CASE WHEN status <> 'completed' THEN pinned_deployment_id END AS deployment,
+      count(*) AS count, min(id) AS example, min(created_at) AS created,
+      min(modified_at) AS first_change, max(modified_at) AS last_change, max(scheduled_start_at) AS last_due,
+      max(CASE WHEN completion_result = 'success' THEN modified_at END) AS last_success,
+      count(invoked_by_id) AS from_services, count(scheduled_at) AS delayed, now() AS now
+    FROM sys_invocation
+    GROUP BY 1, 2, 3, 4 ORDER BY 1, 3, 4, 2 LIMIT ${maxRows + 1}`,
+
+  /** Only sent if there are subscriptions. */
+  delivering: `-- restate-preflight: delivering
+    SELECT DISTINCT invoked_by_subscription_id AS id FROM sys_invocation_status
+    WHERE invoked_by_subscription_id IS NOT NULL ORDER BY 1`,
+
+  /**
+   * Since Restate 1.8, a call that waits for its next attempt is `ready` and has no `last_failure`, and paused calls never have one. The
+   * events of the journal show the errors in all versions. A call that runs again after one error may succeed, so it needs two.
+   */
+  failing: `-- restate-preflight: failing
+    WITH calls AS (
+      SELECT i.id, i.target_service_name AS service, i.target_service_key AS key, i.target_handler_name AS handler,
+        i.pinned_deployment_id AS deployment, i.status, i.retry_count, i.last_failure, i.last_failure_error_code,
+        coalesce(min(e.appended_at), i.modified_at) AS since, count(e.id) AS errors,
+        last_value(e.event_json ORDER BY e.appended_at) AS event
+      FROM (SELECT * FROM sys_invocation WHERE status IN ('ready', 'running', 'backing-off', 'paused')) i
+      LEFT JOIN (SELECT * FROM sys_journal_events WHERE event_type IN ('TransientError', 'Paused')) e
+        ON e.id = i.id AND e.appended_at >= i.modified_at - INTERVAL '1 millisecond'
+      GROUP BY 1, 2, 3, 4, 5, 6, 7, 8, 9, i.modified_at
+    ), queues AS (
+      SELECT target_service_name AS service, target_service_key AS key, count(*) AS queued
+      FROM sys_invocation_status WHERE status = 'inboxed' GROUP BY 1, 2
+    )
+    SELECT c.service, handler, deployment, status = 'paused' AS is_paused,
+      coalesce(regexp_match(event, '"restate_doc_error_code":"(\\w+)"')[1], last_failure_error_code) AS code,
+      count(*) AS count, min(id) AS example, min(since) AS since,
+      array_slice(array_agg(since ORDER BY since DESC), 1, 20) AS newest,
+      min(left(regexp_match(event, '"error_message":"((?:[^"\\\\]|\\\\.)*)')[1], 1000)) AS escaped_message,
+      min(left(last_failure, 1000)) AS last_failure, sum(queued) AS queued, now() AS now
+    FROM calls c LEFT JOIN queues q ON q.service = c.service AND q.key = c.key
+    WHERE status IN ('paused', 'backing-off') OR (status = 'ready' AND errors > 0)
+      OR (status = 'running' AND (errors > 1 OR (errors > 0 AND retry_count > 2)))
+    GROUP BY 1, 2, 3, 4, 5 ORDER BY 1, 2, 3, 4, 5 LIMIT ${maxRows + 1}`,
+
+  /** For Restate 1.6, which has no scheduler. */
+  ready: `-- restate-preflight: ready
+    SELECT target_service_name AS service, count(*) AS count, min(modified_at) AS since, now() AS now
+    FROM sys_invocation WHERE status = 'ready' GROUP BY 1 ORDER BY 1`,
+
+  /** Partitions move to the scheduler one by one. It also delays calls on purpose, for limits that the user has set. */
+  blocked: `-- restate-preflight: blocked
+    SELECT target_service_name AS service, count(*) AS count, min(modified_at) AS since, now() AS now
+    FROM (SELECT id AS queue FROM sys_scheduler WHERE blocked_on = 'invoker-concurrency') s
+    RIGHT JOIN sys_invocation i ON i.vqueue_id = s.queue
+    WHERE (vqueue_id IS NULL AND status = 'ready') OR (queue IS NOT NULL AND status IN ('ready', 'pending'))
+    GROUP BY 1 ORDER BY 1`,
+
+  /** Open calls whose caller is open too, with the calls that have started on the key that they wait for. */
+  waits: `-- restate-preflight: waits
+    WITH started AS (
+      SELECT id, target_service_name AS service, target_service_key AS key, target_handler_name AS handler,
+        pinned_deployment_id AS deployment, modified_at
+      FROM sys_invocation_status WHERE status IN ('invoked', 'suspended', 'paused')
+    ), queues AS (
+      SELECT target_service_name AS service, target_service_key AS key, count(*) AS queued
+      FROM sys_invocation_status WHERE status = 'inboxed' GROUP BY 1, 2
+    )
+    SELECT i.id, i.invoked_by_id AS caller, h.id AS holder, h.service, h.handler, h.deployment,
+      h.modified_at AS since, q.queued, now() AS now
+    FROM sys_invocation_status i
+    JOIN started c ON c.id = i.invoked_by_id
+    LEFT JOIN started h ON i.status = 'inboxed' AND h.service = i.target_service_name AND h.key = i.target_service_key
+    LEFT JOIN queues q ON q.service = h.service AND q.key = h.key
+    WHERE i.status IN ('inboxed', 'invoked', 'suspended', 'paused')
+    ORDER BY h.id IS NULL, i.created_at LIMIT ${maxWaits}`,
+
+  /** The calls that these invocations have made and can wait for, unlike one-way calls. */
+  callees: (ids: readonly string[]): string => `-- restate-preflight: callees
+    SELECT regexp_match(entry_lite_json, '"invocation_id":"(\\w+)"')[1] AS id FROM sys_journal
+    WHERE id IN (${ids.map(literal).join(', ')}) AND entry_type = 'Command: Call'`,
+} as const
+
+const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`
+
+/** The seconds from a time of the server until its `now()`, which has no time zone. Negative for a time in the future. */
+export const secondsSince = (time: string, now: string): number =>
+  Math.round((utcMs(now) - utcMs(time)) / 100) / 10
+
+const utcMs = (time: string): number => {
+  const ms = Date.parse(/(?:Z|[+-]\d\d:\d\d)$/.test(time) ? time : `${time}Z`)
+  if (Number.isNaN(ms)) throw new TypeError('invalid time')
+  return ms
+}

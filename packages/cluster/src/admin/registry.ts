@@ -1,0 +1,96 @@
+import { compareText } from '@restate-preflight/core'
+import type { Deployment, Handler, Service, Subscription } from '@restate-preflight/core/model'
+
+/** The used fields of a deployment in `GET /deployments`. */
+interface RawDeployment {
+  readonly id: string
+  readonly uri?: string
+  readonly arn?: string
+  readonly created_at: string
+  readonly min_protocol_version: number
+  readonly max_protocol_version: number
+  readonly sdk_version?: string | null
+  readonly services: readonly { readonly name: string }[]
+}
+
+/** The used fields of a service in `GET /services`. */
+interface RawService {
+  readonly name: string
+  readonly ty: string
+  readonly deployment_id: string
+  readonly revision: number
+  readonly public: boolean
+  readonly handlers: readonly { readonly name: string; readonly ty?: string; readonly public?: boolean }[]
+  readonly idempotency_retention?: string | null
+  readonly journal_retention?: string | null
+  readonly workflow_completion_retention?: string | null
+  readonly inactivity_timeout?: string | null
+  readonly abort_timeout?: string | null
+}
+
+interface RawSubscription {
+  readonly id: string
+  readonly source: string
+  readonly sink: string
+}
+
+/** The deployments in the body of `GET /deployments`, oldest first. Throws a TypeError for another body. */
+export const deploymentsIn = (body: unknown): readonly Deployment[] =>
+  (body as { readonly deployments: readonly RawDeployment[] }).deployments
+    .map((raw): Deployment => ({
+      id: raw.id,
+      kind: raw.uri === undefined ? 'lambda' : 'http',
+      address: raw.uri?.replace(/(?<=:\/\/)[^/]*@/, '').replace(/[?#].*/s, '') ?? raw.arn ?? '',
+      createdAt: new Date(raw.created_at).toISOString(),
+      minProtocol: raw.min_protocol_version,
+      maxProtocol: raw.max_protocol_version,
+      sdk: raw.sdk_version ?? null,
+      services: raw.services.map(({ name }) => name).sort(compareText),
+    }))
+    .sort((a, b) => Date.parse(a.createdAt) - Date.parse(b.createdAt) || compareText(a.id, b.id))
+
+/** The services in the body of `GET /services`, by name. Throws a TypeError for another body. */
+export const servicesIn = (body: unknown): readonly Service[] =>
+  (body as { readonly services: readonly RawService[] }).services
+    .map((raw): Service => ({
+      name: raw.name,
+      kind: serviceKinds.get(raw.ty) ?? 'service',
+      deployment: raw.deployment_id,
+      revision: raw.revision,
+      isPublic: raw.public,
+      handlers: raw.handlers
+        .map(({ name, ty = '', public: isPublic = raw.public }) => ({
+          name,
+          kind: handlerKinds.get(ty) ?? 'shared',
+          isPublic,
+        }))
+        .sort(byName),
+      idempotencyRetention: raw.idempotency_retention ?? null,
+      journalRetention: raw.journal_retention ?? null,
+      workflowRetention: raw.workflow_completion_retention ?? null,
+      inactivityTimeout: raw.inactivity_timeout ?? null,
+      abortTimeout: raw.abort_timeout ?? null,
+    }))
+    .sort(byName)
+
+const serviceKinds = new Map<string, Service['kind']>([
+  ['VirtualObject', 'virtual-object'],
+  ['Workflow', 'workflow'],
+])
+
+const handlerKinds = new Map<string, Handler['kind']>([
+  ['Exclusive', 'exclusive'],
+  ['Workflow', 'workflow'],
+])
+
+const byName = (a: { readonly name: string }, b: { readonly name: string }): number =>
+  compareText(a.name, b.name)
+
+/** The subscriptions in the body of `GET /subscriptions`, by ID. Throws a TypeError for another body. */
+export const subscriptionsIn = (body: unknown): readonly Subscription[] =>
+  (body as { readonly subscriptions: readonly RawSubscription[] }).subscriptions
+    .map(({ id, source, sink }): Subscription => {
+      const [service = '', handler = ''] = sink.replace(/^service:\/\//, '').split('/')
+      return { id, source, service, handler }
+    })
+    .sort((a, b) => compareText(a.id, b.id))

@@ -1,0 +1,161 @@
+import {
+  clusterSubject,
+  errorRecord,
+  facts,
+  PreflightError,
+  valueOf,
+  type ErrorRecord,
+  type Fact,
+  type Snapshot,
+} from '@restate-preflight/core'
+import { lifecycleOf, serviceFacts, stoppedPartitions, toErrorRecord } from '@restate-preflight/core/host'
+import type { AdminApi } from '@restate-preflight/core/model'
+import { listenerAddress } from '../listener-address.ts'
+import type { ClusterOptions } from '../options.ts'
+import { openAdminClient, type AdminClient } from './admin-client.ts'
+import type { AdminEndpoint } from './exchange.ts'
+import { readAdminApi, serviceReads, type ServiceReads } from './read-services.ts'
+
+/** Adds the wanted facts about services to a snapshot. Never rejects because of the cluster. */
+export type WithServices = (
+  snapshot: Snapshot,
+  needs: ReadonlySet<string> | undefined,
+  signal: AbortSignal,
+) => Promise<Snapshot>
+
+type FactName = keyof ServiceReads
+
+interface Opened {
+  readonly client: AdminClient
+  readonly api: AdminApi
+}
+
+/** A firewall often drops packets to the admin port. The node has just answered on the same host, so a short wait is enough. */
+const discoveryTimeoutMs = 1_000
+const maxCandidates = 3
+
+/** Reads services from the Admin API in the options, or else from that of a node. The token is only sent to the first. */
+export const servicesReader = (options: ClusterOptions, now: () => Date): WithServices => {
+  const open = async (
+    snapshot: Snapshot,
+    given: Promise<AdminEndpoint> | undefined,
+    signal: AbortSignal,
+  ): Promise<Opened> => {
+    const { connectTimeoutMs, rpcTimeoutMs: timeoutMs } = options
+    const serving = servingNodes(snapshot)
+    if (given !== undefined) return firstToAnswer([await given], signal)
+    const endpoints = serving
+      .flatMap((node) => listenerAddress(snapshot, node, 'admin', options.addressMap) ?? [])
+      .slice(0, maxCandidates)
+      .map(({ url, socketPath }) => ({
+        url: socketPath === undefined ? url : 'http://localhost',
+        socketPath,
+        connectTimeoutMs: Math.min(connectTimeoutMs ?? Infinity, discoveryTimeoutMs),
+        timeoutMs,
+      }))
+    if (endpoints.length === 0) throw leftOut('no Admin API was found')
+    return firstToAnswer(endpoints, signal).catch((error: unknown) => {
+      throw signal.aborted || !PreflightError.is(error) ? error : leftOut(whyUnusable(error), error)
+    })
+  }
+
+  return async (snapshot, needs, signal) => {
+    // Without nodes, only the counts show whether the partitions answer.
+    const names = (Object.keys(serviceFacts) as FactName[]).filter(
+      (name) =>
+        (needs?.has(facts[name].id) ?? options.admin !== undefined) ||
+        (name === 'invocations' && snapshot.addresses.length === 0),
+    )
+    if (names.length === 0) return snapshot
+    const started = performance.now()
+    const askedAt = now().toISOString()
+    const given = options.admin?.()
+    const adminUrl = (await given?.catch(() => undefined))?.url
+    const opening = open(snapshot, given, signal)
+    const reads = opening.then(({ client, api }) => serviceReads(client, api, signal))
+    const factOf = async (name: FactName): Promise<Fact<unknown>> => {
+      try {
+        return {
+          status: 'collected',
+          value: await (await reads)[name](),
+          node: null,
+          readAt: now().toISOString(),
+        }
+      } catch (error) {
+        return { status: 'unavailable', error: recordOf(error, name), askedAt, gaveUpAt: now().toISOString() }
+      }
+    }
+    const read = await Promise.all(
+      [...new Set<FactName>(['adminApi', ...names])].map(
+        async (name) => [facts[name].id, { [clusterSubject]: await factOf(name) }] as const,
+      ),
+    )
+    using client = (await opening.catch(() => undefined))?.client
+    const { requests = 0, bytes = 0 } = client?.cost() ?? {}
+    const { cost } = snapshot
+    return {
+      ...snapshot,
+      ...(adminUrl === undefined ? {} : { adminUrl }),
+      facts: { ...snapshot.facts, ...Object.fromEntries(read) },
+      cost: {
+        ...cost,
+        rpcs: cost.rpcs + requests,
+        bytesReceived: cost.bytesReceived + bytes,
+        durationMs: cost.durationMs + Math.round(performance.now() - started),
+      },
+    }
+  }
+}
+
+/**
+ * The keys of the nodes that work.
+ * @throws PreflightError RP4023 if the nodes show that queries would only wait.
+ */
+const servingNodes = (snapshot: Snapshot): readonly string[] => {
+  const lifecycle = lifecycleOf(snapshot)
+  if (lifecycle.state === 'split') throw leftOut('the nodes belong to different clusters')
+  if (lifecycle.state === 'metadata-unavailable') throw leftOut('the metadata store is not available')
+  if (['unprovisioned', 'provisioning', 'forming', 'bootstrapping'].includes(lifecycle.state))
+    throw leftOut('the cluster has not started yet')
+  if (stoppedPartitions(snapshot, lifecycle).length > 0) throw leftOut('not all partitions have a leader')
+  if (valueOf(snapshot, facts.probes)?.ingresses.some(({ unanswered }) => unanswered.length > 0))
+    throw leftOut('not all partitions answer')
+  return snapshot.nodes.flatMap(({ key }) =>
+    lifecycle.nodes.get(key)?.state === 'serving' &&
+    valueOf(snapshot, facts.ident, key)?.adminStatus === 'ready'
+      ? [key]
+      : [],
+  )
+}
+
+/** Tries the endpoints at the same time, so that closed ports delay a run only once. Rejects with the error of the first. */
+const firstToAnswer = async (endpoints: readonly AdminEndpoint[], signal: AbortSignal): Promise<Opened> => {
+  const clients = await Promise.all(endpoints.map(openAdminClient))
+  let chosen: Opened | undefined
+  try {
+    chosen = await Promise.any(
+      clients.map(async (client) => ({ client, api: await readAdminApi(client, signal) })),
+    )
+    return chosen
+  } catch (error) {
+    throw (error as AggregateError).errors[0]
+  } finally {
+    for (const client of clients) if (client !== chosen?.client) client[Symbol.dispose]()
+  }
+}
+
+const whyUnusable = ({ code, target }: PreflightError): string => {
+  const port = `port ${URL.parse(target ?? '')?.port || 'of the Admin API'}`
+  if (code === 'RP2420') return `${port} is closed to this machine`
+  return code === 'RP4020' ? `${port} requires a token` : `${port} does not answer like the Admin API`
+}
+
+/** `reason` is a clause that can follow "because". */
+const leftOut = (reason: string, cause?: PreflightError): PreflightError =>
+  new PreflightError('RP4023', reason, { layers: cause === undefined ? [] : [cause.message] })
+
+/** Responses are not validated field by field: one with another structure fails while it is converted. */
+const recordOf = (error: unknown, name: FactName): ErrorRecord =>
+  error instanceof TypeError || error instanceof RangeError
+    ? errorRecord('RP2422', { message: `the response for ${facts[name].id} has an unknown structure` })
+    : toErrorRecord(error)

@@ -1,0 +1,99 @@
+import { facts, valueOf } from '@restate-preflight/core'
+import { serviceFacts } from '@restate-preflight/core/host'
+import { developerAt, serverVersions, serveServices, startCluster } from '@restate-preflight/local-cluster'
+import { handlers, object, service, type ObjectContext } from '@restatedev/restate-sdk'
+import { expect, it, vi } from 'vitest'
+import { openCluster, parseAddresses } from '../src/index.ts'
+
+interface Cart {
+  add(context: ObjectContext): Promise<void>
+}
+const ownKey = { name: 'Cart' }
+
+const fail = async (): Promise<void> => {
+  throw new Error('out of "stock"\nsecond line')
+}
+
+const definitions = [
+  object({
+    name: 'Cart',
+    handlers: {
+      add: async () => undefined,
+      view: handlers.object.shared(async () => undefined),
+      fail,
+      callSelf: async (context: ObjectContext) => context.objectClient<Cart>(ownKey, context.key).add(),
+      sendSelf: async (context: ObjectContext) => {
+        context.objectSendClient<Cart>(ownKey, context.key).add()
+        await context.sleep(3_600_000)
+      },
+    },
+    options: {
+      inactivityTimeout: 100,
+      retryPolicy: { maxAttempts: 2, initialInterval: 50, onMaxAttempts: 'pause' },
+    },
+  }),
+  service({ name: 'Mail', handlers: { fail, hang: () => new Promise<void>(() => undefined) } }),
+]
+
+const needs = new Set(Object.values(serviceFacts).map(({ id }) => id))
+const eventually = { timeout: 60_000, interval: 500 }
+
+it.each(serverVersions)(
+  'reads the services of Restate %s, through the Admin API of a node',
+  { timeout: 240_000 },
+  async (version) => {
+    const env = { RESTATE_WORKER__INVOKER__CONCURRENT_INVOCATIONS_LIMIT: '2' }
+    await using local = await startCluster({ driver: 'processes', nodes: 1, version, env })
+    await local.provision({ partitions: 1 })
+    await local.waitUntilServing({ settled: false })
+    await using endpoint = await serveServices(definitions)
+    await using cluster = openCluster({ addresses: parseAddresses(local.addresses) })
+    const developer = developerAt(local.node('n1'))
+    const id = await developer.register(endpoint, { additional_headers: { 'x-key': 's3cr3t' } })
+    await developer.call('Cart/a/add')
+    for (const target of ['paused/fail', 'paused/add', 'self/callSelf', 'self/add', 'timer/sendSelf'])
+      await developer.send(`Cart/${target}`)
+    await developer.send('Cart/a/add', { delay: '1h' })
+    await developer.send('Mail/fail')
+
+    const snapshot = await vi.waitFor(async () => {
+      const read = await cluster.collect({ needs })
+      expect(valueOf(read, facts.failingCalls)).toMatchObject([
+        { service: 'Cart', handler: 'fail', status: 'paused', count: 1, queued: 1, reason: 'out of "stock"' },
+        { service: 'Mail', handler: 'fail', status: 'retrying', count: 1, code: 'RT0007' },
+      ])
+      expect(valueOf(read, facts.deadlockedCalls)).toMatchObject([
+        { service: 'Cart', handler: 'callSelf', deployment: id, count: 1, queued: 2 },
+      ])
+      return read
+    }, eventually)
+    expect(valueOf(snapshot, facts.adminApi)).toEqual({ address: local.node('n1').adminUrl, version })
+    expect(valueOf(snapshot, facts.deployments)).toMatchObject([
+      { id, kind: 'http', address: `${endpoint.uri}/`, minProtocol: 5, services: ['Cart', 'Mail'] },
+    ])
+    const [cart] = valueOf(snapshot, facts.services) ?? []
+    expect(cart).toMatchObject({
+      name: 'Cart',
+      kind: 'virtual-object',
+      deployment: id,
+      isPublic: true,
+      journalRetention: '1d',
+    })
+    expect(cart?.handlers.filter(({ kind }) => kind !== 'exclusive')).toEqual([
+      { name: 'view', kind: 'shared', isPublic: true },
+    ])
+    const { open = [], succeeded } = valueOf(snapshot, facts.invocations) ?? {}
+    expect(succeeded).toMatchObject([{ service: 'Cart' }])
+    expect(open.filter(({ status }) => status === 'scheduled')).toMatchObject([
+      { count: 1, deployment: null, lastDueInSeconds: expect.closeTo(3_550, -2.5) },
+    ])
+    expect(valueOf(snapshot, facts.callsWithoutSlot)).toEqual([])
+    expect(JSON.stringify(snapshot)).not.toContain('s3cr3t')
+
+    for (const target of ['Mail/hang', 'Mail/hang', 'Cart/late/add']) await developer.send(target)
+    await vi.waitFor(async () => {
+      const waiting = valueOf(await cluster.collect({ needs }), facts.callsWithoutSlot)
+      expect(waiting).toContainEqual(expect.objectContaining({ service: 'Cart', count: 1 }))
+    }, eventually)
+  },
+)

@@ -1,0 +1,126 @@
+/** The Admin API that the facts about services were read from. */
+export interface AdminApi {
+  readonly address: string
+  /** The version of the server that answered. */
+  readonly version: string
+}
+
+/** A registered deployment. Its `additional_headers` can contain secrets, so they are not kept. */
+export interface Deployment {
+  readonly id: string
+  readonly kind: 'http' | 'lambda'
+  /** The URI without credentials and query, or the ARN of an AWS Lambda function. */
+  readonly address: string
+  readonly createdAt: string
+  /** The range of service protocol versions that its SDK supports. */
+  readonly minProtocol: number
+  readonly maxProtocol: number
+  /** For example `restate-sdk-typescript/1.17.2`; null if the SDK does not report it. */
+  readonly sdk: string | null
+  /** The names of its services, also of those that now have a newer deployment. */
+  readonly services: readonly string[]
+}
+
+/** The latest revision of a service, with the settings that apply to it. */
+export interface Service {
+  readonly name: string
+  readonly kind: 'service' | 'virtual-object' | 'workflow'
+  /** The ID of its latest deployment, on which new calls start. */
+  readonly deployment: string
+  readonly revision: number
+  /** Whether it can be called through the ingress. */
+  readonly isPublic: boolean
+  readonly handlers: readonly Handler[]
+  /** Durations as Restate formats them, for example `1d` or `1h 30m`; null if the setting does not apply. */
+  readonly idempotencyRetention: string | null
+  readonly journalRetention: string | null
+  readonly workflowRetention: string | null
+  readonly inactivityTimeout: string | null
+  readonly abortTimeout: string | null
+}
+
+/** A handler of a service. */
+export interface Handler {
+  readonly name: string
+  /** An `exclusive` handler locks its key. Handlers of plain services are `shared`. */
+  readonly kind: 'exclusive' | 'shared' | 'workflow'
+  readonly isPublic: boolean
+}
+
+/** A Kafka subscription. Its options can contain secrets, so they are not kept. */
+export interface Subscription {
+  readonly id: string
+  /** `kafka://CLUSTER/TOPIC`. */
+  readonly source: string
+  /** The service and the handler that receive the events. */
+  readonly service: string
+  readonly handler: string
+}
+
+/** The status of an invocation that has not completed, as in the table `sys_invocation`. */
+export type InvocationStatus =
+  'scheduled' | 'pending' | 'ready' | 'running' | 'backing-off' | 'suspended' | 'paused'
+
+/** Invocations of one handler. Their ages are measured with the clock of the server. */
+export interface Calls {
+  readonly service: string
+  readonly handler: string
+  /** The deployment that the calls are pinned to. Null until they are pinned: they then use the latest one of their service. */
+  readonly deployment: string | null
+  readonly count: number
+  /** The ID of one of these invocations. */
+  readonly example: string
+}
+
+/** Invocations with the same handler, deployment and status. */
+export interface OpenCalls extends Calls {
+  readonly status: InvocationStatus
+  /** The time since the oldest call was created. */
+  readonly oldestSeconds: number
+  /** The longest and the shortest time since one of the calls made progress. A retry is not progress. */
+  readonly maxIdleSeconds: number
+  readonly minIdleSeconds: number
+  /** For scheduled calls, the time until the last one is due; null for all others. */
+  readonly lastDueInSeconds: number | null
+}
+
+/** The invocations of a cluster, counted by the server. */
+export interface InvocationCounts {
+  /** All invocations that have not completed. */
+  readonly open: readonly OpenCalls[]
+  /** The services with a successful call that Restate still retains, and the time since the last one. */
+  readonly succeeded: readonly { readonly service: string; readonly lastSeconds: number }[]
+  /** The IDs of the subscriptions that created a call that is open or still retained. */
+  readonly delivering: readonly string[]
+}
+
+/** Invocations that are paused, or that have failed with the same error code since they last made progress. */
+export interface FailingCalls extends Calls {
+  readonly status: 'paused' | 'retrying'
+  /** The error code of Restate, for example `RT0010`; null if the error has none. */
+  readonly code: string | null
+  /** The first line of one of the errors; null if an operator paused the calls. */
+  readonly reason: string | null
+  /** The longest time for which one of the calls has been failing or paused. */
+  readonly oldestSeconds: number
+  /** The same time for each of the 20 calls that began to fail last. */
+  readonly newestSeconds: readonly number[]
+  /** The number of calls that wait for the keys of these calls. Only calls of exclusive handlers block them. */
+  readonly queued: number
+}
+
+/** Invocations of a service that could run, but wait for a free slot of the invoker. */
+export interface CallsWithoutSlot {
+  readonly service: string
+  readonly count: number
+  /** The longest time for which one of the calls has been waiting. */
+  readonly oldestSeconds: number
+}
+
+/** Invocations that lock a key and wait for a call that needs the same key, directly or through other calls. */
+export interface DeadlockedCalls extends Calls {
+  /** The longest time since one of the calls made progress. */
+  readonly oldestSeconds: number
+  /** The number of calls that wait for their keys. */
+  readonly queued: number
+}

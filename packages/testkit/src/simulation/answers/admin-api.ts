@@ -1,0 +1,158 @@
+import type {
+  Calls,
+  CallsWithoutSlot,
+  DeadlockedCalls,
+  Deployment,
+  FailingCalls,
+  InvocationCounts,
+  Service,
+  Subscription,
+} from '@restate-preflight/core/model'
+
+/** What the Admin API of a simulated cluster shows, as values of the facts with these names. Default: nothing is registered. */
+export interface SimulatedServices {
+  readonly deployments?: readonly Deployment[]
+  readonly services?: readonly Service[]
+  readonly subscriptions?: readonly Subscription[]
+  /** Further queries are only sent if calls in here have a status that suggests the problem, as on a real cluster. */
+  readonly invocations?: InvocationCounts
+  readonly failingCalls?: readonly FailingCalls[]
+  readonly callsWithoutSlot?: readonly CallsWithoutSlot[]
+  readonly deadlockedCalls?: readonly DeadlockedCalls[]
+}
+
+/** The body for a GET; undefined for an unknown path. */
+export const adminBody = (path: string, version: string, shown: SimulatedServices): object | undefined => {
+  const { deployments = [], services = [], subscriptions = [] } = shown
+  switch (path) {
+    case '/version':
+      return { version, min_admin_api_version: 2, max_admin_api_version: 3 }
+    case '/deployments':
+      return { deployments: deployments.map(rawDeployment) }
+    case '/services':
+      return { services: services.map(rawService) }
+    case '/subscriptions':
+      return {
+        subscriptions: subscriptions.map(({ id, source, service, handler }) => ({
+          id,
+          source,
+          sink: `service://${service}/${handler}`,
+          options: {},
+        })),
+      }
+    default:
+      return undefined
+  }
+}
+
+const rawDeployment = (deployment: Deployment) => ({
+  id: deployment.id,
+  [deployment.kind === 'http' ? 'uri' : 'arn']: deployment.address,
+  created_at: deployment.createdAt,
+  min_protocol_version: deployment.minProtocol,
+  max_protocol_version: deployment.maxProtocol,
+  sdk_version: deployment.sdk,
+  services: deployment.services.map((name) => ({ name, revision: 1 })),
+})
+
+const types = {
+  service: 'Service',
+  'virtual-object': 'VirtualObject',
+  workflow: 'Workflow',
+  exclusive: 'Exclusive',
+  shared: 'Shared',
+} as const
+
+const rawService = (service: Service) => ({
+  name: service.name,
+  ty: types[service.kind],
+  deployment_id: service.deployment,
+  revision: service.revision,
+  public: service.isPublic,
+  handlers: service.handlers.map(({ name, kind, isPublic }) => ({ name, ty: types[kind], public: isPublic })),
+  idempotency_retention: service.idempotencyRetention,
+  journal_retention: service.journalRetention,
+  workflow_completion_retention: service.workflowRetention,
+  inactivity_timeout: service.inactivityTimeout,
+  abort_timeout: service.abortTimeout,
+})
+
+/** The rows for a query of restate-preflight, which names itself in its first line; undefined for any other SQL. */
+export const adminRows = (
+  sql: string,
+  shown: SimulatedServices,
+  nowMs: number,
+): readonly object[] | undefined => {
+  const { failingCalls = [], callsWithoutSlot = [], deadlockedCalls = [] } = shown
+  const { open = [], succeeded = [], delivering = [] } = shown.invocations ?? {}
+  const ago = (seconds: number): string => new Date(nowMs - seconds * 1_000).toISOString()
+  const now = ago(0)
+  const columnsOf = ({ service, handler, deployment, count, example }: Calls) => ({
+    service,
+    handler,
+    deployment: deployment ?? undefined,
+    count,
+    example,
+    now,
+  })
+  // Each deadlocked call has called its own key.
+  const waits = deadlockedCalls.flatMap((calls) =>
+    Array.from({ length: calls.count }, (_, index) => {
+      const holder = index === 0 ? calls.example : `${calls.example}x${index}`
+      const queued = index === 0 ? calls.queued : 0
+      return {
+        ...columnsOf(calls),
+        id: `${holder}c`,
+        caller: holder,
+        holder,
+        since: ago(calls.oldestSeconds),
+        queued,
+      }
+    }),
+  )
+  switch (/^-- restate-preflight: (\w+)/.exec(sql)?.[1] ?? '') {
+    case 'counts':
+      return [
+        ...open.map((calls) => ({
+          ...columnsOf(calls),
+          status: calls.status,
+          created: ago(calls.oldestSeconds),
+          first_change: ago(calls.maxIdleSeconds),
+          last_change: ago(calls.minIdleSeconds),
+          last_due: calls.lastDueInSeconds === null ? undefined : ago(-calls.lastDueInSeconds),
+          from_services: waits.length,
+        })),
+        ...succeeded.map(({ service, lastSeconds }) => ({
+          service,
+          status: 'completed',
+          last_success: ago(lastSeconds),
+          now,
+        })),
+      ]
+    case 'delivering':
+      return delivering.map((id) => ({ id }))
+    case 'failing':
+      return failingCalls.map((calls) => ({
+        ...columnsOf(calls),
+        is_paused: calls.status === 'paused',
+        code: calls.code ?? undefined,
+        last_failure: calls.reason ?? undefined,
+        since: ago(calls.oldestSeconds),
+        newest: calls.newestSeconds.map(ago),
+        queued: calls.queued,
+      }))
+    case 'ready':
+    case 'blocked':
+      return callsWithoutSlot.map(({ service, count, oldestSeconds }) => ({
+        service,
+        count,
+        since: ago(oldestSeconds),
+        now,
+      }))
+    case 'waits':
+    case 'callees':
+      return waits
+    default:
+      return undefined
+  }
+}
