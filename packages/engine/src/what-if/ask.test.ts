@@ -228,3 +228,25 @@ it.each([
   })
   expect(answer).toBe(expected)
 })
+
+it.each([
+  [1, { answer: 'yes' }],
+  [9, { answer: 'not-now', because: 'calls through n2 (N2) do not reach n3 (N3)' }],
+])('tries calls once more if they hang, here in %i reads', async (hanging, expected) => {
+  let reads = 0
+  const asked = await askCluster({
+    source: {
+      live: true,
+      collect: async () =>
+        clusterBuilder()
+          .unanswered('N2', reads++ < hanging ? [2] : [])
+          .build(),
+    },
+    checks: [],
+    questionFor: () => ({ step: 'stop', nodes: new Set([1]) }),
+    waitMs: 0,
+    signal: new AbortController().signal,
+    clock: testClock().clock,
+  })
+  expect({ ...asked, reads }).toMatchObject({ ...expected, reads: 2 })
+})

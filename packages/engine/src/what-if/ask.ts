@@ -124,5 +124,8 @@ const deadlineOf = ({ last, untilMs }: Kept): number | undefined => last && unti
 /** The facts that the rules depend on. `silent` are nodes that did not answer just now, and are not asked again. */
 const requestFor = (checks: readonly PlannedCheck[], silent?: ReadonlySet<string>): ReadRequest => {
   const ofGuards = neededFacts(guardsAmong(checks).map(({ check }) => check))
-  return fullRequest([...everyRunReads, facts.trimPoint, facts.metrics, facts.settings, ...ofGuards], silent)
+  return fullRequest(
+    [...everyRunReads, facts.trimPoint, facts.metrics, facts.settings, facts.probes, ...ofGuards],
+    silent,
+  )
 }

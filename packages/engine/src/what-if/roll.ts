@@ -1,4 +1,4 @@
-import { nodeName, type Snapshot } from '@restate-preflight/core'
+import { facts, nodeName, type Snapshot } from '@restate-preflight/core'
 import { lifecycleOf, partsOf } from '@restate-preflight/core/host'
 import { fullRequest } from '../decide/requests.ts'
 import { drive } from '../drive/drive.ts'
@@ -134,7 +134,7 @@ const waitUntil = (
 ): Promise<Awaited> =>
   drive(
     untilNothingMissing({
-      request: fullRequest(everyRunReads),
+      request: fullRequest([...everyRunReads, facts.probes]),
       missingIn,
       startedMs: input.clock.now(),
       maxMs,

@@ -1,4 +1,4 @@
-import { facts } from '@restate-preflight/core'
+import { errorRecord, facts } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
 import { clusterBuilder, type ClusterBuilder, seeingDead } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
@@ -86,6 +86,9 @@ const parted = () =>
     .change(facts.clusterState, seeingDead(3), 'N1')
     .change(facts.clusterState, seeingDead(1), 'N3')
 
+/** Calls through N2 do not reach N3, which leads partition 2. */
+const cutLink = () => clusterBuilder().unanswered('N2', [2])
+
 type Row = readonly [
   rule: string,
   answer: Judged['answer'],
@@ -130,6 +133,8 @@ const table: readonly Row[] = [
     clusterBuilder().down('N2', 'RP6006'),
     { ...stop(), withLargest: true },
   ],
+  ['calls-hang', 'not-now', cutLink(), stop(1)],
+  ['calls-hang', 'not-now', onAll((builder, node) => builder.unanswered(node, [1])), stop(1)],
   ['leaders-changing', 'not-now', leaderless(), stop(1)],
   [
     'leaders-changing',
@@ -170,10 +175,25 @@ it('has a row for each rule, in their order', () => {
 
 it.each([
   ['a partition has no leader', leaderless(), pause(1)],
+  ['calls to the node hang', cutLink(), stop(3)],
+  ['calls hang', cutLink(), pause(1)],
   ['two nodes cannot reach each other', parted(), stop(1)],
 ])('does not say that everything keeps working while %s', (_, builder, question) => {
   expect(answerFor(builder, question, { hasWaited: true })).toMatchObject({
     answer: 'yes',
     because: 'something is broken already, but nothing else stops',
+  })
+})
+
+it('claims less, but still says yes, if the ingress ports are closed to this machine', () => {
+  const error = errorRecord('RP2401', { message: 'port 8080 is closed' })
+  const closed = clusterBuilder().change(facts.probes, (probes) => ({
+    ...probes,
+    ingresses: probes.ingresses.map((ingress) => ({ ...ingress, answered: [], error })),
+  }))
+  expect(answerFor(closed, stop(1))).toMatchObject({
+    answer: 'yes',
+    because: 'logs and partitions stay available on n2 (N2) and n3 (N3)',
+    notes: expect.arrayContaining(['Calls were not tried: port 8080 is closed.']),
   })
 })

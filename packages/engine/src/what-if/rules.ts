@@ -1,4 +1,5 @@
 import { actionsFor } from '@restate-preflight/core/host'
+import { callsHang } from './calls.ts'
 import { isPauseAccepted, pauseAccepted } from './pause.ts'
 import { type Judged, noDetails } from './question.ts'
 import { largestOutOfReach, nodeHidden, nodeOutOfReach } from './reach.ts'
@@ -80,6 +81,7 @@ export const rules: readonly Rule<Situation>[] = [
     { name: 'replicas-unread', judge: removal.replicasUnread },
     { name: 'check-without-result', judge: ({ doubt, areDown }) => (areDown ? null : doubt) },
     { name: 'largest-out-of-reach', judge: largestOutOfReach },
+    { name: 'calls-hang', judge: callsHang },
     { name: 'leaders-changing', judge: steadiness.leadersChanging },
     { name: 'read-once', judge: steadiness.readOnce },
     { name: 'view-overdue', judge: steadiness.viewOverdue },

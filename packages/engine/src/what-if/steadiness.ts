@@ -1,5 +1,6 @@
 import { type ClusterParts, counted, facts, leadersOf, valueOf, valuesOf } from '@restate-preflight/core'
 import { overdueViews } from '@restate-preflight/core/host'
+import { hangingCalls, mayStopInOutage } from './calls.ts'
 import type { ClusterReading } from './danger.ts'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
@@ -14,7 +15,7 @@ const calmMs = 2_500
 /** Partitions have no leader, or have just got one. Stopping a node in the middle of an election can prolong it. */
 export const leadersChanging = (situation: Modelled): Judged | null => {
   const changing = changingPartitions(situation).filter((id) => !isOnlyOn(id, situation))
-  if (changing.length === 0 || mayAddToOutage(situation)) return null
+  if (changing.length === 0 || mayStopInOutage(situation)) return null
   const partitions =
     changing.length === 1 ? `partition ${changing[0]}` : counted(changing.length, 'partition')
   return {
@@ -29,7 +30,8 @@ export const leadersChanging = (situation: Modelled): Judged | null => {
 }
 
 /** Whether some calls wait already. */
-export const isInOutage = (situation: Modelled): boolean => changingPartitions(situation).length > 0
+export const isInOutage = (situation: Modelled): boolean =>
+  hangingCalls(situation).length > 0 || changingPartitions(situation).length > 0
 
 /** The facts of one read are from different moments, so a yes needs a second read that agrees. */
 export const readOnce = (situation: Modelled): Judged | null =>
@@ -63,10 +65,6 @@ const notNow = (situation: Modelled, because: string, recheckMs: number): Judged
   nextSteps: [askAgain(situation)],
   recheckMs,
 })
-
-/** Nodes that are down make no outage worse. And a restart may be the cure, so an accepted pause ends the wait for calls to work. */
-const mayAddToOutage = ({ areDown, question, hasWaited }: Modelled): boolean =>
-  areDown || (hasWaited && question.downtimeMs !== undefined)
 
 /** The partitions without a leader, with another one than the metadata store names, or with a new one since an earlier read. */
 const changingPartitions = ({ parts: { table, views, epochs }, earlier }: Modelled): readonly number[] => {

@@ -8,6 +8,7 @@ import {
   without,
 } from '@restate-preflight/core'
 import { listNodes, runningNodes, toleranceOf } from '@restate-preflight/core/host'
+import { callsNotTried, hangingCalls } from './calls.ts'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
 import { isInOutage } from './steadiness.ts'
@@ -17,7 +18,7 @@ import { irreversibleChange } from './upgrade.ts'
 /** Yes, with what the step means for callers and for the next step. */
 export const othersTakeOver = (situation: Modelled): Judged => {
   const { question } = situation
-  const alreadyBroken = alreadyBrokenIn(situation)
+  const alreadyBroken = [...alreadyBrokenIn(situation), ...hangingCalls(situation)]
   const isBroken =
     alreadyBroken.length > 0 || isInOutage(situation) || brokenConnections(situation.parts).length > 0
   return {
@@ -34,16 +35,17 @@ export const othersTakeOver = (situation: Modelled): Judged => {
 const maxNamed = 5
 
 /** Claims no more than was seen. */
-const claimFor = (
-  { parts, components, question: { nodes }, areDown }: Modelled,
-  isBroken: boolean,
-): string => {
+const claimFor = (situation: Modelled, isBroken: boolean): string => {
+  const { parts, components, areDown } = situation
+  const { nodes } = situation.question
   if (nodes.size === 0) return 'no node was named'
   if (areDown) return `${listNodes(nodes, parts.nameOf)} ${nodes.size === 1 ? 'is' : 'are'} already down`
   if (isBroken) return 'something is broken already, but nothing else stops'
   const left = runningNodes(components).filter((id) => !nodes.has(id))
   const others = left.length > maxNamed ? `the other ${left.length} nodes` : listNodes(left, parts.nameOf)
-  return `everything keeps working on ${others}`
+  return callsNotTried(situation) === null
+    ? `everything keeps working on ${others}`
+    : `logs and partitions stay available on ${others}`
 }
 
 const consequences = (situation: Modelled): readonly string[] => {
@@ -60,6 +62,7 @@ const consequences = (situation: Modelled): readonly string[] => {
       ? null
       : `${counted(moving, 'partition')} ${moving === 1 ? 'moves' : 'move'} to another leader (about 5 s).`,
     startedElsewhere(situation),
+    situation.areDown || nodes.size === 0 ? null : callsNotTried(situation),
     hasExternalMetadataStore(parts.configuration)
       ? 'The metadata is stored outside of the cluster, so it stays available.'
       : null,

@@ -1,0 +1,72 @@
+import {
+  type BrokenPath,
+  brokenPathsIn,
+  brokenPathText,
+  factOf,
+  facts,
+  nodeKey,
+} from '@restate-preflight/core'
+import type { Blocker } from './can-i-report.ts'
+import { type Judged, noDetails } from './question.ts'
+import type { Modelled } from './situation.ts'
+import { askAgain } from './ways-out.ts'
+
+/** Probes get no answer on a path that does not lead through the nodes. If it does, stopping them may be the cure. */
+export const callsHang = (situation: Modelled): Judged | null => {
+  const { snapshot, earlier } = situation
+  const elsewhere = brokenPathsIn(snapshot).filter(
+    ({ nodes }) => !nodes.some((node) => isAsked(node, situation)),
+  )
+  const blockers = elsewhere.map((path) => blockerFor(path, situation))
+  const [first] = blockers
+  if (first === undefined || mayStopInOutage(situation)) return null
+  const hasLasted = earlier?.some((before) => brokenPathsIn(before.snapshot).length > 0)
+  return {
+    ...noDetails,
+    answer: 'not-now',
+    because: first.reason,
+    blockers,
+    waitFor: ['calls to get through'],
+    nextSteps: [
+      { text: 'Find out why:', command: 'restate-preflight check' },
+      askAgain(situation, 'Then ask again:'),
+    ],
+    recheckMs: hasLasted === true ? undefined : 0,
+  }
+}
+
+/** Nodes that are down make no outage worse. And a restart may be the cure, so an accepted pause ends the wait for calls to work. */
+export const mayStopInOutage = ({ areDown, question, hasWaited }: Modelled): boolean =>
+  areDown || (hasWaited && question.downtimeMs !== undefined)
+
+/** The paths on which probes get no answer. */
+export const hangingCalls = (situation: Modelled): readonly Blocker[] =>
+  brokenPathsIn(situation.snapshot).map((path) => blockerFor(path, situation))
+
+/** A sentence that says so if no probe was answered through an ingress that stays; otherwise null. */
+export const callsNotTried = (situation: Modelled): string | null => {
+  const probes = factOf(situation.snapshot, facts.probes)
+  const staying =
+    probes.status === 'collected'
+      ? probes.value.ingresses.filter(({ node }) => !isAsked(node, situation))
+      : []
+  if (staying.some(({ answered }) => answered.length > 0)) return null
+  const error =
+    probes.status === 'unavailable' ? probes.error : staying.find((own) => own.error !== null)?.error
+  // Snapshots of older versions have no probes.
+  return error == null || error.code === 'RP6003'
+    ? 'Calls were not tried.'
+    : `Calls were not tried: ${error.message}.`
+}
+
+const isAsked = (node: string | null, { question }: Modelled): boolean =>
+  [...question.nodes].some((id) => nodeKey(id) === node)
+
+const maxExamples = 10
+
+const blockerFor = (path: BrokenPath, { parts }: Modelled): Blocker => ({
+  subsystem: path.part === 'partition' ? 'partitions' : 'ingress',
+  reason: brokenPathText(path, parts.nameOf, parts.table.partitions.length),
+  count: path.partitions.length,
+  examples: path.partitions.slice(0, maxExamples).map(String),
+})
