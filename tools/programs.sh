@@ -22,8 +22,13 @@ command -v etcd > /dev/null || debian+=(etcd-server)
 command -v promtool > /dev/null || debian+=(prometheus)
 command -v iptables > /dev/null || debian+=(iptables)
 { command -v initdb || compgen -G "/usr/lib/postgresql/*/bin/initdb"; } > /dev/null || debian+=(postgresql)
+# For the Kubernetes that runs pods.
+command -v containerd > /dev/null || debian+=(containerd runc)
+command -v ip > /dev/null || debian+=(iproute2)
+command -v busybox > /dev/null || debian+=(busybox-static)
+[ -x /usr/lib/cni/bridge ] || debian+=(containernetworking-plugins)
 conda=()
-for name in actionlint kube-apiserver kubectl minio; do
+for name in actionlint coredns helm kube-apiserver kube-controller-manager kube-scheduler kubectl kubelet minio; do
   command -v "$name" > /dev/null || conda+=("$name")
 done
 missing=("${debian[@]}" "${conda[@]}")
@@ -47,7 +52,7 @@ install_from_conda_forge() {
   local verb=create
   [ ! -d "$CONDA_FOLDER/conda-meta" ] || verb=install
   timeout "$INSTALL_TIMEOUT_S" micromamba "$verb" -q -y -p "$CONDA_FOLDER" -c conda-forge \
-    actionlint kubernetes-server kubernetes-client minio-server > "$log" 2>&1 || fail "micromamba $verb failed: $(tail -n 3 "$log")"
+    actionlint coredns kubernetes-helm kubernetes-server kubernetes-client minio-server > "$log" 2>&1 || fail "micromamba $verb failed: $(tail -n 3 "$log")"
   ln -sf "${conda[@]/#/$CONDA_FOLDER/bin/}" /usr/local/bin/
 }
 
