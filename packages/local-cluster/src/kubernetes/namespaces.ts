@@ -1,0 +1,81 @@
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, writeFileSync } from 'node:fs'
+import type { Duplex } from 'node:stream'
+
+/** The address of the bridge, where pods reach this process. It exists only in the network that `enterOwnNamespaces` creates. */
+export const hostAddress = '10.244.0.1'
+
+/** Where Debian installs the network plugins. */
+export const cniFolder = '/usr/lib/cni'
+
+const marker = 'PREFLIGHT_OWN_NAMESPACES'
+
+const programs = [
+  'busybox',
+  'containerd',
+  'coredns',
+  'etcd',
+  'helm',
+  'ip',
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'kubectl',
+  'kubelet',
+  'runc',
+]
+
+/** Why no Kubernetes with pods can run here; undefined if it can. */
+export const whyNoKubernetes = (): string | undefined => {
+  if (process.getuid?.() !== 0) return 'it needs root'
+  const missing = programs.filter((name) => spawnSync('sh', ['-c', `command -v ${name}`]).status !== 0)
+  if (!existsSync(cniFolder)) missing.push('the CNI plugins')
+  if (missing.length > 0) return `tools/programs.sh has not installed ${missing.join(', ')}`
+  const tried = spawnSync('unshare', ['--user', '--map-root-user', '--net', 'true'], { encoding: 'utf8' })
+  return tried.status === 0 ? undefined : (tried.error?.message ?? tried.stderr.trim())
+}
+
+/** Whether this process runs in the namespaces of `enterOwnNamespaces`. */
+export const isInOwnNamespaces = (): boolean => process.env[marker] !== undefined
+
+/** There is no default route, so nothing leaves this network. The kubelet must not change the settings of the kernel. */
+const setUp = `set -e
+for folder in /run /var/lib /var/log; do mount -t tmpfs tmpfs $folder; done
+for folder in /proc/sys/vm /proc/sys/kernel; do mount --bind -o ro $folder $folder; done
+echo '127.0.0.1 localhost' > /run/hosts && mount --bind /run/hosts /etc/hosts
+echo 'nameserver 127.0.0.1' > /run/resolv.conf && mount --bind /run/resolv.conf /etc/resolv.conf
+mount --make-rshared /
+ip link set lo up
+ip link add cni0 type bridge
+ip address add ${hostAddress}/24 dev cni0
+ip link set cni0 up
+"$@"`
+
+/**
+ * Runs this program again with its own users, network, mounts and processes, and exits with its exit code. Only the second run returns.
+ * When it ends, the kernel ends everything that it has started.
+ */
+export const enterOwnNamespaces = async (): Promise<void> => {
+  if (isInOwnNamespaces()) return
+  const inner = ['unshare', '--net', '--mount', '--uts', '--ipc', '--pid', '--kill-child', '--mount-proc']
+  const program = [process.execPath, ...process.execArgv, ...process.argv.slice(1)]
+  // Only a process outside of the namespace may map more than one user, so the shell waits for this one.
+  const handshake = 'echo >&3 && read -r _ <&3 && exec "$@" 3>&-'
+  const child = spawn(
+    'unshare',
+    ['--user', 'sh', '-c', handshake, 'sh', ...inner, 'sh', '-c', setUp, 'sh', ...program],
+    {
+      stdio: ['inherit', 'inherit', 'inherit', 'pipe'],
+      env: { ...process.env, [marker]: 'yes' },
+    },
+  )
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+    process.on(signal, () => child.kill('SIGKILL'))
+  const pipe = child.stdio[3] as Duplex
+  await once(pipe, 'data', { signal: AbortSignal.timeout(30_000) })
+  for (const map of ['uid_map', 'gid_map']) writeFileSync(`/proc/${child.pid}/${map}`, '0 0 65536')
+  pipe.end('\n')
+  const [code] = (await once(child, 'exit')) as [number | null]
+  process.exit(code ?? 1)
+}
