@@ -47,6 +47,17 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     ],
   },
   {
+    reason:
+      'The advice is to repair the network or to start a node, and has no command that changes anything',
+    findings: [
+      'health/calls-answered ingress-silent',
+      'health/calls-answered link-broken',
+      'health/calls-answered partition-silent',
+      'health/ingress-available ingress-down',
+      'health/ingress-available no-ingress',
+    ],
+  },
+  {
     reason: 'It needs a node with a wrong clock, but all nodes of a test use the clock of the machine',
     findings: ['consistency/gossip-matches-polling reached-but-not-heard'],
   },

@@ -50,7 +50,7 @@ describe('the output of the gate', () => {
   })
 
   it('has one line if the gate passes without findings', () => {
-    expect(passLines(healthy)).toEqual(['✓ gate passed: shop works'])
+    expect(passLines(healthy)).toEqual(['✓ gate passed: shop: the nodes are healthy'])
   })
 
   it('contains no control characters from cluster names', () => {

@@ -1,5 +1,5 @@
 import { openCluster, parseAddresses, parseAddressMap } from '@restate-preflight/cluster'
-import type { Snapshot } from '@restate-preflight/core'
+import { facts, type Snapshot } from '@restate-preflight/core'
 import type { Recording } from '@restate-preflight/core/host'
 import {
   comparedWith,
@@ -62,6 +62,7 @@ export const checkSimulated = async (
         ),
       ),
     ),
+    ingress: { probes: as === undefined || facts.probes.id in as.facts },
     singleAddress: alone,
     connectTimeoutMs: patienceMs,
     rpcTimeoutMs: patienceMs,

@@ -2,9 +2,11 @@ import { definePlugin } from '@restate-preflight/core'
 import { adminReady } from './checks/admin-ready/admin-ready.ts'
 import { advertisedAddressReachable } from './checks/advertised-address-reachable/advertised-address-reachable.ts'
 import { archivedRecordsTrimmed } from './checks/archived-records-trimmed/archived-records-trimmed.ts'
+import { callsAnswered } from './checks/calls-answered/calls-answered.ts'
 import { certificatesValid } from './checks/certificates-valid/certificates-valid.ts'
 import { databaseMemoryFits } from './checks/database-memory-fits/database-memory-fits.ts'
 import { failureDetectorSeesPeers } from './checks/failure-detector-sees-peers/failure-detector-sees-peers.ts'
+import { ingressAvailable } from './checks/ingress-available/ingress-available.ts'
 import { leadersStay } from './checks/leaders-stay/leaders-stay.ts'
 import { leadersSpread } from './checks/leaders-spread/leaders-spread.ts'
 import { limitsAreDistant } from './checks/limits-are-distant/limits-are-distant.ts'
@@ -50,6 +52,8 @@ export default definePlugin(
     adminReady,
     partitionLed,
     partitionMakesProgress,
+    ingressAvailable,
+    callsAnswered,
     replicasIntact,
     survivesNodeLoss,
     logWritable,

@@ -50,6 +50,7 @@ export const lifecycleFacts: readonly FactDefinition<unknown>[] = [
   facts.logs,
   facts.epoch,
   facts.stored,
+  facts.probes,
 ]
 
 export const viewCluster = (snapshot: Snapshot): ClusterView => ({

@@ -1,4 +1,11 @@
-import { facts, type Lifecycle, nodeKey, type Snapshot, valuesOf } from '@restate-preflight/core'
+import {
+  brokenPathsIn,
+  facts,
+  type Lifecycle,
+  nodeKey,
+  type Snapshot,
+  valuesOf,
+} from '@restate-preflight/core'
 import { leaderPositions, lifecycleOf, stoppedPartitions } from '@restate-preflight/core/host'
 
 /** How a re-check differs from the snapshot that was checked. */
@@ -22,7 +29,7 @@ export const changesBetween = (first: Snapshot, later: Snapshot): Changes => {
   }
 }
 
-/** What does not work: the cluster, nodes, connections between nodes, and partitions without a leader that answers. */
+/** What does not work: the cluster, nodes, connections between nodes, paths of calls, and partitions without a leader that answers. */
 const troublesIn = (snapshot: Snapshot): ReadonlySet<string> => {
   const lifecycle = lifecycleOf(snapshot)
   // Only the epochs of partitions show that replicas are moving, and not every re-check reads them.
@@ -31,6 +38,7 @@ const troublesIn = (snapshot: Snapshot): ReadonlySet<string> => {
     ...(isUp ? [] : [lifecycle.state]),
     ...[...lifecycle.nodes].flatMap(([key, { state }]) => (state === 'serving' ? [] : [`${key} ${state}`])),
     ...brokenConnections(snapshot, lifecycle),
+    ...brokenPathsIn(snapshot).map(({ part, nodes }) => `broken ${part} ${nodes.join(' ')}`),
     ...stoppedPartitions(snapshot, lifecycle).map(({ partition }) => `partition ${partition}`),
   ])
 }

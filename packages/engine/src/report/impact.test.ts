@@ -58,25 +58,25 @@ describe('the impact of the state of a cluster', () => {
       'a healthy cluster',
       clusterBuilder(),
       null,
-      'All 4 partitions work. Survives the loss of any one node.',
+      'All 4 partitions answer through 3 ingresses. Survives the loss of any one node.',
     ],
     [
       'one partition',
       clusterBuilder({ partitions: 1 }),
       null,
-      'The only partition works. Survives the loss of any one node.',
+      'The only partition answers through 3 ingresses. Survives the loss of any one node.',
     ],
     [
       'two partitions',
       clusterBuilder({ partitions: 2 }),
       null,
-      'Both partitions work. Survives the loss of any one node.',
+      'Both partitions answer through 3 ingresses. Survives the loss of any one node.',
     ],
     [
       'a node down that has no leaders',
       clusterBuilder({ partitions: 2 }).down('N3'),
       null,
-      'Both partitions work. The next failure can stop the metadata store.',
+      'Both partitions answer through 2 ingresses. The next failure can stop the metadata store.',
     ],
     [
       'a node down, with enough others to survive another failure',
@@ -84,13 +84,13 @@ describe('the impact of the state of a cluster', () => {
         .change(facts.logs, (logs) => ({ ...logs, logs: [] }))
         .down('N7'),
       null,
-      'The only partition works. Survives the loss of any one node.',
+      'The only partition answers through 6 ingresses. Survives the loss of any one node.',
     ],
     [
       'nodes that were not asked',
       clusterBuilder().down('N2', 'RP6005').down('N3', 'RP6005'),
       null,
-      'All 4 partitions work.',
+      'All 4 partitions answer through 1 ingress.',
     ],
     [
       'a leader that hangs',
@@ -135,7 +135,7 @@ describe('the impact of the state of a cluster', () => {
       'a sealed log that gets a new segment with the next record',
       sealedLog(clusterBuilder()),
       null,
-      'All 4 partitions work. Survives the loss of any one node.',
+      'All 4 partitions answer through 3 ingresses. Survives the loss of any one node.',
     ],
     [
       'a metadata store that cannot be read',

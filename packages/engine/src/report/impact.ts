@@ -1,4 +1,10 @@
-import { hasExternalMetadataStore, list, nodeName, type NodeState } from '@restate-preflight/core'
+import {
+  compareText,
+  hasExternalMetadataStore,
+  list,
+  nodeName,
+  type NodeState,
+} from '@restate-preflight/core'
 import { type Tolerance, isSilent, type StoppedPartition } from '@restate-preflight/core/host'
 import type { ClusterReport, Impact, NodeReport } from './report.ts'
 import type { Examinations } from './scope/scope.ts'
@@ -16,8 +22,8 @@ export const impactOf = (
   const impact =
     withoutService(cluster, stoppedPartitions) ??
     withoutPartitions(cluster, { count: stoppedPartitions, stopped, closed }) ??
-    examined.calls.failure ??
     withoutMetadata(cluster) ??
+    examined.calls.failure ??
     examined.services.failure ??
     working(cluster, examined)
   return { problem: null, nodes: [], stoppedPartitions, ...impact }
@@ -104,20 +110,23 @@ const withoutMetadata = ({ lifecycle, metadata, partitions, nodes }: Cluster): P
 
 const working = (
   { partitions, metadata, tolerance, nodes }: Cluster,
-  { services }: Examinations,
+  { calls, services }: Examinations,
 ): PartialImpact => {
-  const count = partitions?.led == null ? null : partitions.count
   return {
     effect: [
-      count === null
-        ? 'It is unknown whether all partitions have a leader.'
-        : `${capitalized(allOf(count))} ${count === 1 ? 'works' : 'work'}.`,
+      calls.summary ?? leadersText(partitions),
       ...(services.summary === undefined ? [] : [services.summary]),
       ...(tolerance === null || nodes.length === 1 ? [] : [nextFailure(tolerance)]),
     ].join(' '),
     nodes: metadata?.missing ?? [],
   }
 }
+
+/** Without probes, it is known at most that the partitions have leaders. */
+const leadersText = (partitions: Cluster['partitions']): string =>
+  partitions?.led == null
+    ? 'It is unknown whether all partitions have a leader.'
+    : `${capitalized(allOf(partitions.count))} ${partitions.count === 1 ? 'has' : 'have'} a leader.`
 
 /** What the next failure means for callers. */
 const nextFailure = ({ survives, subsystems }: Tolerance): string => {
@@ -148,7 +157,8 @@ const maxNames = 3
 
 const namesOf = (nodes: readonly NodeReport[]): string => {
   const left = nodes.length - maxNames
-  return list([...nodes.slice(0, maxNames).map(nodeName), ...(left > 0 ? [`${left} more`] : [])])
+  const names = nodes.map(nodeName).toSorted(compareText)
+  return list([...names.slice(0, maxNames), ...(left > 0 ? [`${left} more`] : [])])
 }
 
 const verbOf = (state: NodeState, isOne: boolean): string => {

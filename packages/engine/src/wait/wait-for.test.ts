@@ -229,7 +229,7 @@ describe('waiting', () => {
     const { reason, ...late } = await wait([degraded()], ['serving'], { deadlineMs: 30_000 })
     expect(late).toMatchObject({ met: false, end: 'deadline' })
     expect(reason).toMatch(
-      /^timed out after 3\d\.\d s, unchanged for 3\d\.\d s: degraded: n3 \(N3\) is unreachable; 1 of 4 partitions stand still because n3 \(N3\) leads them$/,
+      /^timed out after 3\d\.\d s, unchanged for 3\d\.\d s: degraded: n3 \(N3\) is unreachable; 1 of 4 partitions is stalled because n3 \(N3\) leads it$/,
     )
   })
 

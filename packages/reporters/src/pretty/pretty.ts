@@ -1,6 +1,6 @@
 import { counted } from '@restate-preflight/core'
 import type { Report, Verdict } from '@restate-preflight/engine'
-import { headlineOf } from '../headline.ts'
+import { headlineOf, notExaminedText } from '../headline.ts'
 import { gradeText, percent } from '../phrases.ts'
 import type { Reporter } from '../reporter.ts'
 import { resultText } from '../result.ts'
@@ -18,7 +18,7 @@ import { waiverNotes } from './waivers.ts'
 export const pretty: Reporter = (original, options = {}) => {
   const report = printable(original)
   const page = pageOf(options)
-  const { answer, effect } = headlineOf(report)
+  const { answer } = headlineOf(report)
   const problems = [
     ...findingBlocks(page, report, options.problemsOnly === true),
     reviewLines(page, report),
@@ -28,10 +28,13 @@ export const pretty: Reporter = (original, options = {}) => {
   const isHealthy = problems.length === 0 && report.verdict === 'ok' && impact.problem === null
   const passed = counted(report.checks.filter(({ outcome }) => outcome === 'pass').length, 'check')
   const hidden = page.verbose ? '' : hiddenText(report)
-  const below = isHealthy ? `${effect} ${passed} passed. ${hidden}`.trim() : effect
+  const below = isHealthy ? `${impact.effect} ${passed} passed. ${hidden}`.trim() : impact.effect
   const isQuiet = isHealthy && options.problemsOnly === true
   return joinBlocks([
-    headerLines(page, report, markOf(report), answer, isQuiet ? '' : below),
+    [
+      ...headerLines(page, report, markOf(report), answer, isQuiet ? '' : below),
+      ...(isQuiet ? [] : scopeLines(page, report)),
+    ],
     ...problems,
     isHealthy || hidden === '' ? [] : wrap(hidden, textWidth(page)),
     outOfReachLines(page, report),
@@ -41,6 +44,11 @@ export const pretty: Reporter = (original, options = {}) => {
     page.verbose ? gateLines(page, report) : [],
     isHealthy && !page.verbose ? [] : wrap(resultText(report), page.width),
   ])
+}
+
+const scopeLines = (page: Page, report: Report): Block => {
+  const text = notExaminedText(report)
+  return text === '' ? [] : wrap(text, textWidth(page) - 2).map((line) => `  ${line}`)
 }
 
 /** The result of the gate, and its rules. */

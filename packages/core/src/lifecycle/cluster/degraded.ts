@@ -1,6 +1,7 @@
 import { preflight } from '../../command.ts'
 import { counted } from '../../words.ts'
 import type { ActionDraft } from '../../action.ts'
+import { brokenPathsIn, brokenPathText } from '../../broken-paths.ts'
 import { closedLogs } from '../../closed-logs.ts'
 import { stoppedPartitions } from '../../stopped-partitions.ts'
 import { factOfNode, nodeAt, type ClusterView } from '../cluster-view.ts'
@@ -19,7 +20,7 @@ export const degraded: ClusterStateDefinition = {
   state: 'degraded',
   meaning: 'The cluster works, but a node, a log or a partition does not.',
   holds:
-    'a node is not serving, the metadata store could not be read, logs, replica sets or partition leaders are missing, a log cannot be written to, or no admin node reports the leaders reliably',
+    'a node is not serving, the metadata store could not be read, logs, replica sets or partition leaders are missing, a log cannot be written to, a probe is not answered, or no admin node reports the leaders reliably',
   usualSeconds: null,
   ends: 'from-outside',
   stage: 2,
@@ -36,6 +37,7 @@ export const degraded: ClusterStateDefinition = {
       ({ node }) => node ?? 'no node',
     )
     const closed = closedLogs(view.snapshot, { nodes }).length
+    const [broken] = brokenPathsIn(view.snapshot)
     const missing = missingParts(view)
     const unknown = unknownLeaders(view, nodes)
     const reasons = [
@@ -45,11 +47,12 @@ export const degraded: ClusterStateDefinition = {
       ...(leaderless.length > 0 ? [`${leaderless.length} of ${partitions} partitions have no leader`] : []),
       ...[...silentlyLed].map(
         ([node, stopped]) =>
-          `${stopped.length} of ${partitions} partitions stand still because ${view.nameOf(node)} leads them`,
+          `${stopped.length} of ${partitions} partitions ${stopped.length === 1 ? 'is' : 'are'} stalled because ${view.nameOf(node)} leads ${stopped.length === 1 ? 'it' : 'them'}`,
       ),
       ...(closed > 0
         ? [`${closed} of ${counted(view.logs?.logs.length ?? closed, 'log')} cannot be written to`]
         : []),
+      ...(broken === undefined ? [] : [brokenPathText(broken, view.nameOf, partitions)]),
       ...(unknown === null ? [] : [unknown.because]),
     ]
     if (reasons.length === 0) return null
@@ -60,6 +63,7 @@ export const degraded: ClusterStateDefinition = {
         ...missing.map(({ waitsFor }) => waitsFor),
         ...(leaderless.length > 0 ? [`a leader for ${counted(leaderless.length, 'partition')}`] : []),
         ...(closed > 0 ? [`${counted(closed, 'log')} to accept writes`] : []),
+        ...(broken === undefined ? [] : ['calls to get through']),
         ...(unknown === null ? [] : [unknown.waitsFor]),
       ],
     }

@@ -1,4 +1,5 @@
 import { facts, valuesOf } from '@restate-preflight/core'
+import { examineCalls } from './calls.ts'
 import { type Examination, notExamined, type Observations, type Scope } from './examination.ts'
 
 export type Examinations = { readonly [Part in keyof Scope]: Examination }
@@ -6,7 +7,7 @@ export type Examinations = { readonly [Part in keyof Scope]: Examination }
 /** What a run has seen of nodes, calls and services. */
 export const examine = (observations: Observations): Examinations => ({
   nodes: examineNodes(observations),
-  calls: notExamined('no ingress was tried'),
+  calls: examineCalls(observations),
   services: notExamined('the Admin API was not read'),
 })
 

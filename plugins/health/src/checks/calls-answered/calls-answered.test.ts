@@ -1,0 +1,116 @@
+import { errorRecord, facts } from '@restate-preflight/core'
+import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
+import { describe, it } from 'vitest'
+import { callsAnswered } from './calls-answered.ts'
+
+/** N1 leads 0 and 3, N2 leads 1 and 4, N3 leads 2 and 5. */
+const cluster = () => clusterBuilder({ partitions: 6 })
+
+/** The ingress port of these nodes is closed to this machine. */
+const closed = (...nodes: readonly string[]) =>
+  cluster().change(facts.probes, (probes) => ({
+    ...probes,
+    ingresses: probes.ingresses.map((ingress) =>
+      nodes.includes(ingress.node ?? '')
+        ? { ...ingress, answered: [], error: errorRecord('RP2401') }
+        : ingress,
+    ),
+  }))
+
+testCheck({ describe, it }, callsAnswered, {
+  passes: [
+    { name: 'a cluster whose partitions answer through all ingresses', snapshot: cluster() },
+    { name: 'an ingress port that is closed to this machine', snapshot: closed('N2') },
+  ],
+  finds: [
+    {
+      name: 'each direction of a broken link',
+      snapshot: cluster().unanswered('N2', [2, 5]).unanswered('N3', [1, 4]),
+      findings: [
+        {
+          message: 'link-broken',
+          targets: ['cluster', 'N2', 'N3'],
+          data: { ingress: 'N2', leader: 'N3', partition: ['2', '5'] },
+        },
+        {
+          message: 'link-broken',
+          targets: ['cluster', 'N3', 'N2'],
+          data: { ingress: 'N3', leader: 'N2', partition: ['1', '4'] },
+        },
+      ],
+    },
+    {
+      name: 'a broken link from the only ingress that can be tried',
+      snapshot: closed('N1', 'N3').unanswered('N2', [2, 5]),
+      findings: [
+        { message: 'link-broken', targets: ['cluster', 'N2', 'N3'], data: { ingress: 'N2', leader: 'N3' } },
+      ],
+    },
+    {
+      name: 'an ingress through which nothing answers',
+      snapshot: cluster().unanswered('N2', [0, 1, 2, 3, 4, 5]),
+      findings: [
+        {
+          message: 'ingress-silent',
+          targets: ['cluster', 'N2'],
+          data: { ingress: 'N2', partition: ['0', '1', '2', '3', '4', '5'] },
+        },
+      ],
+    },
+    {
+      name: 'an ingress that misses one partition of a leader that it reaches',
+      snapshot: cluster().unanswered('N2', [5]),
+      findings: [
+        { message: 'ingress-silent', targets: ['cluster', 'N2'], data: { ingress: 'N2', partition: ['5'] } },
+      ],
+    },
+    {
+      name: 'a partition that answers through no ingress',
+      snapshot: cluster().unanswered('N1', [5]).unanswered('N2', [5]).unanswered('N3', [5]),
+      findings: [
+        {
+          message: 'partition-silent',
+          targets: ['cluster', 'N3'],
+          severity: 'critical',
+          data: { partition: ['5'], leader: 'N3' },
+        },
+      ],
+    },
+    {
+      name: 'the partitions, and no link, if no ingress reaches their leader',
+      snapshot: cluster().unanswered('N1', [2, 5]).unanswered('N2', [2, 5]).unanswered('N3', [2, 5]),
+      findings: [
+        {
+          message: 'partition-silent',
+          severity: 'critical',
+          targets: ['cluster', 'N3'],
+          data: { partition: ['2', '5'], leader: 'N3' },
+        },
+      ],
+    },
+    {
+      name: 'a leader that is down as the cause',
+      snapshot: cluster().down('N3').unanswered('N1', [2, 5]).unanswered('N2', [2, 5]),
+      findings: [
+        {
+          message: 'partition-silent',
+          severity: 'critical',
+          targets: ['cluster', 'N3'],
+          follows: ['health/node-alive N3'],
+        },
+      ],
+    },
+  ],
+  unknown: [
+    {
+      name: 'a run that timed out',
+      snapshot: cluster().lose(facts.probes, 'cluster', 'RP6001'),
+      targets: ['cluster'],
+    },
+  ],
+  skipped: [
+    { name: 'a cluster whose ingress ports are all closed', snapshot: closed('N1', 'N2', 'N3') },
+    { name: 'probes that are switched off', snapshot: cluster().lose(facts.probes, 'cluster', 'RP2404') },
+    { name: 'a snapshot of an older version', snapshot: cluster().forget(facts.probes) },
+  ],
+})

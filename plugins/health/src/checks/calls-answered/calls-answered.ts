@@ -1,0 +1,102 @@
+import {
+  brokenPaths,
+  defineCheck,
+  facts,
+  hasResults,
+  type Cause,
+  type Lifecycle,
+  type Target,
+} from '@restate-preflight/core'
+import { nodeIsDown } from '../../causes.ts'
+
+/** A split network can break thousands of links. The first ones show the problem. */
+const maxFindings = 50
+
+export const callsAnswered = defineCheck({
+  id: 'health/calls-answered',
+  should: 'every partition answers through every ingress',
+  tags: ['calls', 'gate'],
+  severity: 'high',
+  facts: { probes: facts.probes },
+  absence: { spared: ['probes'] },
+  // A probe has already waited for 3 s, and an ingress learns about a new leader within 5 s.
+  settleMs: 6_000,
+  transitional: true,
+  isOneProblem: true,
+  messages: {
+    'link-broken': {
+      summary: 'Calls through {ingress} do not reach {leader}',
+      details:
+        '{leader} leads {partition|partition|partitions} {partition}, which {partition|does|do} not answer through {ingress}.',
+      impact:
+        'Calls to keys of {partition|this partition|these partitions} wait if they arrive at {ingress}.',
+      fix: [
+        'Check the network from {ingress} to the fabric port of {leader}. Until it works, send calls to another ingress.',
+        { text: 'Check the advertised address of {leader}:', command: 'restatectl nodes list' },
+      ],
+    },
+    'ingress-silent': {
+      summary: 'Calls through {ingress} get no answer',
+      details:
+        '{partition|Partition|Partitions} {partition} {partition|does|do} not answer through {ingress}, but other ingresses or partitions work.',
+      impact:
+        'Calls to keys of {partition|this partition|these partitions} wait if they arrive at {ingress}.',
+      fix: [
+        'Send calls to another ingress.',
+        'Check the network from {ingress} to the other nodes, and its log. If both look normal, restart it.',
+      ],
+    },
+    'partition-silent': {
+      summary: '{partition|Partition|Partitions} {partition} {partition|does|do} not answer',
+      details:
+        'No ingress that was tried gets an answer from {partition|it|them}. Last known leader: {leader}.',
+      impact: 'Calls to keys of {partition|this partition|these partitions} wait.',
+      fix: [
+        'Check the load and the log of the leader, and the network from the ingress nodes to it.',
+        'If these look normal, restart the leader, so that another replica takes over.',
+      ],
+    },
+  },
+  run({ target, lifecycle, look, report, unknown, notApplicable }) {
+    const probes = look('probes')
+    if (probes.status === 'unavailable') {
+      const { error } = probes
+      return isCutShort(error.code)
+        ? unknown(error)
+        : notApplicable(`calls were not examined: ${error.message}`)
+    }
+    const { ingresses } = probes.value
+    if (!ingresses.some(hasResults))
+      return notApplicable(
+        `calls were not examined: ${ingresses[0]?.error?.message ?? 'nothing could be tried'}`,
+      )
+    for (const path of brokenPaths(probes.value).slice(0, maxFindings)) {
+      const partition = path.partitions.map(String)
+      const about = {
+        targets: [target, ...path.nodes.map((id): Target => ({ kind: 'node', id }))],
+        magnitude: partition.length,
+        follows: downAmong(path.nodes, lifecycle),
+      }
+      if (path.part === 'link') {
+        const { ingress, leader } = path
+        report('link-broken', { ingress, leader, partition }, { ...about, key: `${ingress}>${leader}` })
+      } else if (path.part === 'ingress') {
+        const ingress = path.ingress ?? 'the configured ingress'
+        report('ingress-silent', { ingress, partition }, { ...about, key: path.ingress ?? 'configured' })
+      } else {
+        const leader = path.leader ?? 'unknown'
+        report('partition-silent', { partition, leader }, { ...about, severity: 'critical' })
+      }
+    }
+  },
+})
+
+/** The run timed out or was interrupted. */
+const isCutShort = (code: string): boolean => code === 'RP6001' || code === 'RP6002'
+
+const downAmong = (nodes: readonly string[], lifecycle: Lifecycle): readonly Cause[] =>
+  nodes
+    .filter((node) =>
+      ['unreachable', 'hung', 'isolated', 'zombie'].includes(lifecycle.nodes.get(node)?.state ?? ''),
+    )
+    .map(nodeIsDown)
