@@ -1,6 +1,7 @@
 /**
  * Proves that a pass and a failure are correct: a service is called on keys of all partitions while faults are injected and removed,
- * and the results of the tool are compared with those of the callers.
+ * and the results of the tool are compared with those of the callers. Clusters have all roles on each node, one admin node, or
+ * separate roles.
  *
  *   npm run proof:truth [-- --seeds 1,2,3 --minutes 20 --cli PATH --out DIR]
  *
@@ -21,7 +22,6 @@ import { play, type Played, type Setting } from './truth-proof/round.ts'
 import { scheduleOf } from './truth-proof/schedule.ts'
 import { closingLine, isProven, tableOf, type Tally } from './truth-proof/summary.ts'
 
-const nodes = ['n1', 'n2', 'n3']
 const partitions = 8
 
 const { values: options } = parseArgs({
@@ -71,9 +71,9 @@ const proveSeed = async (
   const beganMs = performance.now()
   const random = randomOf(seed)
   const played: Played[] = []
-  const rounds = scheduleOf({ seed, minutes, nodes, partitions, canFillDisk, canCut: setting.canCut })
+  const rounds = scheduleOf({ seed, minutes, partitions, canFillDisk, canCut: setting.canCut })
   for (const [index, round] of rounds.entries()) {
-    say('round', `${index + 1} of ${rounds.length}, seed ${seed}`)
+    say('round', `${index + 1} of ${rounds.length}, seed ${seed}, ${round.layout.name}`)
     played.push(await play(round, `seed-${seed}-round-${index + 1}`, { ...setting, random }))
   }
   const judged = played.flatMap((each) => each.judged)
@@ -109,7 +109,6 @@ const main = async (): Promise<number> => {
   await using service = await serveCounter()
   const setting = {
     cli: options.cli,
-    nodes,
     partitions,
     canCut,
     service,

@@ -22,7 +22,6 @@ import {
 
 export interface Setting {
   readonly cli: string
-  readonly nodes: readonly string[]
   readonly partitions: number
   readonly canCut: boolean
   readonly service: CounterService
@@ -48,16 +47,18 @@ export interface Played {
 
 /** Starts a cluster, injects and removes the faults of the round, and runs the tool continuously. */
 export const play = async (round: Round, name: string, setting: Setting): Promise<Played> => {
-  const { nodes, partitions, canCut, service, signal, say } = setting
+  const { partitions, canCut, service, signal, say } = setting
+  const { roles } = round.layout
   const mounted = mountDisk()
   using disk = 'path' in mounted ? mounted : undefined
   await using cluster = await startCluster({
     driver: 'processes',
     version: '1.8.1',
-    nodes: nodes.map((each, index) => ({
+    nodes: Object.entries(roles).map(([each, own], index) => ({
       name: each,
+      roles: own,
       ...(canCut && { gid: groupOf(index) }),
-      ...(disk && index === nodes.length - 1 && { env: { RESTATE_BASE_DIR: join(disk.path, each) } }),
+      ...(disk && each === 'n3' && { env: { RESTATE_BASE_DIR: join(disk.path, each) } }),
     })),
     signal,
     startTimeoutMs: 60_000,
@@ -74,7 +75,8 @@ export const play = async (round: Round, name: string, setting: Setting): Promis
     await cluster.provision({ partitions })
     await registerService(cluster.nodes[0]?.adminUrl ?? '', service)
   })
-  await using callers = callAll(cluster.nodes, partitions)
+  const ingresses = cluster.nodes.filter((node) => roles[node.name]?.includes('http-ingress'))
+  await using callers = callAll(ingresses, partitions)
   const ending = new AbortController()
   const stage: Stage = { cluster, callers, disk, signal: AbortSignal.any([signal, ending.signal]) }
   const doubts = { settled: Promise.resolve() }

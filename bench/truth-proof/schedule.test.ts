@@ -4,7 +4,6 @@ import { scheduleOf, type Plan } from './schedule.ts'
 const plan: Plan = {
   seed: 1,
   minutes: 20,
-  nodes: ['n1', 'n2', 'n3'],
   partitions: 8,
   canFillDisk: true,
   canCut: true,
@@ -39,6 +38,14 @@ describe('the schedule of faults', () => {
     expect(lengthMs + rounds.length * 20_000).toBe(minutes * 60_000)
     for (const { steps } of rounds)
       expect(steps.map(({ fault }) => fault.kind).indexOf('sealed log')).toBe(steps.length - 1)
+  })
+
+  it('cuts connections in each layout with different roles', () => {
+    const rounds = [1, 2, 3].flatMap((seed) => scheduleOf({ ...plan, seed, minutes: 10 }))
+    const cut = rounds.filter(({ steps }) => steps.some(({ fault }) => fault.kind === 'cut'))
+    expect(cut.map(({ layout }) => layout.name)).toEqual(
+      expect.arrayContaining(['one admin node', 'separate roles']),
+    )
   })
 
   it('does not fill a disk if none can be mounted', () => {

@@ -1,10 +1,11 @@
+import { layoutOf, uniform, type Layout } from './layouts.ts'
 import { between, randomOf, shuffled, type Random } from './random.ts'
 
 export type Fault =
   | { readonly kind: 'kill' | 'hang' | 'stop' | 'restart'; readonly nodes: readonly string[] }
   /** Two running nodes that cannot reach each other. */
   | { readonly kind: 'cut'; readonly nodes: readonly string[] }
-  /** Only the last node has its own small disk that can be filled. */
+  /** Only n3 has its own small disk that can be filled. */
   | { readonly kind: 'full disk'; readonly nodes: readonly [string] }
   /** Destroys the partition, so it is the last fault of a round. */
   | { readonly kind: 'sealed log'; readonly partition: number }
@@ -18,18 +19,19 @@ export interface Step {
 
 /** The faults of one cluster. */
 export interface Round {
+  readonly layout: Layout
   readonly steps: readonly Step[]
 }
 
 export interface Plan {
   readonly seed: number
   readonly minutes: number
-  readonly nodes: readonly string[]
   readonly partitions: number
   readonly canFillDisk: boolean
   readonly canCut: boolean
 }
 
+const nodes = Object.keys(uniform.roles)
 const roundMs = 5 * 60_000
 /** Time to start and provision a cluster until its partitions have leaders. */
 const startMs = 20_000
@@ -46,16 +48,29 @@ export const scheduleOf = (plan: Plan): readonly Round[] => {
   const totalMs = plan.minutes * 60_000
   const count = Math.max(1, Math.round(totalMs / roundMs))
   const faults: Fault[] = []
-  return Array.from({ length: count }, () => roundOf(random, plan, faults, totalMs / count - startMs))
+  return Array.from({ length: count }, (_, index) => {
+    const layout = layoutOf(plan.seed, index)
+    // Where nodes differ, few of them notice a broken connection.
+    if (layout !== uniform && plan.canCut) faults.unshift({ kind: 'cut', nodes: ['n2', 'n3'] })
+    const steps = stepsOf(random, plan, faults, totalMs / count - startMs)
+    return { layout, steps: steps.map((step) => ({ ...step, fault: placed(step.fault, layout, random) })) }
+  })
 }
 
-const roundOf = (
+/** Faults are drawn for three nodes. In a larger layout, they hit any of its nodes. */
+const placed = (fault: Fault, { roles }: Layout, random: Random): Fault => {
+  const names = Object.keys(roles)
+  if (names.length === nodes.length || fault.kind === 'sealed log' || fault.kind === 'full disk') return fault
+  return { ...fault, nodes: shuffled(random, names).slice(0, fault.nodes.length).toSorted() }
+}
+
+const stepsOf = (
   random: Random,
   plan: Plan,
   /** Those that did not fit into the last round. */
   faults: Fault[],
   lengthMs: number,
-): Round => {
+): readonly Step[] => {
   const steps: Step[] = []
   let leftMs = lengthMs - sealedMs
   for (;;) {
@@ -75,7 +90,7 @@ const roundOf = (
     fault: { kind: 'sealed log', partition },
     lastsMs: sealedMs,
   }
-  return { steps: [...steps, last] }
+  return [...steps, last]
 }
 
 const durationOf = (random: Random, { kind }: Fault): number => {
@@ -86,7 +101,7 @@ const durationOf = (random: Random, { kind }: Fault): number => {
 const restOf = (random: Random, { fromMs, toMs }: typeof calmRest): number => between(random, fromMs, toMs)
 
 /** One fault of each kind, in random order. */
-const faultsOf = (random: Random, { nodes, canFillDisk, canCut }: Plan): readonly Fault[] => {
+const faultsOf = (random: Random, { canFillDisk, canCut }: Plan): readonly Fault[] => {
   const some = (count: number): readonly string[] => shuffled(random, nodes).slice(0, count).toSorted()
   const last = nodes.at(-1)
   return shuffled<Fault>(random, [
