@@ -33,8 +33,10 @@ export interface Report {
     readonly durationMs: number
     readonly effects: readonly string[]
   }
+  readonly scope: { readonly calls: { readonly status: string } }
   readonly cluster: {
     readonly name: string | null
+    readonly impact: { readonly problem: string | null; readonly effect: string }
     readonly fingerprint: string | null
     readonly lifecycle: {
       readonly state: string

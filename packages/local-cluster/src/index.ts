@@ -1,5 +1,5 @@
 export { startCluster } from './start-cluster.ts'
-export type { LocalCluster, LocalNode, StartOptions, DriverName } from './types.ts'
+export type { LocalCluster, LocalNode, NodeOptions, NodeRole, StartOptions, DriverName } from './types.ts'
 export { defaultVersion, serverVersions, type ServerVersion } from './versions.ts'
 export { createAuthority, type CertificateOptions } from './certificates.ts'
 export { findFreePorts } from './free-ports.ts'

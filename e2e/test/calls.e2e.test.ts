@@ -1,0 +1,84 @@
+import { readlinkSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import { serverVersions, startCluster, type NodeOptions } from '@restate-preflight/local-cluster'
+import { execa } from 'execa'
+import { describe, expect, it, vi } from 'vitest'
+import { eventually } from '../src/eventually.ts'
+import { binary, check, findingOf, type Outcome, type Report } from '../src/preflight.ts'
+
+const env = { PATH: `${process.env['PATH']}:/usr/sbin:/sbin`, FORCE_COLOR: undefined, NO_COLOR: '1' }
+const inOwnNetwork = ['--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh']
+
+const tried = await execa('unshare', [...inOwnNetwork, 'iptables', '-L'], { env, reject: false })
+const skipped =
+  tried.failed && process.env['CI'] !== 'true' ? ' (skipped: needs root, unshare and iptables)' : ''
+
+const withCutLink = async (nodes: readonly NodeOptions[]): Promise<Record<'check' | 'status', Outcome>> => {
+  const program = fileURLToPath(new URL('../src/cut-link.ts', import.meta.url))
+  const node = [process.execPath, '--conditions=@restate-preflight/source']
+  const args = [binary(), JSON.stringify(nodes), readlinkSync('/proc/self/ns/net')]
+  const { stdout } = await execa('unshare', [...inOwnNetwork, ...node, program, ...args], { env })
+  return JSON.parse(stdout) as Record<'check' | 'status', Outcome>
+}
+
+describe.skipIf(skipped !== '')(`a broken link between two nodes${skipped}`, () => {
+  it.concurrent.each([
+    ['that are not admin nodes', []],
+    ['that are admin nodes', ['admin']],
+  ] as const)('is named by check and status, for nodes %s', async (_, more) => {
+    const roles = ['worker', 'log-server', 'http-ingress', ...more] as const
+    const seen = await withCutLink([{ name: 'n1' }, { name: 'n2', roles }, { name: 'n3', roles }])
+    const report = JSON.parse(seen.check.stdout) as Report
+    const link = /calls through n[23] \(N\d\) do not reach n[23] \(N\d\)/i
+    expect(seen.check.exitCode).toBe(1)
+    expect(report.cluster.impact.problem).toMatch(link)
+    expect(report.cluster.impact.effect).toMatch(/^\d of 8 partitions do(?:es)? not answer through n[23] /)
+    expect(report.findings).toContainEqual(
+      expect.objectContaining({
+        message: 'link-broken',
+        summary: expect.stringMatching(link),
+        causedBy: null,
+      }),
+    )
+    expect(seen.status.stdout).toMatch(link)
+    expect(seen.status.stdout).not.toMatch(/^✓/)
+  })
+})
+
+it('fails if no node has the ingress role', async () => {
+  await using cluster = await startCluster({
+    driver: 'processes',
+    nodes: [{ roles: ['admin', 'metadata-server', 'worker', 'log-server'] }],
+  })
+  await cluster.provision()
+  await cluster.waitUntilServing({ settled: false })
+  const report = await check(cluster.addresses.join(','))
+  expect(report.gate.exitCode).toBe(1)
+  expect(report.cluster.impact.problem).toBe('no node has the http-ingress role')
+  expect(findingOf(report, 'health/ingress-available').message).toBe('no-ingress')
+})
+
+it.each(serverVersions)(
+  'gets an answer from each partition of Restate %s, and appends to no log',
+  async (version) => {
+    await using cluster = await startCluster({ driver: 'processes', version, nodes: 1 })
+    await cluster.provision({ partitions: 4 })
+    await cluster.waitUntilServing({ settled: false })
+    const tails = async (): Promise<readonly number[]> =>
+      Promise.all(
+        ['0', '1', '2', '3'].map(async (log) => {
+          const { stdout } = await cluster.restatectl(['logs', 'find-tail', log])
+          return Number(/(\d+)\s*$/.exec(stdout)?.[1])
+        }),
+      )
+    // A new leader appends records by itself for a few seconds. If probes appended, no attempt would succeed.
+    await vi.waitFor(async () => {
+      const before = await tails()
+      const report = await check(cluster.addresses.join(','))
+      expect(report.scope.calls).toEqual({ status: 'examined' })
+      expect(report.cluster.impact.effect).toMatch(/^All 4 partitions answer through 1 ingress\./)
+      expect(before.every((tail) => tail > 1)).toBe(true)
+      expect(await tails()).toEqual(before)
+    }, eventually)
+  },
+)
