@@ -1,9 +1,10 @@
-import { type LoadedConfig, resolveSettings } from '@restate-preflight/config'
+import type { LoadedConfig, SettingFlags } from '@restate-preflight/config'
 import { type Config, PreflightError } from '@restate-preflight/core'
 import { actionsFor, toErrorRecord } from '@restate-preflight/core/host'
 import { openHistory } from '@restate-preflight/history'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
+import { historySettings } from '../src/history/history-settings.ts'
 import { openRecorded, recordedCluster, recordedReport } from '../src/history/open-recorded.ts'
 import { temporaryFolder } from './folder.ts'
 import { judge } from './judge.ts'
@@ -13,6 +14,7 @@ const shownAfter = async (
   recorded: readonly string[],
   config: Config = {},
   unset: LoadedConfig['unset'] = new Map(),
+  flags: SettingFlags = {},
 ): Promise<string> => {
   await using folder = await temporaryFolder()
   await using history = await openHistory(folder.file('history.db'))
@@ -21,7 +23,7 @@ const shownAfter = async (
     await history.record({ report: { ...report, run: { ...report.run, id: `run-${index}`, cluster } } })
   }
   const loaded = { config, file: null, directory: folder.path, origin: 'none', source: null, unset } as const
-  return (await recordedCluster(history, resolveSettings({ flags: {}, env: {}, config: loaded }))).name
+  return (await recordedCluster(history, historySettings(loaded, flags))).name
 }
 
 /** The commands that the error suggests. */
@@ -43,6 +45,13 @@ describe('the cluster of a history', () => {
     const clusters = { shop: { addresses: ['http://${HOST}:5122'] } }
     const unset = new Map([['clusters.shop', new PreflightError('RP1004', 'HOST is not set')]])
     expect(await shownAfter(['mail', 'shop', 'mail'], { clusters }, unset)).toBe('shop')
+  })
+
+  it('can be selected by a name that only the history knows', async () => {
+    expect(await shownAfter(['shop', 'mail'], {}, new Map(), { cluster: 'shop' })).toBe('shop')
+    await expect(shownAfter(['mail'], {}, new Map(), { cluster: 'shop' })).rejects.toThrow(
+      'The history has no runs of shop.',
+    )
   })
 
   it('has to be selected if several were recorded', async () => {

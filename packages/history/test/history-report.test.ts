@@ -94,6 +94,25 @@ describe('the history report', () => {
     ])
   })
 
+  it('has pages, which keep the events of a run together', async () => {
+    await using history = await openHistory(join(folder, 'pages.db'))
+    for (const [minutes, cluster] of [started(1), started(1).down('N3'), started(2)].entries())
+      await history.record(await runAt(minutes, { cluster }))
+    const [shop] = await history.clusters()
+    if (shop === undefined) throw new Error('nothing was recorded')
+    const last = await historyReport(history, shop, 0, { limit: 1 })
+    expect(last).toMatchObject({
+      events: [{ kind: 'process', run: last.runs[0]?.id }],
+      omitted: 2,
+      hasEarlierRuns: true,
+    })
+    expect(await historyReport(history, shop, 0, { limit: 1, before: minute(2) })).toMatchObject({
+      events: [{ kind: 'cluster' }, { kind: 'node' }],
+      omitted: 0,
+      runs: [{ state: 'degraded' }],
+    })
+  })
+
   it('lists the last 100 events and 10 runs', async () => {
     const { events, omitted, runs } = await reportOf(
       'limits',

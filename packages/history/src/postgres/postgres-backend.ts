@@ -73,12 +73,19 @@ const hasSchema = async (db: Queries): Promise<boolean> =>
   (await sql`select from pg_namespace where nspname = ${postgresSchema}`.execute(db)).rows.length > 0
 
 const maxConnections = 4
+const maxWaitMs = 30_000
 
 const poolOf = (url: string): PostgresPool => {
   const types = new pg.TypeOverrides()
   // Times and positions are far below 2^53.
   types.setTypeParser(pg.types.builtins.INT8, Number)
-  const pool = new pg.Pool({ ...postgresConnection(url), max: maxConnections, types })
+  // The pool would pass its timeout on to its clients, but waiting for a busy connection may take longer than connecting.
+  class Client extends pg.Client {
+    constructor() {
+      super({ ...postgresConnection(url), types })
+    }
+  }
+  const pool = new pg.Pool({ Client, max: maxConnections, connectionTimeoutMillis: maxWaitMs })
   // Without listeners, a lost connection would end the process. The next query reports it.
   pool.on('error', () => undefined).on('connect', (client) => client.on('error', () => undefined))
   return { options: {}, connect: async () => clientOf(await pool.connect()), end: () => pool.end() }
