@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs'
-import { basename, extname } from 'node:path'
+import { basename, extname, dirname, resolve } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import { moduleName } from './config-search.ts'
-import { configLimits, type FileLimits, jsonCounter } from './file/limits.ts'
+import { configLimits, type FileLimits, jsonCounter, pastLimit } from './file/limits.ts'
 import { readTextFile } from './file/read-file.ts'
 import { loadModule } from './load-module.ts'
 import { jsonFailure, loadFailure, type ParseFailure } from './position/parse-failure.ts'
@@ -17,40 +17,91 @@ export interface ParsedConfig {
 }
 
 const moduleExtensions = new Set(['.js', '.mjs', '.cjs', '.ts', '.mts', '.cts'])
-const manifestNames = new Set(['package.json', 'package.yaml'])
 
 /** A package.json also contains the settings of other tools. */
 const manifestLimits: FileLimits = { ...configLimits, values: 50_000 }
+const maxImports = 100
 
 /**
- * Reads one configuration file, and no other file. Files that are neither modules nor `.json` are YAML.
- * @throws PreflightError RP1005 if it cannot be read or parsed, RP1026 if it exceeds a limit.
+ * Reads a configuration file and the files that it names in `$import`, and no others.
+ * @throws PreflightError RP1005 if one cannot be read or parsed, RP1026 if it exceeds a limit.
  */
 export const readConfig = async (file: string, cwd: string, limitMs: number): Promise<ParsedConfig> => {
+  if (!isSmallFile(file)) return parseFile(file, cwd, limitMs)
+  const sources: ConfigSource[] = []
+  const loader = async (path: string): Promise<unknown> => {
+    const { value, source } = await parseFile(path, cwd, limitMs)
+    sources.push(source)
+    if (sources.length > maxImports + 1)
+      throw pastLimit(shortPath(file, cwd), configLimits, maxImports, 'imports')
+    for (const imported of importsOf(path, value).filter((one) => !isSmallFile(one))) {
+      await parseFile(imported, cwd, limitMs)
+      throw new Error(`${shortPath(imported, cwd)} cannot be imported, because it is not a regular file`)
+    }
+    return value
+  }
+  try {
+    const { loadWithImports } = await import('./cosmiconfig.ts')
+    const value = await loadWithImports(file, loader)
+    const [source = { file, label: shortPath(file, cwd), text: '', root: [] }, ...imported] = sources
+    const label = imported.length === 0 ? source.label : `${source.label} (or a file that it imports)`
+    return { value, source: { ...source, label } }
+  } catch (cause) {
+    throw PreflightError.is(cause) ? cause : unreadable(file, cwd, loadFailure(file, cause), cause)
+  }
+}
+
+/** cosmiconfig reads a file completely before our loader sees it. That is wrong for a pipe, and for a file past the limit. */
+const isSmallFile = (file: string): boolean => {
+  try {
+    const stats = statSync(file)
+    return stats.isFile() && stats.size <= configLimits.bytes
+  } catch {
+    return false
+  }
+}
+
+const isManifest = (file: string): boolean => basename(file, extname(file)) === 'package'
+
+const importsOf = (file: string, value: unknown): readonly string[] => {
+  const config = isManifest(file) && isRecord(value) ? value[moduleName] : value
+  const paths: readonly unknown[] = isRecord(config) ? [config['$import']].flat() : []
+  return paths.filter((path) => typeof path === 'string').map((path) => resolve(dirname(file), path))
+}
+
+/** Files that are neither modules nor `.json` are YAML. */
+const parseFile = async (file: string, cwd: string, limitMs: number): Promise<ParsedConfig> => {
   const label = shortPath(file, cwd)
   const extension = extname(file).toLowerCase()
-  const isManifest = manifestNames.has(basename(file).toLowerCase())
-  const unreadable = ({ reason, position }: ParseFailure, cause?: unknown): PreflightError =>
-    new PreflightError('RP1005', `${label}${formatPosition(position)}: ${reason}`, { target: file, cause })
   try {
     if (moduleExtensions.has(extension)) {
       // For a missing file, the error of `import` would name a file of restate-preflight.
       statSync(file)
       return { value: await loadModule(file, limitMs), source: { file, label, text: null, root: [] } }
     }
-    const limits = isManifest ? manifestLimits : configLimits
+    const limits = isManifest(file) ? manifestLimits : configLimits
     const text = readTextFile(file, label, limits)
-    const source = { file, label, text, root: isManifest ? [moduleName] : [] }
+    const source = { file, label, text, root: isManifest(file) ? [moduleName] : [] }
     if (text.trim() === '') return { value: undefined, source }
     const parse = extension === '.json' ? parseJson : (await import('./file/parse-yaml.ts')).parseYaml
     const parsed = parse(text, label, limits)
-    if ('reason' in parsed) throw unreadable(parsed)
-    const { value } = parsed
-    return { value: isManifest && isRecord(value) ? value[moduleName] : value, source }
+    if ('reason' in parsed) throw unreadable(file, cwd, parsed)
+    return { value: parsed.value, source }
   } catch (cause) {
-    throw PreflightError.is(cause) ? cause : unreadable(loadFailure(file, cause), cause)
+    throw PreflightError.is(cause) ? cause : unreadable(file, cwd, loadFailure(file, cause), cause)
   }
 }
+
+const unreadable = (
+  file: string,
+  cwd: string,
+  { reason, position }: ParseFailure,
+  cause?: unknown,
+): PreflightError =>
+  new PreflightError('RP1005', `${shortPath(file, cwd)}${formatPosition(position)}: ${reason}`, {
+    target: file,
+    cause,
+  })
 
 const parseJson = (
   text: string,

@@ -82,9 +82,30 @@ clusters:
   })
 })
 
+describe('a configuration with $import', () => {
+  const loadWith = async (shared: string) => {
+    await using folder = await folderWith({ 'a.yaml': '$import: b.json\nfailOn: low\n', 'b.json': shared })
+    return await loadConfig({ cwd: folder.path, path: 'a.yaml', env: folder.env })
+  }
+
+  it('overrides the settings that it imports', async () => {
+    const { config } = await loadWith('{ "failOn": "high", "concurrency": 4 }')
+    expect(config).toEqual({ failOn: 'low', concurrency: 4 })
+  })
+
+  it('does not blame the importing file for the errors of another', async () => {
+    await expect(loadWith('{ "failOn": }')).rejects.toThrow(/^b\.json/)
+    await expect(loadWith('{ "concurrency": 0 }')).rejects.toThrow(
+      /^a\.yaml \(or a file that it imports\): concurrency/,
+    )
+  })
+})
+
 describe('a configuration is refused with the cause', () => {
   it.each([
-    ['$import: other.yaml\n', 'RP1004', /^a\.yaml:1: \$import: unknown setting; use one of clusters, /],
+    ['$import: other.yaml\n', 'RP1005', /^other\.yaml: /],
+    ['$import: a.yaml\n', 'RP1005', /^a\.yaml: Self-import/],
+    ['$import: /dev/zero\n', 'RP1026', /zero/],
     ['failOn: low\nfailOn: high\n', 'RP1005', /^a\.yaml:2:1: duplicate key "failOn"$/],
     [
       'failOn: low\n---\nfailOn: high\n',
