@@ -1,17 +1,19 @@
 import * as Errors from '@oclif/core/errors'
 import { nearestWord } from '@restate-preflight/config'
-import { PreflightError, type Action, type ErrorRecord } from '@restate-preflight/core'
+import { preflight, PreflightError, type Action, type ErrorRecord } from '@restate-preflight/core'
 import {
   actionsFor,
   actionText,
   errorCatalogue,
   isErrorCode,
+  toAction,
   toErrorRecord,
   withoutCredentials,
 } from '@restate-preflight/core/host'
 import { exitCodes } from '@restate-preflight/engine'
 import { commandNames } from './command-names.ts'
-import { clusterFlagsIn, completeSteps, withFlags } from './same-cluster.ts'
+import { clusterFlagsIn } from './cluster-flags.ts'
+import { completeSteps } from './same-cluster.ts'
 import type { StreamTraits } from './streams.ts'
 import { printable } from '@restate-preflight/reporters/formats'
 
@@ -28,8 +30,7 @@ export const describeError = (error: unknown, argv: readonly string[], { color }
   const paint = (code: number, text: string) => (color ? `\u001b[${code}m${text}\u001b[0m` : text)
   const actions =
     record.code === 'RP1007' && record.actions === undefined ? [helpFor(argv)] : actionsFor(record)
-  const flags = clusterFlagsIn(argv)
-  const steps = completeSteps(actions, (command) => withFlags(command, flags))
+  const steps = completeSteps(actions, { flags: clusterFlagsIn(argv) })
   const title = isErrorCode(record.code) ? errorCatalogue[record.code].title : 'error'
   const lines = [
     `${paint(31, '✗')} ${paint(1, `${record.code} ${title}`)}`,
@@ -112,8 +113,8 @@ const commandIn = (words: string): string | undefined =>
 
 const helpFor = (argv: readonly string[]): Action => {
   const command = commandIn(argv.join(' '))
-  return {
+  return toAction({
     text: 'Show the help:',
-    command: command === undefined ? 'restate-preflight help' : `restate-preflight ${command} --help`,
-  }
+    command: command === undefined ? preflight('help') : preflight(...command.split(' '), '--help'),
+  })
 }

@@ -1,3 +1,4 @@
+import type { Command } from '@restate-preflight/core'
 import { gte, parse, rsort } from 'semver'
 
 /**
@@ -8,15 +9,13 @@ import { gte, parse, rsort } from 'semver'
  * Source: `tools/restatectl/src/commands` in the tags v1.6.2, v1.7.2 and v1.7.3 of restatedev/restate. All other commands that
  * we print exist since 1.6.
  */
-export const restatectlCommand = (command: string, versions: readonly string[]): string | null => {
+export const restatectlCommand = (command: Command, versions: readonly string[]): Command | null => {
   const [newest] = rsort(versions.flatMap((version) => parse(version) ?? []))
   if (newest === undefined || gte(newest, '1.7.3-0')) return command
-  if (command.startsWith(placement) || command.startsWith(compaction)) return null
-  if (!command.startsWith(leadership)) return command
-  return gte(newest, '1.7.0-0') ? command.replace(leadership, 'restatectl partitions leader ') : null
+  const [group, name, ...rest] = command.args
+  // Older versions lack the necessary flag.
+  if (group === 'storage' && name === 'compact') return null
+  if (group === 'partitions' && name === 'placement') return null
+  if (group !== 'partitions' || name !== 'leadership') return command
+  return gte(newest, '1.7.0-0') ? { ...command, args: [group, 'leader', ...rest] } : null
 }
-
-/** Older versions lack the necessary flag. */
-const compaction = 'restatectl storage compact '
-const placement = 'restatectl partitions placement '
-const leadership = 'restatectl partitions leadership '

@@ -1,65 +1,21 @@
-import { parseArgs } from 'node:util'
-import type { SettingFlags, Settings } from '@restate-preflight/config'
-import type { Action, ErrorRecord, NodeState, Target } from '@restate-preflight/core'
-import { actionsFor, shellWord } from '@restate-preflight/core/host'
+import type { Settings } from '@restate-preflight/config'
+import type { Action, Command, ErrorRecord, NodeState, Target } from '@restate-preflight/core'
+import { actionsFor, commandOf, commandText, shellWord } from '@restate-preflight/core/host'
 import type { StatusReport } from '@restate-preflight/engine'
+import { type ClusterFlags, preflightFlags, restatectlFlags } from './cluster-flags.ts'
 import { restatectlCommand } from './restatectl-command.ts'
-
-/** The flags with which a user selects a cluster. */
-export type ClusterFlags = Pick<SettingFlags, 'cluster' | 'address' | 'single-address' | TlsFlag> & {
-  readonly config?: string | undefined
-}
-
-type TlsFlag = 'tls-ca' | 'tls-cert' | 'tls-key'
 
 /** Where restatectl finds the cluster. It does not read our configuration. */
 type ClusterSettings = Pick<Settings, 'addresses' | 'addressMap' | 'tls'>
 
-const tlsFlags = ['tls-ca', 'tls-cert', 'tls-key'] as const
-const ofRecords = ['config', 'cluster', 'address'] as const
-const ofClusters = [...ofRecords, 'single-address', ...tlsFlags] as const
-
-/** The flags of the commands that reports and errors mention. Other commands need none. */
-const flagsOfCommands: readonly (readonly [command: RegExp, flags: readonly (keyof ClusterFlags)[]])[] = [
-  [/^restate-preflight (can-i|capture|check|gate|metadata|plan|status|wait)\b/, ofClusters],
-  [/^restate-preflight (forecast|history(?! (diff|show))|trend)\b/, ofRecords],
-  [/^restate-preflight (checks|config validate|history|plugin list|waiver)\b/, ['config']],
-]
-
-/** Adds the flags to a `restate-preflight` command that make it use the same cluster and configuration as the user. */
-export const withFlags = (command: string, flags: ClusterFlags): string => {
-  if (command.endsWith(' --help')) return command
-  const names = flagsOfCommands.find(([pattern]) => pattern.test(command))?.[1] ?? []
-  const hasAddress = / (-s|--address) /.test(command)
-  return names
-    .filter((name) => !(hasAddress && (name === 'address' || name === 'cluster')))
-    .reduce((words, name) => withFlag(words, name, flags[name]), command)
+/** The cluster that commands should reach. */
+interface Destination {
+  /** For `restate-preflight`: the flags that the user gave. */
+  readonly flags: ClusterFlags
+  readonly restatectl?: ClusterFlags
+  /** The versions of the servers. */
+  readonly versions?: readonly string[]
 }
-
-const withFlag = (command: string, name: string, value: ClusterFlags[keyof ClusterFlags]): string => {
-  const flag = name === 'address' ? '-s' : name === 'single-address' ? '-S' : `--${name}`
-  if (value === undefined || value === false || ` ${command} `.includes(` ${flag} `)) return command
-  return value === true ? `${command} ${flag}` : `${command} ${flag} ${shellWord(String(value))}`
-}
-
-/** The flags in the arguments of a command that has failed. Those without a value are left out. */
-export const clusterFlagsIn = (argv: readonly string[]): ClusterFlags => {
-  const { values } = parseArgs({ args: [...argv], options: parsedFlags, strict: false })
-  const isValid = ([name, value]: readonly [string, unknown]) =>
-    name === 'single-address' || [value].flat().every((one) => typeof one === 'string')
-  return Object.fromEntries(Object.entries(values).filter(isValid))
-}
-
-const text = { type: 'string' } as const
-const parsedFlags = {
-  config: text,
-  cluster: text,
-  address: { type: 'string', short: 's', multiple: true },
-  'single-address': { type: 'boolean', short: 'S' },
-  'tls-ca': text,
-  'tls-cert': text,
-  'tls-key': text,
-} as const satisfies { readonly [Name in keyof ClusterFlags]: unknown }
 
 /**
  * A copy of a report in which all commands can be copied: they reach the cluster of the report, in every format, and exist in its version.
@@ -70,15 +26,12 @@ export const onSameCluster = <Report extends object>(
   flags: ClusterFlags,
   settings: ClusterSettings,
 ): Report => {
-  const address = addressesIn(report, settings).join(',')
-  const tls = Object.fromEntries(Object.entries(settings.tls).map(([part, file]) => [`tls-${part}`, file]))
-  const versions = (report as Clustered).cluster?.versions ?? []
-  const complete = (command: string): string | null => {
-    if (!command.startsWith('restatectl ')) return withFlags(command, flags)
-    const existing = restatectlCommand(command, versions)
-    return existing === null ? null : withRestatectlFlags(existing, address, tls)
-  }
-  return completed(report, complete) as Report
+  const { ca, cert, key } = settings.tls
+  return completed(report, {
+    flags,
+    restatectl: { address: addressesIn(report, settings), 'tls-ca': ca, 'tls-cert': cert, 'tls-key': key },
+    versions: (report as Clustered).cluster?.versions ?? [],
+  }) as Report
 }
 
 /** The reports of several clusters of the configuration. */
@@ -94,16 +47,36 @@ export const onSameClusters = <All extends { readonly reports: readonly StatusRe
   }),
 })
 
-const withRestatectlFlags = (
-  command: string,
-  address: string,
-  tls: Readonly<Record<string, string>>,
-): string => {
-  const hasAddress = / (-s|-S|--address|--single-address) /.test(command)
-  return tlsFlags.reduce(
-    (words, name) => withFlag(words, name, tls[name]),
-    hasAddress || address === '' ? command : `${command} -s ${shellWord(address)}`,
-  )
+/** Completes the commands of steps, and leaves out steps whose command does not exist. */
+export const completeSteps = (actions: readonly Action[], to: Destination): readonly Action[] =>
+  actions.flatMap((action) => {
+    const given = commandOf(action)
+    if (given === undefined) return action
+    const command = completeCommand(given, to)
+    return command === null ? [] : { ...action, command }
+  })
+
+/**
+ * Prints a command with the flags that it needs to reach the cluster; null if the version of the cluster lacks it. A string comes from a
+ * custom check or a file, and keeps its own quotes.
+ */
+export const completeCommand = (given: Command | string, to: Destination): string | null => {
+  const command = typeof given === 'string' ? wordsOf(given) : given
+  const existing = command.program === 'restatectl' ? restatectlCommand(command, to.versions ?? []) : command
+  if (existing === null) return null
+  const text =
+    typeof given === 'string' ? [existing.program, ...existing.args].join(' ') : commandText(existing)
+  return [text, ...flagsFor(existing, to).map(shellWord)].join(' ')
+}
+
+const wordsOf = (text: string): Command => {
+  const [program = '', ...args] = text.split(' ')
+  return { program, args }
+}
+
+const flagsFor = ({ program, args }: Command, { flags, restatectl = {} }: Destination): readonly string[] => {
+  if (program === 'restate-preflight') return preflightFlags(args, flags)
+  return program === 'restatectl' ? restatectlFlags(args, restatectl) : []
 }
 
 /** The parts of a report about the cluster. Not every report has them. */
@@ -137,30 +110,19 @@ const addressesIn = (
     : [settings.addressMap[serving] ?? serving]
 }
 
-/** Returns null if there is no such command. */
-type Complete = (command: string) => string | null
-
 /** Data from the cluster is left as it is. */
 const dataOfCluster = ['evidence', 'value']
 
-const completed = (value: unknown, complete: Complete): unknown => {
-  if (Array.isArray(value)) return value.map((item) => completed(item, complete))
+const completed = (value: unknown, to: Destination): unknown => {
+  if (Array.isArray(value)) return value.map((item) => completed(item, to))
   if (typeof value !== 'object' || value === null) return value
   return Object.fromEntries(
     Object.entries(isError(value) ? { ...value, actions: actionsFor(value) } : value).map(([name, part]) => {
       if (dataOfCluster.includes(name)) return [name, part]
       const areSteps = name === 'actions' || name === 'nextSteps'
-      return [name, areSteps ? completeSteps(part as readonly Action[], complete) : completed(part, complete)]
+      return [name, areSteps ? completeSteps(part as readonly Action[], to) : completed(part, to)]
     }),
   )
 }
 
 const isError = (value: object): value is ErrorRecord => 'code' in value && 'layers' in value
-
-/** Completes the commands of steps, and leaves out steps whose command does not exist. */
-export const completeSteps = (actions: readonly Action[], complete: Complete): readonly Action[] =>
-  actions.flatMap((action) => {
-    if (action.command === undefined) return action
-    const command = complete(action.command)
-    return command === null ? [] : { ...action, command }
-  })

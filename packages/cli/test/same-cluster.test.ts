@@ -1,7 +1,9 @@
-import { errorRecord } from '@restate-preflight/core'
+import { errorRecord, restatectl } from '@restate-preflight/core'
+import { toAction } from '@restate-preflight/core/host'
 import { describe, expect, it } from 'vitest'
+import type { ClusterFlags } from '../src/cluster-flags.ts'
 import { commands } from '../src/commands.ts'
-import { type ClusterFlags, onSameCluster, withFlags } from '../src/same-cluster.ts'
+import { completeCommand, onSameCluster } from '../src/same-cluster.ts'
 
 const address = 'http://10.0.0.1:5122'
 const all: ClusterFlags = {
@@ -14,6 +16,7 @@ const all: ClusterFlags = {
   'tls-key': "it's.key",
 }
 const settings = { addresses: [address], addressMap: {}, tls: {} }
+const withFlags = (command: string, flags: ClusterFlags): string => completeCommand(command, { flags }) ?? ''
 
 describe('a restate-preflight command in the output', () => {
   it.each([
@@ -147,6 +150,18 @@ describe('a report', () => {
     expect(onSameCluster({ cluster: { versions, nodes: [] }, nextSteps }, {}, settings).nextSteps).toEqual(
       expected.map((command) => ({ text: 'Run', command: `restatectl ${command} -s ${address}` })),
     )
+  })
+
+  it('completes a command that is data by its arguments, not by its text', () => {
+    const nextSteps = [toAction({ text: 'Run', command: restatectl('sql', 'select -s from t') })]
+    expect(onSameCluster({ nextSteps }, {}, settings).nextSteps).toEqual([
+      { text: 'Run', command: `restatectl sql 'select -s from t' -s ${address}` },
+    ])
+  })
+
+  it.each(['kubectl get pods | grep  restate', "./repair.sh 'a b'"])('leaves %s as it is', (command) => {
+    const nextSteps = [{ text: 'Run', command }]
+    expect(onSameCluster({ nextSteps }, all, settings).nextSteps).toEqual(nextSteps)
   })
 
   it('has the steps of each error', () => {

@@ -3,7 +3,8 @@
  * @packageDocumentation
  */
 export type { AbortCause } from './abort-cause.ts'
-export { actionText, toAction } from './action.ts'
+export { actionText, commandOf, toAction } from './action.ts'
+export { commandText } from './command.ts'
 export { capturableFacts, completeCapture, withoutFacts } from './capture.ts'
 export { docsOf, neededFacts, pluginOf } from './check.ts'
 export { type Collector, collectorOf, type PluginFact } from './collector.ts'

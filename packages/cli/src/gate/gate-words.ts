@@ -1,7 +1,8 @@
-import { isCounted } from '@restate-preflight/core/host'
+import { preflight } from '@restate-preflight/core'
+import { commandText, isCounted } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { headlineOf, resultText } from '@restate-preflight/reporters'
-import { type ClusterFlags, withFlags } from '../same-cluster.ts'
+import { type ClusterFlags, preflightFlags } from '../cluster-flags.ts'
 import { printable } from '@restate-preflight/reporters/formats'
 
 /** Why the gate did not pass, in three lines. */
@@ -11,7 +12,8 @@ export const refusalLines = (
   flags: ClusterFlags = {},
 ): readonly string[] => {
   const { cluster, findings, run, verdict } = report
-  const check = `restate-preflight check${run.profile === 'default' ? '' : ` ${run.profile}`}`
+  const args = run.profile === 'default' ? ['check'] : ['check', run.profile]
+  const check = commandText(preflight(...args, ...preflightFlags(args, flags)))
   const isShown = cluster.impact.problem !== null || verdict !== 'failing'
   // The shell has already replaced variables in its arguments, which may be secrets.
   const [program] = command
@@ -19,7 +21,7 @@ export const refusalLines = (
   return [
     `✗ ${headlineOf(report).answer}${worst === undefined ? '' : `: ${worst.summary}`}`,
     `  ${resultText(report)}`,
-    `  ${program === undefined ? '' : `Not run: ${program}. `}To see what to do, run: ${withFlags(check, flags)}`,
+    `  ${program === undefined ? '' : `Not run: ${program}. `}To see what to do, run: ${check}`,
   ].map(printable)
 }
 
