@@ -1,7 +1,7 @@
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 
 /** Without a checksum, some damage would be read as other text. Higher levels save little and are much slower. */
-const params = { [constants.ZSTD_c_checksumFlag]: 1, [constants.ZSTD_c_compressionLevel]: 7 }
+const params = { [constants.ZSTD_c_checksumFlag]: 1, [constants.ZSTD_c_compressionLevel]: 10 }
 
 /** Compresses a text. With a similar text as the base, the result contains little more than the differences. */
 export const pack = (text: string, base?: string): Uint8Array =>

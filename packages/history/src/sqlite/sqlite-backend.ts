@@ -8,8 +8,8 @@ import { checkedVersion, noHistoryAt, type OpenOptions } from '../store/schema-v
 import { resultCodeOf, sqliteDialect } from './driver.ts'
 import { migrations } from './migrations.ts'
 
-/** The default of SQLite. */
-const pageBytes = 4096
+/** For new files. Only a few runs fit into a page of the default size, and an eighth of it stays empty. */
+const pageBytes = 16_384
 
 export interface SqliteOptions extends OpenOptions {
   /** Further runs are refused with RP1221, as on a full disk. Default: no limit. */
@@ -68,6 +68,7 @@ const connect = async (
     // Nothing is written before the file is known to be a history.
     const version = await versionOf(db, file)
     if (version === 0 && mustExist === true) throw noHistoryAt(file)
+    if (version === 0) await pragma(`page_size = ${pageBytes}`)
     await pragma('journal_mode = wal')
     await pragma(`synchronous = ${synchronous}`)
     if (maxBytes !== undefined) await pragma(`max_page_count = ${Math.ceil(maxBytes / pageBytes)}`)

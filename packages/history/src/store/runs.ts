@@ -4,6 +4,7 @@ import { numberKey } from '../metrics/metrics.ts'
 import { hourOf } from '../rules/clock.ts'
 import { changesOf, type NumberChanges, readerOf, withChanges } from '../rules/number-changes.ts'
 import { pack, parsed, unpack } from '../rules/pack.ts'
+import { reportIn, reportText } from '../rules/report-text.ts'
 import type { Queries, Session } from './database.ts'
 import type { Numbers, RecordedRun, RunsQuery, Sample, SeriesQuery } from './history.ts'
 
@@ -33,7 +34,7 @@ export const insertRun = async (db: Queries, cluster: number, run: WholeRun): Pr
  */
 const contentsOf = async (db: Queries, cluster: number, { at, profile, numbers, report }: WholeRun) => {
   if (report === null) return { base: null, numbers: JSON.stringify(numbers), report }
-  const text = JSON.stringify(report)
+  const text = reportText(report)
   const base = await basesOf(db, cluster)
     .select(['id', 'numbers', 'report'])
     .where('at', '>=', hourOf(at) * hourMs)
@@ -150,9 +151,9 @@ const wholeRunOf = ({ damaged }: Session, stored: StoredRun): WholeRun => {
 
 const reportOf = ({ base, report, baseReport }: StoredRun): Report | null => {
   if (report === null) return null
-  if (base === null) return parsed(unpack(report))
+  if (base === null) return reportIn(unpack(report))
   const baseText = baseReport && unpack(baseReport)
-  return baseText === null ? null : parsed(unpack(report, baseText))
+  return baseText === null ? null : reportIn(unpack(report, baseText))
 }
 
 const numbersOf = ({ base, numbers, baseNumbers }: StoredRun): Numbers | null => {
