@@ -1,4 +1,4 @@
-import { defineFact, errorRecord, facts, factOf } from '@restate-preflight/core'
+import { brokenPathsIn, defineFact, errorRecord, facts, factOf } from '@restate-preflight/core'
 import type { Json } from '@restate-preflight/core/model'
 import type { Recording } from '@restate-preflight/core/host'
 import { redactRecording } from './redact.ts'
@@ -115,4 +115,19 @@ it('removes the steps of an error together with its texts', () => {
   const redacted = redactRecording({ ...recording, facts: { ...recording.facts, ...own } }, 'drop', naming)
   expect(factOf(redacted, facts.settings, 'N1')).toMatchObject({ error: { code: 'RP2101' } })
   expect(JSON.stringify(redacted)).not.toMatch(/alice/)
+})
+
+it('replaces the hosts of ingresses, and keeps the results of probes', () => {
+  const address = 'https://calls.shop.example:8443'
+  const error = errorRecord('RP2403', { target: address, message: `${address} answers with HTTP 401` })
+  const recording = clusterBuilder()
+    .unanswered('N2', [2])
+    .change(facts.probes, (probes) => ({
+      ...probes,
+      ingresses: [...probes.ingresses, { node: null, address, answered: [], unanswered: [], error }],
+    }))
+    .build()
+  const redacted = redactRecording(recording, 'token', naming)
+  expect(JSON.stringify(redacted)).not.toContain('shop')
+  expect(brokenPathsIn(redacted)).toMatchObject([{ part: 'link', nodes: ['N2', 'N3'], partitions: [2] }])
 })

@@ -1,0 +1,97 @@
+import { createServer, type RequestListener } from 'node:http'
+import { brokenPathsIn, factOf, facts, valueOf } from '@restate-preflight/core'
+import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { openCluster, parseAddresses, parseAddressMap, type ClusterOptions } from '../src/index.ts'
+import { listen } from './support/fake-node.ts'
+
+let simulated: SimulatedCluster
+beforeAll(async () => {
+  simulated = await simulate({ nodes: 2, partitions: 2 })
+})
+afterAll(() => simulated.stop())
+
+const collect = async (options: Partial<ClusterOptions> = {}) => {
+  await using cluster = openCluster({ addresses: parseAddresses(simulated.addresses), ...options })
+  return await cluster.collect()
+}
+
+const serve = async (listener: RequestListener) => {
+  const server = createServer(listener)
+  const url = `http://127.0.0.1:${await listen(server)}`
+  return {
+    url,
+    [Symbol.dispose]: () => {
+      server.close()
+      server.closeAllConnections()
+    },
+  }
+}
+
+/** Answers the health request like an ingress, and probes with this status. */
+const answering =
+  (status: number, body = ''): RequestListener =>
+  ({ url }, response) =>
+    void (url?.endsWith('/restate/health') === true
+      ? response.end('{}')
+      : response.writeHead(status).end(body))
+
+/** The results for the configured URL. */
+const through = async (url: string, token?: string) => {
+  const snapshot = await collect({ ingress: { url: new URL(url), token } })
+  const { answered, unanswered, error } = valueOf(snapshot, facts.probes)?.ingresses[0] ?? {}
+  return { answered, unanswered, code: error?.code }
+}
+
+describe('probes', () => {
+  it('try each partition through the ingress of each node', async () => {
+    expect(valueOf(await collect(), facts.probes)?.ingresses).toMatchObject([
+      { node: 'N1', answered: [0, 1], unanswered: [], error: null },
+      { node: 'N2', answered: [0, 1], unanswered: [], error: null },
+    ])
+  })
+
+  it('use the address map, and name an ingress that stays silent', async () => {
+    const own = valueOf(await collect(), facts.probes)?.ingresses[1]?.address ?? ''
+    using silent = await serve(({ url }, response) => void (url === '/restate/health' && response.end('{}')))
+    const snapshot = await collect({ addressMap: parseAddressMap({ [own]: silent.url }) })
+    expect(brokenPathsIn(snapshot)).toEqual([
+      { part: 'ingress', ingress: 'N2', nodes: ['N2'], partitions: [0, 1] },
+    ])
+  })
+
+  it('send the token to the configured URL, below its path, and keep it out of the snapshot', async () => {
+    const seen = new Set<string>()
+    using proxy = await serve((request, response) => {
+      seen.add(`${request.url?.split('/restate/')[0]} ${request.headers.authorization}`)
+      answering(404, '{"message":"invocation not found"}')(request, response)
+    })
+    const snapshot = await collect({ ingress: { url: new URL(`${proxy.url}/shop/`), token: 'sesame' } })
+    expect(valueOf(snapshot, facts.probes)?.ingresses[0]).toMatchObject({ node: null, answered: [0, 1] })
+    expect([...seen]).toEqual(['/shop Bearer sesame'])
+    expect(JSON.stringify(snapshot)).not.toContain('sesame')
+  })
+
+  it.each([
+    [401, [], 'RP2403'],
+    [404, [], 'RP2402'],
+    [429, [], 'RP2402'],
+    [504, [0, 1], undefined],
+  ])('do not count the status %i as an answer', async (status, unanswered, code) => {
+    using proxy = await serve(answering(status))
+    expect(await through(proxy.url)).toEqual({ answered: [], unanswered, code })
+  })
+
+  it('show nothing about the cluster if the port is closed', async () => {
+    const gone = await serve(answering(404))
+    gone[Symbol.dispose]()
+    expect(await through(gone.url)).toEqual({ answered: [], unanswered: [], code: 'RP2401' })
+  })
+
+  it('can be switched off', async () => {
+    const before = simulated.asked().get('/restate/health')
+    const snapshot = await collect({ ingress: { probes: false } })
+    expect(factOf(snapshot, facts.probes)).toMatchObject({ error: { code: 'RP2404' } })
+    expect(simulated.asked().get('/restate/health')).toBe(before)
+  })
+})
