@@ -1,4 +1,4 @@
-import type { Cause, Lifecycle } from '@restate-preflight/core'
+import { type Cause, clusterTarget, type Lifecycle } from '@restate-preflight/core'
 import { isSilent as isSilentState } from '@restate-preflight/core/host'
 
 /** The node is down or cut off, or the cluster does not count it as alive. */
@@ -6,6 +6,9 @@ export const nodeIsDown = (node: string): Cause => ({
   check: 'health/node-alive',
   target: { kind: 'node', id: node },
 })
+
+/** Probes show which calls do not get through. */
+export const callsHang: Cause = { check: 'health/calls-answered', target: clusterTarget }
 
 /** The metadata store and the value have different versions. */
 export const envelopeIsWrong = (key: string): Cause => ({

@@ -9,7 +9,7 @@ import {
   type Target,
 } from '@restate-preflight/core'
 import type { ClusterStateView, NodesConfiguration } from '@restate-preflight/core/model'
-import { isSilent, isStray, nodeIsDown } from '../../causes.ts'
+import { callsHang, isSilent, isStray, nodeIsDown } from '../../causes.ts'
 import { listNodes } from '@restate-preflight/core/host'
 
 export const adminViewsAgree = defineCheck({
@@ -82,7 +82,7 @@ export const adminViewsAgree = defineCheck({
           severity: 'high',
           targets: [target, ...[...ends].sort().map((id): Target => ({ kind: 'node', id }))],
           magnitude: partition.length,
-          follows,
+          follows: follows.length > 0 ? follows : [callsHang],
         },
       )
     }
