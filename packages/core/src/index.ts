@@ -32,8 +32,7 @@ export { type Config, type ConfigFile, defineConfig } from './config.ts'
 export { derived, logWithId, type ReplicaOnNode, replicasIn } from './derived.ts'
 export type { ErrorCode } from './error/catalogue.ts'
 export { type ErrorRecord, isOutOfReach, isSkipped, whyNotAsked } from './error/error-record.ts'
-export type { ErrorKind } from './error/error-definition.ts'
-export { errorKind, isDown, isSilence } from './error/silence.ts'
+export { errorKind, isSilence } from './error/silence.ts'
 export { errorRecord, PreflightError } from './error/preflight-error.ts'
 export {
   clusterSubject,

@@ -1,6 +1,5 @@
 import {
   errorKind,
-  type ErrorKind,
   type Fact,
   factOf,
   facts,
@@ -55,7 +54,7 @@ export const silentNodes = (snapshot: Snapshot, minMs = 0): ReadonlySet<string> 
       .filter((key) => (waitedInVainMs(factOf(snapshot, facts.ident, key)) ?? -1) >= minMs),
   )
 
-const timeouts: ReadonlySet<ErrorKind | undefined> = new Set(['connect-timeout', 'hung'])
+const timeouts: ReadonlySet<string | undefined> = new Set(['connect-timeout', 'hung'])
 
 /** How long a read waited for an answer that never came, in milliseconds; null if it did not time out. */
 const waitedInVainMs = (fact: Fact<unknown> | undefined): number | null =>
