@@ -1,6 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { pluginTester } from '@restate-preflight/testkit/vitest'
+import { withReplica } from '../test/broken-clusters.ts'
 import { daysAgo, withOldSegment } from '../test/old-segment.ts'
 import { recordedCluster } from '../test/recorded.ts'
 import { withSnapshots } from '../test/snapshots.ts'
@@ -31,9 +32,21 @@ const blocked = clusterBuilder().change(
 
 const untrimmed = withOldSegment(daysAgo, '40')
 
+const notStarting = [1, 2].reduce(
+  (builder, node) =>
+    withReplica(builder, ['N1', 'N2', 'N3'], node, 0, {
+      effectiveMode: 'follower',
+      replayStatus: 'starting',
+      lastAppliedLsn: null,
+    }),
+  clusterBuilder(),
+)
+
 pluginTester(plugin, {
   snapshots: [
     withTls,
-    ...[withSchedule, trimmed, untrimmed, blocked, recordedCluster({})].map((builder) => builder.build()),
+    ...[withSchedule, trimmed, untrimmed, blocked, notStarting, recordedCluster({})].map((builder) =>
+      builder.build(),
+    ),
   ],
 })
