@@ -36,10 +36,26 @@ const secure = async (
   return serving(server)
 }
 
-const answerAsWebServer: Parameters<typeof createHttp2Server>[1] = (_request, response) => {
+const answerAsWebServer: NonNullable<Parameters<typeof createHttp2Server>[1]> = (_request, response) => {
   response.writeHead(200, { 'content-type': 'text/html' })
   response.end('<html></html>')
 }
+
+describe('a connection', () => {
+  it('sends no PINGs while it waits for an answer, because proxies close it after too many', async () => {
+    const seen = { pings: 0, requests: 0 }
+    const server = createHttp2Server((request, response) => {
+      seen.requests += 1
+      setTimeout(() => answerAsWebServer(request, response), 200)
+    })
+    server.on('session', (session) => session.on('ping', () => (seen.pings += 1)))
+    await using proxy = await serving(server)
+    await using cluster = clusterAt([`http://127.0.0.1:${proxy.port}`])
+    await cluster.collect({ needs: new Set() })
+    expect(seen.requests).toBeGreaterThan(0)
+    expect(seen.pings).toBe(0)
+  })
+})
 
 describe('a connection error is reported for', () => {
   it('a closed port', async () => {

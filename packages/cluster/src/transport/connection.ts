@@ -75,10 +75,6 @@ const channelOptions = {
   'grpc.service_config_disable_resolution': 1,
   // Do not inherit the back-off of a connection that was closed.
   'grpc.use_local_subchannel_pool': 1,
-  // A PING carries the ACK that Restate waits for and that Linux delays by 40 ms (docs/adr/0031).
-  'grpc.keepalive_time_ms': 10,
-  // An unanswered PING does not end a connection: each call has a deadline.
-  'grpc.keepalive_timeout_ms': 2 ** 31 - 1,
   // The default of 64 KiB would cost large replies many round trips.
   'grpc-node.flow_control_window': 4 << 20,
 }
