@@ -15,7 +15,7 @@ export const awaitedIn = ({
   read,
   roundsStartedMs,
 }: Situation): readonly string[] => {
-  const late = overdueViews(snapshot, roundsStartedMs.at(-1) ?? read.startedMs).map(
+  const late = overdueViews(snapshot, roundsStartedMs.at(-1) ?? read.startedMs, 'read').map(
     (key) => `${nodeNames(snapshot.nodes)(key)} to refresh its view of the nodes`,
   )
   if (!lifecycle.settling) return late

@@ -13,7 +13,7 @@ import { firstRule, type RuleName, rules, type Step } from './rules.ts'
 import { type RunPlan, type Situation, situationAfter } from './situation.ts'
 
 /** A cluster that is read this many seconds after the start. Unless the request differs, the read is complete. */
-type Row = readonly [seconds: number, cluster: ClusterBuilder, request?: Partial<ReadRequest>]
+type Row = readonly [seconds: number, cluster: Pick<ClusterBuilder, 'build'>, request?: Partial<ReadRequest>]
 
 interface Case {
   readonly rule: RuleName
@@ -43,6 +43,9 @@ const overdue = clusterBuilder().change(
   (view) => ({ ...view, refreshedAgoMs: 2_500 }),
   'N1',
 )
+const slowly = (cluster: ClusterBuilder) => ({
+  build: () => ({ ...cluster.build(), endedAt: new Date(Date.parse(testTime) + 4_000).toISOString() }),
+})
 const cut = clusterBuilder().change(facts.clusterState, seeingDead(2), 'N1')
 
 /** Rounds of 2 seconds, in each of which N2 is back and N3 is down at the re-check. */
@@ -107,6 +110,12 @@ const cases: readonly Case[] = [
 
   { rule: 'stale-view', when: 'a view is overdue at the re-check', reads: [[0, healthy], recheck(2, overdue)], checks: [minor], step: startOver },
   { rule: 'pass-stands', when: 'there is no time to wait for that view', reads: [[0, healthy], recheck(2, overdue)], checks: [minor], plan: noSettling, step: report },
+
+  { rule: 'slow-read', when: 'the views have aged during the read', reads: [[0, slowly(healthy)]], step: after(0) },
+  { rule: 'pass-stands', when: 'the re-check after a slow read shows no change', reads: [[0, slowly(healthy)], recheck(4, healthy, 0)], step: report },
+  { rule: 'new-failure', when: 'a connection broke during a slow read', reads: [[0, slowly(healthy)], recheck(4, cut, 0)], step: startOver },
+  { rule: 'stale-view', when: 'a view is still overdue after a slow read', reads: [[0, slowly(healthy)], recheck(4, overdue, 0)], step: startOver },
+  { rule: 'pass-stands', when: 'a recording shows a slow read', reads: [[0, slowly(healthy)]], now: { isLive: false }, step: report },
 
   { rule: 'pass-stands', when: 'the cluster is healthy', reads: [[0, healthy]], step: report },
 ]

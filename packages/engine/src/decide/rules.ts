@@ -1,3 +1,4 @@
+import type { Snapshot } from '@restate-preflight/core'
 import { isSilent, overdueViews } from '@restate-preflight/core/host'
 import { failingIn, quickRecheck, recheckForFindings, recheckForLeaders } from '../confirm/next-recheck.ts'
 import type { Moment } from '../drive/decide.ts'
@@ -109,7 +110,16 @@ export const rules = [
     step: (input) => {
       const last = input.situation.rechecks.at(-1)
       if (last === undefined || !mayStartOver(input) || settleLeftMs(input) <= 0) return null
-      return overdueViews(last.snapshot, input.startedMs).length > 0 ? startOver : null
+      return hasOverdueView(last.snapshot, input) ? startOver : null
+    },
+  },
+  {
+    // The views are read first, and age while the epochs of a large cluster are read. The rules above then judge the re-check.
+    name: 'slow-read',
+    step: (input) => {
+      const { snapshot, rechecks } = input.situation
+      if (!input.isLive || rechecks.length > 0 || settleLeftMs(input) <= 0) return null
+      return hasOverdueView(snapshot, input) ? recheck(0) : null
     },
   },
 ] as const satisfies readonly Rule[]
@@ -131,6 +141,10 @@ export const settleLeftMs = ({ startedMs, plan, nowMs }: RuleInput): number =>
 
 const recheck = (afterMs: number | null): Step | null =>
   afterMs === null ? null : { kind: 'recheck', afterMs }
+
+/** Whether an admin node should have refreshed its view since the round began, but has not. */
+const hasOverdueView = (snapshot: Snapshot, { situation, startedMs }: RuleInput): boolean =>
+  overdueViews(snapshot, situation.roundsStartedMs.at(-1) ?? startedMs).length > 0
 
 /** The number of times that the run has started over after the time to settle had run out. */
 const lateRounds = ({ situation, startedMs, plan }: RuleInput): number =>

@@ -2,6 +2,7 @@ import { backlogOf, defineCheck, facts, type Check, type Snapshot } from '@resta
 import { clusterBuilder, seeingDead, testTime, type ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { runChecks } from '../run.ts'
+import type { CollectRequest } from '../source.ts'
 
 /** Reports every node that started less than a minute ago, like checks that fail while leaders change. */
 const settledNode: Check = defineCheck({
@@ -65,12 +66,14 @@ const run = async (
 ) => {
   let elapsedMs = 0
   const awaited: (readonly string[])[] = []
+  const requests: CollectRequest[] = []
   const now = () => Date.parse(testTime) + elapsedMs
   const at = () => new Date(now()).toISOString()
   const { report } = await runChecks({
     source: {
       live: true,
-      collect: async () => {
+      collect: async (request) => {
+        requests.push(request)
         const text = JSON.stringify(clusterAt(elapsedMs).build()).replaceAll(testTime, at())
         if (elapsedMs === 0) elapsedMs += delayMs
         return { ...(JSON.parse(text) as Snapshot), endedAt: at() }
@@ -93,7 +96,7 @@ const run = async (
     },
     onSettling: (what) => awaited.push(what),
   })
-  return { report, awaited, elapsedMs }
+  return { report, awaited, elapsedMs, requests }
 }
 
 describe('a cluster that has just changed', () => {
@@ -142,6 +145,13 @@ describe('an admin node whose view is overdue', () => {
     expect(awaited).toHaveLength(4)
     expect(awaited[0]).toEqual(['n1 (N1) to refresh its view of the nodes'])
     expect(report).toMatchObject({ verdict: 'failing', gate: { exitCode: 1 } })
+  })
+
+  it('is read again without the epochs if it has only aged during a slow snapshot', async () => {
+    const { report, requests } = await run(() => clusterBuilder(), [noDeadNode], 30_000, 4_000)
+    expect(report.verdict).toBe('ok')
+    expect(requests.map(({ needs }) => needs.has(facts.clusterState.id))).toEqual([true, true])
+    expect(requests.map(({ needs }) => needs.has(facts.epoch.id))).toEqual([true, false])
   })
 
   it('is waited for if it became overdue during a slow snapshot', async () => {
