@@ -151,6 +151,8 @@ describe('help and version', () => {
     const version = await preflight(['--version'])
     expect(version).toMatchObject({ exitCode: 0 })
     expect(version.stdout).toMatch(/restate-preflight\/\d+\.\d+\.\d+/)
+    // The launcher prints the first one, and oclif the second one.
+    expect((await preflight(['version'])).stdout).toBe(version.stdout)
   })
 
   it('are also available through npx', async () => {

@@ -25,6 +25,22 @@ const protoLoader = {
   },
 }
 
+/**
+ * An `import` of a module of Node.js reads all its exports, also those that load more code on first use. For `node:http`, this is a
+ * WebSocket client that takes as long to load as Node.js takes to start. As CommonJS, only the exports that we use are read.
+ */
+const lazyExports = {
+  name: 'lazy-exports',
+  setup: ({ onLoad, onResolve }) => {
+    onResolve({ filter: /^node:(crypto|http|process|util)$/ }, ({ kind, path }) =>
+      kind === 'import-statement' ? { path, namespace: 'builtin' } : undefined,
+    )
+    onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
+      contents: `module.exports = process.getBuiltinModule('${path}')`,
+    }))
+  },
+}
+
 const api = await Array.fromAsync(glob('src/api/**/*.ts', { exclude: ['**/*.test.ts'] }))
 
 await rm('dist', { recursive: true, force: true })
@@ -47,7 +63,7 @@ const program = await build({
     // The test kit must use the copy that runs the tests.
     'vitest',
   ],
-  plugins: [protoLoader],
+  plugins: [lazyExports, protoLoader],
   // Some dependencies are CommonJS and use what ES modules do not have.
   banner: {
     js: `import { createRequire as __createRequire } from 'node:module'

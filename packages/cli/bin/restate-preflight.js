@@ -1,13 +1,17 @@
 #!/usr/bin/env node
+/* global process -- importing `node:process` would open stdin, stdout and stderr */
 import module from 'node:module'
 import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
-import process from 'node:process'
 
 if (Number(process.versions.node.split('.')[0]) < 24) {
   console.error(`restate-preflight needs Node 24 or later; this is Node ${process.versions.node}.`)
   process.exit(2)
 }
+
+// Scripts ask for the version often, and loading the program takes several times as long as starting Node.js.
+if (process.argv.length === 3 && ['--version', '-V'].includes(process.argv[2]) && printVersion())
+  process.exit()
 
 // Containers often run as a user without an entry in /etc/passwd. oclif asks there for what these variables lack, and would fail.
 process.env.HOME ??= homeFolder()
@@ -21,6 +25,18 @@ const { main } = await import('../dist/program.js')
 await main(process.argv.slice(2))
 // A socket that is still connecting would keep the process alive for minutes.
 process.exit()
+
+/** Prints the same line as oclif. Returns false if it cannot be written, so that the program reports the reason. */
+function printVersion() {
+  const { readFileSync, writeFileSync } = process.getBuiltinModule('node:fs')
+  try {
+    const { name, version } = JSON.parse(readFileSync(join(import.meta.dirname, '../package.json'), 'utf8'))
+    writeFileSync(1, `${name}/${version} ${process.platform}-${process.arch} node-${process.version}\n`)
+    return true
+  } catch {
+    return false
+  }
+}
 
 /** Never a folder such as /tmp: other users could put a configuration there, which can run code. */
 function homeFolder() {

@@ -8,6 +8,7 @@ import type { TlsMaterial } from '../tls.ts'
 import { callUnary, type CallLimits, type CallOutcome } from './call.ts'
 import type { Connection } from './connection.ts'
 import { diagnose } from './diagnose.ts'
+import { fetchMetrics } from './fetch-metrics.ts'
 import { createLimiter, runWithin, type Limiter } from './limiter.ts'
 import type { Meter } from './meter.ts'
 import { askQuery, type QueryAnswer } from './query.ts'
@@ -148,12 +149,7 @@ export const openSession = (address: Address, options: SessionOptions): Session 
       send(rpc.effect, context, (connection, limits) => callUnary(connection, rpc, request, limits)),
     query: (name, context) =>
       send(rpcs.query.effect, context, (connection, limits) => askQuery(connection, name, limits)),
-    metrics: (context) =>
-      send('local-read', context, async (_, limits) => {
-        // Importing `node:http` also loads the WebSocket client of Node.js, which takes 25 ms.
-        const { fetchMetrics } = await import('./fetch-metrics.ts')
-        return fetchMetrics(resolved, tls, limits)
-      }),
+    metrics: (context) => send('local-read', context, (_, limits) => fetchMetrics(resolved, tls, limits)),
   }
 }
 
