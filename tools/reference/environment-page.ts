@@ -8,6 +8,8 @@ import { code, escaped, listed, referencePage } from './page.ts'
 /** Descriptions that differ from those of the flag, because the variable contains a list or supports fewer formats. */
 const ofSettings: { readonly [name: string]: string } = {
   RESTATE_PREFLIGHT_ADDRESS: 'fabric addresses of any nodes, separated by commas',
+  RESTATE_ADMIN_URL:
+    "URL of the Admin API, as for Restate's CLI; ignored if an address is given or the configuration has clusters",
   RESTATE_PREFLIGHT_OUTPUT:
     'output formats of `check` and `gate`, separated by commas: FORMAT or FORMAT=FILE, for example `pretty,json=report.json`; see [formats](formats.md)',
   RESTATE_PREFLIGHT_SELECT: 'run only these checks, separated by commas: ID, glob, plugin or tag:NAME',
@@ -18,6 +20,7 @@ const ofSettings: { readonly [name: string]: string } = {
 const others: { readonly [name: string]: string } = {
   RESTATE_PREFLIGHT_CONFIG: 'configuration file, like `--config`',
   RESTATE_PREFLIGHT_TOKEN: 'token that requests to [`serve`](../how-to/serve.md) need',
+  RESTATE_AUTH_TOKEN: 'bearer token for the Admin API; sent only to a URL that you gave',
   NO_COLOR: 'any non-empty value disables colors',
   FORCE_COLOR: '`0` or `false` disables colors; any other value enables them, even in pipes',
   TERM: '`dumb` disables colors',
@@ -100,7 +103,11 @@ const namedVariables = (root: string): readonly string[] => {
 }
 
 const settingRow = (name: string, flags: CommandFlags): readonly string[] => {
-  const word = name.replace(prefix, '').replace('RESTATECTL_', '').toLowerCase().replaceAll('_', '-')
+  const word = name
+    .replace(prefix, '')
+    .replace(/^RESTATE(CTL)?_/, '')
+    .toLowerCase()
+    .replaceAll('_', '-')
   const flag = flags[word]
   if (flag !== undefined) {
     return [code(name), code(`--${word}`), ofSettings[name] ?? escaped(flag.description ?? '')]

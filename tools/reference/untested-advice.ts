@@ -10,6 +10,14 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     ],
   },
   {
+    reason: 'The tests have no Kafka broker',
+    findings: ['services/subscriptions-deliver idle'],
+  },
+  {
+    reason: 'The advice is that of another finding of the same check, which is tested',
+    findings: ['services/calls-start some-wait'],
+  },
+  {
     reason: 'None of the tested versions renames a setting that the check compares',
     findings: ['consistency/settings-kept changed'],
   },

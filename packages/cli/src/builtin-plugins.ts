@@ -12,10 +12,6 @@ export const builtinPlugins: Loaders = {
     withPages((await import('@restate-preflight/plugin-health')).default),
   '@restate-preflight/plugin-consistency': async () =>
     withPages((await import('@restate-preflight/plugin-consistency')).default),
-}
-
-/** The same for those that are only loaded if the configuration names them. */
-export const optionalPlugins: Loaders = {
   '@restate-preflight/plugin-services': async () =>
     withPages((await import('@restate-preflight/plugin-services')).default),
 }

@@ -1,23 +1,31 @@
 import { parseArgs } from 'node:util'
 import type { SettingFlags } from '@restate-preflight/config'
+import { withoutCredentials } from '@restate-preflight/core/host'
 
 /** The flags with which a user selects a cluster. */
-export type ClusterFlags = Pick<SettingFlags, 'cluster' | 'address' | 'single-address' | TlsFlag> & {
+export type ClusterFlags = Pick<
+  SettingFlags,
+  'cluster' | 'address' | 'single-address' | TlsFlag | AdminFlag
+> & {
   readonly config?: string | undefined
 }
 
 type TlsFlag = (typeof tlsFlags)[number]
+type AdminFlag = (typeof adminFlags)[number]
 type FlagName = keyof ClusterFlags
 
 const tlsFlags = ['tls-ca', 'tls-cert', 'tls-key'] as const
 const ofRecords = ['config', 'cluster', 'address'] as const
-const ofClusters = [...ofRecords, 'single-address', ...tlsFlags] as const
+const ofNodes = [...ofRecords, 'single-address', ...tlsFlags] as const
+const adminFlags = ['admin-url', 'admin-token-file'] as const
+const ofClusters = [...ofNodes, ...adminFlags] as const
 
 /** The flags of the commands that reports and errors mention, by their first two words or their first one. Other commands need none. */
 const flagsOfCommands: ReadonlyMap<string, readonly FlagName[]> = new Map<string, readonly FlagName[]>([
-  ...['can-i', 'capture', 'check', 'gate', 'metadata', 'plan', 'status', 'wait'].map(
+  ...['can-i', 'capture', 'check', 'gate', 'plan', 'status', 'wait'].map(
     (name) => [name, ofClusters] as const,
   ),
+  ['metadata', ofNodes],
   ...['forecast', 'history', 'trend'].map((name) => [name, ofRecords] as const),
   ...['checks', 'config validate', 'history diff', 'history show', 'plugin list', 'waiver'].map(
     (name) => [name, ['config']] as const,
@@ -49,7 +57,9 @@ const missingFlag = (
 ): readonly string[] => {
   const flag = name === 'address' ? '-s' : name === 'single-address' ? '-S' : `--${name}`
   if (value === undefined || value === false || String(value) === '' || args.includes(flag)) return []
-  return value === true ? [flag] : [flag, String(value)]
+  return value === true
+    ? [flag]
+    : [flag, name === 'admin-url' ? withoutCredentials(String(value)) : String(value)]
 }
 
 /** The flags in the arguments of a command that has failed. Those without a value are left out. */
@@ -66,6 +76,8 @@ const parsedFlags = {
   cluster: text,
   address: { type: 'string', short: 's', multiple: true },
   'single-address': { type: 'boolean', short: 'S' },
+  'admin-url': text,
+  'admin-token-file': text,
   'tls-ca': text,
   'tls-cert': text,
   'tls-key': text,

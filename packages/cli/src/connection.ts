@@ -9,16 +9,32 @@ import {
 } from '@restate-preflight/cluster'
 import type { Settings } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
+import { adminEndpointOf } from './admin-endpoint.ts'
+import { withNodes } from './with-nodes.ts'
 
 /**
- * Opens the cluster in the settings.
- * @throws PreflightError RP1001, RP1004, RP1007 or RP1008.
+ * Opens the nodes of the cluster in the settings.
+ * @throws PreflightError RP1001, RP1004, RP1007, RP1008 or RP1047.
  */
 export const connect = async (settings: Settings): Promise<Cluster> =>
-  openCluster(await connectionOf(settings))
+  openCluster(await connectionOf(withNodes(settings)))
+
+/**
+ * Opens the cluster in the settings through its nodes, its Admin API, or both.
+ * @throws PreflightError RP1001, RP1004, RP1007, RP1008, RP1045 or RP1046.
+ */
+export const connectWithAdmin = async (settings: Settings): Promise<Cluster> => {
+  const options = await connectionOf(settings)
+  const { adminUrl } = settings
+  const admin = adminUrl === null ? undefined : () => adminEndpointOf(settings, adminUrl)
+  // Errors in the URL and the token must appear before the first connection.
+  await admin?.()
+  return openCluster({ ...options, admin })
+}
 
 const connectionOf = async ({
   addresses,
+  adminUrl,
   clusterNames,
   clusterError,
   addressMap,
@@ -34,7 +50,7 @@ const connectionOf = async ({
   // Errors in the files must appear before the first connection.
   await readFiles()
   return {
-    addresses: parseAddresses(chosen(addresses, clusterNames)),
+    addresses: parseAddresses(adminUrl === null ? chosen(addresses, clusterNames) : addresses),
     addressMap: parseAddressMap(addressMap),
     tls: readFiles,
     singleAddress,

@@ -20,7 +20,9 @@ export const configFlags = {
 export const allFlag = (others: readonly string[]) =>
   Flags.boolean({
     description: 'all clusters in the configuration, worst first',
-    relationships: [{ type: 'none', flags: ['cluster', 'address', 'single-address', ...others] }],
+    relationships: [
+      { type: 'none', flags: ['cluster', 'address', 'admin-url', 'single-address', ...others] },
+    ],
   })
 
 /** Flags for the connection to the nodes. Names and defaults are the same as in restatectl. */
@@ -30,6 +32,16 @@ export const connectionFlags = {
     ...repeatable,
     description: 'fabric address of any node; separate several by commas or repeat the flag',
     helpValue: 'ADDRESS',
+    helpGroup: connection,
+  }),
+  'admin-url': Flags.string({
+    description: 'URL of the Admin API (default: found from the nodes); alone, only services are examined',
+    helpValue: 'URL',
+    helpGroup: connection,
+  }),
+  'admin-token-file': Flags.string({
+    description: 'file with the bearer token for --admin-url (default: the token in RESTATE_AUTH_TOKEN)',
+    helpValue: 'FILE',
     helpGroup: connection,
   }),
   'single-address': Flags.boolean({

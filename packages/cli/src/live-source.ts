@@ -1,5 +1,5 @@
 import type { Settings } from '@restate-preflight/config'
-import { connect } from './connection.ts'
+import { connectWithAdmin } from './connection.ts'
 import type { Progress } from './progress.ts'
 import type { OpenSource } from './source.ts'
 
@@ -8,7 +8,7 @@ import type { OpenSource } from './source.ts'
  * @throws PreflightError RP1001 or RP1008.
  */
 export const openLive = async (settings: Settings, progress: Progress): Promise<OpenSource> => {
-  const cluster = await connect(settings)
+  const cluster = await connectWithAdmin(settings)
   return {
     live: true,
     collect: ({ needs, silent, withoutEpochs, signal }) => {

@@ -3,10 +3,12 @@ import { abortCause, exitCodes, signalExitCode } from '@restate-preflight/engine
 import { durationOf } from './flag-values.ts'
 import { configFlags, connectionFlags, outputFlags } from './flags.ts'
 
+const { 'admin-url': _url, 'admin-token-file': _token, ...fabricFlags } = connectionFlags
+
 /** Flags of all metadata commands. */
 export const metadataFlags = {
   ...configFlags,
-  ...connectionFlags,
+  ...fabricFlags,
   output: outputFlags.output,
   'no-color': outputFlags['no-color'],
   'no-redact': Flags.boolean({

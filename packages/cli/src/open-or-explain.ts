@@ -27,8 +27,10 @@ export const openOrExplain = async (
     const record = toErrorRecord(error)
     return {
       live: false,
-      collect: async ({ needs }) =>
-        unreadSnapshot(settings.addresses.map(withoutCredentials), [...needs], record),
+      collect: async ({ needs }) => ({
+        ...unreadSnapshot(settings.addresses.map(withoutCredentials), [...needs], record),
+        ...(settings.adminUrl === null ? {} : { adminUrl: withoutCredentials(settings.adminUrl) }),
+      }),
       [Symbol.asyncDispose]: async () => {},
     }
   }

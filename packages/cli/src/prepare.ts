@@ -18,7 +18,7 @@ import {
   type Settings,
 } from '@restate-preflight/config'
 import { checkIds } from './check-page.ts'
-import { builtinPlugins, optionalPlugins } from './builtin-plugins.ts'
+import { builtinPlugins } from './builtin-plugins.ts'
 import { withBaseline } from './compat/files.ts'
 import { translatePlugin } from './compat/plugins.ts'
 import { readText } from './source.ts'
@@ -70,12 +70,12 @@ export const prepare = async (
  * @throws PreflightError RP1002 to RP1004, RP1101 to RP1108.
  */
 export const prepareForRestart = (loaded: LoadedConfig, settings: Settings): Promise<Prepared> =>
-  prepare(loaded, { ...settings, select: [], skip: [], costly: true })
+  prepare(loaded, { ...settings, select: [], skip: [], advisory: ['services'], costly: true })
 
 /** Where plugins are loaded from: the CLI itself, or the project of the configuration. */
 export const pluginHost = ({ pluginDirectory }: Settings): PluginHost => ({
   baseDir: pluginDirectory,
-  builtin: { ...builtinPlugins, ...optionalPlugins },
+  builtin: builtinPlugins,
   translate: translatePlugin,
 })
 

@@ -13,6 +13,8 @@ interface Destination {
   /** For `restate-preflight`: the flags that the user gave. */
   readonly flags: ClusterFlags
   readonly restatectl?: ClusterFlags
+  /** For `restate`, which would otherwise act on the cluster in its own configuration. */
+  readonly adminUrl?: string | undefined
   /** The versions of the servers. */
   readonly versions?: readonly string[]
 }
@@ -30,6 +32,7 @@ export const onSameCluster = <Report extends object>(
   return completed(report, {
     flags,
     restatectl: { address: addressesIn(report, settings), 'tls-ca': ca, 'tls-cert': cert, 'tls-key': key },
+    adminUrl: (report as Clustered).run?.adminUrl,
     versions: (report as Clustered).cluster?.versions ?? [],
   }) as Report
 }
@@ -66,7 +69,9 @@ export const completeCommand = (given: Command | string, to: Destination): strin
   if (existing === null) return null
   const text =
     typeof given === 'string' ? [existing.program, ...existing.args].join(' ') : commandText(existing)
-  return [text, ...flagsFor(existing, to).map(shellWord)].join(' ')
+  const variables =
+    existing.program === 'restate' && to.adminUrl ? [`RESTATE_ADMIN_URL=${shellWord(to.adminUrl)}`] : []
+  return [...variables, text, ...flagsFor(existing, to).map(shellWord)].join(' ')
 }
 
 const wordsOf = (text: string): Command => {
@@ -81,7 +86,7 @@ const flagsFor = ({ program, args }: Command, { flags, restatectl = {} }: Destin
 
 /** The parts of a report about the cluster. Not every report has them. */
 interface Clustered {
-  readonly run?: { readonly addresses?: readonly string[] }
+  readonly run?: { readonly addresses?: readonly string[]; readonly adminUrl?: string }
   readonly cluster?: {
     readonly versions?: readonly string[]
     readonly nodes?: readonly { readonly id?: string; readonly address: string; readonly state?: NodeState }[]

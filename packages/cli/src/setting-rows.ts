@@ -13,6 +13,8 @@ export const settingRows = (settings: Settings, { config, file }: LoadedConfig):
   const effective = [
     row('defaultCluster', settings.cluster, origins.cluster),
     row(`${cluster}.addresses`, settings.addresses, origins.addresses),
+    row(`${cluster}.adminUrl`, settings.adminUrl && withoutCredentials(settings.adminUrl), origins.adminUrl),
+    row(`${cluster}.adminTokenFile`, settings.adminTokenFile, origins.adminTokenFile),
     row(`${cluster}.addressMap`, settings.addressMap, origins.addressMap),
     row(`${cluster}.singleAddress`, settings.singleAddress, origins.singleAddress),
     row(`${cluster}.tls`, settings.tls, origins.tls),
@@ -73,7 +75,7 @@ export const withoutSecrets = (name: string, value: unknown): unknown => {
     return Object.fromEntries(Object.keys(value).map((header) => [header, '***']))
   if (typeof value !== 'string') return value
   if (secretName.test(name)) return '***'
-  return value.includes('://') ? withoutCredentials(value) : value
+  return value.includes('://') || name === 'adminUrl' ? withoutCredentials(value) : value
 }
 
 const row = (name: string, value: unknown, origin: string): SettingRow => [

@@ -7,6 +7,7 @@ import {
 } from '@restate-preflight/engine'
 import type { Settings } from '@restate-preflight/config'
 import { parseAnyReport } from './compat/files.ts'
+import { withFormerServices } from './compat/former-services.ts'
 import type { Progress } from './progress.ts'
 import { suspect } from './saved/suspects.ts'
 
@@ -46,9 +47,9 @@ export const readRecording = async (file: string): Promise<Recording> =>
  */
 export const recordingIn = async (text: string, file: string): Promise<Recording> => {
   const recording = parseRecording(text, file)
-  if (!('integrity' in recording) && recording.capture === undefined) return recording
+  if (!('integrity' in recording) && recording.capture === undefined) return withFormerServices(recording)
   const { unsealed } = await import('./capture/integrity.ts')
-  return completeCapture(unsealed(recording, file))
+  return withFormerServices(completeCapture(unsealed(recording, file)))
 }
 
 /**

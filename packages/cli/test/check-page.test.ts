@@ -1,6 +1,6 @@
 import { defineCheck, definePlugin, facts } from '@restate-preflight/core'
 import { describe, expect, it } from 'vitest'
-import { builtinPlugins, optionalPlugins } from '../src/builtin-plugins.ts'
+import { builtinPlugins } from '../src/builtin-plugins.ts'
 import { checkPage, nearestHint, noSuchCheck } from '../src/check-page.ts'
 
 const check = (id: string) =>
@@ -19,7 +19,7 @@ describe('the page of a check', () => {
     )
   })
 
-  it.each(Object.entries({ ...builtinPlugins, ...optionalPlugins }))(
+  it.each(Object.entries(builtinPlugins))(
     'has a header and a text for each check of %s',
     async (_name, load) => {
       const plugin = await load()

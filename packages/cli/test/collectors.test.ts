@@ -1,7 +1,6 @@
 import { mkdtemp, writeFile } from 'node:fs/promises'
 import { readFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
-import { createServer as createHttp2Server } from 'node:http2'
 import { createServer as createSecureServer } from 'node:https'
 import type { AddressInfo, Server } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -20,7 +19,6 @@ import {
 } from '@restate-preflight/engine'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { optionalPlugins } from '../src/builtin-plugins.ts'
 import { collecting } from '../src/own-facts.ts'
 
 const examples = fileURLToPath(new URL('../../../docs/examples/', import.meta.url))
@@ -40,7 +38,7 @@ type Settings = Readonly<Record<string, CollectorConfig>>
 const judged = async (plugin: string, settings: Settings) => {
   const plugins = await loadPlugins([plugin], {
     baseDir: examples,
-    builtin: optionalPlugins,
+    builtin: {},
     limitMs: 10_000,
   })
   const plan = planChecks(plugins, { select: [], skip: [], settings: {} })
@@ -89,58 +87,6 @@ describe('load-balancer.ts', () => {
     expect((await ask()).verdicts).toEqual({
       'acme/load-balancer-answers': `The load balancer does not answer at ${url}`,
     })
-  })
-})
-
-describe('@restate-preflight/plugin-services', () => {
-  const id = 'services/deployments-answer'
-  const rows = [
-    { deployment: 'dp_1', service: 'Greeter', invocations: 3, paused: 1 },
-    { deployment: 'dp_removed', service: 'Greeter', invocations: 9, paused: 9 },
-  ]
-
-  /** An Admin API with one deployment by HTTP, which listens as Restate SDKs do, and one on AWS Lambda. */
-  const admin = async (status = 200) => {
-    const endpoint = createHttp2Server((_, response) => response.writeHead(404).end())
-    const uri = `http://127.0.0.1:${await listen(endpoint)}/`
-    const deployments = [
-      { id: 'dp_1', uri, http_version: 'HTTP/2.0' },
-      { id: 'dp_2', arn: 'arn:aws:lambda:eu-central-1:1:function:greeter:1' },
-    ]
-    const requests: string[] = []
-    const server = createServer(({ url = '', method }, response) => {
-      requests.push(`${method} ${url}`)
-      if (url === '/query') return void response.writeHead(status).end(JSON.stringify({ rows }))
-      response.writeHead(url === '/deployments' ? 200 : 404).end(JSON.stringify({ deployments }))
-    })
-    const adminUrl = `http://127.0.0.1:${await listen(server)}`
-    const ask = async () =>
-      (
-        await judged('@restate-preflight/plugin-services', {
-          'services.deployments': { options: { adminUrl } },
-        })
-      ).verdicts
-    return { ask, requests, stop: () => new Promise((resolve) => endpoint.close(resolve)), uri }
-  }
-
-  it('finds a deployment that does not answer, and counts its invocations only then', async () => {
-    const { ask, requests, stop, uri } = await admin()
-    expect(await ask()).toEqual({ [id]: 'pass' })
-    expect(requests).toEqual(['GET /deployments'])
-    await stop()
-    expect(await ask()).toEqual({ [id]: `Greeter does not answer at ${uri}, and 3 invocations wait for it` })
-  })
-
-  it('is unknown if the Admin API does not answer, or not to the query', async () => {
-    const { ask, stop } = await admin(429)
-    await stop()
-    expect(await ask()).toEqual({ [id]: 'unknown RP5008' })
-    const options = { adminUrl: 'http://127.0.0.1:1' }
-    const { verdicts, texts } = await judged('@restate-preflight/plugin-services', {
-      'services.deployments': { options },
-    })
-    expect(verdicts).toEqual({ [id]: 'unknown RP5007' })
-    expect(texts).toContain('set it in the configuration: `collectors: { services.deployments:')
   })
 })
 

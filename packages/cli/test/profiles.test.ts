@@ -48,7 +48,7 @@ it('the default profile needs fewer than 15 RPCs per node on the fabric port', a
   const { plan } = await prepare(config, resolveSettings({ flags: {}, env: {}, config }))
   const needed = neededFacts(plan.planned.map(({ check }) => check))
   const { rpcs } = costOf(
-    [...foundationFacts, ...needed.filter(({ id }) => id !== 'calls.probes')],
+    [...foundationFacts, ...needed.filter(({ id, scope }) => id !== 'calls.probes' && scope !== 'services')],
     typicalSize,
   )
   expect(rpcs).toBeGreaterThan(typicalSize.partitions)

@@ -6,13 +6,15 @@ import { suggestion } from './validation/mistake.ts'
 export const builtinProfiles = {
   /** All checks except the expensive ones. */
   default: {},
-  /** The checks to pass before a deployment. */
+  /** The checks to pass before a deployment. Findings about services do not count, because the deployment may fix them. */
   'pre-deploy': {
-    select: ['provisioning', 'health', 'consistency'],
+    select: ['provisioning', 'health', 'consistency', 'services'],
+    advisory: ['services'],
   },
   /** The checks to pass before a node is stopped, for example for an upgrade. */
   maintenance: {
-    select: ['provisioning', 'health', 'consistency', 'tag:maintenance'],
+    select: ['provisioning', 'health', 'consistency', 'services', 'tag:maintenance'],
+    advisory: ['services'],
   },
   /** All checks, including the expensive ones. Run it on a schedule to find problems early. */
   audit: { costly: true, failOn: 'medium', failOnUnknown: 'any' },

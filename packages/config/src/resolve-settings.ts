@@ -10,6 +10,7 @@ import {
 } from '@restate-preflight/core/host'
 import type { PolicyRules } from '@restate-preflight/engine'
 import type { Environment } from './config-search.ts'
+import { adminSettings, servicesCollector } from './admin-settings.ts'
 import { parseDuration, parseWait } from './duration.ts'
 import { firstOf, said, textReader, type Layer, type Misuse, type Parse, type Sourced } from './layers.ts'
 import type { LoadedConfig } from './load-config.ts'
@@ -172,7 +173,13 @@ export const resolveSettings = ({ flags, env, config: loaded, profile: named }: 
       defaultSettings.output,
     ),
     plugins: {
-      value: [...(config.builtinPlugins === false ? [] : builtinPluginNames), ...(config.plugins ?? [])],
+      // A configuration may name a plugin that is built in.
+      value: [
+        ...new Set([
+          ...(config.builtinPlugins === false ? [] : builtinPluginNames),
+          ...(config.plugins ?? []),
+        ]),
+      ],
       origin: config.plugins === undefined && config.builtinPlugins === undefined ? 'default' : inFile,
     },
     checks: {
@@ -189,6 +196,7 @@ export const resolveSettings = ({ flags, env, config: loaded, profile: named }: 
   const settings = Object.entries(decided)
   return {
     ...Object.fromEntries(settings.map(([name, { value }]) => [name, value])),
+    adminTls: decided.collectors.value[servicesCollector]?.tls ?? target.tls.value,
     pluginDirectory: loaded.directory,
     clusterNames: Object.keys(config.clusters ?? {}),
     clusterError: loaded.unset?.get(formatPath(['clusters', target.cluster.value ?? ''])) ?? null,
@@ -200,27 +208,40 @@ type Reader = ReturnType<typeof textReader>
 
 type Target = Pick<
   { readonly [Name in SettingName]: Sourced<Settings[Name]> },
-  'cluster' | 'addresses' | 'addressMap' | 'singleAddress' | 'tls' | 'tlsAnyHost'
+  | 'cluster'
+  | 'addresses'
+  | 'adminUrl'
+  | 'adminTokenFile'
+  | 'addressMap'
+  | 'singleAddress'
+  | 'tls'
+  | 'tlsAnyHost'
 >
 
 /**
  * The nodes to connect to. A cluster name on the command line has the same priority as an address, and both have priority over variables. The TLS files of a cluster are only used
  * with its name or its own addresses, never with an address from another source.
  */
-const targetOf = (flags: SettingFlags, { config, file, directory }: LoadedConfig, reader: Reader): Target => {
+const targetOf = (flags: SettingFlags, loaded: LoadedConfig, reader: Reader): Target => {
+  const { config, file, directory } = loaded
   const address = variable('ADDRESS')
   const addressFlag = reader.flag('address', flags.address?.join(','), asAddresses)
   const clusterFlag = reader.flag('cluster', flags.cluster, asText)
   const addressVariable = reader.variable([address], asAddresses)
+  const adminFlag = reader.flag('admin-url', flags['admin-url'], asText)
   const clusterVariable =
-    addressFlag === undefined ? reader.variable([variable('CLUSTER')], asText) : undefined
+    (addressFlag ?? adminFlag) === undefined ? reader.variable([variable('CLUSTER')], asText) : undefined
   const given = addressFlag ?? (clusterFlag === undefined ? addressVariable : undefined)
+  const adminVariable = reader.variable([variable('ADMIN_URL')], asText)
+  const givenAdmin = adminFlag ?? (clusterFlag === undefined ? adminVariable : undefined)
   const clusterNames = Object.keys(config.clusters ?? {})
   const onlyCluster = clusterNames.length === 1 ? clusterNames[0] : undefined
   const name: Layer<string> =
     clusterFlag ??
     clusterVariable ??
-    (given === undefined ? said(config.defaultCluster ?? onlyCluster, `file ${file ?? ''}`) : undefined)
+    ((given ?? givenAdmin) === undefined
+      ? said(config.defaultCluster ?? onlyCluster, `file ${file ?? ''}`)
+      : undefined)
   const cluster = name === undefined ? undefined : clusterOf(name.value, config)
   const inCluster = `cluster ${name?.value ?? ''}`
   const tls = (part: 'ca' | 'cert' | 'key'): Layer<string> => {
@@ -234,11 +255,20 @@ const targetOf = (flags: SettingFlags, { config, file, directory }: LoadedConfig
   }
   const parts = { ca: tls('ca'), cert: tls('cert'), key: tls('key') }
   const origins = [...new Set(Object.values(parts).flatMap((part) => part?.origin ?? []))]
+  const { isTarget, ...admin } = adminSettings({
+    given: givenAdmin,
+    cluster: said(cluster, inCluster),
+    hasTarget: given !== undefined || clusterNames.length > 0,
+    flags,
+    loaded,
+    reader,
+  })
   return {
+    ...admin,
     cluster: { value: name?.value ?? null, origin: name?.origin ?? 'default' },
     addresses: firstOf<readonly string[]>(
       [given, said(cluster?.addresses, inCluster)],
-      name === undefined && clusterNames.length > 1 ? [] : defaultSettings.addresses,
+      isTarget || (name === undefined && clusterNames.length > 1) ? [] : defaultSettings.addresses,
     ),
     addressMap: firstOf<Settings['addressMap']>(
       [said(cluster?.addressMap, inCluster)],

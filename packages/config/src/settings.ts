@@ -7,8 +7,14 @@ export interface Settings {
   /** Name of the selected cluster; null if only addresses are given. */
   readonly cluster: string | null
   readonly profile: string
-  /** Addresses as given, split at commas. Empty if the configuration has several clusters and none is selected. */
+  /** Addresses as given, split at commas. Empty if only the Admin API is given, or if there are several clusters and none is selected. */
   readonly addresses: readonly string[]
+  /** The URL of the Admin API as given; null if it is found from the nodes. */
+  readonly adminUrl: string | null
+  /** The file with the token for `adminUrl`; null for the token in `RESTATE_AUTH_TOKEN`. */
+  readonly adminTokenFile: string | null
+  /** Paths of PEM files for `adminUrl`. */
+  readonly adminTls: Settings['tls']
   /** Maps advertised addresses to addresses that this machine can reach. */
   readonly addressMap: { readonly [advertised: string]: string }
   /** Whether to use only the given addresses, without discovering other nodes. */
@@ -60,7 +66,7 @@ export interface Settings {
 
 export type SettingName = Exclude<
   keyof Settings,
-  'origins' | 'pluginDirectory' | 'clusterNames' | 'clusterError'
+  'origins' | 'adminTls' | 'pluginDirectory' | 'clusterNames' | 'clusterError'
 >
 
 /** The settings of a check. */
@@ -74,6 +80,8 @@ export interface CheckSetting {
 /** The global flags, before they are parsed. */
 export interface SettingFlags {
   readonly address?: readonly string[] | undefined
+  readonly 'admin-url'?: string | undefined
+  readonly 'admin-token-file'?: string | undefined
   readonly 'single-address'?: boolean | undefined
   readonly cluster?: string | undefined
   readonly 'tls-ca'?: string | undefined
@@ -99,6 +107,7 @@ export const builtinPluginNames = [
   '@restate-preflight/plugin-provisioning',
   '@restate-preflight/plugin-health',
   '@restate-preflight/plugin-consistency',
+  '@restate-preflight/plugin-services',
 ] as const
 
 /** The defaults. */

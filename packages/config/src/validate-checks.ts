@@ -1,6 +1,7 @@
 import { type Check, type Config, type Options, PreflightError } from '@restate-preflight/core'
 import { type Collector, isStandardSchema, resolveOptions } from '@restate-preflight/core/host'
 import { matchesPattern } from '@restate-preflight/engine'
+import { servicesCollector } from './admin-settings.ts'
 import type { LoadedConfig } from './load-config.ts'
 import { isRecord, shown, suggestion, type Mistake } from './validation/mistake.ts'
 import { maxListed, refusalOf } from './validation/refusal.ts'
@@ -50,11 +51,10 @@ export const checkMistakes = (
       settings,
       checks.map(({ id }) => id),
     ),
-    ...strangers(
-      'collectors',
-      config.collectors ?? {},
-      collectors.map(({ fact }) => fact.id),
-    ),
+    ...strangers('collectors', config.collectors ?? {}, [
+      ...collectors.map(({ fact }) => fact.id),
+      servicesCollector,
+    ]),
     ...known.flatMap((one) => optionMistakes(one, configured(config[one.key]?.[one.id]))),
     ...policyMistakes(
       config.profiles,

@@ -55,6 +55,9 @@ describe('resolveSettings', () => {
       select: [],
       skip: [],
       advisory: [],
+      adminUrl: null,
+      adminTokenFile: null,
+      adminTls: {},
       costly: false,
       failOn: 'high',
       failOnUnknown: 'required',
@@ -69,6 +72,7 @@ describe('resolveSettings', () => {
         '@restate-preflight/plugin-provisioning',
         '@restate-preflight/plugin-health',
         '@restate-preflight/plugin-consistency',
+        '@restate-preflight/plugin-services',
       ],
       pluginDirectory: '/etc/acme',
       clusterNames: [],
@@ -119,7 +123,7 @@ describe('resolveSettings', () => {
   it('adds plugins to the built-in ones, or replaces them', () => {
     const added = resolved({ file: { plugins: ['./mine.ts'] } }).plugins
     const alone = resolved({ file: { plugins: ['./mine.ts'], builtinPlugins: false } }).plugins
-    expect([added.length, added.at(-1), alone]).toEqual([4, './mine.ts', ['./mine.ts']])
+    expect([added.length, added.at(-1), alone]).toEqual([5, './mine.ts', ['./mine.ts']])
   })
 
   it('resolves the TLS files of collectors relative to the configuration', () => {
@@ -153,10 +157,10 @@ describe('profiles', () => {
     expect({ failOn, failOnUnknown }).toEqual({ failOn: 'medium', failOnUnknown: 'any' })
   })
 
-  it('select the three built-in plugins for pre-deploy', () => {
+  it('select the built-in plugins for pre-deploy', () => {
     const { select, failOn, failOnUnknown } = resolved({ profile: 'pre-deploy' })
     expect({ select, failOn, failOnUnknown }).toEqual({
-      select: ['provisioning', 'health', 'consistency'],
+      select: ['provisioning', 'health', 'consistency', 'services'],
       failOn: 'high',
       failOnUnknown: 'required',
     })

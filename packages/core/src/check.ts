@@ -266,7 +266,14 @@ const defaults = {
 
 const properties: readonly string[] = ['id', 'should', 'facts', 'run', ...Object.keys(defaults), 'lag']
 
-const partsOfMessage: readonly string[] = ['summary', 'details', 'impact', 'fix', 'keepNodesRunning']
+const partsOfMessage: readonly string[] = [
+  'summary',
+  'details',
+  'impact',
+  'outage',
+  'fix',
+  'keepNodesRunning',
+]
 
 /**
  * Defines a check. The type of its context is inferred.

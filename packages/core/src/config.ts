@@ -77,8 +77,12 @@ export interface Config extends Omit<ConfigFile, 'plugins'> {
 
 /** A named cluster. */
 export interface ClusterConfig {
-  /** Fabric addresses of one or more nodes. The other nodes are discovered. */
-  readonly addresses: readonly string[]
+  /** Fabric addresses of one or more nodes. The other nodes are discovered. Required unless `adminUrl` is set. */
+  readonly addresses?: readonly string[]
+  /** URL of the Admin API. Default: it is found from the nodes. Without `addresses`, only services are examined. */
+  readonly adminUrl?: string
+  /** File with the bearer token for `adminUrl`, relative to this file. Default: the token in `RESTATE_AUTH_TOKEN`. */
+  readonly adminTokenFile?: string
   /**
    * Maps advertised addresses to addresses that this machine can reach, for example through a port-forward:
    * `{ "http://10.0.0.2:5122": "http://localhost:15122" }`.

@@ -124,6 +124,7 @@ export {
   type StoppedPartition,
   stoppedPartitions,
 } from './stopped-partitions.ts'
+export { isAboutServices, isWithoutNodes, noFabricAddress, whyServicesAreLeftOut } from './evaluate/scope.ts'
 export { serviceFacts } from './service-facts.ts'
 export { shellWord } from './shell-word.ts'
 export type { WaiverEntry, WaiverFile } from './waiver-file.ts'

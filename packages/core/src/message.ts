@@ -18,6 +18,11 @@ export interface Message {
   readonly details?: string
   /** What it means for the users of the cluster. */
   readonly impact?: string
+  /**
+   * For checks of services: what no longer works, as a clause such as `all calls to {service} fail`. If the finding is high or critical, this
+   * and `impact` open the report.
+   */
+  readonly outage?: string
   /** How to fix it, in steps. */
   readonly fix?: readonly ActionText[]
   /** Whether a node that stops now may not start again, or lose data that only it has. `can-i` then answers no. */
@@ -44,7 +49,7 @@ type PlaceholdersOf<Text> = Text extends `${string}{${infer Placeholder}}${infer
 type WordsOf<Given> = Given extends Command<infer Args> ? Args[number] : Given
 
 type TextsOf<M extends Message> =
-  | M[keyof M & ('summary' | 'details' | 'impact')]
+  | M[keyof M & ('summary' | 'details' | 'impact' | 'outage')]
   | (M['fix'] extends readonly (infer Step)[]
       ? Step extends { readonly text: string }
         ? Step['text'] | WordsOf<Step[keyof Step & 'command']>

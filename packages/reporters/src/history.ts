@@ -90,6 +90,7 @@ const durationOf = ({ since, lastSeenAt, until }: HistoryEvent, now: string): st
 
 /** States that are not adjectives. */
 const clusterWords: Readonly<Partial<Record<ClusterState, string>>> = {
+  'not-examined': 'reachable',
   'no-contact': 'unreachable',
   'metadata-unavailable': 'without metadata',
 }

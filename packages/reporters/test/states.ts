@@ -16,6 +16,16 @@ const young = (builder: ClusterBuilder): ClusterBuilder =>
   }))
 
 const builders: Readonly<Record<ClusterState, () => ClusterBuilder>> = {
+  'not-examined': () => {
+    const builder = clusterBuilder()
+    const { facts: all, ...snapshot } = builder.build()
+    const ofServices = Object.fromEntries(Object.entries(all).filter(([id]) => id.startsWith('admin.')))
+    const adminUrl = 'http://127.0.0.1:9070'
+    return {
+      ...builder,
+      build: () => ({ ...snapshot, addresses: [], adminUrl, nodes: [], facts: ofServices }),
+    }
+  },
   'no-contact': () =>
     clusterBuilder({ nodes: 1 })
       .down('N1')

@@ -1,8 +1,25 @@
 import { definePlugin } from '@restate-preflight/core'
+import { callsStart } from './checks/calls-start/calls-start.ts'
+import { callsSucceed } from './checks/calls-succeed/calls-succeed.ts'
 import { deploymentsAnswer } from './checks/deployments-answer/deployments-answer.ts'
+import { deploymentsRegistered } from './checks/deployments-registered/deployments-registered.ts'
+import { handlersExist } from './checks/handlers-exist/handlers-exist.ts'
+import { noDeadlocks } from './checks/no-deadlocks/no-deadlocks.ts'
+import { protocolSupported } from './checks/protocol-supported/protocol-supported.ts'
+import { subscriptionsDeliver } from './checks/subscriptions-deliver/subscriptions-deliver.ts'
 
-/** Whether the services that are registered in the cluster can be called. Runs only if the configuration names this plugin. */
-export default definePlugin('services', [deploymentsAnswer], {
-  name: '@restate-preflight/plugin-services',
-  version: '0.1.0',
-})
+/** Whether calls to the registered services complete, according to Restate itself. */
+export default definePlugin(
+  'services',
+  [
+    deploymentsAnswer,
+    deploymentsRegistered,
+    protocolSupported,
+    handlersExist,
+    callsSucceed,
+    callsStart,
+    noDeadlocks,
+    subscriptionsDeliver,
+  ],
+  { name: '@restate-preflight/plugin-services', version: '0.1.0' },
+)

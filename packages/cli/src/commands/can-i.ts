@@ -13,6 +13,7 @@ import { showProgress } from '../progress.ts'
 import { onSameCluster } from '../same-cluster.ts'
 import { openSource } from '../source.ts'
 import { standardStreams } from '../streams.ts'
+import { withNodes } from '../with-nodes.ts'
 
 export default class CanI extends PreflightCommand {
   static override summary = 'Check whether nodes can be stopped, restarted, removed or upgraded.'
@@ -79,7 +80,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     const downtimeMs = durationOf('downtime', flags.downtime, '2m')
     const to = flags.to === undefined ? undefined : versionOf('to', flags.to)
     const loaded = await this.readConfig(flags)
-    const settings = this.settingsFrom(loaded, flags)
+    const settings = withNodes(this.settingsFrom(loaded, flags))
     const { plan, collectors } = await prepareForRestart(loaded, settings)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const waitMs = durationOf('wait', flags.wait, '5m') ?? 0

@@ -1,7 +1,7 @@
 import * as Args from '@oclif/core/args'
 import { PreflightError } from '@restate-preflight/core'
 import { PreflightCommand } from '../base-command.ts'
-import { builtinPlugins, optionalPlugins } from '../builtin-plugins.ts'
+import { builtinPlugins } from '../builtin-plugins.ts'
 import { checkIds, checkPage, nearestHint, noSuchCheck, readablePage } from '../check-page.ts'
 import { explainedPage, explainedWords } from '../explained-pages.ts'
 import { configFlags } from '../flags.ts'
@@ -34,7 +34,7 @@ export default class Explain extends PreflightCommand {
     if (/^rp\d/i.test(word)) throw nothingToExplain(word, explainedWords)
     const loaded = await this.readConfig(flags)
     const { plugins: configured } = await prepare(loaded, this.settingsFrom(loaded, flags))
-    const loaders = Object.values({ ...builtinPlugins, ...optionalPlugins })
+    const loaders = Object.values(builtinPlugins)
     const plugins = [...configured, ...(await Promise.all(loaders.map((load) => load())))]
     const ofCheck = await checkPage(plugins, word)
     if (ofCheck === null) {

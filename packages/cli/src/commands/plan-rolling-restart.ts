@@ -1,6 +1,7 @@
 import { PreflightCommand } from '../base-command.ts'
 import { planCommand, planFlags } from '../plan/plan-command.ts'
 import { prepareForRestart } from '../prepare.ts'
+import { withNodes } from '../with-nodes.ts'
 
 export default class PlanRollingRestart extends PreflightCommand {
   static override summary = 'Plan or run a restart of all nodes, one at a time.'
@@ -16,7 +17,7 @@ Exit codes: 0 planned or complete, 1 a command failed, 3 unknown, 4 not now, 5 n
   override async run(): Promise<void> {
     const { flags } = await this.parse(PlanRollingRestart)
     const loaded = await this.readConfig(flags)
-    const settings = this.settingsFrom(loaded, flags)
+    const settings = withNodes(this.settingsFrom(loaded, flags))
     const prepared = await prepareForRestart(loaded, settings)
     await planCommand(flags, undefined, { settings, prepared, tool: this.tool })
   }

@@ -3,6 +3,7 @@ import { PreflightCommand } from '../base-command.ts'
 import { versionOf } from '../flag-values.ts'
 import { planCommand, planFlags } from '../plan/plan-command.ts'
 import { prepareForRestart } from '../prepare.ts'
+import { withNodes } from '../with-nodes.ts'
 
 export default class PlanUpgrade extends PreflightCommand {
   static override summary = 'Plan or run an upgrade of all nodes, one at a time.'
@@ -26,7 +27,7 @@ Exit codes: 0 planned or complete, 1 a command failed, 3 unknown, 4 not now, 5 n
     const { flags } = await this.parse(PlanUpgrade)
     const to = versionOf('to', flags.to)
     const loaded = await this.readConfig(flags)
-    const settings = this.settingsFrom(loaded, flags)
+    const settings = withNodes(this.settingsFrom(loaded, flags))
     const prepared = await prepareForRestart(loaded, settings)
     await planCommand(flags, to, { settings, prepared, tool: this.tool })
   }

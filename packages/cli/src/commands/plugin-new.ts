@@ -2,7 +2,7 @@ import { dirname, join, relative } from 'node:path'
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { PreflightCommand } from '../base-command.ts'
-import { builtinPlugins, optionalPlugins } from '../builtin-plugins.ts'
+import { builtinPlugins } from '../builtin-plugins.ts'
 
 export default class PluginNew extends PreflightCommand {
   static override summary =
@@ -41,7 +41,7 @@ Exit codes: 0 created, 2 invalid usage; nothing was written.`
       dir: flags.dir,
       cwd: process.cwd(),
       template: join(import.meta.dirname, 'template'),
-      packages: Object.keys({ ...builtinPlugins, ...optionalPlugins }),
+      packages: Object.keys(builtinPlugins),
     })
     const shown = relative(process.cwd(), folder) || '.'
     this.log(`Created ${files} files in ${shown}, with the example check ${check}. Next steps:

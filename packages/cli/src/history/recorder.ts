@@ -116,7 +116,7 @@ const clusterOf = (
   return history.find({
     name,
     fingerprint: configuration?.clusterFingerprint ?? null,
-    address: snapshot.addresses[0] ?? null,
+    address: snapshot.addresses[0] ?? snapshot.adminUrl ?? null,
     label: configuration?.clusterName ?? null,
   })
 }

@@ -60,8 +60,9 @@ export const probeOf = (
 }
 
 /** Readers of the dashboard may not have the configuration. */
-const flagsFor = ({ addresses, singleAddress, tls }: Settings): ClusterFlags => ({
+const flagsFor = ({ addresses, adminUrl, singleAddress, tls }: Settings): ClusterFlags => ({
   address: addresses,
+  'admin-url': adminUrl ?? undefined,
   'single-address': singleAddress,
   'tls-ca': tls.ca,
   'tls-cert': tls.cert,

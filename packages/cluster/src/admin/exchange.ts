@@ -99,7 +99,9 @@ export const openExchange = async (endpoint: AdminEndpoint): Promise<Exchange> =
 }
 
 const limitConnecting = (socket: Socket, ms: number, url: string): void => {
-  const timer = setTimeout(() => socket.destroy(notConnected(url, ms)), ms)
+  // If this process was busy, the timer fires before the event of a connection that was made in time.
+  const giveUp = () => socket.connecting && socket.destroy(notConnected(url, ms))
+  const timer = setTimeout(() => setImmediate(giveUp), ms)
   const stop = () => clearTimeout(timer)
   socket.once('connect', stop).once('close', stop)
 }

@@ -54,15 +54,20 @@ const plugin = z.union([
   }),
 ])
 
-const cluster = settings<ClusterConfig>(
-  {
-    addresses: filledList(text),
-    addressMap: table(text),
-    singleAddress: z.boolean(),
-    tls: settings({ ...tlsFiles, anyHost: z.boolean() }),
-    diskCapacity: byteSize,
-  },
-  ['addresses'],
+const cluster = settings<ClusterConfig>({
+  addresses: filledList(text),
+  adminUrl: text,
+  adminTokenFile: text,
+  addressMap: table(text),
+  singleAddress: z.boolean(),
+  tls: settings({ ...tlsFiles, anyHost: z.boolean() }),
+  diskCapacity: byteSize,
+}).check(
+  z.refine((value) => !isRecord(value) || (value['addresses'] ?? value['adminUrl']) !== undefined, {
+    error: 'missing setting "addresses"',
+    // Also next to other mistakes in the cluster.
+    when: () => true,
+  }),
 )
 
 const policy = settings<PolicyConfig>({

@@ -67,7 +67,7 @@ describe('the meaning of a code', () => {
 
   it('warns against provisioning if a store in a provisioned cluster is unprovisioned', () => {
     const provisioned = situations.filter(
-      ({ cluster }) => cluster !== 'unprovisioned' && cluster !== 'no-contact',
+      ({ cluster }) => cluster !== 'unprovisioned' && cluster !== 'no-contact' && cluster !== 'not-examined',
     )
     for (const situation of provisioned) {
       expect(adviceOf('RP4001', situation), JSON.stringify(situation)).toMatch(/do not provision/i)

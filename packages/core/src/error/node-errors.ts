@@ -81,7 +81,10 @@ export const nodeErrors = {
     title: 'not HTTP/2',
     kind: 'connection-failed',
     meaning: 'The port does not support HTTP/2, so it is not the fabric port of a Restate node.',
-    fix: ['Use the fabric port (default: 5122), not the ingress port (8080) or the admin port (9070).'],
+    fix: [
+      'Use the fabric port (default: 5122), not the ingress port (8080) or the admin port (9070).',
+      'If this machine can only reach the admin port, pass it with --admin-url instead.',
+    ],
   },
   RP2302: {
     title: 'HTTP/2 failed',

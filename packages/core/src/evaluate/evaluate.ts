@@ -9,6 +9,7 @@ import { resolveOptions } from '../option.ts'
 import { contextFile, contextFor } from './context.ts'
 import type { EvaluationInput, Judgement, Outcome } from './outcome.ts'
 import { messageWithPlace } from './place.ts'
+import { outOfScope } from './scope.ts'
 import { targetsOf } from './targets.ts'
 
 /** Maximum number of findings for one target. */
@@ -19,9 +20,9 @@ const maxFindingsPerTarget = 100
  * the caller must set a limit.
  */
 export const evaluateCheck = (check: Check, input: EvaluationInput): readonly Judgement[] => {
-  const outOfPhase = phaseMismatch(check, input.lifecycle)
-  if (outOfPhase !== null) {
-    return [{ target: wholeKind(check), outcome: { kind: 'skipped', reason: outOfPhase } }]
+  const reason = phaseMismatch(check, input.lifecycle) ?? outOfScope(check, input.snapshot)
+  if (reason !== null) {
+    return [{ target: wholeKind(check), outcome: { kind: 'skipped', reason } }]
   }
   const targets = targetsOf(check.per, input.snapshot)
   if (targets.status === 'unavailable') {

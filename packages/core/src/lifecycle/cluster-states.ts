@@ -3,6 +3,7 @@ import { degraded } from './cluster/degraded.ts'
 import { forming } from './cluster/forming.ts'
 import { metadataUnavailable } from './cluster/metadata-unavailable.ts'
 import { noContact } from './cluster/no-contact.ts'
+import { notExamined } from './cluster/not-examined.ts'
 import { provisioning } from './cluster/provisioning.ts'
 import { reconfiguring } from './cluster/reconfiguring.ts'
 import { serving } from './cluster/serving.ts'
@@ -15,6 +16,7 @@ import type { ClusterStateDefinition } from './definition.ts'
  * one always applies. docs/explanation/lifecycle.md explains why `degraded` comes before `reconfiguring`.
  */
 export const clusterStateTable: readonly ClusterStateDefinition[] = [
+  notExamined,
   noContact,
   split,
   unprovisioned,

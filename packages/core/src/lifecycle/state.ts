@@ -19,6 +19,7 @@ export type NodeState = (typeof nodeStates)[number]
 
 /** The states of a cluster. */
 export const clusterStates = [
+  'not-examined',
   'no-contact',
   'split',
   'unprovisioned',

@@ -79,5 +79,6 @@ const stateRanks: Readonly<Record<ClusterState, number>> = {
   provisioning: 6,
   unprovisioned: 7,
   reconfiguring: 8,
-  serving: 9,
+  'not-examined': 9,
+  serving: 10,
 }

@@ -15,6 +15,7 @@ import {
 import {
   type AbortCause,
   compareFindings,
+  isWithoutNodes,
   partsOf,
   pluginOf,
   reviewProvisioning,
@@ -35,6 +36,7 @@ import { gateOf } from './gate.ts'
 import { impactOf } from './impact.ts'
 import { applicableCount, judgedCount, type JudgedCheck } from './judged-check.ts'
 import { type Examinations, examine, scopeOf } from './scope/scope.ts'
+import { impactOfServices } from './services-impact.ts'
 import { waiversReport } from './waivers-report.ts'
 import {
   closedPartitions,
@@ -43,6 +45,7 @@ import {
   metadataStoreOf,
   nodeDetails,
   partitionsOf,
+  servicesOf,
 } from './overview/index.ts'
 import {
   reportSchemaVersion,
@@ -107,6 +110,7 @@ export const buildReport = (input: ReportInput): Report => {
   const { id, profile, cluster = null, abortedBy } = input.run
   const coverage = coverageOf(judged)
   const examined = examine(input)
+  const adminUrl = valueOf(snapshot, facts.adminApi)?.address
   const endedMs = Date.parse(snapshot.endedAt)
   const nowMs = input.nowMs ?? endedMs
   const { verdict, gate } = gateOf(
@@ -124,7 +128,8 @@ export const buildReport = (input: ReportInput): Report => {
       startedAt: snapshot.takenAt,
       endedAt: snapshot.endedAt,
       ...snapshot.cost,
-      addresses: snapshot.addresses,
+      addresses: isWithoutNodes(snapshot) ? [snapshot.adminUrl ?? ''] : snapshot.addresses,
+      ...(adminUrl === undefined ? {} : { adminUrl }),
     },
     scope: scopeOf(examined),
     cluster: clusterReport(input, examined, advise),
@@ -226,7 +231,10 @@ const clusterReport = (
 ): ClusterReport => {
   const configuration = valueOf(snapshot, facts.nodesConfiguration)
   const idents = snapshot.nodes.flatMap(({ key }) => valueOf(snapshot, facts.ident, key) ?? [])
-  const versions = (configuration?.nodes ?? []).flatMap(({ binaryVersion }) => binaryVersion ?? [])
+  const versions =
+    configuration?.nodes.flatMap(({ binaryVersion }) => binaryVersion ?? []) ??
+    [valueOf(snapshot, facts.adminApi)?.version ?? []].flat()
+  const services = servicesOf(snapshot)
   const { state, because, waitsFor, nextSteps, settling, transitions } = lifecycle
   const details = nodeDetails(snapshot)
   const stuck = stuckPartitions(snapshot)
@@ -234,6 +242,7 @@ const clusterReport = (
     name: configuration?.clusterName ?? idents[0]?.clusterName ?? null,
     fingerprint: configuration?.clusterFingerprint ?? null,
     versions: [...new Set(versions)].sort(compareText),
+    ...(services === undefined ? {} : { services }),
     lifecycle: { state, because, since: null, waitsFor, nextSteps, settling, transitions },
     metadata: metadataServiceOf(snapshot),
     store: withStore === true ? metadataStoreOf(snapshot, advise) : null,
@@ -261,6 +270,7 @@ const clusterReport = (
       }
     }),
   }
+  if (isWithoutNodes(snapshot)) return { ...cluster, impact: impactOfServices(state, examined.services) }
   const stopped = [...stoppedPartitions(snapshot, lifecycle), ...stuck]
   return { ...cluster, impact: impactOf(cluster, stopped, closedPartitions(snapshot, lifecycle), examined) }
 }
@@ -282,6 +292,7 @@ const errorsOf = (snapshot: Snapshot, judged: readonly JudgedCheck[]): readonly 
   const unreachable = [
     ...snapshot.addresses.map((address) => factOf(snapshot, facts.addressContact, address)),
     ...snapshot.nodes.map(({ key }) => factOf(snapshot, facts.ident, key)),
+    ...(isWithoutNodes(snapshot) ? [factOf(snapshot, facts.adminApi)] : []),
   ].flatMap((fact) => (fact.status === 'unavailable' && fact.error.code !== 'RP6005' ? [fact.error] : []))
   const failed = judged.flatMap(({ judgements }) =>
     judgements.flatMap(({ outcome }) => (outcome.kind === 'error' ? [outcome.error] : [])),

@@ -17,6 +17,7 @@ import type {
   MetadataStoreReport,
   NodeDetail,
   PartitionsReport,
+  ServicesReport,
 } from './overview/index.ts'
 import type { Scope } from './scope/examination.ts'
 import type { WaiversReport } from './waivers-report.ts'
@@ -51,8 +52,10 @@ export interface Report {
     readonly bytesReceived: number
     readonly durationMs: number
     readonly effects: readonly string[]
-    /** The addresses that were given. */
+    /** The fabric addresses that were given, or else the URL of the Admin API. */
     readonly addresses: readonly string[]
+    /** The URL of the Admin API that was read. Missing if none was. */
+    readonly adminUrl?: string | undefined
   }
   /** What was examined. Missing in reports of earlier versions. */
   readonly scope?: Scope | undefined
@@ -131,6 +134,8 @@ export interface ClusterReport {
   /** Decimal string; null if the cluster is not provisioned or not reachable. */
   readonly fingerprint: string | null
   readonly versions: readonly string[]
+  /** Missing unless services and their invocations were read. */
+  readonly services?: ServicesReport | undefined
   readonly lifecycle: {
     readonly state: ClusterState
     readonly because: string

@@ -13,6 +13,8 @@ import {
   canFollow,
   clusterStateTable,
   foundationFacts,
+  isWithoutNodes,
+  noFabricAddress,
   leaderPositions,
   lifecycleFacts,
   neededFacts,
@@ -87,6 +89,12 @@ export const judgeCondition = (condition: Condition, observation: Observation): 
   if (lifecycle.state === 'split' && condition.word !== 'split') {
     return { met: false, because: lifecycle.because, hopeless: `the cluster is split: ${lifecycle.because}` }
   }
+  if (
+    isWithoutNodes(observation.snapshot) &&
+    condition.kind !== 'check' &&
+    condition.word !== lifecycle.state
+  )
+    return judgeWithoutNodes(condition.word, observation)
   switch (condition.kind) {
     case 'provisioned':
       return judgeProvisioned(observation)
@@ -95,6 +103,24 @@ export const judgeCondition = (condition: Condition, observation: Observation): 
     case 'check':
       return judgeCheck(condition.planned, observation)
   }
+}
+
+/** The Admin API shows no states. A query reads all partitions, so its result shows that the cluster serves. */
+const judgeWithoutNodes = (word: string, { snapshot }: Observation): ConditionOutcome => {
+  if (word !== 'serving' && word !== 'provisioned')
+    return {
+      met: false,
+      because: noFabricAddress,
+      hopeless: `only the nodes show whether the cluster is ${word}; pass --address`,
+    }
+  const counts = factOf(snapshot, facts.invocations)
+  return counts.status === 'collected'
+    ? { met: true, because: 'all partitions answer a query of the Admin API', hopeless: null }
+    : {
+        met: false,
+        because: counts.error.message,
+        hopeless: counts.error.code === 'RP4020' ? counts.error.message : null,
+      }
 }
 
 const judgeProvisioned = ({ snapshot }: Observation): ConditionOutcome => {

@@ -125,7 +125,16 @@ const deadlineOf = ({ last, untilMs }: Kept): number | undefined => last && unti
 const requestFor = (checks: readonly PlannedCheck[], silent?: ReadonlySet<string>): ReadRequest => {
   const ofGuards = neededFacts(guardsAmong(checks).map(({ check }) => check))
   return fullRequest(
-    [...everyRunReads, facts.trimPoint, facts.metrics, facts.settings, facts.probes, ...ofGuards],
+    [
+      ...everyRunReads,
+      facts.trimPoint,
+      facts.metrics,
+      facts.settings,
+      facts.probes,
+      facts.deployments,
+      facts.services,
+      ...ofGuards,
+    ],
     silent,
   )
 }

@@ -1,5 +1,6 @@
 import { PreflightError, type Snapshot } from '@restate-preflight/core'
 import { abortCause } from '../abort-cause.ts'
+import { withAdvisoryNotes } from './advisory-notes.ts'
 import { askCluster, type AskInput } from './ask.ts'
 import { buildCanIReport } from './build-can-i-report.ts'
 import type { CanIReport } from './can-i-report.ts'
@@ -29,13 +30,15 @@ export const canI = async (
   input: CanIInput,
 ): Promise<{ readonly report: CanIReport; readonly snapshot: Snapshot }> => {
   const { tool, signal, waitMs = 0 } = input
+  const { source, notes } = withAdvisoryNotes(input.source, input.checks)
   const asked = await askCluster({
     ...input,
+    source,
     waitMs,
     questionFor: (snapshot) => questionIn(snapshot, input),
   })
   const report = buildCanIReport(asked, { tool, abortedBy: abortCause(signal) })
-  return { report, snapshot: asked.situation.snapshot }
+  return { report: { ...report, notes: [...report.notes, ...notes()] }, snapshot: asked.situation.snapshot }
 }
 
 const questionIn = (

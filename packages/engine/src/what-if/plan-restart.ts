@@ -6,7 +6,7 @@ import { type Asked, askCluster, type AskInput } from './ask.ts'
 import type { PlanReport } from './plan-report.ts'
 import type { Question } from './question.ts'
 import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
-import { irreversibleChange, upgradeProblem } from './upgrade.ts'
+import { irreversibleChange, rejectionProblem, upgradeProblem } from './upgrade.ts'
 
 export interface PlanInput
   extends
@@ -47,7 +47,7 @@ const buildPlanReport = (asked: Asked, tool: PlanReport['tool']): PlanReport => 
   const { parts } = situation
   const change = to === undefined ? null : irreversibleChange(parts.configuration, to)
   const notes = change === null ? [] : [change]
-  const refused = to === undefined ? null : upgradeProblem(parts, to)
+  const refused = to === undefined ? null : (upgradeProblem(parts, to) ?? rejectionProblem(snapshot, to))
   if (refused !== null) return { ...base, notes, stoppedBy: refused, exitCode: exitCodes.unsafe }
   const nodes = nodesLeft(snapshot, to)
   if (nodes.length === 0) return { ...base, notes, stoppedBy: null, exitCode: exitCodes.passed }

@@ -1,12 +1,20 @@
-import { type ClusterParts, list } from '@restate-preflight/core'
+import {
+  type ClusterParts,
+  list,
+  counted,
+  facts,
+  rejectedDeployments,
+  type Snapshot,
+  valueOf,
+} from '@restate-preflight/core'
 import type { NodesConfiguration } from '@restate-preflight/core/model'
 import { parse } from 'semver'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
 
 /** Null if the versions allow the upgrade. */
-export const versionUnsupported = ({ parts, question: { to } }: Modelled): Judged | null => {
-  const reason = to === undefined ? null : upgradeProblem(parts, to)
+export const versionUnsupported = ({ parts, snapshot, question: { to } }: Modelled): Judged | null => {
+  const reason = to === undefined ? null : (upgradeProblem(parts, to) ?? rejectionProblem(snapshot, to))
   return reason === null
     ? null
     : {
@@ -15,6 +23,18 @@ export const versionUnsupported = ({ parts, question: { to } }: Modelled): Judge
         because: reason,
         blockers: [{ subsystem: 'versions', reason, count: 1, examples: [] }],
       }
+}
+
+/** Why services would stop working on this version; null if none would, or if they were not read. */
+export const rejectionProblem = (snapshot: Snapshot, to: string): string | null => {
+  const deployments = valueOf(snapshot, facts.deployments) ?? []
+  const rejected = rejectedDeployments(to, deployments, valueOf(snapshot, facts.services) ?? [])
+  const [first] = rejected
+  if (first === undefined) return null
+  const { id, maxProtocol } = first.deployment
+  const others =
+    rejected.length === 1 ? '' : `, and to the services of ${counted(rejected.length - 1, 'more deployment')}`
+  return `Restate ${to} rejects all calls to ${list(first.services)}${others}. Deployment ${id} supports service protocols up to ${maxProtocol}, but ${first.neededProtocol} is needed. Register a version with a newer SDK first`
 }
 
 /** Whether a text is a version such as `1.8.1`. */

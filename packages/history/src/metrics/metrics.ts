@@ -42,12 +42,29 @@ const clusterMetrics = {
   'partitions-stopped': {
     title: 'partitions that do not execute calls',
     unit: 'count',
-    read: ({ report }) => report.cluster.impact.stoppedPartitions,
+    read: ({ report }) =>
+      report.cluster.nodes.length === 0 ? null : report.cluster.impact.stoppedPartitions,
   },
   'nodes-serving': {
     title: 'nodes that serve',
     unit: 'count',
-    read: ({ report }) => report.cluster.nodes.filter(({ state }) => state === 'serving').length,
+    read: ({ report: { cluster } }) =>
+      cluster.nodes.length === 0 ? null : cluster.nodes.filter(({ state }) => state === 'serving').length,
+  },
+  services: {
+    title: 'registered services',
+    unit: 'count',
+    read: ({ report }) => report.cluster.services?.count,
+  },
+  'calls-waiting': {
+    title: 'calls that wait for a key, a slot, a retry or an operator',
+    unit: 'count',
+    read: ({ report }) => report.cluster.services?.calls.waiting,
+  },
+  'calls-paused': {
+    title: 'paused calls',
+    unit: 'count',
+    read: ({ report }) => report.cluster.services?.calls.paused,
   },
   findings: {
     title: 'findings that count',

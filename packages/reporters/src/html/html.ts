@@ -9,6 +9,7 @@ import { header } from './header.ts'
 import { html as template, type Markup } from './markup.ts'
 import { metadataSection } from './metadata.ts'
 import { nodesSection } from './nodes.ts'
+import { registeredSection } from './registered.ts'
 import { partitionsSection } from './partitions.ts'
 import { runSection } from './run.ts'
 import { style } from './style.ts'
@@ -67,6 +68,7 @@ const sectionsOf = (report: Report): readonly Section[] => {
     ['gaps', 'Unknown checks', gapsSection(report)],
     ['waivers', 'Waivers', waiversSection(report)],
     ['nodes', 'Nodes', nodesSection(report)],
+    ['registered', 'Services', registeredSection(report)],
     ['partitions', 'Partitions and logs', partitionsSection(report)],
     ['metadata', 'Metadata', metadataSection(report)],
     ['checks', 'Checks', checksSection(report)],

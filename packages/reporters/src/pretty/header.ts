@@ -44,6 +44,7 @@ const wrong = { glyph: '✗', tone: 'bad' } as const
 const onTheWay = { glyph: '…', tone: 'notice' } as const
 
 export const stateMarks: Readonly<Record<ClusterState, Pick<Mark, 'glyph' | 'tone'>>> = {
+  'not-examined': { glyph: '○', tone: 'notice' },
   'no-contact': wrong,
   split: wrong,
   unprovisioned: { glyph: '○', tone: 'notice' },

@@ -12,6 +12,7 @@ import {
   nodeMark,
   printable,
   prose,
+  registeredSection,
   section,
   servicesOf,
   sizeOf,
@@ -61,6 +62,7 @@ export const clusterPage = ({ cluster, summary, timeline, last }: ClusterPage): 
         ${timeline === null ? null : timelineSection(timeline, summary, last)}
       </div>
       ${report === null ? null : findingsSection(report, summary.changing)}
+      ${report === null ? null : registeredSection(report)}
       ${timeline === null ? null : trendsSection(timeline.trends)}`,
   )
 }

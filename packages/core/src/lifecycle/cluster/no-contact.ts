@@ -1,3 +1,4 @@
+import { isWithoutNodes } from '../../evaluate/scope.ts'
 import { identOf } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 
@@ -9,12 +10,18 @@ export const noContact: ClusterStateDefinition = {
   ends: 'from-outside',
   stage: null,
   next: 'any',
-  judge: (view) =>
-    view.nodes.some(({ key }) => identOf(view, key) !== undefined)
+  judge: (view) => {
+    if (isWithoutNodes(view.snapshot))
+      return { because: 'the Admin API could not be read', waitsFor: ['the Admin API to answer'] }
+    return view.nodes.some(({ key }) => identOf(view, key) !== undefined)
       ? null
-      : { because: 'no node answered', waitsFor: ['a node to answer'] },
-  nextSteps: () => [
-    'Check that the addresses are fabric addresses (default port: 5122) and that the nodes are running.',
-    'Pass another address of the cluster with --address.',
-  ],
+      : { because: 'no node answered', waitsFor: ['a node to answer'] }
+  },
+  nextSteps: ({ snapshot }) =>
+    isWithoutNodes(snapshot)
+      ? ['Check the URL of the Admin API (default port: 9070) and its token.']
+      : [
+          'Check that the addresses are fabric addresses (default port: 5122) and that the nodes are running.',
+          'Pass another address of the cluster with --address.',
+        ],
 }

@@ -1,14 +1,16 @@
 import { facts, valuesOf } from '@restate-preflight/core'
+import { isWithoutNodes, noFabricAddress } from '@restate-preflight/core/host'
 import { examineCalls } from './calls.ts'
 import { type Examination, notExamined, type Observations, type Scope } from './examination.ts'
+import { examineServices } from './services.ts'
 
 export type Examinations = { readonly [Part in keyof Scope]: Examination }
 
 /** What a run has seen of nodes, calls and services. */
 export const examine = (observations: Observations): Examinations => ({
-  nodes: examineNodes(observations),
-  calls: examineCalls(observations),
-  services: notExamined('the Admin API was not read'),
+  nodes: isWithoutNodes(observations.snapshot) ? notExamined(noFabricAddress) : examineNodes(observations),
+  calls: isWithoutNodes(observations.snapshot) ? notExamined(noFabricAddress) : examineCalls(observations),
+  services: examineServices(observations),
 })
 
 export const scopeOf = ({ nodes, calls, services }: Examinations): Scope => ({

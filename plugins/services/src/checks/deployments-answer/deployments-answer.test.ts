@@ -1,83 +1,75 @@
-import { checkTester, clusterBuilder } from '@restate-preflight/testkit/vitest'
-import { type Deployment, deployments } from '../../deployments.ts'
+import { facts } from '@restate-preflight/core'
+import { failingCalls } from '@restate-preflight/testkit'
+import { checkTester } from '@restate-preflight/testkit/vitest'
+import { succeededAgo, withCart, withFailing } from '../../../test/with-services.ts'
 import { deploymentsAnswer } from './deployments-answer.ts'
 
-const greeter: Deployment = { id: 'dp_1', uri: 'http://greeter:9080/', isUp: true, waiting: [] }
-const registered = (...some: readonly Deployment[]) => clusterBuilder().set(deployments, some)
+const refused = failingCalls({ code: 'RT0010', reason: 'connection refused', deployment: null })
 
 checkTester(deploymentsAnswer, {
   passes: [
-    { name: 'a deployment that answers', snapshot: registered(greeter) },
-    {
-      name: 'an old deployment with an untrusted certificate that no invocation waits for',
-      snapshot: registered(greeter, { ...greeter, id: 'dp_0', isUp: null }),
-    },
-    {
-      name: 'an old deployment that is gone, but that no invocation waits for',
-      snapshot: registered(greeter, { ...greeter, id: 'dp_0', isUp: false }),
-    },
+    { name: 'deployments without failing calls', snapshot: withCart() },
+    { name: 'a deployment that restarts', snapshot: withFailing([{ ...refused, oldestSeconds: 59 }]) },
+    { name: 'a handler that throws', snapshot: withFailing([failingCalls()]) },
+    { name: 'paused calls, which are not tried', snapshot: withFailing([{ ...refused, status: 'paused' }]) },
+    { name: 'an outage within the limit', snapshot: withFailing([refused]), options: { maxSeconds: 601 } },
   ],
   finds: [
     {
-      name: 'a silent deployment beside one with an untrusted certificate',
-      snapshot: registered(
-        { ...greeter, isUp: null, waiting: [{ service: 'Greeter', invocations: 1, paused: 0 }] },
-        {
-          ...greeter,
-          id: 'dp_2',
-          isUp: false,
-          waiting: [{ service: 'Cart', invocations: 1, paused: 0 }],
-        },
-      ),
-      findings: [{ message: 'silent', targets: ['cluster'], data: { deployment: 'dp_2' } }],
-    },
-    {
-      name: 'deployments with waiting invocations that do not answer',
-      snapshot: registered(
-        { ...greeter, isUp: false, waiting: [{ service: 'Greeter', invocations: 1, paused: 0 }] },
-        {
-          ...greeter,
-          id: 'dp_2',
-          isUp: false,
-          waiting: [
-            { service: 'Cart', invocations: 2, paused: 2 },
-            { service: 'Shop', invocations: 5, paused: 1 },
-          ],
-        },
-      ),
+      name: 'the latest deployment, with the calls that wait for keys',
+      snapshot: withFailing([{ ...refused, count: 3, queued: 200 }], succeededAgo(700)),
       findings: [
         {
           message: 'silent',
           targets: ['cluster'],
-          magnitude: 1,
-          data: { deployment: 'dp_1', services: ['Greeter'], waiting: '1 invocation waits' },
+          severity: 'high',
+          magnitude: 203,
+          data: {
+            deployment: 'dp_1',
+            uri: 'http://cart:9080/',
+            age: '10 m',
+            error: 'RT0010, connection refused',
+          },
         },
+      ],
+    },
+    {
+      name: 'an old deployment',
+      snapshot: withFailing([{ ...refused, deployment: 'dp_0' }], succeededAgo(700)),
+      findings: [
         {
           message: 'silent',
           targets: ['cluster'],
-          magnitude: 7,
-          data: { deployment: 'dp_2', services: ['Cart', 'Shop'], paused: 3 },
+          severity: 'medium',
+          data: { deployment: 'dp_0', waiting: '1 call waits' },
         },
+      ],
+    },
+    {
+      name: 'a deployment that answers other calls',
+      snapshot: withFailing([refused], succeededAgo(5)),
+      findings: [
+        { message: 'silent', targets: ['cluster'], severity: 'medium', data: { deployment: 'dp_1' } },
       ],
     },
   ],
   unknown: [
     {
-      name: 'an untrusted certificate of a deployment that an invocation waits for',
-      snapshot: registered({
-        ...greeter,
-        isUp: null,
-        waiting: [{ service: 'Greeter', invocations: 1, paused: 0 }],
-      }),
-      targets: ['cluster'],
-    },
-    {
-      name: 'an Admin API that does not answer',
-      snapshot: clusterBuilder().lose(deployments, 'cluster', 'RP5007'),
+      name: 'a query that timed out',
+      snapshot: withCart().lose(facts.failingCalls, 'cluster', 'RP2423'),
       targets: ['cluster'],
     },
   ],
   skipped: [
-    { name: 'a cluster with AWS Lambda functions only', snapshot: registered(), targets: ['cluster'] },
+    {
+      name: 'a closed admin port',
+      snapshot: withCart().lose(facts.adminApi, 'cluster', 'RP2420'),
+      targets: ['cluster'],
+    },
+    {
+      name: 'a snapshot of an earlier release',
+      snapshot: withCart().forget(facts.adminApi).forget(facts.services),
+      targets: ['cluster'],
+    },
   ],
 })

@@ -1,49 +1,59 @@
-import { counted, defineCheck, preflight } from '@restate-preflight/core'
-import { deployments } from '../../deployments.ts'
+import { defineCheck, preflight } from '@restate-preflight/core'
+import { callsThat, findingsBy, oldestOf, secondsOption, servicesOf, restate } from '../../calls.ts'
+import {
+  causeOf,
+  deploymentOf,
+  errorOf,
+  failingCompletely,
+  failureFacts,
+  waitingCount,
+} from '../../failures.ts'
 
 export const deploymentsAnswer = defineCheck({
   id: 'services/deployments-answer',
-  should: 'no invocation waits for a deployment that does not answer',
+  should: 'Restate reaches every deployment that calls wait for',
   tags: ['services'],
   severity: 'high',
-  facts: { deployments },
+  settleMs: 0,
+  facts: failureFacts,
+  options: { maxSeconds: secondsOption('how long Restate may fail to reach a deployment, in seconds') },
   messages: {
     silent: {
-      summary: '{services} {services|does|do} not answer at {uri}, and {waiting} for {services|it|them}',
-      details: 'Deployment: {deployment}. Paused invocations: {paused}.',
-      impact: 'These invocations do not complete. Calls to the same keys of virtual objects wait for them.',
+      summary: 'Restate cannot reach {services} at {uri}',
+      outage: 'all calls to {services} fail',
+      details: 'Deployment: {deployment}. Error: {error}.',
+      impact: '{waiting}, the oldest for {age}.',
       fix: [
-        'Start {services} at {uri} again. Invocations that are not paused then continue.',
+        'Start {services} at {uri} again, or restore the network path from the nodes. The calls continue with their next attempt.',
         {
-          text: 'Resume paused invocations. For <SERVICE>, use one name at a time:',
-          command: { program: 'restate', args: ['invocations', 'resume', '<SERVICE>'] },
+          text: 'To retry now, and to resume paused calls:',
+          command: restate('invocations', 'resume', '{services}'),
         },
         {
-          text: 'If this deployment cannot be started again, move or kill its invocations. For the steps, see:',
+          text: 'If this deployment cannot be started again, move or kill its calls. For the steps, see:',
           command: preflight('explain', 'services/deployments-answer'),
         },
       ],
     },
   },
-  run({ facts, report, unknown, notApplicable }) {
-    if (facts.deployments.length === 0) return notApplicable('no deployment has a URI')
-    const needed = facts.deployments.filter(({ isUp, waiting }) => isUp !== true && waiting.length > 0)
-    const silent = needed.filter(({ isUp }) => isUp === false)
-    const [untrusted] = needed
-    if (silent.length === 0 && untrusted !== undefined)
-      return unknown(`the certificate of ${untrusted.uri} is not trusted by this machine`)
-    for (const { id, uri, waiting } of silent) {
-      const count = waiting.reduce((sum, { invocations }) => sum + invocations, 0)
+  run({ facts, options, report }) {
+    const { failing, deployments, services, invocations } = facts
+    const unreachable = failing.filter((calls) => causeOf(calls, facts) === 'unreachable')
+    for (const { key, all } of findingsBy(unreachable, (calls) => deploymentOf(calls, services))) {
+      if (all.every(({ oldestSeconds }) => oldestSeconds < options.maxSeconds)) continue
+      const down = failingCompletely(all, services, invocations, { seconds: options.maxSeconds, calls: 1 })
+      const waiting = waitingCount(all, services)
       report(
         'silent',
         {
-          deployment: id,
-          uri,
-          services: waiting.map(({ service }) => service),
-          waiting: `${counted(count, 'invocation')} ${count === 1 ? 'waits' : 'wait'}`,
-          paused: waiting.reduce((sum, { paused }) => sum + paused, 0),
+          services: down.length > 0 ? down : servicesOf(all),
+          deployment: key,
+          uri: deployments.find(({ id }) => id === key)?.address ?? key,
+          error: errorOf(all),
+          waiting: callsThat(waiting, 'waits', 'wait'),
+          age: oldestOf(all),
         },
-        { key: id, magnitude: count },
+        { key, magnitude: waiting, severity: down.length > 0 ? 'high' : 'medium' },
       )
     }
   },

@@ -1,0 +1,48 @@
+import type { Check } from '../check.ts'
+import { collectorOf } from '../collector.ts'
+import type { ErrorRecord } from '../error/index.ts'
+import { facts } from '../facts.ts'
+import { factOf, type Snapshot, valueOf } from '../snapshot.ts'
+
+/** Whether a check reads facts from the Admin API. */
+export const isAboutServices = (check: Check): boolean =>
+  Object.values(check.facts).some(({ scope }) => scope === 'services')
+
+/** Whether a snapshot was read from the Admin API alone. */
+export const isWithoutNodes = ({ addresses, adminUrl }: Snapshot): boolean =>
+  addresses.length === 0 && adminUrl !== undefined
+
+/** Why the nodes are not part of a snapshot that was read from the Admin API alone. */
+export const noFabricAddress = 'no fabric address was given'
+
+/** Why a check is skipped: it is about a part of the cluster that the snapshot does not cover. Null if the check can run. */
+export const outOfScope = (check: Check, snapshot: Snapshot): string | null => {
+  if (isWithoutNodes(snapshot)) return needsNodes(check) ? noFabricAddress : null
+  return isAboutServices(check) ? whyServicesAreLeftOut(snapshot) : null
+}
+
+/** A check without facts uses the lifecycle. */
+const needsNodes = (check: Check): boolean => {
+  const used = Object.values(check.facts)
+  return (
+    used.length === 0 || used.some((fact) => fact.scope !== 'services' && collectorOf(fact) === undefined)
+  )
+}
+
+/**
+ * Why services only narrow the scope, as a clause; null if they were examined, or should have been. A denied token, for example, is a mistake
+ * that must not let a gate pass.
+ */
+export const whyServicesAreLeftOut = (snapshot: Snapshot): string | null => {
+  const api = factOf(snapshot, facts.adminApi)
+  if (api.status === 'collected') return null
+  // Snapshots of earlier releases have none of these facts.
+  const isAbsent =
+    ['RP6003', 'RP1210'].includes(api.error.code) && valueOf(snapshot, facts.services) === undefined
+  return isAbsent ? 'the Admin API was not read' : reasonIn(api.error)
+}
+
+const reasonIn = ({ code, message, target }: ErrorRecord): string | null => {
+  if (code === 'RP4023') return message
+  return code === 'RP2420' ? `${target ?? 'the Admin API'} is closed to this machine` : null
+}

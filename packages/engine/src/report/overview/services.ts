@@ -1,0 +1,72 @@
+import { compareText, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import type { InvocationStatus, Service } from '@restate-preflight/core/model'
+
+/** The registered services and their open calls. */
+export interface ServicesReport {
+  readonly count: number
+  /** The calls of all services together, also of those that were removed. */
+  readonly calls: CallCounts
+  /** At most 100 services. Those with the most waiting calls come first. */
+  readonly listed: readonly ServiceReport[]
+}
+
+/** A service with its latest deployment and its open calls. */
+export interface ServiceReport {
+  readonly name: string
+  readonly kind: Service['kind']
+  readonly deployment: string
+  readonly calls: CallCounts
+}
+
+/** Calls that have not completed. */
+export interface CallCounts {
+  readonly running: number
+  /** Calls that are suspended, or scheduled for later. */
+  readonly sleeping: number
+  /** Calls that wait for a key, a free slot, their next attempt or an operator. */
+  readonly waiting: number
+  /** The waiting calls that are paused. */
+  readonly paused: number
+  /** The longest time since a waiting call made progress; null if none waits. */
+  readonly longestWaitSeconds: number | null
+}
+
+const maxListed = 100
+const waiting: readonly InvocationStatus[] = ['pending', 'ready', 'backing-off', 'paused']
+
+/** Undefined unless both services and invocations were read. */
+export const servicesOf = (snapshot: Snapshot): ServicesReport | undefined => {
+  const services = valueOf(snapshot, facts.services)
+  const open = valueOf(snapshot, facts.invocations)?.open
+  if (services === undefined || open === undefined) return undefined
+  const countsOf = (all: typeof open): CallCounts => {
+    const having = (statuses: readonly InvocationStatus[]) =>
+      all.filter(({ status }) => statuses.includes(status))
+    const count = (statuses: readonly InvocationStatus[]) =>
+      having(statuses).reduce((sum, calls) => sum + calls.count, 0)
+    return {
+      running: count(['running']),
+      sleeping: count(['suspended', 'scheduled']),
+      waiting: count(waiting),
+      paused: count(['paused']),
+      longestWaitSeconds: having(waiting).reduce<number | null>(
+        (longest, { maxIdleSeconds }) => Math.max(longest ?? 0, maxIdleSeconds),
+        null,
+      ),
+    }
+  }
+  const byService = Map.groupBy(open, ({ service }) => service)
+  return {
+    count: services.length,
+    calls: countsOf(open),
+    listed: services
+      .map(({ name, kind, deployment }) => ({
+        name,
+        kind,
+        deployment,
+        calls: countsOf(byService.get(name) ?? []),
+      }))
+      .sort((a, b) => b.calls.waiting - a.calls.waiting || compareText(a.name, b.name))
+      .slice(0, maxListed),
+  }
+}

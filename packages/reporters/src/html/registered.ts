@@ -1,0 +1,32 @@
+import { counted, elapsed } from '@restate-preflight/core'
+import type { ServiceReport, StatusReport } from '@restate-preflight/engine'
+import { html, type Markup, section, wideTable } from './markup.ts'
+
+/** A row for each registered service, with its open calls. Null if services were not read, or if there are none. */
+export const registeredSection = ({
+  cluster: { services },
+}: Pick<StatusReport, 'cluster'>): Markup | null => {
+  if (services === undefined || services.count === 0) return null
+  const { count, calls, listed } = services
+  const shown = listed.length < count ? ` The first ${listed.length} are shown.` : ''
+  return section(
+    'registered',
+    'Services',
+    wideTable(
+      `${counted(count, 'service')} with ${counted(calls.waiting, 'waiting call')}, most waiting calls first.${shown}`,
+      ['Service', 'Waiting', 'Longest wait', 'Paused', 'Running', 'Sleeping', 'Latest deployment'],
+      listed.map(row),
+    ),
+  )
+}
+
+const row = ({ name, deployment, calls }: ServiceReport): Markup =>
+  html`<tr>
+    <th scope="row">${name}</th>
+    <td>${calls.waiting}</td>
+    <td>${calls.longestWaitSeconds === null ? '' : elapsed(calls.longestWaitSeconds * 1_000)}</td>
+    <td class="${calls.paused === 0 ? '' : 'warning'}">${calls.paused}</td>
+    <td>${calls.running}</td>
+    <td>${calls.sleeping}</td>
+    <td><code>${deployment}</code></td>
+  </tr>`

@@ -1,0 +1,63 @@
+import { type Command, counted, elapsed } from '@restate-preflight/core'
+import type { Calls, Handler, Service } from '@restate-preflight/core/model'
+
+/** A check may report 100 findings. */
+const maxFindings = 100
+
+/** A command of Restate's CLI. Reports add the URL of the Admin API. */
+export const restate = <const Args extends readonly string[]>(...args: Args): Command<Args> => ({
+  program: 'restate',
+  args,
+})
+
+/** Calls that are reported together, with the first of them as an example. */
+export interface Group<C> {
+  readonly key: string
+  readonly all: readonly C[]
+  readonly first: C
+  readonly count: number
+}
+
+/** Groups calls into findings, largest first. */
+export const findingsBy = <C extends Calls>(
+  calls: readonly C[],
+  keyOf: (one: C) => string,
+): readonly Group<C>[] =>
+  reportable(
+    [...Map.groupBy(calls, keyOf)]
+      .flatMap(([key, all]) => all.slice(0, 1).map((first) => ({ key, all, first, count: countOf(all) })))
+      .sort((a, b) => b.count - a.count),
+  )
+
+/** As many as a check may report. */
+export const reportable = <T>(all: readonly T[]): readonly T[] => all.slice(0, maxFindings)
+
+export const countOf = (calls: readonly { readonly count: number }[]): number =>
+  calls.reduce((sum, { count }) => sum + count, 0)
+
+/** `1 call waits`, `24 calls wait`. */
+export const callsThat = (count: number, one: string, many: string): string =>
+  `${counted(count, 'call')} ${count === 1 ? one : many}`
+
+/** The age of the oldest call: `12 m`. */
+export const oldestOf = (calls: readonly { readonly oldestSeconds: number }[]): string => {
+  const seconds = calls.reduce((oldest, { oldestSeconds }) => Math.max(oldest, oldestSeconds), 0)
+  return Number.isFinite(seconds) ? elapsed(seconds * 1_000) : 'an unknown time'
+}
+
+export const servicesOf = (calls: readonly { readonly service: string }[]): readonly string[] => [
+  ...new Set(calls.map(({ service }) => service)),
+]
+
+export const serviceNamed = (services: readonly Service[], name: string): Service | undefined =>
+  services.find((service) => service.name === name)
+
+/** The handler in the latest revision of its service. */
+export const handlerOf = (
+  services: readonly Service[],
+  { service, handler }: Pick<Calls, 'service' | 'handler'>,
+): Handler | undefined => serviceNamed(services, service)?.handlers.find(({ name }) => name === handler)
+
+/** The declaration of an option for how long something may last. Calls that made progress in the last 2 s are not examined. */
+export const secondsOption = (summary: string) =>
+  ({ type: 'integer', default: 60, minimum: 2, maximum: 604_800, summary }) as const

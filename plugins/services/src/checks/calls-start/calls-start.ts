@@ -1,0 +1,78 @@
+import { counted, defineCheck, elapsed, facts } from '@restate-preflight/core'
+import {
+  callsThat,
+  countOf,
+  oldestOf,
+  secondsOption,
+  serviceNamed,
+  servicesOf,
+  restate,
+} from '../../calls.ts'
+
+const texts = {
+  details:
+    '{holders} {holders|has|have} {running} running, without progress for up to {idle}. {deployments|Deployment|Deployments}: {deployments}. Waiting: {services}.',
+  impact: '{waiting} for a free slot, the oldest for {age}.',
+  fix: [
+    {
+      text: 'Find out why the running calls hang:',
+      command: restate('invocations', 'list', '--service', '{service}', '--status', 'running'),
+    },
+    {
+      text: 'To free their slots, pause the calls of the service. Resume them after you have fixed it:',
+      command: restate('invocations', 'pause', '{service}'),
+    },
+    'If these calls are meant to take this long, increase `worker.invoker.concurrent-invocations-limit`.',
+  ],
+} as const
+
+export const callsStart = defineCheck({
+  id: 'services/calls-start',
+  should: 'calls that hang do not use up the slots of the invoker',
+  tags: ['services'],
+  settleMs: 0,
+  facts: { withoutSlot: facts.callsWithoutSlot, invocations: facts.invocations, services: facts.services },
+  options: {
+    maxSeconds: secondsOption(
+      'how long a call may wait for a slot that a call without progress holds, in seconds',
+    ),
+  },
+  messages: {
+    'none-start': {
+      ...texts,
+      summary: 'No call starts, because calls of {holders} hang in all slots',
+      outage: 'no call starts, because calls of {holders} hang',
+    },
+    'some-wait': {
+      ...texts,
+      summary: 'Some calls do not start, because calls of {holders} hang in their slots',
+    },
+  },
+  run({ facts: { withoutSlot, invocations, services }, options: { maxSeconds }, report }) {
+    const running = invocations.open.filter(({ status }) => status === 'running')
+    const hanging = running
+      .filter(({ maxIdleSeconds }) => maxIdleSeconds >= maxSeconds)
+      .sort((a, b) => b.count - a.count)
+    const [largest] = hanging
+    if (largest === undefined || withoutSlot.every(({ oldestSeconds }) => oldestSeconds < maxSeconds)) return
+    const isStandstill =
+      running.every(({ minIdleSeconds }) => minIdleSeconds >= maxSeconds) &&
+      invocations.succeeded.every(({ lastSeconds }) => lastSeconds >= maxSeconds)
+    report(
+      isStandstill ? 'none-start' : 'some-wait',
+      {
+        service: largest.service,
+        holders: servicesOf(hanging),
+        running: counted(countOf(hanging), 'call'),
+        idle: elapsed(Math.max(...hanging.map(({ maxIdleSeconds }) => maxIdleSeconds)) * 1_000),
+        deployments: hanging.flatMap(
+          (calls) => calls.deployment ?? serviceNamed(services, calls.service)?.deployment ?? [],
+        ),
+        services: servicesOf(withoutSlot),
+        waiting: callsThat(countOf(withoutSlot), 'waits', 'wait'),
+        age: oldestOf(withoutSlot),
+      },
+      { magnitude: countOf(withoutSlot), severity: isStandstill ? 'high' : 'medium' },
+    )
+  },
+})

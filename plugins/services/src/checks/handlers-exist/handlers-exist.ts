@@ -1,0 +1,77 @@
+import { defineCheck, elapsed, facts } from '@restate-preflight/core'
+import { callsThat, findingsBy, handlerOf, oldestOf, serviceNamed, restate } from '../../calls.ts'
+
+const listThem = {
+  text: 'List the calls:',
+  command: restate('invocations', 'list', '--service', '{service}', '--handler', '{handler}'),
+} as const
+
+export const handlersExist = defineCheck({
+  id: 'services/handlers-exist',
+  should: 'every waiting call has a handler in the latest deployment of its service',
+  tags: ['services'],
+  facts: { invocations: facts.invocations, services: facts.services },
+  messages: {
+    missing: {
+      summary: '{service}/{handler} no longer exists, but {calls} it',
+      details:
+        'Latest deployment: {deployment}. Restate fails these calls with {code}, and then pauses them.',
+      impact: '{waiting}, the oldest for {age}. Calls to the same keys wait behind them.',
+      fix: [
+        listThem,
+        {
+          text: 'Register a version that has the handler, then resume the calls:',
+          command: restate('invocations', 'resume', '{service}'),
+        },
+        {
+          text: 'If they are no longer needed, end each one. Use its ID for <INVOCATION>:',
+          command: restate('invocations', 'kill', '<INVOCATION>'),
+        },
+      ],
+    },
+    scheduled: {
+      summary: '{service}/{handler} no longer exists, but {calls} scheduled for it',
+      details: 'Latest deployment: {deployment}. The last call is due in {due}.',
+      impact: 'These calls will fail with {code} when they are due, and then block their keys.',
+      fix: [
+        listThem,
+        {
+          text: 'Register a version that has the handler, or cancel each call, for example:',
+          command: restate('invocations', 'cancel', '{example}'),
+        },
+      ],
+    },
+  },
+  run({ facts: { invocations, services }, report }) {
+    // A running call is on the deployment that was the latest when it started, even if it is not pinned yet.
+    const orphans = invocations.open.filter(
+      (calls) =>
+        calls.deployment === null && calls.status !== 'running' && handlerOf(services, calls) === undefined,
+    )
+    for (const { key, all, first, count } of findingsBy(
+      orphans,
+      ({ service, handler }) => `${service}/${handler}`,
+    )) {
+      const { service, handler, example, lastDueInSeconds } = first
+      const deployment = serviceNamed(services, service)?.deployment
+      const data = {
+        service,
+        handler,
+        example,
+        deployment: deployment ?? 'none',
+        code: deployment === undefined ? 'RT0011' : 'RT0012',
+      }
+      if (all.every(({ status }) => status === 'scheduled')) {
+        const due = elapsed((lastDueInSeconds ?? 0) * 1_000)
+        report(
+          'scheduled',
+          { ...data, calls: callsThat(count, 'is', 'are'), due },
+          { key, magnitude: count, severity: 'low' },
+        )
+      } else {
+        const [calls, waiting] = [callsThat(count, 'needs', 'need'), callsThat(count, 'waits', 'wait')]
+        report('missing', { ...data, calls, waiting, age: oldestOf(all) }, { key, magnitude: count })
+      }
+    }
+  },
+})

@@ -1,0 +1,39 @@
+import { facts } from '@restate-preflight/core'
+import { checkTester } from '@restate-preflight/testkit/vitest'
+import { withCart } from '../../../test/with-services.ts'
+import { noDeadlocks } from './no-deadlocks.ts'
+
+const deadlockedFor = (oldestSeconds: number) =>
+  withCart().set(facts.deadlockedCalls, [
+    {
+      service: 'Cart',
+      handler: 'add',
+      deployment: 'dp_1',
+      count: 2,
+      example: 'inv_1',
+      oldestSeconds,
+      queued: 102,
+    },
+  ])
+
+checkTester(noDeadlocks, {
+  passes: [
+    { name: 'no deadlock', snapshot: withCart() },
+    { name: 'a wait that a timeout may end', snapshot: deadlockedFor(10) },
+  ],
+  finds: [
+    {
+      name: 'calls that wait for their own keys',
+      snapshot: deadlockedFor(60),
+      findings: [
+        {
+          message: 'deadlock',
+          targets: ['cluster'],
+          severity: 'medium',
+          magnitude: 104,
+          data: { keys: '2 keys' },
+        },
+      ],
+    },
+  ],
+})

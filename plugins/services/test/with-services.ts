@@ -1,0 +1,25 @@
+import { facts } from '@restate-preflight/core'
+import type { FailingCalls, InvocationCounts } from '@restate-preflight/core/model'
+import {
+  type ClusterBuilder,
+  clusterBuilder,
+  deployment,
+  handler,
+  invocations,
+  service,
+} from '@restate-preflight/testkit'
+
+/** `Cart` on `dp_1`, with the exclusive handler `add` and the shared handler `view`. `dp_0` is its previous deployment. */
+export const withCart = (): ClusterBuilder =>
+  clusterBuilder()
+    .set(facts.deployments, [deployment({ id: 'dp_0', address: 'http://cart-v0:9080/' }), deployment()])
+    .set(facts.services, [service({ handlers: [handler(), handler({ name: 'view', kind: 'shared' })] })])
+
+/** The same with failing calls. By default, another call has just succeeded. */
+export const withFailing = (
+  failing: readonly FailingCalls[],
+  counts: InvocationCounts = succeededAgo(1),
+): ClusterBuilder => withCart().set(facts.failingCalls, failing).set(facts.invocations, counts)
+
+export const succeededAgo = (lastSeconds: number): InvocationCounts =>
+  invocations([], { succeeded: [{ service: 'Cart', lastSeconds }] })
