@@ -2,38 +2,46 @@
  * Proves the answers of `can-i stop`: asks for every set of nodes, then kills these nodes, calls a service on keys of all partitions and
  * reads the metadata store.
  *
- *   npm run proof:can-i [-- --clusters 3x1,3x2,3x2x1,5x2,5x3,5xzone --partitions 8 --cli PATH]      exit code 1 after an unsafe yes,
+ *   npm run proof:can-i [-- --clusters 3x2,roles --partitions 8 --sets 31 --jobs 1 --cli PATH]      exit code 1 after an unsafe yes,
  *                                                            or if more than 5% of the answers are a careful no
  *
- * `3x2x1` has 3 nodes, 2 copies of logs and 1 of partitions. A third number is only needed if it differs.
+ * The clusters are in can-i-proof/layouts.ts.
  *
- * Unsafe yes: the tool answers yes, and a partition or the metadata store then does not answer within 40 s. Careful no: the tool answers no,
- * and everything works. If a set of nodes stops the cluster, all larger sets that contain it do, too, so these are only asked for.
+ * Unsafe yes: the tool answers yes, and a partition or the metadata store then does not answer within 40 s. Careful no: the tool does not
+ * answer yes, and everything works. Sets that are certain to stop the cluster are only asked for: those that leave no majority of the
+ * metadata servers, and those that contain a set that has stopped it.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { type LocalCluster, startCluster } from '@restate-preflight/local-cluster'
+import { type LocalCluster, type LocalNode, startCluster } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
+import { startObjectStore } from '../e2e/src/object-store.ts'
+import { type Layout, layoutNamed, layoutNames } from './can-i-proof/layouts.ts'
 import { callAll } from './truth-proof/calls.ts'
 import { type CounterService, registerService, serveCounter } from './truth-proof/counter-service.ts'
+import { enterOwnNetwork, groupOf, reconnect } from './truth-proof/network.ts'
+
+const whyNoCuts = enterOwnNetwork()
 
 const { values: options } = parseArgs({
   options: {
-    clusters: { type: 'string', default: '3x1,3x2,3x2x1,5x2,5x3,5xzone' },
+    clusters: { type: 'string', default: layoutNames },
     partitions: { type: 'string', default: '8' },
     /** Tries at most this number of sets for each cluster, evenly distributed. */
-    sets: { type: 'string' },
+    sets: { type: 'string', default: '16' },
+    /** Number of clusters that run at the same time. They mostly wait. */
+    jobs: { type: 'string', default: '3' },
     cli: {
       type: 'string',
       default: new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname,
     },
   },
 })
-const partitions = Number(options.partitions)
 /** A new leader takes 15 s at most, and a new log segment 10 s. */
 const patienceMs = 40_000
 const maxCareful = 0.05
-const zones = ['eu.a', 'eu.a', 'eu.b', 'eu.b', 'eu.c']
+/** How long an answer that may change by itself is asked for again. */
+const askForMs = 20_000
 
 const interruption = new AbortController()
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => interruption.abort(signal))
@@ -45,56 +53,48 @@ interface Answer {
   readonly because: string
   /** What did not answer without the nodes; null if everything did. */
   readonly stopped: string | null
+  /** Whether the nodes were killed. */
+  readonly wasTried: boolean
 }
 
-const start = async (shape: string): Promise<LocalCluster> => {
-  const [count = '3', copies = '2', replicas = copies] = shape.split('x')
-  const isZoned = copies === 'zone'
-  const cluster = await startCluster({
-    driver: 'processes',
-    nodes: Array.from({ length: Number(count) }, (_, index) =>
-      isZoned ? { env: { RESTATE_LOCATION: zones[index] ?? '' } } : {},
-    ),
-    signal: interruption.signal,
-    startTimeoutMs: 60_000,
-  })
-  const replication = isZoned ? '{zone: 2}' : Number(copies)
-  await cluster.provision({
-    partitions,
-    logReplication: replication,
-    partitionReplication: isZoned ? replication : Number(replicas),
-  })
-  return cluster
-}
+const partitionsOf = (layout: Layout): number => layout.partitions ?? Number(options.partitions)
+
+const nodesInRole = (
+  cluster: LocalCluster,
+  layout: Layout,
+  role: 'http-ingress' | 'metadata-server',
+): readonly LocalNode[] =>
+  cluster.nodes.filter((_, index) => layout.nodes[index]?.roles?.includes(role) ?? true)
 
 const ask = async (
   cluster: LocalCluster,
   nodes: readonly string[],
 ): Promise<Pick<Answer, 'answer' | 'because'>> => {
-  const { stdout, stderr } = await execa(
-    process.execPath,
-    [
-      options.cli,
-      'can-i',
-      'stop',
-      ...nodes,
-      '-s',
-      cluster.addresses.join(','),
-      '--wait',
-      '20s',
-      '-o',
-      'json',
-    ],
-    { reject: false, timeout: 120_000 },
-  )
-  if (stdout === '') throw new Error(`can-i gave no answer: ${stderr}`)
-  return JSON.parse(stdout) as Answer
+  const untilMs = performance.now() + askForMs
+  const command = [
+    options.cli,
+    'can-i',
+    'stop',
+    nodes.join(','),
+    '-s',
+    cluster.addresses.join(','),
+    '-o',
+    'json',
+  ]
+  for (;;) {
+    const { stdout, stderr } = await execa(process.execPath, command, { reject: false, timeout: 120_000 })
+    if (stdout === '') throw new Error(`can-i gave no answer: ${stderr}`)
+    const answer = JSON.parse(stdout) as Answer
+    if (answer.answer !== 'not-now' || performance.now() > untilMs) return answer
+    await delay(1_000, undefined, { signal: interruption.signal })
+  }
 }
 
 /** What does not work; null as soon as everything works. */
-const tryCluster = async (cluster: LocalCluster): Promise<string | null> => {
-  const running = cluster.nodes.filter((node) => node.running)
-  if (running.length === 0) return 'all nodes'
+const tryCluster = async (cluster: LocalCluster, layout: Layout): Promise<string | null> => {
+  const partitions = partitionsOf(layout)
+  const running = nodesInRole(cluster, layout, 'http-ingress').filter((node) => node.running)
+  if (running.length === 0) return 'the ingress'
   const untilMs = performance.now() + patienceMs
   await using callers = callAll(running, partitions)
   let metadata = false
@@ -127,44 +127,90 @@ const subsetsOf = (names: readonly string[]): readonly (readonly string[])[] =>
     .filter((set) => set.length > 0)
     .toSorted((a, b) => a.length - b.length)
 
+/** What is certain to stop without these nodes; null if they have to be killed to find out. */
+const certainLoss = (
+  nodes: readonly string[],
+  voters: readonly LocalNode[],
+  answers: readonly Answer[],
+): string | null => {
+  const left = voters.filter(({ name }) => !nodes.includes(name))
+  if (2 * left.length <= voters.length) return 'the metadata store (no majority)'
+  const smaller = answers.find(
+    (each) => each.stopped !== null && each.nodes.every((name) => nodes.includes(name)),
+  )
+  return smaller === undefined ? null : `as much as without ${smaller.nodes.join(' + ')}`
+}
+
 const prove = async (shape: string, service: CounterService): Promise<readonly Answer[]> => {
-  await using cluster = await start(shape)
+  await using repository = await startObjectStore()
+  const layout = layoutNamed(shape, repository)
+  if (layout.cuts === true && whyNoCuts !== undefined) {
+    console.log(`${shape} is skipped, because connections cannot be cut: ${whyNoCuts}`)
+    return []
+  }
+  await using cluster = await startCluster({
+    driver: 'processes',
+    nodes: layout.nodes.map((node, index) =>
+      layout.cuts === true ? { ...node, gid: groupOf(index) } : node,
+    ),
+    signal: interruption.signal,
+    startTimeoutMs: 60_000,
+  })
+  const { logReplication, partitionReplication, restartedWith = {} } = layout
+  const start = (name: string) => cluster.node(name).start({ env: restartedWith[name] ?? {} })
+  const settle = () => cluster.waitUntilServing({ timeoutMs: 120_000, stableForMs: 1_000 })
+  await cluster.provision({ partitions: partitionsOf(layout), logReplication, partitionReplication })
+  await settle()
   await registerService(cluster.nodes[0]?.adminUrl ?? '', service)
+  for (const name of Object.keys(restartedWith)) {
+    await cluster.node(name).stopGracefully()
+    await start(name)
+    await settle()
+  }
+  const every = (await layout.prepare?.(cluster)) ?? subsetsOf(cluster.nodes.map(({ name }) => name))
+  const step = Math.ceil(every.length / Number(options.sets))
+  const voters = nodesInRole(cluster, layout, 'metadata-server')
   const answers: Answer[] = []
-  const every = subsetsOf(cluster.nodes.map(({ name }) => name))
-  const step = options.sets === undefined ? 1 : Math.ceil(every.length / Number(options.sets))
+  let killed: readonly string[] = []
   for (const nodes of every.filter((_, index) => index % step === 0)) {
-    await cluster.waitUntilServing({ timeoutMs: 120_000, stableForMs: 1_000 })
+    await Promise.all(killed.map(start))
+    if (killed.length > 0) await settle()
     const { answer, because } = await ask(cluster, nodes)
-    const smaller = answers.find(
-      (each) => each.stopped !== null && each.nodes.every((name) => nodes.includes(name)),
-    )
-    let stopped = smaller?.stopped ?? null
-    if (smaller === undefined) {
-      await Promise.all(nodes.map((name) => cluster.node(name).kill()))
-      stopped = await tryCluster(cluster)
-      await Promise.all(nodes.map((name) => cluster.node(name).start()))
-    }
-    answers.push({ cluster: shape, nodes, answer, because, stopped })
-    const truth =
-      stopped === null
-        ? 'works'
-        : `stops ${stopped}${smaller === undefined ? '' : ' (as without fewer nodes)'}`
+    const certain = certainLoss(nodes, voters, answers)
+    killed = certain === null ? nodes : []
+    await Promise.all(killed.map((name) => cluster.node(name).kill()))
+    const stopped = certain ?? (await tryCluster(cluster, layout))
+    answers.push({ cluster: shape, nodes, answer, because, stopped, wasTried: certain === null })
+    const truth = stopped === null ? 'works' : `stops ${stopped}`
     console.log(
-      `${shape.padEnd(7)} without ${nodes.join(' + ').padEnd(24)} ${answer.padEnd(8)} ${truth}${answer === 'yes' ? '' : ` · ${because}`}`,
+      `${shape.padEnd(10)} without ${nodes.join(' + ').padEnd(24)} ${answer.padEnd(8)} ${truth}${answer === 'yes' ? '' : ` · ${because}`}`,
     )
   }
+  if (layout.cuts === true) await reconnect()
   return answers
 }
 
 await using service = await serveCounter()
 const answers: Answer[] = []
-for (const shape of options.clusters.split(',')) answers.push(...(await prove(shape, service)))
+const shapes = options.clusters.split(',')
+const unfinished: string[] = []
+const work = async (): Promise<void> => {
+  for (let shape = shapes.shift(); shape !== undefined && !interruption.signal.aborted; shape = shapes.shift()) {
+    try {
+      answers.push(...(await prove(shape, service)))
+    } catch (error) {
+      unfinished.push(shape)
+      console.log(`${shape} could not be finished: ${String(error)}`)
+    }
+  }
+}
+await Promise.all(Array.from({ length: Number(options.jobs) }, work))
 const unsafe = answers.filter(({ answer, stopped }) => answer === 'yes' && stopped !== null)
 const careful = answers.filter(({ answer, stopped }) => answer !== 'yes' && stopped === null)
 console.log(
-  `\n${answers.length} sets of nodes · ${unsafe.length} unsafe yes · ${careful.length} careful no (${((100 * careful.length) / answers.length).toFixed(1)}%)`,
+  `\n${answers.length} sets of nodes, ${answers.filter(({ wasTried }) => wasTried).length} of them killed · ${unsafe.length} unsafe yes · ${careful.length} careful no (${((100 * careful.length) / answers.length).toFixed(1)}%)`,
 )
 for (const { cluster, nodes, because } of [...unsafe, ...careful])
   console.log(`  ${cluster} without ${nodes.join(' + ')}: ${because}`)
-process.exitCode = unsafe.length === 0 && careful.length <= maxCareful * answers.length ? 0 : 1
+if (unfinished.length > 0) console.log(`Not finished: ${unfinished.join(', ')}`)
+process.exitCode = unsafe.length + unfinished.length === 0 && careful.length <= maxCareful * answers.length ? 0 : 1

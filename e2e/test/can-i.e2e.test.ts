@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { followAdvice } from '../src/advice.ts'
 import { counterIn, type Counter } from '../src/counter.ts'
 import { eventually } from '../src/eventually.ts'
+import { type ObjectStore, snapshotSettings, startObjectStore } from '../src/object-store.ts'
 import { check, preflight } from '../src/preflight.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
 
@@ -53,6 +54,7 @@ describe('stopping nodes of a cluster of three', () => {
       answer: 'yes',
       exitCode: 0,
     })
+    await expect(ask(cluster, 'stop', 'n2,n3')).resolves.toMatchObject({ answer: 'no', nodes: [{}, {}] })
     await cluster.node('n1').kill()
     // Other nodes must take over the partitions that it led.
     await counter.callAll(cluster.node('n2'), 60_000)
@@ -91,6 +93,52 @@ describe('a cluster that was provisioned with one node, and grew to three', () =
   })
 })
 
+describe('a cluster with one replica of each partition, whose nodes differ', () => {
+  stopAfterFailure()
+  const partitions = 8
+  let cluster: LocalCluster
+  let repository: ObjectStore
+  beforeAll(async () => {
+    repository = await startObjectStore()
+    const env = snapshotSettings(repository)
+    cluster = await startCluster({ driver: 'processes', nodes: [{ env }, {}, {}] })
+    await cluster.provision({ partitions, logReplication: 2, partitionReplication: 1 })
+    await cluster.waitUntilServing()
+  })
+  afterAll(async () => {
+    await cluster.stop()
+    await repository[Symbol.asyncDispose]()
+  })
+
+  it('needs the only node that has the snapshots of trimmed logs', async () => {
+    await expect.poll(() => ask(cluster, 'stop', 'n1'), eventually).toMatchObject({ answer: 'yes' })
+    // This fails for the partitions of n2 and n3.
+    await cluster.restatectl(['snapshots', 'create', '--trim-log'])
+    await expect
+      .poll(() => ask(cluster, 'stop', 'n1'), eventually)
+      .toMatchObject({
+        answer: 'no',
+        blockers: [{ subsystem: 'partitions' }],
+        nextSteps: expect.arrayContaining([{ text: expect.stringContaining('`destination`') }]),
+      })
+  })
+
+  it('needs the last node with the role worker', async () => {
+    for (const name of ['n2', 'n3']) {
+      await cluster.node(name).stopGracefully()
+      const env = { RESTATE_ROLES: '["admin","log-server","metadata-server","http-ingress"]' }
+      await cluster.node(name).start({ env })
+    }
+    // The partitions that came from n2 and n3 have complete logs, so only the missing role stops them.
+    await expect
+      .poll(() => ask(cluster, 'stop', 'n1'), eventually)
+      .toMatchObject({
+        answer: 'no',
+        blockers: [{ subsystem: 'partitions', count: partitions }],
+      })
+  })
+})
+
 it('restarts the only node of a cluster if the pause is accepted, and everything continues', async () => {
   await using cluster = await startCluster({ driver: 'processes', nodes: 1 })
   await cluster.provision()
@@ -101,7 +149,8 @@ it('restarts the only node of a cluster if the pause is accepted, and everything
   const { pid } = cluster.node('n1')
   const refused = await preflight([...plan, '--state', state, '--wait', '1s'])
   expect(refused).toMatchObject({ exitCode: 5 })
-  expect(refused.stdout).toContain('--downtime')
+  expect(refused.stdout.replaceAll(/\s+/g, ' ')).toContain('run `plan rolling-restart` with `--downtime 2m`')
+  expect(refused.stdout).not.toContain('Run the same command again')
   expect(cluster.node('n1').pid).toBe(pid)
   await expect(preflight([...plan, '--state', state, '--downtime', '2m'])).resolves.toMatchObject({
     exitCode: 0,
