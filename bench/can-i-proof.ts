@@ -118,6 +118,14 @@ const tryCluster = async (cluster: LocalCluster, layout: Layout): Promise<string
   }
 }
 
+/** After an unsafe yes: what `check` finds, and whether the cluster was only slow, for example on a busy machine. */
+const explain = async (cluster: LocalCluster, layout: Layout): Promise<void> => {
+  const command = [options.cli, 'check', '-s', cluster.addresses.join(','), '--settle', '0s']
+  const { all } = await execa(process.execPath, command, { reject: false, timeout: 120_000, all: true })
+  const stopped = await tryCluster(cluster, layout)
+  console.log(`${all}\nAt the second try, ${stopped === null ? 'everything works' : `no answer from ${stopped}`}.`)
+}
+
 const subsetsOf = (names: readonly string[]): readonly (readonly string[])[] =>
   names
     .reduce<readonly (readonly string[])[]>(
@@ -185,6 +193,7 @@ const prove = async (shape: string, service: CounterService): Promise<readonly A
     console.log(
       `${shape.padEnd(10)} without ${nodes.join(' + ').padEnd(24)} ${answer.padEnd(8)} ${truth}${answer === 'yes' ? '' : ` · ${because}`}`,
     )
+    if (answer === 'yes' && certain === null && stopped !== null) await explain(cluster, layout)
   }
   if (layout.cuts === true) await reconnect()
   return answers
