@@ -123,7 +123,9 @@ const explain = async (cluster: LocalCluster, layout: Layout): Promise<void> => 
   const command = [options.cli, 'check', '-s', cluster.addresses.join(','), '--settle', '0s']
   const { all } = await execa(process.execPath, command, { reject: false, timeout: 120_000, all: true })
   const stopped = await tryCluster(cluster, layout)
-  console.log(`${all}\nAt the second try, ${stopped === null ? 'everything works' : `no answer from ${stopped}`}.`)
+  console.log(
+    `${all}\nAt the second try, ${stopped === null ? 'everything works' : `no answer from ${stopped}`}.`,
+  )
 }
 
 const subsetsOf = (names: readonly string[]): readonly (readonly string[])[] =>
@@ -204,7 +206,11 @@ const answers: Answer[] = []
 const shapes = options.clusters.split(',')
 const unfinished: string[] = []
 const work = async (): Promise<void> => {
-  for (let shape = shapes.shift(); shape !== undefined && !interruption.signal.aborted; shape = shapes.shift()) {
+  for (
+    let shape = shapes.shift();
+    shape !== undefined && !interruption.signal.aborted;
+    shape = shapes.shift()
+  ) {
     try {
       answers.push(...(await prove(shape, service)))
     } catch (error) {
@@ -222,4 +228,5 @@ console.log(
 for (const { cluster, nodes, because } of [...unsafe, ...careful])
   console.log(`  ${cluster} without ${nodes.join(' + ')}: ${because}`)
 if (unfinished.length > 0) console.log(`Not finished: ${unfinished.join(', ')}`)
-process.exitCode = unsafe.length + unfinished.length === 0 && careful.length <= maxCareful * answers.length ? 0 : 1
+process.exitCode =
+  unsafe.length + unfinished.length === 0 && careful.length <= maxCareful * answers.length ? 0 : 1

@@ -96,7 +96,9 @@ const trimLogs = async (cluster: LocalCluster): Promise<undefined> => {
 }
 
 const cutFollower = async (cluster: LocalCluster): Promise<readonly (readonly string[])[]> => {
-  const [row] = await cluster.sql("select plain_node_id from partition_state where lower(effective_mode) = 'leader'")
+  const [row] = await cluster.sql(
+    "select plain_node_id from partition_state where lower(effective_mode) = 'leader'",
+  )
   const leader = [...(await cluster.nodeIds())].find(([, id]) => id === row?.['plain_node_id'])?.[0]
   if (leader === undefined) throw new Error('the partition has no leader')
   const follower = leader === 'n3' ? 'n4' : 'n3'
