@@ -21,6 +21,7 @@ const withCutLink = async (nodes: readonly NodeOptions[]): Promise<Record<'check
   return JSON.parse(stdout) as Record<'check' | 'status', Outcome>
 }
 
+// Skipped only if the packet filter cannot be used, which the title shows, and never with CI=true.
 describe.skipIf(skipped !== '')(`a broken link between two nodes${skipped}`, () => {
   it.concurrent.each([
     ['that are not admin nodes', []],
