@@ -63,9 +63,12 @@ export const shownServe = ({ serve = {} }: Config): object => ({
   ...serveDefaults,
   ...serve,
   alerts: (serve.alerts ?? []).map((alert) =>
-    'url' in alert ? { ...alert, url: `${URL.parse(alert.url)?.origin ?? ''}/***` } : alert,
+    'url' in alert ? { ...alert, url: withoutPath(alert.url) } : alert,
   ),
+  ...(serve.heartbeat === undefined ? {} : { heartbeat: withoutPath(serve.heartbeat) }),
 })
+
+const withoutPath = (url: string): string => `${URL.parse(url)?.origin ?? ''}/***`
 
 const secretName = /authorization|cookie|credential|passw|secret|token|(?:api|routing)-?_?key/i
 

@@ -12,7 +12,14 @@ export {
 export { nearestWord } from './nearest-word.ts'
 export { builtinProfiles, profileNames } from './profiles.ts'
 export { resolveSettings, type SettingsInput } from './resolve-settings.ts'
-export { serveDefaults, type ServeSettings, serveSettings } from './serve-settings.ts'
+export {
+  schedulesOf,
+  serveDefaults,
+  type ServeFlags,
+  type ServeSettings,
+  serveSettings,
+  type Webhook,
+} from './serve-settings.ts'
 export { defaultSettings, type SettingFlags, type Settings } from './settings.ts'
 export {
   loadWaiverEditing,

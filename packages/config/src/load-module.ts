@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 
 /**
@@ -10,13 +11,20 @@ export const loadModule = async (file: string, limitMs: number): Promise<unknown
     timer = setTimeout(() => reject(new Error(`it was not loaded within ${limitMs} ms`)), limitMs)
   })
   try {
-    const module = (await Promise.race([import(pathToFileURL(file).href), deadline])) as Record<
-      string,
-      unknown
-    >
+    const module = (await Promise.race([import(urlOf(file)), deadline])) as Record<string, unknown>
     if (!('default' in module)) throw new Error('it has no default export')
     return module['default']
   } finally {
     clearTimeout(timer)
   }
+}
+
+/** The time of the last change of each file when it was first loaded. */
+const firstVersions = new Map<string, number>()
+
+/** Node.js loads a URL only once, so a file that has changed since needs another one. */
+const urlOf = (file: string): string => {
+  const { mtimeMs } = statSync(file)
+  if (!firstVersions.has(file)) firstVersions.set(file, mtimeMs)
+  return pathToFileURL(file).href + (firstVersions.get(file) === mtimeMs ? '' : `?changed=${mtimeMs}`)
 }

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
-import { PreflightError } from '@restate-preflight/core'
-import { type AlertConfig, fileProblem } from '@restate-preflight/core/host'
+import { type Config, PreflightError, type Severity } from '@restate-preflight/core'
+import { type AlertFormat, fileProblem } from '@restate-preflight/core/host'
 import type { Environment } from './config-search.ts'
 import { parseDuration } from './duration.ts'
 import { decodeText, readAtMost } from './file/read-file.ts'
@@ -17,13 +17,27 @@ export interface ServeSettings {
   readonly token: string | null
   /** Absolute paths of PEM files. */
   readonly tls: { readonly ca?: string; readonly cert?: string; readonly key?: string }
-  readonly alerts: readonly Required<AlertConfig>[]
+  readonly alerts: readonly Webhook[]
+  /** The address of the dashboard in links, without a slash at its end; null for the one that it listens on. */
+  readonly url: string | null
+  /** The URL that is called after each round; null if there is none. */
+  readonly heartbeat: string | null
+}
+
+/** A receiver of alerts. */
+export interface Webhook {
+  readonly url: string
+  readonly format: AlertFormat
+  readonly headers: Readonly<Record<string, string>>
+  /** Null for all clusters. */
+  readonly clusters: readonly string[] | null
+  readonly minSeverity: Severity
 }
 
 /** The defaults, as they would be written in a configuration. */
 export const serveDefaults = { interval: '1m', listen: '127.0.0.1:9122' } as const
 
-interface ServeFlags {
+export interface ServeFlags {
   readonly interval?: string | undefined
   readonly listen?: string | undefined
 }
@@ -59,11 +73,28 @@ export const serveSettings = (
     grpc: serve.grpc === undefined ? null : valid('serve.grpc', serve.grpc, parseListen, '127.0.0.1:9123'),
     token,
     tls: Object.fromEntries(Object.entries(serve.tls ?? {}).map(([name, path]) => [name, at(path)])),
-    alerts: (serve.alerts ?? []).map(({ url, format = 'json' }) => ({ url, format })),
+    alerts: (serve.alerts ?? []).map((alert) => ({
+      url: alert.url,
+      format: alert.format ?? 'json',
+      headers: alert.headers ?? {},
+      clusters: alert.clusters ?? null,
+      minSeverity: alert.minSeverity ?? 'info',
+    })),
+    url: serve.url?.replace(/\/+$/u, '') ?? null,
+    heartbeat: serve.heartbeat ?? null,
   }
   refuseUnprotected(settings)
   return settings
 }
+
+/** The schedules that a configuration has for a cluster, the most frequent first. Empty if it has none. */
+export const schedulesOf = (
+  { clusters, serve }: Config,
+  cluster: string | null,
+): readonly { readonly profile: string; readonly intervalMs: number }[] =>
+  Object.entries((cluster === null ? undefined : clusters?.[cluster]?.schedules) ?? serve?.schedules ?? {})
+    .map(([profile, interval]) => ({ profile, intervalMs: valid(profile, interval, parseDuration, '1m') }))
+    .toSorted((a, b) => a.intervalMs - b.intervalMs)
 
 /** The configuration has been validated, so only flags can be invalid. */
 const valid = <T>(name: string, text: string, parse: (text: string) => T | null, example: string): T => {

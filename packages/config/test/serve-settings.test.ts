@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import type { ServeConfig } from '@restate-preflight/core/host'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { parseListen, serveSettings } from '../src/index.ts'
+import { schedulesOf, parseListen, serveSettings } from '../src/index.ts'
 import { configMistakes } from '../src/validation/config-schema.ts'
 
 let directory: string
@@ -40,6 +40,8 @@ describe('the settings of serve', () => {
       token: null,
       tls: {},
       alerts: [],
+      url: null,
+      heartbeat: null,
     })
   })
 
@@ -110,4 +112,37 @@ it('a configuration of serve is validated', () => {
     'serve.alerts.0.format',
     'serve.alerts.1',
   ])
+})
+
+it('names in schedules and webhooks are validated, and a header value is never shown', () => {
+  const mistakes = configMistakes({
+    clusters: { shop: { addresses: ['a'], schedules: { audti: '1h' } } },
+    serve: {
+      schedules: { default: 'often' },
+      alerts: [{ url: 'http://a', clusters: ['shpo'], headers: { 'X Key': 'a', Authorization: 'secret\n' } }],
+    },
+  })
+  expect(mistakes.map(({ path }) => path.join('.'))).toEqual([
+    'clusters.shop.schedules.audti',
+    'serve.alerts.0.clusters.0',
+    'serve.alerts.0.headers.X Key',
+    'serve.schedules.default',
+    'serve.alerts.0.headers.Authorization',
+  ])
+  expect(JSON.stringify(mistakes)).not.toContain('secret')
+})
+
+it('the schedules of a cluster replace the common ones, and the most frequent one is first', () => {
+  const config = {
+    clusters: {
+      shop: { addresses: ['a'], schedules: { audit: '1h', default: '30s' } },
+      mail: { addresses: ['b'] },
+    },
+    serve: { schedules: { audit: '5m' } },
+  } as const
+  expect(schedulesOf(config, 'shop')).toEqual([
+    { profile: 'default', intervalMs: 30_000 },
+    { profile: 'audit', intervalMs: 3_600_000 },
+  ])
+  expect(schedulesOf(config, 'mail')).toEqual([{ profile: 'audit', intervalMs: 300_000 }])
 })

@@ -100,6 +100,8 @@ export interface ClusterConfig {
   }
   /** Capacity of the disk that contains the data of a node. Default: the value for all clusters. */
   readonly diskCapacity?: ByteSize
+  /** The profiles with which `serve` checks this cluster, and how often. Default: `serve.schedules`. */
+  readonly schedules?: { readonly [profile: string]: Duration }
 }
 
 /** The database of recorded runs. */
@@ -110,8 +112,10 @@ export interface HistoryConfig {
 
 /** The settings of `serve`. */
 export interface ServeConfig {
-  /** How often each cluster is checked. Default `1m`. */
+  /** How often a cluster without schedules is checked. Default `1m`. */
   readonly interval?: Duration
+  /** The profiles with which each cluster is checked, and how often: `{ default: 1m, audit: 1h }`. Default: the profile `default` at `interval`. */
+  readonly schedules?: { readonly [profile: string]: Duration }
   /** Address of the dashboard and the HTTP endpoints. Addresses other than loopback need a token or `tls.ca`. Default `127.0.0.1:9122`. */
   readonly listen?: string
   /** Address of the gRPC health service. It has the same access rules. Default: not served. */
@@ -120,20 +124,30 @@ export interface ServeConfig {
   readonly tokenFile?: string
   /** PEM files for HTTPS, relative to this file. With `ca`, requests need a client certificate of this CA. */
   readonly tls?: { readonly ca?: string; readonly cert: string; readonly key: string }
-  /** Webhooks that receive a message when the verdict of a cluster changes. */
+  /** Webhooks that receive a message when an incident starts, changes or ends. */
   readonly alerts?: readonly AlertConfig[]
+  /** The address of the dashboard for links in alerts. Default: the address that it listens on. */
+  readonly url?: string
+  /** A URL that is called with GET each time all clusters have been checked, so that another service notices if `serve` stops. */
+  readonly heartbeat?: string
 }
 
 /** A webhook for alerts. */
 export interface AlertConfig {
   /** Its URL. If it contains a secret, use an environment variable: `${SLACK_URL}`. */
   readonly url: string
-  /** The format of the message: `json` with all details, or `slack`, which Mattermost and others also support. Default `json`. */
+  /** The format of the message: `json` with all details, `slack`, which Mattermost and others also support, or `alertmanager`. Default `json`. */
   readonly format?: AlertFormat
+  /** HTTP headers of each message, for example `Authorization`. */
+  readonly headers?: { readonly [name: string]: string }
+  /** The names of the clusters whose alerts it receives. Default: all. */
+  readonly clusters?: readonly string[]
+  /** The lowest severity of the incidents that it receives. Default: all. */
+  readonly minSeverity?: Severity
 }
 
 /** The formats of alerts. */
-export const alertFormats = ['json', 'slack'] as const
+export const alertFormats = ['json', 'slack', 'alertmanager'] as const
 /** A format of alerts. */
 export type AlertFormat = (typeof alertFormats)[number]
 

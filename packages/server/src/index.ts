@@ -1,1 +1,3 @@
-export { type Probe, serve, type ServeInput } from './serve.ts'
+export type { SetupSource } from './reload.ts'
+export { serve } from './serve.ts'
+export type { Probe, Schedule, Setup } from './setup.ts'

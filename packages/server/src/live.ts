@@ -8,6 +8,8 @@ export interface LiveCluster {
   readonly status: StatusReport | null
   /** The report of the last check; null until the first one ends. */
   readonly report: Report | null
+  /** The last reports of its less frequent schedules. */
+  readonly others: readonly Report[]
 }
 
 /** The latest results for all clusters, in memory. */
@@ -15,15 +17,16 @@ export interface LiveClusters {
   /** All clusters, worst first. Those that have not been checked come last. */
   all(): readonly LiveCluster[]
   get(name: string): LiveCluster | undefined
+  /** Has no effect on a cluster that was removed. */
   update(name: string, results: Partial<Omit<LiveCluster, 'name'>>): void
+  /** Replaces the list of clusters. `others` are the profiles of their less frequent schedules. */
+  keep(clusters: readonly { readonly name: string; readonly others: readonly string[] }[]): void
   /** Calls the listener after each update, until the returned function is called. */
   subscribe(listener: (cluster: LiveCluster) => void): () => void
 }
 
 export const liveClusters = (names: readonly string[]): LiveClusters => {
-  const clusters = new Map<string, LiveCluster>(
-    names.map((name) => [name, { name, status: null, report: null }]),
-  )
+  let clusters = new Map(names.map((name) => [name, unchecked(name)]))
   const listeners = new Set<(cluster: LiveCluster) => void>()
   return {
     all: () => {
@@ -33,9 +36,22 @@ export const liveClusters = (names: readonly string[]): LiveClusters => {
     },
     get: (name) => clusters.get(name),
     update: (name, results) => {
-      const cluster = { name, status: null, report: null, ...clusters.get(name), ...results }
+      const before = clusters.get(name)
+      if (before === undefined) return
+      const cluster = { ...before, ...results }
       clusters.set(name, cluster)
       for (const listener of listeners) listener(cluster)
+    },
+    keep: (kept) => {
+      clusters = new Map(
+        kept.map(({ name, others }) => {
+          const cluster = clusters.get(name) ?? unchecked(name)
+          return [
+            name,
+            { ...cluster, others: cluster.others.filter(({ run }) => others.includes(run.profile)) },
+          ]
+        }),
+      )
     },
     subscribe: (listener) => {
       listeners.add(listener)
@@ -43,3 +59,5 @@ export const liveClusters = (names: readonly string[]): LiveClusters => {
     },
   }
 }
+
+const unchecked = (name: string): LiveCluster => ({ name, status: null, report: null, others: [] })

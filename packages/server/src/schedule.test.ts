@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { schedule } from './schedule.ts'
+import { localScheduler } from './schedule.ts'
+import type { Scheduler, Task } from './task.ts'
 
 beforeEach(() => {
   vi.useFakeTimers({ now: new Date('2026-01-05T12:00:00Z') })
@@ -7,6 +8,22 @@ beforeEach(() => {
 afterEach(() => {
   vi.useRealTimers()
 })
+
+const tasksOf = (runs: readonly Task['run'][], intervalMs: number): readonly Task[] =>
+  runs.map((run, index) => ({
+    key: String(index),
+    kind: 'check',
+    intervalMs,
+    timeoutMs: 60_000,
+    label: null,
+    run,
+  }))
+
+const schedule = (runs: readonly Task['run'][], intervalMs: number): Scheduler => {
+  const scheduler = localScheduler({ signal: new AbortController().signal, log: () => {}, random: () => 0 })
+  scheduler.set(tasksOf(runs, intervalMs))
+  return scheduler
+}
 
 /** A task that takes the given time, and the seconds at which it started. */
 const taking = (ms: number) => {
@@ -21,7 +38,7 @@ const taking = (ms: number) => {
 
 it('runs each task at its own time, and then at the interval', async () => {
   const [first, second] = [taking(100), taking(100)]
-  await using _jobs = schedule([first.task, second.task], 20_000, () => 0)
+  await using _jobs = schedule([first.task, second.task], 20_000)
   await vi.advanceTimersByTimeAsync(50_000)
   expect(first.starts).toEqual([1, 21, 41])
   expect(second.starts).toEqual([2, 22, 42])
@@ -29,7 +46,7 @@ it('runs each task at its own time, and then at the interval', async () => {
 
 it('never runs a task twice at the same time', async () => {
   const slow = taking(25_000)
-  await using _jobs = schedule([slow.task], 10_000, () => 0)
+  await using _jobs = schedule([slow.task], 10_000)
   await vi.advanceTimersByTimeAsync(80_000)
   expect(slow.starts).toEqual([1, 31, 61])
   await vi.advanceTimersByTimeAsync(10_000)
@@ -37,7 +54,7 @@ it('never runs a task twice at the same time', async () => {
 
 it('waits for running tasks when it stops, and starts no more', async () => {
   const { task, starts } = taking(5_000)
-  const jobs = schedule([task], 1_000, () => 0)
+  const jobs = schedule([task], 1_000)
   await vi.advanceTimersByTimeAsync(2_000)
   let hasStopped = false
   const stopped = jobs[Symbol.asyncDispose]().then(() => {
@@ -52,10 +69,28 @@ it('waits for running tasks when it stops, and starts no more', async () => {
 
 it('goes on when the clock is set back to a time before the start', async () => {
   const { task, starts } = taking(100)
-  await using _jobs = schedule([task], 60_000, () => 0)
+  await using _jobs = schedule([task], 60_000)
   await vi.advanceTimersByTimeAsync(90_000)
   vi.setSystemTime(Date.now() - 2 * 3_600_000)
   starts.length = 0
   await vi.advanceTimersByTimeAsync(300_000)
   expect(starts.length).toBeGreaterThanOrEqual(3)
+})
+
+it('keeps the rhythm of a replaced task, starts new ones, and stops removed ones', async () => {
+  const [before, after, removed] = [taking(100), taking(100), taking(100)]
+  await using jobs = schedule([before.task, removed.task], 20_000)
+  await vi.advanceTimersByTimeAsync(10_000)
+  jobs.set(tasksOf([after.task], 20_000))
+  await vi.advanceTimersByTimeAsync(20_000)
+  jobs.set(tasksOf([after.task], 5_000))
+  await vi.advanceTimersByTimeAsync(8_000)
+  expect([before.starts, removed.starts, after.starts]).toEqual([[1], [2], [21, 31, 36]])
+})
+
+it('goes on after a turn that rejects', async () => {
+  const run = vi.fn(() => Promise.reject(new Error('out of order')))
+  await using _jobs = schedule([run], 10_000)
+  await vi.advanceTimersByTimeAsync(25_000)
+  expect(run).toHaveBeenCalledTimes(3)
 })

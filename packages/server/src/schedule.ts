@@ -1,43 +1,63 @@
-/** The time between the starts of two tasks, unless there are too many for the interval. */
+import { randomUUID } from 'node:crypto'
+import type { Scheduler, Task } from './task.ts'
+
+/** The time between the first starts of two checks, unless there are too many for the interval. */
 const maxDistanceMs = 1_000
 
-/**
- * Runs each task regularly, spread over the interval with some randomness, so that they need little memory and that several servers do
- * not read a cluster at the same moment. A task never runs twice at the same time: if it takes longer than the interval, it skips runs. Disposing
- * waits until running tasks have ended. Changes of the system clock have no effect.
- */
-export const schedule = (
-  tasks: readonly (() => Promise<void>)[],
-  intervalMs: number,
-  random: () => number = Math.random,
-): AsyncDisposable => {
-  const distanceMs = Math.min(intervalMs / tasks.length, maxDistanceMs)
-  const jobs = tasks.map((task, index) => repeat(task, 1_000 + (index + random()) * distanceMs, intervalMs))
-  return {
-    [Symbol.asyncDispose]: async () => {
-      await Promise.allSettled(jobs.map((stop) => stop()))
-    },
-  }
+interface SchedulerInput {
+  /** Passed to each turn. */
+  readonly signal: AbortSignal
+  readonly log: (line: string) => void
+  readonly random?: () => number
 }
 
-/** Returns a function that stops the task and waits until it has ended. */
-const repeat = (task: () => Promise<void>, firstMs: number, intervalMs: number): (() => Promise<void>) => {
-  let isStopped = false
-  let running = Promise.resolve()
-  const run = async () => {
+/**
+ * Runs tasks in this process. New checks are spread over their interval with some randomness, so that they need little memory and that
+ * several servers do not read a cluster at the same moment. A task that takes longer than its interval skips turns. Changes of the
+ * system clock have no effect.
+ */
+export const localScheduler = ({ signal, log, random = Math.random }: SchedulerInput): Scheduler => {
+  let tasks = new Map<string, Task>()
+  const timers = new Map<string, NodeJS.Timeout>()
+  const running = new Map<string, Promise<void>>()
+  const plan = (key: string, delayMs: number) => {
+    clearTimeout(timers.get(key))
+    timers.set(
+      key,
+      setTimeout(() => running.set(key, turn(key)), delayMs),
+    )
+  }
+  const turn = async (key: string) => {
     const startedAt = performance.now()
-    await task()
-    if (isStopped) return
-    const elapsedMs = performance.now() - startedAt
-    timer = setTimeout(start, intervalMs - (elapsedMs % intervalMs))
+    await tasks
+      .get(key)
+      ?.run({ id: randomUUID(), signal })
+      .catch((error: unknown) => log(`${key}: ${error instanceof Error ? error.message : String(error)}`))
+    running.delete(key)
+    const intervalMs = tasks.get(key)?.intervalMs
+    if (intervalMs !== undefined) plan(key, intervalMs - ((performance.now() - startedAt) % intervalMs))
   }
-  const start = () => {
-    running = run()
+  const set = (next: readonly Task[]) => {
+    const added = next.filter(
+      ({ key, intervalMs }) => tasks.get(key)?.intervalMs !== intervalMs && !running.has(key),
+    )
+    tasks = new Map(next.map((task) => [task.key, task]))
+    for (const [key, timer] of timers) {
+      if (tasks.has(key)) continue
+      clearTimeout(timer)
+      timers.delete(key)
+    }
+    const checks = added.filter(({ kind }) => kind === 'check')
+    for (const task of added) {
+      const distanceMs = Math.min(task.intervalMs / checks.length, maxDistanceMs)
+      plan(task.key, 1_000 + (task.kind === 'check' ? (checks.indexOf(task) + random()) * distanceMs : 0))
+    }
   }
-  let timer = setTimeout(start, firstMs)
-  return () => {
-    isStopped = true
-    clearTimeout(timer)
-    return running
+  return {
+    set,
+    [Symbol.asyncDispose]: async () => {
+      set([])
+      await Promise.all(running.values())
+    },
   }
 }

@@ -1,47 +1,8 @@
 import { credentials, makeGenericClientConstructor, Metadata } from '@grpc/grpc-js'
 import { service } from 'grpc-health-check'
-import type { ServeSettings } from '@restate-preflight/config'
 import { expect, it, vi } from 'vitest'
 import { failing, reportOf } from '../test/reports.ts'
-import { type Probe, serve } from './serve.ts'
-
-const settings: ServeSettings = {
-  intervalMs: 1_000,
-  listen: { host: '127.0.0.1', port: 0 },
-  grpc: { host: '127.0.0.1', port: 0 },
-  token: 'secret',
-  tls: {},
-  alerts: [],
-}
-
-/** Serves until the returned function is called. */
-const started = async (probes: readonly Probe[], changed: Partial<ServeSettings> = {}) => {
-  const stopping = new AbortController()
-  const lines: string[] = []
-  const ended = serve({
-    probes,
-    settings: { ...settings, ...changed },
-    tls: {},
-    history: null,
-    assets: new URL('../test/assets', import.meta.url).pathname,
-    alertsFile: { path: '', replace: () => {} },
-    signal: stopping.signal,
-    log: (line) => void lines.push(line),
-  })
-  await Promise.race([ended, vi.waitFor(() => expect(lines).not.toEqual([]))])
-  const [, url = '', grpc = ''] = /(http:\S+).* at (\S+)/u.exec(lines[0] ?? '') ?? []
-  return {
-    url,
-    grpc,
-    lines,
-    stop: async () => {
-      stopping.abort('SIGTERM')
-      await ended
-    },
-  }
-}
-
-const probe = (name: string, check: Probe['check']): Probe => ({ name, timeoutMs: 1_000, check })
+import { probeOf, settings, started, workplace } from '../test/serving.ts'
 
 const HealthClient = makeGenericClientConstructor(service, 'Health')
 
@@ -64,11 +25,15 @@ const grpcStatus = async (address: string, name: string, token = 'secret'): Prom
 }
 
 it('checks clusters and serves their health by HTTP and gRPC', { timeout: 20_000 }, async () => {
-  const server = await started([
-    probe('shop', () => reportOf('shop')),
-    probe('mail', () => reportOf('mail', failing())),
-    probe('broken', () => Promise.reject(new Error('out of order'))),
-  ])
+  const { history } = workplace()
+  await using server = await started(history, {
+    probes: [
+      probeOf('shop', history, () => reportOf('shop')),
+      probeOf('mail', history, () => reportOf('mail', failing())),
+      probeOf('broken', history, () => Promise.reject(new Error('out of order'))),
+    ],
+    settings: { ...settings, token: 'secret', grpc: settings.listen },
+  })
   const headers = { authorization: 'Bearer secret' }
   const health = async (name: string) => (await fetch(`${server.url}/health/${name}`, { headers })).status
   await vi.waitFor(async () => expect(await health('shop')).toBe(200), { timeout: 10_000 })
@@ -86,28 +51,28 @@ it('checks clusters and serves their health by HTTP and gRPC', { timeout: 20_000
     await vi.waitFor(async () => expect(await grpcStatus(server.grpc, name)).toBe(status), { timeout: 5_000 })
   expect(await grpcStatus(server.grpc, 'broken')).toBe('UNKNOWN')
   expect(await grpcStatus(server.grpc, 'shop', 'other')).toContain('UNAUTHENTICATED')
-  await server.stop()
 })
 
 it('waits for a running check when it stops, and ignores its result', { timeout: 20_000 }, async () => {
   const calls: string[] = []
-  const server = await started([
-    probe('shop', async (signal) => {
-      calls.push('start')
-      await new Promise((resolve) => signal.addEventListener('abort', resolve))
-      calls.push('end')
-      return reportOf('shop', failing())
-    }),
-  ])
+  const { history } = workplace()
+  const probe = probeOf('shop', history, async (signal) => {
+    calls.push('start')
+    await new Promise((resolve) => signal.addEventListener('abort', resolve))
+    calls.push('end')
+    return reportOf('shop', failing())
+  })
+  const server = await started(history, { probes: [probe], settings })
   await vi.waitFor(() => expect(calls).toEqual(['start']), { timeout: 10_000 })
-  await server.stop()
+  await server[Symbol.asyncDispose]()
   expect(calls).toEqual(['start', 'end'])
   expect(server.lines.slice(1)).toEqual(['stopping'])
 })
 
 it('reports an address that is in use', async () => {
-  const server = await started([])
+  const { history } = workplace()
+  await using server = await started(history, { probes: [], settings })
   const port = Number(new URL(server.url).port)
-  await expect(started([], { listen: { host: '127.0.0.1', port } })).rejects.toMatchObject({ code: 'RP1025' })
-  await server.stop()
+  const setup = { probes: [], settings: { ...settings, listen: { host: '127.0.0.1', port } } }
+  await expect(started(history, setup)).rejects.toMatchObject({ code: 'RP1025' })
 })

@@ -1,99 +1,167 @@
 import { once } from 'node:events'
-import type { ServeSettings } from '@restate-preflight/config'
-import type { Report, StatusReport } from '@restate-preflight/engine'
+import { hostname } from 'node:os'
+import type { Report } from '@restate-preflight/engine'
 import type { History } from '@restate-preflight/history'
-import { shortAnswerOf } from '@restate-preflight/reporters'
-import { sendAlerts } from './alerts/alerts.ts'
-import { type AlertsFile, reportedIn } from './alerts/reported.ts'
+import type { Alert } from './alerts/alert.ts'
+import { readEarlierAlerts } from './alerts/earlier-file.ts'
+import { alertLedger } from './alerts/ledger.ts'
+import { joinedOutbox, memoryOutbox, type Outbox, storedOutbox } from './alerts/outbox.ts'
+import { databaseAlert } from './alerts/own-alerts.ts'
+import { type Receiver, receiversOf } from './alerts/receivers.ts'
 import { serveGrpcHealth } from './grpc-health.ts'
 import { createApp } from './http/app.ts'
 import { listen, type TlsFiles } from './http/listen.ts'
 import { metricsOf } from './http/metrics.ts'
-import { type LiveCluster, type LiveClusters, liveClusters } from './live.ts'
-import { schedule } from './schedule.ts'
+import { type LiveCluster, liveClusters } from './live.ts'
+import { reloading, type SetupSource } from './reload.ts'
+import { localScheduler } from './schedule.ts'
+import { selfReport } from './self-report.ts'
+import { maxAgeOf, type Setup } from './setup.ts'
 import { summaryOf } from './summary.ts'
-
-/** A cluster that is checked regularly. */
-export interface Probe {
-  /** Its name in the configuration. */
-  readonly name: string
-  /** The longest time that a check can take. */
-  readonly timeoutMs: number
-  /** Checks it once. `onStatus` receives the state of the nodes if the check pauses, for example to re-check findings. */
-  check(signal: AbortSignal, onStatus: (status: StatusReport) => void): Promise<Report>
-}
+import type { Scheduler } from './task.ts'
+import { deliveryTasks, watchTasks } from './tasks.ts'
+import { closeRemoved, show, type Watching } from './watcher.ts'
 
 export interface ServeInput {
-  readonly probes: readonly Probe[]
-  readonly settings: ServeSettings
+  readonly setup: Setup
+  readonly source: SetupSource
   readonly tls: TlsFiles
-  /** Null if it could not be opened. */
-  readonly history: History | null
+  readonly history: History
+  /** Given if several processes share the history: runs each task on one of them. */
+  readonly sharedScheduler?: ((host: SchedulerHost) => Scheduler) | undefined
   /** The folder with the script and the style of the dashboard. */
   readonly assets: string
-  readonly alertsFile: AlertsFile
+  /** The file in which earlier releases kept the state of alerts. */
+  readonly earlierAlertsFile: string
   /** Ends the server. */
   readonly signal: AbortSignal
   /** Prints a line for the operator. */
   readonly log: (line: string) => void
 }
 
+/** What a process offers to a scheduler that it shares with others. */
+export interface SchedulerHost extends Pick<ServeInput, 'history' | 'signal' | 'log'> {
+  /** Shows the latest run of a schedule, which any process may have recorded. Unknown schedules are ignored. */
+  readonly showRecorded: (cluster: string, schedule: string, report: Report) => void
+  /** Reports why the database is not available, or with null, that it is. Only changes have an effect. */
+  readonly onDatabase: (problem: string | null) => void
+}
+
 /**
  * Checks clusters regularly and serves the results, until the signal fires. Then it waits for running checks to end.
- * @throws PreflightError RP1025 if an address is not available.
+ * @throws PreflightError RP1025 if an address is not available, RP1225 if the file with earlier alerts has a newer format.
  */
 export const serve = async (input: ServeInput): Promise<void> => {
-  const { probes, settings, tls, history, assets, signal, log } = input
-  const { intervalMs, token, grpc } = settings
-  const live = liveClusters(probes.map(({ name }) => name))
-  const maxAgeMs = 2 * intervalMs + Math.max(...probes.map(({ timeoutMs }) => timeoutMs))
-  const summarize = (cluster: LiveCluster) => summaryOf(cluster, maxAgeMs, Date.now())
+  const { tls, history, assets, signal, log } = input
+  const { token, grpc } = input.setup.settings
+  const earlierAlerts = readEarlierAlerts(input.earlierAlertsFile)
+  let { setup } = input
+  let receivers = receiversOf(setup.settings.alerts)
+  let watchedSince = Date.now()
+  const self = selfReport()
+  const live = liveClusters(setup.probes.map(({ name }) => name))
+  const [stored, memory] = [storedOutbox(history.watch), memoryOutbox()]
+  const outbox = joinedOutbox([stored, memory])
+  const summarize = (cluster: LiveCluster) => {
+    const probe = setup.probes.find(({ name }) => name === cluster.name)
+    return summaryOf(cluster, probe === undefined ? 0 : maxAgeOf(probe), Date.now())
+  }
 
-  const metrics = await metricsOf(live)
   const app = createApp({
     live,
     summarize,
     history,
     assets,
-    metrics,
+    metrics: await metricsOf(live, self),
+    notices: async () => [...self.problems(), ...(await deliveryProblems(receivers, outbox))],
+    canWork: () => !self.has('queue'),
+    keyOf: (name) => setup.probes.find((probe) => probe.name === name)?.key ?? name,
     token,
     hasClientCertificates: tls.ca !== undefined,
   })
-  const reported = reportedIn(input.alertsFile, log)
-  await using http = await listen(app, settings.listen, tls)
+  await using http = await listen(app, setup.settings.listen, tls)
   const healths = () =>
     new Map(live.all().map((cluster) => [cluster.name, cluster.report && summarize(cluster).healthy]))
   await using health = grpc === null ? null : await serveGrpcHealth({ listen: grpc, tls, token, healths })
-  log(`serving ${http.url}${health === null ? '' : ` and gRPC health checks at ${health.url}`}`)
 
-  await using alerts = new AsyncDisposableStack()
-  for (const webhook of settings.alerts)
-    alerts.use(
-      sendAlerts({ live, summarize, webhook, reported: reported.of(webhook), onSent: reported.save, log }),
+  const ledger = await alertLedger({
+    watch: history.watch,
+    receivers: () => receivers,
+    sendFromMemory: memory.add,
+    log,
+  })
+  const watching = (): Watching => ({
+    ...ledger,
+    live,
+    history,
+    isShared: input.sharedScheduler !== undefined,
+    earlierAlerts,
+    receivers,
+    url: setup.settings.url ?? http.url.replace(/\/\/(0\.0\.0\.0|\[::\]):/u, `//${hostname()}:`),
+    self,
+    log,
+  })
+
+  let outage: Alert | null = null
+  const onDatabase: SchedulerHost['onDatabase'] = (problem) => {
+    self.set(
+      'queue',
+      problem && `The database is not available, so this process checks no cluster: ${problem}`,
     )
+    if ((problem === null) === (outage === null)) return
+    const alert = databaseAlert(problem, outage, watching().url)
+    outage = problem === null ? null : alert
+    watchedSince = Date.now()
+    log(`${alert.answer}${problem === null ? '' : `: ${problem}`}`)
+    for (const { id } of receivers) memory.add(id, alert)
+  }
+  const showRecorded: SchedulerHost['showRecorded'] = (cluster, schedule, report) => {
+    const probe = setup.probes.find(({ key }) => key === cluster)
+    if (probe?.schedules.some(({ profile }) => profile === schedule) === true)
+      show({ live, log }, probe, schedule, probe.complete(report))
+  }
 
-  await using _jobs = schedule(
-    probes.map((probe) => () => checkOnce(probe, { live, signal, log })),
-    intervalMs,
-  )
+  await using local = localScheduler({ signal, log })
+  await using shared = input.sharedScheduler?.({ history, signal, log, showRecorded, onDatabase })
+  const start = () => {
+    const now = watching()
+    for (const { host } of receivers) self.count('alert_failures', host, 0)
+    const tasks = watchTasks(now, setup, () => watchedSince)
+    if (shared === undefined) return local.set([...tasks, ...deliveryTasks(now, outbox, setup.probes)])
+    shared.set([...tasks, ...deliveryTasks(now, stored, setup.probes)])
+    // What is in memory has to be sent while the database is down.
+    local.set(deliveryTasks(now, memory))
+  }
+  const apply = async (next: Setup) => {
+    const before = setup.probes
+    setup = next
+    receivers = receiversOf(next.settings.alerts)
+    live.keep(
+      next.probes.map(({ name, schedules }) => ({
+        name,
+        others: schedules.slice(1).map(({ profile }) => profile),
+      })),
+    )
+    start()
+    await closeRemoved(watching(), before, next.probes).catch(() =>
+      log('the incidents of removed clusters could not be closed'),
+    )
+  }
+  start()
+  await using _reloads = reloading({ source: input.source, apply, self, log })
+  log(`serving ${http.url}${health === null ? '' : ` and gRPC health checks at ${health.url}`}`)
   if (!signal.aborted) await once(signal, 'abort')
   log('stopping')
 }
 
-const checkOnce = async (
-  { name, check }: Probe,
-  { live, signal, log }: Pick<ServeInput, 'signal' | 'log'> & { readonly live: LiveClusters },
-): Promise<void> => {
-  try {
-    const report = await check(signal, (status) => live.update(name, { status }))
-    // An interrupted check says nothing about the cluster.
-    if (signal.aborted) return
-    if (report.verdict !== live.get(name)?.report?.verdict)
-      log(`${name}: ${report.verdict}, ${shortAnswerOf(report)}`)
-    live.update(name, { status: report, report })
-  } catch (error) {
-    log(`${name}: the check failed: ${error instanceof Error ? error.message : String(error)}`)
-    // The last result may be outdated now.
-    live.update(name, {})
-  }
+/** The failures are in the outbox, so all processes show them. */
+const deliveryProblems = async (
+  receivers: readonly Receiver[],
+  outbox: Outbox,
+): Promise<readonly string[]> => {
+  const problems = receivers.map(async ({ id, host }) => {
+    const failure = (await outbox.waiting(id))[0]?.failure ?? null
+    return failure === null ? [] : [`Alerts cannot be sent to ${host}: ${failure.error}`]
+  })
+  return (await Promise.all(problems)).flat()
 }

@@ -70,7 +70,7 @@ const changeSince = (report: Report | null, status: StatusReport | null): string
 }
 
 /** The headline of a report with the title of the cluster. */
-const namedHeadline = (name: string, report: Report): Headline =>
+export const namedHeadline = (name: string, report: Report): Headline =>
   headlineOf({ ...report, cluster: { ...report.cluster, name: titleOf(name, report) } })
 
 /** The headline of the last report, or that it is outdated. */

@@ -1,6 +1,12 @@
 import { randomUUID } from 'node:crypto'
 import { defineCheck, facts, type Check } from '@restate-preflight/core'
-import { comparedWith, recordedSource, type Report, runChecks } from '@restate-preflight/engine'
+import {
+  comparedWith,
+  recordedSource,
+  type Report,
+  type RunInput,
+  runChecks,
+} from '@restate-preflight/engine'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 
 /** Reports each node that does not answer. */
@@ -36,6 +42,7 @@ export const reportOf = async (
   name: string,
   cluster: ClusterBuilder = clusterBuilder(),
   earlier?: ClusterBuilder,
+  changed: Partial<RunInput> = {},
 ): Promise<Report> => {
   const source = recordedSource({ ...cluster.build(), endedAt: new Date().toISOString() })
   const { report } = await runChecks({
@@ -54,6 +61,7 @@ export const reportOf = async (
     cluster: name,
     runId: randomUUID(),
     signal: new AbortController().signal,
+    ...changed,
   })
   return report
 }

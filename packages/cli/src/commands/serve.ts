@@ -3,20 +3,19 @@ import { setFlagsFromString } from 'node:v8'
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { readTlsFiles } from '@restate-preflight/cluster'
-import { serveSettings } from '@restate-preflight/config'
+import type { LoadedConfig } from '@restate-preflight/config'
+import { printable } from '@restate-preflight/reporters/formats'
 import { PreflightCommand } from '../base-command.ts'
 import { acceptanceFlags, configFlags, connectionFlags, judgementFlags, recordFlags } from '../flags.ts'
+import { warnAboutDamage } from '../history/damage.ts'
 import { historyFileOf } from '../history/history-file.ts'
 import { interruptible } from '../interruption.ts'
-import { prepare, waiversOf } from '../prepare.ts'
-import { replaceFile } from '../replace-file.ts'
-import { standardStreams } from '../streams.ts'
-import { printable } from '@restate-preflight/reporters/formats'
+import { sourceAfter } from '../serve/source.ts'
 
 export default class Serve extends PreflightCommand {
   static override summary =
     'Check clusters regularly, with a dashboard, health endpoints, metrics and alerts.'
-  static override description = `Checks all clusters in the configuration, or the one that --cluster or --address selects, and records each run in the history. By default, only this machine can connect. Any other address requires a token or client certificates. Ctrl-C or SIGTERM stops it with exit code 0.`
+  static override description = `Checks all clusters in the configuration, or the one that --cluster or --address selects, and records each run in the history. By default, only this machine can connect. Any other address requires a token or client certificates. The configuration is loaded again when its file changes, and on SIGHUP. Ctrl-C or SIGTERM stops it with exit code 0.`
   static override examples = [
     '<%= config.bin %> serve',
     {
@@ -51,41 +50,47 @@ export default class Serve extends PreflightCommand {
 
   override async run(): Promise<void> {
     const { flags, argv } = await this.parse(Serve)
-    const loaded = await this.readConfig(flags)
-    const settings = serveSettings(loaded, flags, process.env)
-    const settingsOf = (cluster = flags.cluster) => this.settingsOfWords(loaded, { ...flags, cluster }, argv)
-    // Only the connection differs between the clusters.
-    const common = settingsOf()
-    const names = Object.keys(loaded.config.clusters ?? {})
-    const isOne = flags.cluster !== undefined || flags.address !== undefined || names.length === 0
-    const clusters = isOne ? [common] : names.map(settingsOf)
-    const prepared = await prepare(loaded, common)
-    // Later errors in this file only affect single checks.
-    await waiversOf(loaded, common, prepared.plugins)
-    const { stderr } = standardStreams()
-    const probing = { loaded, prepared, tool: this.tool, stderr }
-    const { openForReading, probeOf } = await import('../serve/probe.ts')
+    const { historyAt } = await import('@restate-preflight/history')
+    const { setupOf } = await import('../serve/setup.ts')
     const { serve } = await import('@restate-preflight/server')
+    const locationIn = (loaded: LoadedConfig) => historyFileOf(this.settingsFrom(loaded, flags), process.env)
+    const configured = await this.readConfig(flags)
+    const location = locationIn(configured)
+    await using history = historyAt(location, historyOptions)
+    const interpret = async (loaded: LoadedConfig) => ({
+      loaded,
+      history: locationIn(loaded),
+      setup: await setupOf({
+        loaded,
+        flags,
+        hasSelection: argv.length > 0 || flags.select !== undefined,
+        settingsOf: (cluster, profile) =>
+          this.settingsOfWords(loaded, { ...flags, cluster }, profile === undefined ? argv : [profile]),
+        history,
+        tool: this.tool,
+      }),
+    })
+    const first = await interpret(configured)
     // Otherwise, the heap grows to several times of what 50 clusters need.
     setFlagsFromString('--heap-growing-percent=20')
     setFlagsFromString('--semi-space-growth-factor=1')
     using interruption = interruptible()
-    const tls = await readTlsFiles(settings.tls, 'serve.tls.')
-    await using history = await openForReading(common, stderr)
-    const file = common.history?.includes('://') === true ? null : common.history
+    const file = historyFileOf({ history: location.includes('://') ? null : location }, process.env)
     await serve({
-      probes: clusters.map((cluster) => probeOf(cluster.cluster ?? 'default', cluster, probing)),
-      settings,
-      tls,
+      setup: first.setup,
+      source: sourceAfter(first, async () =>
+        interpret(await this.readConfig({ config: configured.file ?? undefined })),
+      ),
+      tls: await readTlsFiles(first.setup.settings.tls, 'serve.tls.'),
       history,
       // The build creates it next to the bundle.
       assets: join(import.meta.dirname, 'dashboard'),
-      alertsFile: {
-        path: `${historyFileOf({ history: file }, process.env)}.alerts.json`,
-        replace: replaceFile,
-      },
+      earlierAlertsFile: `${file}.alerts.json`,
       signal: interruption.signal,
       log: (line) => void process.stderr.write(`${new Date().toISOString()} ${printable(line)}\n`),
     })
   }
 }
+
+/** While SQLite records a run, no request is answered. So it neither waits long for other processes, nor for the disk. */
+const historyOptions = { busyTimeoutMs: 500, synchronous: 'normal', onDamage: warnAboutDamage } as const

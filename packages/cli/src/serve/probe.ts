@@ -1,80 +1,97 @@
 import type { LoadedConfig, Settings } from '@restate-preflight/config'
+import { facts } from '@restate-preflight/core'
+import { hourMs } from '@restate-preflight/core/host'
 import type { Report, StatusReport } from '@restate-preflight/engine'
-import { type History, historyReader, openHistory } from '@restate-preflight/history'
-import type { Probe } from '@restate-preflight/server'
+import { type History, historyReader } from '@restate-preflight/history'
+import type { Schedule } from '@restate-preflight/server'
 import { checkCluster } from '../check-cluster.ts'
 import type { ClusterFlags } from '../cluster-flags.ts'
-import { describeError } from '../errors.ts'
-import { historyFileOf } from '../history/history-file.ts'
-import { limitedSignal } from '../limited-signal.ts'
-import { openRecorder } from '../history/recorder.ts'
+import { recorderIn } from '../history/recorder.ts'
 import type { Judging } from '../judging.ts'
+import { limitedSignal } from '../limited-signal.ts'
 import { openOrExplain } from '../open-or-explain.ts'
 import { type Prepared, waiversOf } from '../prepare.ts'
 import { onSameCluster } from '../same-cluster.ts'
+import type { OpenSource } from '../source.ts'
 import { statusIn } from '../status/open.ts'
-import type { StreamTraits } from '../streams.ts'
 
-interface Probing {
+interface ScheduleInput {
+  readonly settings: Settings
+  readonly intervalMs: number
+  /** Whether to read the sizes of databases once an hour, although no check of the profile needs them. */
+  readonly readsSizes: boolean
   readonly loaded: LoadedConfig
   readonly prepared: Prepared
+  readonly history: History
   readonly tool: Omit<Judging['tool'], 'plugins'>
-  readonly stderr: StreamTraits
 }
 
-/** While a run is recorded, no request is answered. So it neither waits long for other processes, nor for the disk. */
-const recording = { busyTimeoutMs: 500, synchronous: 'normal' } as const
-
 /** Checks the cluster in the settings, and records each run. Each check connects again, like a new client of the cluster. */
-export const probeOf = (
-  name: string,
-  settings: Settings,
-  { loaded, prepared, tool, stderr }: Probing,
-): Probe => {
+export const scheduleOf = (input: ScheduleInput): Schedule => {
+  const { settings, intervalMs, loaded, prepared, history, tool } = input
   const readHistory = historyReader()
+  const completed = completerOf(settings)
+  /** The history keeps one number for each hour. */
+  let hourWithSizes: number | undefined
   return {
-    name,
+    profile: settings.profile,
+    intervalMs,
     timeoutMs: settings.timeoutMs,
-    check: async (stopped, onStatus) => {
+    check: async ({ runId, signal: stopped, watched, onStatus, onUnrecorded }) => {
       using limited = limitedSignal(stopped, settings.timeoutMs)
       const { signal } = limited
-      const completed = <R extends Report | StatusReport>(report: R): R =>
-        onSameCluster(report, flagsFor(settings), settings)
+      const hour = Math.floor(Date.now() / hourMs)
+      const needsSizes = input.readsSizes && hour !== hourWithSizes
       const { report } = await checkCluster({
         settings,
         prepared,
         // Read again, because waivers are added and expire.
         waivers: await waiversOf(loaded, settings, prepared.plugins),
         tool,
-        open: () => openOrExplain(settings, prepared.collectors),
-        openRecorder: () => openRecorder(settings, stderr, { ...recording, readHistory }),
+        open: async () => {
+          const source = await openOrExplain(settings, prepared.collectors)
+          return needsSizes ? withSizes(source) : source
+        },
+        openRecorder: () => recorderIn(history, settings, { readHistory, watched, onFailure: onUnrecorded }),
         shouldRecord: () => !stopped.aborted,
+        runId,
         signal,
         // Without a pause, the report follows immediately.
         onPause: (snapshot) =>
           onStatus(completed(statusIn(snapshot, settings, { tool, withStore: false, signal }))),
       })
+      if (report.cluster.fingerprint !== null) hourWithSizes = hour
       return completed(report)
     },
   }
 }
 
+/** Makes the commands in a report reach the cluster in the settings. */
+export const completerOf =
+  (settings: Settings) =>
+  <R extends Report | StatusReport>(report: R): R =>
+    onSameCluster(report, flagsFor(settings), settings)
+
+/** Only the first snapshot of a run is recorded. */
+const withSizes = (source: OpenSource): OpenSource => {
+  let count = 0
+  return {
+    ...source,
+    collect: (request) =>
+      source.collect(
+        count++ > 0
+          ? request
+          : { ...request, needs: new Set([...request.needs, facts.metrics.id, facts.trimPoint.id]) },
+      ),
+  }
+}
+
 /** Readers of the dashboard may not have the configuration. */
 const flagsFor = ({ addresses, adminUrl, singleAddress, tls }: Settings): ClusterFlags => ({
-  address: addresses,
   'admin-url': adminUrl ?? undefined,
+  address: addresses,
   'single-address': singleAddress,
   'tls-ca': tls.ca,
   'tls-cert': tls.cert,
   'tls-key': tls.key,
 })
-
-/** The history for timelines; null if it cannot be opened. The clusters are checked in any case. */
-export const openForReading = async (settings: Settings, stderr: StreamTraits): Promise<History | null> => {
-  try {
-    return await openHistory(historyFileOf(settings, process.env))
-  } catch (error) {
-    process.stderr.write(`Timelines are not available:\n${describeError(error, [], stderr)}`)
-    return null
-  }
-}

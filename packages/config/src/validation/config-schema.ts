@@ -20,10 +20,11 @@ import { failOnUnknownWords, failOnWords, maxConcurrency } from '../parse-text.t
 import { isRecord, type Mistake } from './mistake.ts'
 import { nameMistakes } from './names.ts'
 import { accepted, acceptedText, filledList, mistakesIn, settings, table } from './schema.ts'
+import { serveNameMistakes } from './serve-names.ts'
 
 /** All errors in a configuration. */
 export const configMistakes = (value: unknown): readonly Mistake[] => [
-  ...(isRecord(value) ? nameMistakes(value) : []),
+  ...(isRecord(value) ? [...nameMistakes(value), ...serveNameMistakes(value)] : []),
   ...mistakesIn(config, value),
 ]
 
@@ -62,6 +63,7 @@ const cluster = settings<ClusterConfig>({
   singleAddress: z.boolean(),
   tls: settings({ ...tlsFiles, anyHost: z.boolean() }),
   diskCapacity: byteSize,
+  schedules: table(duration),
 }).check(
   z.refine((value) => !isRecord(value) || (value['addresses'] ?? value['adminUrl']) !== undefined, {
     error: 'missing setting "addresses"',
@@ -115,21 +117,33 @@ const webhookUrl = z.custom(
   'the value is not an HTTP URL',
 )
 
+/** The message does not contain the value, because it is often a secret. */
+const headerValue = z.custom(
+  (value) => typeof value === 'string' && /^[\t\x20-\x7e]*$/.test(value),
+  'the value is not a string of printable ASCII characters on one line',
+)
+
 const alert = settings<AlertConfig>(
   {
     url: webhookUrl,
     format: z.enum(alertFormats),
+    headers: table(headerValue),
+    clusters: filledList(text),
+    minSeverity: z.enum(severities),
   },
   ['url'],
 )
 
 const serve = settings<ServeConfig>({
   interval: duration,
+  schedules: table(duration),
   listen,
   grpc: listen,
   tokenFile: text,
   tls: settings(tlsFiles, ['cert', 'key']),
   alerts: z.array(alert),
+  url: webhookUrl,
+  heartbeat: webhookUrl,
 })
 
 const config = settings<Config>({

@@ -1,207 +1,177 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
-import { tmpdir } from 'node:os'
+import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { clusterBuilder } from '@restate-preflight/testkit'
-import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import type { Webhook } from '@restate-preflight/config'
+import { PreflightError } from '@restate-preflight/core'
+import { type History, historyAt } from '@restate-preflight/history'
+import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { expect, it, vi } from 'vitest'
+import { startReceiver, webhookAt } from '../../test/receiver.ts'
 import { failing, reportOf } from '../../test/reports.ts'
-import { liveClusters } from '../live.ts'
-import { summaryOf } from '../summary.ts'
-import { sendAlerts } from './alerts.ts'
-import { messageOf } from './message.ts'
-import { reportedIn } from './reported.ts'
+import { eventually, probeOf, settings, started, workplace } from '../../test/serving.ts'
+import { localScheduler } from '../schedule.ts'
+import type { SchedulerHost } from '../serve.ts'
+import type { Setup } from '../setup.ts'
 
-interface Message {
-  readonly alerts: readonly { readonly cluster: string; readonly status: string }[]
-}
+vi.setConfig({ testTimeout: 60_000 })
 
-/** Receives messages. The first ones can be refused. */
-const receive = async () => {
-  const messages: string[] = []
-  const authorizations: (string | undefined)[] = []
-  const refused = { count: 0, status: 500 }
-  const server = createServer((request, response) => {
-    authorizations.push(request.headers.authorization)
-    let body = ''
-    request.on('data', (piece: Buffer) => (body += piece.toString()))
-    request.on('end', () => {
-      response.statusCode = refused.count-- > 0 ? refused.status : 200
-      if (response.statusCode < 400) response.setHeader('location', '/moved')
-      if (response.statusCode === 200)
-        messages.push(
-          (JSON.parse(body) as Message).alerts
-            .map(({ cluster, status }) => `${cluster} ${status}`)
-            .join(', '),
-        )
-      response.end()
-    })
-  })
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
-  return { messages, authorizations, refused, url, [Symbol.asyncDispose]: async () => void server.close() }
-}
-
-let folder: string
-beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'alerts-'))
-})
-afterEach(() => {
-  rmSync(folder, { recursive: true })
+/** Clusters whose state a test can change. */
+const setupOf = (
+  history: History,
+  clusters: Record<string, ClusterBuilder>,
+  alerts: readonly Webhook[],
+): Setup => ({
+  probes: Object.keys(clusters).map((name) => probeOf(name, history, () => reportOf(name, clusters[name]))),
+  settings: { ...settings, alerts },
 })
 
-const groupMs = 50
-const quiet = () => new Promise((resolve) => setTimeout(resolve, 6 * groupMs))
-
-/** Alerts for `shop` and `mail`, as after a start of the server. */
-const start = (url: string, maxAgeMs = 60_000) => {
-  const live = liveClusters(['shop', 'mail'])
-  const lines: string[] = []
-  const reported = reportedIn({ path: join(folder, 'alerts.json'), replace: writeFileSync }, (line) =>
-    lines.push(line),
+it('sends each change once, also across a restart, and only to the receivers that want it', async () => {
+  const { history } = workplace()
+  await using all = await startReceiver()
+  await using ofMail = await startReceiver()
+  const clusters = { shop: failing(), mail: clusterBuilder() }
+  const setup = setupOf(history, clusters, [
+    webhookAt(all.url),
+    webhookAt(ofMail.url, { clusters: ['mail'] }),
+  ])
+  {
+    await using server = await started(history, setup)
+    await eventually(() => expect(all.changes()).toEqual(['shop opened']))
+    expect(all.alerts()[0]?.link).toBe(`${server.url}/clusters/shop`)
+  }
+  await using server = await started(history, setup)
+  await eventually(() => expect(server.lines.join()).toContain('shop: failing'))
+  Object.assign(clusters, { shop: clusterBuilder(), mail: failing() })
+  await eventually(() =>
+    expect(all.changes().toSorted()).toEqual(['mail opened', 'shop opened', 'shop resolved']),
   )
-  const webhook = { url, format: 'json' } as const
-  const alerts = sendAlerts({
-    ...{ live, webhook, groupMs, reported: reported.of(webhook), onSent: reported.save },
-    summarize: (cluster) => summaryOf(cluster, maxAgeMs, Date.now()),
-    log: (line) => lines.push(line),
+  await eventually(() => expect(ofMail.changes()).toEqual(['mail opened']))
+})
+
+it('shows a webhook that fails in the metrics, on the dashboard and in the log', async () => {
+  const { history } = workplace()
+  await using receiver = await startReceiver()
+  receiver.answers.push([429, { 'retry-after': '120' }])
+  await using server = await started(
+    history,
+    setupOf(history, { shop: failing() }, [webhookAt(receiver.url)]),
+  )
+  const { host } = new URL(receiver.url)
+  await eventually(async () =>
+    expect(await server.text('/api/notices')).toContain(`Alerts cannot be sent to ${host}: status 429`),
+  )
+  expect(await server.text('/metrics')).toContain(
+    `restate_preflight_alert_failures_total{receiver="${host}"} 1`,
+  )
+  expect(server.lines).toContain(`an alert could not be sent to ${host}: status 429`)
+})
+
+it('sends alerts while the history cannot be written, and continues the incident afterwards', async () => {
+  const file = join(workplace().folder, 'blocked.db')
+  mkdirSync(file)
+  await using history = historyAt(file)
+  await using receiver = await startReceiver()
+  const clusters = { shop: failing() }
+  await using server = await started(history, setupOf(history, clusters, [webhookAt(receiver.url)]))
+  await eventually(() => expect(receiver.changes()).toEqual(['shop opened']))
+  expect(await server.text('/api/notices')).toContain('Runs are not recorded: RP1221')
+  expect(await server.text('/metrics')).toMatch(/^restate_preflight_history_failures_total [1-9]/mu)
+  rmSync(file, { recursive: true })
+  await eventually(() => expect(server.lines).toContain('runs are recorded again'))
+  clusters.shop = clusterBuilder()
+  await eventually(() => expect(receiver.changes()).toEqual(['shop opened', 'shop resolved']))
+  expect((await history.watch.alerts({ limit: 5 })).map(({ id }) => id).toReversed()).toEqual(
+    receiver.alerts().map(({ id }) => id),
+  )
+})
+
+it('reports a cluster whose checks do not end, and sends no heartbeat until they do', async () => {
+  const { history } = workplace()
+  await using receiver = await startReceiver()
+  await using heart = await startReceiver()
+  let works = false
+  const probe = probeOf(
+    'shop',
+    history,
+    () => (works ? reportOf('shop') : Promise.reject(new Error('out of order'))),
+    1_500,
+  )
+  await using _server = await started(history, {
+    probes: [probe],
+    settings: { ...settings, alerts: [webhookAt(receiver.url)], heartbeat: `${heart.url}/ping` },
   })
-  const check = async (name: string, works: boolean) => {
-    live.update(name, { report: await reportOf(name, works ? undefined : failing()) })
+  await eventually(() =>
+    expect(receiver.alerts()).toMatchObject([{ status: 'firing', verdict: 'inconclusive' }]),
+  )
+  expect(heart.requests).toEqual([])
+  works = true
+  await eventually(() => expect(receiver.changes().slice(0, 2)).toEqual(['shop opened', 'shop resolved']))
+  await eventually(() =>
+    expect(heart.requests.slice(0, 2)).toMatchObject([{ method: 'GET' }, { url: '/ping' }]),
+  )
+})
+
+it('applies a changed configuration, and keeps the earlier one if the new one is invalid', async () => {
+  const { history, configFile } = workplace()
+  await using receiver = await startReceiver()
+  const named = (name: string) => setupOf(history, { [name]: failing() }, [webhookAt(receiver.url)])
+  const load = async () => {
+    const name = readFileSync(configFile, 'utf8')
+    if (name === 'invalid') throw new PreflightError('RP1004', 'config.yaml:1: unknown setting')
+    return { ...named(name), needRestart: [] }
   }
-  return { live, check, lines, [Symbol.asyncDispose]: alerts[Symbol.asyncDispose] }
-}
-
-it('sends one message when clusters fail, and one when they work again', async () => {
-  await using webhook = await receive()
-  await using alerts = start(webhook.url)
-  await alerts.check('shop', true)
-  for (let round = 0; round < 3; round++) {
-    await alerts.check('shop', false)
-    await alerts.check('mail', false)
-  }
-  await vi.waitFor(() => expect(webhook.messages).toEqual(['shop firing, mail firing']))
-  await alerts.check('shop', true)
-  await vi.waitFor(() => expect(webhook.messages.slice(1)).toEqual(['shop resolved']))
-  await quiet()
-  expect(webhook.messages).toHaveLength(2)
+  await using server = await started(history, named('shop'), { source: { file: configFile, load } })
+  await eventually(() => expect(receiver.changes()).toEqual(['shop opened']))
+  writeFileSync(configFile, 'invalid')
+  await eventually(async () =>
+    expect(await server.text('/api/notices')).toContain('config.yaml:1: unknown setting'),
+  )
+  expect(JSON.parse(await server.text('/api/clusters'))).toMatchObject([{ name: 'shop' }])
+  writeFileSync(configFile, 'store')
+  await eventually(() =>
+    expect(receiver.changes()).toEqual(['shop opened', 'shop unwatched', 'store opened']),
+  )
+  expect(JSON.parse(await server.text('/api/clusters'))).toMatchObject([{ name: 'store' }])
+  expect(await server.text('/api/notices')).toBe('[]')
 })
 
-it('does not report a node that only restarts', async () => {
-  await using webhook = await receive()
-  await using alerts = start(webhook.url)
-  /** n3 leads no partition. */
-  const restarting = async () => reportOf('shop', clusterBuilder({ partitions: 2 }).down('N3'))
-  alerts.live.update('shop', { report: await restarting() })
-  await alerts.check('shop', true)
-  alerts.live.update('shop', { report: await restarting() })
-  await quiet()
-  expect(webhook.messages).toEqual([])
-  alerts.live.update('shop', { report: await restarting() })
-  await vi.waitFor(() => expect(webhook.messages).toEqual(['shop firing']))
+it('sends one alert when a shared database fails and one when it is back, and is not ready in between', async () => {
+  const { history } = workplace()
+  await using receiver = await startReceiver()
+  let host: SchedulerHost | undefined
+  await using server = await started(history, setupOf(history, {}, [webhookAt(receiver.url)]), {
+    sharedScheduler: (given) => localScheduler((host = given)),
+  })
+  host?.onDatabase('connection refused')
+  host?.onDatabase('the database is starting')
+  expect((await fetch(`${server.url}/readyz`)).status).toBe(503)
+  host?.onDatabase(null)
+  expect((await fetch(`${server.url}/readyz`)).status).toBe(200)
+  await eventually(() =>
+    expect(receiver.changes()).toEqual(['restate-preflight opened', 'restate-preflight resolved']),
+  )
 })
 
-it('reports a change immediately, because the next check no longer shows it', async () => {
-  await using webhook = await receive()
-  await using alerts = start(webhook.url)
-  alerts.live.update('shop', { report: await reportOf('shop', clusterBuilder(), failing()) })
-  await vi.waitFor(() => expect(webhook.messages).toEqual(['shop firing']))
-})
-
-it('sends a message when a cluster can no longer be checked', async () => {
-  await using webhook = await receive()
-  await using alerts = start(webhook.url, 200)
-  await alerts.check('shop', true)
-  await new Promise((resolve) => setTimeout(resolve, 250))
-  // A check fails.
-  alerts.live.update('shop', {})
-  await vi.waitFor(() => expect(webhook.messages).toEqual(['shop firing']))
-})
-
-it('tries again after an error, and reports it once', async () => {
-  await using webhook = await receive()
-  webhook.refused.count = 2
-  await using alerts = start(webhook.url)
-  await alerts.check('shop', false)
-  await vi.waitFor(() => expect(webhook.messages).toEqual(['shop firing']))
-  expect(alerts.lines).toEqual([`an alert could not be sent to ${new URL(webhook.url).host}: status 500`])
-})
-
-it('tries again after a redirect, which would lose the message', async () => {
-  await using webhook = await receive()
-  Object.assign(webhook.refused, { count: 1, status: 302 })
-  await using alerts = start(webhook.url)
-  await alerts.check('shop', false)
-  await vi.waitFor(() => expect(webhook.messages).toEqual(['shop firing']))
-  expect(alerts.lines).toEqual([`an alert could not be sent to ${new URL(webhook.url).host}: status 302`])
-})
-
-it('follows a redirect that keeps the message', async () => {
-  await using webhook = await receive()
-  Object.assign(webhook.refused, { count: 1, status: 308 })
-  await using alerts = start(webhook.url)
-  await alerts.check('shop', false)
-  await vi.waitFor(() => expect(webhook.messages).toEqual(['shop firing']))
-  expect(alerts.lines).toEqual([])
-})
-
-it('keeps what another process has reported about other clusters', async () => {
-  await using webhook = await receive()
-  {
-    await using one = start(webhook.url)
-    await using other = start(webhook.url)
-    await one.check('shop', false)
-    await vi.waitFor(() => expect(webhook.messages).toEqual(['shop firing']))
-    await other.check('mail', false)
-    await vi.waitFor(() => expect(webhook.messages).toHaveLength(2))
-  }
-  await using after = start(webhook.url)
-  await after.check('shop', false)
-  await after.check('mail', false)
-  await quiet()
-  expect(webhook.messages).toHaveLength(2)
-})
-
-it('does not repeat alerts after a restart', async () => {
-  await using webhook = await receive()
-  {
-    await using before = start(webhook.url)
-    await before.check('shop', false)
-    await vi.waitFor(() => expect(webhook.messages).toEqual(['shop firing']))
-  }
-  await using after = start(webhook.url)
-  await after.check('shop', false)
-  await quiet()
-  await after.check('shop', true)
-  await vi.waitFor(() => expect(webhook.messages).toEqual(['shop firing', 'shop resolved']))
-})
-
-it('waits for a message that is being sent when it stops', async () => {
-  await using webhook = await receive()
-  {
-    await using before = start(webhook.url)
-    await before.check('shop', false)
-    await vi.waitFor(() => expect(webhook.messages).toEqual(['shop firing']), { interval: 1 })
-  }
-  await using after = start(webhook.url)
-  await after.check('shop', false)
-  await quiet()
-  expect(webhook.messages).toHaveLength(1)
-})
-
-it('sends the user and the password in the URL as a header, and never prints them', async () => {
-  await using webhook = await receive()
-  webhook.refused.count = 1
-  await using alerts = start(webhook.url.replace('//', '//user:p%40ss@'))
-  await alerts.check('shop', false)
-  await vi.waitFor(() => expect(webhook.messages).toEqual(['shop firing']))
-  expect(webhook.authorizations).toEqual([`Basic ${btoa('user:p@ss')}`, `Basic ${btoa('user:p@ss')}`])
-  expect(alerts.lines.join()).not.toContain('p%40ss')
-})
-
-it('formats messages for Slack', async () => {
-  const report = await reportOf('shop', failing())
-  const summary = summaryOf({ name: 'shop', status: null, report }, 60_000, Date.now())
-  const { text } = JSON.parse(messageOf([{ summary, report }], 'slack')) as { readonly text: string }
-  expect(text).toMatch(/^\*Alert: shop.*\*\n.*\n\u2022 n3 \(N3\) does not answer$/su)
+it('continues the incidents in the file of an earlier release, and leaves the file as it is', async () => {
+  const { history, folder } = workplace()
+  const earlierAlertsFile = join(folder, 'history.db.alerts.json')
+  const released = new URL(
+    '../../../../e2e/fixtures/releases/version-1/history.db.alerts.json',
+    import.meta.url,
+  )
+  copyFileSync(released, earlierAlertsFile)
+  // The file has the hash of this URL. Nothing listens there, so the alerts stay in the outbox.
+  const setup = setupOf(
+    history,
+    { shop: clusterBuilder({ partitions: 2 }).down('N3'), gone: clusterBuilder() },
+    [webhookAt('http://127.0.0.1:1/hook')],
+  )
+  await using _server = await started(history, setup, { earlierAlertsFile })
+  await eventually(async () => expect((await history.watch.states()).size).toBe(2))
+  expect((await history.watch.states()).get('shop')).toMatchObject({
+    incidents: [{ last: { status: 'firing' } }],
+  })
+  expect(await history.watch.alerts({ limit: 5 })).toMatchObject([
+    { cluster: 'gone', body: { status: 'resolved' } },
+  ])
+  expect(readFileSync(earlierAlertsFile)).toEqual(readFileSync(released))
 })

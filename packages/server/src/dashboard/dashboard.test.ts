@@ -8,7 +8,7 @@ import { overviewPage } from './overview.ts'
 
 const clusterOf = async (name: string, builder = clusterBuilder()) => {
   const report = await reportOf(name, builder)
-  const cluster = { name, status: report, report }
+  const cluster = { name, status: report, report, others: [] }
   return { cluster, summary: summaryOf(cluster, 60_000, Date.now()), timeline: null, last: '24h' }
 }
 
@@ -46,7 +46,7 @@ it('does not say that all is well without a current result', async () => {
   expect(clusterPage({ cluster, summary: outdated, timeline: null, last: '24h' })).toContain(
     '<title>shop: not checked since',
   )
-  const unchecked = summaryOf({ name: 'mail', status: null, report: null }, 60_000, Date.now())
+  const unchecked = summaryOf({ name: 'mail', status: null, report: null, others: [] }, 60_000, Date.now())
   expect(overviewPage([{ summary: unchecked, past: null }])).toContain(
     '<title>1 of 1 cluster not checked yet</title>',
   )
@@ -55,7 +55,7 @@ it('does not say that all is well without a current result', async () => {
 it('shows the own name of a cluster without a configured one', async () => {
   const report = await reportOf('default')
   const unnamed = { ...report, run: { ...report.run, cluster: null } }
-  const cluster = { name: 'default', status: unnamed, report: unnamed }
+  const cluster = { name: 'default', status: unnamed, report: unnamed, others: [] }
   const summary = summaryOf(cluster, 60_000, Date.now())
   const own = report.cluster.name
   expect(overviewPage([{ summary, past: null }])).toContain(`<a href="/clusters/default">${own}</a>`)
@@ -72,7 +72,7 @@ it.each([
   ],
 ])('shows that a node %s while the check is still running', async (_, before, now, answer) => {
   const [report, status] = [await reportOf('shop', before), await reportOf('shop', now)]
-  const cluster = { name: 'shop', status, report }
+  const cluster = { name: 'shop', status, report, others: [] }
   const summary = summaryOf(cluster, 60_000, Date.now())
   expect(summary).toMatchObject({ answer, changing: true, healthy: report.gate.passed })
   expect(overviewPage([{ summary, past: null }])).not.toContain('does not answer')

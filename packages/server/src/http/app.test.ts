@@ -4,7 +4,9 @@ import { join } from 'node:path'
 import { openHistory } from '@restate-preflight/history'
 import { expect, it } from 'vitest'
 import { failing, reportOf } from '../../test/reports.ts'
+import { workplace } from '../../test/serving.ts'
 import { liveClusters } from '../live.ts'
+import { selfReport } from '../self-report.ts'
 import { summaryOf } from '../summary.ts'
 import { type AppInput, createApp } from './app.ts'
 import { metricsOf } from './metrics.ts'
@@ -21,15 +23,18 @@ const appOf = async (options: Partial<AppInput> = {}, ageMs = 0) => {
   const app = createApp({
     live,
     summarize: (cluster) => summaryOf(cluster, maxAgeMs, Date.now() + ageMs),
-    history: null,
-    metrics: await metricsOf(live),
+    history: workplace().history,
+    metrics: await metricsOf(live, selfReport()),
+    notices: async () => [],
+    canWork: () => true,
+    keyOf: (name) => name,
     token: null,
     hasClientCertificates: false,
     assets,
     ...options,
   })
   return async (path: string, headers: Readonly<Record<string, string>> = {}) =>
-    app.request(`http://localhost${path}`, { headers })
+    app.request(new URL(path, 'http://localhost'), { headers })
 }
 
 it('lists all clusters, worst first', async () => {
@@ -119,18 +124,10 @@ it('with a token, only answers requests with it', async () => {
 })
 
 it('without a token, only answers requests to a loopback name', async () => {
-  const app = createApp({
-    live: liveClusters([]),
-    summarize: (cluster) => summaryOf(cluster, 0, 0),
-    history: null,
-    metrics: async () => '',
-    token: null,
-    hasClientCertificates: false,
-    assets,
-  })
+  const get = await appOf()
   const statuses = await Promise.all(
     ['localhost:9122', '127.0.0.1', '[::1]:1', 'example.com'].map(
-      async (host) => (await app.request(`http://${host}/api/clusters`)).status,
+      async (host) => (await get(`http://${host}/api/clusters`)).status,
     ),
   )
   expect(statuses).toEqual([200, 200, 200, 403])

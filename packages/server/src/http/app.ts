@@ -9,6 +9,8 @@ import { dashboard, type DashboardInput } from './dashboard.ts'
 
 export interface AppInput extends DashboardInput {
   readonly metrics: () => Promise<string>
+  /** False while the process cannot check clusters, because its database is down. */
+  readonly canWork: () => boolean
   readonly token: string | null
   readonly hasClientCertificates: boolean
 }
@@ -36,6 +38,7 @@ export const createApp = (input: AppInput): Hono => {
   app.use(secureHeaders({ strictTransportSecurity: false, contentSecurityPolicy }))
   app.get('/livez', (context) => context.text('ok\n'))
   app.get('/readyz', (context) => {
+    if (!input.canWork()) return context.text('the database is not available\n', 503)
     const waiting = live.all().filter(({ report }) => report === null)
     return waiting.length === 0
       ? context.text('ok\n')
@@ -48,6 +51,7 @@ export const createApp = (input: AppInput): Hono => {
     context.body(await input.metrics(), 200, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' }),
   )
   app.get('/api/clusters', (context) => context.json(live.all().map(summarize)))
+  app.get('/api/notices', async (context) => context.json(await input.notices()))
   app.get('/api/events', (context) =>
     streamSSE(context, async (stream) => {
       let unread = 0
@@ -92,7 +96,7 @@ export const createApp = (input: AppInput): Hono => {
       const periodMs = parsePeriod(context.req.query('last') ?? '24h')
       if (periodMs === null)
         return context.json({ error: 'Invalid duration. Use a value such as ?last=7d.' }, 400)
-      const timeline = history === null ? null : await timelineOf(history, cluster, Date.now() - periodMs)
+      const timeline = await timelineOf(history, cluster, Date.now() - periodMs)
       return timeline === null ? context.json({ error: 'no recorded runs' }, 503) : context.json(timeline)
     }),
   )

@@ -14,8 +14,11 @@ import { pastOf, timelineOf } from '../timeline.ts'
 export interface DashboardInput {
   readonly live: LiveClusters
   readonly summarize: (cluster: LiveCluster) => ClusterSummary
-  /** Null if it could not be opened. */
-  readonly history: History | null
+  readonly history: History
+  /** The problems of `serve` itself. */
+  readonly notices: () => Promise<readonly string[]>
+  /** The name under which the alerts of a cluster are stored. */
+  readonly keyOf: (name: string) => string
   /** The folder with the script and the style. */
   readonly assets: string
 }
@@ -37,7 +40,7 @@ export const dashboard = ({ live, summarize, history, assets }: DashboardInput):
     const rows = await Promise.all(
       live.all().map(async (cluster) => ({
         summary: summarize(cluster),
-        past: history && (await pastOf(history, cluster, from)),
+        past: await pastOf(history, cluster, from),
       })),
     )
     return context.html(overviewPage(rows))
@@ -47,7 +50,7 @@ export const dashboard = ({ live, summarize, history, assets }: DashboardInput):
     if (cluster === undefined) return context.notFound()
     const last = context.req.query('last') ?? '24h'
     const from = Date.now() - (parsePeriod(last) ?? dayMs)
-    const timeline = history && (await timelineOf(history, cluster, from))
+    const timeline = await timelineOf(history, cluster, from)
     return context.html(clusterPage({ cluster, summary: summarize(cluster), timeline, last }))
   })
   app.get('/clusters/:name/report', (context) => {

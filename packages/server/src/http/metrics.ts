@@ -1,16 +1,13 @@
 import { allClustersReport } from '@restate-preflight/engine'
 import { allClustersFormats } from '@restate-preflight/reporters/formats'
-import { collectDefaultMetrics, Registry } from 'prom-client'
 import type { LiveClusters } from '../live.ts'
+import type { SelfReport } from '../self-report.ts'
 
 /** The metrics of `check -o prometheus` for all clusters, and those of this process. No label depends on the size of a cluster. */
-export const metricsOf = async (live: LiveClusters): Promise<() => Promise<string>> => {
-  const registry = new Registry()
-  // By default, measuring the delay of the event loop wakes the process 100 times a second.
-  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 1_000 })
+export const metricsOf = async (live: LiveClusters, self: SelfReport): Promise<() => Promise<string>> => {
   const prometheus = await allClustersFormats.prometheus()
   return async () => {
     const reports = live.all().flatMap(({ report }) => report ?? [])
-    return prometheus(allClustersReport(reports), {}) + (await registry.metrics())
+    return prometheus(allClustersReport(reports), {}) + (await self.metrics())
   }
 }

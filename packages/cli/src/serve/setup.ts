@@ -1,0 +1,77 @@
+import {
+  type LoadedConfig,
+  schedulesOf,
+  type ServeFlags,
+  serveSettings,
+  type SettingFlags,
+  type Settings,
+} from '@restate-preflight/config'
+import { withoutCredentials } from '@restate-preflight/core/host'
+import type { History } from '@restate-preflight/history'
+import type { Probe, Schedule, Setup } from '@restate-preflight/server'
+import type { Judging } from '../judging.ts'
+import { prepare, type Prepared, waiversOf } from '../prepare.ts'
+import { completerOf, scheduleOf } from './probe.ts'
+
+export interface SetupInput {
+  readonly loaded: LoadedConfig
+  readonly flags: ServeFlags & SettingFlags
+  /** Whether the command line selects a profile or checks. */
+  readonly hasSelection: boolean
+  /** The settings of a cluster. Without a profile, with what the command line selects. */
+  readonly settingsOf: (cluster: string | undefined, profile?: string) => Settings
+  readonly history: History
+  readonly tool: Omit<Judging['tool'], 'plugins'>
+}
+
+/**
+ * The clusters and schedules of a configuration.
+ * @throws PreflightError if its settings, plugins or waivers are invalid.
+ */
+export const setupOf = async (input: SetupInput): Promise<Setup> => {
+  const { loaded, flags, settingsOf, history, tool } = input
+  const settings = serveSettings(loaded, flags, process.env)
+  const names = Object.keys(loaded.config.clusters ?? {})
+  const isOne =
+    flags.cluster !== undefined ||
+    flags.address !== undefined ||
+    flags['admin-url'] !== undefined ||
+    names.length === 0
+  // Only the connection differs between the clusters.
+  const plans = new Map<string, Prepared>()
+  const preparedFor = async (own: Settings): Promise<Prepared> => {
+    const known = plans.get(own.profile)
+    if (known !== undefined) return known
+    const prepared = await prepare(loaded, own)
+    // Later errors in this file only affect single checks.
+    await waiversOf(loaded, own, prepared.plugins)
+    plans.set(own.profile, prepared)
+    return prepared
+  }
+  const probeOf = async (cluster: string | undefined): Promise<Probe> => {
+    const common = settingsOf(cluster)
+    const configured =
+      input.hasSelection || flags.interval !== undefined ? [] : schedulesOf(loaded.config, common.cluster)
+    const [first = { settings: common, intervalMs: settings.intervalMs }, ...others] = configured.map(
+      ({ profile, intervalMs }) => ({ settings: settingsOf(cluster, profile), intervalMs }),
+    )
+    const scheduled = async (one: typeof first, readsSizes: boolean) =>
+      scheduleOf({ ...one, prepared: await preparedFor(one.settings), readsSizes, loaded, history, tool })
+    const schedules: [Schedule, ...Schedule[]] = [
+      await scheduled(first, ![first, ...others].some((one) => one.settings.costly)),
+    ]
+    for (const other of others) schedules.push(await scheduled(other, false))
+    return {
+      name: common.cluster ?? 'default',
+      key:
+        common.cluster ??
+        (common.addresses.map(withoutCredentials).join() || withoutCredentials(common.adminUrl ?? '')),
+      label: null,
+      schedules,
+      complete: completerOf(common),
+    }
+  }
+  const probes: Probe[] = []
+  for (const name of isOne ? [flags.cluster] : names) probes.push(await probeOf(name))
+  return { probes, settings }
+}

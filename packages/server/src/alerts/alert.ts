@@ -1,0 +1,104 @@
+import type { Severity } from '@restate-preflight/core'
+import type { Verdict } from '@restate-preflight/engine'
+
+/** A change of an incident, as it is stored and as `format: json` sends it. Fields are only added. */
+export interface Alert {
+  /** A repeated message has the same ID. */
+  readonly id: string
+  /** The same in all alerts of an incident. */
+  readonly incident: string
+  /** Counts the alerts of the incident, from 1. */
+  readonly revision: number
+  /** The name in the configuration. */
+  readonly cluster: string
+  readonly profile: string
+  /** `resolved` if the gate passes again. */
+  readonly status: 'firing' | 'resolved'
+  readonly change: AlertChange
+  /** If the status is `resolved`, the last severity of the incident. */
+  readonly severity: Severity
+  /** Null in the first alert of an incident. */
+  readonly previousSeverity: Severity | null
+  readonly verdict: Verdict
+  readonly answer: string
+  readonly effect: string
+  readonly findings: readonly AlertFinding[]
+  /** The waivers that cover findings of the incident. */
+  readonly waivers: readonly AlertWaiver[]
+  /** The first step of the advice. */
+  readonly fix: string | null
+  /** The start of the incident. */
+  readonly since: string
+  readonly durationSeconds: number
+  /** The time of this change. */
+  readonly changedAt: string
+  /** The end of the last check. */
+  readonly checkedAt: string
+  /** The ID of the run that showed the change; null if no run did. */
+  readonly run: string | null
+  /** The page of the cluster in the dashboard. */
+  readonly link: string
+}
+
+/** `changed`: neither worse nor better, or it is unknown which. `unwatched`: the cluster or its schedule was removed from the configuration. */
+export type AlertChange = 'opened' | 'worse' | 'better' | 'changed' | 'waived' | 'resolved' | 'unwatched'
+
+export interface AlertFinding {
+  readonly check: string
+  readonly severity: Severity
+  readonly summary: string
+}
+
+export interface AlertWaiver {
+  readonly id: string
+  readonly owner: string | null
+  readonly reason: string
+  readonly expiresAt: string
+  /** The summary of a finding that it covers. */
+  readonly finding: string
+}
+
+/** What an alert reports, without its place in an incident. */
+export type AlertContent = Pick<
+  Alert,
+  'verdict' | 'answer' | 'effect' | 'findings' | 'waivers' | 'fix' | 'changedAt' | 'checkedAt' | 'run'
+>
+
+/** What an incident is about. */
+export type AlertSubject = Pick<Alert, 'cluster' | 'profile' | 'link'>
+
+/** The word for each change in chat, log and dashboard. */
+export const changeWords: Readonly<Record<AlertChange, string>> = {
+  opened: 'Alert',
+  worse: 'Worse',
+  better: 'Better',
+  changed: 'Changed',
+  waived: 'Waived',
+  resolved: 'Resolved',
+  unwatched: 'Closed',
+}
+
+/** The start of an incident, or its last alert. */
+export type Predecessor = Pick<Alert, 'incident' | 'revision' | 'since'> & {
+  readonly severity: Severity | null
+}
+
+/** The next alert of an incident. */
+export const alertAfter = (
+  last: Predecessor,
+  { cluster, profile, link }: AlertSubject,
+  state: Pick<Alert, 'status' | 'change' | 'severity'>,
+  content: AlertContent,
+): Alert => ({
+  id: `${last.incident}-${last.revision + 1}`,
+  incident: last.incident,
+  revision: last.revision + 1,
+  cluster,
+  profile,
+  ...state,
+  previousSeverity: last.severity,
+  ...content,
+  since: last.since,
+  durationSeconds: Math.max(Math.round((Date.parse(content.changedAt) - Date.parse(last.since)) / 1_000), 0),
+  link,
+})

@@ -1,0 +1,91 @@
+import type { Finding, Severity } from '@restate-preflight/core'
+import { compareSeverity, isCounted, isHiddenByWaiver, worstSeverity } from '@restate-preflight/core/host'
+import type { Report } from '@restate-preflight/engine'
+
+/** What is wrong with a cluster, reduced to what alerts compare. Texts are left out, because they contain times and counters. */
+export interface Condition {
+  readonly severity: Severity
+  /** Whether nothing is known about the cluster, because no node answers or no check ends. */
+  readonly isBlind: boolean
+  readonly affectsCalls: boolean
+  readonly stoppedPartitions: number
+  /** The findings that fail the gate, sorted: see `problemsIn`. */
+  readonly problems: readonly string[]
+}
+
+/** Null if the gate passes. `ignored` are problems that another incident reports. */
+export const conditionOf = (report: Report, ignored: readonly string[] = []): Condition | null => {
+  if (report.gate.passed) return null
+  const { impact, lifecycle } = report.cluster
+  const failing = failingFindings(report)
+  const own = failing.filter((finding) => problemsIn([finding]).some((key) => !ignored.includes(key)))
+  if (own.length === 0 && failing.length > 0) return null
+  const isBlind = lifecycle.state === 'no-contact'
+  return {
+    severity:
+      impact.problem === null ? (worstSeverity(own.map(({ severity }) => severity)) ?? 'medium') : 'critical',
+    isBlind,
+    affectsCalls: impact.problem !== null && !isBlind,
+    stoppedPartitions: impact.stoppedPartitions,
+    problems: problemsIn(own),
+  }
+}
+
+/** Rules such as `max-findings-low` do not name their checks. */
+const failingFindings = ({ gate, findings, verdict }: Report): readonly Finding[] => {
+  const counted = verdict === 'failing' ? findings.filter(isCounted) : []
+  const checks = gate.reasons.filter(({ rule }) => rule === 'fail-on').flatMap(({ checks }) => checks)
+  return checks.length === 0 ? counted : counted.filter(({ check }) => checks.includes(check))
+}
+
+/**
+ * One key for each check and node, for example `health/node-alive N2`. So a second node that fails is a new problem, but a partition that moves
+ * is not.
+ */
+export const problemsIn = (findings: readonly Finding[]): readonly string[] => {
+  const keys = findings.flatMap(({ check, key, targets }) => {
+    const about = key === null ? check : `${check} #${key}`
+    const nodes = targets.filter(({ kind }) => kind === 'node')
+    return nodes.length === 0 ? [about] : nodes.map(({ id }) => `${about} ${id}`)
+  })
+  return [...new Set(keys)].toSorted()
+}
+
+/** The problems that only a waiver keeps from counting. */
+export const waivedProblems = ({ findings }: Report): readonly string[] =>
+  problemsIn(findings.filter(isHiddenByWaiver))
+
+/** How a condition differs from the reported one; null if it does not. A problem is only gone if its check ran. */
+export const changeBetween = (
+  before: Condition,
+  now: Condition,
+  report: Report,
+): 'worse' | 'better' | 'changed' | 'waived' | null => {
+  if (now.isBlind) return before.isBlind ? null : 'worse'
+  if (before.isBlind) return 'changed'
+  const added = now.problems.filter((key) => !before.problems.includes(key))
+  const gone = before.problems.filter((key) => !now.problems.includes(key))
+  const difference = compareImpact(now, before) || compareSeverity(now.severity, before.severity)
+  if (difference > 0) return 'worse'
+  if (difference === 0 && added.length > 0) return gone.length === 0 ? 'worse' : 'changed'
+  if (difference === 0 && gone.length === 0) return null
+  if (waivedProblems(report).some((key) => gone.includes(key))) return 'waived'
+  const isKnown = report.verdict !== 'inconclusive' && gone.every((key) => wasChecked(key, report))
+  return isKnown ? 'better' : 'changed'
+}
+
+/** Positive if more calls are affected in `a`. */
+export const compareImpact = (a: Condition, b: Condition): number =>
+  a.stoppedPartitions - b.stoppedPartitions || Number(a.affectsCalls) - Number(b.affectsCalls)
+
+const wasChecked = (problem: string, { checks }: Report): boolean =>
+  !checks.some(
+    ({ id, outcome }) => problem.split(' ')[0] === id && (outcome === 'unknown' || outcome === 'error'),
+  )
+
+/**
+ * Whether the gate fails because of a check that compares with an earlier run, for example because a policy was lost. The next run may
+ * pass, because it is compared with this one.
+ */
+export const failsByChange = (report: Report): boolean =>
+  failingFindings(report).some(({ evidence }) => evidence.some(({ readAt }) => readAt < report.run.startedAt))

@@ -1,0 +1,61 @@
+import { actionText, isCounted, isHiddenByWaiver, secondOf } from '@restate-preflight/core/host'
+import type { Report } from '@restate-preflight/engine'
+import { namedHeadline } from '../summary.ts'
+import type { AlertContent, AlertWaiver } from './alert.ts'
+import { problemsIn } from './condition.ts'
+
+const maxListed = 5
+
+/** What an alert reports about a run. `waived` are the problems of the incident that a waiver covers. */
+export const contentOf = (cluster: string, report: Report, waived: readonly string[]): AlertContent => {
+  const findings = report.findings.filter(isCounted)
+  const waivers = waiversFor(waived, report)
+  const [waiver] = waivers
+  const { answer, effect } = namedHeadline(cluster, report)
+  const step = findings.flatMap(({ actions }) => actions)[0] ?? report.cluster.lifecycle.nextSteps[0]
+  return {
+    verdict: report.verdict,
+    answer: report.gate.passed && waiver !== undefined ? `${cluster}: ${waiverText(waiver)}` : answer,
+    effect,
+    findings: findings
+      .slice(0, maxListed)
+      .map(({ check, severity, summary }) => ({ check, severity, summary })),
+    waivers,
+    fix: report.gate.passed || step === undefined ? null : actionText(step),
+    changedAt: report.run.endedAt,
+    checkedAt: report.run.endedAt,
+    run: report.run.id,
+  }
+}
+
+/** What an alert reports if no run is its cause. */
+export const contentWithoutRun = (
+  text: Pick<AlertContent, 'answer' | 'effect' | 'fix'>,
+  changedAt: string,
+  checkedAt = changedAt,
+): AlertContent => ({
+  verdict: 'inconclusive',
+  ...text,
+  findings: [],
+  waivers: [],
+  changedAt,
+  checkedAt,
+  run: null,
+})
+
+/** `n2 (N2) does not answer (waived by alice until 2026-01-05 12:00:00 UTC)` */
+export const waiverText = ({ finding, owner, expiresAt }: AlertWaiver): string =>
+  `${finding} (waived${owner === null ? '' : ` by ${owner}`} until ${secondOf(expiresAt)})`
+
+const waiversFor = (problems: readonly string[], { findings }: Report): readonly AlertWaiver[] =>
+  findings
+    .filter(isHiddenByWaiver)
+    .filter((finding) => problemsIn([finding]).some((key) => problems.includes(key)))
+    .slice(0, maxListed)
+    .map(({ summary, waiver: { id, owner, reason, expiresAt } }) => ({
+      id,
+      owner,
+      reason,
+      expiresAt,
+      finding: summary,
+    }))

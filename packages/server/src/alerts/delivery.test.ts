@@ -1,0 +1,164 @@
+import type { Webhook } from '@restate-preflight/config'
+import { describe, expect, it } from 'vitest'
+import { startReceiver, webhookAt } from '../../test/receiver.ts'
+import { failing, reportOf } from '../../test/reports.ts'
+import { workplace } from '../../test/serving.ts'
+import type { Alert } from './alert.ts'
+import { deliver } from './delivery.ts'
+import { afterRun, noIncidents } from './incidents.ts'
+import { messageOf } from './message.ts'
+import { memoryOutbox, type Outbox, storedOutbox } from './outbox.ts'
+import { receiversOf, wants } from './receivers.ts'
+import { retryAfterMs, send } from './send.ts'
+
+const watched = {
+  cluster: 'shop',
+  profile: 'default',
+  firstProfile: 'default',
+  link: 'http://preflight/clusters/shop',
+}
+const alert: Alert =
+  afterRun(noIncidents, watched, await reportOf('shop', failing())).alerts[0]?.last ?? expect.unreachable()
+
+const receiverOf = (webhook: Webhook) => receiversOf([webhook])[0] ?? expect.unreachable()
+
+/** A delivery with one waiting alert. `turnAt` takes the time in seconds. */
+const delivery = (webhook: Webhook, given?: Outbox) => {
+  const receiver = receiverOf(webhook)
+  const memory = memoryOutbox()
+  memory.add(receiver.id, alert)
+  const lines: string[] = []
+  const turnAt = (seconds: number) =>
+    deliver({
+      receiver,
+      outbox: given ?? memory,
+      self: { count: () => {} },
+      log: (line) => lines.push(line),
+      now: () => seconds * 1_000,
+    })
+  return { lines, turnAt }
+}
+
+describe('a delivery', () => {
+  it.each([
+    ['an error', 500, {}, 5],
+    ['a redirect that would lose the message', 302, { location: '/moved' }, 5],
+    ['Retry-After', 429, { 'retry-after': '120' }, 120],
+  ])('pauses after %s, and repeats the same alert', async (_, status, headers, seconds) => {
+    await using receiver = await startReceiver()
+    receiver.answers.push([status, headers])
+    const { turnAt, lines } = delivery(webhookAt(receiver.url))
+    for (const at of [0, seconds - 1]) await turnAt(at)
+    expect(receiver.requests).toHaveLength(1)
+    for (const at of [seconds, 1_000]) await turnAt(at)
+    expect(receiver.alerts()).toEqual([alert])
+    const { host } = new URL(receiver.url)
+    expect(lines).toEqual([
+      `an alert could not be sent to ${host}: status ${status}`,
+      `alerts are sent to ${host} again`,
+    ])
+  })
+
+  it('sends headers and credentials after a redirect only to the same origin', async () => {
+    await using receiver = await startReceiver()
+    await using other = await startReceiver()
+    receiver.answers.push([308, { location: '/moved' }], [200], [307, { location: other.url }])
+    const webhook = webhookAt(receiver.url.replace('//', '//user:p%40ss@'), {
+      headers: { 'X-Key': 'secret' },
+    })
+    await delivery(webhook).turnAt(0)
+    await delivery(webhook).turnAt(0)
+    expect(receiver.requests[1]).toMatchObject({
+      url: '/moved',
+      headers: { authorization: `Basic ${btoa('user:p@ss')}`, 'x-key': 'secret' },
+    })
+    expect(other.alerts()).toEqual([alert])
+    expect(JSON.stringify(other.requests[0]?.headers)).not.toMatch(/authorization|secret/u)
+  })
+
+  it('does not repeat an accepted alert while the history can only be read', async () => {
+    const { watch } = workplace().history
+    await using receiver = await startReceiver()
+    const { id } = receiverOf(webhookAt(receiver.url))
+    await watch.change('shop', () => ({
+      state: {},
+      alerts: [{ id: alert.id, body: alert, receivers: [id] }],
+    }))
+    let isFull = true
+    const outbox = storedOutbox({
+      ...watch,
+      delivered: (...given) => (isFull ? Promise.reject(new Error('full')) : watch.delivered(...given)),
+    })
+    const { turnAt } = delivery(webhookAt(receiver.url), outbox)
+    for (const at of [0, 10]) await turnAt(at)
+    isFull = false
+    await turnAt(20)
+    expect([receiver.alerts(), await watch.pending(id, 1)]).toEqual([[alert], []])
+  })
+})
+
+it('uses the proxy in the environment, except for the hosts in NO_PROXY', async () => {
+  await using receiver = await startReceiver()
+  await using proxy = await startReceiver()
+  const url = new URL('/hook', receiver.url)
+  expect(await send({ url }, { http_proxy: proxy.url })).toBeNull()
+  expect(await send({ url }, { HTTP_PROXY: proxy.url, NO_PROXY: '127.0.0.1' })).toBeNull()
+  expect([proxy, receiver].map(({ requests }) => requests.map((request) => request.url))).toEqual([
+    [url.href],
+    ['/hook'],
+  ])
+})
+
+it.each([
+  ['120', 120_000],
+  ['Thu, 01 Jan 1970 00:01:00 GMT', 60_000],
+  ['999999', 3_600_000],
+  ['soon', 0],
+  [undefined, 0],
+])('Retry-After: %s is %i ms', (header, ms) => {
+  expect(retryAfterMs(header, 0)).toBe(ms)
+})
+
+it('filters by cluster and by the highest severity of the incident', () => {
+  const pager = receiverOf(webhookAt('http://pager', { clusters: ['shop'], minSeverity: 'critical' }))
+  expect([
+    wants(pager, 'shop', 'critical'),
+    wants(pager, 'shop', 'high'),
+    wants(pager, 'mail', 'critical'),
+  ]).toEqual([true, false, false])
+})
+
+it('keeps the fields that the JSON body had in earlier releases', () => {
+  expect(JSON.parse(messageOf([alert], 'json', 0))).toMatchObject({
+    alerts: [
+      {
+        cluster: 'shop',
+        status: 'firing',
+        verdict: 'failing',
+        answer: expect.stringMatching(/^shop: .* stalled/u),
+        effect: 'Calls to their keys wait.',
+        findings: [{ check: 'test/alive', severity: 'high', summary: 'n3 (N3) does not answer' }],
+        checkedAt: expect.stringMatching(/Z$/u),
+      },
+    ],
+  })
+})
+
+it('formats messages for Slack, in which names stay text', () => {
+  const changed: Alert = {
+    ...alert,
+    change: 'worse',
+    answer: 'n<b>\n\u001b[31m',
+    fix: 'Start it.',
+    durationSeconds: 300,
+  }
+  expect(JSON.parse(messageOf([changed], 'slack', 0))).toEqual({
+    text: [
+      '*Worse: n&lt;b&gt; [31m*',
+      'Calls to their keys wait.',
+      '\u2022 n3 (N3) does not answer',
+      'Fix: Start it.',
+      'critical \u00b7 profile default \u00b7 duration 5 m \u00b7 http://preflight/clusters/shop',
+    ].join('\n'),
+  })
+})

@@ -1,0 +1,57 @@
+import type { SelfReport } from '../self-report.ts'
+import type { Alert } from './alert.ts'
+import { messageOf } from './message.ts'
+import type { Outbox } from './outbox.ts'
+import type { Receiver } from './receivers.ts'
+import { type Refusal, send, sendTimeoutMs } from './send.ts'
+
+interface DeliveryInput {
+  readonly receiver: Receiver
+  readonly outbox: Outbox
+  readonly self: Pick<SelfReport, 'count'>
+  readonly log: (line: string) => void
+  readonly now?: () => number
+}
+
+/** A turn starts no further message after this time. */
+const turnMs = 10_000
+export const deliveryTimeoutMs = turnMs + 2 * sendTimeoutMs
+
+const firstPauseMs = 5_000
+const maxPauseMs = 5 * 60_000
+
+/** Sends the alerts that wait for a receiver, in their order. After a failure, all of them wait until it is time to try again. */
+export const deliver = async (input: DeliveryInput): Promise<void> => {
+  const { receiver, outbox, self, log, now = Date.now } = input
+  const startedAt = performance.now()
+  while (performance.now() - startedAt < turnMs) {
+    const waiting = await outbox.waiting(receiver.id)
+    const [first] = waiting
+    if (first === undefined || now() < (first.failure?.retryAt ?? 0)) return
+    const refusal = await sendTo(
+      receiver,
+      waiting.map(({ alert }) => alert),
+      self,
+    )
+    if (refusal === null) {
+      if (first.failure !== null) log(`alerts are sent to ${receiver.host} again`)
+      await outbox.settle(receiver.id, waiting, null)
+      continue
+    }
+    if (first.failure?.error !== refusal.reason)
+      log(`an alert could not be sent to ${receiver.host}: ${refusal.reason}`)
+    const pauseMs = Math.max(Math.min(firstPauseMs * 2 ** first.attempts, maxPauseMs), refusal.retryAfterMs)
+    return outbox.settle(receiver.id, waiting, { error: refusal.reason, retryAt: now() + pauseMs })
+  }
+}
+
+/** Sends one message, and counts it. */
+export const sendTo = async (
+  { target, headers, format, host }: Receiver,
+  alerts: readonly Alert[],
+  self: DeliveryInput['self'],
+): Promise<Refusal | null> => {
+  const refusal = await send({ url: target, headers, body: messageOf(alerts, format, Date.now()) })
+  self.count(refusal === null ? 'alert_messages' : 'alert_failures', host)
+  return refusal
+}

@@ -1,0 +1,167 @@
+import type { Report, Waiver } from '@restate-preflight/engine'
+import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { describe, expect, it } from 'vitest'
+import { failing, reportOf } from '../../test/reports.ts'
+import type { Alert } from './alert.ts'
+import { afterRun, alertStateIn, noIncidents, onlyProfiles, type Watched, whenOutdated } from './incidents.ts'
+
+const shop: Watched = {
+  cluster: 'shop',
+  profile: 'default',
+  firstProfile: 'default',
+  link: 'http://preflight/clusters/shop',
+}
+
+/** Only n1 and n2 lead partitions. */
+const down = (...nodes: readonly string[]): ClusterBuilder =>
+  nodes.reduce((cluster, node) => cluster.down(node), clusterBuilder({ nodes: 5, partitions: 2 }))
+
+const waiverOf = (node: string): Waiver => ({
+  id: 'repair',
+  check: 'test/alive',
+  message: null,
+  key: null,
+  targets: [{ kind: 'node', id: node }],
+  reason: 'its disk is replaced',
+  owner: 'ops',
+  ticket: null,
+  createdAt: null,
+  expiresAt: '2999-01-01T00:00:00.000Z',
+  maxMagnitude: null,
+  severity: null,
+  cluster: null,
+})
+
+const seen = (cluster: ClusterBuilder, ...waived: readonly string[]): Promise<Report> =>
+  reportOf('shop', cluster, undefined, { waivers: { file: 'waivers.yaml', waivers: waived.map(waiverOf) } })
+
+const audited = (cluster: ClusterBuilder): Promise<Report> =>
+  reportOf('shop', cluster, undefined, { profile: 'audit' })
+
+/** The alerts after each report. The state is stored as JSON in between. */
+const play = async (...reports: readonly Promise<Report>[]) => {
+  let state = noIncidents
+  const steps = (await Promise.all(reports)).map((report): readonly Alert[] => {
+    const next = afterRun(state, { ...shop, profile: report.run.profile }, report)
+    state = alertStateIn(JSON.parse(JSON.stringify(next.state))) ?? expect.unreachable()
+    return next.alerts.map(({ last }) => last)
+  })
+  return {
+    state,
+    alerts: steps.flat(),
+    changes: steps.map((alerts) => alerts.map(({ change }) => change).join() || '-').join(' '),
+  }
+}
+
+describe('an incident', () => {
+  it.each<[string, readonly (readonly string[])[], string]>([
+    ['is not opened by a node that only restarts', [['N5'], [], ['N5'], []], '- - - -'],
+    ['is opened by the second check, once', [['N5'], ['N5'], ['N5'], []], '- opened - resolved'],
+    ['is opened at once if calls are affected', [['N1'], ['N1']], 'opened -'],
+    [
+      'gets worse at once if calls are affected',
+      [['N5'], ['N5'], ['N5', 'N1'], ['N5', 'N1']],
+      '- opened worse -',
+    ],
+    [
+      'gets worse if more partitions stall, and better if fewer do',
+      [['N1'], ['N1', 'N2'], ['N1']],
+      'opened worse better',
+    ],
+    [
+      'gets worse with a second node',
+      [['N5'], ['N5'], ['N5', 'N4'], ['N5', 'N4'], ['N4'], ['N4']],
+      '- opened - worse - better',
+    ],
+    [
+      'does not change if a second node only restarts',
+      [['N5'], ['N5'], ['N5', 'N4'], ['N5']],
+      '- opened - -',
+    ],
+    ['is neither worse nor better with another node', [['N5'], ['N5'], ['N4'], ['N4']], '- opened - changed'],
+  ])('%s', async (_, rounds, expected) => {
+    expect((await play(...rounds.map((nodes) => seen(down(...nodes))))).changes).toBe(expected)
+  })
+
+  it('is opened at once by a change, which the next check no longer shows', async () => {
+    expect((await play(reportOf('shop', clusterBuilder(), failing()))).changes).toBe('opened')
+  })
+
+  it('keeps its key and start, and has a severity and an ID for each change', async () => {
+    const reports = [['N5'], ['N5'], ['N5', 'N1'], [], ['N1']].map((nodes) => seen(down(...nodes)))
+    const { alerts } = await play(...reports)
+    const { incident } = alerts[0] ?? expect.unreachable()
+    const since = (await reports[0])?.run.endedAt
+    expect(alerts.slice(0, 3)).toMatchObject([
+      { id: `${incident}-1`, since, status: 'firing', severity: 'high', previousSeverity: null },
+      { id: `${incident}-2`, since, status: 'firing', severity: 'critical', previousSeverity: 'high' },
+      { id: `${incident}-3`, since, status: 'resolved', answer: 'shop works', fix: null },
+    ])
+    expect(alerts[3]?.incident).not.toBe(incident)
+    expect((await play(...reports)).alerts).toEqual(alerts)
+  })
+
+  it('is waived, not recovered, and goes on until the problem is gone', async () => {
+    const n5 = down('N5')
+    const { changes, alerts } = await play(
+      seen(n5),
+      seen(n5),
+      seen(n5, 'N5'),
+      seen(n5, 'N5'),
+      seen(n5),
+      seen(n5),
+      seen(n5, 'N5'),
+      seen(down(), 'N5'),
+    )
+    expect(changes).toBe('- opened waived - - worse waived resolved')
+    expect(alerts[1]).toMatchObject({
+      status: 'resolved',
+      answer: 'shop: n5 (N5) does not answer (waived by ops until 2999-01-01 00:00:00 UTC)',
+      waivers: [{ id: 'repair', owner: 'ops', reason: 'its disk is replaced' }],
+    })
+  })
+
+  it('stays firing if a waiver covers only a part of it', async () => {
+    const both = down('N4', 'N5')
+    const { alerts } = await play(seen(both), seen(both), seen(both, 'N5'))
+    expect(alerts[1]).toMatchObject({ status: 'firing', change: 'waived', waivers: [{ owner: 'ops' }] })
+  })
+
+  it('gets worse, not better, when nothing is known any more', async () => {
+    const { state } = await play(seen(down('N1')))
+    const checkedAt = state.checkedAt ?? ''
+    const outdated = whenOutdated(state, shop, checkedAt, new Date().toISOString())
+    expect(outdated.alerts).toMatchObject([
+      { last: { change: 'worse', severity: 'critical', verdict: 'inconclusive' } },
+    ])
+    expect(whenOutdated(outdated.state, shop, checkedAt, new Date().toISOString()).alerts).toEqual([])
+  })
+
+  it('is not opened as outdated if another process has checked the cluster since', async () => {
+    const { state } = await play(seen(down()))
+    expect(whenOutdated(state, shop, '2020-01-01T00:00:00.000Z', new Date().toISOString()).alerts).toEqual([])
+  })
+
+  it('is closed if its schedule is removed', async () => {
+    const { state } = await play(seen(down('N1')))
+    expect(onlyProfiles(state, ['default'], new Date().toISOString()).state).toEqual(state)
+    expect(onlyProfiles(state, ['audit'], new Date().toISOString())).toMatchObject({
+      state: { incidents: [] },
+      alerts: [{ last: { status: 'resolved', change: 'unwatched' } }],
+    })
+  })
+})
+
+describe('a slower schedule', () => {
+  it('leaves outages and known problems to the most frequent one', async () => {
+    const n5 = down('N5')
+    expect(
+      (await play(audited(down('N1')), seen(n5), audited(n5), seen(n5), audited(n5), audited(n5))).changes,
+    ).toBe('- - - opened - -')
+  })
+
+  it('has an incident of its own, which the most frequent one does not end', async () => {
+    const changed = reportOf('shop', clusterBuilder(), failing(), { profile: 'audit' })
+    expect((await play(changed, seen(down()), audited(down()))).changes).toBe('opened - resolved')
+  })
+})

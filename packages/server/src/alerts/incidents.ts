@@ -1,0 +1,231 @@
+import { createHash } from 'node:crypto'
+import type { Severity } from '@restate-preflight/core'
+import { secondOf, worstSeverity } from '@restate-preflight/core/host'
+import type { Report } from '@restate-preflight/engine'
+import { type Alert, alertAfter, type AlertChange, type AlertContent, type AlertSubject } from './alert.ts'
+import {
+  changeBetween,
+  compareImpact,
+  type Condition,
+  conditionOf,
+  failsByChange,
+  waivedProblems,
+} from './condition.ts'
+import { contentOf, contentWithoutRun } from './content.ts'
+
+/** What is remembered about a cluster between its checks. It is stored as JSON. */
+export interface AlertState {
+  readonly version: 1
+  /** The end of the last check of the first schedule. */
+  readonly checkedAt: string | null
+  /** At most one for each schedule. */
+  readonly incidents: readonly Incident[]
+  /** Conditions that only one check has shown so far. */
+  readonly suspicions: readonly Suspicion[]
+}
+
+/** A problem that has been reported, and has not ended. */
+export interface Incident {
+  readonly last: Alert
+  /** Null while waivers cover all problems. */
+  readonly condition: Condition | null
+  /** Its problems that a waiver covers. */
+  readonly waived: readonly string[]
+  /** The highest severity so far. A receiver that was told about an incident also learns how it ends. */
+  readonly peak: Severity
+}
+
+interface Suspicion {
+  readonly profile: string
+  readonly since: string
+  readonly condition: Condition
+}
+
+/** The next state of a cluster, and the alerts about the difference. */
+export interface Transition {
+  readonly state: AlertState
+  readonly alerts: readonly Pick<Incident, 'last' | 'peak'>[]
+}
+
+/** A schedule of a cluster. */
+export interface Watched extends AlertSubject {
+  /** The profile of the most frequent schedule, which reports outages. */
+  readonly firstProfile: string
+}
+
+export const noIncidents: AlertState = { version: 1, checkedAt: null, incidents: [], suspicions: [] }
+
+/** Null if the value is not a state of this version. */
+export const alertStateIn = (stored: unknown): AlertState | null => {
+  const state = stored as Partial<AlertState> | null | undefined
+  const isValid = state?.version === 1 && Array.isArray(state.incidents) && Array.isArray(state.suspicions)
+  return isValid ? (state as AlertState) : null
+}
+
+/** Decides what a check changes. The same input gives the same alerts with the same IDs. */
+export const afterRun = (before: AlertState, watched: Watched, report: Report): Transition => {
+  const { profile, firstProfile } = watched
+  const isFirst = profile === firstProfile
+  // A slower schedule would go on reporting an outage long after its end.
+  if (!isFirst && report.cluster.impact.problem !== null) return { state: before, alerts: [] }
+  const state = {
+    ...before,
+    checkedAt: isFirst ? report.run.endedAt : before.checkedAt,
+    suspicions: before.suspicions.filter((one) => one.profile !== profile),
+  }
+  const incident = incidentOf(before, profile)
+  const suspicion = before.suspicions.find((one) => one.profile === profile)
+  const ignored = isFirst ? [] : problemsOf(before, firstProfile)
+  const known = [...(incident?.condition?.problems ?? []), ...(incident?.waived ?? [])]
+  const condition = conditionOf(
+    report,
+    ignored.filter((key) => !known.includes(key)),
+  )
+  const waived = waivedProblems(report).filter((key) => known.includes(key))
+  const change = changeOf(incident, condition, waived, report)
+  if (change === null) return { state, alerts: [] }
+  const since = suspicion?.since ?? report.run.endedAt
+  if (condition !== null && needsSecondCheck({ change, condition, incident, suspicion, report, isFirst }))
+    return {
+      state: { ...state, suspicions: [...state.suspicions, { profile, since, condition }] },
+      alerts: [],
+    }
+  const content = contentOf(watched.cluster, report, waived)
+  return reported(state, watched, { change, condition, waived, content, since })
+}
+
+/** Reports that no check has ended since `checkedAt`, unless another process has recorded one. */
+export const whenOutdated = (
+  state: AlertState,
+  watched: Watched,
+  checkedAt: string,
+  now: string,
+): Transition => {
+  const incident = incidentOf(state, watched.profile)
+  const isReported = incident?.condition?.isBlind === true && incident.last.run === null
+  if (isReported || (state.checkedAt ?? '') > checkedAt) return { state, alerts: [] }
+  const text = {
+    answer: `${watched.cluster}: not checked since ${secondOf(checkedAt)}`,
+    effect: 'Nothing is known about the cluster.',
+    fix: 'Read the log of `serve` to find out why its checks do not end.',
+  }
+  return reported(state, watched, {
+    change: incident === undefined ? 'opened' : 'worse',
+    condition: unknownCondition(worstSeverity(['high', incident?.condition?.severity ?? 'high']) ?? 'high'),
+    waived: incident?.waived ?? [],
+    content: contentWithoutRun(text, now, checkedAt),
+    since: checkedAt,
+  })
+}
+
+/** Closes the incidents of all other schedules, because nothing would ever end them. */
+export const onlyProfiles = (state: AlertState, profiles: readonly string[], now: string): Transition => {
+  const [kept, closed] = [true, false].map((isKept) =>
+    state.incidents.filter(({ last }) => profiles.includes(last.profile) === isKept),
+  )
+  return {
+    state: {
+      ...state,
+      incidents: kept ?? [],
+      suspicions: state.suspicions.filter(({ profile }) => profiles.includes(profile)),
+    },
+    alerts: (closed ?? []).map(({ last, peak }) => {
+      const text = {
+        answer: `${last.cluster} is no longer checked with the profile ${last.profile}`,
+        effect: 'It is unknown whether the problem has ended.',
+        fix: null,
+      }
+      const end = { status: 'resolved', change: 'unwatched', severity: last.severity } as const
+      return { last: alertAfter(last, last, end, contentWithoutRun(text, now, last.checkedAt)), peak }
+    }),
+  }
+}
+
+/** The condition of a cluster about which nothing is known. */
+export const unknownCondition = (severity: Severity): Condition => ({
+  severity,
+  isBlind: true,
+  affectsCalls: false,
+  stoppedPartitions: 0,
+  problems: [],
+})
+
+/** An ID that depends only on what it identifies. */
+export const stableId = (...parts: readonly string[]): string =>
+  createHash('sha256').update(parts.join('\n')).digest('hex').slice(0, 16)
+
+const incidentOf = ({ incidents }: AlertState, profile: string): Incident | undefined =>
+  incidents.find(({ last }) => last.profile === profile)
+
+const problemsOf = (state: AlertState, profile: string): readonly string[] =>
+  [incidentOf(state, profile), state.suspicions.find((one) => one.profile === profile)].flatMap(
+    (one) => one?.condition?.problems ?? [],
+  )
+
+const changeOf = (
+  incident: Incident | undefined,
+  condition: Condition | null,
+  waived: readonly string[],
+  report: Report,
+): AlertChange | null => {
+  if (incident === undefined) return condition === null ? null : 'opened'
+  if (condition === null) {
+    if (waived.length === 0) return 'resolved'
+    return incident.condition === null ? null : 'waived'
+  }
+  return incident.condition === null ? 'worse' : changeBetween(incident.condition, condition, report)
+}
+
+interface Sighting {
+  readonly change: AlertChange
+  readonly condition: Condition
+  readonly incident: Incident | undefined
+  readonly suspicion: Suspicion | undefined
+  readonly report: Report
+  readonly isFirst: boolean
+}
+
+/** During a rolling restart, a single check can fail. So only outages, and what the next check cannot show, are reported at once. */
+const needsSecondCheck = ({ change, condition, incident, suspicion, report, isFirst }: Sighting): boolean => {
+  const before = incident?.condition ?? null
+  if (suspicion !== undefined || change === 'waived' || before?.isBlind === true || failsByChange(report))
+    return false
+  // If only one address is known, its node may be the one that restarts.
+  if (condition.isBlind) return report.run.addresses.length === 1
+  if (before === null ? condition.affectsCalls : compareImpact(condition, before) !== 0) return false
+  // The second check of a slower schedule can be hours away.
+  return isFirst || report.cluster.nodes.some(({ state }) => state !== 'serving')
+}
+
+interface News extends Pick<Incident, 'condition' | 'waived'> {
+  readonly change: AlertChange
+  readonly content: AlertContent
+  /** The start of the incident, if it is new. */
+  readonly since: string
+}
+
+const reported = (state: AlertState, watched: Watched, news: News): Transition => {
+  const { change, condition, waived, content, since } = news
+  const incident = incidentOf(state, watched.profile)
+  const severity = condition?.severity ?? incident?.last.severity ?? 'medium'
+  const last = alertAfter(
+    incident?.last ?? {
+      incident: stableId(watched.cluster, watched.profile, content.run ?? since),
+      revision: 0,
+      since,
+      severity: null,
+    },
+    watched,
+    { status: condition === null ? 'resolved' : 'firing', change, severity },
+    content,
+  )
+  const peak = worstSeverity([severity, incident?.peak ?? severity]) ?? severity
+  const others = state.incidents.filter((one) => one !== incident)
+  return {
+    state: {
+      ...state,
+      incidents: change === 'resolved' ? others : [...others, { last, condition, waived, peak }],
+    },
+    alerts: [{ last, peak }],
+  }
+}

@@ -1,0 +1,92 @@
+import type { Decision, NewAlert, Watch } from '@restate-preflight/history'
+import { type Alert, changeWords } from './alert.ts'
+import { type AlertState, alertStateIn, type Transition } from './incidents.ts'
+import { type Receiver, wants } from './receivers.ts'
+
+/** Computes the next state of a cluster. Its state is null if it has none yet. */
+export type Step = (state: AlertState | null) => Transition
+
+/** The alert states of all clusters. */
+export interface Ledger {
+  readonly entryFor: (cluster: string) => Entry
+  /** The current state of each cluster that has one. */
+  readonly states: () => Promise<ReadonlyMap<string, AlertState | null>>
+}
+
+/** One change of the alert state of a cluster. */
+export interface Entry {
+  /** Called by the history, in its transaction. */
+  decide(stored: unknown, step: Step): Decision
+  /** Call it once the transaction has been committed. */
+  saved(): void
+  /** Decides in memory instead, and sends the alerts from there. The next entry that is saved continues from this state. */
+  keepInMemory(step: Step): void
+}
+
+interface LedgerInput {
+  readonly watch: Watch
+  readonly receivers: () => readonly Receiver[]
+  readonly sendFromMemory: (receiver: string, alert: Alert) => void
+  readonly log: (line: string) => void
+}
+
+interface Remembered {
+  readonly state: AlertState | null
+  /** Alerts that were sent from memory, and are not in the list of the history yet. Null if the history has the state. */
+  readonly unsaved: readonly NewAlert[] | null
+}
+
+const maxUnsaved = 100
+
+/** Changes alert states in the history. It remembers them, so that alerts go on while the history of a single process cannot be written. */
+export const alertLedger = async ({
+  watch,
+  receivers,
+  sendFromMemory,
+  log,
+}: LedgerInput): Promise<Ledger> => {
+  const remembered = new Map<string, Remembered>()
+  const states: Ledger['states'] = async () => {
+    // The next run reports that the history is not available.
+    for (const [cluster, stored] of await watch.states().catch(() => []))
+      if (remembered.get(cluster)?.unsaved == null)
+        remembered.set(cluster, { state: alertStateIn(stored), unsaved: null })
+    return new Map([...remembered].map(([cluster, { state }]) => [cluster, state]))
+  }
+  await states()
+  const addressed = ({ alerts }: Transition) =>
+    alerts.map(({ last, peak }) => ({
+      id: last.id,
+      body: last,
+      receivers: receivers()
+        .filter((receiver) => wants(receiver, last.cluster, peak))
+        .map(({ id }) => id),
+    }))
+  const remember = (cluster: string, { state, alerts }: Transition, unsaved: Remembered['unsaved']) => {
+    remembered.set(cluster, { state, unsaved })
+    for (const { last } of alerts) log(`${changeWords[last.change]}: ${last.answer}`)
+  }
+  const entryFor: Ledger['entryFor'] = (cluster) => {
+    let decided: Transition | undefined
+    return {
+      decide: (stored, step) => {
+        const { state = null, unsaved = null } = remembered.get(cluster) ?? {}
+        decided = step(unsaved === null ? alertStateIn(stored) : state)
+        return { state: decided.state, alerts: [...(unsaved ?? []), ...addressed(decided)] }
+      },
+      saved: () => {
+        if (decided !== undefined) remember(cluster, decided, null)
+      },
+      keepInMemory: (step) => {
+        const { state = null, unsaved = null } = remembered.get(cluster) ?? {}
+        const transition = step(state)
+        const alerts = addressed(transition)
+        for (const { body, receivers } of alerts)
+          for (const receiver of receivers) sendFromMemory(receiver, body)
+        const listed = alerts.map((alert) => ({ ...alert, receivers: [] }))
+        remember(cluster, transition, [...(unsaved ?? []), ...listed].slice(-maxUnsaved))
+      },
+    }
+  }
+  return { entryFor, states }
+}

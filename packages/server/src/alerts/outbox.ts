@@ -1,0 +1,97 @@
+import type { Watch } from '@restate-preflight/history'
+import type { Alert } from './alert.ts'
+
+/** The alerts that receivers have not accepted yet. */
+export interface Outbox {
+  /** The oldest first. */
+  waiting(receiver: string): Promise<readonly Waiting[]>
+  /** Notes the result of an attempt: null if the alerts were accepted. Alerts of other outboxes are ignored. */
+  settle(receiver: string, alerts: readonly Waiting[], failure: Failure | null): Promise<void>
+}
+
+export interface Waiting {
+  readonly alert: Alert
+  /** Its position in the history; null if it is only in memory. */
+  readonly position: number | null
+  /** Number of failed attempts. */
+  readonly attempts: number
+  readonly failure: Failure | null
+}
+
+interface Failure {
+  readonly error: string
+  readonly retryAt: number
+}
+
+/** Chat services limit the size of a message. */
+export const maxAlertsPerMessage = 20
+
+const maxInMemory = 1_000
+
+/** For alerts that cannot be stored, because the history is not available. */
+export const memoryOutbox = (): Outbox & { add(receiver: string, alert: Alert): void } => {
+  const queues = new Map<string, readonly Waiting[]>()
+  const queueOf = (receiver: string) => queues.get(receiver) ?? []
+  return {
+    add: (receiver, alert) => {
+      const waiting = { alert, position: null, attempts: 0, failure: null }
+      queues.set(receiver, [...queueOf(receiver), waiting].slice(-maxInMemory))
+    },
+    waiting: async (receiver) => queueOf(receiver).slice(0, maxAlertsPerMessage),
+    settle: async (receiver, alerts, failure) => {
+      const settled = queueOf(receiver).flatMap((one) => {
+        if (!alerts.includes(one)) return [one]
+        return failure === null ? [] : [{ ...one, attempts: one.attempts + 1, failure }]
+      })
+      queues.set(receiver, settled)
+    },
+  }
+}
+
+/**
+ * The outbox in the history. A full disk can be read but not written, so results that cannot be saved are kept in memory. Otherwise, the same
+ * message would be sent in each turn.
+ */
+export const storedOutbox = (watch: Watch): Outbox => {
+  const unsaved = new Map<string, Pick<Waiting, 'attempts' | 'failure'>>()
+  const settle: Outbox['settle'] = async (receiver, alerts, failure) => {
+    const positions = alerts.flatMap(({ position }) => position ?? [])
+    if (positions.length === 0) return
+    try {
+      await (failure === null
+        ? watch.delivered(receiver, positions)
+        : watch.failed(receiver, positions, failure))
+      for (const position of positions) unsaved.delete(`${receiver} ${position}`)
+    } catch {
+      for (const { position, attempts } of alerts)
+        if (position !== null) unsaved.set(`${receiver} ${position}`, { attempts: attempts + 1, failure })
+    }
+  }
+  return {
+    settle,
+    waiting: async (receiver) => {
+      // The next run reports that the history is not available.
+      const pending = await watch.pending(receiver, maxAlertsPerMessage).catch(() => [])
+      const waiting = pending.map(({ body, position, attempts, failure }) => ({
+        alert: body as Alert,
+        position,
+        ...(unsaved.get(`${receiver} ${position}`) ?? { attempts, failure }),
+      }))
+      const accepted = waiting.filter(({ attempts, failure }) => attempts > 0 && failure === null)
+      await settle(receiver, accepted, null)
+      return waiting.filter((one) => !accepted.includes(one))
+    },
+  }
+}
+
+/** Several outboxes as one, in the order of their alerts. */
+export const joinedOutbox = (outboxes: readonly Outbox[]): Outbox => ({
+  waiting: async (receiver) =>
+    (await Promise.all(outboxes.map((outbox) => outbox.waiting(receiver))))
+      .flat()
+      .toSorted((a, b) => Date.parse(a.alert.changedAt) - Date.parse(b.alert.changedAt))
+      .slice(0, maxAlertsPerMessage),
+  settle: async (receiver, alerts, failure) => {
+    for (const outbox of outboxes) await outbox.settle(receiver, alerts, failure)
+  },
+})

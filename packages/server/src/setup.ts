@@ -1,0 +1,48 @@
+import type { ServeSettings } from '@restate-preflight/config'
+import type { Report, StatusReport } from '@restate-preflight/engine'
+import type { WatchedRun } from '@restate-preflight/history'
+
+/** What a configuration asks `serve` to do. It is replaced when the configuration changes. */
+export interface Setup {
+  readonly probes: readonly Probe[]
+  readonly settings: ServeSettings
+}
+
+/** A cluster that is checked regularly. */
+export interface Probe {
+  /** Its name in the configuration, or `default`. */
+  readonly name: string
+  /** Its name in the history. Clusters that are selected by their address have that instead. */
+  readonly key: string
+  /** Only processes with this label check it; null for any process. */
+  readonly label: string | null
+  /** The most frequent one first. That one decides whether the cluster is healthy. */
+  readonly schedules: readonly [Schedule, ...Schedule[]]
+  /** Makes the commands in a recorded report reach this cluster. */
+  complete(report: Report): Report
+}
+
+/** A profile with which a cluster is checked regularly. */
+export interface Schedule {
+  readonly profile: string
+  readonly intervalMs: number
+  /** The longest time that a check can take. */
+  readonly timeoutMs: number
+  /** Checks the cluster once and records the run, unless the signal has fired. */
+  check(request: CheckRequest): Promise<Report>
+}
+
+export interface CheckRequest {
+  readonly runId: string
+  readonly signal: AbortSignal
+  /** What changes in the history together with the run. */
+  readonly watched: WatchedRun
+  /** Receives the state of the nodes if the check pauses, for example to re-check findings. */
+  readonly onStatus: (status: StatusReport) => void
+  /** Called if the run was not recorded. */
+  readonly onUnrecorded: (error: unknown) => void
+}
+
+/** The age from which the last result of a cluster is outdated, because its checks no longer end. */
+export const maxAgeOf = ({ schedules: [{ intervalMs, timeoutMs }] }: Probe): number =>
+  2 * intervalMs + timeoutMs
