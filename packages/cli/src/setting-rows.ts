@@ -19,6 +19,7 @@ export const settingRows = (settings: Settings, { config, file }: LoadedConfig):
     row(`${cluster}.singleAddress`, settings.singleAddress, origins.singleAddress),
     row(`${cluster}.tls`, settings.tls, origins.tls),
     row(`${cluster}.tls.anyHost`, settings.tlsAnyHost, origins.tlsAnyHost),
+    row(`${cluster}.ingress`, settings.ingress, origins.ingress),
     row(`${profile}.select`, settings.select, origins.select),
     row(`${profile}.skip`, settings.skip, origins.skip),
     row(`${profile}.advisory`, settings.advisory, origins.advisory),

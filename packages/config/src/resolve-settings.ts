@@ -216,6 +216,7 @@ type Target = Pick<
   | 'singleAddress'
   | 'tls'
   | 'tlsAnyHost'
+  | 'ingress'
 >
 
 /**
@@ -289,6 +290,7 @@ const targetOf = (flags: SettingFlags, loaded: LoadedConfig, reader: Reader): Ta
       origin: origins.length === 0 ? 'default' : origins.join(', '),
     },
     tlsAnyHost: firstOf<boolean>([said(cluster?.tls?.anyHost, inCluster)], defaultSettings.tlsAnyHost),
+    ingress: firstOf<Settings['ingress']>([said(cluster?.ingress, inCluster)], defaultSettings.ingress),
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Plugin, PreflightError, Severity } from '@restate-preflight/core'
-import type { CollectorConfig, FailOn, FailOnUnknown } from '@restate-preflight/core/host'
+import type { ClusterConfig, CollectorConfig, FailOn, FailOnUnknown } from '@restate-preflight/core/host'
 import type { ConfirmMode, PolicyRules } from '@restate-preflight/engine'
 
 /** The effective settings of a run. */
@@ -23,6 +23,8 @@ export interface Settings {
   readonly tls: { readonly ca?: string; readonly cert?: string; readonly key?: string }
   /** Whether certificates of nodes may be for other hosts. */
   readonly tlsAnyHost: boolean
+  /** How calls are tried. */
+  readonly ingress: NonNullable<ClusterConfig['ingress']>
   readonly connectTimeoutMs: number
   readonly rpcTimeoutMs: number
   /** Timeout for the whole run. */
@@ -117,6 +119,7 @@ export const defaultSettings = {
   addressMap: {},
   singleAddress: false,
   tlsAnyHost: false,
+  ingress: {},
   connectTimeoutMs: 3_000,
   rpcTimeoutMs: 13_000,
   timeoutMs: 120_000,

@@ -48,6 +48,7 @@ describe('resolveSettings', () => {
       singleAddress: false,
       tls: {},
       tlsAnyHost: false,
+      ingress: {},
       connectTimeoutMs: 3_000,
       rpcTimeoutMs: 13_000,
       timeoutMs: 120_000,

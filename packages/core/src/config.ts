@@ -98,6 +98,15 @@ export interface ClusterConfig {
     /** Whether certificates of nodes may be for other hosts, as nodes accept them with `tls.allowed-subject-names`. Default false. */
     readonly anyHost?: boolean
   }
+  /** How calls are tried. Default: through the ingress port of each node. */
+  readonly ingress?: {
+    /** An ingress to try in addition to those of the nodes, for example `https://restate.example.com`. */
+    readonly url?: string
+    /** A bearer token for a proxy at `url`, usually from a variable: `${INGRESS_TOKEN}`. It is not sent to the nodes. */
+    readonly token?: string
+    /** Whether to send probes. Without them, calls are not examined. Default true. */
+    readonly probes?: boolean
+  }
   /** Capacity of the disk that contains the data of a node. Default: the value for all clusters. */
   readonly diskCapacity?: ByteSize
   /** The profiles with which `serve` checks this cluster, and how often. Default: `serve.schedules`. */

@@ -55,6 +55,23 @@ const plugin = z.union([
   }),
 ])
 
+const ingress = settings<NonNullable<ClusterConfig['ingress']>>({
+  url: acceptedText(
+    'a URL without credentials or query, such as https://restate.example.com',
+    (value) => /^https?:\/\/[^@?#]+$/i.test(value.trim()) && URL.canParse(value),
+  ),
+  // The usual message would show the value.
+  token: z
+    .string()
+    .check(
+      z.refine(
+        (value) => /^[!-~]+$/.test(value.trim()),
+        'it is empty, or contains spaces or characters outside of ASCII',
+      ),
+    ),
+  probes: z.boolean(),
+})
+
 const cluster = settings<ClusterConfig>({
   addresses: filledList(text),
   adminUrl: text,
@@ -62,6 +79,7 @@ const cluster = settings<ClusterConfig>({
   addressMap: table(text),
   singleAddress: z.boolean(),
   tls: settings({ ...tlsFiles, anyHost: z.boolean() }),
+  ingress,
   diskCapacity: byteSize,
   schedules: table(duration),
 }).check(
