@@ -20,6 +20,7 @@ debian=()
 command -v chromium chromium-browser google-chrome > /dev/null || debian+=(chromium fonts-dejavu-core)
 command -v etcd > /dev/null || debian+=(etcd-server)
 command -v promtool > /dev/null || debian+=(prometheus)
+command -v prometheus-alertmanager alertmanager > /dev/null || debian+=(prometheus-alertmanager)
 command -v iptables > /dev/null || debian+=(iptables)
 { command -v initdb || compgen -G "/usr/lib/postgresql/*/bin/initdb"; } > /dev/null || debian+=(postgresql)
 # For the Kubernetes that runs pods.

@@ -6,10 +6,13 @@ import {
   type RunInput,
   type RunResult,
   runChecks,
+  type SnapshotSource,
   type WaiverSet,
 } from '@restate-preflight/engine'
 import type { Recorder } from './history/recorder.ts'
 import { type Judging, judgingOf } from './judging.ts'
+import { throughKnownNodes } from './known-nodes.ts'
+import { openOrExplain } from './open-or-explain.ts'
 import type { Prepared } from './prepare.ts'
 import type { Progress } from './progress.ts'
 import type { OpenSource } from './source.ts'
@@ -29,6 +32,8 @@ export interface CheckClusterInput extends Pick<RunInput, 'signal' | 'onPause' |
   readonly earlier?: Snapshot | undefined
   /** Default: the policy in the settings. */
   readonly policy?: RunInput['policy']
+  /** IDs of facts to record although no check needs them. */
+  readonly alsoRead?: readonly string[]
   /** Default: a random ID. */
   readonly runId?: string
   readonly progress?: Progress
@@ -39,7 +44,15 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
   const { settings, prepared, waivers, tool, earlier, progress, shouldRecord = () => true } = input
   await using opened = await input.open()
   await using recorder = input.openRecorder?.()
-  const source = recorder?.comparing(opened) ?? opened
+  await using reached =
+    recorder &&
+    throughKnownNodes(opened, {
+      settings,
+      recordedOf: recorder.recordedOf,
+      open: (widened) => openOrExplain(widened, prepared.collectors),
+    })
+  const read = withFacts(reached ?? opened, input.alsoRead ?? [])
+  const source = recorder?.comparing(read) ?? read
   const result = await runChecks({
     ...judgingOf(settings, prepared, waivers, tool),
     policy: input.policy ?? settings,
@@ -54,4 +67,17 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
   progress?.done()
   if (recorder === undefined || !shouldRecord()) return result
   return { ...result, report: await recorder.record(result) }
+}
+
+/** Adds facts to the first snapshot, which is the one that is recorded. */
+const withFacts = (source: SnapshotSource, factIds: readonly string[]): SnapshotSource => {
+  let added = factIds
+  return {
+    live: source.live,
+    collect: (request) => {
+      const needs = new Set([...request.needs, ...added])
+      added = []
+      return source.collect({ ...request, needs })
+    },
+  }
 }

@@ -21,6 +21,8 @@ import { historyFileOf } from './history-file.ts'
 export interface Recorder extends AsyncDisposable {
   /** Adds to the snapshots of a source what was recorded of the same cluster: the last snapshot, and its history. */
   comparing(source: SnapshotSource): SnapshotSource
+  /** The recorded cluster that a snapshot belongs to; undefined if there is none, or the history cannot be read. */
+  recordedOf(snapshot: Snapshot): Promise<RecordedCluster | undefined>
   /** Records a run, and returns its report with the history of its findings. */
   record(result: RunResult): Promise<Report>
 }
@@ -88,6 +90,7 @@ export const recorderIn = (
         return recorded ?? snapshot
       },
     }),
+    recordedOf: (snapshot) => attempt(() => clusterOf(history, settings.cluster, snapshot)),
     record: async (result) => {
       const report = await attempt(async () => {
         const cluster = await clusterOf(history, settings.cluster, result.recording)

@@ -12,7 +12,6 @@ import { limitedSignal } from '../limited-signal.ts'
 import { openOrExplain } from '../open-or-explain.ts'
 import { type Prepared, waiversOf } from '../prepare.ts'
 import { onSameCluster } from '../same-cluster.ts'
-import type { OpenSource } from '../source.ts'
 import { statusIn } from '../status/open.ts'
 
 interface ScheduleInput {
@@ -48,10 +47,8 @@ export const scheduleOf = (input: ScheduleInput): Schedule => {
         // Read again, because waivers are added and expire.
         waivers: await waiversOf(loaded, settings, prepared.plugins),
         tool,
-        open: async () => {
-          const source = await openOrExplain(settings, prepared.collectors)
-          return needsSizes ? withSizes(source) : source
-        },
+        open: () => openOrExplain(settings, prepared.collectors),
+        alsoRead: needsSizes ? [facts.metrics.id, facts.trimPoint.id] : [],
         openRecorder: () => recorderIn(history, settings, { readHistory, watched, onFailure: onUnrecorded }),
         shouldRecord: () => !stopped.aborted,
         runId,
@@ -71,20 +68,6 @@ export const completerOf =
   (settings: Settings) =>
   <R extends Report | StatusReport>(report: R): R =>
     onSameCluster(report, flagsFor(settings), settings)
-
-/** Only the first snapshot of a run is recorded. */
-const withSizes = (source: OpenSource): OpenSource => {
-  let count = 0
-  return {
-    ...source,
-    collect: (request) =>
-      source.collect(
-        count++ > 0
-          ? request
-          : { ...request, needs: new Set([...request.needs, facts.metrics.id, facts.trimPoint.id]) },
-      ),
-  }
-}
 
 /** Readers of the dashboard may not have the configuration. */
 const flagsFor = ({ addresses, adminUrl, singleAddress, tls }: Settings): ClusterFlags => ({

@@ -1,0 +1,71 @@
+import type { Settings } from '@restate-preflight/config'
+import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import type { SnapshotSource } from '@restate-preflight/engine'
+import type { RecordedCluster } from '@restate-preflight/history'
+import type { OpenSource } from './source.ts'
+
+interface KnownNodesInput {
+  readonly settings: Settings
+  /** The recorded cluster that a snapshot belongs to. */
+  readonly recordedOf: (snapshot: Snapshot) => Promise<RecordedCluster | undefined>
+  /** Opens the cluster with other settings. */
+  readonly open: (settings: Settings) => Promise<OpenSource>
+}
+
+/**
+ * If the given addresses do not lead to a cluster, reads it through a node that an earlier run has seen. Addresses are reused, so the node must
+ * still have the recorded fingerprint.
+ */
+export const throughKnownNodes = (
+  given: SnapshotSource,
+  { settings, recordedOf, open }: KnownNodesInput,
+): OpenSource => {
+  let widened: OpenSource | undefined
+  return {
+    live: given.live,
+    collect: async (request) => {
+      if (widened !== undefined) return widened.collect(request)
+      const snapshot = await given.collect(request)
+      if (!given.live || settings.singleAddress || valueOf(snapshot, facts.nodesConfiguration) !== undefined)
+        return snapshot
+      const recorded = await recordedOf(snapshot)
+      const others = recorded?.addresses.filter((address) => !snapshot.addresses.includes(address)) ?? []
+      const address = await firstMember(others, recorded?.fingerprint ?? null, settings, request.signal)
+      if (address === null) return snapshot
+      // The history finds a cluster without a name by its first address.
+      widened = await open({ ...settings, addresses: [...settings.addresses, address] })
+      return widened.collect(request)
+    },
+    [Symbol.asyncDispose]: async () => widened?.[Symbol.asyncDispose](),
+  }
+}
+
+/** The first of the addresses at which a node of the cluster answers; null if there is none. */
+const firstMember = async (
+  addresses: readonly string[],
+  fingerprint: string | null,
+  settings: Settings,
+  signal: AbortSignal,
+): Promise<string | null> => {
+  if (fingerprint === null || settings.addresses.length === 0 || signal.aborted) return null
+  const { connect } = await import('./connection.ts')
+  const done = new AbortController()
+  const verified = async (address: string) => {
+    await using cluster = await connect({ ...settings, addresses: [address], singleAddress: true })
+    const needs = new Set([facts.nodesConfiguration.id])
+    const snapshot = await cluster.collect({
+      needs,
+      withoutEpochs: true,
+      signal: AbortSignal.any([signal, done.signal]),
+    })
+    if (valueOf(snapshot, facts.nodesConfiguration)?.clusterFingerprint === fingerprint) return address
+    throw new Error(`${address} is not a node of the cluster`)
+  }
+  try {
+    return await Promise.any(addresses.map(verified))
+  } catch {
+    return null
+  } finally {
+    done.abort()
+  }
+}
