@@ -9,6 +9,7 @@ const types = {
   status: 'StatusReport',
   'status-all': 'AllClustersStatus',
   'can-i': 'CanIReport',
+  'can-i-deployment': 'CanIDeploymentReport',
   diff: 'DiffReport',
   history: 'HistoryReport',
   trend: 'TrendReport',

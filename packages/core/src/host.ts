@@ -27,6 +27,18 @@ export {
 } from './config.ts'
 export { checkCostText, costOf, requestsOf, typicalSize } from './cost.ts'
 export { deepFreeze } from './deep-freeze.ts'
+export {
+  deploymentFacts,
+  type HandlerContract,
+  isLambdaVersion,
+  type Manifest,
+  type Registration,
+  type RegistrationOutcome,
+  type ServiceContract,
+  type Times,
+  type TimeSetting,
+  timeSettings,
+} from './deployment-facts.ts'
 export { errorCatalogue, errorLayers, isErrorCode } from './error/catalogue.ts'
 export { fileProblem } from './error/file-problem.ts'
 export { type LifecycleMeaning, lifecycleMeanings } from './error/lifecycle-meanings.ts'
@@ -126,6 +138,7 @@ export {
 } from './stopped-partitions.ts'
 export { isAboutServices, isWithoutNodes, noFabricAddress, whyServicesAreLeftOut } from './evaluate/scope.ts'
 export { serviceFacts } from './service-facts.ts'
+export { acceptedProtocols } from './service-protocol.ts'
 export { shellWord } from './shell-word.ts'
 export type { WaiverEntry, WaiverFile } from './waiver-file.ts'
 export {

@@ -18,13 +18,29 @@ export interface RejectedDeployment {
 /** Newest first. Calls that have already started continue with older protocols. */
 const oldestProtocols = [{ since: '1.6', protocol: 5 }] as const
 
+/** Newest first. It is not known what versions after these support. */
+const newestProtocols = [
+  { since: '1.9', protocol: Infinity },
+  { since: '1.7', protocol: 7 },
+  { since: '1.6', protocol: 6 },
+] as const
+
+/** The range of service protocols with which a version of Restate, such as `1.8.1`, starts new calls. */
+export const acceptedProtocols = (version: string): { readonly oldest: number; readonly newest: number } => {
+  const applies = ({ since }: { readonly since: string }) => compareText(version, since) >= 0
+  return {
+    oldest: oldestProtocols.find(applies)?.protocol ?? 1,
+    newest: newestProtocols.find(applies)?.protocol ?? Infinity,
+  }
+}
+
 /** The deployments in use to which a version of Restate, such as `1.8.1`, sends no new calls (RT0020). */
 export const rejectedDeployments = (
   version: string,
   deployments: readonly Deployment[],
   services: readonly Service[],
 ): readonly RejectedDeployment[] => {
-  const neededProtocol = oldestProtocols.find(({ since }) => compareText(version, since) >= 0)?.protocol ?? 1
+  const neededProtocol = acceptedProtocols(version).oldest
   const byDeployment = Map.groupBy(services, ({ deployment }) => deployment)
   return deployments.flatMap((deployment) => {
     const names = byDeployment.get(deployment.id)?.map(({ name }) => name)

@@ -8,7 +8,7 @@ import { namesOf } from './node-names.ts'
 import type { ReporterOptions } from './reporter.ts'
 import type { Tone } from './pretty/style.ts'
 
-const answers: Readonly<Record<CanIReport['answer'], { glyph: string; word: string; tone: Tone }>> = {
+export const answers: Readonly<Record<CanIReport['answer'], { glyph: string; word: string; tone: Tone }>> = {
   yes: { glyph: '✓', word: 'Yes', tone: 'good' },
   no: { glyph: '✗', word: 'No', tone: 'bad' },
   'not-now': { glyph: '…', word: 'Not now', tone: 'notice' },

@@ -1,9 +1,10 @@
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
-import { canI, type Step, steps, systemClock } from '@restate-preflight/engine'
-import { nearestWord } from '@restate-preflight/config'
+import { canI, systemClock } from '@restate-preflight/engine'
 import { PreflightCommand } from '../base-command.ts'
+import { registerFlags, removalFlags } from '../can-i/deployment-flags.ts'
+import { subjectOf } from '../can-i/subject.ts'
 import { configFlags, connectionFlags, outputFlags } from '../flags.ts'
 import { durationOf, versionOf } from '../flag-values.ts'
 import { interruptible } from '../interruption.ts'
@@ -16,11 +17,17 @@ import { standardStreams } from '../streams.ts'
 import { withNodes } from '../with-nodes.ts'
 
 export default class CanI extends PreflightCommand {
-  static override summary = 'Check whether nodes can be stopped, restarted, removed or upgraded.'
-  static override description = `Computes what would stop working without the nodes: the metadata store, logs, partitions, the admin API and the ingress. It only reads from the cluster.
+  static override summary = 'Check whether a deployment can be registered or removed, or a node can go down.'
+  static override description = `register URL|ARN checks whether Restate accepts a service deployment, and whether it would break waiting calls or reset settings. remove deployment ID|URL checks whether calls still need a deployment. Both need only the Admin API.
+
+stop, restart, remove and upgrade NODE… compute what would stop working without the nodes: the metadata store, logs, partitions, the admin API and the ingress.
+
+None of them changes the cluster.
 
 Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
   static override examples = [
+    '<%= config.bin %> can-i register http://cart-v8:9080 --admin-url http://localhost:9070',
+    '<%= config.bin %> can-i remove deployment dp_14Ls --wait 1h',
     '<%= config.bin %> can-i stop n2',
     '<%= config.bin %> can-i restart n2 --wait 5m && ssh n2 sudo systemctl restart restate',
     '<%= config.bin %> can-i stop --zone eu-west.a',
@@ -31,12 +38,12 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     step: Args.string({
       ignoreStdin: true,
       required: true,
-      description: 'stop, restart, remove or upgrade',
+      description: 'register, remove deployment, stop, restart, remove or upgrade',
     }),
     node: Args.string({
       ignoreStdin: true,
       name: 'NODE…',
-      description: 'nodes by name, ID or address, separated by spaces or commas',
+      description: 'nodes by name, ID or address, separated by spaces or commas; or one deployment',
     }),
   }
   static override flags = {
@@ -62,6 +69,8 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
       helpValue: 'FILE',
       exclusive: ['address'],
     }),
+    ...registerFlags,
+    ...removalFlags,
     output: outputFlags.output,
     verbose: outputFlags.verbose,
     'no-color': outputFlags['no-color'],
@@ -69,8 +78,14 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
 
   override async run(): Promise<void> {
     const { flags, argv } = await this.parse(CanI)
-    const [word = '', ...names] = argv.map(String)
-    const step = stepIn(word)
+    const loaded = await this.readConfig(flags)
+    const given = this.settingsFrom(loaded, flags)
+    const subject = subjectOf(argv.map(String), flags, given.addresses.length > 0 || flags.from !== undefined)
+    if (subject.about === 'deployment') {
+      const { answerAboutDeployment } = await import('../can-i/answer-about-deployment.ts')
+      return answerAboutDeployment(subject, flags, given, this.tool)
+    }
+    const { step, names } = subject
     if (names.length === 0 && flags.zone === undefined && !flags.max)
       throw new PreflightError('RP1007', `Name the nodes: can-i ${step} NODE…, or use --zone or --max.`)
     if (flags.to !== undefined && step !== 'upgrade')
@@ -79,8 +94,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
       throw new PreflightError('RP1007', `--downtime is for nodes that come back, not for can-i ${step}.`)
     const downtimeMs = durationOf('downtime', flags.downtime, '2m')
     const to = flags.to === undefined ? undefined : versionOf('to', flags.to)
-    const loaded = await this.readConfig(flags)
-    const settings = withNodes(this.settingsFrom(loaded, flags))
+    const settings = withNodes(given)
     const { plan, collectors } = await prepareForRestart(loaded, settings)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const waitMs = durationOf('wait', flags.wait, '5m') ?? 0
@@ -111,12 +125,4 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
       canIPretty(report, { ...style, verbose: flags.verbose }),
     )
   }
-}
-
-const stepIn = (word: string): Step => {
-  const step = steps.find((each) => each === word)
-  if (step !== undefined) return step
-  const nearest = nearestWord(word, steps)
-  const hint = nearest === null ? `Use one of: ${steps.join(', ')}.` : `Did you mean "${nearest}"?`
-  throw new PreflightError('RP1007', `Unknown step for can-i: "${word}". ${hint}`)
 }

@@ -41,7 +41,7 @@ export const openAdminClient = async (endpoint: AdminEndpoint): Promise<AdminCli
  * The parsed body of a successful response.
  * @throws PreflightError RP2422, RP4020 or RP4021.
  */
-const jsonOf = (
+export const jsonOf = (
   { status, location, text }: AdminReply,
   what: string,
   { url, basicAuth, token = basicAuth }: AdminEndpoint,

@@ -59,6 +59,11 @@ export const queries = {
       OR (status = 'running' AND (errors > 1 OR (errors > 0 AND retry_count > 2)))
     GROUP BY 1, 2, 3, 4, 5 ORDER BY 1, 2, 3, 4, 5 LIMIT ${maxRows + 1}`,
 
+  /** Reads only the memory of the invokers. */
+  attempts: `-- restate-preflight: attempts
+    SELECT last_attempt_deployment_id AS deployment, count(*) AS count FROM sys_invocation_state
+    WHERE in_flight AND last_attempt_deployment_id IS NOT NULL GROUP BY 1`,
+
   /** For Restate 1.6, which has no scheduler. */
   ready: `-- restate-preflight: ready
     SELECT target_service_name AS service, count(*) AS count, min(modified_at) AS since, now() AS now

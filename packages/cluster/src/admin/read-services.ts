@@ -97,7 +97,11 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
   }
 }
 
-const rowsOf = async <Row>(
+/**
+ * The rows of a query, which is repeated after errors of the server.
+ * @throws PreflightError RP4022, and the errors of the client.
+ */
+export const rowsOf = async <Row>(
   client: AdminClient,
   sql: string,
   signal: AbortSignal,

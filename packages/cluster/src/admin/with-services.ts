@@ -82,7 +82,12 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
           readAt: now().toISOString(),
         }
       } catch (error) {
-        return { status: 'unavailable', error: recordOf(error, name), askedAt, gaveUpAt: now().toISOString() }
+        return {
+          status: 'unavailable',
+          error: recordOf(error, facts[name].id),
+          askedAt,
+          gaveUpAt: now().toISOString(),
+        }
       }
     }
     const read = await Promise.all(
@@ -155,7 +160,7 @@ const leftOut = (reason: string, cause?: PreflightError): PreflightError =>
   new PreflightError('RP4023', reason, { layers: cause === undefined ? [] : [cause.message] })
 
 /** Responses are not validated field by field: one with another structure fails while it is converted. */
-const recordOf = (error: unknown, name: FactName): ErrorRecord =>
+export const recordOf = (error: unknown, factId: string): ErrorRecord =>
   error instanceof TypeError || error instanceof RangeError
-    ? errorRecord('RP2422', { message: `the response for ${facts[name].id} has an unknown structure` })
+    ? errorRecord('RP2422', { message: `the response for ${factId} has an unknown structure` })
     : toErrorRecord(error)

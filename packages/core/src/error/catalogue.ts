@@ -1,5 +1,6 @@
 import { preflight } from '../command.ts'
 import { adminErrors } from './admin-errors.ts'
+import { deploymentErrors } from './deployment-errors.ts'
 import type { ErrorDefinition } from './error-definition.ts'
 import { fileErrors } from './file-errors.ts'
 import { ingressErrors } from './ingress-errors.ts'
@@ -21,7 +22,7 @@ export const errorLayers = {
 
 const define = <const Catalogue extends Readonly<Record<`RP${number}`, ErrorDefinition>>>(
   catalogue: Catalogue,
-) => ({ ...catalogue, ...adminErrors, ...ingressErrors, ...pluginErrors, ...fileErrors })
+) => ({ ...catalogue, ...adminErrors, ...deploymentErrors, ...ingressErrors, ...pluginErrors, ...fileErrors })
 
 /** All errors that restate-preflight reports. The texts about Restate are based on the answers of real servers (1.6.2 and 1.7.12). */
 export const errorCatalogue = define({

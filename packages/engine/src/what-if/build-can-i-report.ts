@@ -54,7 +54,7 @@ const largestIn = (situation: Situation): CanIReport['largest'] => {
 const nodesOf = (nodes: readonly NodeEntry[]): CanIReport['nodes'] =>
   nodes.map(({ key, name, address }) => ({ id: key, name, address }))
 
-const exitCodeOf = {
+export const exitCodeOf = {
   yes: exitCodes.passed,
   unknown: exitCodes.inconclusive,
   'not-now': exitCodes.waitDeadline,

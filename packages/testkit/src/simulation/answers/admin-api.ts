@@ -129,6 +129,8 @@ export const adminRows = (
           now,
         })),
       ]
+    case 'attempts':
+      return []
     case 'delivering':
       return delivering.map((id) => ({ id }))
     case 'failing':

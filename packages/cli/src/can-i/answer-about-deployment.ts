@@ -1,0 +1,76 @@
+import { parseAddressMap } from '@restate-preflight/cluster'
+import { type DeploymentReads, withDeploymentFacts } from '@restate-preflight/cluster/deployments'
+import type { Settings } from '@restate-preflight/config'
+import {
+  canIDeployment,
+  type CanIDeploymentReport,
+  type SnapshotSource,
+  systemClock,
+} from '@restate-preflight/engine'
+import { canIDeploymentPretty } from '@restate-preflight/reporters'
+import { adminEndpointOf } from '../admin-endpoint.ts'
+import type { ClusterFlags } from '../cluster-flags.ts'
+import { durationOf } from '../flag-values.ts'
+import { interruptible } from '../interruption.ts'
+import { parseOutputs, writeReport } from '../outputs.ts'
+import { showProgress } from '../progress.ts'
+import { onSameCluster } from '../same-cluster.ts'
+import { openSource } from '../source.ts'
+import { standardStreams } from '../streams.ts'
+import type { DeploymentFlags } from './deployment-flags.ts'
+import { deploymentQuestion } from './deployment-question.ts'
+import type { Subject } from './subject.ts'
+
+interface Flags extends DeploymentFlags, ClusterFlags {
+  readonly wait?: string | undefined
+  readonly output?: readonly string[] | undefined
+  readonly verbose: boolean
+  readonly 'no-color': boolean
+}
+
+/** Runs `can-i register` or `can-i remove deployment`, and sets the exit code. */
+export const answerAboutDeployment = async (
+  subject: Subject,
+  flags: Flags,
+  settings: Settings,
+  tool: CanIDeploymentReport['tool'],
+): Promise<void> => {
+  const { question, reads } = deploymentQuestion(subject, flags)
+  const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
+  const waitMs = durationOf('wait', flags.wait, '5m') ?? 0
+  const streams = standardStreams(flags['no-color'])
+  using interruption = interruptible(settings.timeoutMs + waitMs)
+  using progress = showProgress(streams.stderr)
+  await using cluster = await openSource(settings, undefined, progress)
+  const answer = await canIDeployment({
+    tool,
+    source: alsoReading(cluster, reads, settings),
+    question,
+    waitMs,
+    signal: interruption.signal,
+    clock: systemClock,
+    onProgress: ({ because, leftMs }) => progress.blocked(because, leftMs),
+  })
+  progress.done()
+  const report = onSameCluster(answer, flags, settings)
+  process.exitCode = report.exitCode
+  writeReport(outputs, streams.stdout, report, (_, style) =>
+    canIDeploymentPretty(report, { ...style, verbose: flags.verbose }),
+  )
+}
+
+/** The cluster, with the fact that the question needs. */
+const alsoReading = (cluster: SnapshotSource, reads: DeploymentReads, settings: Settings): SnapshotSource => {
+  const { adminUrl, connectTimeoutMs, rpcTimeoutMs } = settings
+  const options = {
+    admin: adminUrl === null ? undefined : () => adminEndpointOf(settings, adminUrl),
+    addressMap: parseAddressMap(settings.addressMap),
+    connectTimeoutMs,
+    rpcTimeoutMs,
+  }
+  return {
+    live: true,
+    collect: async (request) =>
+      withDeploymentFacts(await cluster.collect(request), reads, options, request.signal),
+  }
+}

@@ -1,0 +1,51 @@
+import * as Flags from '@oclif/core/flags'
+import { repeatable } from '../flags.ts'
+
+const helpGroup = 'DEPLOYMENT'
+
+/** The flags of `can-i register`. Those for the endpoint have the same names as in `restate deployments register`. */
+export const registerFlags = {
+  manifest: Flags.string({
+    description: "for register: the endpoint's response to GET /discover, to ask before it runs",
+    helpValue: 'FILE',
+    helpGroup,
+  }),
+  accept: Flags.string({
+    ...repeatable,
+    description: 'for register: accept a consequence that the answer names, for example public:Cart',
+    helpValue: 'NAME',
+    helpGroup,
+  }),
+  'extra-header': Flags.string({
+    ...repeatable,
+    description: 'for register: a header that Restate sends to the endpoint; may be repeated',
+    helpValue: 'NAME=VALUE',
+    helpGroup,
+  }),
+  'use-http1.1': Flags.boolean({
+    description: 'for register: the endpoint only supports HTTP/1.1',
+    helpGroup,
+  }),
+  'assume-role-arn': Flags.string({
+    description: 'for register: the role with which Restate calls the Lambda function',
+    helpValue: 'ARN',
+    helpGroup,
+  }),
+}
+
+/** The flags of `can-i remove deployment`. */
+export const removalFlags = {
+  unused: Flags.boolean({
+    description: 'for remove deployment: list all deployments that can be removed',
+    helpGroup,
+  }),
+}
+
+export interface DeploymentFlags {
+  readonly manifest?: string | undefined
+  readonly accept?: readonly string[] | undefined
+  readonly 'extra-header'?: readonly string[] | undefined
+  readonly 'use-http1.1'?: boolean | undefined
+  readonly 'assume-role-arn'?: string | undefined
+  readonly unused?: boolean | undefined
+}

@@ -1,0 +1,103 @@
+import { validateHeaderName, validateHeaderValue } from 'node:http'
+import {
+  type Candidate,
+  type DeploymentReads,
+  parseDeploymentAddress,
+  parseManifest,
+} from '@restate-preflight/cluster/deployments'
+import { encodingOf, mebibyte, readAtMost } from '@restate-preflight/config'
+import { PreflightError } from '@restate-preflight/core'
+import { fileProblem, type Manifest } from '@restate-preflight/core/host'
+import { consequenceKinds, type DeploymentQuestion } from '@restate-preflight/engine'
+import type { DeploymentFlags } from './deployment-flags.ts'
+import type { Subject } from './subject.ts'
+
+/** A question for the engine, and what to read for it. Only the reads contain secrets. */
+export interface Asking {
+  readonly question: DeploymentQuestion
+  readonly reads: DeploymentReads
+}
+
+/**
+ * The question in the arguments and flags.
+ * @throws PreflightError RP1007, RP1050 or RP1051.
+ */
+export const deploymentQuestion = ({ step, names }: Subject, flags: DeploymentFlags): Asking => {
+  const [name, ...others] = names
+  if (others.length > 0) throw usage(`can-i ${step} takes one deployment, but ${names.length} were given.`)
+  return step === 'register' ? registration(name, flags) : removal(name, flags)
+}
+
+const usage = (message: string): PreflightError => new PreflightError('RP1007', message)
+
+const removal = (name: string | undefined, { unused = false }: DeploymentFlags): Asking => {
+  if (unused === (name !== undefined))
+    throw usage('Name the deployment with can-i remove deployment ID|URL, or use --unused, but not both.')
+  const deployment = name === undefined || name.startsWith('dp_') ? name : parseDeploymentAddress(name).shown
+  return {
+    question: { step: 'remove-deployment', deployment: deployment ?? null },
+    reads: { fact: 'attempts' },
+  }
+}
+
+const registration = (name: string | undefined, flags: DeploymentFlags): Asking => {
+  const accept = acceptedIn(flags.accept ?? [])
+  const candidate = name === undefined ? undefined : candidateOf(name, flags)
+  const manifest = flags.manifest === undefined ? undefined : readManifest(flags.manifest)
+  const question = { step: 'register', address: candidate?.shown ?? null, accept } as const
+  if (candidate !== undefined) return { question, reads: { fact: 'registration', candidate, manifest } }
+  if (manifest !== undefined) return { question, reads: { fact: 'registration', manifest } }
+  throw usage('Name the deployment: can-i register URL|ARN, or use --manifest FILE.')
+}
+
+const acceptedIn = (values: readonly string[]): readonly string[] => {
+  const names = values.flatMap((value) => value.split(/[\s,]+/)).filter((name) => name !== '')
+  const invalid = names.find((name) => !consequenceKinds.some((kind) => new RegExp(`^${kind}:.`).test(name)))
+  if (invalid === undefined) return names
+  throw usage(
+    `Invalid value for --accept: "${invalid}". Use the name that the answer shows, such as public:Cart. It starts with one of: ${consequenceKinds.join(', ')}.`,
+  )
+}
+
+const candidateOf = (name: string, flags: DeploymentFlags): Candidate => {
+  const parsed = parseDeploymentAddress(name)
+  const { 'use-http1.1': useHttp1, 'assume-role-arn': assumeRoleArn, 'extra-header': headers } = flags
+  const isLambda = parsed.address.startsWith('arn:')
+  if (isLambda && useHttp1 === true) throw usage('--use-http1.1 is only for a URL, not for an ARN.')
+  if (!isLambda && assumeRoleArn !== undefined)
+    throw usage('--assume-role-arn is only for an ARN, not for a URL.')
+  return { ...parsed, useHttp1, assumeRoleArn, headers: headers && Object.fromEntries(headers.map(headerIn)) }
+}
+
+/** The error does not repeat the header, because it can be a secret. */
+const headerIn = (text: string): readonly [string, string] => {
+  const [, name = '', value = ''] = /^([^=:]*)[=:](.*)$/s.exec(text)?.map((part) => part.trim()) ?? []
+  try {
+    validateHeaderName(name)
+    validateHeaderValue(name, value)
+    return [name.toLowerCase(), value]
+  } catch {
+    throw usage('Invalid value for --extra-header. Use NAME=VALUE, on one line.')
+  }
+}
+
+const maxManifestMiB = 16
+
+const readManifest = (file: string): Manifest => {
+  const bytes = bytesOf(file)
+  if (bytes === null) throw unreadable(file, `it is larger than ${maxManifestMiB} MiB`)
+  return parseManifest(new TextDecoder(encodingOf(bytes)).decode(bytes), file)
+}
+
+const bytesOf = (file: string): Uint8Array | null => {
+  try {
+    return readAtMost(file, maxManifestMiB * mebibyte)
+  } catch (cause) {
+    throw unreadable(file, fileProblem(cause))
+  }
+}
+
+const unreadable = (file: string, reason: string): PreflightError =>
+  new PreflightError('RP1051', `Cannot read the manifest ${file === '' ? '""' : file}: ${reason}`, {
+    target: file,
+  })

@@ -1,0 +1,47 @@
+import { describe, expect, it } from 'vitest'
+import type { DeploymentFlags } from '../src/can-i/deployment-flags.ts'
+import { deploymentQuestion } from '../src/can-i/deployment-question.ts'
+import { subjectOf } from '../src/can-i/subject.ts'
+
+const questionIn = (line: string, flags: DeploymentFlags = {}) =>
+  deploymentQuestion(subjectOf(line.split(' '), flags, false), flags)
+
+describe('the arguments of can-i', () => {
+  it.each([
+    ['remove deployment', 'nodes', ['deployment']],
+    ['remove deployment n2', 'nodes', ['deployment', 'n2']],
+    ['remove deployment,http://n2:5122', 'nodes', ['deployment,http://n2:5122']],
+    ['stop deployment dp_1', 'nodes', ['deployment', 'dp_1']],
+    ['remove deployment dp_1', 'deployment', ['dp_1']],
+    ['remove deployment http://cart:9080', 'deployment', ['http://cart:9080']],
+  ])('"%s" are about %s', (line, about, names) => {
+    expect(subjectOf(line.split(' '), {}, true)).toMatchObject({ about, names })
+  })
+
+  it('keep secrets out of the question', () => {
+    const flags = { 'extra-header': ['X-Key=a=b', 'Authorization: Bearer c'], accept: ['public:A, public:B'] }
+    expect(questionIn('register http://cart?key=1', flags)).toMatchObject({
+      question: { address: 'http://cart', accept: ['public:A', 'public:B'] },
+      reads: {
+        candidate: { address: 'http://cart?key=1', headers: { 'x-key': 'a=b', authorization: 'Bearer c' } },
+      },
+    })
+  })
+
+  it.each<[string, object, string]>([
+    ['registr cart', {}, 'Did you mean "register"?'],
+    ['register', {}, 'Name the deployment'],
+    ['register a b', {}, 'takes one deployment'],
+    ['register cart', { zone: 'a' }, '--zone is only for nodes'],
+    ['register cart', { accept: ['all'] }, 'Invalid value for --accept: "all"'],
+    ['register cart', { 'extra-header': ['s3cr3t'] }, 'Invalid value for --extra-header. Use'],
+    ['register cart', { 'assume-role-arn': 'arn:x' }, 'only for an ARN'],
+    ['register', { manifest: 'missing.json' }, 'Cannot read the manifest missing.json'],
+    ['register', { manifest: '/dev/zero' }, 'larger than 16 MiB'],
+    ['stop n1', { accept: ['public:A'] }, '--accept is only for can-i register'],
+    ['remove deployment', {}, 'Name the deployment'],
+    ['remove deployment dp_1', { unused: true }, 'but not both'],
+  ])('"%s" with %j are refused', (line, flags, message) => {
+    expect(() => questionIn(line, flags)).toThrow(message)
+  })
+})

@@ -1,0 +1,93 @@
+import { parseManifest } from '@restate-preflight/cluster/deployments'
+import { facts } from '@restate-preflight/core'
+import { deploymentFacts } from '@restate-preflight/core/host'
+import { canIDeployment, type DeploymentQuestion, systemClock } from '@restate-preflight/engine'
+import {
+  type ClusterBuilder,
+  clusterBuilder,
+  deployment,
+  invocations,
+  openCalls,
+  service,
+} from '@restate-preflight/testkit'
+import { expect, it } from 'vitest'
+import { onSameCluster } from '../src/same-cluster.ts'
+
+const { canIDeploymentPretty } = await import('@restate-preflight/reporters')
+
+const manifestOf = (handlers: readonly string[], ingressPrivate = false) => {
+  const services = [
+    { name: 'Cart', ty: 'SERVICE', ingressPrivate, handlers: handlers.map((name) => ({ name })) },
+  ]
+  return parseManifest(JSON.stringify({ minProtocolVersion: 5, maxProtocolVersion: 7, services }), 'manifest')
+}
+
+const shop = (): ClusterBuilder =>
+  clusterBuilder()
+    .set(facts.adminApi, { address: 'http://restate:9070', version: '1.8.1' })
+    .set(
+      facts.deployments,
+      ['dp_11aQ', 'dp_14Ls', 'dp_17cW'].map((id, index) =>
+        deployment({ id, address: `http://cart-v${5 + index}:9080/` }),
+      ),
+    )
+    .set(facts.services, [service({ deployment: 'dp_17cW' })])
+    .set(facts.subscriptions, [])
+    .set(deploymentFacts.attempts, {})
+    .set(
+      facts.invocations,
+      invocations([openCalls({ deployment: 'dp_14Ls', count: 3, oldestSeconds: 7_200 })]),
+    )
+
+const registering = (handlers: readonly string[], wasPrivate = false): ClusterBuilder =>
+  shop().set(deploymentFacts.registration, {
+    latest: manifestOf(['add', 'expire'], wasPrivate).services.map((one) => ({
+      ...one,
+      deployment: 'dp_17cW',
+    })),
+    outcome: { kind: 'new', manifest: manifestOf(handlers) },
+  })
+
+const register = (address: string, ...accept: readonly string[]): DeploymentQuestion => ({
+  step: 'register',
+  address,
+  accept,
+})
+const scheduled = openCalls({
+  handler: 'expire',
+  deployment: null,
+  status: 'scheduled',
+  count: 41,
+  lastDueInSeconds: 518_400,
+})
+const [v8, v9] = ['http://cart-v8:9080', 'http://cart-v9:9080']
+
+const screens: Readonly<Record<string, readonly [ClusterBuilder, DeploymentQuestion]>> = {
+  [`register ${v8}`]: [registering(['add']).set(facts.invocations, invocations([scheduled])), register(v8)],
+  [`register ${v9} --accept public:Cart`]: [
+    registering(['add', 'expire', 'view'], true),
+    register(v9, 'public:Cart'),
+  ],
+  [`register ${v9}`]: [
+    registering(['add'], true).lose(facts.subscriptions, undefined, 'RP2423'),
+    register(v9),
+  ],
+  'remove deployment dp_14Ls': [shop(), { step: 'remove-deployment', deployment: 'dp_14Ls' }],
+  'remove deployment dp_11aQ': [shop(), { step: 'remove-deployment', deployment: 'dp_11aQ' }],
+  'remove deployment --unused': [shop(), { step: 'remove-deployment', deployment: null }],
+}
+
+it('shows the answers about deployments as in the golden file', async () => {
+  const texts = Object.entries(screens).map(async ([words, [cluster, question]]) => {
+    const report = await canIDeployment({
+      tool: { name: 'restate-preflight', version: '0.0.0' },
+      source: { live: true, collect: async () => cluster.build() },
+      question,
+      signal: new AbortController().signal,
+      clock: { ...systemClock, sleep: async () => undefined },
+    })
+    const copied = onSameCluster(report, {}, { addresses: [], addressMap: {}, tls: {} })
+    return `${`── can-i ${words} `.padEnd(80, '─')}\n${canIDeploymentPretty(copied, { width: 80 })}`
+  })
+  await expect((await Promise.all(texts)).join('\n')).toMatchFileSnapshot('./screens/deployments.txt')
+})

@@ -1,0 +1,51 @@
+import { PreflightError } from '@restate-preflight/core'
+import { withoutCredentials } from '@restate-preflight/core/host'
+
+/** An endpoint, with the options that it will be registered with. */
+export interface Candidate {
+  /** A URL or an ARN, as `parseDeploymentAddress` returns it. It can contain secrets. */
+  readonly address: string
+  /** The address without credentials and query. */
+  readonly shown: string
+  /** Headers that Restate sends to the endpoint. They can contain secrets. */
+  readonly headers?: Readonly<Record<string, string>> | undefined
+  readonly useHttp1?: boolean | undefined
+  readonly assumeRoleArn?: string | undefined
+}
+
+/**
+ * Parses a URL or an ARN. Like Restate's CLI, it adds `http://` to a host alone. The URL is not normalized, because Restate compares hosts,
+ * ports and paths as they were written.
+ * @throws PreflightError RP1050
+ */
+export const parseDeploymentAddress = (text: string): Pick<Candidate, 'address' | 'shown'> => {
+  const written = text.trim()
+  if (written.startsWith('arn:')) {
+    if (/^arn:[\w-]+:lambda:[\w-]+:\d+:function:[\w.-]+:[\w$.-]+$/.test(written))
+      return { address: written, shown: written }
+    throw invalid(written, 'an ARN has the form arn:aws:lambda:REGION:ACCOUNT:function:NAME:VERSION')
+  }
+  const address = /^[a-z][a-z0-9+.-]*:\/\//i.test(written) ? written : `http://${written}`
+  const url = /[\s\\]/.test(address) ? null : URL.parse(address)
+  if (url === null) throw invalid(written, 'it is not a URL')
+  if (url.protocol !== 'http:' && url.protocol !== 'https:')
+    throw invalid(written, 'it must start with http://, https:// or arn:')
+  return { address, shown: address.replace(/[?#].*/s, '').replace(/(?<=:\/\/)[^/]*@/, '') }
+}
+
+const invalid = (text: string, reason: string): PreflightError => {
+  const shown = withoutCredentials(text).replace(/[?#].*/s, '')
+  return new PreflightError('RP1050', `Invalid deployment address "${shown}": ${reason}.`, { target: shown })
+}
+
+/** A text of a server without secrets. Errors repeat the URL, and an endpoint or a proxy can repeat the headers. */
+export const withoutSecrets = (text: string, { address, headers = {} }: Candidate, token = ''): string => {
+  const { password = '', search = '' } = URL.parse(address) ?? {}
+  const values = Object.values(headers).flatMap((value) => [value, value.replace(/^\w+ /, '')])
+  return [token, password, search.slice(1), ...values]
+    .filter((secret) => secret.length >= minSecretLength)
+    .reduce((hidden, secret) => hidden.replaceAll(secret, '***'), text)
+}
+
+/** Hiding a value such as `1` would only damage the text. */
+const minSecretLength = 4

@@ -1,0 +1,101 @@
+import { compareText } from '@restate-preflight/core'
+import type { Manifest, Registration, ServiceContract, Times } from '@restate-preflight/core/host'
+import type { Handler, Json, Service } from '@restate-preflight/core/model'
+
+interface RawTimes {
+  readonly idempotency_retention?: string | null
+  readonly journal_retention?: string | null
+  readonly workflow_completion_retention?: string | null
+  readonly inactivity_timeout?: string | null
+  readonly abort_timeout?: string | null
+}
+
+interface RawService extends RawTimes {
+  readonly name: string
+  readonly ty: string
+  readonly deployment_id: string
+  readonly public: boolean
+  readonly handlers: readonly (RawTimes & {
+    readonly name: string
+    readonly ty?: string | null
+    readonly public: boolean
+    readonly input_json_schema?: Json
+    readonly output_json_schema?: Json
+  })[]
+}
+
+/** The used fields of the response to `POST /deployments`. */
+export interface RawRegistered {
+  readonly id: string
+  readonly min_protocol_version: number
+  readonly max_protocol_version: number
+  readonly sdk_version?: string | null
+  readonly services: readonly RawService[]
+}
+
+/** The services in the body of `GET /services`. Throws a TypeError for another body. */
+export const latestIn = (body: unknown): Registration['latest'] =>
+  (body as Pick<RawRegistered, 'services'>).services
+    .map((raw) => ({ ...contractOf(raw), deployment: raw.deployment_id }))
+    .sort(byName)
+
+/** What Restate has discovered at an endpoint. Throws a TypeError for another body. */
+export const discoveredIn = (raw: RawRegistered): Manifest => ({
+  minProtocol: raw.min_protocol_version,
+  maxProtocol: raw.max_protocol_version,
+  sdk: raw.sdk_version ?? null,
+  services: raw.services.map(contractOf).sort(byName),
+})
+
+const contractOf = (raw: RawService): ServiceContract => ({
+  name: raw.name,
+  kind: serviceKindOf(raw.ty),
+  isPublic: raw.public,
+  // Restate leaves out the retention if it keeps no journals.
+  times: timesOf({ ...raw, journal_retention: raw.journal_retention ?? '0s' }),
+  handlers: raw.handlers
+    .map((handler) => ({
+      name: handler.name,
+      kind: handlerKindOf(handler.ty),
+      isPublic: handler.public,
+      times: timesOf(handler),
+      input: schemaOf(handler.input_json_schema),
+      output: schemaOf(handler.output_json_schema),
+    }))
+    .sort(byName),
+})
+
+/** The Admin API writes `VirtualObject`, and manifests write `VIRTUAL_OBJECT`. */
+export const serviceKindOf = (ty: string): Service['kind'] =>
+  /^virtual/i.test(ty) ? 'virtual-object' : /^workflow/i.test(ty) ? 'workflow' : 'service'
+
+export const handlerKindOf = (ty: string | null | undefined): Handler['kind'] =>
+  (['exclusive', 'workflow'] as const).find((kind) => kind === ty?.toLowerCase()) ?? 'shared'
+
+/** A schema that allows everything is the same as none. */
+export const schemaOf = (schema: Json | undefined): Json =>
+  Object.keys(schema ?? {}).length === 0 ? null : (schema ?? null)
+
+export const byName = (a: { readonly name: string }, b: { readonly name: string }): number =>
+  compareText(a.name, b.name)
+
+const timesOf = (raw: RawTimes): Times => ({
+  'idempotency-retention': msOf(raw.idempotency_retention),
+  'journal-retention': msOf(raw.journal_retention),
+  'workflow-completion-retention': msOf(raw.workflow_completion_retention),
+  'inactivity-timeout': msOf(raw.inactivity_timeout),
+  'abort-timeout': msOf(raw.abort_timeout),
+})
+
+const unitMs = new Map(
+  Object.entries({ d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1, µs: 1e-3, ns: 1e-6 }),
+)
+
+/** Parses a duration as Restate formats it, for example `1d 12h`. */
+const msOf = (text: string | null | undefined): number | undefined =>
+  text?.split(' ').reduce((sum, part) => {
+    const [, amount, unit = ''] = /^([\d.]+)(\D+)$/.exec(part) ?? []
+    const ms = unitMs.get(unit)
+    if (ms === undefined) throw new TypeError(`invalid duration: ${text}`)
+    return sum + Number(amount) * ms
+  }, 0)

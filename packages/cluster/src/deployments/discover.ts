@@ -1,0 +1,65 @@
+import { PreflightError } from '@restate-preflight/core'
+import { formatDuration, type Manifest } from '@restate-preflight/core/host'
+import { Client } from 'undici'
+import { type Candidate, withoutSecrets } from './candidate.ts'
+import { parseManifest } from './manifest.ts'
+
+const accept = [2, 3, 4]
+  .map((version) => `application/vnd.restate.endpointmanifest.v${version}+json`)
+  .join(', ')
+const maxMiB = 16
+
+/**
+ * Reads the manifest of an endpoint from this machine, with the HTTP version that Restate uses. The request has the headers of the
+ * candidate, and neither the token nor the certificates for the cluster. Redirects are not followed.
+ * @throws PreflightError RP4030
+ */
+export const discover = async (
+  candidate: Candidate,
+  timeoutMs: number,
+  signal: AbortSignal,
+): Promise<Manifest> => {
+  const { address, shown, headers, useHttp1 = false } = candidate
+  const failure = (reason: string) =>
+    new PreflightError('RP4030', withoutSecrets(reason, candidate), { target: shown })
+  if (address.startsWith('arn:')) throw failure('only Restate can call a Lambda function')
+  const { origin, pathname, protocol } = new URL(address)
+  const path = `${pathname.replace(/\/$/, '')}/discover`
+  const client = new Client(origin, {
+    allowH2: !useHttp1,
+    h2Options: { useH2c: !useHttp1 && protocol === 'http:' },
+    connectTimeout: timeoutMs,
+    maxResponseSize: maxMiB * 2 ** 20,
+  })
+  const timeout = AbortSignal.timeout(timeoutMs)
+  const stop = AbortSignal.any([signal, timeout])
+  // The signal of a request does not end an attempt to connect.
+  const end = () => void client.destroy()
+  stop.addEventListener('abort', end)
+  try {
+    const response = await client.request({
+      method: 'GET',
+      path,
+      headers: { ...headers, accept },
+      signal: stop,
+    })
+    if (response.statusCode !== 200) throw new Error(`HTTP ${response.statusCode}`)
+    const sdk = response.headers['x-restate-server']
+    const manifest = parseManifest(await response.body.text(), 'the response')
+    return { ...manifest, sdk: typeof sdk === 'string' ? sdk : null }
+  } catch (error) {
+    const reason = timeout.aborted ? `no response within ${formatDuration(timeoutMs)}` : reasonOf(error)
+    throw failure(`GET ${origin}${path}: ${reason}`)
+  } finally {
+    stop.removeEventListener('abort', end)
+    await client.destroy()
+  }
+}
+
+/** If all addresses of a host fail, the error has only a code. */
+const reasonOf = (error: unknown): string => {
+  const { message, code = '' } = error as NodeJS.ErrnoException
+  return code === 'UND_ERR_RES_EXCEEDED_MAX_SIZE'
+    ? `the response is larger than ${maxMiB} MiB`
+    : message || code
+}

@@ -1,0 +1,7 @@
+/**
+ * The reads of `can-i register` and `can-i remove deployment`. They have their own entry point, which plugins do not get.
+ * @packageDocumentation
+ */
+export { type Candidate, parseDeploymentAddress } from './candidate.ts'
+export { parseManifest } from './manifest.ts'
+export { type DeploymentReads, withDeploymentFacts } from './with-deployment-facts.ts'

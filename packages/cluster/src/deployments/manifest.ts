@@ -1,0 +1,92 @@
+import { PreflightError } from '@restate-preflight/core'
+import type { Manifest, ServiceContract, Times } from '@restate-preflight/core/host'
+import type { Json } from '@restate-preflight/core/model'
+import * as z from 'zod/mini'
+import { byName, handlerKindOf, schemaOf, serviceKindOf } from './contracts.ts'
+
+/**
+ * Parses the response of an endpoint to `GET /discover`. `origin` names where the text is from, for errors.
+ * @throws PreflightError RP1051
+ */
+export const parseManifest = (text: string, origin: string): Manifest => {
+  const invalid = (reason: string) =>
+    new PreflightError('RP1051', `${origin} is not a manifest: ${reason}`, { target: origin })
+  const json = jsonIn(text)
+  if (json === undefined) throw invalid(text.trim() === '' ? 'it is empty' : 'it is not valid JSON')
+  const { data, error } = manifestSchema.safeParse(json)
+  if (error !== undefined) {
+    const path = z.core.toDotPath(error.issues[0]?.path ?? [])
+    throw invalid(path === '' ? 'it is not an object' : `${path} is missing or invalid`)
+  }
+  return {
+    minProtocol: data.minProtocolVersion,
+    maxProtocol: data.maxProtocolVersion,
+    sdk: null,
+    services: data.services.map(contractOf).sort(byName),
+  }
+}
+
+const jsonIn = (text: string): unknown => {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}
+
+const ms = z.nullish(z.number().check(z.nonnegative()))
+const protocol = z.int().check(z.positive())
+const options = z.object({
+  name: z.string().check(z.minLength(1)),
+  ingressPrivate: z.nullish(z.boolean()),
+  idempotencyRetention: ms,
+  journalRetention: ms,
+  workflowCompletionRetention: ms,
+  inactivityTimeout: ms,
+  abortTimeout: ms,
+})
+const payload = z.nullish(z.object({ jsonSchema: z.optional(z.custom<Json>()) }))
+const handlerSchema = z.extend(options, {
+  ty: z.nullish(z.enum(['EXCLUSIVE', 'SHARED', 'WORKFLOW'])),
+  input: payload,
+  output: payload,
+})
+const serviceSchema = z.extend(options, {
+  ty: z.enum(['SERVICE', 'VIRTUAL_OBJECT', 'WORKFLOW']),
+  handlers: z.array(handlerSchema),
+})
+const manifestSchema = z.object({
+  services: z.array(serviceSchema),
+  minProtocolVersion: protocol,
+  maxProtocolVersion: protocol,
+})
+
+const contractOf = (service: z.infer<typeof serviceSchema>): ServiceContract => {
+  const kind = serviceKindOf(service.ty)
+  // Restate shows the retention of the `run` handler as that of its workflow.
+  const run = service.handlers.find(({ ty }) => ty === 'WORKFLOW')
+  return {
+    name: service.name,
+    kind,
+    isPublic: service.ingressPrivate !== true,
+    times: timesOf({ ...service, workflowCompletionRetention: run?.workflowCompletionRetention }),
+    handlers: service.handlers
+      .map((handler) => ({
+        name: handler.name,
+        kind: handlerKindOf(handler.ty ?? (kind === 'virtual-object' ? 'EXCLUSIVE' : 'SHARED')),
+        isPublic: (handler.ingressPrivate ?? service.ingressPrivate) !== true,
+        times: timesOf({ ...handler, workflowCompletionRetention: null }),
+        input: schemaOf(handler.input?.jsonSchema),
+        output: schemaOf(handler.output?.jsonSchema),
+      }))
+      .sort(byName),
+  }
+}
+
+const timesOf = (own: z.infer<typeof options>): Times => ({
+  'idempotency-retention': own.idempotencyRetention ?? undefined,
+  'journal-retention': own.journalRetention ?? undefined,
+  'workflow-completion-retention': own.workflowCompletionRetention ?? undefined,
+  'inactivity-timeout': own.inactivityTimeout ?? undefined,
+  'abort-timeout': own.abortTimeout ?? undefined,
+})

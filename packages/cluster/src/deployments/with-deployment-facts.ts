@@ -1,0 +1,118 @@
+import { clusterSubject, factOf, facts, type Fact, type Snapshot } from '@restate-preflight/core'
+import {
+  deploymentFacts,
+  type Manifest,
+  type Registration,
+  type RegistrationOutcome,
+  toErrorRecord,
+} from '@restate-preflight/core/host'
+import { openAdminClient, type AdminClient } from '../admin/admin-client.ts'
+import type { AdminEndpoint } from '../admin/exchange.ts'
+import { queries } from '../admin/queries.ts'
+import { rowsOf } from '../admin/read-services.ts'
+import { recordOf } from '../admin/with-services.ts'
+import { listenerAddress } from '../listener-address.ts'
+import type { ClusterOptions } from '../options.ts'
+import type { Candidate } from './candidate.ts'
+import { latestIn } from './contracts.ts'
+import { dryRun } from './dry-run.ts'
+
+/** What to read for a question. A manifest with a candidate is only used if Restate already knows the address. */
+export type DeploymentReads =
+  | { readonly fact: 'attempts' }
+  | { readonly fact: 'registration'; readonly candidate: Candidate; readonly manifest?: Manifest | undefined }
+  | { readonly fact: 'registration'; readonly candidate?: undefined; readonly manifest: Manifest }
+
+type AdminOptions = Pick<ClusterOptions, 'admin' | 'addressMap' | 'connectTimeoutMs' | 'rpcTimeoutMs'>
+
+/** Adds one of `deploymentFacts` to a snapshot, from the Admin API that it was read from. Never rejects because of the cluster. */
+export const withDeploymentFacts = async (
+  snapshot: Snapshot,
+  wanted: DeploymentReads,
+  options: AdminOptions,
+  signal: AbortSignal,
+): Promise<Snapshot> => {
+  const { id } = deploymentFacts[wanted.fact]
+  const withFact = (fact: Fact<unknown>): Snapshot => ({
+    ...snapshot,
+    facts: { ...snapshot.facts, [id]: { [clusterSubject]: fact } },
+  })
+  const api = factOf(snapshot, facts.adminApi)
+  if (api.status === 'unavailable') return withFact(api)
+  const askedAt = new Date().toISOString()
+  try {
+    const endpoint = (await options.admin?.()) ?? foundEndpoint(snapshot, api.value.address, options)
+    using client = await openAdminClient(endpoint)
+    const value =
+      wanted.fact === 'attempts'
+        ? await readAttempts(client, signal)
+        : await readRegistration({ client, endpoint, signal }, wanted)
+    return withFact({ status: 'collected', value, node: null, readAt: new Date().toISOString() })
+  } catch (error) {
+    const gaveUpAt = new Date().toISOString()
+    return withFact({ status: 'unavailable', error: recordOf(error, id), askedAt, gaveUpAt })
+  }
+}
+
+/** The Admin API of a node. If it was reached through a Unix socket, its URL does not name the socket. */
+const foundEndpoint = (snapshot: Snapshot, url: string, options: AdminOptions): AdminEndpoint => {
+  const listeners = snapshot.nodes.map(({ key }) =>
+    listenerAddress(snapshot, key, 'admin', options.addressMap),
+  )
+  const isTcp = listeners.some((listener) => listener?.url === url)
+  return {
+    url,
+    socketPath: isTcp
+      ? undefined
+      : listeners.find((listener) => listener?.socketPath !== undefined)?.socketPath,
+    connectTimeoutMs: options.connectTimeoutMs,
+    timeoutMs: options.rpcTimeoutMs,
+  }
+}
+
+const readAttempts = async (client: AdminClient, signal: AbortSignal): Promise<Record<string, number>> => {
+  const rows = await rowsOf<{ readonly deployment: string; readonly count: number }>(
+    client,
+    queries.attempts,
+    signal,
+  )
+  return Object.fromEntries(rows.map(({ deployment, count }) => [deployment, count]))
+}
+
+interface Admin {
+  readonly client: AdminClient
+  readonly endpoint: AdminEndpoint
+  readonly signal: AbortSignal
+}
+
+const readRegistration = async (
+  admin: Admin,
+  wanted: Extract<DeploymentReads, { readonly fact: 'registration' }>,
+): Promise<Registration> => {
+  const outcome: RegistrationOutcome =
+    wanted.candidate === undefined
+      ? { kind: 'not-tried', manifest: wanted.manifest }
+      : await outcomeOf(admin, wanted.candidate, wanted.manifest)
+  return { outcome, latest: latestIn(await admin.client.get('/services', admin.signal)) }
+}
+
+const outcomeOf = async (
+  { client, endpoint, signal }: Admin,
+  candidate: Candidate,
+  given: Manifest | undefined,
+): Promise<RegistrationOutcome> => {
+  const tried = await dryRun(endpoint, candidate, signal)
+  if (tried.kind !== 'known') return tried
+  if (given !== undefined) return { ...tried, manifest: given }
+  const { http_version: version } = (await client.get(
+    `/deployments/${encodeURIComponent(tried.deployment)}`,
+    signal,
+  )) as { readonly http_version?: string }
+  const useHttp1 = candidate.useHttp1 === true || version === 'HTTP/1.1'
+  // Only known addresses need this client, which takes long to load.
+  const { discover } = await import('./discover.ts')
+  const manifest = await discover({ ...candidate, useHttp1 }, endpoint.timeoutMs ?? 13_000, signal).catch(
+    (error: unknown) => ({ unread: toErrorRecord(error) }),
+  )
+  return { ...tried, manifest }
+}

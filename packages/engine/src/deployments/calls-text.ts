@@ -1,0 +1,28 @@
+import { counted, list } from '@restate-preflight/core'
+import { elapsed } from '@restate-preflight/core/host'
+import type { OpenCalls } from '@restate-preflight/core/model'
+
+export const countOf = (calls: readonly OpenCalls[]): number =>
+  calls.reduce((sum, { count }) => sum + count, 0)
+
+/** `1 call needs`, `41 scheduled calls need`. `verb` is in the plural. */
+export const callsThat = (count: number, verb: string, noun = 'call'): string => {
+  const singular = verb === 'are' ? 'is' : `${verb}s`
+  return `${counted(count, noun)} ${count === 1 ? singular : verb}`
+}
+
+/** `2 h`: the age of the oldest call. */
+export const oldestOf = (calls: readonly OpenCalls[]): string =>
+  elapsed(calls.reduce((oldest, { oldestSeconds }) => Math.max(oldest, oldestSeconds), 0) * 1_000)
+
+/** `Cart/add and Checkout/run`. */
+export const targetsOf = (calls: readonly OpenCalls[]): string =>
+  shortList([...new Set(calls.map(({ service, handler }) => `${service}/${handler}`))])
+
+const maxListed = 3
+
+/** `a, b, c and 2 more`. */
+export const shortList = (words: readonly string[]): string =>
+  list(
+    words.length > maxListed + 1 ? [...words.slice(0, maxListed), `${words.length - maxListed} more`] : words,
+  )

@@ -1,0 +1,130 @@
+import { isDeepStrictEqual } from 'node:util'
+import {
+  type HandlerContract,
+  type Manifest,
+  type ServiceContract,
+  timeSettings,
+} from '@restate-preflight/core/host'
+import { shortList } from './calls-text.ts'
+import { rejectedInputs } from './input-schema.ts'
+import { settingNotes, timeText, wordsOf } from './settings.ts'
+
+/** Two revisions of a service or a handler. One of them is missing if it is added or removed. */
+export interface Pair<T> {
+  readonly name: string
+  readonly before: T | undefined
+  readonly after: T | undefined
+}
+
+export const pairsOf = <T extends { readonly name: string }>(
+  before: readonly T[],
+  after: readonly T[],
+): readonly Pair<T>[] => {
+  const byName = (all: readonly T[]) => new Map(all.map((one) => [one.name, one]))
+  const [old, next] = [byName(before), byName(after)]
+  return [...new Set([...old.keys(), ...next.keys()])].map((name) => ({
+    name,
+    before: old.get(name),
+    after: next.get(name),
+  }))
+}
+
+/** The handlers of both revisions, with names such as `Cart/add`. */
+export const handlerPairs = ({
+  name,
+  before,
+  after,
+}: Pair<ServiceContract>): readonly Pair<HandlerContract>[] =>
+  pairsOf(before?.handlers ?? [], after?.handlers ?? []).map((pair) => ({
+    ...pair,
+    name: `${name}/${pair.name}`,
+  }))
+
+/** Clauses that show that an endpoint runs other code than when it was registered. Settings do not, because the server can change them. */
+export const signsOfOtherCode = (registered: Manifest, now: Manifest): readonly string[] => [
+  ...pairsOf(registered.services, now.services).flatMap((service) => {
+    const { name, before, after } = service
+    if (before === undefined || after === undefined)
+      return `${name} is ${after === undefined ? 'gone' : 'new'}`
+    return before.kind === after.kind
+      ? handlerPairs(service).flatMap(signOfHandler)
+      : `${name} has another type`
+  }),
+  ...(registered.sdk === null || now.sdk === null || registered.sdk === now.sdk
+    ? []
+    : [`its SDK is ${now.sdk} instead of ${registered.sdk}`]),
+  ...(registered.minProtocol === now.minProtocol && registered.maxProtocol === now.maxProtocol
+    ? []
+    : ['it supports other protocol versions']),
+]
+
+const signOfHandler = ({ name, before, after }: Pair<HandlerContract>): readonly string[] => {
+  if (before === undefined || after === undefined)
+    return [`${name} is ${after === undefined ? 'gone' : 'new'}`]
+  if (before.kind !== after.kind) return [`${name} has another type`]
+  return isDeepStrictEqual([before.input, before.output], [after.input, after.output])
+    ? []
+    : [`${name} has another schema`]
+}
+
+/** Sentences about what changes for the callers of a service. `waiting` counts the calls of a handler that will start on the new code. */
+export const changeNotes = (
+  service: Pair<ServiceContract>,
+  waiting: (target: string) => number,
+): readonly string[] => {
+  const { name, before, after } = service
+  if (before === undefined || after === undefined)
+    return [`${after === undefined ? 'Removes' : 'Adds'} the service ${name}.`]
+  const handlers = handlerPairs(service)
+  const added = handlers.filter((pair) => pair.before === undefined).map((pair) => pair.name)
+  return [
+    ...handlers.flatMap((pair) => {
+      if (pair.before === undefined) return []
+      if (pair.after === undefined) return `Removes ${pair.name}: new calls to it will fail.`
+      return [
+        ...schemaNotes(pair.name, pair.before, pair.after, waiting(pair.name)),
+        ...optionNotes(pair.name, pair.before, pair.after, before.isPublic === after.isPublic),
+      ]
+    }),
+    ...(added.length === 0 ? [] : [`Adds ${added.join(', ')}.`]),
+    ...settingNotes(before, after),
+  ]
+}
+
+const schemaNotes = (
+  target: string,
+  before: HandlerContract,
+  after: HandlerContract,
+  waiting: number,
+): readonly string[] => {
+  const rejected = rejectedInputs(before.input, after.input)
+  const stored = waiting === 0 ? '' : ` Waiting calls with the old input: ${waiting}.`
+  const input =
+    rejected.length > 0
+      ? `The input schema of ${target} is incompatible: ${shortList(rejected)}.${stored}`
+      : `The input schema of ${target} changes.`
+  return [
+    ...(isDeepStrictEqual(before.input, after.input) ? [] : [input]),
+    ...(isDeepStrictEqual(before.output, after.output) ? [] : [`The output schema of ${target} changes.`]),
+  ]
+}
+
+/** Only code can set the options of a handler, so a change is not a reset. */
+const optionNotes = (
+  target: string,
+  before: HandlerContract,
+  after: HandlerContract,
+  serviceKeepsAccess: boolean,
+): readonly string[] => [
+  ...(before.kind === after.kind ? [] : [`${target} changes from ${before.kind} to ${after.kind}.`]),
+  ...(serviceKeepsAccess && before.isPublic !== after.isPublic
+    ? [`${target} becomes ${after.isPublic ? 'public' : 'private'}.`]
+    : []),
+  ...timeSettings.flatMap((setting) => {
+    const [from, to] = [before.times[setting], after.times[setting]]
+    // Restate shows 0 for all handlers of an endpoint without streaming.
+    if (from === to || (setting === 'inactivity-timeout' && (from === 0 || to === 0))) return []
+    const text = (ms: number | undefined) => (ms === undefined ? 'that of its service' : timeText(ms))
+    return `The ${wordsOf(setting)} of ${target} changes from ${text(from)} to ${text(to)}.`
+  }),
+]

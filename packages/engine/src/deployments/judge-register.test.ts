@@ -1,0 +1,207 @@
+import { errorRecord, facts } from '@restate-preflight/core'
+import {
+  dayMs,
+  deploymentFacts,
+  type Manifest,
+  type RegistrationOutcome,
+  type ServiceContract,
+} from '@restate-preflight/core/host'
+import { type ClusterBuilder, openCalls, subscription } from '@restate-preflight/testkit'
+import { describe, expect, it } from 'vitest'
+import { cart, handlerOf, manifestOf, registering } from '../../test/deployments.ts'
+import { judgeRegister } from './judge-register.ts'
+
+const judge = (cluster: ClusterBuilder, accept: readonly string[] = [], address = 'http://cart:9080') =>
+  judgeRegister(cluster.build(), { step: 'register', address, accept })
+
+const fresh = (...services: readonly ServiceContract[]): RegistrationOutcome => ({
+  kind: 'new',
+  manifest: manifestOf(...services),
+})
+const file = (manifest: Manifest): RegistrationOutcome => ({ kind: 'not-tried', manifest })
+const refused = (code: string | null): RegistrationOutcome => ({ kind: 'refused', code, message: 'reason' })
+const unread = { unread: errorRecord('RP4030') }
+const known = (manifest: Manifest | typeof unread, deployment = 'dp_1', registered = manifestOf(cart())) =>
+  ({ kind: 'known', deployment, registered, manifest }) as const
+
+const withoutExpire = cart({ handlers: [handlerOf('add')] })
+const retained = (days: number) => cart({ times: { 'idempotency-retention': days * dayMs } })
+const timed = (ms: number) => cart({ times: { 'inactivity-timeout': ms } })
+const scheduled = openCalls({
+  handler: 'expire',
+  deployment: null,
+  status: 'scheduled',
+  lastDueInSeconds: 60,
+})
+const pinned = openCalls({ handler: 'expire' })
+const subscribed = [subscription({ handler: 'expire' })]
+const isPrivate = { latest: [cart({ isPublic: false })] }
+
+describe.each<[rule: string, answer: string, cases: Record<string, ClusterBuilder>]>([
+  [
+    'nothing-breaks',
+    'yes',
+    {
+      'the first deployment': registering(fresh(cart()), { latest: [] }),
+      'a removed handler whose calls are pinned': registering(fresh(withoutExpire), { open: [pinned] }),
+      'a service that stays on its deployment': registering(fresh(cart({ name: 'Mail' })), {
+        open: [scheduled],
+      }),
+      'unread calls if nothing is removed': registering(fresh(cart())).lose(facts.invocations),
+      'a longer retention': registering(fresh(retained(30)), { latest: [retained(9)] }),
+      'a service that becomes private': registering(fresh(cart({ isPublic: false }))),
+      'a move to an endpoint without streaming': registering(fresh(timed(0)), { latest: [timed(60_000)] }),
+      'a manifest that keeps the defaults': registering(file(manifestOf(cart({ times: {} })))),
+      'other code without calls': registering(known(manifestOf(withoutExpire))),
+    },
+  ],
+  [
+    'already-registered',
+    'yes',
+    { 'the same manifest': registering(known(manifestOf(cart())), { ...isPrivate, open: [pinned] }) },
+  ],
+  [
+    'registry-unread',
+    'unknown',
+    {
+      'no Admin API': registering(fresh(cart())).lose(facts.adminApi),
+      'a failed dry run': registering(fresh(cart())).lose(deploymentFacts.registration),
+    },
+  ],
+  ['endpoint-unreachable', 'no', { META0003: registering(refused('META0003')) }],
+  [
+    'restate-refuses',
+    'no',
+    {
+      META0006: registering(refused('META0006')),
+      'a refusal without a code': registering(refused(null)),
+      'a manifest with another type': registering(file(manifestOf(cart({ kind: 'service' })))),
+      'a manifest with a reserved name': registering(file(manifestOf(cart({ name: 'RestateCart' })))),
+      'a manifest of an old SDK': registering(
+        file({ ...manifestOf(cart()), minProtocol: 1, maxProtocol: 4 }),
+      ),
+      'a manifest of a future SDK': registering(
+        file({ ...manifestOf(cart()), minProtocol: 8, maxProtocol: 8 }),
+      ),
+    },
+  ],
+  ['rollback-has-no-effect', 'no', { 'an older deployment': registering(known(unread, 'dp_0')) }],
+  [
+    'code-changed',
+    'no',
+    {
+      'another handler': registering(known(manifestOf(withoutExpire)), { open: [pinned] }),
+      'another SDK': registering(
+        known({ ...manifestOf(cart()), sdk: 'sdk/2' }, 'dp_1', { ...manifestOf(cart()), sdk: 'sdk/1' }),
+        { open: [pinned] },
+      ),
+    },
+  ],
+  [
+    'handler-still-needed',
+    'no',
+    {
+      'scheduled calls': registering(fresh(withoutExpire), { open: [scheduled] }),
+      'suspended calls without a pin': registering(fresh(withoutExpire), {
+        open: [{ ...pinned, deployment: null }],
+      }),
+      'a manifest': registering(file(manifestOf(withoutExpire)), { open: [scheduled] }),
+      'a service that is gone from its address': registering(known(manifestOf()), { open: [scheduled] }),
+    },
+  ],
+  [
+    'subscription-needs-handler',
+    'no',
+    {
+      'a subscription, even if calls are unread': registering(fresh(withoutExpire))
+        .set(facts.subscriptions, subscribed)
+        .lose(facts.invocations),
+    },
+  ],
+  [
+    'setting-reset',
+    'no',
+    {
+      'a private service': registering(fresh(cart()), isPrivate),
+      'a shorter retention': registering(fresh(retained(7)), { latest: [retained(9)] }),
+      'a return to a longer default': registering(fresh(cart()), { latest: [retained(0.5)] }),
+      'a manifest without the retention': registering(file(manifestOf(cart({ times: {} }))), {
+        latest: [retained(9)],
+      }),
+    },
+  ],
+  ['manifest-unread', 'unknown', { 'a known address': registering(known(unread)) }],
+  [
+    'calls-unread',
+    'unknown',
+    {
+      'unread calls': registering(fresh(withoutExpire)).lose(facts.invocations),
+      'unread subscriptions': registering(fresh(withoutExpire)).lose(facts.subscriptions),
+    },
+  ],
+])('the rule %s', (rule, answer, cases) => {
+  it.each(Object.entries(cases))(`answers ${answer} for %s`, (_, cluster) => {
+    expect(judge(cluster)).toMatchObject({ rule, answer })
+  })
+})
+
+it('needs no manifest for a known version of a Lambda function, but for an alias', () => {
+  const answerFor = (suffix: string) =>
+    judge(registering(known(unread)), [], `arn:aws:lambda:eu-west-1:0:function:cart:${suffix}`).answer
+  expect(['7', 'live', '$LATEST'].map(answerFor)).toEqual(['yes', 'unknown', 'unknown'])
+})
+
+describe('--accept', () => {
+  const cluster = registering(fresh(withoutExpire), { ...isPrivate, open: [scheduled] })
+
+  it('accepts only the consequences that it names', () => {
+    expect(judge(cluster, ['stuck-calls:Cart/expire', 'public:Mail'])).toMatchObject({
+      answer: 'no',
+      blockers: [{ consequence: 'public:Cart' }],
+      accepted: [{ consequence: 'stuck-calls:Cart/expire' }],
+      notes: expect.arrayContaining(['--accept public:Mail matches no consequence.']) as unknown,
+    })
+  })
+
+  it('leads to a yes with the names in the advice', () => {
+    const names = judge(cluster).nextSteps.at(-1)?.text.split(' ').at(-1)?.split(',')
+    expect(judge(cluster, names)).toMatchObject({ answer: 'yes', blockers: [], accepted: [{}, {}] })
+  })
+
+  it('does not hide what could not be read', () => {
+    expect(judge(cluster.lose(facts.subscriptions), ['stuck-calls:Cart/expire', 'public:Cart']).answer).toBe(
+      'unknown',
+    )
+  })
+})
+
+it('notes what changes for callers', () => {
+  const before = cart({
+    handlers: [handlerOf('add'), handlerOf('expire', { input: { type: 'string' } }), handlerOf('old')],
+  })
+  const after = cart({
+    times: { 'idempotency-retention': 2 * dayMs },
+    handlers: [
+      handlerOf('add', { kind: 'shared', isPublic: false, times: { 'abort-timeout': 5_000 } }),
+      handlerOf('expire', { input: { type: 'number' }, output: { type: 'null' } }),
+      handlerOf('view'),
+    ],
+  })
+  const state = { latest: [before, cart({ name: 'Mail' })], open: [scheduled, pinned] }
+  expect(judge(registering(fresh(after, cart({ name: 'Tax' })), state))).toMatchObject({
+    answer: 'yes',
+    notes: [
+      'Cart/add changes from exclusive to shared.',
+      'Cart/add becomes private.',
+      'The abort timeout of Cart/add changes from that of its service to 5 s.',
+      'The input schema of Cart/expire is incompatible: the input must be number instead of string. Waiting calls with the old input: 1.',
+      'The output schema of Cart/expire changes.',
+      'Removes Cart/old: new calls to it will fail.',
+      'Adds Cart/view.',
+      'The idempotency retention of Cart will change from 1 d to 2 d.',
+      'Adds the service Tax.',
+      '1 call continues on older code, which may call Cart/old.',
+      'dp_1 must keep running for Mail, which this version lacks.',
+    ],
+  })
+})

@@ -1,0 +1,190 @@
+import {
+  type ActionText,
+  counted,
+  facts,
+  preflight,
+  PreflightError,
+  type Snapshot,
+  valueOf,
+} from '@restate-preflight/core'
+import { deploymentFacts } from '@restate-preflight/core/host'
+import type { Deployment, OpenCalls } from '@restate-preflight/core/model'
+import { callsThat, countOf, oldestOf, shortList, targetsOf } from './calls-text.ts'
+import type { Judged } from './judged.ts'
+import { errorsOf } from './register-situation.ts'
+import { applyRules, restate, type Rule, unread } from './ruling.ts'
+
+export interface RemovalQuestion {
+  readonly step: 'remove-deployment'
+  /** An ID, the beginning of one, or an address without secrets; null for all deployments that can be removed. */
+  readonly deployment: string | null
+}
+
+/** What needs a deployment. */
+interface Use {
+  readonly id: string
+  /** The services that it is the latest deployment of. Their calls that are not pinned yet need it too. */
+  readonly latestOf: readonly string[]
+  readonly pinned: readonly OpenCalls[]
+  readonly attempts: number
+}
+
+interface Situation {
+  readonly snapshot: Snapshot
+  /** Undefined if the question is about all deployments, or if they could not be read. */
+  readonly use: Use | undefined
+  readonly isFirstRead: boolean
+}
+
+/** Nodes learn of a newer deployment within this time. */
+const recheckMs = 1_000
+
+/**
+ * Whether a deployment can be removed, or which can. `earlier` is the read before this one, if it led to no answer.
+ * @throws PreflightError RP1052
+ */
+export const judgeRemoval = (snapshot: Snapshot, question: RemovalQuestion, earlier?: Snapshot): Judged => {
+  const all = valueOf(snapshot, facts.deployments)
+  const named = question.deployment === null || all === undefined ? undefined : find(all, question.deployment)
+  const useOf = usesIn(snapshot)
+  const uses = earlier === undefined ? [useOf] : [useOf, usesIn(earlier)]
+  const unused = (all ?? []).filter(({ id }) => uses.every((of) => isUnused(of(id))))
+  const ruling = applyRules(
+    removalRules,
+    { snapshot, use: named && useOf(named.id), isFirstRead: earlier === undefined },
+    named === undefined
+      ? {
+          rule: 'unused-listed',
+          because: `${unused.length} of ${counted(all?.length ?? 0, 'deployment')} can be removed`,
+          steps: unused.length === 0 ? [] : [removeStep('Remove each one', '<ID>')],
+        }
+      : {
+          rule: 'drained',
+          because: `no call needs ${named.id} (${named.address}), and its services have newer deployments`,
+          steps: [removeStep('Remove it', named.id)],
+        },
+  )
+  return {
+    ...ruling,
+    deployment: { id: named?.id ?? null, address: named?.address ?? null },
+    notes: [],
+    unused:
+      question.deployment === null && ruling.answer === 'yes'
+        ? unused.map(({ id, address, createdAt, services }) => ({ id, address, createdAt, services }))
+        : null,
+    recheckMs: ruling.rule === 'read-once' ? recheckMs : undefined,
+  }
+}
+
+const removeStep = (text: string, id: string): ActionText => ({
+  text: `${text}, and then stop its endpoint:`,
+  command: restate('deployments', 'remove', id),
+})
+
+/** Restate ignores the scheme when it compares addresses, and adds a slash to a URL without a path. */
+const find = (all: readonly Deployment[], word: string): Deployment => {
+  const plain = (address: string) => address.replace(/^https?:\/\//i, '').replace(/\/$/, '')
+  const exact = all.filter(({ id, address }) => id === word || address === word)
+  const found =
+    exact.length > 0
+      ? exact
+      : all.filter(({ id, address }) =>
+          word.startsWith('dp_') ? id.startsWith(word) : plain(address) === plain(word),
+        )
+  const [only] = found
+  if (only !== undefined && found.length === 1) return only
+  const problem =
+    only === undefined
+      ? `No deployment matches "${word}".`
+      : `Several deployments match "${word}": ${shortList(found.map(({ id }) => id))}.`
+  throw new PreflightError('RP1052', problem, { target: word })
+}
+
+const usesIn = (snapshot: Snapshot): ((id: string) => Use) => {
+  const services = Map.groupBy(valueOf(snapshot, facts.services) ?? [], ({ deployment }) => deployment)
+  const calls = Map.groupBy(valueOf(snapshot, facts.invocations)?.open ?? [], ({ deployment }) => deployment)
+  const attempts = valueOf(snapshot, deploymentFacts.attempts) ?? {}
+  return (id) => ({
+    id,
+    latestOf: services.get(id)?.map(({ name }) => name) ?? [],
+    pinned: calls.get(id) ?? [],
+    attempts: attempts[id] ?? 0,
+  })
+}
+
+const isUnused = ({ latestOf, pinned, attempts }: Use): boolean =>
+  latestOf.length === 0 && pinned.length === 0 && attempts === 0
+
+type Objections = Rule<Situation>['objections']
+
+const firstUnread =
+  (what: string, ...needed: readonly Parameters<typeof errorsOf>[1][]): Objections =>
+  ({ snapshot }) =>
+    needed
+      .flatMap((fact) => errorsOf(snapshot, fact))
+      .slice(0, 1)
+      .map((error) => unread(what, error))
+
+const registryUnread = firstUnread('the deployments', facts.adminApi, facts.deployments, facts.services)
+
+const callsUnread: Objections = (situation) =>
+  registryUnread(situation).length > 0
+    ? []
+    : firstUnread('the open calls', facts.invocations, deploymentFacts.attempts)(situation)
+
+const isLatest: Objections = ({ use }) =>
+  use === undefined || use.latestOf.length === 0
+    ? []
+    : [
+        {
+          reason: `${use.id} is the latest deployment of ${shortList(use.latestOf)}`,
+          details: ['New, queued and scheduled calls start on it.'],
+          steps: ['Register a newer deployment first.'],
+        },
+      ]
+
+const callsNeedIt: Objections = ({ use }) => {
+  if (use === undefined || use.latestOf.length > 0 || isUnused(use)) return []
+  const { id, pinned, attempts } = use
+  const count = Math.max(countOf(pinned), attempts)
+  const age =
+    pinned.length === 0
+      ? ''
+      : `, ${count === 1 ? '' : 'the oldest '}for ${oldestOf(pinned)} (${targetsOf(pinned)})`
+  const paused = pinned.filter(({ status }) => status === 'paused')
+  return [
+    {
+      reason: `${counted(count, 'call')} still ${count === 1 ? 'runs' : 'run'} on ${id}${age}`,
+      details:
+        paused.length === 0
+          ? []
+          : [`${callsThat(countOf(paused), 'are')} paused. Waiting does not end paused calls.`],
+      steps: [
+        ...paused.slice(0, 1).map(({ example }) => ({
+          text: 'Fix the cause and resume each paused call, or cancel it:',
+          command: restate('invocations', 'resume', example),
+        })),
+        {
+          text: 'Wait for the calls:',
+          command: preflight('can-i', 'remove', 'deployment', id, '--wait', '1h'),
+        },
+      ],
+    },
+  ]
+}
+
+/** Registry, attempts and pins are not read at one instant. A call that was pinned between the queries of one read shows in the next. */
+const readOnce: Objections = (situation) =>
+  situation.isFirstRead &&
+  [registryUnread, isLatest, callsNeedIt, callsUnread].every((rule) => rule(situation).length === 0)
+    ? [{ reason: 'a second read has not yet confirmed that no call needs it', steps: ['Ask again.'] }]
+    : []
+
+/** In the order in which they give the answer. Counts are exact or unavailable, so a yes never rests on a sample. */
+const removalRules: readonly Rule<Situation>[] = [
+  { name: 'registry-unread', answer: 'unknown', objections: registryUnread },
+  { name: 'latest-deployment', answer: 'no', objections: isLatest },
+  { name: 'calls-need-it', answer: 'not-now', objections: callsNeedIt },
+  { name: 'calls-unread', answer: 'unknown', objections: callsUnread },
+  { name: 'read-once', answer: 'not-now', objections: readOnce },
+]

@@ -1,0 +1,140 @@
+import { type ActionText, facts, valueOf } from '@restate-preflight/core'
+import { deploymentFacts, elapsed } from '@restate-preflight/core/host'
+import type { OpenCalls } from '@restate-preflight/core/model'
+import { callsThat, countOf, oldestOf, shortList, targetsOf } from './calls-text.ts'
+import { endpointUnreachable, restateRefuses } from './refusals.ts'
+import { errorsOf, type RegisterSituation } from './register-situation.ts'
+import { type Objection, restate, type Rule, unread } from './ruling.ts'
+import { lostSettings } from './settings.ts'
+
+type Objections = Rule<RegisterSituation>['objections']
+
+const dryRunFailed: Objections = ({ snapshot }) => {
+  const [ofApi] = errorsOf(snapshot, facts.adminApi)
+  if (ofApi !== undefined) return [unread('the Admin API', ofApi)]
+  return errorsOf(snapshot, deploymentFacts.registration).map((error) => {
+    const objection = unread('the result of the registration', error)
+    const wait = 'Check that the Restate nodes reach the endpoint: the dry run waits for it.'
+    return error.code === 'RP2423' ? { ...objection, steps: [wait, ...(objection.steps ?? [])] } : objection
+  })
+}
+
+const rollbackHasNoEffect: Objections = ({ known }) => {
+  if (known === undefined || known.superseded.length === 0) return []
+  const stays = known.superseded.map(({ name, deployment }) => `${name} stays on ${deployment}`)
+  return [
+    {
+      reason: `this address is already registered as ${known.id}, and registering it again would not roll back`,
+      details: [`Restate would report success, but ${shortList(stays)}.`],
+      consequence: `no-effect:${known.id}`,
+      steps: ['Run the old code at a new address, and register that one.'],
+    },
+  ]
+}
+
+const codeChanged: Objections = ({ known }) => {
+  if (known === undefined || known.signsOfOtherCode.length === 0 || known.pinned.length === 0) return []
+  const { id, pinned, signsOfOtherCode } = known
+  return [
+    {
+      reason: `the code at this address has changed, and ${callsThat(countOf(pinned), 'are')} pinned to it`,
+      details: [
+        `Since it was registered as ${id}, ${shortList(signsOfOtherCode)}.`,
+        `Calls of ${targetsOf(pinned)} replay their journals on the new code, and can fail with RT0016. The oldest started ${oldestOf(pinned)} ago.`,
+      ],
+      consequence: `changed-code:${id}`,
+      steps: ['Restore the old code at this address, and register the new code at a new one.'],
+    },
+  ]
+}
+
+const handlerStillNeeded: Objections = ({ removed, waiting, latest }) =>
+  [...removed].flatMap((target): readonly Objection[] => {
+    const calls = waiting.get(target) ?? []
+    const [first] = calls
+    if (first === undefined) return []
+    const count = countOf(calls)
+    const dueSeconds = calls.flatMap(({ lastDueInSeconds }) => lastDueInSeconds ?? [])
+    const noun = dueSeconds.length === calls.length ? 'scheduled call' : 'waiting call'
+    const due = `${count === 1 ? 'It' : 'The last one'} is due in ${elapsed(Math.max(...dueSeconds) * 1_000)}. `
+    const isKeyed = latest.find(({ name }) => name === first.service)?.kind !== 'service'
+    return [
+      {
+        reason: `${callsThat(count, 'need', noun)} the handler ${target}, which this version removes`,
+        details: [
+          `${dueSeconds.length === 0 ? '' : due}${count === 1 ? 'It' : 'They'} would fail with RT0012.`,
+        ],
+        consequence: `stuck-calls:${target}`,
+        steps: [cancelStep(first, count, isKeyed)],
+      },
+    ]
+  })
+
+/** The most calls that Restate's CLI cancels without `--limit`. */
+const cancelLimit = 500
+
+/** The calls of an object or a workflow have a key between service and handler. Restate's CLI matches all keys with `%`. */
+const cancelStep = ({ service, handler }: OpenCalls, count: number, isKeyed: boolean): ActionText => ({
+  text: `Keep the handler until ${count === 1 ? 'this call has ended, or cancel it' : 'these calls have ended, or cancel them'}:`,
+  command: restate(
+    'invocations',
+    'cancel',
+    `${service}/${isKeyed ? '%/' : ''}${handler}`,
+    ...(count > cancelLimit ? ['--limit', String(count)] : []),
+  ),
+})
+
+const subscriptionNeedsHandler: Objections = ({ removed, snapshot }) =>
+  (valueOf(snapshot, facts.subscriptions) ?? []).flatMap(
+    ({ id, source, service, handler }): readonly Objection[] => {
+      const target = `${service}/${handler}`
+      if (!removed.has(target)) return []
+      return [
+        {
+          reason: `the subscription ${id} needs the handler ${target}, which this version removes`,
+          details: [`Events from ${source} would no longer be processed.`],
+          consequence: `subscription:${target}`,
+          steps: [
+            {
+              text: 'Keep the handler, or delete the subscription:',
+              command: restate('subscriptions', 'delete', id),
+            },
+          ],
+        },
+      ]
+    },
+  )
+
+const settingReset: Objections = ({ services }) =>
+  services.flatMap(({ before, after }) =>
+    before === undefined || after?.kind !== before.kind ? [] : lostSettings(before, after),
+  )
+
+const manifestUnread: Objections = ({ known }) =>
+  known === undefined || known.unread === null
+    ? []
+    : [unread(`this address is already registered as ${known.id}, and its manifest`, known.unread)]
+
+/** Calls and subscriptions only matter if the new code can break them. */
+const usersUnread: Objections = ({ snapshot, removed, known }) => [
+  ...(removed.size > 0 || (known?.signsOfOtherCode.length ?? 0) > 0
+    ? errorsOf(snapshot, facts.invocations).map((error) => unread('the open calls', error))
+    : []),
+  ...(removed.size > 0
+    ? errorsOf(snapshot, facts.subscriptions).map((error) => unread('the subscriptions', error))
+    : []),
+]
+
+/** In the order in which they give the answer. What is known to be harmful comes before what is not known. */
+export const registerRules: readonly Rule<RegisterSituation>[] = [
+  { name: 'registry-unread', answer: 'unknown', objections: dryRunFailed },
+  { name: 'endpoint-unreachable', answer: 'no', objections: endpointUnreachable },
+  { name: 'restate-refuses', answer: 'no', objections: restateRefuses },
+  { name: 'rollback-has-no-effect', answer: 'no', objections: rollbackHasNoEffect },
+  { name: 'code-changed', answer: 'no', objections: codeChanged },
+  { name: 'handler-still-needed', answer: 'no', objections: handlerStillNeeded },
+  { name: 'subscription-needs-handler', answer: 'no', objections: subscriptionNeedsHandler },
+  { name: 'setting-reset', answer: 'no', objections: settingReset },
+  { name: 'manifest-unread', answer: 'unknown', objections: manifestUnread },
+  { name: 'calls-unread', answer: 'unknown', objections: usersUnread },
+]

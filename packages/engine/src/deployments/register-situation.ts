@@ -1,0 +1,93 @@
+import { type ErrorRecord, factOf, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import {
+  deploymentFacts,
+  isLambdaVersion,
+  type Manifest,
+  type Registration,
+  type RegistrationOutcome,
+  type ServiceContract,
+} from '@restate-preflight/core/host'
+import type { OpenCalls } from '@restate-preflight/core/model'
+import { handlerPairs, type Pair, pairsOf, signsOfOtherCode } from './changes.ts'
+
+/** What the rules of `can-i register` judge. Lists are empty if what they are derived from could not be read. */
+export interface RegisterSituation {
+  readonly snapshot: Snapshot
+  /** Undefined if the dry run or the registry could not be read. */
+  readonly outcome: RegistrationOutcome | undefined
+  readonly latest: Registration['latest']
+  /** Set if the address is already registered. */
+  readonly known: Known | undefined
+  /** The services that change, with their latest and their new revision. */
+  readonly services: readonly Pair<ServiceContract>[]
+  /** The handlers that the new code does not have, for example `Cart/expire`. */
+  readonly removed: ReadonlySet<string>
+  /** The calls that are not pinned, and so will run on the new code, by handler. */
+  readonly waiting: ReadonlyMap<string, readonly OpenCalls[]>
+  readonly open: readonly OpenCalls[]
+}
+
+export interface Known {
+  readonly id: string
+  /** Its services that have a newer deployment. */
+  readonly superseded: Registration['latest']
+  /** Why it is not known what runs there now; null if it is known. */
+  readonly unread: ErrorRecord | null
+  readonly signsOfOtherCode: readonly string[]
+  readonly pinned: readonly OpenCalls[]
+}
+
+export const registerSituation = (snapshot: Snapshot, address: string | null): RegisterSituation => {
+  const { outcome, latest = [] } = valueOf(snapshot, deploymentFacts.registration) ?? {}
+  const open = valueOf(snapshot, facts.invocations)?.open ?? []
+  const known = outcome?.kind === 'known' ? knownOf(outcome, latest, open, address) : undefined
+  const manifest = manifestOf(outcome)
+  const isUnchanged = manifest === undefined || known?.signsOfOtherCode.length === 0
+  // A service that a new deployment lacks stays on its old one. At a known address, its code is gone.
+  const services = pairsOf<ServiceContract & { readonly deployment?: string }>(
+    isUnchanged ? [] : latest,
+    isUnchanged ? [] : manifest.services,
+  ).filter(({ before, after }) => after !== undefined || before?.deployment === known?.id)
+  return {
+    snapshot,
+    outcome,
+    latest,
+    known,
+    services,
+    removed: new Set(
+      services.flatMap(handlerPairs).flatMap(({ name, after }) => (after === undefined ? name : [])),
+    ),
+    waiting: Map.groupBy(
+      open.filter(({ deployment }) => deployment === null),
+      ({ service, handler }) => `${service}/${handler}`,
+    ),
+    open,
+  }
+}
+
+const manifestOf = (outcome: RegistrationOutcome | undefined): Manifest | undefined =>
+  outcome === undefined || outcome.kind === 'refused' || 'unread' in outcome.manifest
+    ? undefined
+    : outcome.manifest
+
+const knownOf = (
+  { deployment: id, registered, manifest }: Extract<RegistrationOutcome, { readonly kind: 'known' }>,
+  latest: Registration['latest'],
+  open: readonly OpenCalls[],
+  address: string | null,
+): Known => {
+  const names = new Set(registered.services.map(({ name }) => name))
+  return {
+    id,
+    superseded: latest.filter(({ name, deployment }) => names.has(name) && deployment !== id),
+    unread: 'unread' in manifest && !isLambdaVersion(address ?? '') ? manifest.unread : null,
+    signsOfOtherCode: 'unread' in manifest ? [] : signsOfOtherCode(registered, manifest),
+    pinned: open.filter(({ deployment }) => deployment === id),
+  }
+}
+
+/** Why a fact could not be read, as a list with at most one error. */
+export const errorsOf = (snapshot: Snapshot, fact: Parameters<typeof factOf>[1]): readonly ErrorRecord[] => {
+  const read = factOf(snapshot, fact)
+  return read.status === 'unavailable' ? [read.error] : []
+}

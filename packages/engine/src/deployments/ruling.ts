@@ -1,0 +1,94 @@
+import type { ActionText, Answer, Command, ErrorRecord } from '@restate-preflight/core'
+import { actionsFor, timeSettings, toAction } from '@restate-preflight/core/host'
+import type { CanIDeploymentReport, DeploymentBlocker } from './deployment-report.ts'
+
+/** The kinds of consequences that `--accept KIND:SUBJECT` can name. */
+export const consequenceKinds = [
+  'stuck-calls',
+  'subscription',
+  'public',
+  ...timeSettings,
+  'changed-code',
+  'no-effect',
+] as const
+
+/** What a rule has against a step. */
+export interface Objection {
+  readonly reason: string
+  readonly details?: readonly string[]
+  readonly consequence?: `${(typeof consequenceKinds)[number]}:${string}`
+  readonly error?: ErrorRecord
+  readonly steps?: readonly ActionText[]
+}
+
+export interface Rule<Situation> {
+  readonly name: string
+  /** The answer if this is the first rule with an objection that is not accepted. */
+  readonly answer: Exclude<Answer, 'yes'>
+  readonly objections: (situation: Situation) => readonly Objection[]
+}
+
+/** The answer if no rule objects. */
+export interface Consent {
+  readonly rule: string
+  readonly because: string
+  readonly steps?: readonly ActionText[]
+}
+
+export type Ruling = Pick<
+  CanIDeploymentReport,
+  'answer' | 'rule' | 'because' | 'blockers' | 'accepted' | 'nextSteps'
+>
+
+/** Applies all rules, so that one run shows everything that has to be fixed or accepted. The first objection gives the answer. */
+export const applyRules = <Situation>(
+  rules: readonly Rule<Situation>[],
+  situation: Situation,
+  consent: Consent,
+  accept: readonly string[] = [],
+): Ruling => {
+  const all = rules.flatMap((rule) => rule.objections(situation).map((objection) => ({ ...objection, rule })))
+  const isAccepted = ({ consequence }: Objection) => consequence !== undefined && accept.includes(consequence)
+  const open = all.filter((objection) => !isAccepted(objection))
+  const accepted = all.filter(isAccepted)
+  const [first] = open
+  const steps =
+    first === undefined
+      ? [...(consent.steps ?? [])]
+      : [...open.flatMap((objection) => objection.steps ?? []), ...acceptStep(open)]
+  return {
+    answer: first?.rule.answer ?? 'yes',
+    rule: first?.rule.name ?? consent.rule,
+    because: first?.reason ?? (accepted.length === 0 ? consent.because : 'all consequences are accepted'),
+    blockers: open.map(blockerOf),
+    accepted: accepted.map(blockerOf),
+    nextSteps: [...new Map(steps.map(toAction).map((step) => [JSON.stringify(step), step])).values()],
+  }
+}
+
+const blockerOf = (
+  objection: Objection & { readonly rule: { readonly name: string } },
+): DeploymentBlocker => ({
+  rule: objection.rule.name,
+  consequence: objection.consequence ?? null,
+  reason: objection.reason,
+  details: objection.details ?? [],
+  error: objection.error ?? null,
+})
+
+/** The question is not repeated as a command, because its headers can be secrets. */
+const acceptStep = (open: readonly Objection[]): readonly string[] => {
+  const names = new Set(open.map(({ consequence }) => consequence))
+  return names.has(undefined) ? [] : [`If this is intended, ask again with --accept ${[...names].join(',')}`]
+}
+
+/** An objection because something could not be read. */
+export const unread = (what: string, error: ErrorRecord): Objection => ({
+  reason: `${what} could not be read`,
+  details: [`${error.code}: ${error.message}`],
+  error,
+  steps: actionsFor(error),
+})
+
+/** A command of Restate's CLI. */
+export const restate = (...args: readonly string[]): Command => ({ program: 'restate', args })

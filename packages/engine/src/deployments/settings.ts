@@ -1,0 +1,86 @@
+import {
+  dayMs,
+  elapsed,
+  type ServiceContract,
+  type TimeSetting,
+  timeSettings,
+} from '@restate-preflight/core/host'
+import type { Objection } from './ruling.ts'
+
+/** The defaults of a server whose configuration does not change them. The Admin API does not show the defaults. */
+const builtInMs: Readonly<Record<TimeSetting, number>> = {
+  'idempotency-retention': dayMs,
+  'journal-retention': dayMs,
+  'workflow-completion-retention': dayMs,
+  'inactivity-timeout': 60_000,
+  'abort-timeout': 600_000,
+}
+
+interface TimeChange {
+  readonly setting: TimeSetting
+  readonly beforeMs: number
+  /** Undefined if a manifest leaves it to the server. */
+  readonly afterMs: number | undefined
+}
+
+/** The settings that a new revision loses. */
+export const lostSettings = (before: ServiceContract, after: ServiceContract): readonly Objection[] => [
+  ...(!before.isPublic && after.isPublic ? [becomesPublic(before.name)] : []),
+  ...timeChanges(before, after)
+    .filter(isLoss)
+    .map((change): Objection => ({
+      reason: changeText(before.name, change, 'would'),
+      details: [isReset],
+      consequence: `${change.setting}:${before.name}`,
+      steps: [
+        `Set the ${wordsOf(change.setting)} of ${before.name} to ${timeText(change.beforeMs)} in its code.`,
+      ],
+    })),
+]
+
+/** Sentences about the settings that the new code changes without a loss. */
+export const settingNotes = (before: ServiceContract, after: ServiceContract): readonly string[] => [
+  ...(before.isPublic && !after.isPublic
+    ? [`${before.name} becomes private: the ingress will reject its calls.`]
+    : []),
+  ...timeChanges(before, after)
+    .filter((change) => !isLoss(change))
+    .map((change) => `T${changeText(before.name, change, 'will').slice(1)}.`),
+]
+
+const isReset = 'Registering resets what was set on the server to what the code sets.'
+
+const becomesPublic = (name: string): Objection => ({
+  reason: `the private service ${name} would become public`,
+  details: [isReset],
+  consequence: `public:${name}`,
+  steps: [`Make ${name} private in its code, with the option ingressPrivate.`],
+})
+
+const timeChanges = (before: ServiceContract, after: ServiceContract): readonly TimeChange[] =>
+  timeSettings.flatMap((setting) => {
+    const [beforeMs, afterMs] = [before.times[setting], after.times[setting]]
+    if (beforeMs === undefined || beforeMs === (afterMs ?? builtInMs[setting])) return []
+    // Restate shows 0 for endpoints without streaming, such as Lambda, to which this timeout does not apply.
+    if (setting === 'inactivity-timeout' && (beforeMs === 0 || afterMs === 0)) return []
+    return [{ setting, beforeMs, afterMs }]
+  })
+
+/**
+ * Restate does not record whether a value came from the code or was set on the server. A longer time that is not the default can only come
+ * from the new code, and keeps all that the old one kept. Every other change may be a reset.
+ */
+const isLoss = ({ setting, beforeMs, afterMs = builtInMs[setting] }: TimeChange): boolean =>
+  afterMs < beforeMs || afterMs === builtInMs[setting]
+
+const changeText = (service: string, { setting, beforeMs, afterMs }: TimeChange, verb: string): string => {
+  const after =
+    afterMs === undefined
+      ? `the default of the server (${timeText(builtInMs[setting])}, unless it is configured)`
+      : timeText(afterMs)
+  return `the ${wordsOf(setting)} of ${service} ${verb} change from ${timeText(beforeMs)} to ${after}`
+}
+
+export const wordsOf = (setting: TimeSetting): string => setting.replaceAll('-', ' ')
+
+export const timeText = (ms: number): string => (ms > 0 && ms < 1_000 ? `${ms} ms` : elapsed(ms))
