@@ -1,0 +1,73 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { type Developer, developerAt, type LocalNode } from '@restate-preflight/local-cluster'
+import { type Code, type Latch, serveCart, type Version } from './cart.ts'
+
+/** A version that is registered. */
+export interface Deployed {
+  readonly id: string
+  readonly version: Version
+}
+
+/** A cluster with the service `Cart`, and the means to put it into a state. */
+export interface Stage extends AsyncDisposable {
+  readonly developer: Developer
+  /** Starts a version without registering it. */
+  serve(code?: Code): Promise<Version>
+  /** Starts and registers a version, and waits until new calls run on it. */
+  deploy(code?: Code): Promise<Deployed>
+  /** Starts a call of `hold` or `think` on a new key, waits until it is suspended or runs, and returns the key. */
+  start(handler: 'hold' | 'think'): Promise<string>
+  /** Lets the calls of `hold` and `think` continue. */
+  release(): Promise<void>
+  /** The label of the version on which new calls run. */
+  serving(): Promise<unknown>
+}
+
+export const openStage = (node: LocalNode): Stage => {
+  const developer = developerAt(node)
+  const latch: Latch = { awakeables: new Set(), thinking: Promise.withResolvers() }
+  const versions = new AsyncDisposableStack()
+  let keys = 0
+  const stage: Stage = {
+    developer,
+    serve: async (code = {}) => versions.use(await serveCart(code, latch)),
+    deploy: async (code) => {
+      const version = await stage.serve(code)
+      const id = await developer.register(version)
+      await until('the new version serves', async () => (await stage.serving()) === version.label)
+      return { id, version }
+    },
+    start: async (handler) => {
+      const key = `held${++keys}`
+      const id = await developer.send(`Cart/${key}/${handler}`)
+      const status = handler === 'hold' ? 'suspended' : 'running'
+      const query = `SELECT id FROM sys_invocation WHERE id = '${id}' AND status = '${status}'`
+      await until(`${handler} is ${status}`, async () => (await developer.sql(query)).length === 1)
+      return key
+    },
+    release: async () => {
+      latch.thinking.resolve()
+      latch.thinking = Promise.withResolvers()
+      const ids = [...latch.awakeables]
+      latch.awakeables.clear()
+      for (const id of ids) await developer.call(`restate/awakeables/${id}/resolve`, null)
+    },
+    serving: () => developer.call('Cart/probe/version').catch(() => undefined),
+    [Symbol.asyncDispose]: () => versions.disposeAsync(),
+  }
+  return stage
+}
+
+/** Whether a condition comes true within a time. */
+export const within = async (ms: number, holds: () => Promise<boolean>): Promise<boolean> => {
+  const endMs = performance.now() + ms
+  while (!(await holds())) {
+    if (performance.now() > endMs) return false
+    await delay(200)
+  }
+  return true
+}
+
+export const until = async (what: string, holds: () => Promise<boolean>): Promise<void> => {
+  if (!(await within(60_000, holds))) throw new Error(`Timed out waiting until ${what}.`)
+}
