@@ -1,5 +1,5 @@
 name: restate-preflight
-description: Checks whether it is safe to deploy to a Restate cluster, and fails the job if it is not.
+description: Checks whether it is safe to deploy to a Restate cluster or to register a service, and fails the job if it is not.
 author: restate-preflight
 
 inputs:
@@ -8,6 +8,33 @@ inputs:
     default: ''
   address:
     description: Alias of addresses. Use only one of them.
+    default: ''
+  admin-url:
+    description: URL of the Admin API, for example https://restate.example.com:9070. It is enough for services.
+    default: ''
+  admin-token:
+    description: Bearer token for the Admin API. Pass a secret.
+    default: ''
+  register:
+    description: Instead of running checks, ask whether the service deployment at this URL or ARN can be registered.
+    default: ''
+  manifest:
+    description: Instead of running checks, ask whether a deployment with this manifest file can be registered.
+    default: ''
+  accept:
+    description: Consequences of the registration to accept, for example public:Cart, separated by commas.
+    default: ''
+  extra-headers:
+    description: Headers that Restate sends to the endpoint, one NAME=VALUE on each line.
+    default: ''
+  use-http1:
+    description: Whether the endpoint only supports HTTP/1.1.
+    default: 'false'
+  assume-role-arn:
+    description: Role with which Restate calls the Lambda function.
+    default: ''
+  wait:
+    description: How long to wait until the deployment can be registered, for example 5m.
     default: ''
   profile:
     description: Built-in or configured profile, for example pre-deploy.
@@ -65,8 +92,11 @@ outputs:
   coverage:
     description: Share of the applicable checks that could run, from 0 to 1.
     value: ${{ steps.check.outputs.coverage }}
+  answer:
+    description: With register or manifest, yes, no or unknown. Empty otherwise.
+    value: ${{ steps.check.outputs.answer }}
   exit-code:
-    description: 0 passed, 1 findings, 2 invalid usage, 3 inconclusive, 130 or 143 interrupted.
+    description: 0 passed or yes, 1 findings, 2 invalid usage, 3 inconclusive or unknown, 5 no, 130 or 143 interrupted.
     value: ${{ steps.check.outputs.exit-code }}
   report:
     description: Path of the JSON report. Empty if there is none.
@@ -89,6 +119,15 @@ runs:
         PREFLIGHT: ${{ steps.install.outputs.folder }}
         INPUT_ADDRESSES: ${{ inputs.addresses }}
         INPUT_ADDRESS: ${{ inputs.address }}
+        INPUT_ADMIN_URL: ${{ inputs.admin-url }}
+        INPUT_ADMIN_TOKEN: ${{ inputs.admin-token }}
+        INPUT_REGISTER: ${{ inputs.register }}
+        INPUT_MANIFEST: ${{ inputs.manifest }}
+        INPUT_ACCEPT: ${{ inputs.accept }}
+        INPUT_EXTRA_HEADERS: ${{ inputs.extra-headers }}
+        INPUT_USE_HTTP1: ${{ inputs.use-http1 }}
+        INPUT_ASSUME_ROLE_ARN: ${{ inputs.assume-role-arn }}
+        INPUT_WAIT: ${{ inputs.wait }}
         INPUT_PROFILE: ${{ inputs.profile }}
         INPUT_SELECT: ${{ inputs.select }}
         INPUT_SKIP: ${{ inputs.skip }}

@@ -9,7 +9,8 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import { developerAt, serveServices, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import { service } from '@restatedev/restate-sdk'
 import { execa } from 'execa'
 
 const { values: options } = parseArgs({
@@ -77,6 +78,8 @@ const story = async (cluster: LocalCluster): Promise<void> => {
   await cluster.waitUntilServing({ settled: true })
   expectExit(0, await preflight('check', '-s', address))
 
+  await refusedDeployment(cluster)
+
   const victim = cluster.node('n3')
   showStep('One node is killed with kill -9.', 'The report shows the problem, its impact, and what to do.')
   await victim.kill()
@@ -87,6 +90,26 @@ const story = async (cluster: LocalCluster): Promise<void> => {
   expectExit(0, await preflight('wait', '--for', 'serving', '-s', address))
   await cluster.waitUntilServing({ settled: true })
   expectExit(0, await preflight('check', '-s', address, '-q'))
+}
+
+/** Afterwards, the deployment is removed again, because its endpoint stops. */
+const refusedDeployment = async (cluster: LocalCluster): Promise<void> => {
+  showStep(
+    'The service Cart has scheduled calls, and its next version removes their handler.',
+    'Restate would accept this version. `can-i register` needs only the Admin API to refuse it.',
+  )
+  const node = cluster.node('n1')
+  const developer = developerAt(node)
+  const handler = async () => undefined
+  await using current = await serveServices([
+    service({ name: 'Cart', handlers: { add: handler, expire: handler } }),
+  ])
+  await using next = await serveServices([service({ name: 'Cart', handlers: { add: handler } })])
+  const deployment = await developer.register(current)
+  const calls = await Promise.all(['2d', '4d', '6d'].map((delay) => developer.send('Cart/expire', { delay })))
+  expectExit(5, await preflight('can-i', 'register', next.uri, '--admin-url', node.adminUrl))
+  for (const call of calls) await developer.admin('PATCH', `/invocations/${call}/kill`)
+  await developer.remove(deployment)
 }
 
 const main = async (): Promise<void> => {

@@ -54,7 +54,7 @@ describe('the action', () => {
     })
     expect({ exitCode, outputs: { ...outputs, report: '' } }).toEqual({
       exitCode: 0,
-      outputs: { verdict: 'ok', grade: 'A', coverage: '1', 'exit-code': '0', report: '' },
+      outputs: { verdict: 'ok', grade: 'A', coverage: '1', answer: '', 'exit-code': '0', report: '' },
     })
     expect(JSON.parse(await readFile(outputs['report'] ?? '', 'utf8'))).toMatchObject({ verdict: 'ok' })
     expect(summary).toContain('restate-preflight')
@@ -126,7 +126,14 @@ describe('the action', () => {
   it('never reports invalid usage or an unreadable file as a pass', async () => {
     const { exitCode, outputs, summary } = await run({ from: 'nothing.json', fail: 'true' })
     expect(exitCode).toBe(2)
-    expect(outputs).toEqual({ verdict: '', grade: '', coverage: '', 'exit-code': '2', report: '' })
+    expect(outputs).toEqual({
+      verdict: '',
+      grade: '',
+      coverage: '',
+      answer: '',
+      'exit-code': '2',
+      report: '',
+    })
     expect(summary).toContain('nothing was checked')
   })
 

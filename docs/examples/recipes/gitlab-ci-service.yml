@@ -1,0 +1,28 @@
+# Registers a new version of a service only if that breaks no call and resets no setting. The runner needs only the Admin API.
+# Set RESTATE_AUTH_TOKEN as a masked CI/CD variable. The package file of restate-preflight is committed to the repository.
+stages: [start, gate, register]
+
+variables:
+  RESTATE_ADMIN_URL: https://restate.example.com:9070
+  # Each version has its own address, at which the Restate nodes reach it.
+  SERVICE_URL: http://cart-$CI_COMMIT_SHORT_SHA:9080
+
+start:
+  stage: start
+  script:
+    - ./start-service.sh
+
+preflight:
+  stage: gate
+  image: node:24
+  script:
+    - npx --yes --package ./restate-preflight-0.1.0.tgz restate-preflight can-i register "$SERVICE_URL" -o pretty -o json=answer.json
+  artifacts:
+    when: always
+    paths: [answer.json]
+
+register:
+  stage: register
+  image: node:24
+  script:
+    - npx --yes @restatedev/restate deployments register --yes "$SERVICE_URL"
