@@ -25,6 +25,10 @@ testCheck({ describe, it }, advertisedAddressReachable, {
       snapshot: clusterBuilder().down('N3'),
     },
     {
+      name: 'a node whose name the DNS of this machine fails to resolve',
+      snapshot: clusterBuilder().lose(facts.advertised, 'N3', 'RP2002'),
+    },
+    {
       name: 'a node whose address only this machine cannot reach',
       snapshot: clusterBuilder().lose(facts.advertised, 'N3'),
     },

@@ -64,7 +64,8 @@ export const advertisedAddressReachable = defineCheck({
       if (nodeKey(nodeId.id) === node) return
       return report('other-node', { node, address, answering: formatNodeId(nodeId) })
     }
-    if (!isSilence(advertised.error)) return unknown(advertised.error)
+    // Whether the DNS of this machine does not know a name or fails on it, the other nodes decide.
+    if (!isSilence(advertised.error) && advertised.error.code !== 'RP2002') return unknown(advertised.error)
     // If the node is down, the problem is not its address.
     const ident = answerOf(look('ident'), node, context)
     if (ident.nodeId === null) return notApplicable(`${nameOf(node)} has not joined: see health/node-alive`)
