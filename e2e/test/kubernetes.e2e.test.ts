@@ -69,12 +69,25 @@ describe.skipIf(noKubernetes !== undefined)('the API server of Kubernetes', () =
     for (const [command] of page.matchAll(/^kubectl (?:apply|create|replace) .+$/gm))
       printed.push(await kubernetes.run(command))
     expect(printed).toEqual([
-      'networkpolicy.networking.k8s.io/allow-restate-preflight created',
       'configmap/restate-preflight created',
       'cronjob.batch/restate-preflight created',
       'job.batch/first-check created',
       'job.batch/restate-gate replaced',
     ])
+  })
+
+  it('gets the network policy only if the operator has its own', async () => {
+    const [command = ''] =
+      /^kubectl get networkpolicy .+$/m.exec(await text('how-to/run-in-kubernetes.md')) ?? []
+    await expect(kubernetes.run(command)).rejects.toThrow('"deny-all" not found')
+    const denyAll = {
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'NetworkPolicy',
+      metadata: { name: 'deny-all', namespace },
+      spec: { podSelector: {} },
+    }
+    await kubernetes.run(`kubectl create -f - <<< '${JSON.stringify(denyAll)}'`)
+    expect(await kubernetes.run(command)).toContain('allow-restate-preflight created')
   })
 
   it('accepts the pod with the init container', async () => {
@@ -106,9 +119,9 @@ describe.skipIf(noKubernetes !== undefined)('the API server of Kubernetes', () =
       strategies.push(spec.updateStrategy)
     }
     expect(strategies).toMatchObject([
-      { type: 'OnDelete' },
       { type: 'RollingUpdate', rollingUpdate: { partition: 3 } },
       { type: 'RollingUpdate', rollingUpdate: { partition: 2 } },
+      { type: 'RollingUpdate', rollingUpdate: { partition: 3 } },
     ])
   })
 })

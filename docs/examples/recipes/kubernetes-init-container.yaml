@@ -4,7 +4,11 @@ kind: Pod
 metadata:
   name: my-service
   namespace: restate
-  labels: { reads-restate-nodes: 'true' }
+  labels:
+    # Labels apply to the whole pod, so this also opens port 5122 to the service.
+    reads-restate-nodes: 'true'
+    # restate-operator lets Restate call only pods with this label.
+    allow.restate.dev/restate: 'true'
 spec:
   automountServiceAccountToken: false
   initContainers:
