@@ -197,6 +197,15 @@ describe('services on a real server', () => {
     )
     for (const { id } of pinned.slice(1))
       await developer.admin('PATCH', `/invocations/${id}/resume?deployment=latest`)
+    // The last one wakes up, and fails.
+    await developer.admin('PATCH', `/invocations/${pinned[0]?.id}/resume`)
+    await vi.waitFor(
+      async () =>
+        expect(
+          await developer.sql("SELECT id FROM sys_journal_events WHERE event_json LIKE '%RT0011%'"),
+        ).not.toEqual([]),
+      eventually,
+    )
     await solved({
       fault: 'A deployment is removed while calls sleep on it',
       finds: ['services/deployments-registered removed'],
@@ -259,12 +268,13 @@ describe('services on a real server', () => {
       byHand: repair,
     })
     switches.isBroken = true
-    await developer.send('Billing/charge')
+    const INVOCATION = await developer.send('Billing/charge')
     await solved({
       fault: 'A handler throws in one call',
       finds: ['services/calls-succeed retried'],
-      byHand: repair,
+      choices: { INVOCATION },
     })
+    switches.isBroken = false
   })
 
   it('finds a service that was stopped, also with the configuration of the former plugin', async () => {
@@ -305,7 +315,7 @@ describe('services on a real server', () => {
     await solved({
       fault: 'Calls hang in all slots of the invoker',
       finds: ['services/calls-start none-start'],
-      repeat: true,
+      choices: { SERVICE: 'Billing' },
     })
     expect(await hello).toBe('hello')
   })

@@ -19,8 +19,12 @@ const texts = {
       command: restate('invocations', 'list', '--service', '{service}', '--status', 'running'),
     },
     {
-      text: 'To free their slots, pause the calls of the service. Resume them after you have fixed it:',
+      text: 'To free their slots, pause them. Repeat this while further calls hang, and resume them after the fix:',
       command: restate('invocations', 'pause', '{service}'),
+    },
+    {
+      text: 'If no open call of the service is needed, end all of them instead. Use {service} for <SERVICE>:',
+      command: restate('invocations', 'kill', '<SERVICE>'),
     },
     'If these calls are meant to take this long, increase `worker.invoker.concurrent-invocations-limit`.',
   ],

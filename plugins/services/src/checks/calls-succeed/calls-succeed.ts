@@ -9,21 +9,25 @@ import {
   waitingCount,
 } from '../../failures.ts'
 
+const inspect = {
+  text: 'Find and fix the cause of the error. Calls that are being retried then continue:',
+  command: restate('invocations', 'describe', '{example}'),
+} as const
+/** The command fails unless a call is paused. */
+const resume = {
+  text: 'Then resume the paused calls:',
+  command: restate('invocations', 'resume', '{service}'),
+} as const
+const kill = {
+  text: 'If a call can never succeed, end it. Use its ID for <INVOCATION>:',
+  command: restate('invocations', 'kill', '<INVOCATION>'),
+} as const
+
 const texts = {
   details:
     '{handlers|Handler|Handlers}: {handlers}. {deployments|Deployment|Deployments}: {deployments}. Error: {error}.',
   impact: '{waiting}, the oldest for {age}.',
-  fix: [
-    { text: 'Find the cause of the error:', command: restate('invocations', 'describe', '{example}') },
-    {
-      text: 'After you have fixed it, resume the calls:',
-      command: restate('invocations', 'resume', '{service}'),
-    },
-    {
-      text: 'If a call can never succeed, end it. Use its ID for <INVOCATION>:',
-      command: restate('invocations', 'kill', '<INVOCATION>'),
-    },
-  ],
+  fix: [inspect, resume, kill],
 } as const
 
 export const callsSucceed = defineCheck({
@@ -77,7 +81,12 @@ export const callsSucceed = defineCheck({
           waiting: callsThat(waiting, 'waits', 'wait'),
           age: oldestOf(all),
         },
-        { key: service, magnitude: waiting, severity: isDown ? 'high' : 'medium' },
+        {
+          key: service,
+          magnitude: waiting,
+          severity: isDown ? 'high' : 'medium',
+          fix: all.some((calls) => calls.status === 'paused') ? texts.fix : [inspect, kill],
+        },
       )
     }
   },

@@ -26,8 +26,8 @@ export const deploymentsAnswer = defineCheck({
       fix: [
         'Start {services} at {uri} again, or restore the network path from the nodes. The calls continue with their next attempt.',
         {
-          text: 'To retry now, and to resume paused calls:',
-          command: restate('invocations', 'resume', '{services}'),
+          text: 'To see the whole error:',
+          command: restate('invocations', 'describe', '{example}'),
         },
         {
           text: 'If this deployment cannot be started again, move or kill its calls. For the steps, see:',
@@ -39,7 +39,7 @@ export const deploymentsAnswer = defineCheck({
   run({ facts, options, report }) {
     const { failing, deployments, services, invocations } = facts
     const unreachable = failing.filter((calls) => causeOf(calls, facts) === 'unreachable')
-    for (const { key, all } of findingsBy(unreachable, (calls) => deploymentOf(calls, services))) {
+    for (const { key, all, first } of findingsBy(unreachable, (calls) => deploymentOf(calls, services))) {
       if (all.every(({ oldestSeconds }) => oldestSeconds < options.maxSeconds)) continue
       const down = failingCompletely(all, services, invocations, { seconds: options.maxSeconds, calls: 1 })
       const waiting = waitingCount(all, services)
@@ -48,6 +48,7 @@ export const deploymentsAnswer = defineCheck({
         {
           services: down.length > 0 ? down : servicesOf(all),
           deployment: key,
+          example: first.example,
           uri: deployments.find(({ id }) => id === key)?.address ?? key,
           error: errorOf(all),
           waiting: callsThat(waiting, 'waits', 'wait'),
