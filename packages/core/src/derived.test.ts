@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { derived, logWithId, replicasIn } from './derived.ts'
+import { derived, derivedFromAll, logWithId, replicasIn } from './derived.ts'
 import type { ClusterStateView, Logs, ReplicaView } from './model/index.ts'
 
 describe('a value that is derived from a fact', () => {
@@ -12,6 +12,17 @@ describe('a value that is derived from a fact', () => {
     const [empty, two] = [[], [1, 2]]
     expect([length(empty), length(two), length(empty), length(two)]).toEqual([undefined, 2, undefined, 2])
     expect(asked).toEqual([empty, two])
+  })
+
+  it('is computed again for a list of values only if one of them differs', () => {
+    let calls = 0
+    const sum = derivedFromAll((values: readonly { readonly size: number }[]) => {
+      calls += 1
+      return values.reduce((total, { size }) => total + size, 0)
+    })
+    const [one, two, four] = [{ size: 1 }, { size: 2 }, { size: 4 }]
+    expect([[one, two], [one, two], [one, four], [one], []].map(sum)).toEqual([3, 3, 5, 1, 0])
+    expect(calls).toBe(4)
   })
 
   it('finds a log by the ID of a target, and the first of two with the same ID', () => {

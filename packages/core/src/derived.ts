@@ -23,6 +23,26 @@ export const derived = <Value extends object, Result>(
   }
 }
 
+/** The same for a list of values, which may be a new list each time. The last result is kept as long as the first value exists. */
+export const derivedFromAll = <Value extends object, Result>(
+  derive: (values: readonly Value[]) => Result,
+): ((values: readonly Value[]) => Result) => {
+  const known = new WeakMap<Value, { readonly values: readonly Value[]; readonly result: Result }>()
+  return (values) => {
+    const [first] = values
+    if (first === undefined) return derive(values)
+    const before = known.get(first)
+    if (
+      before?.values.length === values.length &&
+      before.values.every((value, index) => value === values[index])
+    )
+      return before.result
+    const result = derive(values)
+    known.set(first, { values: [...values], result })
+    return result
+  }
+}
+
 /** The log with this ID, in the format of targets. */
 export const logWithId = (logs: Logs, id: string): Log | undefined => logsById(logs).get(id)
 
@@ -48,9 +68,8 @@ const replicasByPartition = derived(
     for (const node of nodes) {
       if (node.state === 'dead') continue
       for (const replica of node.partitions) {
-        const others = found.get(replica.partitionId)
-        if (others === undefined) found.set(replica.partitionId, [{ node, replica }])
-        else others.push({ node, replica })
+        // `push` would reserve room for 16 more replicas in each list.
+        found.set(replica.partitionId, (found.get(replica.partitionId) ?? []).concat({ node, replica }))
       }
     }
     return found

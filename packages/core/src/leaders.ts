@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 
+import { derivedFromAll } from './derived.ts'
 import {
   formatNodeId,
   type ClusterStateView,
@@ -26,28 +27,14 @@ export const leadersOf = (
 ): ReadonlyMap<number, number | null> | null => {
   const refreshed = [...views].filter(([, { refreshedAgoMs }]) => refreshedAgoMs !== null)
   if (refreshed.length === 0) return null
-  const observed = new Map<number, bigint>()
-  const claims = new Map<string, Claim>()
-  const candidates = new Set<string>()
-  for (const { id, nodeId, partitions } of refreshed.flatMap(([, { nodes }]) => nodes.filter(isAlive))) {
-    for (const { partitionId, effectiveMode, lastObservedLeaderEpoch } of partitions) {
-      const epoch = BigInt(lastObservedLeaderEpoch ?? 0)
-      if (epoch > (observed.get(partitionId) ?? 0n)) observed.set(partitionId, epoch)
-      if (effectiveMode === 'candidate') candidates.add(`${partitionId} ${id}`)
-      if (effectiveMode !== 'leader') continue
-      const key = `${partitionId} ${id} ${epoch}`
-      const seenBy = (claims.get(key)?.seenBy ?? 0) + 1
-      claims.set(key, { partitionId, id, nodeId, epoch, seenBy })
-    }
-  }
+  const { claims, candidates } = claimsIn(refreshed.map(([, view]) => view))
   const isTakenUp = (partition: number): boolean => {
     const successor = epochs.get(String(partition))?.leader?.nodeId.id
     return candidates.has(`${partition} ${successor}`)
   }
   const isCurrent = ({ partitionId, epoch, seenBy }: Claim): boolean =>
-    epoch >= (observed.get(partitionId) ?? 0n) &&
-    (epoch >= BigInt(epochs.get(String(partitionId))?.epoch ?? 0) ||
-      (seenBy === refreshed.length && !isTakenUp(partitionId)))
+    epoch >= BigInt(epochs.get(String(partitionId))?.epoch ?? 0) ||
+    (seenBy === refreshed.length && !isTakenUp(partitionId))
   const [only, ...others] = refreshed.map(([key]) => key)
   const isOwnWord = ({ partitionId, id, nodeId, epoch }: Claim): boolean => {
     const stored = epochs.get(String(partitionId))
@@ -56,9 +43,7 @@ export const leadersOf = (
     return stored.leader === null || formatNodeId(stored.leader.nodeId) !== formatNodeId(nodeId)
   }
   return new Map(
-    [...claims.values()]
-      .filter(isCurrent)
-      .map((claim) => [claim.partitionId, isOwnWord(claim) ? null : claim.id] as const),
+    claims.filter(isCurrent).map((claim) => [claim.partitionId, isOwnWord(claim) ? null : claim.id] as const),
   )
 }
 
@@ -71,6 +56,37 @@ interface Claim {
   /** Number of admin nodes that see it. */
   readonly seenBy: number
 }
+
+interface Claims {
+  /** Without those of epochs that a replica has seen end. */
+  readonly claims: readonly Claim[]
+  /** Partition and node, separated by a space. */
+  readonly candidates: ReadonlySet<string>
+}
+
+/** Cached, because many checks ask for the leaders, and this visits every replica in each view. */
+const claimsIn = derivedFromAll((views: readonly ClusterStateView[]): Claims => {
+  const observed = new Map<number, bigint>()
+  const claims = new Map<string, Claim>()
+  const candidates = new Set<string>()
+  for (const { id, nodeId, partitions } of views.flatMap(({ nodes }) => nodes.filter(isAlive))) {
+    for (const { partitionId, effectiveMode, lastObservedLeaderEpoch } of partitions) {
+      const epoch = BigInt(lastObservedLeaderEpoch ?? 0)
+      if (epoch > (observed.get(partitionId) ?? 0n)) observed.set(partitionId, epoch)
+      if (effectiveMode === 'candidate') candidates.add(`${partitionId} ${id}`)
+      if (effectiveMode !== 'leader') continue
+      const key = `${partitionId} ${id} ${epoch}`
+      const seenBy = (claims.get(key)?.seenBy ?? 0) + 1
+      claims.set(key, { partitionId, id, nodeId, epoch, seenBy })
+    }
+  }
+  return {
+    claims: [...claims.values()].filter(
+      ({ partitionId, epoch }) => epoch >= (observed.get(partitionId) ?? 0n),
+    ),
+    candidates,
+  }
+})
 
 const isAlive = (node: NodeView): node is Extract<NodeView, { readonly state: 'alive' }> =>
   node.state === 'alive'

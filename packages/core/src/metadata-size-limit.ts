@@ -1,3 +1,4 @@
+import { derived } from './derived.ts'
 import { parseByteSize } from './byte-size.ts'
 import type { NodeSettings } from './model/index.ts'
 
@@ -6,8 +7,9 @@ import type { NodeSettings } from './model/index.ts'
  * reports one; nodes do so since Restate 1.7.1.
  */
 export const metadataSizeLimit = (settings: Iterable<NodeSettings>): number | null => {
-  const limits = [...settings].flatMap(
-    (own) => parseByteSize(own['metadata-client.message-size-limit'] ?? '') ?? [],
-  )
+  const limits = [...settings].map(limitOf).filter((limit) => limit != null)
   return limits.length === 0 ? null : Math.min(...limits)
 }
+
+/** Cached, because each metadata key is compared with the limits of all nodes. */
+const limitOf = derived((own: NodeSettings) => parseByteSize(own['metadata-client.message-size-limit'] ?? ''))

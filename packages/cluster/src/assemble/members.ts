@@ -65,8 +65,9 @@ export const membersOf = (collected: Pick<Collected, 'contacts' | 'nodesConfigur
     const id = idOf(contact)
     return id === null ? contact.session.address.url : nodeKey(id)
   }
+  const byId = Map.groupBy(own, idOf)
   const best = (id: number, url: string | undefined): Contact | null => {
-    const candidates = own.filter((contact) => idOf(contact) === id && !contact.identOnly)
+    const candidates = (byId.get(id) ?? []).filter(({ identOnly }) => !identOnly)
     const answering = candidates.filter(({ replies }) => replies.ident?.ok === true)
     const all = answering.length > 0 ? answering : candidates
     return all.find(({ session }) => session.address.url === url) ?? all[0] ?? null

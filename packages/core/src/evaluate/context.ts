@@ -1,6 +1,7 @@
 import type { ActionText } from '../action.ts'
 import type { Check, CheckContext, FindingDetails, FindingDraft, TextDetails } from '../check.ts'
 import { deepFreeze } from '../deep-freeze.ts'
+import { derived } from '../derived.ts'
 import { errorRecord } from '../error/index.ts'
 import { clusterSubject, type Fact, type FactDefinition } from '../fact.ts'
 import type { Evidence, Target } from '../finding.ts'
@@ -31,7 +32,8 @@ export const contextFor = (
   { snapshot, lifecycle, options, onRead }: EvaluationInput,
   { add, end }: Evaluation,
 ): CheckContext => {
-  const cited = new Map<string, () => Evidence>()
+  // Most evaluations report nothing, so the evidence is only built for a finding.
+  const cited: (() => readonly Citation[])[] = []
   const definitionOf = (name: PropertyKey): FactDefinition<unknown> => {
     if (typeof name === 'object') {
       const names = Object.keys(check.facts).map((each) => `"${each}"`)
@@ -46,7 +48,7 @@ export const contextFor = (
     onRead?.(target, { name: String(name), subject, gave })
   const cite = (definition: FactDefinition<unknown>, subject: string): Fact<unknown> => {
     const fact = deepFreeze(factOf(snapshot, definition, subject))
-    cited.set(`${definition.id} ${subject}`, () => citing(definition, subject, fact))
+    cited.push(() => [{ definition, subject, fact }])
     return fact
   }
   const valueOf = (definition: FactDefinition<unknown>, subject: string): unknown => {
@@ -81,7 +83,7 @@ export const contextFor = (
     if (fact?.status === 'unavailable' && fact.error.code === 'RP1220')
       end({ kind: 'unknown', error: fact.error })
     if (fact?.status !== 'collected') return []
-    cited.set(`previous ${definition.id} ${subject}`, () => citing(definition, subject, fact))
+    cited.push(() => [{ definition, subject, fact, isPrevious: true }])
     return [deepFreeze(fact).value]
   }
   const report = (texts: Message, draft: Pick<FindingDraft, 'message' | 'data'>, details: FindingDetails) => {
@@ -89,7 +91,7 @@ export const contextFor = (
     if (mistake !== null) throw new TypeError(mistake)
     const { fix = texts.fix ?? [], key = null, severity = check.severity, targets = [target] } = details
     const { magnitude = 1, follows = [] } = details
-    const evidence = [...cited.values()].map((citation) => citation())
+    const evidence = evidenceOf(cited.flatMap((citations) => citations()))
     add(
       Object.freeze({
         ...{ ...draft, key, severity, targets, magnitude, evidence, follows },
@@ -136,10 +138,12 @@ export const contextFor = (
       return valueOf(definition, subject)
     },
     available: (name) => {
-      const found = collected(name).filter(([, { status }]) => status === 'collected')
-      note(name, null, found.length > 0)
-      if (!mayBeAbsent(check, name)) requireAll(definitionOf(name))
-      return new Map(found.map(([subject]) => [subject, valueOf(definitionOf(name), subject)]))
+      const definition = definitionOf(name)
+      const found = collectedIn(snapshot.facts[definition.id] ?? {})
+      note(name, null, found.facts.length > 0)
+      if (!mayBeAbsent(check, name)) requireAll(definition)
+      cited.push(() => found.facts.map(([subject, fact]) => ({ definition, subject, fact })))
+      return new Map(found.values)
     },
     missing: (name) => {
       note(name, null, false)
@@ -217,7 +221,29 @@ const subjectsToRead = (definition: FactDefinition<unknown>, snapshot: Snapshot)
     : [...new Set([...Object.keys(collected), ...partitions.targets.map(({ id }) => id)])]
 }
 
-const citing = (definition: FactDefinition<unknown>, subject: string, fact: Fact<unknown>): Evidence =>
+/** The facts that could be read, frozen. Cached, because a check may ask for those of all nodes once for each partition. */
+const collectedIn = derived((bySubject: Readonly<Record<string, Fact<unknown>>>) => {
+  const facts = Object.entries(bySubject).flatMap(([subject, fact]) =>
+    fact.status === 'collected' ? [[subject, deepFreeze(fact)] as const] : [],
+  )
+  return { facts, values: new Map(facts.map(([subject, { value }]) => [subject, value])) }
+})
+
+/** A fact that a check has read. */
+interface Citation {
+  readonly definition: FactDefinition<unknown>
+  readonly subject: string
+  readonly fact: Fact<unknown>
+  readonly isPrevious?: true
+}
+
+/** Each fact once, in the order in which they were first read. */
+const evidenceOf = (citations: readonly Citation[]): readonly Evidence[] => {
+  const keyOf = ({ definition, subject, isPrevious }: Citation) => `${isPrevious} ${definition.id} ${subject}`
+  return [...new Map(citations.map((citation) => [keyOf(citation), citation])).values()].map(citing)
+}
+
+const citing = ({ definition, subject, fact }: Citation): Evidence =>
   fact.status === 'collected'
     ? {
         fact: definition.id,

@@ -35,9 +35,10 @@ export const evaluateCheck = (check: Check, input: EvaluationInput): readonly Ju
   }
   const options = optionsOf(check, input)
   if ('outcome' in options) return [{ target: wholeKind(check), outcome: options.outcome }]
+  const resolved = { ...input, options: options.values }
   return targets.targets.map((target) => ({
     target,
-    outcome: input.outside?.(target) ?? judge(check, target, { ...input, options: options.values }),
+    outcome: input.outside?.(target) ?? judge(check, target, resolved),
   }))
 }
 
@@ -72,6 +73,9 @@ const phaseMismatch = (check: Check, { state }: Lifecycle): string | null => {
 /** Thrown to end an evaluation early. Created only once, because a stack trace takes longer than most evaluations. */
 const ended = new Error('the evaluation has ended')
 
+/** A large cluster has millions of them. */
+const pass: Outcome = Object.freeze({ kind: 'pass' })
+
 const judge = (check: Check, target: Target, input: EvaluationInput): Outcome => {
   const drafts: FindingDraft[] = []
   let verdict: Outcome | undefined
@@ -99,7 +103,7 @@ const judge = (check: Check, target: Target, input: EvaluationInput): Outcome =>
   }
   // Also if the check caught the exception that should end it.
   if (verdict !== undefined) return withoutWhatWasNotAsked(verdict)
-  return drafts.length === 0 ? { kind: 'pass' } : { kind: 'finding', drafts }
+  return drafts.length === 0 ? pass : { kind: 'finding', drafts }
 }
 
 const lateReport = ({ id }: Check): PreflightError =>

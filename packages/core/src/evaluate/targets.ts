@@ -1,6 +1,8 @@
+import { derived } from '../derived.ts'
 import { errorRecord, type ErrorRecord } from '../error/index.ts'
 import { facts } from '../facts.ts'
 import { clusterTarget, type Target, type TargetKind } from '../finding.ts'
+import type { Logs, PartitionTable } from '../model/index.ts'
 import { factOf, type Snapshot } from '../snapshot.ts'
 
 type Targets =
@@ -9,31 +11,43 @@ type Targets =
 
 /** The targets of a kind in a snapshot, or the reason why they are unknown. */
 export const targetsOf = (kind: TargetKind, snapshot: Snapshot): Targets => {
-  const known = (ids: readonly (string | number)[]): Targets => ({
-    status: 'known',
-    targets: ids.map((id) => ({ kind, id: String(id) })),
-  })
   switch (kind) {
     case 'cluster':
       return { status: 'known', targets: [clusterTarget] }
     case 'address':
-      return known(snapshot.addresses)
+      return known(kind, snapshot.addresses)
     case 'node':
-      return known(snapshot.nodes.map(({ key }) => key))
+      return known(
+        kind,
+        snapshot.nodes.map(({ key }) => key),
+      )
     case 'partition': {
       const table = factOf(snapshot, facts.partitionTable)
-      return table.status === 'unavailable'
-        ? table
-        : known([...new Set(table.value.partitions.map(({ id }) => id))])
+      return table.status === 'unavailable' ? table : partitionTargets(table.value)
     }
     case 'log': {
       const logs = factOf(snapshot, facts.logs)
-      return logs.status === 'unavailable' ? logs : known([...new Set(logs.value.logs.map(({ id }) => id))])
+      return logs.status === 'unavailable' ? logs : logTargets(logs.value)
     }
-    case 'metadata-key': {
-      const keys = Object.keys(snapshot.facts[facts.stored.id] ?? {})
-      const error = errorRecord('RP6003', { message: 'no metadata key was read' })
-      return keys.length === 0 ? { status: 'unavailable', error } : known(keys)
-    }
+    case 'metadata-key':
+      return keyTargets(snapshot.facts[facts.stored.id] ?? {})
   }
 }
+
+const known = (kind: TargetKind, ids: readonly (string | number)[]): Targets => ({
+  status: 'known',
+  targets: ids.map((id) => Object.freeze({ kind, id: String(id) })),
+})
+
+// All checks share these targets, because there can be 65,535 of each kind.
+const partitionTargets = derived(({ partitions }: PartitionTable) =>
+  known('partition', [...new Set(partitions.map(({ id }) => id))]),
+)
+
+const logTargets = derived(({ logs }: Logs) => known('log', [...new Set(logs.map(({ id }) => id))]))
+
+const keyTargets = derived((stored: object): Targets => {
+  const keys = Object.keys(stored)
+  const error = errorRecord('RP6003', { message: 'no metadata key was read' })
+  return keys.length === 0 ? { status: 'unavailable', error } : known('metadata-key', keys)
+})

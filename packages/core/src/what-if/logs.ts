@@ -119,7 +119,7 @@ const writable = (
   const registered = nodesConfiguration.nodes.find(({ id }) => id === sequencer.id)
   const hasRestarted = registered?.currentGeneration.generation !== sequencer.generation
   const hasSequencer = (up: NodeSet) => !hasRestarted && up.has(sequencer.id)
-  const ready = new Set([...nodes].flatMap(([id, own]) => (own === 'ready' ? [id] : [])))
+  const ready: NodeSet = { has: (id) => nodes.get(id) === 'ready' }
   return {
     subsystem: 'logs',
     ids,

@@ -1,3 +1,4 @@
+import { derived } from '../derived.ts'
 import {
   formatReplication,
   type Log,
@@ -28,36 +29,25 @@ export interface NextSegment {
  */
 const nextSegment = (
   nodesConfiguration: NodesConfiguration,
-  { replication, targetNodesetSize }: Extract<LogProvider, { readonly kind: 'replicated' }>,
+  provider: ReplicatedProvider,
   lastNodeset: readonly number[],
 ): NextSegment => {
-  const candidates = nodesConfiguration.nodes.filter(({ storageState }) => storageState === 'read-write')
-  const isPossible = candidates.every((node) => isLocated(node, replication))
-  const { copies, scope, perLocation } = spreadOf(replication)
-  const size = Math.max(targetNodesetSize, 2 * copies - 1, copies + 1)
-  const locations = [
-    ...Map.groupBy(candidates, (node) => (scope === null ? null : domainOf(node, scope))).values(),
-  ].map((nodes) => nodes.map(({ id }) => id))
-  const fewest = locations.reduce((sum, ids) => sum + Math.min(ids.length, perLocation), 0)
-  const selected = Math.max(fewest, Math.min(size, candidates.length))
-  /** In each round, one node of each location is selected. */
-  const roundsFor = (up: NodeSet, sequencer: number | undefined): readonly (readonly number[])[] => {
-    const order = (id: number) =>
-      id === sequencer ? -1 : (lastNodeset.includes(id) ? 0 : 2) + (up.has(id) ? 1 : 0)
-    const ordered = locations.map((ids) => ids.toSorted((a, b) => order(a) - order(b)))
-    const rounds = Math.max(0, ...ordered.map(({ length }) => length))
-    return Array.from({ length: rounds }, (_, round) => ordered.flatMap((ids) => ids.slice(round, round + 1)))
-  }
+  const { replication } = provider
+  const { candidates, isPossible, locations, rounds, selected } = choiceIn(nodesConfiguration)(provider)
   return {
     quorumOf: (up, sequencer) => {
-      const rounds = roundsFor(up, sequencer)
-      const nodeset = rounds
-        .filter((_, index) => index < perLocation || rounds.slice(0, index + 1).flat().length <= size)
-        .flat()
+      const rank = (id: number) =>
+        id === sequencer ? -1 : (lastNodeset.includes(id) ? 0 : 2) + (up.has(id) ? 1 : 0)
+      const nodeset = locations.flatMap((ids) =>
+        [...Map.groupBy(ids, rank)]
+          .sort(([a], [b]) => a - b)
+          .flatMap(([, ranked]) => ranked.slice(0, rounds))
+          .slice(0, rounds),
+      )
       return writeQuorum({ nodesConfiguration, nodeset: isPossible ? nodeset : [], replication, ready: up })
     },
     replaces: (last) => {
-      const isOutdated = last.nodeset.some((id) => !candidates.some((node) => node.id === id))
+      const isOutdated = last.nodeset.some((id) => !candidates.has(id))
       return (
         formatReplication(last.replication) !== formatReplication(replication) ||
         last.nodeset.length < selected ||
@@ -66,6 +56,32 @@ const nextSegment = (
     },
   }
 }
+
+type ReplicatedProvider = Extract<LogProvider, { readonly kind: 'replicated' }>
+
+/** What Restate can select from, and how many. Cached, because it is the same for all logs. */
+const choiceIn = derived(({ nodes }: NodesConfiguration) =>
+  derived(({ replication, targetNodesetSize }: ReplicatedProvider) => {
+    const candidates = nodes.filter(({ storageState }) => storageState === 'read-write')
+    const { copies, scope, perLocation } = spreadOf(replication)
+    const size = Math.max(targetNodesetSize, 2 * copies - 1, copies + 1)
+    const locations = [
+      ...Map.groupBy(candidates, (node) => (scope === null ? null : domainOf(node, scope))).values(),
+    ].map((located) => located.map(({ id }) => id))
+    // In each round, one node of each location is selected.
+    const selectedIn = (rounds: number) =>
+      locations.reduce((sum, ids) => sum + Math.min(ids.length, rounds), 0)
+    let rounds = perLocation
+    while (rounds < candidates.length && selectedIn(rounds + 1) <= size) rounds += 1
+    return {
+      candidates: new Set(candidates.map(({ id }) => id)),
+      isPossible: candidates.every((node) => isLocated(node, replication)),
+      locations,
+      rounds,
+      selected: Math.max(selectedIn(perLocation), Math.min(size, candidates.length)),
+    }
+  }),
+)
 
 /** The log servers of the last replicated segment. */
 export const lastNodesetOf = ({ chain }: Log): readonly number[] =>

@@ -54,6 +54,7 @@ export const partitionComponents = (parts: ClusterParts): readonly Component[] =
         : segmentsToReplay({ chain, archivedLsn, trimPoint: trimPoints.get(String(id)) })
     return [{ id: String(id), nodes, needed, replay }]
   })
+  const serversAndWorkers = new Map([...servers, ...workers])
   const canStart = (replay: readonly StoredSegment[], up: NodeSet) =>
     canPlaceReplicas(parts.configuration, table.replication, up) &&
     replay.every((segment) => canRead(segment, parts, servers, up))
@@ -65,7 +66,7 @@ export const partitionComponents = (parts: ClusterParts): readonly Component[] =
     const [first] = group
     if (first === undefined) return []
     const { nodes: replicas, needed, replay } = first
-    const nodes = replay === null ? replicas : new Map([...servers, ...workers, ...replicas])
+    const nodes = replay === null ? replicas : withReplicas(serversAndWorkers, replicas)
     return {
       subsystem: 'partitions' as const,
       ids: group.map(({ id }) => id),
@@ -86,6 +87,12 @@ export const partitionComponents = (parts: ClusterParts): readonly Component[] =
  * has many records to apply again, and neither does a log that is about to get a better segment. A replica must be as far as the others.
  */
 export const beforeStep = (parts: ClusterParts): ClusterParts => ({ ...parts, isBeforeStep: true })
+
+/** A node with a replica is as ready as its replica. Usually this changes nothing, and all partitions share one map. */
+const withReplicas = (nodes: Component['nodes'], replicas: Component['nodes']): Component['nodes'] =>
+  [...replicas].every(([id, readiness]) => nodes.get(id) === readiness)
+    ? nodes
+    : new Map([...nodes, ...replicas])
 
 /** Whether a copy of each record is left. Sealing needs the same majority, but a node that has lost its data can take part in that. */
 const canRead = (

@@ -17,16 +17,20 @@ export const usableSnapshotLsn = (
   workers: readonly number[],
   parts: Pick<ClusterParts, 'settings' | 'views'>,
 ): bigint | null => {
-  const isShared = (source: string | null | undefined) =>
-    workers
-      .map((id) => destinationOf(parts, id))
-      .every((own) => own !== null && (own === undefined || source === undefined || own === source))
-  return [...parts.views.values()]
+  const archived = [...parts.views.values()]
     .flatMap((view) => replicasIn(view, partition))
     .flatMap(({ node, replica: { archivedLsn } }) =>
-      archivedLsn !== null && isShared(destinationOf(parts, node.id)) ? [BigInt(archivedLsn)] : [],
+      archivedLsn === null ? [] : [{ source: destinationOf(parts, node.id), lsn: BigInt(archivedLsn) }],
     )
-    .reduce<bigint | null>((latest, lsn) => (latest === null || lsn > latest ? lsn : latest), null)
+  if (archived.length === 0) return null
+  const destinations = [...new Set(workers.map((id) => destinationOf(parts, id)))]
+  return archived
+    .filter(({ source }) =>
+      destinations.every(
+        (own) => own !== null && (own === undefined || source === undefined || own === source),
+      ),
+    )
+    .reduce<bigint | null>((latest, { lsn }) => (latest === null || lsn > latest ? lsn : latest), null)
 }
 
 /** A worker with a repository asks it before it starts a new replica, even if the log is complete, and waits until it answers. */

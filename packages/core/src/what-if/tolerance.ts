@@ -1,3 +1,4 @@
+import { derived } from '../derived.ts'
 import { nodeKey } from '../snapshot.ts'
 import type { BrokenConnection } from './connections.ts'
 import { type Component, type Readiness, type Subsystem, subsystems } from './component.ts'
@@ -48,7 +49,7 @@ export const toleranceOf = (
 export const runningNodes = (components: readonly Component[]): readonly number[] =>
   [
     ...new Set(
-      components.flatMap(({ nodes }) =>
+      [...new Set(components.map(({ nodes }) => nodes))].flatMap((nodes) =>
         [...nodes].flatMap(([id, readiness]) => (readiness === 'ready' ? [id] : [])),
       ),
     ),
@@ -93,10 +94,11 @@ export const assuming = (
   components: readonly Component[],
   nodes: ReadonlySet<number>,
   state: Readiness,
-): readonly Component[] =>
-  components.map((component) => ({
-    ...component,
-    nodes: new Map(
-      [...component.nodes].map(([id, readiness]) => [id, nodes.has(id) ? state : readiness] as const),
-    ),
-  }))
+): readonly Component[] => {
+  // Thousands of components share the same nodes.
+  const changed = derived(
+    (before: Component['nodes']) =>
+      new Map([...before].map(([id, readiness]) => [id, nodes.has(id) ? state : readiness] as const)),
+  )
+  return components.map((component) => ({ ...component, nodes: changed(component.nodes) }))
+}

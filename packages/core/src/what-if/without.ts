@@ -47,6 +47,7 @@ export const without = (
   for (const { answer, counted, added } of evaluations) {
     const losses = lossesOf(affected, counted, missing)
     if (losses.length === 0) {
+      if (added === null) return { answer, blockers, dependsOn: [] }
       const dependsOn = affected
         .filter((component) => failureOf(component, careful, missing) !== null)
         .flatMap(({ subsystem, nodes }) =>
@@ -75,8 +76,11 @@ export const brokenBeside = (
 const careful: ReadonlySet<Readiness> = new Set(['ready'])
 
 /** Whether one of the nodes does its part in it now. */
-const isAffected = ({ nodes, uses }: Component, stopped: ReadonlySet<number>): boolean =>
-  [...stopped].some((id) => uses.has(id) && (nodes.get(id) ?? 'down') !== 'down')
+const isAffected = ({ nodes, uses }: Component, stopped: ReadonlySet<number>): boolean => {
+  // A loop, because this runs for each pair of a node and a component.
+  for (const id of stopped) if (uses.has(id) && (nodes.get(id) ?? 'down') !== 'down') return true
+  return false
+}
 
 const failureOf = (
   { nodes, fails }: Component,

@@ -96,11 +96,13 @@ export const confirmedChecks = ({ judged, findings }: Confirming): readonly Judg
     required,
     advisory,
     durationMs,
-    judgements: judgements.map(({ target, outcome }) => ({
-      target,
-      outcome:
-        outcome.kind === 'finding' ? { kind: 'finding', drafts: outcome.drafts.map(confirmed) } : outcome,
-    })),
+    // The others are not copied, because a large cluster has millions of them.
+    judgements: judgements.map((judgement) => {
+      const { target, outcome } = judgement
+      return outcome.kind === 'finding'
+        ? { target, outcome: { kind: 'finding', drafts: outcome.drafts.map(confirmed) } }
+        : (judgement as JudgedCheck['judgements'][number])
+    }),
     ...(severity === undefined ? {} : { severity }),
   }))
 }

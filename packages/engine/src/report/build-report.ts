@@ -279,7 +279,8 @@ const toleranceIn = (snapshot: Snapshot, lifecycle: Lifecycle): Tolerance | null
   const parts = partsOf(snapshot, lifecycle)
   if ('unread' in parts) return null
   const components = componentsOf(parts)
-  return components.some(({ nodes }) => [...nodes.values()].includes('unknown'))
+  const distinct = new Set(components.map(({ nodes }) => nodes))
+  return [...distinct].some((nodes) => [...nodes.values()].includes('unknown'))
     ? null
     : toleranceOf(components, brokenConnections(parts))
 }

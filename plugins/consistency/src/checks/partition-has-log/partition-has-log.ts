@@ -57,20 +57,22 @@ export const partitionHasLog = defineCheck({
   },
   run({ target, facts, lifecycle, report }) {
     const { logsOf, partitionsOf } = assignments(facts.table)
-    const unlocated = unlocatedServers(facts.logs, facts.register)
-    const cause = canCreateLogs(facts.logs, facts.register, lifecycle)
-      ? 'health/partition-led'
-      : 'consistency/partition-has-epoch'
-    const follows: readonly Cause[] =
-      unlocated.length === 0
+    const { logs, register } = facts
+    const causes = (): readonly Cause[] => {
+      const unlocated = unlocatedServers(logs, register)
+      const cause = canCreateLogs(logs, register, lifecycle)
+        ? 'health/partition-led'
+        : 'consistency/partition-has-epoch'
+      return unlocated.length === 0
         ? [{ check: cause, target }]
         : unlocated.map(({ id }) => ({
             check: 'consistency/log-servers-located',
             target: { kind: 'node', id: nodeKey(id) },
           }))
+    }
     for (const log of logsOf.get(target.id) ?? []) {
-      if (logWithId(facts.logs, String(log)) === undefined) {
-        report('log-missing', { partition: target.id, log }, { follows })
+      if (logWithId(logs, String(log)) === undefined) {
+        report('log-missing', { partition: target.id, log }, { follows: causes() })
       }
       const sharing = [...(partitionsOf.get(log) ?? [])]
       if (sharing.length < 2) continue

@@ -47,13 +47,15 @@ export const settingsAgree = defineCheck({
     const known = available('settings')
     const compared = sameVersion.filter(({ id }) => known.has(nodeKey(id)))
     if (compared.length < 2) return unknown('no other node of its version reports its settings')
-    const ages = compared.flatMap(({ id }) => available('idents').get(nodeKey(id))?.ageSeconds ?? [])
+    const idents = available('idents')
+    const ages = compared.flatMap(({ id }) => idents.get(nodeKey(id))?.ageSeconds ?? [])
     const isChanging = ages.some((age) => age < rollingSeconds) && ages.some((age) => age >= rollingSeconds)
+    const reported = new Map(compared.map((node) => [node, known.get(nodeKey(node.id))]))
     for (const setting of settingNames.filter((name) => applies(name, own))) {
       const severity = severities[setting]
       if (severity === null) continue
       const value = shown(settings, setting)
-      const valueOf = ({ id }: RegisteredNode) => shown(known.get(nodeKey(id)), setting)
+      const valueOf = (node: RegisteredNode) => shown(reported.get(node), setting)
       if (compared.every((node) => valueOf(node) === value)) continue
       const usual = mostCommon(
         compared.filter((node) => applies(setting, node)),

@@ -32,7 +32,8 @@ export const leadersSpread = defineCheck({
     const { facts, report } = context
     const workers = activeWorkers(facts.configuration)
     const epochs = [...allEpochs(context)].flatMap(([id, epoch]) => (epoch === null ? [] : [{ id, epoch }]))
-    const led = (worker: number) => epochs.filter(({ epoch }) => epoch.leader?.nodeId.id === worker)
+    const byLeader = Map.groupBy(epochs, ({ epoch }) => epoch.leader?.nodeId.id)
+    const led = (worker: number) => byLeader.get(worker) ?? []
     const [busiest] = workers.toSorted((a, b) => led(b).length - led(a).length)
     const share = epochs.length / workers.length
     if (busiest === undefined || led(busiest).length <= 2 * share + tolerated) return

@@ -112,20 +112,21 @@ export const survivesNodeLoss = defineCheck({
     }
     // Others report what is broken. What may work is unknown, not broken.
     const components = working(callComponents(parts), new Set(['ready', 'arriving', 'unknown']))
-    const repaired = repairedParts(parts, components)
+    let repaired: ReturnType<typeof repairedParts> | undefined
     const broken = brokenConnections(parts)
     const unread = new Set<string>()
     for (const { id } of configuration.nodes) {
       const { answer, blockers, dependsOn } = without(components, new Set([id]))
       if (answer === 'unknown') for (const { node } of dependsOn) unread.add(node)
       const node = nodeKey(id)
-      if (answer === 'yes' && !workWithout(components, new Set([id]), broken))
+      if (answer === 'yes' && broken.length > 0 && !workWithout(components, new Set([id]), broken))
         report(
           'connection',
           { node, connections: broken.map(([from, to]) => `${nameOf(from)} cannot reach ${nameOf(to)}`) },
           { severity: 'medium', targets: [{ kind: 'node', id: node }], follows: [adminViewsDiffer] },
         )
       if (answer !== 'no') continue
+      repaired ??= repairedParts(parts, components)
       const wouldSurvive = without(repaired.components, new Set([id])).answer !== 'no'
       const details: FindingDetails = {
         targets: [{ kind: 'node', id: node }],
