@@ -187,11 +187,14 @@ class Reader extends FlexBytes {
   }
 
   private vector(elements: Elements): readonly FlexValue[] {
-    const values: FlexValue[] = []
+    // `push` would reserve room for 17 items, and most vectors are pairs.
+    const values = new Array<FlexValue>(elements.count)
     for (let index = 0; index < elements.count; index++) {
       this.path.push(index)
-      values.push(
-        this.value(elements.at + index * elements.width, elements.width, this.packedOf(elements, index)),
+      values[index] = this.value(
+        elements.at + index * elements.width,
+        elements.width,
+        this.packedOf(elements, index),
       )
       this.path.pop()
     }
@@ -320,7 +323,8 @@ class Reader extends FlexBytes {
 
   private text(start: number, end: number): string {
     this.spendText(start, end - start)
-    if (end - start <= 64) {
+    // This is faster for short texts. V8 would keep longer ones as a chain of their characters.
+    if (end - start <= 12) {
       let text = ''
       let index = start
       for (; index < end; index++) {

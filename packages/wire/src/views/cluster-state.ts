@@ -17,13 +17,14 @@ import { toGenerationalNodeId, toInstant, toU64 } from './scalars.ts'
 export const toClusterStateView = (response: ClusterStateResponse): ClusterStateView => {
   const state = response.clusterState
   const age = state?.lastRefreshed
+  const shared = createShared()
   return {
     refreshedAgoMs: age === undefined ? null : Number(age.seconds) * 1000 + Math.trunc(age.nanos / 1_000_000),
-    nodes: byId(state?.nodes ?? {}).flatMap(([id, node]) => nodeView(id, node)),
+    nodes: byId(state?.nodes ?? {}).flatMap(([id, node]) => nodeView(id, node, shared)),
   }
 }
 
-const nodeView = (id: number, { state }: NodeState): readonly NodeView[] => {
+const nodeView = (id: number, { state }: NodeState, shared: Shared): readonly NodeView[] => {
   switch (state?.$case) {
     case 'alive': {
       const { generationalNodeId, lastHeartbeatAt, uptimeS, partitions } = state.value
@@ -34,7 +35,9 @@ const nodeView = (id: number, { state }: NodeState): readonly NodeView[] => {
           nodeId: toGenerationalNodeId(generationalNodeId) ?? { id, generation: 0 },
           lastHeartbeatAt: toInstant(lastHeartbeatAt),
           uptimeSeconds: Number(uptimeS),
-          partitions: byId(partitions).map(([partitionId, status]) => replicaView(partitionId, status)),
+          partitions: byId(partitions).map(([partitionId, status]) =>
+            replicaView(partitionId, status, shared),
+          ),
         },
       ]
     }
@@ -45,23 +48,50 @@ const nodeView = (id: number, { state }: NodeState): readonly NodeView[] => {
   }
 }
 
-const replicaView = (partitionId: number, status: PartitionProcessorStatus): ReplicaView => ({
+const replicaView = (partitionId: number, status: PartitionProcessorStatus, shared: Shared): ReplicaView => ({
   partitionId,
-  updatedAt: toInstant(status.updatedAt),
+  updatedAt: shared.instant(status.updatedAt),
   plannedMode: runModes.get(status.plannedMode) ?? 'unknown',
   effectiveMode:
     detailedRunModes.get(status.detailedEffectiveMode) ?? runModes.get(status.effectiveMode) ?? 'unknown',
   replayStatus: replayStatuses.get(status.replayStatus) ?? 'unknown',
-  lastObservedLeaderEpoch: toU64(status.lastObservedLeaderEpoch),
-  lastObservedLeaderNode: toGenerationalNodeId(status.lastObservedLeaderNode),
-  lastAppliedLsn: toU64(status.lastAppliedLogLsn),
-  durableLsn: toU64(status.durableLsn),
-  archivedLsn: toU64(status.lastArchivedLogLsn),
-  targetTailLsn: toU64(status.targetTailLsn),
+  lastObservedLeaderEpoch: shared.u64(status.lastObservedLeaderEpoch),
+  lastObservedLeaderNode: shared.nodeId(status.lastObservedLeaderNode),
+  lastAppliedLsn: shared.u64(status.lastAppliedLogLsn),
+  durableLsn: shared.u64(status.durableLsn),
+  archivedLsn: shared.u64(status.lastArchivedLogLsn),
+  targetTailLsn: shared.u64(status.targetTailLsn),
   appliedSchemaVersion: status.lastAppliedSchemaVersion?.value ?? null,
-  enabledFeatures: status.enabledFeatures,
+  enabledFeatures: shared.features(status.enabledFeatures),
   brokenReason: brokenReason(status.brokenReason),
 })
+
+type Shared = ReturnType<typeof createShared>
+
+/** A view can have 200,000 replicas, which mostly have these values in common. */
+const createShared = () => ({
+  instant: sharing(toInstant, (time) => time && `${time.seconds} ${Math.trunc(time.nanos / 1_000_000)}`),
+  nodeId: sharing(toGenerationalNodeId, (node) => node && `${node.id} ${node.generation}`),
+  u64: sharing(toU64, (wrapper) => wrapper?.value),
+  features: sharing(
+    (names: readonly string[]) => names,
+    (names) => JSON.stringify(names),
+  ),
+})
+
+/** Converts inputs with the same key only once. */
+const sharing = <Input, Output>(
+  convert: (input: Input) => Output,
+  keyOf: (input: Input) => unknown,
+): ((input: Input) => Output) => {
+  const known = new Map<unknown, Output>()
+  return (input) => {
+    const key = keyOf(input)
+    const output = known.get(key) ?? convert(input)
+    known.set(key, output)
+    return output
+  }
+}
 
 const runModes: ReadonlyMap<number, 'leader' | 'follower'> = new Map([
   [RunMode.LEADER, 'leader'],
