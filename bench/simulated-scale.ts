@@ -1,30 +1,27 @@
 /**
  * Measures the cost of a whole `check` on large simulated clusters, because real ones of this size do not fit on one machine. The
- * growth matters most: with four times the partitions, a check may take at most six times as long. `npm run bench:scale`; exit code 1
- * if a budget is exceeded.
+ * growth matters most: with four times the partitions, a check may take at most six times the CPU time. `npm run bench:scale`, or
+ * `npm run bench:scale -- 200x8192` for some sizes; exit code 1 if a budget is exceeded.
  */
-import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
+import type { Report } from '@restate-preflight/engine'
+import { simulate } from '@restate-preflight/testkit/simulation'
 import { execa } from 'execa'
 
 const cli = new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname
-const usualRounds = Number(process.env['BENCH_ROUNDS'] ?? 2)
 
 interface Size {
   readonly nodes: number
   readonly partitions: number
+  /** The budget for the peak memory. */
+  readonly megabytes: number
 }
 
 interface Measured {
   readonly size: Size
-  readonly startMs: number
-  /** The fastest round, because other load on the machine only increases the time. */
-  readonly checkMs: number
-  /** Duration of the whole process, including checks and report. */
-  readonly wallMs: number
-  readonly rpcs: number
-  readonly megabytesReceived: number
-  readonly peakMegabytes: number
-  readonly verdict: string
+  readonly report: Report
+  readonly wallSeconds: number
+  readonly cpuSeconds: number
+  readonly megabytes: number
 }
 
 interface Budget {
@@ -33,146 +30,121 @@ interface Budget {
   readonly limit: number
 }
 
-/** Like in real clusters of this size, only the first five nodes have all roles. The others are workers and log servers. */
-const start = ({ nodes, partitions }: Size): Promise<SimulatedCluster> =>
-  simulate({
-    partitions,
-    nodes: Array.from({ length: nodes }, (_, index) =>
+const largest: Size = { nodes: 200, partitions: 65_535, megabytes: 2_000 }
+const sizes: readonly Size[] = [
+  { nodes: 5, partitions: 4_096, megabytes: 1_000 },
+  { nodes: 5, partitions: 16_384, megabytes: 1_000 },
+  { nodes: 5, partitions: 65_535, megabytes: 1_000 },
+  { nodes: 200, partitions: 8_192, megabytes: 1_000 },
+  largest,
+]
+
+const nameOf = ({ nodes, partitions }: Size): string => `${nodes}x${partitions}`
+
+/** Prints the resources that the process has used when it exits. */
+const usage = `data:text/javascript,process.on('exit',()=>console.error(JSON.stringify(process.resourceUsage())))`
+
+/** One process simulates all nodes, so they answer much more slowly than real ones. */
+const patience = [
+  ...['--connect-timeout', '1m', '--rpc-timeout', '3m', '--settle', '10m'],
+  ...['--skip', 'health/metadata-reads-are-quick'],
+]
+
+const measure = async (size: Size, timeout: string): Promise<Measured> => {
+  // Like in real clusters of this size, only the first five nodes have all roles.
+  await using cluster = await simulate({
+    partitions: size.partitions,
+    nodes: Array.from({ length: size.nodes }, (_, index) =>
       index < 5 ? {} : { roles: ['http-ingress', 'worker', 'log-server'] },
     ),
   })
-
-/** Prints the peak memory of the process when it exits. */
-const peak = `data:text/javascript,process.on('exit',()=>process.stderr.write('peak '+process.resourceUsage().maxRSS))`
-
-interface Way {
-  /** Timeout for the check. */
-  readonly timeout?: string
-  readonly rounds?: number
-}
-
-const measure = async (
-  size: Size,
-  { timeout = '120s', rounds = usualRounds }: Way = {},
-): Promise<Measured> => {
-  const before = performance.now()
-  await using cluster = await start(size)
-  const startMs = performance.now() - before
-  const runs: Measured[] = []
-  for (let round = 0; round < rounds; round++) {
-    const args = [
-      '--import',
-      peak,
-      cli,
-      'check',
-      '-s',
-      cluster.addresses[0] ?? '',
-      '-o',
-      'json',
-      '--confirm',
-      'off',
-      '--timeout',
-      timeout,
-    ]
-    const began = performance.now()
-    const { stdout, stderr } = await execa(process.execPath, args, { reject: false, timeout: 600_000 })
-    const wallMs = performance.now() - began
-    const { run, verdict } = JSON.parse(stdout) as {
-      readonly verdict: string
-      readonly run: { readonly rpcs: number; readonly bytesReceived: number; readonly durationMs: number }
-    }
-    runs.push({
-      ...{ size, startMs, verdict, checkMs: run.durationMs, wallMs, rpcs: run.rpcs },
-      megabytesReceived: run.bytesReceived / 1e6,
-      peakMegabytes: Number(/peak (\d+)/.exec(stderr)?.[1]) / 1000,
-    })
+  const args = ['check', '-s', cluster.addresses[0] ?? '', '-o', 'json', '--timeout', timeout, ...patience]
+  const { stdout, stderr, durationMs } = await execa(process.execPath, ['--import', usage, cli, ...args], {
+    reject: false,
+    timeout: 20 * 60_000,
+  })
+  const used = JSON.parse(stderr.split('\n').at(-1) ?? '') as NodeJS.ResourceUsage
+  const measured = {
+    size,
+    report: JSON.parse(stdout) as Report,
+    wallSeconds: durationMs / 1000,
+    cpuSeconds: (used.userCPUTime + used.systemCPUTime) / 1e6,
+    megabytes: (used.maxRSS * 1024) / 1e6,
   }
-  const [fastest] = runs.toSorted((a, b) => a.checkMs - b.checkMs)
-  if (fastest === undefined) throw new RangeError('at least one round')
-  return fastest
+  print(measured)
+  return measured
 }
 
-const print = ({
-  size,
-  startMs,
-  checkMs,
-  wallMs,
-  rpcs,
-  megabytesReceived,
-  peakMegabytes,
-  verdict,
-}: Measured): void => {
-  console.log(
-    [
-      `${size.nodes} nodes, ${size.partitions} partitions: started in ${(startMs / 1000).toFixed(1)} s`,
-      `check ${(wallMs / 1000).toFixed(1)} s, including ${(checkMs / 1000).toFixed(1)} s of reading, ${rpcs} RPCs, ${megabytesReceived.toFixed(0)} MB received`,
-      `${peakMegabytes.toFixed(0)} MB peak memory, ${verdict}`,
-    ].join('; '),
+const print = ({ size, report: { run, verdict }, wallSeconds, cpuSeconds, megabytes }: Measured): void => {
+  const figures = [
+    `${cpuSeconds.toFixed(1)} s of CPU time in ${wallSeconds.toFixed(1)} s`,
+    `${run.rpcs} requests`,
+    `${(run.bytesReceived / 1e6).toFixed(0)} MB received`,
+    `${megabytes.toFixed(0)} MB peak memory`,
+    verdict,
+  ]
+  console.log(`${nameOf(size)}: ${figures.join(', ')}`)
+}
+
+/**
+ * One read of each epoch, and two reads of the nodes: 12 RPCs for each, and the probes. On a busy machine, some slow reads are also
+ * sent to a second node.
+ */
+const requestBudget = ({ nodes, partitions }: Size): number =>
+  (partitions + 2 * (12 * nodes + 1_024 + 10)) * 1.1
+
+const budgetsOf = (measured: Measured, all: readonly Measured[]): readonly Budget[] => {
+  const { size, report, cpuSeconds, megabytes } = measured
+  const name = nameOf(size)
+  const quarter = all.find(
+    (other) => other.size.nodes === size.nodes && other.size.partitions === Math.round(size.partitions / 4),
   )
+  return [
+    { figure: `${name}, requests`, value: report.run.rpcs, limit: requestBudget(size) },
+    { figure: `${name}, MB of memory`, value: megabytes, limit: size.megabytes },
+    {
+      figure: `${name}, checks without a result`,
+      value: report.checks.filter(({ outcome }) => outcome === 'unknown' || outcome === 'error').length,
+      limit: 0,
+    },
+    { figure: `${name}, exit code`, value: report.gate.exitCode, limit: 0 },
+    ...(quarter === undefined
+      ? []
+      : [
+          {
+            figure: `${name} ÷ ${nameOf(quarter.size)}, CPU time`,
+            value: cpuSeconds / quarter.cpuSeconds,
+            limit: 6,
+          },
+        ]),
+  ]
 }
 
-/** At most 12 RPCs per node and one per partition. On a busy machine, some reads time out and are repeated. */
-const rpcBudget = ({ nodes, partitions }: Size): number => (12 * nodes + partitions + 10) * 1.1
+/** A check that cannot read everything in time must end, and be inconclusive. */
+const cutOff = async (): Promise<readonly Budget[]> => {
+  const { report, wallSeconds } = await measure(largest, '20s')
+  const figure = `${nameOf(largest)} with --timeout 20s`
+  return [
+    { figure: `${figure}, seconds`, value: wallSeconds, limit: 80 },
+    { figure: `${figure}, verdicts`, value: report.verdict === 'inconclusive' ? 0 : 1, limit: 0 },
+  ]
+}
 
-const largestSize: Size = { nodes: 200, partitions: 65_535 }
-
-const main = async (): Promise<void> => {
-  const measured: Measured[] = []
-  for (const size of [
-    { nodes: 5, partitions: 4_096 },
-    { nodes: 5, partitions: 16_384 },
-    { nodes: 5, partitions: 65_535 },
-    { nodes: 200, partitions: 1_024 },
-  ]) {
-    const one = await measure(size)
-    print(one)
-    measured.push(one)
-  }
-  // The largest supported size: 200 nodes with 25 MB of metadata each. All of them run in one process, on the same machine as the
-  // check.
-  const largest = await measure(largestSize, { timeout: '5m', rounds: 1 })
-  print(largest)
-  const cutOff = await measure(largestSize, { timeout: '20s', rounds: 1 })
-  print(cutOff)
-
-  const [small, middle, large] = measured
-  const budgets: readonly Budget[] = [
-    ...[...measured, largest].map(({ size, rpcs }) => ({
-      figure: `RPCs of ${size.nodes} nodes and ${size.partitions} partitions`,
-      value: rpcs,
-      limit: rpcBudget(size),
-    })),
-    {
-      figure: 'check of 16,384 partitions ÷ check of 4,096',
-      value: (middle?.checkMs ?? 0) / (small?.checkMs ?? 1),
-      limit: 6,
-    },
-    {
-      figure: 'check of 65,535 partitions ÷ check of 16,384',
-      value: (large?.checkMs ?? 0) / (middle?.checkMs ?? 1),
-      limit: 6,
-    },
-    { figure: 'peak memory with 65,535 partitions, MB', value: large?.peakMegabytes ?? 0, limit: 3_000 },
-    { figure: 'start of 200 nodes with 65,535 partitions, s', value: largest.startMs / 1000, limit: 10 },
-    {
-      figure: 'peak memory with 200 nodes and 65,535 partitions, MB',
-      value: largest.peakMegabytes,
-      limit: 4_000,
-    },
-    { figure: 'the same check with --timeout 20s, s', value: cutOff.wallMs / 1000, limit: 80 },
+const main = async (names: readonly string[]): Promise<void> => {
+  const chosen = sizes.filter((size) => names.length === 0 || names.includes(nameOf(size)))
+  if (chosen.length < names.length) throw new RangeError(`the sizes are ${sizes.map(nameOf).join(', ')}`)
+  const all: Measured[] = []
+  for (const size of chosen) all.push(await measure(size, '15m'))
+  const budgets = [
+    ...all.flatMap((measured) => budgetsOf(measured, all)),
+    ...(chosen.includes(largest) ? await cutOff() : []),
   ]
   console.log()
-  for (const { figure, value, limit } of budgets) {
+  for (const { figure, value, limit } of budgets)
     console.log(
-      `${value <= limit ? 'within' : 'OVER  '}  ${figure}: ${value.toFixed(1)} (at most ${limit.toFixed(1)})`,
+      `${value <= limit ? 'within' : 'OVER  '}  ${figure}: ${value.toFixed(1)} (at most ${limit.toFixed(0)})`,
     )
-  }
-  const misjudged = [
-    ...[...measured, largest].filter(({ verdict }) => verdict !== 'ok' && verdict !== 'degraded'),
-    // A check that timed out must be inconclusive.
-    ...[cutOff].filter(({ verdict }) => verdict !== 'inconclusive'),
-  ]
-  if (misjudged.length > 0 || budgets.some(({ value, limit }) => !(value <= limit))) process.exitCode = 1
+  if (budgets.some(({ value, limit }) => !(value <= limit))) process.exitCode = 1
 }
 
-await main()
+await main(process.argv.slice(2))

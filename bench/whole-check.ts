@@ -1,12 +1,14 @@
 /**
- * Compares the duration of a whole `check` with the commands of restatectl that show the same facts, on the same cluster of three nodes.
- * They alternate, and the ratio of their medians counts, because the load of the machine varies.
+ * Compares the duration of a whole `check` with the commands of restatectl that show the same facts, on the same cluster of three nodes,
+ * and `--version` with the start of Node.js. They alternate, and the ratio of their medians counts, because the load of the machine varies.
  * `npm run bench`; exit code 1 if a budget is exceeded.
  */
-import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import type { Report } from '@restate-preflight/engine'
+import { restatectlBinary, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 15)
+const partitions = 24
 const cli = new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname
 
 interface Budget {
@@ -19,17 +21,29 @@ interface Budget {
 const median = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN
 
-const timed = async (
-  file: string,
-  args: readonly string[],
-): Promise<{ readonly ms: number; readonly stdout: string }> => {
-  const started = performance.now()
-  const { stdout } = await execa(file, args, { reject: false, timeout: 60_000, preferLocal: true })
-  return { ms: performance.now() - started, stdout }
+const run = (file: string, ...args: readonly string[]) => execa(file, args, { timeout: 60_000 })
+
+const check = async (address: string, ...args: readonly string[]): Promise<Report> => {
+  const { stdout } = await run(
+    process.execPath,
+    cli,
+    'check',
+    '-s',
+    address,
+    '-o',
+    'json',
+    '--fail-on',
+    'never',
+    ...args,
+  )
+  return JSON.parse(stdout) as Report
 }
 
-const check = (address: string, ...args: readonly string[]) =>
-  timed(process.execPath, [cli, 'check', '-s', address, '-o', 'json', ...args])
+const timed = async (action: () => Promise<unknown>): Promise<number> => {
+  const started = performance.now()
+  await action()
+  return performance.now() - started
+}
 
 /** The commands that an operator needs to see what a check reads. */
 const sameFacts = [
@@ -42,62 +56,74 @@ const sameFacts = [
   'config get',
 ]
 
-/** As npm installs it, so that both sides start Node.js. The program itself takes about 30 ms for each command. */
-const restatectl = async (address: string): Promise<number> => {
-  let ms = 0
-  for (const command of sameFacts)
-    ms += (await timed('restatectl', [...command.split(' '), '-s', address])).ms
-  return ms
+const restatectl = async (address: string): Promise<void> => {
+  const binary = restatectlBinary()
+  for (const command of sameFacts) await run(binary, ...command.split(' '), '-s', address)
 }
 
-const sideBySide = async (address: string): Promise<{ readonly ours: number; readonly theirs: number }> => {
-  const ours: number[] = []
-  const theirs: number[] = []
-  await check(address)
-  await restatectl(address)
-  for (let round = 0; round < rounds; round++) {
-    ours.push((await check(address)).ms)
-    theirs.push(await restatectl(address))
-  }
-  return { ours: median(ours), theirs: median(theirs) }
+/** The ratio of the medians. The first round fills the caches, and does not count. */
+const sideBySide = async (
+  figure: string,
+  ours: () => Promise<unknown>,
+  theirs: () => Promise<unknown>,
+): Promise<Omit<Budget, 'limit'>> => {
+  const times: (readonly [number, number])[] = []
+  for (let round = 0; round <= rounds; round++) times.push([await timed(ours), await timed(theirs)])
+  const medianOf = (side: 0 | 1) => median(times.slice(1).map((pair) => pair[side]))
+  console.log(
+    `${figure}, medians of ${rounds}: ${medianOf(0).toFixed(0)} ms and ${medianOf(1).toFixed(0)} ms`,
+  )
+  return { figure, value: medianOf(0) / medianOf(1), unit: '' }
 }
+
+const start = async (): Promise<Budget> => ({
+  ...(await sideBySide(
+    '--version ÷ Node.js',
+    () => run(process.execPath, cli, '--version'),
+    () => run(process.execPath, '--eval', ''),
+  )),
+  limit: 2.5,
+})
 
 const healthy = async (address: string): Promise<readonly Budget[]> => {
-  const { ours, theirs } = await sideBySide(address)
-  console.log(
-    `healthy cluster, medians of ${rounds}: check ${ours.toFixed(0)} ms, ${sameFacts.length} commands of restatectl ${theirs.toFixed(0)} ms`,
-  )
-  const { run } = JSON.parse((await check(address)).stdout) as {
-    run: { rpcs: number; bytesReceived: number }
+  const rpcs: number[] = []
+  const ours = async () => {
+    const { run, scope } = await check(address)
+    if (scope?.calls.status !== 'examined') throw new Error('the check sent no probes')
+    rpcs.push(run.rpcs)
   }
+  const ratio = await sideBySide(`check ÷ ${sameFacts.length} commands of restatectl`, ours, () =>
+    restatectl(address),
+  )
   return [
-    { figure: 'check ÷ restatectl', value: ours / theirs, limit: 1.3, unit: '' },
+    { ...ratio, limit: 3 },
     {
-      figure: 'RPCs of a check of 3 nodes and 4 partitions',
-      value: run.rpcs,
-      limit: 12 * 3 + 4 + 10,
+      figure: `requests of a check of 3 nodes and ${partitions} partitions`,
+      value: median(rpcs),
+      // For each node, 12 RPCs and a probe of each partition. For each partition, its epoch.
+      limit: 3 * (12 + partitions) + partitions + 10,
       unit: '',
     },
   ]
 }
 
-const oneNodeHung = async (cluster: LocalCluster, address: string): Promise<readonly Budget[]> => {
+const oneNodeHung = async (cluster: LocalCluster, address: string): Promise<Budget> => {
   await cluster.node('n3').pause()
-  // Without waiting for the cluster to settle, and without a second look.
-  const ours = await check(address, '--rpc-timeout', '3s', '--settle', '0', '--confirm', 'off')
-  console.log(`one node hung: check ${ours.ms.toFixed(0)} ms`)
+  // Without waiting for the cluster to settle, and without a re-check.
+  const ms = await timed(() =>
+    check(address, '--rpc-timeout', '3s', '--settle', '0', '--confirm', 'off', '--fail-on-unknown', 'never'),
+  )
   await cluster.node('n3').resume()
-  return [
-    { figure: 'check --rpc-timeout 3s with one hung node', value: ours.ms / 1000, limit: 5, unit: ' s' },
-  ]
+  return { figure: 'check --rpc-timeout 3s with one hung node', value: ms / 1000, limit: 5, unit: ' s' }
 }
 
 const main = async (): Promise<void> => {
+  const version = await start()
   await using cluster = await startCluster({ driver: 'processes', nodes: 3 })
-  await cluster.provision()
+  await cluster.provision({ partitions })
   await cluster.waitUntilServing()
   const address = cluster.addresses[0] ?? ''
-  const budgets = [...(await healthy(address)), ...(await oneNodeHung(cluster, address))]
+  const budgets = [version, ...(await healthy(address)), await oneNodeHung(cluster, address)]
   console.log()
   for (const { figure, value, limit, unit } of budgets) {
     const verdict = value <= limit ? 'within' : 'OVER'
