@@ -4,6 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { rpcs } from '@restate-preflight/wire'
 import { expect, it } from 'vitest'
 import { parseAddress } from '../src/address.ts'
+import type { Route } from '../src/collect/contact.ts'
+import { readThroughAny } from '../src/collect/read-through-any.ts'
 import { createLimiter } from '../src/transport/limiter.ts'
 import { createMeter } from '../src/transport/meter.ts'
 import { openSession } from '../src/transport/session.ts'
@@ -25,7 +27,8 @@ const asking = async (answer: (stream: ServerHttp2Stream) => void, rpcTimeoutMs 
   })
   const signal = new AbortController().signal
   return {
-    ask: () => session.call(rpcs.getIdent, {}, { signal, meter: createMeter() }),
+    ask: (isNeeded = () => true) =>
+      session.call(rpcs.getIdent, {}, { signal, meter: createMeter(), isNeeded }),
     query: () => session.query('config', { signal, meter: createMeter() }),
     [Symbol.dispose]: () => {
       session.close()
@@ -49,6 +52,34 @@ it('a request that waits for its turn does not time out', async () => {
   })
   const replies = await Promise.all(Array.from({ length: 6 }, () => node.ask()))
   expect(replies.map(({ ok }) => ok)).toEqual(replies.map(() => true))
+})
+
+it('a request is not sent if another route has answered while it waited for its turn', async () => {
+  let requests = 0
+  const allRead = Promise.withResolvers<void>()
+  using slow = await asking((stream) => {
+    requests += 1
+    respond(stream)
+    void allRead.promise.then(() => stream.end(empty))
+  }, 60_000)
+  using quick = await asking((stream) => {
+    respond(stream)
+    stream.end(empty)
+  }, 60_000)
+  const routes = [{ kind: 'direct' }, { kind: 'proxy' }] as Route[]
+  const read = () =>
+    readThroughAny(
+      async (tried) => routes[tried.size] ?? null,
+      (route, isNeeded) => (route.kind === 'direct' ? slow : quick).ask(isNeeded),
+      { now: () => new Date(), signal: new AbortController().signal },
+    )
+  const busy = slow.ask()
+  await expect.poll(() => requests, { timeout: 20_000 }).toBe(1)
+  const reads = await Promise.all(Array.from({ length: 5 }, read))
+  allRead.resolve()
+  await Promise.all([busy, slow.ask()])
+  expect(reads.map(({ via }) => via?.kind)).toEqual(Array(5).fill('proxy'))
+  expect(requests).toBe(2)
 })
 
 it('a response that has begun gets the same time again', async () => {

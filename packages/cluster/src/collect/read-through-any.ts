@@ -20,10 +20,11 @@ export type NextRoute = (tried: ReadonlySet<Route>) => Promise<Route | null>
 /**
  * Tries the routes one after the other and returns the first answer. The next route starts when the last one has failed or was silent
  * for a short time. Nodes and the leader can hang independently: a node that answers GetIdent may wait for a leader that hangs.
+ * `isNeeded` is false once another route has answered.
  */
 export const readThroughAny = <T>(
   next: NextRoute,
-  ask: (route: Route) => Promise<Reply<T>>,
+  ask: (route: Route, isNeeded: () => boolean) => Promise<Reply<T>>,
   { now, signal }: { readonly now: () => Date; readonly signal: AbortSignal },
 ): Promise<StoreRead<T>> =>
   new Promise((resolve) => {
@@ -56,7 +57,7 @@ export const readThroughAny = <T>(
       tried.add(route)
       inFlight += 1
       hedge = setTimeout(() => void seek(), hedgeAfterMs)
-      const reply = await ask(route)
+      const reply = await ask(route, () => !finished)
       inFlight -= 1
       if (finished) return
       if (reply.ok) return finish({ reply, via: route })

@@ -8,6 +8,7 @@ import {
 import type { CachedKey } from '@restate-preflight/core/host'
 import type { Decode } from '@restate-preflight/wire'
 import type { Refusal, Reply } from '../transport/reply.ts'
+import type { CallContext } from '../transport/session.ts'
 import type { Versioned } from './collected.ts'
 import type { Collection } from './collection.ts'
 import { usesEmptyStore, type Contact, type Route } from './contact.ts'
@@ -23,8 +24,9 @@ const readKnownKey = async <T>(
   key: string,
   decode: Decode<T>,
   collection: Collection,
+  call: CallContext = collection.call,
 ): Promise<Reply<MetadataValue<T> | null>> => {
-  const reply = await readKey(route, key, decode, collection.call)
+  const reply = await readKey(route, key, decode, call)
   if (!reply.ok || reply.value !== null || !(await isStoreEmpty(route.contact, collection))) return reply
   const { askedAt, readAt: gaveUpAt } = reply
   return { ok: false, askedAt, gaveUpAt, error: errorRecord('RP6004', { target: key }) }
@@ -108,7 +110,8 @@ const readOnceProven = <T>(
         if (route !== undefined) return route
         return tried.size > 0 || isOver() ? null : undefined
       }),
-    (route) => readKnownKey(route, key, decode, collection),
+    // Otherwise, reads that another route has answered would pile up for a slow leader, and all later ones would go both ways.
+    (route, isNeeded) => readKnownKey(route, key, decode, collection, { ...collection.call, isNeeded }),
     collection.context,
   )
 

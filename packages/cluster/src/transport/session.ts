@@ -31,6 +31,8 @@ export interface CallContext {
   readonly meter: Meter
   /** An additional limit for a group of calls. */
   readonly lane?: Limiter
+  /** Asked when it is the turn of a call. If false, it is not sent. Default: always true. */
+  readonly isNeeded?: () => boolean
 }
 
 /** The connection to one address of a node. */
@@ -95,7 +97,7 @@ export const openSession = (address: Address, options: SessionOptions): Session 
 
   const send = async <A>(
     effect: RpcEffect,
-    { signal, meter, lane }: CallContext,
+    { signal, meter, lane, isNeeded }: CallContext,
     ask: (connection: Connection, limits: CallLimits) => Promise<CallOutcome<A>>,
   ): Promise<Reply<A>> => {
     const startedAt = performance.now()
@@ -112,6 +114,7 @@ export const openSession = (address: Address, options: SessionOptions): Session 
     const queuedAt = performance.now()
     return runWithin([...(lane === undefined ? [] : [lane]), nodeLimiter, options.global], async (leave) => {
       if (signal.aborted) return refuse(endOfRun(signal))
+      if (isNeeded?.() === false) return refuse(errorRecord('RP6004', { target: address.url }))
       meter.sent(effect)
       const sentAt = performance.now()
       // Time in our own queue does not count as silence of the node.
