@@ -107,6 +107,16 @@ describe('a cluster that is still changing', () => {
     await counter.callAll(cluster.node('n1'), answerMs)
   })
 
+  it('has examined nodes, calls and services once it runs a service', async () => {
+    const { gate, scope } = await check(address, { scenario: 'healthy-with-services' })
+    expect(gate.exitCode).toBe(0)
+    expect(scope).toMatchObject({
+      nodes: { status: 'examined' },
+      calls: { status: 'examined' },
+      services: { status: 'examined' },
+    })
+  })
+
   it('does not pass while calls hang after two nodes were killed and restarted', async () => {
     const nodes = [cluster.node('n2'), cluster.node('n3')]
     await Promise.all(nodes.map((node) => node.kill()))

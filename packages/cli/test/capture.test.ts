@@ -94,10 +94,11 @@ describe.each(scenarios)('a capture of %s', (scenario) => {
     expect(names.filter((name) => isNamed(text, name))).toEqual([])
   })
 
-  it('has a rule for each text, except for the reasons that operators give', () => {
+  it('has a rule for each text, except for reasons, paths and the names of services and deployments', () => {
     const { text } = captured(recording)
     const fields = [...text.matchAll(/"(\w+)":"x-[0-9a-f]+"/g)].map(([, field]) => field)
-    expect(fields.filter((field) => field !== 'reason')).toEqual([])
+    const opaque = ['reason', 'socketPath', 'id', 'name', 'deployment']
+    expect(fields.filter((field = '') => !opaque.includes(field))).toEqual([])
   })
 })
 
