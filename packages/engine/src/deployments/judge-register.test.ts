@@ -151,6 +151,13 @@ it('needs no manifest for a known version of a Lambda function, but for an alias
   expect(['7', 'live', '$LATEST'].map(answerFor)).toEqual(['yes', 'unknown', 'unknown'])
 })
 
+it('notes what a forced registration of the same manifest would reset', () => {
+  const outcome = known(manifestOf(cart()), 'dp_1', manifestOf(cart({ isPublic: false })))
+  expect(judge(registering(outcome, isPrivate)).notes).toContain(
+    'With --force, the private service Cart would become public.',
+  )
+})
+
 describe('--accept', () => {
   const cluster = registering(fresh(withoutExpire), { ...isPrivate, open: [scheduled] })
 

@@ -1,11 +1,12 @@
 import type { Snapshot } from '@restate-preflight/core'
 import { isLambdaVersion } from '@restate-preflight/core/host'
 import { callsThat, countOf, shortList } from './calls-text.ts'
-import { changeNotes } from './changes.ts'
+import { changeNotes, pairsOf } from './changes.ts'
 import type { Judged } from './judged.ts'
 import { registerRules } from './register-rules.ts'
-import { type RegisterSituation, registerSituation } from './register-situation.ts'
+import { type Known, type RegisterSituation, registerSituation } from './register-situation.ts'
 import { applyRules, type Consent } from './ruling.ts'
+import { lostSettings } from './settings.ts'
 
 export interface RegisterQuestion {
   readonly step: 'register'
@@ -43,36 +44,43 @@ const consentOf = ({ known, outcome, services }: RegisterSituation): Consent => 
       because: `this address is already registered as ${known.id}, and registering it again changes nothing`,
     }
   const names = shortList(services.flatMap(({ after }) => after?.name ?? []))
-  const subject = outcome?.kind === 'not-tried' ? 'this manifest' : 'this version'
+  const subject = `this ${outcome?.kind === 'not-tried' ? 'manifest' : 'version'}${names === '' ? '' : ` of ${names}`}`
   return {
     rule: 'nothing-breaks',
-    because: `${subject}${names === '' ? '' : ` of ${names}`} keeps all settings, and every handler that is needed`,
+    because: `${subject} removes no handler that is needed, and resets no setting`,
   }
 }
 
 /** What the answer does not cover. */
 const limitNotes = ({ outcome, known }: RegisterSituation, address: string | null): readonly string[] => {
+  const isImmutable = isLambdaVersion(address ?? '')
   if (outcome?.kind === 'not-tried')
     return ['Restate has not seen the endpoint. Ask again with its address once it runs.']
-  if (address?.startsWith('arn:') === true && !isLambdaVersion(address) && outcome?.kind === 'new')
+  if (outcome?.kind === 'new' && address?.startsWith('arn:') === true && !isImmutable)
     return ['The code behind this ARN can change while calls are pinned to it. Prefer the ARN of a version.']
   if (known === undefined || known.unread !== null || known.superseded.length > 0) return []
-  const untested =
-    'Restate does not contact a known address, so it is not known whether it can reach this one.'
-  if (known.signsOfOtherCode.length > 0)
-    return [
-      `The code has changed since it was registered as ${known.id}. Restate only notices this with --force.`,
-      untested,
-    ]
-  const pinned =
-    known.pinned.length === 0 ? '' : `, and ${callsThat(countOf(known.pinned), 'are')} pinned to it`
   return [
-    ...(isLambdaVersion(address ?? '')
-      ? []
-      : [`Its manifest is the same, which does not prove that its code is${pinned}.`]),
-    'This answer does not cover --force, which resets what was set on the server.',
-    untested,
+    ...(known.signsOfOtherCode.length > 0
+      ? [
+          `The code has changed since it was registered as ${known.id}. Restate only notices this with --force.`,
+        ]
+      : [...(isImmutable ? [] : [sameManifestNote(known)]), ...forceNotes(outcome)]),
+    'Restate does not contact a known address, so it is not known whether it can reach this one.',
   ]
+}
+
+const sameManifestNote = ({ pinned }: Known): string =>
+  pinned.length === 0
+    ? 'The manifest is unchanged, but the code can still differ.'
+    : `The manifest is unchanged, but the code can still differ, and ${callsThat(countOf(pinned), 'are')} pinned to it.`
+
+/** What a registration that changes nothing would do if it were forced. */
+const forceNotes = (outcome: RegisterSituation['outcome']): readonly string[] => {
+  if (outcome?.kind !== 'known' || 'unread' in outcome.manifest)
+    return ['With --force, Restate would reset what was set on the server.']
+  return pairsOf(outcome.registered.services, outcome.manifest.services)
+    .flatMap(lostSettings)
+    .map(({ reason }) => `With --force, ${reason}.`)
 }
 
 /** Calls that continue on the old code can still start calls, which run on the new code. */

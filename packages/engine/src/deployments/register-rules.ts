@@ -105,10 +105,7 @@ const subscriptionNeedsHandler: Objections = ({ removed, snapshot }) =>
     },
   )
 
-const settingReset: Objections = ({ services }) =>
-  services.flatMap(({ before, after }) =>
-    before === undefined || after?.kind !== before.kind ? [] : lostSettings(before, after),
-  )
+const settingReset: Objections = ({ services }) => services.flatMap(lostSettings)
 
 const manifestUnread: Objections = ({ known }) =>
   known === undefined || known.unread === null

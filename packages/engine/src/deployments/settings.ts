@@ -23,20 +23,28 @@ interface TimeChange {
   readonly afterMs: number | undefined
 }
 
-/** The settings that a new revision loses. */
-export const lostSettings = (before: ServiceContract, after: ServiceContract): readonly Objection[] => [
-  ...(!before.isPublic && after.isPublic ? [becomesPublic(before.name)] : []),
-  ...timeChanges(before, after)
-    .filter(isLoss)
-    .map((change): Objection => ({
-      reason: changeText(before.name, change, 'would'),
-      details: [isReset],
-      consequence: `${change.setting}:${before.name}`,
-      steps: [
-        `Set the ${wordsOf(change.setting)} of ${before.name} to ${timeText(change.beforeMs)} in its code.`,
-      ],
-    })),
-]
+interface Revisions {
+  readonly before: ServiceContract | undefined
+  readonly after: ServiceContract | undefined
+}
+
+/** The settings that a new revision loses. A service of another type is refused for that reason. */
+export const lostSettings = ({ before, after }: Revisions): readonly Objection[] =>
+  before === undefined || after?.kind !== before.kind
+    ? []
+    : [
+        ...(!before.isPublic && after.isPublic ? [becomesPublic(before.name)] : []),
+        ...timeChanges(before, after)
+          .filter(isLoss)
+          .map((change): Objection => ({
+            reason: changeText(before.name, change, 'would'),
+            details: [isReset],
+            consequence: `${change.setting}:${before.name}`,
+            steps: [
+              `Set the ${wordsOf(change.setting)} of ${before.name} to ${timeText(change.beforeMs)} in its code.`,
+            ],
+          })),
+      ]
 
 /** Sentences about the settings that the new code changes without a loss. */
 export const settingNotes = (before: ServiceContract, after: ServiceContract): readonly string[] => [
