@@ -68,6 +68,6 @@ export const within = async (ms: number, holds: () => Promise<boolean>): Promise
   return true
 }
 
-export const until = async (what: string, holds: () => Promise<boolean>): Promise<void> => {
+const until = async (what: string, holds: () => Promise<boolean>): Promise<void> => {
   if (!(await within(60_000, holds))) throw new Error(`Timed out waiting until ${what}.`)
 }
