@@ -17,11 +17,17 @@ import { execa } from 'execa'
 import { callAll } from './truth-proof/calls.ts'
 import { registerService, serveCounter } from './truth-proof/counter-service.ts'
 
-const cli = new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname
-const { values: options } = parseArgs({ options: { postgres: { type: 'boolean', default: false } } })
+const { values: options } = parseArgs({
+  options: {
+    postgres: { type: 'boolean', default: false },
+    cli: { type: 'string', default: new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname },
+  },
+})
 const partitions = 24
 const minutes = 14 * 24 * 60
 const limitMegabytes = 30
+/** On a busy machine, runs would otherwise wait for findings about that machine. */
+const withoutWaits = ['--settle', '0', '--confirm', 'off', '--skip', 'health/metadata-reads-are-quick']
 
 interface Run {
   readonly report: Report
@@ -34,12 +40,12 @@ const realRuns = async (folder: string): Promise<readonly Run[]> => {
   await cluster.provision({ partitions })
   await registerService(cluster.nodes[0]?.adminUrl ?? '', service)
   await cluster.waitUntilServing()
-  await using _callers = callAll(cluster.nodes, partitions)
+  await using _callers = callAll(cluster.nodes, partitions, { everyMs: 10_000, patienceMs: 10_000 })
   const runs: Run[] = []
   const snapshot = join(folder, 'snapshot.json')
   for (const profile of [...Array.from({ length: 59 }, () => 'default'), 'audit']) {
     const flags = ['-s', cluster.addresses[0] ?? '', '-o', 'json', '--save-snapshot', snapshot]
-    const { stdout } = await execa(process.execPath, [cli, 'check', profile, ...flags], { reject: false })
+    const { stdout } = await execa(process.execPath, [options.cli, 'check', profile, ...flags, ...withoutWaits], { reject: false })
     runs.push({ report: JSON.parse(stdout), recording: JSON.parse(await readFile(snapshot, 'utf8')) })
   }
   return runs
