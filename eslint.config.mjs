@@ -55,7 +55,12 @@ const boundaries = (rooms) => [
   'error',
   {
     // End-to-end tests share the service, the callers and the verdicts of the long proof.
-    allow: ['../vitest.base.ts', '../../vitest.base.ts', '../../bench/truth-proof/*'],
+    allow: [
+      '../vitest.base.ts',
+      '../../vitest.base.ts',
+      '../../bench/truth-proof/*',
+      '../../bench/fleet-proof/*',
+    ],
     banTransitiveDependencies: false,
     enforceBuildableLibDependency: false,
     // Its table of formats is read at start; each format is loaded when it is wanted.

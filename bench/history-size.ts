@@ -20,7 +20,10 @@ import { registerService, serveCounter } from './truth-proof/counter-service.ts'
 const { values: options } = parseArgs({
   options: {
     postgres: { type: 'boolean', default: false },
-    cli: { type: 'string', default: new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname },
+    cli: {
+      type: 'string',
+      default: new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname,
+    },
   },
 })
 const partitions = 24
@@ -45,7 +48,11 @@ const realRuns = async (folder: string): Promise<readonly Run[]> => {
   const snapshot = join(folder, 'snapshot.json')
   for (const profile of [...Array.from({ length: 59 }, () => 'default'), 'audit']) {
     const flags = ['-s', cluster.addresses[0] ?? '', '-o', 'json', '--save-snapshot', snapshot]
-    const { stdout } = await execa(process.execPath, [options.cli, 'check', profile, ...flags, ...withoutWaits], { reject: false })
+    const { stdout } = await execa(
+      process.execPath,
+      [options.cli, 'check', profile, ...flags, ...withoutWaits],
+      { reject: false },
+    )
     runs.push({ report: JSON.parse(stdout), recording: JSON.parse(await readFile(snapshot, 'utf8')) })
   }
   return runs

@@ -34,7 +34,11 @@ export const settingRows = (settings: Settings, { config, file }: LoadedConfig):
     row('confirm', settings.confirm, origins.confirm),
     row('settle', settings.settleMs && formatDuration(settings.settleMs), origins.settleMs),
     row('waivers', settings.waivers, origins.waivers),
-    row('history.file', settings.history, origins.history),
+    row(
+      settings.history?.includes('://') === true ? 'history.url' : 'history.file',
+      settings.history,
+      origins.history,
+    ),
     row('diskCapacity', settings.diskCapacityBytes, origins.diskCapacityBytes),
     row('output', settings.output, origins.output),
     row('builtinPlugins', config.builtinPlugins ?? true, originOf(config.builtinPlugins)),

@@ -147,7 +147,11 @@ export const resolveSettings = ({ flags, env, config: loaded, profile: named }: 
       defaultSettings.waivers,
     ),
     history: firstOf<string | null>(
-      [...both('history', flags.history, asText), path(config.history?.file)],
+      [
+        ...both('history', flags.history, asText),
+        said(config.history?.url, inFile),
+        path(config.history?.file),
+      ],
       defaultSettings.history,
     ),
     diskCapacityBytes: firstOf<number | null>(

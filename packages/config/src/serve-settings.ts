@@ -4,6 +4,7 @@ import { type AlertFormat, fileProblem } from '@restate-preflight/core/host'
 import type { Environment } from './config-search.ts'
 import { parseDuration } from './duration.ts'
 import { decodeText, readAtMost } from './file/read-file.ts'
+import { isLabel } from './label.ts'
 import { isLoopback, type Listen, parseListen } from './listen.ts'
 import type { LoadedConfig } from './load-config.ts'
 
@@ -22,6 +23,8 @@ export interface ServeSettings {
   readonly url: string | null
   /** The URL that is called after each round; null if there is none. */
   readonly heartbeat: string | null
+  /** With a shared database, this process checks the clusters with one of these labels, and those without a label. */
+  readonly labels: readonly string[]
 }
 
 /** A receiver of alerts. */
@@ -40,6 +43,7 @@ export const serveDefaults = { interval: '1m', listen: '127.0.0.1:9122' } as con
 export interface ServeFlags {
   readonly interval?: string | undefined
   readonly listen?: string | undefined
+  readonly label?: readonly string[] | undefined
 }
 
 /**
@@ -82,6 +86,9 @@ export const serveSettings = (
     })),
     url: serve.url?.replace(/\/+$/u, '') ?? null,
     heartbeat: serve.heartbeat ?? null,
+    labels: (flags.label ?? [])
+      .flatMap((list) => list.split(','))
+      .map((label) => valid('--label', label.trim(), (text) => (isLabel(text) ? text : null), 'eu-west')),
   }
   refuseUnprotected(settings)
   return settings

@@ -42,6 +42,7 @@ describe('the settings of serve', () => {
       alerts: [],
       url: null,
       heartbeat: null,
+      labels: [],
     })
   })
 
@@ -145,4 +146,24 @@ it('the schedules of a cluster replace the common ones, and the most frequent on
     { profile: 'audit', intervalMs: 3_600_000 },
   ])
   expect(schedulesOf(config, 'mail')).toEqual([{ profile: 'audit', intervalMs: 300_000 }])
+})
+
+describe('a shared history', () => {
+  it('has workers with labels', () => {
+    expect(settings({}, { label: ['eu, us', 'lab'] }).labels).toEqual(['eu', 'us', 'lab'])
+    expect(codeOf(() => settings({}, { label: ["eu'"] }))).toBe('RP1007')
+    expect(
+      configMistakes({ clusters: { shop: { addresses: ['http://n1:5122'], label: 'e u' } } }),
+    ).toHaveLength(1)
+  })
+
+  it.each([
+    [{ url: 'mysql://user:secret@db/preflight' }, 'this is not a URL such as postgres://'],
+    [{ file: 'postgres://user:secret@db/preflight' }, 'set it as history.url'],
+    [{ file: 'history.db', url: 'postgres://user:secret@db/preflight' }, 'set either file or url'],
+  ])('refuses %j without showing the password', (history, reason) => {
+    const mistakes = JSON.stringify(configMistakes({ history }))
+    expect(mistakes).toContain(reason)
+    expect(mistakes).not.toContain('secret')
+  })
 })

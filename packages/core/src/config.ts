@@ -109,6 +109,8 @@ export interface ClusterConfig {
   }
   /** Capacity of the disk that contains the data of a node. Default: the value for all clusters. */
   readonly diskCapacity?: ByteSize
+  /** If several `serve` processes share a database, only those with this `--label` check this cluster. Default: any of them. */
+  readonly label?: string
   /** The profiles with which `serve` checks this cluster, and how often. Default: `serve.schedules`. */
   readonly schedules?: { readonly [profile: string]: Duration }
 }
@@ -117,6 +119,8 @@ export interface ClusterConfig {
 export interface HistoryConfig {
   /** Its file, relative to this file. Default: `restate-preflight/history.db` in `$XDG_STATE_HOME` or `~/.local/state`. */
   readonly file?: string
+  /** A PostgreSQL database instead of the file, for example `postgres://preflight@db.example.com/preflight`. */
+  readonly url?: string
 }
 
 /** The settings of `serve`. */

@@ -58,6 +58,8 @@ export const serve = async (input: ServeInput): Promise<void> => {
   let { setup } = input
   let receivers = receiversOf(setup.settings.alerts)
   let watchedSince = Date.now()
+  const isShared = input.sharedScheduler !== undefined
+  let isConnected = !isShared
   const self = selfReport()
   const live = liveClusters(setup.probes.map(({ name }) => name))
   const [stored, memory] = [storedOutbox(history.watch), memoryOutbox()]
@@ -74,7 +76,8 @@ export const serve = async (input: ServeInput): Promise<void> => {
     assets,
     metrics: await metricsOf(live, self),
     notices: async () => [...self.problems(), ...(await deliveryProblems(receivers, outbox))],
-    canWork: () => !self.has('queue'),
+    canWork: () => isConnected,
+    isShared,
     keyOf: (name) => setup.probes.find((probe) => probe.name === name)?.key ?? name,
     token,
     hasClientCertificates: tls.ca !== undefined,
@@ -94,7 +97,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
     ...ledger,
     live,
     history,
-    isShared: input.sharedScheduler !== undefined,
+    isShared,
     earlierAlerts,
     receivers,
     url: setup.settings.url ?? http.url.replace(/\/\/(0\.0\.0\.0|\[::\]):/u, `//${hostname()}:`),
@@ -104,6 +107,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
 
   let outage: Alert | null = null
   const onDatabase: SchedulerHost['onDatabase'] = (problem) => {
+    isConnected = problem === null
     self.set(
       'queue',
       problem && `The database is not available, so this process checks no cluster: ${problem}`,

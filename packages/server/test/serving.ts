@@ -17,6 +17,7 @@ export const settings: ServeSettings = {
   alerts: [],
   url: null,
   heartbeat: null,
+  labels: [],
 }
 
 export const eventually = <T>(assert: () => T | Promise<T>): Promise<T> =>

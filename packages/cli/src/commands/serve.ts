@@ -15,7 +15,7 @@ import { sourceAfter } from '../serve/source.ts'
 export default class Serve extends PreflightCommand {
   static override summary =
     'Check clusters regularly, with a dashboard, health endpoints, metrics and alerts.'
-  static override description = `Checks all clusters in the configuration, or the one that --cluster or --address selects, and records each run in the history. By default, only this machine can connect. Any other address requires a token or client certificates. The configuration is loaded again when its file changes, and on SIGHUP. Ctrl-C or SIGTERM stops it with exit code 0.`
+  static override description = `Checks all clusters in the configuration, or the one that --cluster or --address selects, and records each run in the history. Processes with the same PostgreSQL history share the work. By default, only this machine can connect. Any other address requires a token or client certificates. The configuration is loaded again when its file changes, and on SIGHUP. Ctrl-C or SIGTERM stops it with exit code 0.`
   static override examples = [
     '<%= config.bin %> serve',
     {
@@ -46,13 +46,19 @@ export default class Serve extends PreflightCommand {
       description: 'address of the dashboard and the HTTP endpoints (default: 127.0.0.1:9122)',
       helpValue: 'HOST:PORT',
     }),
+    label: Flags.string({
+      description: 'with a PostgreSQL history, also check the clusters with this label; repeatable',
+      helpValue: 'LABEL',
+      multiple: true,
+      multipleNonGreedy: true,
+    }),
   }
 
   override async run(): Promise<void> {
     const { flags, argv } = await this.parse(Serve)
-    const { historyAt } = await import('@restate-preflight/history')
+    const { historyAt, isPostgresUrl } = await import('@restate-preflight/history')
     const { setupOf } = await import('../serve/setup.ts')
-    const { serve } = await import('@restate-preflight/server')
+    const { serve, sharedScheduler } = await import('@restate-preflight/server')
     const locationIn = (loaded: LoadedConfig) => historyFileOf(this.settingsFrom(loaded, flags), process.env)
     const configured = await this.readConfig(flags)
     const location = locationIn(configured)
@@ -75,7 +81,7 @@ export default class Serve extends PreflightCommand {
     setFlagsFromString('--heap-growing-percent=20')
     setFlagsFromString('--semi-space-growth-factor=1')
     using interruption = interruptible()
-    const file = historyFileOf({ history: location.includes('://') ? null : location }, process.env)
+    const file = historyFileOf({ history: isPostgresUrl(location) ? null : location }, process.env)
     await serve({
       setup: first.setup,
       source: sourceAfter(first, async () =>
@@ -83,6 +89,9 @@ export default class Serve extends PreflightCommand {
       ),
       tls: await readTlsFiles(first.setup.settings.tls, 'serve.tls.'),
       history,
+      sharedScheduler: isPostgresUrl(location)
+        ? (host) => sharedScheduler({ url: location, labels: first.setup.settings.labels }, host)
+        : undefined,
       // The build creates it next to the bundle.
       assets: join(import.meta.dirname, 'dashboard'),
       earlierAlertsFile: `${file}.alerts.json`,

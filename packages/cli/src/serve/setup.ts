@@ -66,7 +66,7 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
       key:
         common.cluster ??
         (common.addresses.map(withoutCredentials).join() || withoutCredentials(common.adminUrl ?? '')),
-      label: null,
+      label: loaded.config.clusters?.[common.cluster ?? '']?.label ?? null,
       schedules,
       complete: completerOf(common),
     }

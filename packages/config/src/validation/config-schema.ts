@@ -20,6 +20,7 @@ import { failOnUnknownWords, failOnWords, maxConcurrency } from '../parse-text.t
 import { isRecord, type Mistake } from './mistake.ts'
 import { nameMistakes } from './names.ts'
 import { accepted, acceptedText, filledList, mistakesIn, settings, table } from './schema.ts'
+import { isLabel, labelWords } from '../label.ts'
 import { serveNameMistakes } from './serve-names.ts'
 
 /** All errors in a configuration. */
@@ -82,6 +83,7 @@ const cluster = settings<ClusterConfig>({
   ingress,
   diskCapacity: byteSize,
   schedules: table(duration),
+  label: acceptedText(labelWords, isLabel),
 }).check(
   z.refine((value) => !isRecord(value) || (value['addresses'] ?? value['adminUrl']) !== undefined, {
     error: 'missing setting "addresses"',
@@ -152,6 +154,19 @@ const alert = settings<AlertConfig>(
   ['url'],
 )
 
+/** The messages do not contain the URL, because it can contain a password. */
+const history = settings<HistoryConfig>({
+  file: text.check(
+    z.refine((value) => !String(value).includes('://'), 'this is a URL; set it as history.url'),
+  ),
+  url: z.custom(
+    (value) => typeof value === 'string' && /^postgres(?:ql)?:\/\//i.test(value),
+    'this is not a URL such as postgres://USER@HOST/DATABASE',
+  ),
+}).check(
+  z.refine((value) => !isRecord(value) || !('file' in value && 'url' in value), 'set either file or url'),
+)
+
 const serve = settings<ServeConfig>({
   interval: duration,
   schedules: table(duration),
@@ -185,7 +200,7 @@ const config = settings<Config>({
   confirm: z.enum(confirmModes),
   settle: wait,
   waivers: text,
-  history: settings<HistoryConfig>({ file: text }),
+  history,
   diskCapacity: byteSize,
   serve,
   output: z.array(text),

@@ -27,6 +27,7 @@ const appOf = async (options: Partial<AppInput> = {}, ageMs = 0) => {
     metrics: await metricsOf(live, selfReport()),
     notices: async () => [],
     canWork: () => true,
+    isShared: false,
     keyOf: (name) => name,
     token: null,
     hasClientCertificates: false,

@@ -11,6 +11,8 @@ export interface AppInput extends DashboardInput {
   readonly metrics: () => Promise<string>
   /** False while the process cannot check clusters, because its database is down. */
   readonly canWork: () => boolean
+  /** Whether other processes check clusters too. One that none of them can reach must not make all of them unready. */
+  readonly isShared: boolean
   readonly token: string | null
   readonly hasClientCertificates: boolean
 }
@@ -40,7 +42,7 @@ export const createApp = (input: AppInput): Hono => {
   app.get('/readyz', (context) => {
     if (!input.canWork()) return context.text('the database is not available\n', 503)
     const waiting = live.all().filter(({ report }) => report === null)
-    return waiting.length === 0
+    return input.isShared || waiting.length === 0
       ? context.text('ok\n')
       : context.text(`${waiting.length} clusters have not been checked yet\n`, 503)
   })

@@ -1,0 +1,18 @@
+import { hash } from 'node:crypto'
+import type { Task } from '../task.ts'
+
+/** The time between the first turns of two tasks, unless there are too many for the interval. */
+const maxDistanceMs = 1_000
+
+/** How long a new task waits. All new tasks start within their interval, but not at the same moment. */
+export const firstDelayMs = ({ intervalMs }: Task, index: number, count: number): number =>
+  index * Math.min(intervalMs / count, maxDistanceMs)
+
+/**
+ * When a task is due next. Each task has a fixed place in its interval, so that late turns cause no drift, and so that the tasks are spread
+ * again after an outage.
+ */
+export const nextTurnAt = ({ key, intervalMs }: Task, now: number): number => {
+  const place = hash('sha256', key, 'buffer').readUInt32BE() % intervalMs
+  return now + intervalMs - ((now - place) % intervalMs)
+}
