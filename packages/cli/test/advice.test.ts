@@ -100,7 +100,7 @@ describe('the texts of checks', async () => {
 
   it('have titles without a full stop, and sentences that end with one or lead to a command', () => {
     const unfinished = texts.filter(({ part, text, command }) => {
-      if (part === 'summary') return text.endsWith('.')
+      if (part === 'summary' || part === 'outage') return text.endsWith('.')
       return command === undefined ? !/^\{\w+\}$|[.`]$/.test(text) : /[.`]$/.test(text)
     })
     expect(unfinished).toEqual([])
@@ -108,7 +108,7 @@ describe('the texts of checks', async () => {
 
   it('have commands that a shell can run', () => {
     const commands = texts.flatMap(({ command }) => command ?? [])
-    expect(commands.filter((command) => !/^(restatectl|restate-preflight) [a-z]/.test(command))).toEqual([])
+    expect(commands.filter((command) => !/^restate(ctl|-preflight)? [a-z]/.test(command))).toEqual([])
     expect(commands.length).toBeGreaterThan(10)
   })
 })
