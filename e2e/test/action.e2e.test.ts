@@ -58,7 +58,7 @@ describe('the action', () => {
     })
     expect(JSON.parse(await readFile(outputs['report'] ?? '', 'utf8'))).toMatchObject({ verdict: 'ok' })
     expect(summary).toContain('restate-preflight')
-    expect(logs['check']).toMatch(/^✓ \S+ works /m)
+    expect(logs['check']).toMatch(/^✓ shop: the nodes are healthy /m)
     expect(logs['check']).not.toMatch(/^::(?:error|warning)/m)
   })
 
