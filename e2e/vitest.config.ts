@@ -23,6 +23,7 @@ const commands = files(
   'release-files',
   'release-forms',
   'release-surface',
+  'simulation-example',
   'start',
   'trends',
   'tutorial',

@@ -1,23 +1,18 @@
-import { openCluster, parseAddresses } from '@restate-preflight/cluster'
-import { lifecycleOf } from '@restate-preflight/core/host'
-import { simulate } from '@restate-preflight/testkit/simulation'
+import { execFile } from 'node:child_process'
+import { promisify } from 'node:util'
+import { simulate } from 'restate-preflight/testkit/simulation'
 
-await using simulated = await simulate({ nodes: 3, seed: 7 })
-await using cluster = openCluster({
-  addresses: parseAddresses(simulated.addresses.join(',')),
-  now: () => simulated.now(),
-})
+await using cluster = await simulate({ nodes: 3, seed: 7 })
 const show = async (when: string): Promise<void> => {
-  const { state, nodes } = lifecycleOf(await cluster.collect())
-  console.log(`${when}: ${state}; ${[...nodes].map(([key, node]) => `${key} ${node.state}`).join(', ')}`)
+  const args = ['restate-preflight', 'status', '-s', cluster.node('n1').address, '-o', 'json']
+  const { stdout } = await promisify(execFile)('npx', args)
+  const status = JSON.parse(stdout) as { cluster: { lifecycle: { state: string } } }
+  console.log(`${when}: ${status.cluster.lifecycle.state}`)
 }
 
 await show('at first')
-await simulated.kill('n3')
-await simulated.advance(10_000) // advances the cluster's clock, without waiting
+await cluster.kill('n3')
+await cluster.advance(10_000) // advances the cluster's clock, without waiting
 await show('10 s after n3 was killed')
-await simulated.kill('n2')
-await simulated.advance(10_000)
-await show('and n2')
-await simulated.run([{ do: 'start', node: 'n2' }, { do: 'start', node: 'n3' }, { do: 'settle' }])
-await show('once both are back')
+await cluster.run([{ do: 'start', node: 'n3' }, { do: 'settle' }])
+await show('once it is back')
