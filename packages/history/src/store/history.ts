@@ -22,6 +22,8 @@ export interface History extends AsyncDisposable {
   find(identity: Identity): Promise<RecordedCluster | undefined>
   /** The newest runs first. `before` continues an earlier list. */
   runs(cluster: number, query: RunsQuery): Promise<readonly RecordedRun[]>
+  /** The times in which no run was recorded, the earliest first. */
+  pauses(cluster: number, query: PausesQuery): Promise<readonly Pause[]>
   /** The IDs of the runs that ended at these times and still have their report. */
   runsAt(cluster: number, times: readonly number[]): Promise<ReadonlyMap<number, string>>
   /**
@@ -107,6 +109,17 @@ export interface RunsQuery {
   readonly from: number
   readonly before?: number | undefined
   readonly limit: number
+}
+
+/** The time between two runs. */
+export interface Pause {
+  readonly since: number
+  readonly until: number
+}
+
+export interface PausesQuery {
+  readonly from: number
+  readonly longerThanMs: number
 }
 
 export interface PeriodsQuery {

@@ -11,6 +11,7 @@ import type { Queries, Session } from './database.ts'
 import type { History, NewRun, RecordedCluster } from './history.ts'
 import { addToHour, hourlyNumbersOf } from './hours.ts'
 import { latestOf, saveLatest } from './latest.ts'
+import { pausesOf } from './pauses.ts'
 import { followRun, periodsOf } from './periods.ts'
 import { prune } from './prune.ts'
 import { findRun, insertRun, listRuns, runsAfter, runsAt, seriesOf } from './runs.ts'
@@ -47,6 +48,7 @@ const historyIn = (access: Access, { now = Date.now }: HistoryOptions): History 
         return id === undefined ? undefined : (await recordedClusters(db, now(), id))[0]
       }),
     runs: (id, query) => listOf(id, (db, { lastRunAt }) => listRuns(db, id, query, lastRunAt)),
+    pauses: (id, query) => listOf(id, (db, { lastRunAt }) => pausesOf(db, id, query, lastRunAt)),
     runsAt: (id, times) => read(({ db }) => runsAt(db, id, times)),
     report: (id) =>
       read(async (session) => {

@@ -42,6 +42,15 @@ export const describeRuns = ({ newLocation }: TestBackend) =>
       expect(await history.latest(shop)).toEqual(second.recording)
     })
 
+    it('finds the pauses between runs, also one that began before the shown time', async () => {
+      await using history = await open()
+      for (const minutes of [0, 10, 11, 12, 30]) await history.record(await runAt(minutes))
+      expect(await history.pauses(await shopIn(history), { from: minute(5), longerThanMs: 60_000 })).toEqual([
+        { since: minute(0), until: minute(10) },
+        { since: minute(12), until: minute(30) },
+      ])
+    })
+
     it('joins runs that show the same into periods', async () => {
       await using history = await open()
       await history.record(await runAt(0))

@@ -1,0 +1,40 @@
+import { hourMs } from '@restate-preflight/core/host'
+import { sql } from 'kysely'
+import type { Queries } from './database.ts'
+import type { Pause, PausesQuery } from './history.ts'
+
+/** Of the runs without a report, only one an hour is kept. */
+const maxDistanceOfOldRunsMs = 2 * hourMs
+
+/** The long times between two runs that end after `from`, the earliest first. */
+export const pausesOf = async (
+  db: Queries,
+  cluster: number,
+  { from, longerThanMs }: PausesQuery,
+  until: number,
+): Promise<readonly Pause[]> => {
+  const runs = db.selectFrom('run').where('cluster', '=', cluster)
+  const before = await runs
+    .select('at')
+    .where('at', '<', from)
+    .orderBy('at', 'desc')
+    .limit(1)
+    .executeTakeFirst()
+  const neighbors = runs
+    .select([
+      'at as since',
+      sql<number>`lead(at) over (order by at)`.as('until'),
+      sql<number>`case when report is null then 0 else 1 end`.as('whole'),
+    ])
+    .where('at', '>=', before?.at ?? from)
+    .where('at', '<=', until)
+  const rows = await db
+    .selectFrom(neighbors.as('neighbors'))
+    .selectAll()
+    .where((where) => where(where('until', '-', where.ref('since')), '>', Math.ceil(longerThanMs)))
+    .orderBy('since')
+    .execute()
+  return rows
+    .filter((row) => row.whole === 1 || row.until - row.since > maxDistanceOfOldRunsMs)
+    .map((row) => ({ since: row.since, until: row.until }))
+}
