@@ -6,6 +6,6 @@ import { reportOf } from './scenarios.ts'
 it('the status shows every single node that the cluster cannot lose', () => {
   const snapshot = clusterBuilder({ nodes: 2 }).build()
   expect(statusPretty(reportOf({ snapshot }))).toContain(
-    'survives    no loss of n1 (N1) or n2 (N2) (metadata store, logs)',
+    'survives    only with n1 (N1) and n2 (N2) (metadata store, logs)',
   )
 })

@@ -66,8 +66,8 @@ export const findingArticle = (finding: Finding, report: Report): Markup => {
   const counts = standingOf(finding) === 'counted'
   const rows = html`<dl>
     ${findingTexts(finding, report).map(
-      ([label, text]) =>
-        html`<dt>${capitalized(label)}</dt>
+      ([label, text], index, all) =>
+        html`${label === all[index - 1]?.[0] ? null : html`<dt>${capitalized(label)}</dt>`}
           <dd>${prose(text)}</dd>`,
     )}
   </dl>`

@@ -65,7 +65,7 @@ td.behind { background: var(--warning-tint); color: var(--warning); font-weight:
 .strip .bad { background: var(--bad-tint) } .strip .notice { background: var(--notice-tint) }
 .finding { margin-top: 1rem; padding: 1rem 1.25rem; border: 1px solid var(--line); border-left: .35rem solid var(--line); border-radius: .5rem }
 .finding.bad { border-left-color: var(--bad) } .finding.warning { border-left-color: var(--warning) } .finding.notice { border-left-color: var(--notice) }
-.finding, .finding h3, .finding dd { color: var(--ink) }
+.finding, .finding h3, .finding dd { color: var(--ink) } .finding dd { grid-column: -2 }
 .finding h3 { display: flex; flex-wrap: wrap; gap: .3rem .6rem; align-items: baseline }
 .finding .summary { margin-top: .4rem; font-weight: 600 }
 .facts dt, .finding dt { color: var(--faint) } .facts dd, .finding dd { margin: 0 }

@@ -146,7 +146,7 @@ const lossesOf = ({ survives, subsystems }: Tolerance, name: (id: string) => str
     return [`not ${(first.stoppedBy[0] ?? []).map(name).join(' + ')} (${subsystemNames[first.subsystem]})`]
   const nodes = new Set(weakest.flatMap(({ stoppedBy }) => stoppedBy.flat()))
   const stopped = weakest.map(({ subsystem }) => subsystemNames[subsystem])
-  return [`no loss of ${list([...nodes].map(name), 'or')} (${stopped.join(', ')})`]
+  return [`only with ${list([...nodes].map(name))} (${stopped.join(', ')})`]
 }
 
 const subsystemNames: Readonly<Record<Subsystem, string>> = {
