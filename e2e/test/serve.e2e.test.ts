@@ -1,59 +1,107 @@
 import { writeFile } from 'node:fs/promises'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import axe from 'axe-core'
+import { execa } from 'execa'
 import { chromium, type Browser, type Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { alertmanager, type ManagedAlert, startAlertmanager } from '../src/alertmanager.ts'
 import { browser } from '../src/browser.ts'
-import { fixture, type Outcome, preflight } from '../src/preflight.ts'
+import { eventually } from '../src/eventually.ts'
+import { apartFromPace, binary, fixture, preflight, type Report } from '../src/preflight.ts'
+import { program } from '../src/program.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
+import { startWebhook } from '../src/webhook.ts'
+
+/** The fields of `format: json` that are asserted. */
+interface Alert {
+  readonly id: string
+  readonly incident: string
+  readonly revision: number
+  readonly status: string
+  readonly change: string
+  readonly answer: string
+  readonly effect: string
+  readonly findings: readonly { readonly summary: string }[]
+}
+
+const promtool = program('promtool', 'promtool')
+const skip = browser.skip ?? alertmanager.skip ?? promtool.skip
+const soon = { ...eventually, interval: 500 }
+
+/** Runs the installed command in the background. The steps send it signals. */
+const start = (args: readonly string[]) => execa(binary(), args, { reject: false, timeout: 900_000 })
 
 /** The steps build on each other. */
-// Skipped only if there is no Chromium, which the title shows, and never with CI=true.
-describe.skipIf(browser.skip !== undefined)(
-  `the dashboard of a real cluster${browser.skip === undefined ? '' : ` (skipped: ${browser.skip})`}`,
+// Skipped only if a program is missing, which the title shows, and never with CI=true.
+describe.skipIf(skip !== undefined)(
+  `serve with a real cluster${skip === undefined ? '' : ` (skipped: ${skip})`}`,
   () => {
     stopAfterFailure()
-    const stopping = new AbortController()
+    const helpers = new AsyncDisposableStack()
+    const config = fixture('serve.yaml')
     let cluster: LocalCluster
-    let ended: Promise<Outcome>
+    let serving: ReturnType<typeof start>
+    let log = ''
     let url: string
+    let alerts: readonly Alert[]
+    let notified: readonly (ManagedAlert & { readonly status: string })[]
+    let active: () => Promise<readonly ManagedAlert[]>
     let running: Browser
     let page: Page
 
     beforeAll(async () => {
       if (browser.skip !== undefined) return
+      const webhook = helpers.use(await startWebhook<Alert>())
+      const onCall = helpers.use(await startWebhook<(typeof notified)[number]>())
+      const manager = helpers.use(await startAlertmanager(onCall.url))
+      ;({ alerts } = webhook)
+      ;({ active } = manager)
+      notified = onCall.alerts
       cluster = await startCluster({ driver: 'processes', nodes: 3 })
       await cluster.provision()
       await cluster.waitUntilServing({ settled: false })
-      const config = fixture('serve.yaml')
+      const settings = {
+        // Only the address of n1.
+        clusters: {
+          shop: { addresses: cluster.addresses.slice(0, 1) },
+          gone: { addresses: ['http://127.0.0.1:1'] },
+        },
+        history: { file: fixture('serve.db') },
+        serve: {
+          alerts: [
+            { url: webhook.url, clusters: ['shop'] },
+            { url: manager.url, clusters: ['shop'], format: 'alertmanager' },
+          ],
+        },
+      }
       // YAML includes JSON.
-      const clusters = { shop: { addresses: cluster.addresses }, gone: { addresses: ['http://127.0.0.1:1'] } }
-      await writeFile(config, JSON.stringify({ clusters, history: { file: fixture('serve.db') } }))
-      url = await new Promise((resolve, reject) => {
-        let stderr = ''
-        ended = preflight(['serve', '--config', config, '--interval', '5s', '--listen', '127.0.0.1:0'], {
-          signal: stopping.signal,
-          timeoutMs: 600_000,
-          onStderr: (piece) => {
-            stderr += piece
-            const address = /serving (http:\S+)/u.exec(stderr)?.[1]
-            if (address !== undefined) resolve(address)
-          },
-        })
-        void ended.then(() => reject(new Error(`serve has ended: ${stderr}`)))
-      })
+      await writeFile(config, JSON.stringify(settings))
+      const args = [
+        'serve',
+        '--config',
+        config,
+        '--interval',
+        '5s',
+        '--listen',
+        '127.0.0.1:0',
+        ...apartFromPace,
+      ]
+      serving = start(args)
+      serving.stderr.on('data', (piece: Buffer) => (log += piece.toString()))
+      await vi.waitFor(() => expect(log).toContain('serving http:'), soon)
+      url = /serving (http:\S+)/u.exec(log)?.[1] ?? ''
       running = await chromium.launch({
         executablePath: browser.path,
         args: ['--no-sandbox'],
         timeout: 90_000,
       })
-      page = await (await running.newContext()).newPage()
+      page = await (await running.newContext({ timezoneId: 'Asia/Kolkata' })).newPage()
       // The default interval is longer.
       page.setDefaultTimeout(50_000)
     })
     afterAll(async () => {
-      stopping.abort()
-      await Promise.all([running?.close(), cluster?.stop(), ended])
+      serving?.kill('SIGKILL')
+      await Promise.all([running?.close(), cluster?.stop(), serving, helpers.disposeAsync()])
     })
 
     /** The current state of a node, next to its timeline. */
@@ -71,23 +119,101 @@ describe.skipIf(browser.skip !== undefined)(
 
     it('lists all clusters, worst first', async () => {
       await page.goto(url)
-      for (const answer of ['works', 'no node answers']) await page.getByText(answer).waitFor()
+      for (const answer of ['works', 'no node answers'])
+        await page.locator('.clusters').getByText(answer).waitFor()
       expect(await page.locator('.clusters h2 a').allInnerTexts()).toEqual(['gone', 'shop'])
     })
 
-    it('shows within one interval that a node was killed, and then that it is back', async () => {
-      await page.getByRole('link', { name: 'shop' }).click()
-      await stateOf('n2', 'serving').waitFor()
-      await cluster.node('n2').kill()
+    it('records the sizes that only audit checks', async () => {
+      const args = ['trend', 'disk-usage', '--config', config, '--cluster', 'shop', '-o', 'json']
+      // A new cluster has written no files yet, so its sizes are 0.
+      const series = ['N1', 'N2', 'N3'].map((node) => ({ node, latest: expect.any(Number) }))
+      expect(JSON.parse((await preflight(args)).stdout)).toMatchObject({ series })
+    })
+
+    it('shows within one interval that the configured node was killed, and still sees the others', async () => {
+      await page.getByRole('link', { name: 'shop', exact: true }).click()
+      await stateOf('n1', 'serving').waitFor()
+      await cluster.node('n1').kill()
       const killedAt = Date.now()
-      await stateOf('n2', 'unreachable').waitFor()
+      await stateOf('n1', 'unreachable').waitFor()
       // Checks are slow on a busy machine, so they are counted: one that was running, and the next one.
       expect(await checksSince(killedAt)).toBeLessThanOrEqual(2)
       await page.locator('.finding.bad', { hasText: 'health/node-alive' }).waitFor()
+      await stateOf('n3', 'serving').waitFor()
       expect((await fetch(`${url}/health/shop`)).status).toBe(503)
+      await expect
+        .poll(() => alerts.at(-1), soon)
+        .toMatchObject({ status: 'firing', effect: expect.stringMatching(/partitions (work|answer)/u) })
+      expect(JSON.stringify(alerts)).not.toContain('no node answers')
+    })
+
+    it('lets a new process with --record find the other nodes', async () => {
+      const { stdout } = await preflight([
+        'check',
+        '--config',
+        config,
+        '--cluster',
+        'shop',
+        '--record',
+        '-o',
+        'json',
+      ])
+      const { nodes } = (JSON.parse(stdout) as Report).cluster
+      expect(nodes.filter(({ state }) => state === 'unreachable').map(({ name }) => name)).toEqual(['n1'])
+    })
+
+    it('reports that the incident gets worse with a second node, also through Alertmanager', async () => {
+      const { incident } = alerts.at(-1) ?? expect.unreachable()
+      await cluster.node('n2').kill()
+      await expect
+        .poll(() => alerts.at(-1), soon)
+        .toMatchObject({ incident, change: 'worse', effect: expect.stringContaining('All calls wait') })
+      const outage = {
+        labels: { incident, cluster: 'shop', severity: 'critical' },
+        annotations: { description: expect.stringContaining('All calls wait') },
+      }
+      await expect.poll(active, soon).toMatchObject([outage])
+      await expect
+        .poll(() => notified.findLast(({ status }) => status === 'firing'), soon)
+        .toMatchObject(outage)
+    })
+
+    it('reports that it gets better and ends, each change once', async () => {
       await cluster.node('n2').start()
-      await stateOf('n2', 'serving').waitFor()
-      await page.locator('.lane .bad').first().waitFor({ state: 'attached' })
+      await expect
+        .poll(() => alerts.at(-1), soon)
+        .toMatchObject({ change: 'better', effect: expect.stringMatching(/partitions (work|answer)/u) })
+      await cluster.node('n1').start()
+      await stateOf('n1', 'serving').waitFor()
+      await expect.poll(() => alerts.at(-1)?.change, soon).toBe('resolved')
+      await expect.poll(active, soon).toEqual([])
+      expect(new Set(alerts.map(({ id }) => id)).size).toBe(alerts.length)
+    })
+
+    it('shows the past incident in local time, and opens its report', async () => {
+      await page.locator('.lane .bad').last().hover()
+      expect(await page.locator('#tooltip').innerText()).toMatch(/^unreachable\n/u)
+      expect(Number.parseFloat(await page.locator('.availability strong').innerText())).toBeLessThan(100)
+      await page.goto(`${url}/alerts?cluster=shop`)
+      const row = page.locator('.alerts li', { hasText: /all \d+ partitions are stalled/u }).first()
+      const time = row.locator('time')
+      const inKolkata = new Date(Date.parse((await time.getAttribute('datetime')) ?? '') + 5.5 * 3_600_000)
+      expect(await time.innerText()).toContain(inKolkata.toISOString().slice(11, 19))
+      await row.getByRole('link').click()
+      await page.getByText('All calls wait.').first().waitFor()
+    })
+
+    it('has metrics that promtool accepts', async () => {
+      if (promtool.skip !== undefined) return
+      const input = await (await fetch(`${url}/metrics`)).text()
+      const { all } = await execa(promtool.path, ['check', 'metrics'], {
+        input,
+        all: true,
+        reject: false,
+        timeout: 30_000,
+      })
+      expect(all).toBe('')
     })
 
     it.each([
@@ -99,7 +225,7 @@ describe.skipIf(browser.skip !== undefined)(
       page.on('pageerror', ({ message }) => trouble.push(message))
       await page.emulateMedia({ colorScheme })
       await page.setViewportSize({ width, height: 900 })
-      for (const path of ['/', '/clusters/shop']) {
+      for (const path of ['/', '/alerts', '/clusters/shop']) {
         await page.goto(url + path)
         await page.locator('#connection.live').waitFor()
         expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width)
@@ -119,9 +245,25 @@ describe.skipIf(browser.skip !== undefined)(
       expect(await page.evaluate('document.activeElement?.textContent')).toBe('7d')
     })
 
+    it('marks the page as outdated while the server does not answer', async () => {
+      serving.kill('SIGSTOP')
+      await page.getByText('This page is outdated').waitFor()
+      expect(await page.title()).toMatch(/^Outdated: /u)
+      serving.kill('SIGCONT')
+      await page.locator('#connection.live').waitFor()
+    })
+
+    it('loads the configuration again on SIGHUP, and reports an invalid one', async () => {
+      serving.kill('SIGHUP')
+      await expect.poll(() => log, soon).toContain('the configuration was loaded again')
+      await writeFile(config, 'clustres: {}')
+      await page.locator('.problem', { hasText: 'the earlier one stays in use' }).waitFor()
+      expect((await fetch(`${url}/api/clusters/shop`)).status).toBe(200)
+    })
+
     it('ends with exit code 0', async () => {
-      stopping.abort()
-      expect((await ended).exitCode).toBe(0)
+      serving.kill('SIGTERM')
+      expect((await serving).exitCode).toBe(0)
     })
   },
 )

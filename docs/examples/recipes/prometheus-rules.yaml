@@ -25,3 +25,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: restate-preflight does not answer, so no Restate cluster is monitored.
+      - alert: RestatePreflightImpaired
+        expr: restate_preflight_serve_up == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: restate-preflight has a problem with its {{ $labels.part }}.
+      - alert: RestatePreflightCannotAlert
+        expr: increase(restate_preflight_alert_failures_total[15m]) > 2
+        labels: { severity: warning }
+        annotations:
+          summary: restate-preflight cannot send alerts to {{ $labels.receiver }}.

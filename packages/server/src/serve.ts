@@ -12,6 +12,7 @@ import { serveGrpcHealth } from './grpc-health.ts'
 import { createApp } from './http/app.ts'
 import { listen, type TlsFiles } from './http/listen.ts'
 import { metricsOf } from './http/metrics.ts'
+import { recordsIn } from './http/records.ts'
 import { type LiveCluster, liveClusters } from './live.ts'
 import { reloading, type SetupSource } from './reload.ts'
 import { localScheduler } from './schedule.ts'
@@ -64,21 +65,21 @@ export const serve = async (input: ServeInput): Promise<void> => {
   const live = liveClusters(setup.probes.map(({ name }) => name))
   const [stored, memory] = [storedOutbox(history.watch), memoryOutbox()]
   const outbox = joinedOutbox([stored, memory])
+  const probeOf = (name: string) => setup.probes.find((probe) => probe.name === name)
   const summarize = (cluster: LiveCluster) => {
-    const probe = setup.probes.find(({ name }) => name === cluster.name)
+    const probe = probeOf(cluster.name)
     return summaryOf(cluster, probe === undefined ? 0 : maxAgeOf(probe), Date.now())
   }
 
   const app = createApp({
     live,
     summarize,
-    history,
+    records: recordsIn(history, probeOf),
     assets,
     metrics: await metricsOf(live, self),
     notices: async () => [...self.problems(), ...(await deliveryProblems(receivers, outbox))],
     canWork: () => isConnected,
     isShared,
-    keyOf: (name) => setup.probes.find((probe) => probe.name === name)?.key ?? name,
     token,
     hasClientCertificates: tls.ca !== undefined,
   })

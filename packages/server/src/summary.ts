@@ -1,8 +1,9 @@
 import { type ClusterState, nodeName, type NodeState } from '@restate-preflight/core'
-import { isCounted, secondOf } from '@restate-preflight/core/host'
+import { isCounted, isHiddenByWaiver, secondOf } from '@restate-preflight/core/host'
 import type { Report, StatusReport, Verdict } from '@restate-preflight/engine'
 import { type Headline, headlineOf, shortAnswerOf } from '@restate-preflight/reporters'
 import type { LiveCluster } from './live.ts'
+import { waivedAnswerOf } from './waivers.ts'
 
 /** What health endpoints and lists show about a cluster. */
 export interface ClusterSummary {
@@ -24,12 +25,27 @@ export interface ClusterSummary {
   readonly nodes: readonly { readonly id: string; readonly name: string | null; readonly state: NodeState }[]
   /** Number of findings that count. */
   readonly findings: number
+  /** Number of findings that would count without their waivers. */
+  readonly waived: number
   readonly checkedAt: string | null
+  /** The last results of its less frequent schedules. They do not affect `healthy`. */
+  readonly others: readonly OtherResult[]
+}
+
+interface OtherResult {
+  readonly profile: string
+  readonly passed: boolean
+  /** Whether it failed for a reason of its own, and nodes have not changed their state since. */
+  readonly needsAttention: boolean
+  readonly verdict: Verdict
+  readonly answer: string
+  readonly run: string
+  readonly checkedAt: string
 }
 
 /** `maxAgeMs` is the age from which a result is outdated, because checks no longer end. */
 export const summaryOf = (
-  { name, status, report }: LiveCluster,
+  { name, status, report, others }: LiveCluster,
   maxAgeMs: number,
   now: number,
 ): ClusterSummary => {
@@ -46,15 +62,30 @@ export const summaryOf = (
         ? 'not checked yet'
         : isOutdated
           ? `not checked since ${secondOf(checkedAt)}`
-          : (change ?? shortAnswerOf(report)),
+          : (change ?? answerIn(report)),
     outdated: isOutdated,
     changing: change !== null,
     state: status?.cluster.lifecycle.state ?? null,
     nodes: (status?.cluster.nodes ?? []).map(({ id, name, state }) => ({ id, name, state })),
     findings: report?.findings.filter(isCounted).length ?? 0,
+    waived: report?.findings.filter(isHiddenByWaiver).length ?? 0,
     checkedAt,
+    others: others.map((other) => ({
+      profile: other.run.profile,
+      passed: other.gate.passed,
+      needsAttention:
+        !other.gate.passed &&
+        (report === null || (answerIn(other) !== answerIn(report) && changeSince(other, report) === null)),
+      verdict: other.verdict,
+      answer: answerIn(other),
+      run: other.run.id,
+      checkedAt: other.run.endedAt,
+    })),
   }
 }
+
+/** The verdict for people, without the name of the cluster. */
+export const answerIn = (report: Report): string => waivedAnswerOf(report) ?? shortAnswerOf(report)
 
 /** What is different in the newer state, if nodes have changed. The findings of the report may contradict it. */
 const changeSince = (report: Report | null, status: StatusReport | null): string | null => {
@@ -70,8 +101,12 @@ const changeSince = (report: Report | null, status: StatusReport | null): string
 }
 
 /** The headline of a report with the title of the cluster. */
-export const namedHeadline = (name: string, report: Report): Headline =>
-  headlineOf({ ...report, cluster: { ...report.cluster, name: titleOf(name, report) } })
+export const namedHeadline = (name: string, report: Report): Headline => {
+  const title = titleOf(name, report)
+  const headline = headlineOf({ ...report, cluster: { ...report.cluster, name: title } })
+  const waived = waivedAnswerOf(report)
+  return waived === null ? headline : { ...headline, answer: `${title}: ${waived}` }
+}
 
 /** The headline of the last report, or that it is outdated. */
 export const currentHeadline = (

@@ -1,12 +1,14 @@
-import { PreflightError } from '@restate-preflight/core'
 import type { HistoryReport } from '@restate-preflight/engine'
 import {
   type History,
+  type HistoryPage,
   historyReport,
   type MetricId,
   metrics,
+  type Pause,
   type RecordedCluster,
 } from '@restate-preflight/history'
+import { type Availability, availabilityIn } from './availability.ts'
 import type { LiveCluster } from './live.ts'
 import { type Trend, trendOf } from './trend.ts'
 
@@ -17,6 +19,8 @@ export interface Past {
   /** The time of the last run. */
   readonly until: string
   readonly states: readonly StatePeriod[]
+  /** The times in which the cluster was not checked. The last one can end now. */
+  readonly pauses: readonly { readonly since: string; readonly until: string }[]
 }
 
 /** The time during which successive checks showed the same state. */
@@ -33,27 +37,61 @@ export interface StatePeriod {
 /** What has happened to a cluster, with its most important numbers over time. */
 export interface Timeline extends HistoryReport, Past {
   readonly trends: readonly Trend[]
+  readonly availability: Availability | null
+}
+
+/** The time to show. */
+interface Span {
+  readonly from: number
+  readonly now: number
+  /** A longer time between two runs is one without data. */
+  readonly maxPauseMs: number
 }
 
 /** The shown numbers with short titles. */
 const titles: Partial<Record<MetricId, string>> = {
+  'calls-waiting': 'Waiting calls',
   'records-applied': 'Records applied',
   'metadata-read-time': 'Metadata read time',
   'log-segments': 'Log segments',
   findings: 'Findings',
 }
 
-/** Null if no run of the cluster was recorded, or the history cannot be read. */
-export const pastOf = (history: History, cluster: LiveCluster, from: number): Promise<Past | null> =>
-  readRecorded(history, cluster, (recorded) => pastIn(history, recorded, from))
+/** Null if no run of the cluster was recorded. */
+export const pastOf = async (history: History, cluster: LiveCluster, span: Span): Promise<Past | null> => {
+  const recorded = await recordedOf(history, cluster)
+  return recorded === undefined
+    ? null
+    : pastIn(history, recorded, span.from, await pausesIn(history, recorded, span))
+}
 
-/** Null if no run of the cluster was recorded, or the history cannot be read. */
-export const timelineOf = (history: History, cluster: LiveCluster, from: number): Promise<Timeline | null> =>
-  readRecorded(history, cluster, async (recorded) => ({
-    ...(await historyReport(history, recorded, from)),
-    ...(await pastIn(history, recorded, from)),
+/** Null if no run of the cluster was recorded. */
+export const timelineOf = async (
+  history: History,
+  cluster: LiveCluster,
+  span: Span,
+  page: HistoryPage,
+): Promise<Timeline | null> => {
+  const recorded = await recordedOf(history, cluster)
+  if (recorded === undefined) return null
+  const { from } = span
+  const pauses = await pausesIn(history, recorded, span)
+  return {
+    ...(await historyReport(history, recorded, from, page)),
+    ...(await pastIn(history, recorded, from, pauses)),
     trends: await trendsIn(history, recorded, from),
-  }))
+    availability: await availabilityIn(history, recorded.id, from, pauses),
+  }
+}
+
+const pausesIn = async (
+  history: History,
+  { id, lastRunAt }: RecordedCluster,
+  { from, now, maxPauseMs }: Span,
+): Promise<readonly Pause[]> => [
+  ...(await history.pauses(id, { from, longerThanMs: maxPauseMs })),
+  ...(now - lastRunAt > maxPauseMs ? [{ since: lastRunAt, until: now }] : []),
+]
 
 const trendsIn = async (
   history: History,
@@ -70,21 +108,6 @@ const trendsIn = async (
   return trends
 }
 
-/** An error must not hide the results of the last check. The next check prints it, because it cannot be recorded. */
-const readRecorded = async <T>(
-  history: History,
-  cluster: LiveCluster,
-  read: (recorded: RecordedCluster) => Promise<T>,
-): Promise<T | null> => {
-  try {
-    const recorded = await recordedOf(history, cluster)
-    return recorded === undefined ? null : await read(recorded)
-  } catch (error) {
-    if (PreflightError.is(error)) return null
-    throw error
-  }
-}
-
 const recordedOf = (history: History, { name, report }: LiveCluster): Promise<RecordedCluster | undefined> =>
   history.find({
     name: report === null ? name : report.run.cluster,
@@ -96,9 +119,11 @@ const pastIn = async (
   history: History,
   { id, firstRunAt, lastRunAt }: RecordedCluster,
   from: number,
+  pauses: readonly Pause[],
 ): Promise<Past> => ({
   from: instant(Math.max(from, firstRunAt)),
   until: instant(lastRunAt),
+  pauses: pauses.map(({ since, until }) => ({ since: instant(since), until: instant(until) })),
   states: (await history.periods(id, { from, kinds: ['cluster', 'node'] })).map(
     ({ subject, value, since, until, ended }) => ({
       node: subject || null,

@@ -1,7 +1,6 @@
 import { toErrorRecord } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import type { History } from '@restate-preflight/history'
-import { shortAnswerOf } from '@restate-preflight/reporters'
 import { type EarlierAlerts, stateFromEarlier } from './alerts/earlier-file.ts'
 import { afterRun, noIncidents, onlyProfiles, type Watched, whenOutdated } from './alerts/incidents.ts'
 import type { Ledger, Step } from './alerts/ledger.ts'
@@ -9,6 +8,7 @@ import type { Receiver } from './alerts/receivers.ts'
 import type { LiveClusters } from './live.ts'
 import type { SelfReport } from './self-report.ts'
 import { maxAgeOf, type Probe, type Schedule } from './setup.ts'
+import { answerIn } from './summary.ts'
 import type { Turn } from './task.ts'
 
 /** What the tasks about clusters use. */
@@ -75,7 +75,7 @@ export const show = (
   const { report: first = null, others = [] } = live.get(name) ?? {}
   const before = isFirst ? first : others.find(({ run }) => run.profile === profile)
   if (report.verdict !== before?.verdict)
-    log(`${name}${isFirst ? '' : ` (${profile})`}: ${report.verdict}, ${shortAnswerOf(report)}`)
+    log(`${name}${isFirst ? '' : ` (${profile})`}: ${report.verdict}, ${answerIn(report)}`)
   live.update(
     name,
     isFirst ? { status: report, report } : { others: [...others.filter((one) => one !== before), report] },

@@ -6,6 +6,7 @@ import {
   type Report,
   type RunInput,
   runChecks,
+  type Waiver,
 } from '@restate-preflight/engine'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 
@@ -68,3 +69,20 @@ export const reportOf = async (
 
 /** A cluster in which n3 does not answer. */
 export const failing = (): ClusterBuilder => clusterBuilder().down('N3')
+
+/** A waiver for a node that does not answer. */
+export const waiverOf = (node: string): Waiver => ({
+  id: 'repair',
+  check: 'test/alive',
+  message: null,
+  key: null,
+  targets: [{ kind: 'node', id: node }],
+  reason: 'its disk is replaced',
+  owner: 'ops',
+  ticket: null,
+  createdAt: null,
+  expiresAt: '2999-01-01T00:00:00.000Z',
+  maxMagnitude: null,
+  severity: null,
+  cluster: null,
+})

@@ -1,6 +1,7 @@
-import { actionText, isCounted, isHiddenByWaiver, secondOf } from '@restate-preflight/core/host'
+import { actionText, isCounted, isHiddenByWaiver } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { namedHeadline } from '../summary.ts'
+import { waiverText } from '../waivers.ts'
 import type { AlertContent, AlertWaiver } from './alert.ts'
 import { problemsIn } from './condition.ts'
 
@@ -15,7 +16,10 @@ export const contentOf = (cluster: string, report: Report, waived: readonly stri
   const step = findings.flatMap(({ actions }) => actions)[0] ?? report.cluster.lifecycle.nextSteps[0]
   return {
     verdict: report.verdict,
-    answer: report.gate.passed && waiver !== undefined ? `${cluster}: ${waiverText(waiver)}` : answer,
+    answer:
+      report.gate.passed && waiver !== undefined
+        ? `${cluster}: ${waiverText(waiver.finding, waiver)}`
+        : answer,
     effect,
     findings: findings
       .slice(0, maxListed)
@@ -42,10 +46,6 @@ export const contentWithoutRun = (
   checkedAt,
   run: null,
 })
-
-/** `n2 (N2) does not answer (waived by alice until 2026-01-05 12:00:00 UTC)` */
-export const waiverText = ({ finding, owner, expiresAt }: AlertWaiver): string =>
-  `${finding} (waived${owner === null ? '' : ` by ${owner}`} until ${secondOf(expiresAt)})`
 
 const waiversFor = (problems: readonly string[], { findings }: Report): readonly AlertWaiver[] =>
   findings

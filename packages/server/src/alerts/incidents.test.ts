@@ -1,7 +1,8 @@
-import type { Report, Waiver } from '@restate-preflight/engine'
+import { readFileSync } from 'node:fs'
+import type { Report } from '@restate-preflight/engine'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
-import { failing, reportOf } from '../../test/reports.ts'
+import { failing, reportOf, waiverOf } from '../../test/reports.ts'
 import type { Alert } from './alert.ts'
 import { afterRun, alertStateIn, noIncidents, onlyProfiles, type Watched, whenOutdated } from './incidents.ts'
 
@@ -15,22 +16,6 @@ const shop: Watched = {
 /** Only n1 and n2 lead partitions. */
 const down = (...nodes: readonly string[]): ClusterBuilder =>
   nodes.reduce((cluster, node) => cluster.down(node), clusterBuilder({ nodes: 5, partitions: 2 }))
-
-const waiverOf = (node: string): Waiver => ({
-  id: 'repair',
-  check: 'test/alive',
-  message: null,
-  key: null,
-  targets: [{ kind: 'node', id: node }],
-  reason: 'its disk is replaced',
-  owner: 'ops',
-  ticket: null,
-  createdAt: null,
-  expiresAt: '2999-01-01T00:00:00.000Z',
-  maxMagnitude: null,
-  severity: null,
-  cluster: null,
-})
 
 const seen = (cluster: ClusterBuilder, ...waived: readonly string[]): Promise<Report> =>
   reportOf('shop', cluster, undefined, { waivers: { file: 'waivers.yaml', waivers: waived.map(waiverOf) } })
@@ -140,6 +125,14 @@ describe('an incident', () => {
   it('is not opened as outdated if another process has checked the cluster since', async () => {
     const { state } = await play(seen(down()))
     expect(whenOutdated(state, shop, '2020-01-01T00:00:00.000Z', new Date().toISOString()).alerts).toEqual([])
+  })
+
+  it('is continued from the state that version 1 has stored', async () => {
+    const file = new URL('../../../../e2e/fixtures/releases/version-1/alert-state.json', import.meta.url)
+    const state = alertStateIn(JSON.parse(readFileSync(file, 'utf8'))) ?? expect.unreachable()
+    expect(afterRun(state, shop, await seen(down())).alerts).toMatchObject([
+      { last: { id: '88a4a1cf932be49a-5', change: 'resolved' }, peak: 'critical' },
+    ])
   })
 
   it('is closed if its schedule is removed', async () => {

@@ -1,8 +1,8 @@
 import type { Severity } from '@restate-preflight/core'
 import { type AlertFormat, elapsed, hourMs } from '@restate-preflight/core/host'
 import { printable } from '@restate-preflight/reporters/formats'
+import { waiverText } from '../waivers.ts'
 import { type Alert, changeWords } from './alert.ts'
-import { waiverText } from './content.ts'
 
 /** The body of a message with one or more alerts, the oldest first. */
 export const messageOf = (alerts: readonly Alert[], format: AlertFormat, now: number): string =>
@@ -29,7 +29,7 @@ const slackText = (alert: Alert): string => {
 
 const details = ({ findings, waivers }: Alert): readonly string[] => [
   ...findings.map(({ summary }) => summary),
-  ...waivers.map((waiver) => `${waiverText(waiver)}: ${waiver.reason}`),
+  ...waivers.map((waiver) => `${waiverText(waiver.finding, waiver)}: ${waiver.reason}`),
 ]
 
 /** Alertmanager resolves an alert that is not sent again within this time. A restart of `serve` must not look like a recovery. */

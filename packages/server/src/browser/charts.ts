@@ -1,6 +1,13 @@
 import UPlot from 'uplot'
+import { localTime } from './times.ts'
 
 const height = 96
+/** The format of a label by the distance between two labels in seconds. */
+const timeLabels = [
+  [86_400, '{MMM} {D}'],
+  [60, '{HH}:{mm}'],
+  [0, '{HH}:{mm}:{ss}'],
+]
 const compact = new Intl.NumberFormat('en-US', { notation: 'compact' })
 
 /** The chart of each element, and the data that it shows. */
@@ -30,18 +37,21 @@ const optionsOf = (element: HTMLElement, texts: readonly (string | null)[]): UPl
     grid: { show: false },
     ticks: { show: false },
   }
+  const [value, note] = ['strong', '.peak'].map((part) => element.closest('figure')?.querySelector(part))
+  const highest = note?.textContent ?? ''
   return {
     width: element.clientWidth,
     height,
-    tzDate: (seconds) => UPlot.tzDate(new Date(seconds * 1_000), 'Etc/UTC'),
+    // Otherwise, the last label of the time axis can be cut off.
+    padding: [8, 18, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false } },
     scales: { y: { range: (_, __, max) => [0, max === 0 ? 1 : max * 1.15] } },
     axes: [
-      { ...axis, size: 20, space: 60, values: '{HH}:{mm}' },
+      { ...axis, size: 20, space: 60, values: timeLabels },
       {
         ...axis,
-        size: 34,
+        size: 44,
         space: 34,
         grid: { stroke: line ?? '', width: 1 },
         values: (_, ticks) => ticks.map((value) => compact.format(value)),
@@ -57,12 +67,12 @@ const optionsOf = (element: HTMLElement, texts: readonly (string | null)[]): UPl
       },
     ],
     hooks: {
-      // Shows the value at the pointer instead of the latest one.
+      // Shows the value at the pointer and its time, instead of the latest and the highest one.
       setCursor: [
-        ({ cursor }) => {
-          const text = texts[cursor.idx ?? texts.length - 1]
-          const shown = element.closest('figure')?.querySelector('strong')
-          if (text != null && shown != null) shown.textContent = text
+        ({ cursor: { idx }, data: [times] }) => {
+          if (value == null || note == null) return
+          value.textContent = texts[idx ?? texts.length - 1] ?? 'no data'
+          note.textContent = idx == null ? highest : localTime((times[idx] ?? 0) * 1_000)
         },
       ],
     },

@@ -1,20 +1,18 @@
 import { Idiomorph } from 'idiomorph'
 import { drawCharts } from './charts.ts'
+import { localTime, showTimes } from './times.ts'
+import { showTooltips } from './tooltip.ts'
 
 /** Several clusters may be checked at the same moment. */
 const pauseMs = 200
-
-const showAges = (): void => {
-  for (const time of document.querySelectorAll('time')) {
-    const seconds = Math.max(Math.round((Date.now() - Date.parse(time.dateTime)) / 1_000), 0)
-    time.textContent = seconds < 120 ? `${seconds} s ago` : `${Math.round(seconds / 60)} min ago`
-  }
-}
+const pollMs = 3_000
+/** A server that does not answer within this time is considered gone. */
+const patienceMs = 8_000
 
 /** Loads the page again and changes only what differs, so that focus, scroll position and open details are kept. */
 const refresh = async (): Promise<void> => {
-  const response = await fetch(location.href)
-  if (!response.ok) return
+  const response = await fetch(location.href, { signal: AbortSignal.timeout(60_000) })
+  if (!response.ok && response.status !== 404) return
   const next = new DOMParser().parseFromString(await response.text(), 'text/html')
   const [main, nextMain] = [document.querySelector('main'), next.querySelector('main')]
   if (main === null || nextMain === null) return
@@ -29,30 +27,31 @@ const refresh = async (): Promise<void> => {
     },
   })
   drawCharts()
-  showAges()
+  showTimes()
 }
 
-const connect = (): void => {
-  const events = new EventSource('/api/events')
-  const connection = document.querySelector('#connection')
-  let timer: number | undefined
-  const refreshSoon = () => {
-    timer ??= window.setTimeout(() => {
-      timer = undefined
-      void refresh().catch(() => {})
-    }, pauseMs)
-  }
-  const show = (isLive: boolean) => {
-    connection?.classList.toggle('live', isLive)
-    if (connection !== null) connection.textContent = isLive ? 'live' : 'connecting \u2026'
-  }
-  show(false)
-  events.addEventListener('open', () => {
-    show(true)
-    // Something may have changed while there was no connection.
-    refreshSoon()
+let refreshes = Promise.resolve()
+let isPlanned = false
+
+/** At most one refresh runs, and one waits. */
+const refreshSoon = (): void => {
+  if (isPlanned) return
+  isPlanned = true
+  refreshes = refreshes.then(async () => {
+    await new Promise((resolve) => setTimeout(resolve, pauseMs))
+    isPlanned = false
+    await refresh().catch(() => {})
   })
-  events.addEventListener('error', () => show(false))
+}
+
+const listen = (): void => {
+  const events = new EventSource('/api/events')
+  // Something may have changed while there was no connection.
+  events.addEventListener('open', refreshSoon)
+  // The browser gives up after an error status, for example from a proxy.
+  events.addEventListener('error', () => {
+    if (events.readyState === EventSource.CLOSED) setTimeout(listen, pollMs)
+  })
   events.addEventListener('cluster', ({ data }: MessageEvent<string>) => {
     const { name } = JSON.parse(data) as { readonly name: string }
     const shown = /^\/clusters\/([^/]+)/u.exec(location.pathname)?.[1]
@@ -60,7 +59,36 @@ const connect = (): void => {
   })
 }
 
+/** An event stream stays open if the server hangs or the network drops packets. So the page asks, and also learns of new notices. */
+const poll = async (last: { readonly notices: string | null; readonly at: number }): Promise<void> => {
+  const notices = await fetch('/api/notices', { signal: AbortSignal.timeout(patienceMs) })
+    .then((response) => (response.ok ? response.text() : null))
+    .catch(() => null)
+  showConnection(notices === null ? last.at : null)
+  if (notices !== null && notices !== last.notices) refreshSoon()
+  setTimeout(() => void poll({ notices, at: notices === null ? last.at : Date.now() }), pollMs)
+}
+
+const stalePrefix = 'Outdated: '
+
+const showConnection = (lostAt: number | null): void => {
+  const connection = document.querySelector('#connection')
+  const text =
+    lostAt === null
+      ? 'live'
+      : `The server has not answered since ${localTime(lostAt)}. This page is outdated.`
+  if (connection === null || connection.textContent === text) return
+  connection.textContent = text
+  connection.classList.toggle('live', lostAt === null)
+  document.body.classList.toggle('stale', lostAt !== null)
+  if (lostAt === null) return
+  document.title = stalePrefix + document.title.replace(stalePrefix, '')
+  document.querySelector('link[rel=icon]')?.setAttribute('href', 'data:,')
+}
+
 drawCharts()
-showAges()
-setInterval(showAges, 1_000)
-connect()
+showTimes()
+showTooltips()
+setInterval(showTimes, 1_000)
+listen()
+void poll({ notices: null, at: Date.now() })

@@ -1,29 +1,28 @@
 import { counted, type Finding } from '@restate-preflight/core'
 import type { Report, StatusReport } from '@restate-preflight/engine'
-import { actionText, isCounted } from '@restate-preflight/core/host'
+import { actionText, isCounted, isHiddenByWaiver } from '@restate-preflight/core/host'
 import type { Headline } from '@restate-preflight/reporters'
 import {
-  eventText,
   findingArticle,
   glyph,
   html,
   type Markup,
-  namesOf,
-  nodeMark,
   printable,
   prose,
   registeredSection,
   section,
   servicesOf,
   sizeOf,
-  timeOf,
 } from '@restate-preflight/reporters/page'
 import type { LiveCluster } from '../live.ts'
 import { type ClusterSummary, currentHeadline } from '../summary.ts'
 import type { Timeline } from '../timeline.ts'
-import { documentOf } from './document.ts'
-import { lane } from './lane.ts'
+import { type AlertList, alertsSection } from './alerts.ts'
+import type { Page } from './document.ts'
 import { checkedAt, markOf } from './overview.ts'
+import { clusterPath, runPath } from './paths.ts'
+import { age } from './time.ts'
+import { timelineSection } from './timeline.ts'
 import { trendsSection } from './trends.ts'
 
 type Results = Pick<LiveCluster, 'report' | 'status'> & { readonly summary: ClusterSummary }
@@ -33,27 +32,36 @@ interface ClusterPage {
   readonly summary: ClusterSummary
   /** Null if no run was recorded. */
   readonly timeline: Timeline | null
+  /** Null if the history cannot be read. */
+  readonly alerts: AlertList | null
   /** The time that the timeline shows, for example `24h`. */
   readonly last: string
 }
 
 /** A cluster: what works, its findings, and what has happened to it. */
-export const clusterPage = ({ cluster, summary, timeline, last }: ClusterPage): string => {
+export const clusterPage = ({ cluster, summary, timeline, alerts, last }: ClusterPage): Page => {
   const { name } = summary
   const [report, status] = [printable(cluster.report), printable(cluster.status)]
   const { glyph: sign, tone } = markOf(summary)
   const { answer, effect } = headlineIn({ summary, report, status })
-  return documentOf(
-    answer,
+  const facts =
+    report === null
+      ? []
+      : [
+          sizeOf(report.cluster) || null,
+          checkedAt(summary),
+          html`<a href="${clusterPath(name)}/report">latest report</a>`,
+        ]
+  return {
+    title: answer,
     tone,
-    html`<nav aria-label="Clusters"><a href="/">All clusters</a></nav>
+    main: html`<nav aria-label="Clusters"><a href="/">All clusters</a></nav>
       <header class="hero ${tone}">
         <div>
           <h1>${glyph(sign)} ${answer}</h1>
           <p>${effect}</p>
           <p class="faint">
-            ${report === null ? null : [sizeOf(report.cluster), ' \u00b7 ']}${checkedAt(summary)}
-            ${report === null ? null : html` · <a href="/clusters/${encodeURIComponent(name)}/report">latest report</a>`}
+            ${facts.filter((fact) => fact !== null).map((fact, index) => [index === 0 ? null : ' \u00b7 ', fact])}
           </p>
         </div>
       </header>
@@ -62,9 +70,10 @@ export const clusterPage = ({ cluster, summary, timeline, last }: ClusterPage): 
         ${timeline === null ? null : timelineSection(timeline, summary, last)}
       </div>
       ${report === null ? null : findingsSection(report, summary.changing)}
-      ${report === null ? null : registeredSection(report)}
+      ${report === null ? null : registeredSection(report)} ${othersSection(summary)}
+      ${alerts === null ? null : alertsSection(alerts, name)}
       ${timeline === null ? null : trendsSection(timeline.trends)}`,
-  )
+  }
 }
 
 /** What the cluster does now. During a check, this can be newer than the report. */
@@ -96,18 +105,18 @@ const servicesSection = ({ cluster }: StatusReport): Markup | null => {
 
 const maxFindings = 20
 
-/** Those that do not count, for example because another one causes them, are collapsed. */
+/** Waived findings are shown. Others that do not count, for example because another one causes them, are collapsed. */
 const findingsSection = (report: Report, isChanging: boolean): Markup => {
   const articles = (findings: readonly Finding[]) =>
     findings.slice(0, maxFindings).map((finding) => findingArticle(finding, report))
-  const [counting, others] = [true, false].map((counts) =>
-    report.findings.filter((finding) => isCounted(finding) === counts),
-  ) as [Finding[], Finding[]]
+  const shown = [...report.findings.filter(isCounted), ...report.findings.filter(isHiddenByWaiver)]
+  const others = report.findings.filter((finding) => !shown.includes(finding))
+  const steps = shown.length === 0 ? stepsOf(report) : null
   return section(
     'findings',
-    'Findings',
+    steps === null ? 'Findings' : 'Next steps',
     isChanging ? html`<p>Results of the last check. The next one has not finished yet.</p>` : null,
-    counting.length === 0 ? [html`<p>None.</p>`, stepsOf(report)] : articles(counting),
+    shown.length === 0 ? (steps ?? html`<p>None.</p>`) : articles(shown),
     others.length === 0
       ? null
       : html`<details id="others">
@@ -127,45 +136,18 @@ const stepsOf = ({ cluster: { lifecycle } }: Report): Markup | null =>
         ${lifecycle.nextSteps.slice(0, 5).map((step) => html`<li>${prose(actionText(step))}</li>`)}
       </ol>`
 
-const periods = ['1h', '24h', '7d', '30d']
-
-const timelineSection = (timeline: Timeline, { nodes }: ClusterSummary, last: string): Markup => {
-  const { from, until, events } = timeline
-  const name = namesOf(timeline.nodes)
-  // Before a node is provisioned, it only has an address. After that, it appears with its ID.
-  const named = timeline.nodes.filter((node) => node.name !== null || nodes.some(({ id }) => id === node.id))
-  return section(
-    'timeline',
-    'Timeline',
-    html`<nav class="periods" aria-label="Time to show">
-      ${periods.map(
-        (period) =>
-          html`<a href="?last=${period}" ${period === last ? html`aria-current="true"` : null}>${period}</a>`,
-      )}
-    </nav>`,
-    html`<div class="lanes">
-      ${named.map(({ id }) => {
-        const node = nodes.find((one) => one.id === id)
-        return html`<div>
-          <span>${name(id)}</span>
-          ${lane(name(id), id, timeline)}
-          ${node === undefined ? html`<span class="faint">${nodes.length === 0 ? 'unknown' : 'gone'}</span>` : html`<span class="chip ${nodeMark(node).tone}">${glyph(nodeMark(node).glyph)} ${node.state}</span>`}
-        </div>`
-      })}
-      <p class="ends faint"><span>${timeOf(from)}</span><span>${timeOf(until)} UTC</span></p>
-    </div>`,
-    events.length === 0
-      ? html`<p>Nothing has changed.</p>`
-      : html`<ol class="events">
-          ${events
-            .toReversed()
-            .slice(0, 12)
-            .map(
-              (event) =>
-                html`<li>
-                  <span class="faint">${timeOf(event.since)}</span> ${prose(eventText(event, until, name))}
-                </li>`,
-            )}
-        </ol>`,
-  )
-}
+const othersSection = ({ name, others }: ClusterSummary): Markup | null =>
+  others.length === 0
+    ? null
+    : section(
+        'schedules',
+        'Other schedules',
+        others.map(
+          ({ profile, passed, verdict, answer, run, checkedAt: at }) =>
+            html`<p>
+              <strong>${profile}</strong> <span class="chip ${passed ? 'good' : 'bad'}">${verdict}</span>
+              <a href="${runPath(name, run)}">${printable(answer)}</a>
+              <span class="faint">checked ${age(at)}</span>
+            </p>`,
+        ),
+      )

@@ -1,10 +1,16 @@
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
-import { failing, reportOf } from '../../test/reports.ts'
+import { failing, reportOf, waiverOf } from '../../test/reports.ts'
 import { summaryOf } from '../summary.ts'
 import type { Timeline } from '../timeline.ts'
-import { clusterPage } from './cluster.ts'
-import { overviewPage } from './overview.ts'
+import { clusterPage as clusterParts } from './cluster.ts'
+import { documentOf } from './document.ts'
+import { overviewPage as overviewParts, type OverviewRow } from './overview.ts'
+
+const clusterPage = (input: Omit<Parameters<typeof clusterParts>[0], 'alerts'>): string =>
+  documentOf(clusterParts({ ...input, alerts: null }))
+
+const overviewPage = (rows: readonly OverviewRow[]): string => documentOf(overviewParts(rows, null))
 
 const clusterOf = async (name: string, builder = clusterBuilder()) => {
   const report = await reportOf(name, builder)
@@ -16,6 +22,8 @@ const timeline: Timeline = {
   ...{ schemaVersion: '2.0.0', cluster: 'shop', events: [], omitted: 0, runs: [], trends: [] },
   ...{ from: '2026-01-05T12:00:00Z', until: '2026-01-05T13:00:00Z' },
   before: null,
+  pauses: [],
+  availability: null,
   hasEarlierRuns: false,
   nodes: [{ id: 'N1', name: 'n1', restarts: 0 }],
   states: [
@@ -134,4 +142,74 @@ it('breaks the line of a chart where nothing was recorded', async () => {
     30,
     31,
   ])
+})
+
+it('draws the times without data over the state of a node', async () => {
+  const silence = {
+    node: null,
+    state: 'no-contact',
+    since: '2026-01-05T12:06:00Z',
+    lastSeenAt: '2026-01-05T12:11:00Z',
+    until: '2026-01-05T12:12:00Z',
+  }
+  const pauses = [{ since: '2026-01-05T12:48:00Z', until: '2026-01-05T12:54:00Z' }]
+  const page = clusterPage({
+    ...(await clusterOf('shop')),
+    timeline: { ...timeline, states: [...timeline.states, silence], pauses },
+  })
+  const ofNode = page.slice(page.indexOf('aria-label="n1 (N1)'))
+  const drawn = [...ofNode.matchAll(/<rect\s+class="([\w-]+)"\s+x="([\d.]+)"/gu)].map(
+    ([, tone, x]) => `${tone} ${x}`,
+  )
+  expect(drawn).toEqual(['good 0.0', 'good 750.0', 'bad 500.0', 'no-data 100.0', 'no-data 800.0'])
+})
+
+it('links each event to its run, and to the older events', async () => {
+  const event = {
+    kind: 'node',
+    node: 'N1',
+    value: 'unreachable',
+    before: 'serving',
+    since: '2026-01-05T12:30:00Z',
+    lastSeenAt: '2026-01-05T12:30:00Z',
+    until: null,
+    run: 'abc',
+  } as const
+  const page = clusterPage({
+    ...(await clusterOf('shop')),
+    timeline: { ...timeline, events: [event], omitted: 3 },
+  })
+  expect(page).toContain('href="/clusters/shop/runs/abc"')
+  expect(page).toContain('href="?last=24h&amp;before=2026-01-05T12%3A30%3A00Z#timeline"')
+})
+
+it('shows that a finding is waived, by whom and until when', async () => {
+  const waivers = { file: 'waivers.yaml', waivers: [waiverOf('N3')] }
+  const report = await reportOf('shop', clusterBuilder({ partitions: 2 }).down('N3'), undefined, { waivers })
+  const cluster = { name: 'shop', status: report, report, others: [] }
+  const summary = summaryOf(cluster, 60_000, Date.now())
+  const answer = 'n3 (N3) does not answer (waived by ops until 2999-01-01 00:00:00 UTC)'
+  expect(summary).toMatchObject({ healthy: true, waived: 1, answer })
+  expect(overviewPage([{ summary, past: null }])).toContain(
+    '<title>1 cluster, 1 with waived findings</title>',
+  )
+  const page = clusterPage({ cluster, summary, timeline: null, last: '24h' })
+  expect(page).toContain(`<title>shop: ${answer}</title>`)
+  expect(page).not.toMatch(/None\.|id="others"/u)
+})
+
+it('does not count an audit that saw a node which is back', async () => {
+  const { cluster } = await clusterOf('shop')
+  const others = [await reportOf('shop', failing(), undefined, { profile: 'audit' })]
+  expect(summaryOf({ ...cluster, others }, 60_000, Date.now()).others).toMatchObject([
+    { passed: false, needsAttention: false },
+  ])
+})
+
+it('counts a cluster whose audit fails as one that needs attention', async () => {
+  const { cluster } = await clusterOf('shop')
+  const others = [await reportOf('shop', clusterBuilder(), failing(), { profile: 'audit' })]
+  const summary = summaryOf({ ...cluster, others }, 60_000, Date.now())
+  expect(summary).toMatchObject({ healthy: true, others: [{ profile: 'audit', passed: false }] })
+  expect(overviewPage([{ summary, past: null }])).toContain('<title>1 of 1 cluster needs attention</title>')
 })

@@ -1,4 +1,4 @@
-import { html, type Markup } from '@restate-preflight/reporters/page'
+import { html, type Markup, printable } from '@restate-preflight/reporters/page'
 
 export type Tone = 'good' | 'notice' | 'warning' | 'bad'
 
@@ -9,8 +9,23 @@ const iconColors: Readonly<Record<Tone, string>> = {
   bad: 'd0342c',
 }
 
-/** A page of the dashboard. Its script replaces the title, the icon and `main` when a cluster changes. */
-export const documentOf = (title: string, tone: Tone, main: Markup): string =>
+/** The parts of a document that differ between the pages. */
+export interface Page {
+  readonly title: string
+  readonly tone: Tone
+  readonly main: Markup
+}
+
+/** A page for what cannot be shown. */
+export const missingPage = (title: string): Page => ({
+  title,
+  tone: 'notice',
+  main: html`<h1>${title}</h1>
+    <p><a href="/">All clusters</a></p>`,
+})
+
+/** A page with the problems of `serve` itself. Its script replaces the title, the icon and `main` when a cluster changes. */
+export const documentOf = ({ title, tone, main }: Page, notices: readonly string[] = []): string =>
   html`<!doctype html>
     <html lang="en">
       <head>
@@ -30,6 +45,8 @@ export const documentOf = (title: string, tone: Tone, main: Markup): string =>
           <a href="/">restate-preflight</a>
           <span id="connection" role="status"></span>
         </header>
-        <main id="main" tabindex="-1">${main}</main>
+        <main id="main" tabindex="-1">
+          ${printable(notices).map((notice) => html`<p class="problem">${notice}</p>`)} ${main}
+        </main>
       </body>
     </html>`.markup

@@ -7,22 +7,30 @@ const width = 1_000
 /** A short outage remains visible in a long time. */
 const minWidth = 4
 
-/** The tone of a state of the cluster or a node. */
-const toneOf = ({ node, state }: Pick<StatePeriod, 'node' | 'state'>): string =>
-  node === null ? stateMarks[state as ClusterState].tone : nodeMark({ state: state as NodeState }).tone
+interface Segment {
+  readonly tone: string
+  readonly text: string
+  readonly since: string
+  readonly until: string
+}
+
+/** The end of a bar: the last run, or the present if runs have stopped. */
+export const endOf = ({ until, pauses }: Past): string =>
+  [until, pauses.at(-1)?.until ?? until].toSorted()[1] ?? until
 
 /** The states of the cluster, or of a node, over time as a bar. */
-export const lane = (label: string, node: string | null, { states, from, until }: Past): Markup => {
-  const start = Date.parse(from)
-  const length = Math.max(Date.parse(until) - start, 1)
+export const lane = (label: string, node: string | null, past: Past): Markup => {
+  const start = Date.parse(past.from)
+  const length = Math.max(Date.parse(endOf(past)) - start, 1)
   const x = (instant: string) => (width * Math.max(Date.parse(instant) - start, 0)) / length
-  const own = states.filter((period) => period.node === node)
-  // Drawn last, problems are not covered by the states around them.
+  const own = past.states.filter((period) => period.node === node).map(segmentOf)
+  // Drawn later, problems are not covered by the states around them. The history continues a state through a time without data.
   const ordered = [
-    ...own.filter((period) => toneOf(period) === 'good'),
-    ...own.filter((period) => toneOf(period) !== 'good'),
+    ...own.filter(({ tone }) => tone === 'good'),
+    ...own.filter(({ tone }) => tone !== 'good'),
+    ...withoutData(node, past),
   ]
-  const words = own.slice(-3).map(({ state, since }) => `${state} since ${since.slice(11, 16)} UTC`)
+  const words = own.slice(-3).map(({ text, since }) => `${text} since ${since.slice(11, 16)} UTC`)
   return html`<svg
     class="lane"
     viewBox="0 0 ${width} 1"
@@ -30,18 +38,33 @@ export const lane = (label: string, node: string | null, { states, from, until }
     role="img"
     aria-label="${label}: ${words.join(', then ') || 'unknown'}"
   >
-    ${ordered.map((period) => {
-      const begin = Math.min(x(period.since), width - minWidth)
-      // A node that is missing in later runs is unknown since then.
-      const end = x(period.until ?? period.lastSeenAt)
+    ${ordered.map(({ tone, text, since, until }) => {
+      const begin = Math.min(x(since), width - minWidth)
       return html`<rect
-        class="${toneOf(period)}"
+        class="${tone}"
         x="${begin.toFixed(1)}"
-        width="${Math.max(end - begin, minWidth).toFixed(1)}"
+        width="${Math.max(x(until) - begin, minWidth).toFixed(1)}"
         height="1"
-      >
-        <title>${period.state}</title>
-      </rect>`
+        data-text="${text}"
+        data-since="${since}"
+        data-until="${until}"
+      ></rect>`
     })}
   </svg>`
 }
+
+const segmentOf = ({ node, state, since, until, lastSeenAt }: StatePeriod): Segment => ({
+  tone: node === null ? stateMarks[state as ClusterState].tone : nodeMark({ state: state as NodeState }).tone,
+  text: state,
+  since,
+  // A node that is missing in later runs is unknown since then.
+  until: until ?? lastSeenAt,
+})
+
+/** The times without runs, and for a node, those in which no node answered. */
+const withoutData = (node: string | null, { states, pauses }: Past): readonly Segment[] => [
+  ...states
+    .filter((period) => node !== null && period.node === null && period.state === 'no-contact')
+    .map((period) => ({ ...segmentOf(period), tone: 'no-data', text: 'no data: no node answered' })),
+  ...pauses.map((pause) => ({ ...pause, tone: 'no-data', text: 'no data: not checked' })),
+]

@@ -3,8 +3,11 @@ import { elapsed } from '@restate-preflight/core/host'
 import { glyph, html, type Markup, namesOf, nodeMark, verdictGlyphs } from '@restate-preflight/reporters/page'
 import type { ClusterSummary } from '../summary.ts'
 import type { Past } from '../timeline.ts'
-import { documentOf, type Tone } from './document.ts'
-import { lane } from './lane.ts'
+import { type AlertList, alertsSection } from './alerts.ts'
+import type { Page, Tone } from './document.ts'
+import { endOf, lane } from './lane.ts'
+import { clusterPath } from './paths.ts'
+import { age } from './time.ts'
 
 export interface OverviewRow {
   readonly summary: ClusterSummary
@@ -13,8 +16,13 @@ export interface OverviewRow {
 }
 
 /** All clusters, worst first. */
-export const overviewPage = (rows: readonly OverviewRow[]): string => {
-  const problems = rows.filter(({ summary }) => summary.verdict !== null && !summary.healthy).length
+export const overviewPage = (rows: readonly OverviewRow[], alerts: AlertList | null): Page => {
+  const problems = rows.filter(
+    ({ summary }) =>
+      (summary.verdict !== null && !summary.healthy) ||
+      summary.others.some(({ needsAttention }) => needsAttention),
+  ).length
+  const waived = rows.filter(({ summary }) => summary.waived > 0).length
   const unchecked = rows.filter(({ summary }) => summary.verdict === null).length
   const clusters = counted(rows.length, 'cluster')
   const title =
@@ -22,15 +30,16 @@ export const overviewPage = (rows: readonly OverviewRow[]): string => {
       ? `${problems} of ${clusters} ${problems === 1 ? 'needs' : 'need'} attention`
       : unchecked > 0
         ? `${unchecked} of ${clusters} not checked yet`
-        : `${clusters}, no problems`
-  return documentOf(
+        : `${clusters}, ${waived > 0 ? `${waived} with waived findings` : 'no problems'}`
+  return {
     title,
-    problems > 0 ? 'bad' : unchecked > 0 ? 'notice' : 'good',
-    html`<h1>${title}</h1>
+    tone: problems > 0 ? 'bad' : unchecked + waived > 0 ? 'notice' : 'good',
+    main: html`<h1>${title}</h1>
       <ul class="clusters">
         ${rows.map(rowOf)}
-      </ul>`,
-  )
+      </ul>
+      ${alerts === null ? null : alertsSection(alerts)}`,
+  }
 }
 
 /** How a summary is marked. */
@@ -38,6 +47,8 @@ export const markOf = ({
   verdict,
   healthy,
   changing,
+  waived,
+  others,
 }: ClusterSummary): { readonly glyph: string; readonly tone: Tone } => {
   if (verdict === null || changing) return { glyph: '\u2026', tone: 'notice' }
   if (!healthy)
@@ -45,26 +56,27 @@ export const markOf = ({
       glyph: verdictGlyphs[verdict === 'ok' ? 'inconclusive' : verdict],
       tone: verdict === 'failing' ? 'bad' : 'warning',
     }
-  return { glyph: verdictGlyphs[verdict], tone: verdict === 'ok' ? 'good' : 'warning' }
+  const isWell = verdict === 'ok' && waived === 0 && !others.some(({ needsAttention }) => needsAttention)
+  return isWell
+    ? { glyph: verdictGlyphs.ok, tone: 'good' }
+    : { glyph: verdictGlyphs.degraded, tone: 'warning' }
 }
 
 const rowOf = ({ summary, past }: OverviewRow): Markup => {
-  const { name, title, answer } = summary
+  const { name, title, answer, others } = summary
   const { glyph: sign, tone } = markOf(summary)
   return html`<li id="cluster-${encodeURIComponent(name)}" class="cluster ${tone}">
     <div>
-      <h2>
-        <span class="${tone}">${glyph(sign)}</span
-        ><a href="/clusters/${encodeURIComponent(name)}">${title}</a>
-      </h2>
+      <h2><span class="${tone}">${glyph(sign)}</span><a href="${clusterPath(name)}">${title}</a></h2>
       <p>${answer}</p>
+      ${others.filter(({ needsAttention }) => needsAttention).map((other) => html`<p>${other.profile}: ${other.answer}</p>`)}
     </div>
     ${nodesOf(summary)}
     <div>
       ${past === null ? null : lane(name, null, past)}
       <p class="ends faint">
         <span
-          >${past === null ? null : `last ${elapsed(Date.parse(past.until) - Date.parse(past.from))}`}</span
+          >${past === null ? null : `last ${elapsed(Date.parse(endOf(past)) - Date.parse(past.from))}`}</span
         >
         <span>${checkedAt(summary)}</span>
       </p>
@@ -89,6 +101,5 @@ const nodesOf = ({ title, nodes }: ClusterSummary): Markup => {
   </ul>`
 }
 
-/** The script shows the age, which changes without a new page. */
 export const checkedAt = ({ checkedAt: at }: ClusterSummary): Markup | null =>
-  at === null ? null : html`checked <time datetime="${at}">at ${at.slice(11, 19)} UTC</time>`
+  at === null ? null : html`checked ${age(at)}`

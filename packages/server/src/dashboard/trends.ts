@@ -18,7 +18,7 @@ const figure = ({ id, title, unit, points }: Trend): Markup => {
       <p class="faint">${title}</p>
       <p class="ends">
         <strong>${text(values.at(-1) ?? 0)}</strong>
-        <span class="faint">highest ${text(Math.max(...values))}</span>
+        <span class="faint peak">highest ${text(Math.max(...values))}</span>
       </p>
     </figcaption>
     <div class="chart" id="trend-${id}" data-points="${JSON.stringify(data)}"></div>

@@ -1,18 +1,22 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { openHistory } from '@restate-preflight/history'
+import { type History, openHistory } from '@restate-preflight/history'
 import { expect, it } from 'vitest'
 import { failing, reportOf } from '../../test/reports.ts'
-import { workplace } from '../../test/serving.ts'
+import { probeOf, workplace } from '../../test/serving.ts'
 import { liveClusters } from '../live.ts'
 import { selfReport } from '../self-report.ts'
 import { summaryOf } from '../summary.ts'
 import { type AppInput, createApp } from './app.ts'
 import { metricsOf } from './metrics.ts'
+import { recordsIn } from './records.ts'
 
 const maxAgeMs = 60_000
 const assets = join(import.meta.dirname, '../../test/assets')
+
+const recordsOf = (history: History) =>
+  recordsIn(history, (name) => probeOf(name, history, () => reportOf(name)))
 
 /** The endpoints for `shop`, which works, `mail`, which fails, and `new`, which has not been checked. */
 const appOf = async (options: Partial<AppInput> = {}, ageMs = 0) => {
@@ -23,12 +27,11 @@ const appOf = async (options: Partial<AppInput> = {}, ageMs = 0) => {
   const app = createApp({
     live,
     summarize: (cluster) => summaryOf(cluster, maxAgeMs, Date.now() + ageMs),
-    history: workplace().history,
+    records: recordsOf(workplace().history),
     metrics: await metricsOf(live, selfReport()),
     notices: async () => [],
     canWork: () => true,
     isShared: false,
-    keyOf: (name) => name,
     token: null,
     hasClientCertificates: false,
     assets,
@@ -71,7 +74,7 @@ it('has timelines, if the history is available', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'serve-'))
   await using history = await openHistory(join(folder, 'history.db'))
   await history.record({ report: await reportOf('shop') })
-  const get = await appOf({ history })
+  const get = await appOf({ records: recordsOf(history) })
   const timeline = (await (await get('/api/clusters/shop/timeline?last=1h')).json()) as object
   expect(timeline).toMatchObject({
     states: ['cluster', 'N1', 'N2', 'N3'].map(() => ({ state: 'serving' })),
@@ -81,11 +84,51 @@ it('has timelines, if the history is available', async () => {
   rmSync(folder, { recursive: true })
 })
 
+it('opens a recorded run, but only under its own cluster', async () => {
+  const { history } = workplace()
+  const report = await reportOf('mail', failing())
+  await history.record({ report })
+  const get = await appOf({ records: recordsOf(history) })
+  expect(await (await get(`/clusters/mail/runs/${report.run.id}`)).text()).toContain(
+    'n3 (N3) does not answer',
+  )
+  expect(await (await get(`/api/clusters/mail/runs/${report.run.id}`)).json()).toMatchObject({
+    run: report.run,
+  })
+  expect((await get(`/clusters/shop/runs/${report.run.id}`)).status).toBe(404)
+})
+
+it('lists alerts in pages', async () => {
+  const { history } = workplace()
+  const alerts = Array.from({ length: 101 }, (_, index) => ({
+    id: String(index),
+    body: { id: String(index) },
+    receivers: [],
+  }))
+  await history.watch.change('shop', () => ({ state: {}, alerts }))
+  const get = await appOf({ records: recordsOf(history) })
+  const first = (await (await get('/api/alerts?cluster=shop')).json()) as {
+    alerts: readonly object[]
+    next: number
+  }
+  expect([first.alerts.length, first.alerts[0]]).toEqual([100, { id: '100' }])
+  expect(await (await get(`/api/alerts?before=${first.next}`)).json()).toEqual({
+    alerts: [{ id: '0' }],
+    next: null,
+  })
+})
+
+it('shows the problems of the server on each page', async () => {
+  const get = await appOf({ notices: async () => ['Alerts cannot be sent to <pager>'] })
+  for (const path of ['/', '/alerts', '/clusters/shop'])
+    expect(await (await get(path)).text()).toContain('Alerts cannot be sent to &lt;pager&gt;')
+})
+
 it('shows the results if the history can no longer be read', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'serve-'))
   const history = await openHistory(join(folder, 'history.db'))
   await history[Symbol.asyncDispose]()
-  const get = await appOf({ history })
+  const get = await appOf({ records: recordsOf(history) })
   const statuses = await Promise.all(
     ['/', '/clusters/shop', '/api/clusters/shop/timeline'].map(async (path) => (await get(path)).status),
   )

@@ -1,11 +1,10 @@
-import { parsePeriod } from '@restate-preflight/config'
 import { Hono } from 'hono'
 import { secureHeaders } from 'hono/secure-headers'
 import { streamSSE } from 'hono/streaming'
 import type { LiveCluster } from '../live.ts'
-import { timelineOf } from '../timeline.ts'
 import { access } from './access.ts'
 import { dashboard, type DashboardInput } from './dashboard.ts'
+import { positionIn, timelinePageIn } from './records.ts'
 
 export interface AppInput extends DashboardInput {
   readonly metrics: () => Promise<string>
@@ -33,9 +32,11 @@ const heartbeatMs = 20_000
 /** Events that wait for a client, for example a suspended one. With more, its stream ends, because they need memory. */
 const maxUnread = 1_000
 
+const maxAlerts = 100
+
 /** All HTTP endpoints. They only read results that exist already, so requests never reach a cluster. */
 export const createApp = (input: AppInput): Hono => {
-  const { live, summarize, history } = input
+  const { live, summarize, records } = input
   const app = new Hono()
   app.use(secureHeaders({ strictTransportSecurity: false, contentSecurityPolicy }))
   app.get('/livez', (context) => context.text('ok\n'))
@@ -54,6 +55,11 @@ export const createApp = (input: AppInput): Hono => {
   )
   app.get('/api/clusters', (context) => context.json(live.all().map(summarize)))
   app.get('/api/notices', async (context) => context.json(await input.notices()))
+  app.get('/api/alerts', async (context) => {
+    const { cluster, before } = context.req.query()
+    const list = await records.alerts(cluster, positionIn(before), maxAlerts)
+    return list === null ? context.json({ error: 'the history cannot be read' }, 503) : context.json(list)
+  })
   app.get('/api/events', (context) =>
     streamSSE(context, async (stream) => {
       let unread = 0
@@ -95,12 +101,21 @@ export const createApp = (input: AppInput): Hono => {
   )
   app.get('/api/clusters/:name/timeline', (context) =>
     known(context.req.param('name'), async (cluster) => {
-      const periodMs = parsePeriod(context.req.query('last') ?? '24h')
-      if (periodMs === null)
-        return context.json({ error: 'Invalid duration. Use a value such as ?last=7d.' }, 400)
-      const timeline = await timelineOf(history, cluster, Date.now() - periodMs)
+      const page = timelinePageIn(context.req.query())
+      if (page === null)
+        return context.json(
+          { error: 'Invalid duration or time. Use values such as ?last=7d&before=2026-01-05T12:00:00Z.' },
+          400,
+        )
+      const timeline = await records.timeline(cluster, page)
       return timeline === null ? context.json({ error: 'no recorded runs' }, 503) : context.json(timeline)
     }),
   )
+  app.get('/api/clusters/:name/runs/:run', async (context) => {
+    const report = await records.report(context.req.param('name'), context.req.param('run'))
+    return report === null
+      ? context.json({ error: 'the history has no report of this run' }, 404)
+      : context.json(report)
+  })
   return app
 }

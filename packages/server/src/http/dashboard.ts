@@ -1,61 +1,81 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { dayMs } from '@restate-preflight/core/host'
-import { parsePeriod } from '@restate-preflight/config'
-import type { History } from '@restate-preflight/history'
 import { htmlReport, style } from '@restate-preflight/reporters/page'
 import { Hono } from 'hono'
+import { alertsPage } from '../dashboard/alerts.ts'
 import { clusterPage } from '../dashboard/cluster.ts'
+import { documentOf, missingPage, type Page } from '../dashboard/document.ts'
 import { overviewPage } from '../dashboard/overview.ts'
 import type { LiveCluster, LiveClusters } from '../live.ts'
 import type { ClusterSummary } from '../summary.ts'
-import { pastOf, timelineOf } from '../timeline.ts'
+import { positionIn, type Records, timelinePageIn } from './records.ts'
 
 export interface DashboardInput {
   readonly live: LiveClusters
   readonly summarize: (cluster: LiveCluster) => ClusterSummary
-  readonly history: History
+  readonly records: Records
   /** The problems of `serve` itself. */
   readonly notices: () => Promise<readonly string[]>
-  /** The name under which the alerts of a cluster are stored. */
-  readonly keyOf: (name: string) => string
   /** The folder with the script and the style. */
   readonly assets: string
 }
 
+/** The lengths of lists. */
+const limits = { events: 12, latestAlerts: 5, alerts: 50 }
+
 /** The pages of the dashboard. */
-export const dashboard = ({ live, summarize, history, assets }: DashboardInput): Hono => {
+export const dashboard = ({ live, summarize, records, notices, assets }: DashboardInput): Hono => {
   const read = (name: string) => readFileSync(join(assets, name), 'utf8')
   const files = {
     'dashboard.js': { type: 'text/javascript', text: read('dashboard.js') },
     'dashboard.css': { type: 'text/css', text: style + read('dashboard.css') },
   }
+  const shown = async (page: Page) => documentOf(page, await notices())
   const app = new Hono()
   for (const [name, { type, text }] of Object.entries(files))
     app.get(`/assets/${name}`, (context) =>
       context.body(text, 200, { 'content-type': `${type}; charset=utf-8` }),
     )
   app.get('/', async (context) => {
-    const from = Date.now() - dayMs
-    const rows = await Promise.all(
-      live.all().map(async (cluster) => ({
-        summary: summarize(cluster),
-        past: await pastOf(history, cluster, from),
-      })),
-    )
-    return context.html(overviewPage(rows))
+    const rows = []
+    // One by one, so that a page with many clusters leaves connections to the database for the checks.
+    for (const cluster of live.all())
+      rows.push({ summary: summarize(cluster), past: await records.past(cluster) })
+    const alerts = await records.alerts(undefined, undefined, limits.latestAlerts)
+    return context.html(shown(overviewPage(rows, alerts)))
+  })
+  app.get('/alerts', async (context) => {
+    const { cluster, before } = context.req.query()
+    const list = await records.alerts(cluster, positionIn(before), limits.alerts)
+    if (list === null) return context.html(shown(missingPage('The history cannot be read')), 503)
+    return context.html(shown(alertsPage(list, cluster)))
   })
   app.get('/clusters/:name', async (context) => {
     const cluster = live.get(context.req.param('name'))
-    if (cluster === undefined) return context.notFound()
-    const last = context.req.query('last') ?? '24h'
-    const from = Date.now() - (parsePeriod(last) ?? dayMs)
-    const timeline = await timelineOf(history, cluster, from)
-    return context.html(clusterPage({ cluster, summary: summarize(cluster), timeline, last }))
+    if (cluster === undefined)
+      return context.html(shown(missingPage('This cluster is not in the configuration')), 404)
+    const page = timelinePageIn(context.req.query()) ?? { periodMs: dayMs, before: undefined }
+    return context.html(
+      shown(
+        clusterPage({
+          cluster,
+          summary: summarize(cluster),
+          timeline: await records.timeline(cluster, { ...page, limit: limits.events }),
+          alerts: await records.alerts(cluster.name, undefined, limits.latestAlerts),
+          last: context.req.query('last') ?? '24h',
+        }),
+      ),
+    )
   })
   app.get('/clusters/:name/report', (context) => {
     const report = live.get(context.req.param('name'))?.report ?? null
     return report === null ? context.notFound() : context.html(htmlReport(report))
+  })
+  app.get('/clusters/:name/runs/:run', async (context) => {
+    const report = await records.report(context.req.param('name'), context.req.param('run'))
+    if (report === null) return context.html(shown(missingPage('The history has no report of this run')), 404)
+    return context.html(htmlReport(report))
   })
   return app
 }

@@ -1,0 +1,65 @@
+import type { History, Pause } from '@restate-preflight/history'
+
+/** How long a cluster could execute calls, as seen by its checks. */
+export interface Availability {
+  /** The share of the checked time in which it was available, from 0 to 100. */
+  readonly percent: number
+  readonly checkedSeconds: number
+  readonly unavailableSeconds: number
+}
+
+/** A run, and whether it found the cluster available. */
+interface Reading {
+  readonly at: number
+  readonly isAvailable: boolean
+}
+
+/** States in which no call is executed, whatever the partitions do. */
+const withoutService: ReadonlySet<string> = new Set([
+  'no-contact',
+  'split',
+  'unprovisioned',
+  'provisioning',
+  'forming',
+])
+
+/** More than the history keeps with an interval of 10 s. */
+const maxRuns = 150_000
+
+/** Available: a node answers, the cluster has formed, and no partition is stalled. Null with fewer than two runs. */
+export const availabilityIn = async (
+  history: History,
+  cluster: number,
+  from: number,
+  pauses: readonly Pause[],
+): Promise<Availability | null> => {
+  const stopped = await history.series(cluster, { metric: 'partitions-stopped', subject: null, from })
+  const stalledAt = new Set(stopped.filter(({ value }) => value > 0).map(({ at }) => at))
+  const runs = await history.runs(cluster, { from, limit: maxRuns })
+  // Through the Admin API alone, partitions are not seen.
+  const readings = runs
+    .filter(({ state }) => state !== 'not-examined')
+    .map(({ at, state }) => ({ at, isAvailable: !withoutService.has(state) && !stalledAt.has(at) }))
+  return availabilityOf(readings.toReversed(), pauses)
+}
+
+/** Each reading counts until the next one. Pauses count as neither available nor unavailable. */
+export const availabilityOf = (
+  readings: readonly Reading[],
+  pauses: readonly Pause[],
+): Availability | null => {
+  const pausedAt = new Set(pauses.map(({ since }) => since))
+  let [checkedMs, unavailableMs] = [0, 0]
+  for (const [index, { at, isAvailable }] of readings.entries()) {
+    const ms = pausedAt.has(at) ? 0 : (readings[index + 1]?.at ?? at) - at
+    checkedMs += ms
+    if (!isAvailable) unavailableMs += ms
+  }
+  if (checkedMs === 0) return null
+  return {
+    // Rounded down, so that an outage never shows as 100.
+    percent: Math.floor((10_000 * (checkedMs - unavailableMs)) / checkedMs) / 100,
+    checkedSeconds: Math.round(checkedMs / 1_000),
+    unavailableSeconds: Math.round(unavailableMs / 1_000),
+  }
+}

@@ -1,0 +1,26 @@
+const format = new Intl.DateTimeFormat('en-US', {
+  month: 'short',
+  day: 'numeric',
+  hour: '2-digit',
+  minute: '2-digit',
+  second: '2-digit',
+  hourCycle: 'h23',
+})
+
+/** A time in the time zone of the browser. */
+export const localTime = (at: string | number): string => format.format(new Date(at))
+
+/** Shows each `time` element as local time or as an age. Its tooltip has the time in UTC, as logs have it. */
+export const showTimes = (): void => {
+  for (const time of document.querySelectorAll('time')) {
+    const text = time.classList.contains('age') ? ageOf(time.dateTime) : localTime(time.dateTime)
+    // Replacing an equal text would end a selection.
+    if (time.textContent !== text) time.textContent = text
+    time.title = time.dateTime
+  }
+}
+
+const ageOf = (at: string): string => {
+  const seconds = Math.max(Math.round((Date.now() - Date.parse(at)) / 1_000), 0)
+  return seconds < 120 ? `${seconds} s ago` : `${Math.round(seconds / 60)} min ago`
+}

@@ -1,0 +1,60 @@
+import { elapsed } from '@restate-preflight/core/host'
+import { html, type Markup, printable, section } from '@restate-preflight/reporters/page'
+import { type Alert, changeWords } from '../alerts/alert.ts'
+import type { Page, Tone } from './document.ts'
+import { runPath } from './paths.ts'
+import { localTime } from './time.ts'
+
+/** A part of the list of alerts, the newest first. */
+export interface AlertList {
+  readonly alerts: readonly Alert[]
+  /** The value of `before` for the next part; null if there are no older alerts. */
+  readonly next: number | null
+}
+
+/** All alerts, or those of a cluster. */
+export const alertsPage = (list: AlertList, cluster: string | undefined): Page => {
+  const title = cluster === undefined ? 'Alerts' : `Alerts of ${printable(cluster)}`
+  return {
+    title,
+    tone: 'notice',
+    main: html`<nav aria-label="Clusters"><a href="/">All clusters</a></nav>
+      <h1>${title}</h1>
+      ${list.alerts.length === 0 ? html`<p>None.</p>` : listOf(list, cluster)}`,
+  }
+}
+
+/** The latest alerts, as a part of another page. */
+export const alertsSection = (list: AlertList, cluster?: string): Markup | null =>
+  list.alerts.length === 0 ? null : section('alerts', 'Alerts', listOf(list, cluster))
+
+const listOf = ({ alerts, next }: AlertList, cluster: string | undefined): Markup => {
+  const query = new URLSearchParams({ ...(cluster === undefined ? {} : { cluster }), before: String(next) })
+  return html`<ol class="alerts">
+      ${alerts.map(rowOf)}
+    </ol>
+    ${next === null ? null : html`<p><a href="/alerts?${query.toString()}">Older alerts</a></p>`}`
+}
+
+const rowOf = (alert: Alert): Markup => {
+  const { cluster, run, change, severity, status, revision, durationSeconds, changedAt } = alert
+  const { answer, findings } = printable(alert)
+  const notes = [
+    ...(status === 'firing' ? [...findings.slice(0, 1).map(({ summary }) => summary), severity] : []),
+    ...(revision > 1 ? [`after ${elapsed(durationSeconds * 1_000)}`] : []),
+  ]
+  return html`<li>
+    <span class="faint">${localTime(changedAt)}</span>
+    <span class="chip ${toneOf(alert)}">${changeWords[change]}</span>
+    <span>
+      ${run === null ? answer : html`<a href="${runPath(cluster, run)}">${answer}</a>`}
+      <span class="faint">${notes.join(' \u00b7 ')}</span>
+    </span>
+  </li>`
+}
+
+const toneOf = ({ change, status, severity }: Alert): Tone => {
+  if (change === 'resolved') return 'good'
+  if (status === 'resolved') return 'notice'
+  return severity === 'critical' ? 'bad' : 'warning'
+}

@@ -1,0 +1,5 @@
+export const clusterPath = (name: string): string => `/clusters/${encodeURIComponent(name)}`
+
+/** The report of a recorded run. */
+export const runPath = (cluster: string, run: string): string =>
+  `${clusterPath(cluster)}/runs/${encodeURIComponent(run)}`

@@ -1,0 +1,89 @@
+import { elapsed } from '@restate-preflight/core/host'
+import {
+  eventText,
+  glyph,
+  html,
+  type Markup,
+  namesOf,
+  nodeMark,
+  prose,
+  section,
+} from '@restate-preflight/reporters/page'
+import type { Availability } from '../availability.ts'
+import type { ClusterSummary } from '../summary.ts'
+import type { Timeline } from '../timeline.ts'
+import { endOf, lane } from './lane.ts'
+import { runPath } from './paths.ts'
+import { localTime } from './time.ts'
+
+const periods = ['1h', '24h', '7d', '30d']
+
+/** The states of the nodes over time, and the events. `last` is the time that is shown, for example `24h`. */
+export const timelineSection = (timeline: Timeline, summary: ClusterSummary, last: string): Markup =>
+  section(
+    'timeline',
+    'Timeline',
+    html`<div class="ends">
+      <nav class="periods" aria-label="Time to show">
+        ${periods.map((period) => html`<a href="?last=${period}" ${period === last ? html`aria-current="true"` : null}>${period}</a>`)}
+      </nav>
+      ${timeline.availability === null ? null : availabilityOf(timeline.availability)}
+    </div>`,
+    lanesOf(timeline, summary),
+    eventsOf(timeline, summary.name, last),
+  )
+
+const availabilityOf = ({ percent, checkedSeconds, unavailableSeconds }: Availability): Markup =>
+  html`<p class="availability">
+    <strong>${percent}% available</strong>
+    <span class="faint">
+      in ${elapsed(checkedSeconds * 1_000)} of
+      checks${unavailableSeconds === 0 ? null : `, down for ${elapsed(unavailableSeconds * 1_000)}`}
+    </span>
+  </p>`
+
+const lanesOf = (timeline: Timeline, { nodes, outdated }: ClusterSummary): Markup => {
+  const name = namesOf(timeline.nodes)
+  // Before a node is provisioned, it only has an address. After that, it appears with its ID.
+  const named = timeline.nodes.filter((node) => node.name !== null || nodes.some(({ id }) => id === node.id))
+  const stateOf = (id: string) => {
+    const node = nodes.find((one) => one.id === id)
+    if (node === undefined || outdated)
+      return html`<span class="faint">${nodes.length === 0 || outdated ? 'unknown' : 'gone'}</span>`
+    return html`<span class="chip ${nodeMark(node).tone}">${glyph(nodeMark(node).glyph)} ${node.state}</span>`
+  }
+  return html`<div class="lanes">
+    <div><span>Cluster</span> ${lane('Cluster', null, timeline)}</div>
+    ${named.map(({ id }) => html`<div><span>${name(id)}</span> ${lane(name(id), id, timeline)} ${stateOf(id)}</div>`)}
+    <p class="ends faint">${localTime(timeline.from)} ${localTime(endOf(timeline))}</p>
+  </div>`
+}
+
+/** Each event links to the report of the run that showed it. */
+const eventsOf = (
+  { events, omitted, before, until, nodes }: Timeline,
+  cluster: string,
+  last: string,
+): Markup => {
+  const name = namesOf(nodes)
+  const pageAt = (query: Record<string, string>) =>
+    `?${new URLSearchParams({ last, ...query }).toString()}#timeline`
+  const items = events.toReversed().map(
+    (event) =>
+      html`<li>
+        ${event.run == null ? html`<span class="faint">${localTime(event.since)}</span>` : html`<a href="${runPath(cluster, event.run)}">${localTime(event.since)}</a>`}
+        <span>${prose(eventText(event, until, name))}</span>
+      </li>`,
+  )
+  return html`${
+      items.length === 0
+        ? html`<p>Nothing has changed.</p>`
+        : html`<ol class="events">
+            ${items}
+          </ol>`
+    }
+    <p class="pages">
+      ${before == null ? null : html`<a href="${pageAt({})}">Latest events</a>`}
+      ${omitted === 0 ? null : html`<a href="${pageAt({ before: events[0]?.since ?? '' })}">Older events (${omitted})</a>`}
+    </p>`
+}

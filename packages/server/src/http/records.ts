@@ -1,0 +1,82 @@
+import { parsePeriod } from '@restate-preflight/config'
+import { PreflightError } from '@restate-preflight/core'
+import { dayMs } from '@restate-preflight/core/host'
+import type { Report } from '@restate-preflight/engine'
+import type { History } from '@restate-preflight/history'
+import type { Alert } from '../alerts/alert.ts'
+import type { AlertList } from '../dashboard/alerts.ts'
+import type { LiveCluster } from '../live.ts'
+import { maxAgeOf, type Probe } from '../setup.ts'
+import { type Past, pastOf, type Timeline, timelineOf } from '../timeline.ts'
+
+/** What pages and API read from the history. If it cannot be read, they still show the last check, and a notice has the reason. */
+export interface Records {
+  /** The last day; null if no run of the cluster was recorded. */
+  past(cluster: LiveCluster): Promise<Past | null>
+  timeline(cluster: LiveCluster, page: TimelinePage): Promise<Timeline | null>
+  /** Null if it has expired, or belongs to another cluster. */
+  report(cluster: string, run: string): Promise<Report | null>
+  /** Null if the history cannot be read. */
+  alerts(cluster: string | undefined, before: number | undefined, limit: number): Promise<AlertList | null>
+}
+
+interface TimelinePage {
+  readonly periodMs: number
+  readonly before: number | undefined
+  readonly limit?: number
+}
+
+/** The page that a query asks for; null if it is invalid. */
+export const timelinePageIn = ({
+  last = '24h',
+  before,
+}: Readonly<Record<string, string | undefined>>): TimelinePage | null => {
+  const periodMs = parsePeriod(last)
+  const time = before === undefined ? undefined : Date.parse(before)
+  return periodMs === null || Number.isNaN(time) ? null : { periodMs, before: time }
+}
+
+/** The position in a list of alerts that a query asks for. */
+export const positionIn = (before: string | undefined): number | undefined =>
+  /^\d{1,9}$/u.test(before ?? '') ? Number(before) : undefined
+
+export const recordsIn = (history: History, probeOf: (cluster: string) => Probe | undefined): Records => {
+  const spanOf = ({ name }: LiveCluster, periodMs: number) => {
+    const probe = probeOf(name)
+    const now = Date.now()
+    return { from: now - periodMs, now, maxPauseMs: probe === undefined ? dayMs : maxAgeOf(probe) }
+  }
+  /** Each result replaces the object of its cluster. So the overview only reads the history of the clusters that have changed. */
+  const pasts = new WeakMap<LiveCluster, Past>()
+  return {
+    past: async (cluster) => {
+      const past =
+        pasts.get(cluster) ?? (await pastOf(history, cluster, spanOf(cluster, dayMs)).catch(unreadable))
+      if (past !== null) pasts.set(cluster, past)
+      return past
+    },
+    timeline: (cluster, { periodMs, ...page }) =>
+      timelineOf(history, cluster, spanOf(cluster, periodMs), page).catch(unreadable),
+    report: async (cluster, run) => {
+      const probe = probeOf(cluster)
+      const report = await history.report(run).catch(unreadable)
+      const isOwn = report !== null && (report.run.cluster ?? cluster) === cluster
+      return probe !== undefined && isOwn ? probe.complete(report) : null
+    },
+    alerts: async (cluster, before, limit) => {
+      const key = cluster === undefined ? undefined : (probeOf(cluster)?.key ?? cluster)
+      const stored = await history.watch.alerts({ cluster: key, before, limit: limit + 1 }).catch(unreadable)
+      return (
+        stored && {
+          alerts: stored.slice(0, limit).map(({ body }) => body as Alert),
+          next: stored.length > limit ? (stored[limit - 1]?.position ?? null) : null,
+        }
+      )
+    },
+  }
+}
+
+const unreadable = (error: unknown): null => {
+  if (PreflightError.is(error)) return null
+  throw error
+}
