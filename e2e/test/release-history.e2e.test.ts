@@ -1,0 +1,44 @@
+import { createHash } from 'node:crypto'
+import { readdirSync, readFileSync } from 'node:fs'
+import { startPostgres, whyNoPostgres } from '@restate-preflight/local-cluster'
+import { describe, expect, it } from 'vitest'
+import { fixture, preflight } from '../src/preflight.ts'
+import { release } from '../src/release.ts'
+
+describe('a frozen history', () => {
+  const files = release('history-3')
+
+  /** `runs.json` has what `history export` printed for each cluster when the files were written. */
+  const expectAllRuns = async (location: string) => {
+    for (const [cluster, runs] of Object.entries(files.json<Record<string, object[]>>('runs.json'))) {
+      const { stdout, stderr } = await preflight([
+        'history',
+        'export',
+        '--cluster',
+        cluster,
+        '--history',
+        location,
+      ])
+      expect(stderr).toBe('')
+      expect(stdout.split('\n').map((line) => JSON.parse(line) as unknown)).toMatchObject(runs)
+    }
+  }
+
+  it('is unchanged', () => {
+    const hash = createHash('sha256')
+    for (const name of readdirSync(fixture('releases/history-3')).toSorted())
+      hash.update(readFileSync(fixture(`releases/history-3/${name}`)))
+    expect(hash.digest('hex').slice(0, 16)).toBe('eac1d46e402a8d2c')
+  })
+
+  it('keeps all its runs in SQLite, version 3', async () => {
+    await expectAllRuns(files.path('history.db'))
+  })
+
+  it.skipIf(whyNoPostgres())('keeps all its runs in PostgreSQL, version 1', async () => {
+    await using postgres = await startPostgres()
+    const url = await postgres.createDatabase()
+    await postgres.query(url, `\\include '${files.path('postgres.sql')}'`)
+    await expectAllRuns(url)
+  })
+})
