@@ -63,6 +63,8 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
       'health/calls-answered partition-silent',
       'health/ingress-available ingress-down',
       'health/ingress-available no-ingress',
+      'health/log-servers-reached link-broken',
+      'health/log-servers-reached no-quorum',
     ],
   },
   {

@@ -84,6 +84,8 @@ const reads = {
   epochs: read('partition', 1, sized(330), proxyGet),
   /** One admin node asks the log servers. Logs that they have not used since they started need a request each, as do all logs before 1.7. */
   trimPoints: read('run', 1, sized(300, 0, 30), 'ClusterCtrlSvc.Query', 'ClusterCtrlSvc.DescribeLog'),
+  /** One admin node asks the log servers. */
+  logletTails: read('run', 1, sized(600, 600, 120), 'ClusterCtrlSvc.Query'),
   ingressHealth: read('node', 1, sized(60), 'GET /restate/health'),
   /** Large clusters get fewer. */
   probes: read('ingress and partition', 1, sized(80), 'GET /restate/invocation/ID/output'),
@@ -124,6 +126,7 @@ const readsOfFacts: { readonly [Name in keyof typeof facts]: readonly Read[] } =
   earlierSnapshot: [],
   history: [],
   stuckLeaders: [reads.storedPartitionTable, reads.clusterState],
+  brokenLogLinks: [reads.storedLogs, reads.settings, reads.logletTails],
   stored: [reads.storedPartitionTable, reads.storedLogs, reads.laterKeys, reads.epochs],
   storedAfter: [reads.storedVersions],
   nodesConfiguration: [reads.linearizableRead],
@@ -131,6 +134,7 @@ const readsOfFacts: { readonly [Name in keyof typeof facts]: readonly Read[] } =
   logs: [reads.storedLogs],
   epoch: [reads.storedPartitionTable, reads.epochs],
   trimPoint: [reads.storedPartitionTable, reads.storedLogs, reads.trimPoints],
+  logletTails: [reads.logletTails],
   adminApi: [reads.adminApi],
   deployments: [reads.adminApi, reads.deployments],
   services: [reads.adminApi, reads.services],

@@ -16,6 +16,7 @@ import {
   type Ident,
   type Instant,
   type Json,
+  type LogletTails,
   type Logs,
   type MetadataKey,
   type MetadataServerView,
@@ -138,6 +139,16 @@ export interface LimitArrival {
   readonly earliest: Instant
   /** Null if it may never be reached. */
   readonly latest: Instant | null
+}
+
+/** The log servers that receive nothing from a sequencer. Nodes are given by their keys. */
+export interface BrokenLogLinks {
+  readonly sequencer: string
+  readonly servers: readonly string[]
+  /** IDs of the logs of the sequencer that have one of these servers in their nodeset. */
+  readonly logs: readonly number[]
+  /** Those of them that have no write quorum without these servers. */
+  readonly stalledLogs: readonly number[]
 }
 
 /** Versions of the cached keys, read from the store again at the end; null for a key that does not exist. */
@@ -295,6 +306,13 @@ export const facts = {
     summary:
       'the nodes that lead the partition, have records to apply, and applied none for 6 seconds; derived from the re-checks of the run',
   }),
+  brokenLogLinks: declareFact<readonly BrokenLogLinks[], 'cluster'>({
+    id: 'run.broken-log-links',
+    per: 'cluster',
+    summary:
+      'the log servers that receive nothing from a sequencer; derived from the tails of the loglets and the re-checks of the run',
+    brief: (links) => links.slice(0, 10).map(({ sequencer, servers }) => ({ sequencer, servers })),
+  }),
   stored: declareFact<MetadataDigest | null, 'metadata-key'>({
     id: 'metadata.stored',
     per: 'metadata-key',
@@ -347,6 +365,13 @@ export const facts = {
     per: 'partition',
     summary:
       'the last LSN that was trimmed from the log of the partition; 0 if none was (ClusterCtrlSvc.Query of the table loglet_workers)',
+  }),
+  logletTails: declareFact<LogletTails, 'cluster'>({
+    id: 'logs.loglet-tails',
+    per: 'cluster',
+    summary:
+      'how far each log server has received the loglets that are in use (ClusterCtrlSvc.Query of the table loglet_workers)',
+    brief: ({ copies, unanswered }) => ({ copies: copies.length, unanswered }),
   }),
   ...serviceFacts,
 } as const

@@ -46,6 +46,7 @@ export {
 export {
   type AddressContact,
   type AdvertisedContact,
+  type BrokenLogLinks,
   type CertificateValidity,
   type EarlierSnapshot,
   facts,

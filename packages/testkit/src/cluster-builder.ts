@@ -26,6 +26,7 @@ import {
   epochMetadata,
   gossipView,
   ident,
+  logletTails,
   logs,
   metadataDigest,
   metadataServerView,
@@ -157,6 +158,8 @@ export const clusterBuilder = (shape: ClusterShape = {}): ClusterBuilder => {
     .set(facts.nodesConfiguration, nodesConfiguration(ids, names, shape.version))
     .set(facts.partitionTable, partitionTable(partitions, ids))
     .set(facts.logs, logs(partitions, ids))
+    .set(facts.logletTails, logletTails(partitions, ids))
+    .set(facts.brokenLogLinks, [])
     .set(facts.adminApi, { address: 'http://127.0.0.1:9070', version: shape.version ?? '1.8.1' })
     .set(facts.deployments, [])
     .set(facts.services, [])
@@ -179,6 +182,7 @@ export const unprovisionedBuilder = (shape: Pick<ClusterShape, 'nodes'> = {}): C
     .lose(facts.nodesConfiguration, clusterSubject, 'RP4001')
     .lose(facts.partitionTable, clusterSubject, 'RP4001')
     .lose(facts.logs, clusterSubject, 'RP4001')
+    .lose(facts.logletTails, clusterSubject, 'RP4001')
     .lose(facts.probes, clusterSubject, 'RP4001')
 }
 

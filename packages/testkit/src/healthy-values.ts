@@ -5,6 +5,7 @@ import type {
   EpochMetadata,
   GossipView,
   Ident,
+  LogletTails,
   Logs,
   MetadataServerView,
   NodeMetrics,
@@ -94,12 +95,29 @@ export const callProbes = (ids: readonly number[], partitions: readonly number[]
   }
 }
 
+/** Each log server has all records of every log. A query returns at most 20,000 rows. */
+export const logletTails = (partitions: readonly number[], ids: readonly number[]): LogletTails => ({
+  copies: partitions.slice(0, 20_000 / ids.length).flatMap((logId) =>
+    ids.map((node) => ({
+      logId,
+      segment: 0,
+      node,
+      tail: 43,
+      globalTail: 43,
+      isSealed: false,
+      silentSeconds: 5,
+    })),
+  ),
+  unanswered: [],
+})
+
 export const gossipView = (ids: readonly number[]): GossipView => ({
   nodes: ids.map((id) => ({ id, state: 'alive' })),
 })
 
 /** Some of the defaults of 1.8.1. */
 export const nodeSettings: NodeSettings = {
+  'bifrost.replicated-loglet.sequencer-inactivity-timeout': '15s',
   'cluster-name': 'test',
   'default-replication': '1',
   'gossip-tick-interval': '100ms',

@@ -11,6 +11,7 @@ import { leadersStay } from './checks/leaders-stay/leaders-stay.ts'
 import { leadersSpread } from './checks/leaders-spread/leaders-spread.ts'
 import { limitsAreDistant } from './checks/limits-are-distant/limits-are-distant.ts'
 import { logSealable } from './checks/log-sealable/log-sealable.ts'
+import { logServersReached } from './checks/log-servers-reached/log-servers-reached.ts'
 import { logStorageIntact } from './checks/log-storage-intact/log-storage-intact.ts'
 import { logWritable } from './checks/log-writable/log-writable.ts'
 import { memoryPoolsHaveRoom } from './checks/memory-pools-have-room/memory-pools-have-room.ts'
@@ -57,6 +58,7 @@ export default definePlugin(
     replicasIntact,
     survivesNodeLoss,
     logWritable,
+    logServersReached,
     logSealable,
     logStorageIntact,
     metadataReadsAreQuick,

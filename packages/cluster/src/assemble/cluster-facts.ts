@@ -69,6 +69,14 @@ export const putClusterFacts = (collected: Collected, membership: Membership, pu
       put(facts.trimPoint, String(id), fact)
     }
   }
+  const tails = collected.logletTails
+  wanted(
+    facts.logletTails,
+    'cluster',
+    tails === undefined || !membership.own.includes(tails.via)
+      ? notRead('the tails of the logs', collected, null)
+      : factOfReply(tails.reply, membership.keyOf(tails.via)),
+  )
   const after = collected.versionsAfter
   if (after !== undefined) {
     const failed = after.via === null && nodes?.reply.ok === false ? nodes.reply : after.reply

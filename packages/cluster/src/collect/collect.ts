@@ -20,6 +20,7 @@ import { readNames } from './names.ts'
 import { findOutOfReach } from './out-of-reach.ts'
 import { readSettings } from './settings.ts'
 import { readEpoch, readLater, readStore } from './store.ts'
+import { readLogletTails } from './loglet-tails.ts'
 import { readTrimPoints } from './trim-points.ts'
 import { readVersionsAfter } from './versions-after.ts'
 
@@ -103,6 +104,7 @@ export const collect = async (context: CollectContext): Promise<Collected> => {
       Promise.all([
         plan.settings ? readSettings(collection) : undefined,
         plan.trimPoints ? trimPointsOf(collection, store) : none,
+        plan.logletTails ? readLogletTails(collection) : undefined,
       ]),
     )
   await tasks.settled()
@@ -113,7 +115,7 @@ export const collect = async (context: CollectContext): Promise<Collected> => {
     contacts: [...collection.contacts.values()],
     nodesConfiguration: store.nodesConfiguration,
   })
-  const [versionsAfter, [settings, trimPoints], outOfReach] = await Promise.all([
+  const [versionsAfter, [settings, trimPoints, logletTails], outOfReach] = await Promise.all([
     plan.versionsAfter
       ? readVersionsAfter(collection, membership.own, {
           nodes_config: membership.stored,
@@ -145,6 +147,7 @@ export const collect = async (context: CollectContext): Promise<Collected> => {
     versionsAfter,
     settings,
     trimPoints,
+    logletTails,
     cost: meter.cost(performance.now() - startedAt),
   }
 }

@@ -10,6 +10,7 @@ import type {
 import type { SnapshotCost } from '@restate-preflight/core/host'
 import type { Address } from '../address.ts'
 import type { Contact } from './contact.ts'
+import type { LogletTailsRead } from './loglet-tails.ts'
 import type { Plan } from './plan.ts'
 import type { StoreRead } from './read-through-any.ts'
 import type { SettingsRead } from './settings.ts'
@@ -39,6 +40,8 @@ export interface Collected {
   readonly settings: SettingsRead | undefined
   /** By partition ID; empty if they are not needed. */
   readonly trimPoints: ReadonlyMap<number, TrimPointRead>
+  /** Undefined if no node could be asked or the tails are not needed. */
+  readonly logletTails: LogletTailsRead | undefined
   readonly cost: SnapshotCost
 }
 

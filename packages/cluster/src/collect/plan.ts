@@ -20,6 +20,7 @@ export interface Plan {
   /** Whether to read the settings of all nodes through an admin node. */
   readonly settings: boolean
   readonly trimPoints: boolean
+  readonly logletTails: boolean
 }
 
 /** `instead`: only if the metadata store does not return the value soon. */
@@ -36,11 +37,15 @@ export interface NodeQuestions {
   readonly gossip: boolean
 }
 
+/** The facts that `brokenLogLinks` is derived from. */
+const sourcesOfLogLinks = [facts.logletTails, facts.logs, facts.settings]
+
 /** `needs` are fact IDs; undefined stands for all facts except expensive ones. The basic facts of every snapshot are always read. */
 export const planFor = (needs: ReadonlySet<string> | undefined, withoutEpochs = false): Plan => {
-  const foundation = new Set(foundationFacts.map(({ id }) => id))
+  const sources = needs?.has(facts.brokenLogLinks.id) === true ? sourcesOfLogLinks : []
+  const implied = new Set([...foundationFacts, ...sources].map(({ id }) => id))
   const wants = (fact: FactDefinition<unknown>) =>
-    (needs === undefined && fact.costly !== true) || needs?.has(fact.id) === true || foundation.has(fact.id)
+    (needs === undefined && fact.costly !== true) || needs?.has(fact.id) === true || implied.has(fact.id)
   const stored = wants(facts.stored)
   const epochs = (stored && !withoutEpochs) || wants(facts.epoch)
   const trimPoints = wants(facts.trimPoint)
@@ -73,5 +78,6 @@ export const planFor = (needs: ReadonlySet<string> | undefined, withoutEpochs = 
     advertised: wants(facts.advertised),
     settings: wants(facts.settings),
     trimPoints,
+    logletTails: wants(facts.logletTails),
   }
 }

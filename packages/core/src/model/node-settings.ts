@@ -7,6 +7,7 @@ export const settingKinds = {
   'auto-provision': 'plain',
   'bifrost.default-provider': 'plain',
   'bifrost.record-size-limit': 'plain',
+  'bifrost.replicated-loglet.sequencer-inactivity-timeout': 'plain',
   'cluster-name': 'plain',
   'default-num-partitions': 'plain',
   'default-replication': 'plain',

@@ -5,10 +5,10 @@ import {
   neededFacts,
   type Outcome,
   stuckAfterMs,
-  withStuckLeaders,
 } from '@restate-preflight/core/host'
 import { draftsIn, type FoundDraft, judgeSnapshot, type JudgedPlan } from '../judge/judge.ts'
 import { type JudgedCheck, severityOf } from '../report/judged-check.ts'
+import { withDerivedFacts } from './derived-facts.ts'
 import { isSameFinding } from './same-finding.ts'
 
 /** The results of one snapshot, and what its re-checks have shown about them. */
@@ -80,7 +80,7 @@ export const dueAt = (confirming: Confirming, afterMs: number): readonly Tracked
       check.settleMs === afterMs || !neededFacts([check]).some(({ costly }) => costly === true),
   )
 
-/** The number of outcomes that are unknown until a later read shows whether a leader is stuck or busy. */
+/** The number of outcomes that are unknown until a later read shows whether a leader or a log server is stuck or busy. */
 export const doubtsIn = ({ judged }: Pick<Confirming, 'judged'>): number =>
   judged.reduce((count, { judgements }) => count + judgements.filter(isInDoubt).length, 0)
 
@@ -126,15 +126,15 @@ const compare = (
   return later.drafts.some((candidate) => isSameFinding(check, draft, candidate)) ? 'there' : 'gone'
 }
 
-/** Derives the stuck leaders from the re-checks, and judges again what was in doubt. */
+/** Derives facts from the re-checks, and judges again what was in doubt. */
 const withDoubtsResolved = (before: Confirming, ageMs: number): Confirming => {
   const others = before.rechecks
     .filter((recheck) => isRefreshed(before.snapshot, recheck.snapshot))
     .map((recheck) => ({ snapshot: recheck.snapshot, isConclusive: recheck.afterMs >= stuckAfterMs }))
-  const snapshot = withStuckLeaders(before.snapshot, others)
   const plan = before.judged
     .filter(({ judgements }) => judgements.some(isInDoubt))
     .map(({ planned }) => planned)
+  const snapshot = withDerivedFacts(before.snapshot, others, neededFacts(plan.map(({ check }) => check)))
   const again = new Map(
     judgeSnapshot(plan, snapshot, lifecycleOf(snapshot)).map((judged) => [judged.planned, byTarget(judged)]),
   )

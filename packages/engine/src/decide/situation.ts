@@ -1,5 +1,6 @@
-import { type FactDefinition, facts, type Lifecycle, type Snapshot } from '@restate-preflight/core'
-import { lifecycleOf, withStuckLeaders } from '@restate-preflight/core/host'
+import type { FactDefinition, Lifecycle } from '@restate-preflight/core'
+import { lifecycleOf } from '@restate-preflight/core/host'
+import { withDerivedFacts } from '../confirm/derived-facts.ts'
 import { afterRecheck, type Confirming, startConfirming } from '../confirm/rechecks.ts'
 import type { ConfirmPolicy } from '../confirm/next-recheck.ts'
 import type { Read } from '../drive/timeline.ts'
@@ -40,7 +41,8 @@ export const situationAfter = (before: Situation | undefined, read: Read, plan: 
       changes: changesBetween(before.read.snapshot, read.snapshot),
     }
   const sameRound = before?.rechecks.length === 0 ? before : undefined
-  const snapshot = withDerivedFacts(read.snapshot, plan)
+  // Earlier reads are not compared, because only the re-checks are recorded, and a recording must give the same result.
+  const snapshot = withDerivedFacts(read.snapshot, [], plan.needs)
   const lifecycle = lifecycleOf(snapshot)
   const judged = judgeSnapshot(checksFor(plan.checks, snapshot), snapshot, lifecycle)
   const sightings = sightingsAfter(sameRound?.sightings, judged, snapshot)
@@ -54,7 +56,3 @@ export const situationAfter = (before: Situation | undefined, read: Read, plan: 
     wasBehind: before !== undefined && (before.wasBehind || before.changes.isLeaderBehind),
   }
 }
-
-/** Earlier reads are not compared, because only the re-checks are recorded, and a recording must give the same result. */
-const withDerivedFacts = (snapshot: Snapshot, { needs }: RunPlan): Snapshot =>
-  needs.some(({ id }) => id === facts.stuckLeaders.id) ? withStuckLeaders(snapshot, []) : snapshot

@@ -21,8 +21,8 @@ import {
   renderMessage,
   type Stage,
   clusterStates,
-  withStuckLeaders,
 } from '@restate-preflight/core/host'
+import { withDerivedFacts } from '../confirm/derived-facts.ts'
 import { judgeSnapshot } from '../judge/judge.ts'
 import type { PlannedCheck } from '../select/plan.ts'
 
@@ -187,12 +187,7 @@ const judgeCheck = (
   const { check } = planned
   // `wait` is stricter than `check`: a leader must have made progress since the previous snapshot.
   const others = before === undefined ? [] : [{ snapshot: before, isConclusive: true }]
-  const needsStuck = neededFacts([check]).some(({ id }) => id === facts.stuckLeaders.id)
-  const judged = judgeSnapshot(
-    [planned],
-    needsStuck ? withStuckLeaders(snapshot, others) : snapshot,
-    lifecycle,
-  )
+  const judged = judgeSnapshot([planned], withDerivedFacts(snapshot, others, neededFacts([check])), lifecycle)
   const nameOf = nodeNames(snapshot.nodes)
   const outcomes = judged.flatMap(({ judgements }) => judgements)
   const reasons = outcomes.flatMap(({ target, outcome }) => {

@@ -8,9 +8,12 @@ describe('queries', () => {
       nodes: 'select plain_node_id, state from nodes',
       loglets:
         "select loglet_id, arrow_cast(max(trim_point), 'Utf8') as trim_point from loglet_workers group by loglet_id",
+      tails:
+        "select loglet_id, plain_node_id, arrow_cast(staging_local_tail, 'Utf8') as tail, arrow_cast(known_global_tail, 'Utf8') as global_tail, arrow_cast(is_sealed, 'Utf8') as sealed, arrow_cast(to_unixtime(now()) - to_unixtime(last_request_at), 'Utf8') as silent_seconds from loglet_workers where is_active",
       config:
         "select plain_node_id, key, value from config where key in ('auto-provision', 'bifrost.default-provider', " +
-        "'bifrost.record-size-limit', 'cluster-name', 'default-num-partitions', 'default-replication', " +
+        "'bifrost.record-size-limit', 'bifrost.replicated-loglet.sequencer-inactivity-timeout', " +
+        "'cluster-name', 'default-num-partitions', 'default-replication', " +
         "'experimental-enable-invoker-yield', 'experimental-enable-kafka-scope', " +
         "'experimental-enable-migrate-scoped-tables', 'experimental-enable-protocol-v7', " +
         "'experimental-enable-scoped-promise-table-migration', " +
@@ -33,8 +36,9 @@ describe('queries', () => {
   })
 
   it('only read: each selects columns by name from one table', () => {
-    const column = String.raw`(?:[a-z_]+|arrow_cast\(max\([a-z_]+\), 'Utf8'\) as [a-z_]+)`
-    const rest = String.raw`(?: where key in \([a-z0-9.,' -]+\)| group by [a-z_]+)?`
+    const value = String.raw`(?:[a-z_]+|max\([a-z_]+\)|to_unixtime\(now\(\)\) - to_unixtime\([a-z_]+\))`
+    const column = String.raw`(?:[a-z_]+|arrow_cast\(${value}, 'Utf8'\) as [a-z_]+)`
+    const rest = String.raw`(?: where key in \([a-z0-9.,' -]+\)| where is_active| group by [a-z_]+)?`
     const read = new RegExp(`^select ${column}(?:, ${column})* from [a-z_]+${rest}$`)
     for (const text of Object.values(queries)) expect(text).toMatch(read)
   })

@@ -17,9 +17,16 @@ import { listNodes } from '@restate-preflight/core/host'
 import type { CallProbes, IngressProbes } from '@restate-preflight/core/model'
 import type { JudgedCheck } from '../judged-check.ts'
 import { type Examination, type Failure, notExamined, type Observations } from './examination.ts'
+import { stalledLogsFailure } from './stalled-logs.ts'
 
-/** What the probes show about the path of a call. */
-export const examineCalls = ({ snapshot, checks }: Observations): Examination => {
+/** What the probes and the log servers show about the path of a call. */
+export const examineCalls = (observations: Observations): Examination => {
+  const probed = examineProbes(observations)
+  const failure = probed.failure ?? stalledLogsFailure(observations.snapshot)
+  return failure === undefined ? probed : { scope: probed.scope, failure }
+}
+
+const examineProbes = ({ snapshot, checks }: Observations): Examination => {
   const fact = factOf(snapshot, facts.probes)
   const tried = fact.status === 'collected' ? fact.value.ingresses.filter(hasResults) : []
   if (fact.status === 'unavailable' || tried.length === 0) {

@@ -41,6 +41,8 @@ export interface Failure {
   readonly effect: string
   /** IDs of the nodes that cause it. */
   readonly nodes?: readonly string[]
+  /** The number of partitions that execute no calls because of it. */
+  readonly stoppedPartitions?: number
 }
 
 /** What an examination is derived from. A status report has no checks. */

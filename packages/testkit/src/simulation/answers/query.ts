@@ -30,6 +30,7 @@ export const tableOf = (name: QueryName, model: ClusterModel, admin: NodeModel):
       logs.flatMap(({ id, chain }) => chain.map(({ index }) => [`${id}_${index}`, '0'])),
     )
   }
+  if (name === 'tails') return tails(model, admin)
   const asked = (admin.cache.nodes?.nodes ?? []).map((entry) => ({
     entry,
     answer: scanned(model, admin, entry),
@@ -43,6 +44,23 @@ export const tableOf = (name: QueryName, model: ClusterModel, admin: NodeModel):
       typeof answer === 'string' ? { nodeId: keyOf(entry), message: answer } : [],
     ),
   )
+}
+
+/** No records are appended, so all log servers that the admin node reaches have the same tail. */
+const tails = (model: ClusterModel, admin: NodeModel): Answer<Response> => {
+  const unreached = (admin.cache.nodes?.nodes ?? []).flatMap((entry) => {
+    const answer = scanned(model, admin, entry)
+    return typeof answer === 'string' ? { nodeId: keyOf(entry), message: answer } : []
+  })
+  const rows = (admin.cache.logs?.logs ?? []).flatMap(({ id, chain }) => {
+    const last = chain.at(-1)
+    if (last === undefined) return []
+    return last.nodeset
+      .map((node) => keyOf({ id: node }))
+      .filter((node) => !unreached.some(({ nodeId }) => nodeId === node))
+      .map((node): Row => [`${id}_${last.index}`, node, '2', '2', 'false', '0'])
+  })
+  return table('tails', rows, unreached)
 }
 
 /** All rows are in one message. Another one ends the stream and contains the warnings. */

@@ -11,6 +11,7 @@ type Setting = readonly [name: SettingName, value: string]
 export const settingsOf = (model: ClusterModel, node: NodeModel): readonly Setting[] => [
   ['bifrost.default-provider', 'replicated'],
   ['bifrost.record-size-limit', '32.0 MiB'],
+  ['bifrost.replicated-loglet.sequencer-inactivity-timeout', '15s'],
   ['cluster-name', node.clusterName],
   ['default-num-partitions', '24'],
   ['default-replication', '1'],

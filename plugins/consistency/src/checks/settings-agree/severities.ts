@@ -8,6 +8,8 @@ export const severities: { readonly [Name in SettingName]: Severity | null } = {
   // Nodes may have different amounts of memory.
   'process-total-memory-size': null,
   'rocksdb-total-memory-size': null,
+  // Only sets how often an idle sequencer contacts its log servers.
+  'bifrost.replicated-loglet.sequencer-inactivity-timeout': null,
   // Only used when a node is created.
   'worker.use-multi-db-layout': null,
   // Only used when a cluster is provisioned.
