@@ -13,12 +13,13 @@ const tried = await execa('unshare', [...inOwnNetwork, 'iptables', '-L'], { env,
 const skipped =
   tried.failed && process.env['CI'] !== 'true' ? ' (skipped: needs root, unshare and iptables)' : ''
 
-const withCutLink = async (nodes: readonly NodeOptions[]): Promise<Record<'check' | 'status', Outcome>> => {
-  const program = fileURLToPath(new URL('../src/cut-link.ts', import.meta.url))
+/** What a program that cuts links has printed. */
+const seenBy = async <Seen>(file: string, nodes: readonly NodeOptions[]): Promise<Seen> => {
+  const program = fileURLToPath(new URL(`../src/${file}`, import.meta.url))
   const node = [process.execPath, '--conditions=@restate-preflight/source']
   const args = [binary(), JSON.stringify(nodes), readlinkSync('/proc/self/ns/net')]
   const { stdout } = await execa('unshare', [...inOwnNetwork, ...node, program, ...args], { env })
-  return JSON.parse(stdout) as Record<'check' | 'status', Outcome>
+  return JSON.parse(stdout) as Seen
 }
 
 // Skipped only if the packet filter cannot be used, which the title shows, and never with CI=true.
@@ -28,7 +29,11 @@ describe.skipIf(skipped !== '')(`a broken link between two nodes${skipped}`, () 
     ['that are admin nodes', ['admin']],
   ] as const)('is named by check and status, for nodes %s', async (_, more) => {
     const roles = ['worker', 'log-server', 'http-ingress', ...more] as const
-    const seen = await withCutLink([{ name: 'n1' }, { name: 'n2', roles }, { name: 'n3', roles }])
+    const seen = await seenBy<Record<'check' | 'status', Outcome>>('cut-link.ts', [
+      { name: 'n1' },
+      { name: 'n2', roles },
+      { name: 'n3', roles },
+    ])
     const report = JSON.parse(seen.check.stdout) as Report
     const link = /calls through n[23] \(N\d\) do not reach n[23] \(N\d\)/i
     expect(seen.check.exitCode).toBe(1)
@@ -43,6 +48,39 @@ describe.skipIf(skipped !== '')(`a broken link between two nodes${skipped}`, () 
     )
     expect(seen.status.stdout).toMatch(link)
     expect(seen.status.stdout).not.toMatch(/^✓/)
+  })
+
+  it('is named by check, for a worker and its log servers', async () => {
+    type Step = 'healthy' | 'withQuorum' | 'withoutQuorum'
+    const seen = await seenBy<Record<Step, { areAnswered: boolean; check: Outcome }>>('cut-log-links.ts', [
+      { name: 'n1', roles: ['admin', 'metadata-server', 'http-ingress', 'log-server'] },
+      { name: 'n2', roles: ['worker'] },
+      { name: 'n3', roles: ['log-server'] },
+      { name: 'n4', roles: ['log-server'] },
+    ])
+    const at = (step: Step) => {
+      const { areAnswered, check } = seen[step]
+      const { cluster, checks, findings } = JSON.parse(check.stdout) as Report
+      const id = 'health/log-servers-reached'
+      return {
+        areAnswered,
+        exitCode: check.exitCode,
+        problem: cluster.impact.problem,
+        outcome: checks.find((each) => each.id === id)?.outcome,
+        findings: findings
+          .filter((finding) => finding.check === id)
+          .map(({ severity, summary }) => `${severity}: ${summary.replaceAll(/ \(N\d\)/g, '')}`),
+      }
+    }
+    const works = { areAnswered: true, exitCode: 0, problem: null }
+    expect(at('healthy')).toEqual({ ...works, outcome: 'pass', findings: [] })
+    expect(at('withQuorum')).toMatchObject({ ...works, findings: ['medium: n3 receives no records from n2'] })
+    expect(at('withoutQuorum')).toMatchObject({
+      areAnswered: false,
+      exitCode: 1,
+      problem: expect.stringMatching(/^appends from n2 \(N\d\) do not reach n3 \(N\d\) and n4 /),
+      findings: ['critical: Appends from n2 do not reach n3 and n4'],
+    })
   })
 })
 
@@ -78,6 +116,9 @@ it.each(serverVersions)(
       const report = await check(cluster.addresses.join(','))
       expect(report.scope.calls).toEqual({ status: 'examined' })
       expect(report.cluster.impact.effect).toMatch(/^All 4 partitions answer through 1 ingress\./)
+      expect(report.checks.find(({ id }) => id === 'health/log-servers-reached')?.outcome).toBe(
+        version.startsWith('1.6.') ? 'skipped' : 'pass',
+      )
       expect(before.every((tail) => tail > 1)).toBe(true)
       expect(await tails()).toEqual(before)
     }, eventually)
