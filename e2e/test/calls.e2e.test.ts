@@ -13,9 +13,12 @@ const tried = await execa('unshare', [...inOwnNetwork, 'iptables', '-L'], { env,
 const skipped =
   tried.failed && process.env['CI'] !== 'true' ? ' (skipped: needs root, unshare and iptables)' : ''
 
+const cutLink = new URL('../src/cut-link.ts', import.meta.url)
+const cutLogLinks = new URL('../src/cut-log-links.ts', import.meta.url)
+
 /** What a program that cuts links has printed. */
-const seenBy = async <Seen>(file: string, nodes: readonly NodeOptions[]): Promise<Seen> => {
-  const program = fileURLToPath(new URL(`../src/${file}`, import.meta.url))
+const seenBy = async <Seen>(file: URL, nodes: readonly NodeOptions[]): Promise<Seen> => {
+  const program = fileURLToPath(file)
   const node = [process.execPath, '--conditions=@restate-preflight/source']
   const args = [binary(), JSON.stringify(nodes), readlinkSync('/proc/self/ns/net')]
   const { stdout } = await execa('unshare', [...inOwnNetwork, ...node, program, ...args], { env })
@@ -29,7 +32,7 @@ describe.skipIf(skipped !== '')(`a broken link between two nodes${skipped}`, () 
     ['that are admin nodes', ['admin']],
   ] as const)('is named by check and status, for nodes %s', async (_, more) => {
     const roles = ['worker', 'log-server', 'http-ingress', ...more] as const
-    const seen = await seenBy<Record<'check' | 'status', Outcome>>('cut-link.ts', [
+    const seen = await seenBy<Record<'check' | 'status', Outcome>>(cutLink, [
       { name: 'n1' },
       { name: 'n2', roles },
       { name: 'n3', roles },
@@ -52,7 +55,7 @@ describe.skipIf(skipped !== '')(`a broken link between two nodes${skipped}`, () 
 
   it('is named by check, for a worker and its log servers', async () => {
     type Step = 'healthy' | 'withQuorum' | 'withoutQuorum'
-    const seen = await seenBy<Record<Step, { areAnswered: boolean; check: Outcome }>>('cut-log-links.ts', [
+    const seen = await seenBy<Record<Step, { areAnswered: boolean; check: Outcome }>>(cutLogLinks, [
       { name: 'n1', roles: ['admin', 'metadata-server', 'http-ingress', 'log-server'] },
       { name: 'n2', roles: ['worker'] },
       { name: 'n3', roles: ['log-server'] },
