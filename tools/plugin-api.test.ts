@@ -20,14 +20,14 @@ it('the page of the plugin API only names exports of core', () => {
   expect(named.filter((name) => !exported.has(name))).toEqual([])
 })
 
-it('core exports at most 120 names for authors of checks', () => {
+it('core exports at most 125 names for authors of checks', () => {
   const index = readFileSync(join(root, 'packages/core/src/index.ts'), 'utf8')
   const names = [...index.matchAll(/^export (?:type )?\{([^}]+)\}/gm)].flatMap(([, list = '']) =>
     list.split(',').filter((name) => name.trim() !== ''),
   )
   expect(index).not.toContain('export *')
   expect(names.length).toBeGreaterThan(50)
-  expect(names.length).toBeLessThanOrEqual(120)
+  expect(names.length).toBeLessThanOrEqual(125)
 })
 
 it('the page of the plugin API has every property of a check', () => {

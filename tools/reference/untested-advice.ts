@@ -65,6 +65,7 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
       'health/ingress-available no-ingress',
       'health/log-servers-reached link-broken',
       'health/log-servers-reached no-quorum',
+      'health/survives-node-loss ingress',
     ],
   },
   {

@@ -1,5 +1,6 @@
 import { createServer, type RequestListener } from 'node:http'
-import { brokenPathsIn, factOf, facts, valueOf } from '@restate-preflight/core'
+import { factOf, facts, valueOf } from '@restate-preflight/core'
+import { brokenPathsIn } from '@restate-preflight/core/host'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openCluster, parseAddresses, parseAddressMap, type ClusterOptions } from '../src/index.ts'

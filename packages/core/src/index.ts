@@ -32,7 +32,7 @@ export { type Config, type ConfigFile, defineConfig } from './config.ts'
 export { derived, logWithId, type ReplicaOnNode, replicasIn } from './derived.ts'
 export type { ErrorCode } from './error/catalogue.ts'
 export { type ErrorRecord, isOutOfReach, isSkipped, whyNotAsked } from './error/error-record.ts'
-export { errorKind, isSilence } from './error/silence.ts'
+export { isSilence } from './error/silence.ts'
 export { errorRecord, PreflightError } from './error/preflight-error.ts'
 export {
   clusterSubject,
@@ -46,7 +46,6 @@ export {
 export {
   type AddressContact,
   type AdvertisedContact,
-  type BrokenLogLinks,
   type CertificateValidity,
   type EarlierSnapshot,
   facts,
@@ -67,14 +66,6 @@ export {
   type TargetKind,
 } from './finding.ts'
 export { freshness, freshViews } from './fresh-views.ts'
-export {
-  type BrokenPath,
-  brokenPaths,
-  brokenPathsIn,
-  brokenPathText,
-  hasResults,
-  ingressNodes,
-} from './broken-paths.ts'
 export { leadersOf } from './leaders.ts'
 export type { ClusterState, Lifecycle, NodeLifecycle, NodeState } from './lifecycle/state.ts'
 export type { Message, MessageData, MessageValue } from './message.ts'
@@ -90,8 +81,6 @@ export {
   sealMajority,
   writeQuorum,
 } from './quorum.ts'
-export { elapsed } from './quantities.ts'
-export { type RejectedDeployment, rejectedDeployments } from './service-protocol.ts'
 export { factOf, type NodeEntry, nodeKey, type Snapshot, valueOf, valuesOf } from './snapshot.ts'
 export type { StandardSchema } from './standard-schema.ts'
 export { backlogOf } from './stopped-partitions.ts'

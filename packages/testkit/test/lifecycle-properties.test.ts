@@ -134,11 +134,23 @@ const starts = [
 ]
 
 /** Snapshots of clusters with any combination of faults, some of them incomplete. */
-const snapshots: fc.Arbitrary<Snapshot> = fc
+const withNodes: fc.Arbitrary<Snapshot> = fc
   .tuple(fc.constantFrom(...starts), fc.array(events, { maxLength: 8 }))
   .map(([{ start, keys }, happened]) =>
     happened.reduce((builder, event) => event(builder, keys), start()).build(),
   )
+
+const adminApiAlone: Snapshot = {
+  ...clusterBuilder().build(),
+  addresses: [],
+  nodes: [],
+  adminUrl: 'http://127.0.0.1:9070',
+}
+
+const snapshots = fc.oneof(
+  { arbitrary: withNodes, weight: 49 },
+  { arbitrary: fc.constant(adminApiAlone), weight: 1 },
+)
 
 const runs = { numRuns: 1_000 }
 

@@ -1,4 +1,5 @@
-import { type Command, counted, elapsed } from '@restate-preflight/core'
+import { type Command, counted } from '@restate-preflight/core'
+import { elapsed } from '@restate-preflight/core/host'
 import type { Calls, Handler, Service } from '@restate-preflight/core/model'
 
 /** A check may report 100 findings. */

@@ -3,7 +3,6 @@ import {
   errorRecord,
   factOf,
   facts,
-  ingressNodes,
   leadersOf,
   nodeKey,
   nodeNames,
@@ -13,7 +12,7 @@ import {
   type Fact,
   type Snapshot,
 } from '@restate-preflight/core'
-import { lifecycleOf, stoppedPartitions } from '@restate-preflight/core/host'
+import { ingressNodes, lifecycleOf, stoppedPartitions } from '@restate-preflight/core/host'
 import type { CallProbes, IngressProbes, ProbedPartition } from '@restate-preflight/core/model'
 import { unavailable } from '../assemble/fact-of-reply.ts'
 import { listenerAddress } from '../listener-address.ts'

@@ -1,5 +1,5 @@
-import { errorKind, type ErrorRecord, nodeNames } from '@restate-preflight/core'
-import { overdueViews } from '@restate-preflight/core/host'
+import { type ErrorRecord, nodeNames } from '@restate-preflight/core'
+import { errorKind, overdueViews } from '@restate-preflight/core/host'
 import type { JudgedPlan } from '../judge/judge.ts'
 import { severityOf } from '../report/judged-check.ts'
 import type { Situation } from './situation.ts'

@@ -1,12 +1,5 @@
-import {
-  brokenPathsIn,
-  facts,
-  type Lifecycle,
-  nodeKey,
-  type Snapshot,
-  valuesOf,
-} from '@restate-preflight/core'
-import { leaderPositions, lifecycleOf, stoppedPartitions } from '@restate-preflight/core/host'
+import { facts, type Lifecycle, nodeKey, type Snapshot, valuesOf } from '@restate-preflight/core'
+import { brokenPathsIn, leaderPositions, lifecycleOf, stoppedPartitions } from '@restate-preflight/core/host'
 
 /** How a re-check differs from the snapshot that was checked. */
 export interface Changes {

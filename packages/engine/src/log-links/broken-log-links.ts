@@ -5,7 +5,6 @@
  */
 
 import {
-  type BrokenLogLinks,
   clusterSubject,
   errorRecord,
   type Fact,
@@ -16,7 +15,7 @@ import {
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
-import type { withStuckLeaders } from '@restate-preflight/core/host'
+import type { BrokenLogLinks, withStuckLeaders } from '@restate-preflight/core/host'
 import { maxSilentSeconds, type OpenLoglet, openLoglets } from './open-loglets.ts'
 
 /** A snapshot to compare with. It is conclusive if it is far enough from the first one. */

@@ -1,6 +1,6 @@
-import { brokenPathsIn, defineFact, errorRecord, facts, factOf } from '@restate-preflight/core'
+import { defineFact, errorRecord, facts, factOf } from '@restate-preflight/core'
+import { brokenPathsIn, type Recording } from '@restate-preflight/core/host'
 import type { Json } from '@restate-preflight/core/model'
-import type { Recording } from '@restate-preflight/core/host'
 import { redactRecording } from './redact.ts'
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'

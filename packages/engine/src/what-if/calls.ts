@@ -1,11 +1,5 @@
-import {
-  type BrokenPath,
-  brokenPathsIn,
-  brokenPathText,
-  factOf,
-  facts,
-  nodeKey,
-} from '@restate-preflight/core'
+import { factOf, facts, nodeKey } from '@restate-preflight/core'
+import { type BrokenPath, brokenPathsIn, brokenPathText } from '@restate-preflight/core/host'
 import type { Blocker } from './can-i-report.ts'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'

@@ -1,15 +1,12 @@
+import { componentsOf, facts, list, nodeKey, nodeName, type Snapshot, valueOf } from '@restate-preflight/core'
 import {
   brokenPathsIn,
   brokenPathText,
-  componentsOf,
-  facts,
-  list,
-  nodeKey,
-  nodeName,
-  type Snapshot,
-  valueOf,
-} from '@restate-preflight/core'
-import { lifecycleOf, partsOf, secondsText, stoppedPartitions } from '@restate-preflight/core/host'
+  lifecycleOf,
+  partsOf,
+  secondsText,
+  stoppedPartitions,
+} from '@restate-preflight/core/host'
 import type { RegisteredNode } from '@restate-preflight/core/model'
 import { type Decide, done } from '../drive/decide.ts'
 import type { ReadRequest } from '../drive/timeline.ts'

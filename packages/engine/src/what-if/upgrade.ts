@@ -1,12 +1,5 @@
-import {
-  type ClusterParts,
-  list,
-  counted,
-  facts,
-  rejectedDeployments,
-  type Snapshot,
-  valueOf,
-} from '@restate-preflight/core'
+import { type ClusterParts, list, counted, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { rejectedDeployments } from '@restate-preflight/core/host'
 import type { NodesConfiguration } from '@restate-preflight/core/model'
 import { parse } from 'semver'
 import { type Judged, noDetails } from './question.ts'

@@ -1,4 +1,5 @@
-import { counted, elapsed } from '@restate-preflight/core'
+import { counted } from '@restate-preflight/core'
+import { elapsed } from '@restate-preflight/core/host'
 import type { ServiceReport, StatusReport } from '@restate-preflight/engine'
 import { html, type Markup, section, wideTable } from './markup.ts'
 

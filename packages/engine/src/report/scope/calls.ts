@@ -1,19 +1,21 @@
 import {
-  brokenPaths,
-  brokenPathText,
   counted,
   factOf,
   facts,
-  hasResults,
-  ingressNodes,
   isSilence,
   list,
   nodeNames,
   valueOf,
-  type BrokenPath,
   type Snapshot,
 } from '@restate-preflight/core'
-import { listNodes } from '@restate-preflight/core/host'
+import {
+  type BrokenPath,
+  brokenPaths,
+  brokenPathText,
+  hasResults,
+  ingressNodes,
+  listNodes,
+} from '@restate-preflight/core/host'
 import type { CallProbes, IngressProbes } from '@restate-preflight/core/model'
 import type { JudgedCheck } from '../judged-check.ts'
 import { type Examination, type Failure, notExamined, type Observations } from './examination.ts'

@@ -1,12 +1,5 @@
-import {
-  brokenPaths,
-  defineCheck,
-  facts,
-  hasResults,
-  type Cause,
-  type Lifecycle,
-  type Target,
-} from '@restate-preflight/core'
+import { defineCheck, facts, type Cause, type Lifecycle, type Target } from '@restate-preflight/core'
+import { brokenPaths, hasResults } from '@restate-preflight/core/host'
 import { nodeIsDown } from '../../causes.ts'
 
 /** A split network can break thousands of links. The first ones show the problem. */

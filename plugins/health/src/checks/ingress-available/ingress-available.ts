@@ -1,4 +1,5 @@
-import { defineCheck, facts, ingressNodes, isSilence, type Target } from '@restate-preflight/core'
+import { defineCheck, facts, isSilence, type Target } from '@restate-preflight/core'
+import { ingressNodes } from '@restate-preflight/core/host'
 import { nodeIsDown } from '../../causes.ts'
 
 export const ingressAvailable = defineCheck({

@@ -1,4 +1,5 @@
-import { counted, defineCheck, elapsed, facts } from '@restate-preflight/core'
+import { counted, defineCheck, facts } from '@restate-preflight/core'
+import { elapsed } from '@restate-preflight/core/host'
 import {
   callsThat,
   countOf,

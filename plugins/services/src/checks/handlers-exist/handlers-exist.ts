@@ -1,4 +1,5 @@
-import { defineCheck, elapsed, facts } from '@restate-preflight/core'
+import { defineCheck, facts } from '@restate-preflight/core'
+import { elapsed } from '@restate-preflight/core/host'
 import { callsThat, findingsBy, handlerOf, oldestOf, serviceNamed, restate } from '../../calls.ts'
 
 const listThem = {

@@ -1,4 +1,5 @@
-import { defineCheck, facts, rejectedDeployments } from '@restate-preflight/core'
+import { defineCheck, facts } from '@restate-preflight/core'
+import { rejectedDeployments } from '@restate-preflight/core/host'
 import { reportable, restate } from '../../calls.ts'
 
 export const protocolSupported = defineCheck({
