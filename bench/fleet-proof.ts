@@ -165,7 +165,8 @@ const outages = [
 ]
 const waits = waitsOf(names, regular, { from: startedAt, until: endedAt }, outages)
 const longest = (key: 'ms' | 'beyondOutagesMs') => Math.max(...waits.map((wait) => wait[key])) / 1_000
-const lost = [...acknowledged, ...interrupted].filter((id) => !ids.has(id))
+const lost = [...acknowledged].filter((id) => !ids.has(id))
+const unfinished = interrupted.filter((id) => !ids.has(id))
 const doubled = stored.length - ids.size + doubledRuns(regular).length
 const reported = provoked.filter(isReported)
 const megabytes = Math.max(...usages.map(({ peakMegabytes }) => peakMegabytes))
@@ -174,7 +175,11 @@ const cpuSeconds = usages.reduce((sum, usage) => sum + usage.cpuSeconds, 0)
 const promises: readonly (readonly [isKept: boolean, text: string])[] = [
   [
     acknowledged.size > 0 && lost.length === 0,
-    `${lost.length} of ${acknowledged.size} acknowledged and ${interrupted.length} interrupted runs are lost`,
+    `${lost.length} of ${acknowledged.size} acknowledged runs are lost`,
+  ],
+  [
+    unfinished.length === 0,
+    `${unfinished.length} of ${interrupted.length} checks that ran during the kill have no run`,
   ],
   [doubled === 0, `${doubled} of ${stored.length} runs are stored twice, or overlap another one`],
   [
