@@ -109,6 +109,7 @@ describe('a cluster whose runs are recorded', () => {
     expect((await page('--before', before)).runs).toEqual(all.runs.slice(0, -2))
   })
 
+  // Skipped only if PostgreSQL is not installed, which the output shows, and never with CI=true.
   it.skipIf(whyNoPostgres())(
     'has a history that moves to PostgreSQL, and never shows its password',
     async () => {

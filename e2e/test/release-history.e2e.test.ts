@@ -35,6 +35,7 @@ describe('a frozen history', () => {
     await expectAllRuns(files.path('history.db'))
   })
 
+  // Skipped only if PostgreSQL is not installed, which the output shows, and never with CI=true.
   it.skipIf(whyNoPostgres())('keeps all its runs in PostgreSQL, version 1', async () => {
     await using postgres = await startPostgres()
     const url = await postgres.createDatabase()

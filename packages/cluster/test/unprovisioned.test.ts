@@ -13,6 +13,7 @@ describe('an unprovisioned cluster', () => {
     expect(snapshot.nodes).toEqual([{ key: address, id: null, name: null, address, registered: false }])
     expect(gists(snapshot)).toEqual({
       'address.contact': { [address]: 'ok' },
+      'calls.probes': { cluster: 'RP4001' },
       'node.ident': { [address]: 'ok' },
       'node.fingerprint': { [address]: 'ok' },
       'node.metadata-server': { [address]: 'ok' },

@@ -21,6 +21,7 @@ describe('a history in SQLite', { timeout: 60_000 }, () => {
   describeContract(useSqlite())
 })
 
+// Skipped only if PostgreSQL is not installed, which the output shows, and never with CI=true.
 describe.skipIf(whyNoPostgres())('a history in PostgreSQL', { timeout: 60_000 }, () => {
   const backend = usePostgres()
   describeContract(backend)
