@@ -77,7 +77,11 @@ export const serve = async (input: ServeInput): Promise<void> => {
     records: recordsIn(history, probeOf),
     assets,
     metrics: await metricsOf(live, self),
-    notices: async () => [...self.problems(), ...(await deliveryProblems(receivers, outbox))],
+    // Waiting for a database that is down would make open pages take the server for gone.
+    notices: async () => [
+      ...self.problems(),
+      ...(await deliveryProblems(receivers, self.has('queue') ? memory : outbox)),
+    ],
     canWork: () => isConnected,
     isShared,
     token,

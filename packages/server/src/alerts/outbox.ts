@@ -24,7 +24,7 @@ interface Failure {
 }
 
 /** Chat services limit the size of a message. */
-export const maxAlertsPerMessage = 20
+const maxAlertsPerMessage = 20
 
 const maxInMemory = 1_000
 
