@@ -23,6 +23,7 @@ const commands = files(
   'release-files',
   'release-forms',
   'release-surface',
+  'release-history',
   'simulation-example',
   'start',
   'trends',

@@ -131,6 +131,7 @@ const requestFor = (checks: readonly PlannedCheck[], silent?: ReadonlySet<string
       facts.metrics,
       facts.settings,
       facts.probes,
+      facts.logletTails,
       facts.deployments,
       facts.services,
       ...ofGuards,

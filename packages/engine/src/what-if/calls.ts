@@ -3,7 +3,7 @@ import { type BrokenPath, brokenPathsIn, brokenPathText } from '@restate-preflig
 import type { Blocker } from './can-i-report.ts'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
-import { askAgain } from './ways-out.ts'
+import { askAgain, findOutWhy } from './ways-out.ts'
 
 /** Probes get no answer on a path that does not lead through the nodes. If it does, stopping them may be the cure. */
 export const callsHang = (situation: Modelled): Judged | null => {
@@ -21,10 +21,7 @@ export const callsHang = (situation: Modelled): Judged | null => {
     because: first.reason,
     blockers,
     waitFor: ['calls to get through'],
-    nextSteps: [
-      { text: 'Find out why:', command: 'restate-preflight check' },
-      askAgain(situation, 'Then ask again:'),
-    ],
+    nextSteps: [findOutWhy('Find out why:'), askAgain(situation, 'Then ask again:')],
     recheckMs: hasLasted === true ? undefined : 0,
   }
 }

@@ -58,6 +58,43 @@ const leaderless = (): ClusterBuilder =>
     ),
   )
 
+/** N1 is the sequencer of log 0, and N3 lacks its last records. Without N2, the log would have no write quorum. */
+const logServerCutOff = (committed = 46): ClusterBuilder =>
+  clusterBuilder({ partitions: 1 }).set(facts.logletTails, {
+    copies: [committed, committed, 25].map((tail, index) => ({
+      logId: 0,
+      segment: 0,
+      node: index + 1,
+      tail,
+      globalTail: tail,
+      isSealed: false,
+      silentSeconds: 1,
+    })),
+    unanswered: [],
+  })
+
+/** The leader of the only partition, on N1, has records to apply. */
+const leaderStuck = (): ClusterBuilder =>
+  onAll(
+    (builder, admin) =>
+      builder.change(
+        facts.clusterState,
+        (view) => ({
+          ...view,
+          nodes: view.nodes.map((node) =>
+            node.state === 'dead'
+              ? node
+              : {
+                  ...node,
+                  partitions: node.partitions.map((replica) => ({ ...replica, targetTailLsn: '9999' })),
+                },
+          ),
+        }),
+        admin,
+      ),
+    clusterBuilder({ partitions: 1 }),
+  )
+
 /** N4 has no role that stores anything. */
 const withSpare = (): ClusterBuilder =>
   clusterBuilder().change(facts.nodesConfiguration, (configuration) => ({
@@ -144,6 +181,9 @@ const table: readonly Row[] = [
   ],
   ['leaders-changing', 'not-now', clusterBuilder(), stop(1), after(withEpoch({ epoch: '2' }))],
   ['leaders-changing', 'not-now', leaderless(), pause(1)],
+  ['records-stuck', 'not-now', logServerCutOff(), stop(2), after(logServerCutOff())],
+  ['records-stuck', 'not-now', logServerCutOff(), stop(2), after(logServerCutOff(40), 6_000)],
+  ['records-stuck', 'not-now', leaderStuck(), stop(3), after(leaderStuck(), 6_000)],
   ['read-once', 'not-now', clusterBuilder(), stop(1), { earlier: [] }],
   [
     'view-overdue',
@@ -180,6 +220,13 @@ it.each([
   ['two nodes cannot reach each other', parted(), stop(1)],
 ])('does not say that everything keeps working while %s', (_, builder, question) => {
   expect(answerFor(builder, question, { hasWaited: true })).toMatchObject({
+    answer: 'yes',
+    because: 'something is broken already, but nothing else stops',
+  })
+})
+
+it('allows stopping the log server that is cut off, but does not say that everything keeps working', () => {
+  expect(answerFor(logServerCutOff(), stop(3), after(logServerCutOff(40), 6_000))).toMatchObject({
     answer: 'yes',
     because: 'something is broken already, but nothing else stops',
   })

@@ -9,6 +9,7 @@ import * as steadiness from './steadiness.ts'
 import * as stopping from './stopping.ts'
 import { versionUnsupported } from './upgrade.ts'
 import { othersTakeOver } from './yes.ts'
+import { recordsStuck } from './progress.ts'
 
 /** An answer with the name of the rule that gave it. */
 export interface Ruling extends Judged {
@@ -83,6 +84,7 @@ export const rules: readonly Rule<Situation>[] = [
     { name: 'largest-out-of-reach', judge: largestOutOfReach },
     { name: 'calls-hang', judge: callsHang },
     { name: 'leaders-changing', judge: steadiness.leadersChanging },
+    { name: 'records-stuck', judge: recordsStuck },
     { name: 'read-once', judge: steadiness.readOnce },
     { name: 'view-overdue', judge: steadiness.viewOverdue },
     { name: 'placement-moving', judge: steadiness.placementMoving },

@@ -9,6 +9,7 @@ import {
 } from '@restate-preflight/core'
 import { listNodes, runningNodes, toleranceOf } from '@restate-preflight/core/host'
 import { callsNotTried, hangingCalls } from './calls.ts'
+import { stuckRecords } from './progress.ts'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
 import { isInOutage } from './steadiness.ts'
@@ -18,7 +19,11 @@ import { irreversibleChange } from './upgrade.ts'
 /** Yes, with what the step means for callers and for the next step. */
 export const othersTakeOver = (situation: Modelled): Judged => {
   const { question } = situation
-  const alreadyBroken = [...alreadyBrokenIn(situation), ...hangingCalls(situation)]
+  const alreadyBroken = [
+    ...alreadyBrokenIn(situation),
+    ...hangingCalls(situation),
+    ...stuckRecords(situation),
+  ]
   const isBroken =
     alreadyBroken.length > 0 || isInOutage(situation) || brokenConnections(situation.parts).length > 0
   return {
