@@ -15,6 +15,7 @@ export const timeSettings = [
   'inactivity-timeout',
   'abort-timeout',
 ] as const
+/** A retention or a timeout of a service or a handler. */
 export type TimeSetting = (typeof timeSettings)[number]
 
 /** In milliseconds. A setting is missing if it does not apply, or if a manifest or a handler does not set it. */
@@ -57,12 +58,14 @@ export type RegistrationOutcome =
   /** There is only a file, and no address for a dry run. */
   | { readonly kind: 'not-tried'; readonly manifest: Manifest }
 
+/** What is registered now, and what registering a deployment would do. */
 export interface Registration {
   /** The latest revision of each registered service, with the ID of its deployment. */
   readonly latest: readonly (ServiceContract & Pick<Service, 'deployment'>)[]
   readonly outcome: RegistrationOutcome
 }
 
+/** The facts that only the questions about deployments read. */
 export const deploymentFacts = {
   registration: declareFact<Registration, 'cluster'>({
     id: 'admin.registration',
