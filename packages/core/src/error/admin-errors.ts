@@ -5,7 +5,7 @@ export const adminErrors = {
   RP1045: {
     title: 'invalid admin URL',
     meaning: 'The address of the Admin API is not an HTTP or HTTPS URL, or it has a query.',
-    fix: ['Use a URL such as http://localhost:9070.'],
+    fix: ['Use a URL such as `http://localhost:9070`.'],
   },
   RP1046: {
     title: 'unusable token',
