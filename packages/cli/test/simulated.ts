@@ -69,9 +69,13 @@ export const checkSimulated = async (
     now: () => cluster.now(),
     sleep: (ms) => cluster.advance(ms),
   })
+  const unrecorded = new Set(
+    as === undefined || facts.logletTails.id in as.facts ? [] : [facts.logletTails.id],
+  )
   const source: SnapshotSource = {
     live: true,
-    collect: ({ needs, silent, signal }) => live.collect({ needs, skip: silent, signal }),
+    collect: ({ needs, silent, signal }) =>
+      live.collect({ needs: new Set(needs).difference(unrecorded), skip: silent, signal }),
   }
   return await runChecks({
     source: since === undefined ? source : comparedWith(source, since),

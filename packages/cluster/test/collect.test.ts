@@ -27,6 +27,7 @@ describe('a healthy cluster', () => {
     expect(gists(snapshot)).toEqual({
       'address.contact': { [a.address]: 'ok' },
       'calls.probes': { cluster: 'ok' },
+      'logs.loglet-tails': { cluster: 'RP3002' },
       'node.ident': perNode,
       'node.advertised': perNode,
       'node.fingerprint': perNode,

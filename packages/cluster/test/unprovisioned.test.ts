@@ -14,6 +14,7 @@ describe('an unprovisioned cluster', () => {
     expect(gists(snapshot)).toEqual({
       'address.contact': { [address]: 'ok' },
       'calls.probes': { cluster: 'RP4001' },
+      'logs.loglet-tails': { cluster: 'RP3002' },
       'node.ident': { [address]: 'ok' },
       'node.fingerprint': { [address]: 'ok' },
       'node.metadata-server': { [address]: 'ok' },

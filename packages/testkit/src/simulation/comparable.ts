@@ -218,6 +218,7 @@ const settingsLine = (settings: NodeSettings, _: string, { snapshot }: Context):
     // Local clusters set them.
     'auto-provision': _provisions,
     'rocksdb-total-memory-size': _memory,
+    'bifrost.replicated-loglet.sequencer-inactivity-timeout': _missingInOlderRecordings,
     ...others
   } = settings
   return {

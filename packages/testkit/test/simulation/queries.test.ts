@@ -11,6 +11,9 @@ import { failureOf, stream } from './client.ts'
 
 const startsAt = new Date('2026-01-01T12:00:00Z')
 
+/** Settings with which our tests start real servers, and which the simulation does not have. */
+const ofTestServers = new Set<unknown>(['auto-provision', 'rocksdb-total-memory-size'])
+
 const ask = async (address: string, name: QueryName) => {
   const answers = await stream(address, rpcs.query, name)
   const decoded = await decodeRows(
@@ -51,10 +54,12 @@ describe('the queries of a simulated cluster', () => {
   it.each(['1.8.1', '1.7.12', '1.6.2'] as const)(
     'have the same response as from a real server of %s',
     async (version) => {
-      await using cluster = await simulate({ nodes: 1, version, clusterName: 'wire-test', startsAt })
+      const config = await recorded(version, 'config')
+      const named =
+        typeof config === 'string' ? undefined : config.find(([, name]) => name === 'cluster-name')
+      await using cluster = await simulate({ nodes: 1, version, clusterName: named?.[2] ?? 'any', startsAt })
       const { address } = cluster.node('n1')
       expect((await ask(address, 'nodes')).rows).toEqual(await recorded(version, 'nodes'))
-      const config = await recorded(version, 'config')
       if (typeof config === 'string') {
         const { code, details } = await failureOf(stream(address, rpcs.query, 'config'))
         expect(`${code} INTERNAL: ${details}`).toBe(config)
@@ -64,7 +69,9 @@ describe('the queries of a simulated cluster', () => {
         const elsewhere = (row: readonly (string | null)[], own: RegExp) =>
           row.map((text) => text?.replace(own, 'PORT') ?? null)
         // A real server returns the rows in no particular order.
-        const inOrder = config.toSorted(([, a], [, b]) => (String(a) < String(b) ? -1 : 1))
+        const inOrder = config
+          .filter(([, name]) => !ofTestServers.has(name))
+          .toSorted(([, a], [, b]) => (String(a) < String(b) ? -1 : 1))
         expect((rows as readonly string[][]).map((row) => elsewhere(row, new RegExp(port)))).toEqual(
           inOrder.map((row) => elsewhere(row, /(?<=127\.0\.0\.1:)\d+/)),
         )
@@ -114,7 +121,7 @@ describe('the queries of a simulated cluster', () => {
     const key = (name: string): string => `N${cluster.node(name).id}`
     expect(new Set(told.keys())).toEqual(new Set([key('n1'), key('n2')]))
     const [own, other] = [...told.values()].map((of) => of.map(([, name, value]) => [name, value]))
-    expect(own).toHaveLength(29)
+    expect(own).toHaveLength(30)
     expect(other).toEqual(own)
     expect(own).toContainEqual(['cluster-name', 'simulated'])
     expect(Object.fromEntries(warnings)).toEqual({
