@@ -69,19 +69,15 @@ export const checkSimulated = async (
     now: () => cluster.now(),
     sleep: (ms) => cluster.advance(ms),
   })
-  const unrecorded = new Set(
-    as === undefined || facts.logletTails.id in as.facts ? [] : [facts.logletTails.id],
-  )
   const source: SnapshotSource = {
     live: true,
-    collect: ({ needs, silent, signal }) =>
-      live.collect({ needs: new Set(needs).difference(unrecorded), skip: silent, signal }),
+    collect: ({ needs, silent, signal }) => live.collect({ needs, skip: silent, signal }),
   }
   return await runChecks({
     source: since === undefined ? source : comparedWith(source, since),
     plan: planChecks(plugins, {
       select: [],
-      skip: as === undefined ? [] : checksAfter(as, plugins),
+      skip: as === undefined ? [] : [...checksAfter(as, plugins), ...withoutTails(as)],
       settings: {},
       costly,
     }),
@@ -95,3 +91,7 @@ export const checkSimulated = async (
     clock: { ...systemClock, now: () => cluster.now().getTime(), sleep: (ms) => cluster.advance(ms) },
   })
 }
+
+/** This check skips a recording that has no tails of loglets. */
+const withoutTails = (recording: Snapshot): readonly string[] =>
+  facts.logletTails.id in recording.facts ? [] : ['health/log-servers-reached']
