@@ -51,7 +51,8 @@ const likenesses: Readonly<Record<ScenarioName, Likeness>> = {
     patienceMs: 1_000,
     differs: ['snapshot/node.settings/n2', 'summary/coverage', 'summary/unknown'],
   },
-  'quorum-lost': {},
+  // In the recording, the node that is left leads a partition, so one more check can run.
+  'quorum-lost': { differs: ['summary/coverage'] },
   'metadata-leader-stopped': { sinceStep: 2, patienceMs: 1_000 },
   orphan: {},
   // The recording has no trim points, so a partition with one replica left counts as lost.
@@ -83,7 +84,8 @@ const likenesses: Readonly<Record<ScenarioName, Likeness>> = {
       'summary/others',
     ],
   },
-  'containers-isolated-asked-alone': { patienceMs: 1_000, alone: true },
+  // In the recording, the node that was asked has the sequencer of a log, so one more check can run.
+  'containers-isolated-asked-alone': { patienceMs: 1_000, alone: true, differs: ['summary/coverage'] },
 }
 
 const startsAt = new Date('2026-01-01T12:00:00Z')
