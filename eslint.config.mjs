@@ -54,17 +54,20 @@ const testsMayImport = {
 const boundaries = (rooms) => [
   'error',
   {
-    // End-to-end tests share the service, the callers and the verdicts of the long proof.
+    // End-to-end tests and the long proofs share their services, callers, verdicts and object store.
     allow: [
       '../vitest.base.ts',
       '../../vitest.base.ts',
       '../../bench/truth-proof/*',
       '../../bench/fleet-proof/*',
+      '../e2e/src/object-store.ts',
+      '../../e2e/src/object-store.ts',
     ],
     banTransitiveDependencies: false,
     enforceBuildableLibDependency: false,
-    // Its table of formats is read at start; each format is loaded when it is wanted.
-    checkDynamicDependenciesExceptions: ['@restate-preflight/reporters'],
+    // The table of formats is read at start, and each format is loaded when it is wanted. The modules that import the history
+    // statically are themselves loaded on demand.
+    checkDynamicDependenciesExceptions: ['@restate-preflight/reporters', '@restate-preflight/history'],
     depConstraints: Object.entries(rooms).map(([room, targets]) => ({
       sourceTag: `room:${room}`,
       onlyDependOnLibsWithTags: targets.map((target) => `room:${target}`),
@@ -136,6 +139,8 @@ export default defineConfig(
   },
   {
     files: ['packages/*/src/**/*.ts'],
+    // Restate's SDK serves HTTP/2.
+    ignores: ['packages/local-cluster/src/services.ts'],
     rules: {
       'no-restricted-imports': [
         'error',

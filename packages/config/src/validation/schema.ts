@@ -35,7 +35,7 @@ export const table = (entry: z.ZodMiniType): z.ZodMiniType =>
       (value) => !isRecord(value) || !Object.hasOwn(value, '__proto__'),
       'the name __proto__ is reserved',
     ),
-    z.record(z.string(), entry) as z.ZodMiniType,
+    z.record(z.string(), entry),
   )
 
 /** An object with the settings of the type `T`. The compiler reports a setting that only one of them has. */
