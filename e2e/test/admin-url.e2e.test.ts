@@ -41,7 +41,7 @@ describe('an Admin API that requires a token', () => {
       preflight(['status', '-o', 'json'], { env: { ...env, RESTATE_ADMIN_URL: url } }),
     ])
     expect(words(check.stdout)).toContain(
-      '1 service has no stuck calls. Not examined: nodes and calls, because no fabric address was given.',
+      '1 service has no stuck calls. 7 checks passed. Not examined: nodes and calls, because no fabric address was given.',
     )
     expect(check.stdout).toContain(`✓ Restate at ${url}: the services are healthy`)
     expect(JSON.parse(status.stdout)).toMatchObject({

@@ -214,6 +214,8 @@ describe.skipIf(skip !== undefined)(
         timeout: 30_000,
       })
       expect(all).toBe('')
+      expect(input).toMatch(/^restate_preflight_serve_up\b/m)
+      expect(input).toMatch(/^restate_preflight_alert_failures_total\b/m)
     })
 
     it.each([
