@@ -148,7 +148,7 @@ describe('a cluster whose runs are recorded', () => {
       ...['check', '-s', address, '--record', '--history', fixture('damaged.db')],
     ])
     expect(exitCode).toBe(0)
-    expect(stdout).toContain('All 4 partitions work.')
+    expect(stdout).toContain('All 4 partitions answer')
     expect(stderr).toContain('The run was not recorded:\n✗ RP1222 damaged history')
   })
 })

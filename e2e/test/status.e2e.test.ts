@@ -64,8 +64,9 @@ describe('a cluster of three nodes and 24 partitions', () => {
     const report = await check(address, { args: ['audit', '--settle', '0', ...args] })
     const { rpcs, bytesReceived } = report.run
     console.log(`an audit ${what}: ${rpcs} RPCs, ${Math.round(bytesReceived / 1_000)} kB`)
-    expect(rpcs).toBeLessThanOrEqual(170)
-    expect(bytesReceived).toBeLessThanOrEqual(1_000_000)
+    // A read and its re-check each probe 24 partitions through 3 ingresses, and the nodes count these probes in their metrics.
+    expect(rpcs).toBeLessThanOrEqual(170 + 2 * 72)
+    expect(bytesReceived).toBeLessThanOrEqual(1_200_000)
     return report
   }
 
@@ -108,13 +109,13 @@ describe('a cluster of three nodes and 24 partitions', () => {
     for (const node of hanging) await node.resume()
   })
 
-  it('is audited with at most 170 RPCs and 1 MB, all of them reads', async () => {
+  it('is audited with at most 170 RPCs besides the probes, all of them reads', async () => {
     const report = await cluster.whileNothingMoves(() => affordable('of a healthy cluster'), {
       settled: false,
     })
     const { run, verdict, checks } = report
     const notRun = checks.filter(({ outcome }) => !['pass', 'finding'].includes(outcome)).map(({ id }) => id)
-    // This cluster does not use TLS, has no memory limit and no history, and is younger than an hour. The machine may be slow.
+    // This cluster does not use TLS, has no memory limit, no history and no subscriptions, and is younger than an hour. The machine may be slow.
     expect({ verdict, found: problems(report), notRun }).toEqual({
       verdict: 'ok',
       found: [],
@@ -126,6 +127,7 @@ describe('a cluster of three nodes and 24 partitions', () => {
         'health/metadata-reads-are-quick',
         'health/nodes-have-work',
         'health/nodes-stay-up',
+        'services/subscriptions-deliver',
       ],
     })
     expect(checks.map(({ id }) => id)).toEqual(expect.arrayContaining(costlyChecks))
