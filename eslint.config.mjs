@@ -28,10 +28,22 @@ const mayImport = {
   reporters: ['core', 'engine'],
   history: ['core', 'engine'],
   server: ['core', 'config', 'engine', 'history', 'reporters'],
+  kubernetes: ['core', 'engine'],
   testkit: ['core', 'wire'],
   'local-cluster': [],
   plugin: ['core'],
-  cli: ['core', 'cluster', 'config', 'engine', 'history', 'reporters', 'server', 'plugin', 'testkit'],
+  cli: [
+    'core',
+    'cluster',
+    'config',
+    'engine',
+    'history',
+    'kubernetes',
+    'reporters',
+    'server',
+    'plugin',
+    'testkit',
+  ],
   e2e: ['local-cluster', 'testkit'],
   tools: ['core', 'config', 'engine', 'reporters', 'testkit', 'local-cluster', 'plugin'],
   docs: ['core', 'cluster', 'testkit', 'cli'],
@@ -67,7 +79,11 @@ const boundaries = (rooms) => [
     enforceBuildableLibDependency: false,
     // The table of formats is read at start, and each format is loaded when it is wanted. The modules that import the history
     // statically are themselves loaded on demand.
-    checkDynamicDependenciesExceptions: ['@restate-preflight/reporters', '@restate-preflight/history'],
+    checkDynamicDependenciesExceptions: [
+      '@restate-preflight/reporters',
+      '@restate-preflight/history',
+      '@restate-preflight/kubernetes',
+    ],
     depConstraints: Object.entries(rooms).map(([room, targets]) => ({
       sourceTag: `room:${room}`,
       onlyDependOnLibsWithTags: targets.map((target) => `room:${target}`),

@@ -4,6 +4,7 @@ import { deploymentErrors } from './deployment-errors.ts'
 import type { ErrorDefinition } from './error-definition.ts'
 import { fileErrors } from './file-errors.ts'
 import { ingressErrors } from './ingress-errors.ts'
+import { kubernetesErrors } from './kubernetes-errors.ts'
 import { nodeErrors } from './node-errors.ts'
 import { pluginErrors } from './plugin-errors.ts'
 import { usageErrors } from './usage-errors.ts'
@@ -60,6 +61,7 @@ export const errorCatalogue = define({
     fix: ['Give each check its own ID, and list each plugin only once in `plugins`.'],
   },
   ...nodeErrors,
+  ...kubernetesErrors,
   RP5001: {
     title: 'metadata value cannot be decoded',
     meaning: 'The value in the metadata store is damaged or has an unknown format.',
