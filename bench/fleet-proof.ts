@@ -133,9 +133,12 @@ const restartedAt = Date.now()
 say('PostgreSQL is back, and a new worker starts')
 await addWorker(['real'])
 await until(1)
-// An alert can be on its way.
+// An alert can be on its way. So can the repeat of a check: without a quorum it takes as long as a request may, and waits for the check before it.
 const isReported = (name: string) => receiver.incidentsOf(name) === 1
-for (let waits = 0; waits < 20 && !provoked.every(isReported); waits++) await setTimeout(1_000)
+const isRepeating = async () =>
+  [...(await jobsIn('retry')), ...(await jobsIn('active'))].some((id) => interrupted.includes(id))
+for (let waits = 0; waits < 60 && (!provoked.every(isReported) || (await isRepeating())); waits++)
+  await setTimeout(1_000)
 
 const endedAt = Date.now()
 const dashboards = await ofEach(
