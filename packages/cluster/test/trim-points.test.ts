@@ -21,6 +21,11 @@ describe('the trim points of logs', () => {
     expect(asked).toEqual({ Query: 1 })
   })
 
+  it('are read with one query from a large cluster too', { timeout: 60_000 }, async () => {
+    const { asked } = await readAll({ nodes: 1, partitions: 20_001 })
+    expect(asked).toEqual({ Query: 1 })
+  })
+
   it('are read one by one from 1.6.2, which has no table of loglets', async () => {
     const { trimPoints, asked } = await readAll({ version: '1.6.2' })
     expect(trimPoints).toMatchObject([{ value: '0' }, { value: '0' }, { value: '0' }])

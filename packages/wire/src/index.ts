@@ -4,7 +4,7 @@
  * @packageDocumentation
  */
 export { rpcs, type ResponseOf, type Rpc, type RpcEffect } from './rpc.ts'
-export { queryColumns, type QueryName, queries } from './query/queries.ts'
+export { queryColumns, type QueryLimits, queryLimits, type QueryName, queries } from './query/queries.ts'
 export { decodeRows } from './query/decode-rows.ts'
 
 export { DetailedRunMode, NodeState, ReplayStatus, RunMode } from './gen/restate/cluster.ts'

@@ -1,5 +1,5 @@
 import { errorRecord } from '@restate-preflight/core'
-import { decodeRows, queryColumns, rpcs, type QueryName } from '@restate-preflight/wire'
+import { decodeRows, queryColumns, queryLimits, rpcs, type QueryName } from '@restate-preflight/wire'
 import { callStreaming, type CallLimits, type CallOutcome } from './call.ts'
 import type { Connection } from './connection.ts'
 
@@ -16,8 +16,7 @@ export interface QueryWarning {
   readonly message: string
 }
 
-/** The settings of a node take one or two messages of 1 kB, so this is enough for a thousand nodes. */
-const maxBytes = 4 << 20
+/** The rows of a node take one or two messages, or one for each batch of thousands of loglets. */
 const maxMessages = 4_096
 
 /** Runs a predefined query. Never rejects. An answer that cannot be read is RP5002. */
@@ -26,7 +25,7 @@ export const askQuery = async (
   name: QueryName,
   limits: CallLimits,
 ): Promise<CallOutcome<QueryAnswer>> => {
-  const messageSizeLimit = Math.min(limits.messageSizeLimit, maxBytes)
+  const messageSizeLimit = Math.min(limits.messageSizeLimit, queryLimits[name].bytes)
   const outcome = await callStreaming(connection, rpcs.query, name, {
     ...limits,
     messageSizeLimit,
@@ -36,6 +35,7 @@ export const askQuery = async (
   const decoded = await decodeRows(
     outcome.value.map(({ encoded }) => encoded),
     queryColumns[name],
+    queryLimits[name],
   )
   if (!decoded.ok) {
     const { url } = limits

@@ -1,14 +1,10 @@
+import { type QueryLimits, queryLimits } from './queries.ts'
 import { requireTextTable } from './table-shape.ts'
 
 /** The rows of a query result with the texts of the requested columns, or the reason why they cannot be read. */
 export type DecodedRows =
   | { readonly ok: true; readonly rows: readonly (readonly (string | null)[])[] }
   | { readonly ok: false; readonly reason: string }
-
-/** More than the settings of a large cluster: 18 for each of a thousand nodes. */
-const maxRows = 20_000
-/** Maximum number of characters in all rows. Several rows can refer to the same bytes. */
-const maxText = 8 << 20
 
 /**
  * Decodes the rows of a predefined query from the messages of the result, in order. Never rejects: the reason is returned if the
@@ -17,6 +13,7 @@ const maxText = 8 << 20
 export const decodeRows = async (
   messages: readonly Uint8Array[],
   columns: readonly string[],
+  limits: QueryLimits = queryLimits.config,
 ): Promise<DecodedRows> => {
   try {
     // Copied, because each message must start at a multiple of eight to read numbers.
@@ -24,7 +21,7 @@ export const decodeRows = async (
     for (const part of parts) requireTextTable(part)
     const { tableFromIPC } = await import('./arrow.ts')
     const table = tableFromIPC(parts)
-    if (table.numRows > maxRows) return refused(`${table.numRows} rows`)
+    if (table.numRows > limits.rows) return refused(`${table.numRows} rows`)
     const found = columns.map((name) => table.getChild(name))
     const missing = columns.filter((_, index) => found[index] == null)
     if (missing.length > 0) return refused(`there is no column ${missing.join(', ')}`)
@@ -35,7 +32,8 @@ export const decodeRows = async (
         if (value === null) return null
         if (typeof value !== 'string') throw new Error('a value that is not text')
         text += value.length
-        if (text > maxText) throw new Error('more text than any cluster has settings')
+        // Several rows can refer to the same bytes.
+        if (text > limits.bytes) throw new Error(`more than ${limits.bytes} characters`)
         return value
       }),
     )

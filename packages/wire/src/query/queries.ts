@@ -25,6 +25,25 @@ export const queryColumns: { readonly [Name in QueryName]: readonly string[] } =
   config: ['plain_node_id', 'key', 'value'],
 }
 
+/** How large the result of a query may be. */
+export interface QueryLimits {
+  readonly bytes: number
+  readonly rows: number
+}
+
+/** The settings of a node take 18 rows and up to 2 kB, so this is enough for a thousand nodes. */
+const aboutNodes: QueryLimits = { bytes: 4 << 20, rows: 20_000 }
+/** Restate allows 65,535 partitions. This is enough for seven copies of each log. */
+const aboutLoglets: QueryLimits = { bytes: 32 << 20, rows: 500_000 }
+
+/** The limits of each query. */
+export const queryLimits: { readonly [Name in QueryName]: QueryLimits } = {
+  nodes: aboutNodes,
+  loglets: aboutLoglets,
+  tails: aboutLoglets,
+  config: aboutNodes,
+}
+
 /**
  * The name of the query with this text, for simulated nodes.
  * @throws Error if there is none.
