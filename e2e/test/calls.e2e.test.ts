@@ -1,10 +1,14 @@
 import { readlinkSync } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
+import { createServer } from 'node:http'
 import { fileURLToPath } from 'node:url'
 import { serverVersions, startCluster, type NodeOptions } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
 import { describe, expect, it, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
-import { binary, check, findingOf, type Outcome, type Report } from '../src/preflight.ts'
+import { listen } from '../src/listen.ts'
+import { binary, check, findingOf, fixture, type Outcome, type Report } from '../src/preflight.ts'
+import { tokenProxy } from '../src/token-proxy.ts'
 
 const env = { PATH: `${process.env['PATH']}:/usr/sbin:/sbin`, FORCE_COLOR: undefined, NO_COLOR: '1' }
 const inOwnNetwork = ['--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh']
@@ -98,6 +102,31 @@ it('fails if no node has the ingress role', async () => {
   expect(report.gate.exitCode).toBe(1)
   expect(report.cluster.impact.problem).toBe('no node has the http-ingress role')
   expect(findingOf(report, 'health/ingress-available').message).toBe('no-ingress')
+})
+
+it('probes as the configuration says: through a URL with a token, or not at all', async () => {
+  await using cluster = await startCluster({ driver: 'processes', nodes: 1 })
+  await cluster.provision({ partitions: 2 })
+  await cluster.waitUntilServing({ settled: false })
+  await using proxy = createServer(tokenProxy(cluster.node('n1').ingressUrl, 's3same'))
+  const url = `http://${await listen(proxy)}`
+  const callsWith = async (ingress: object) => {
+    const file = fixture('ingress.json')
+    await writeFile(file, JSON.stringify({ clusters: { shop: { addresses: cluster.addresses, ingress } } }))
+    const report = await check(cluster.addresses.join(','), { args: ['--config', file, '--cluster', 'shop'] })
+    expect(JSON.stringify(report)).not.toContain('s3same')
+    return report.scope.calls
+  }
+  expect(await callsWith({ url, token: 's3same' })).toEqual({ status: 'examined' })
+  // The ingress of the node has answered.
+  expect(await callsWith({ url, token: 'wrong' })).toEqual({
+    status: 'examined',
+    leftOut: expect.stringContaining('401'),
+  })
+  expect(await callsWith({ probes: false })).toMatchObject({
+    status: 'not-examined',
+    reason: expect.stringContaining('off'),
+  })
 })
 
 it.each(serverVersions)(

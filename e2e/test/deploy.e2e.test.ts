@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
-import { createServer, request as forward, type RequestListener } from 'node:http'
+import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { dirname, join } from 'node:path'
 import { json } from 'node:stream/consumers'
@@ -20,6 +20,7 @@ import { parse } from 'yaml'
 import { readAction, repository, runAction } from '../src/action-runner.ts'
 import { followAdvice } from '../src/advice.ts'
 import { binary, fixture, preflight } from '../src/preflight.ts'
+import { tokenProxy } from '../src/token-proxy.ts'
 
 const token = 'key_t0k3n'
 const nothing = async () => undefined
@@ -65,14 +66,7 @@ beforeAll(async () => {
   await cluster.waitUntilServing({ settled: false })
   node = cluster.node('n1')
   developer = developerAt(node)
-  proxyUrl = await listen((request, response) => {
-    const { method, headers, url = '' } = request
-    if (headers.authorization !== `Bearer ${token}`) return void response.writeHead(401).end()
-    const passed = forward(node.adminUrl + url, { method, headers }, (reply) =>
-      reply.pipe(response.writeHead(reply.statusCode ?? 502, reply.headers)),
-    )
-    request.pipe(passed.on('error', () => response.destroy()))
-  })
+  proxyUrl = await listen(tokenProxy(node.adminUrl, token))
 })
 afterAll(() => resources.disposeAsync())
 
