@@ -10,12 +10,11 @@ import {
   type Fact,
   factOf,
   facts,
-  isSilence,
   nodeKey,
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
-import type { BrokenLogLinks, withStuckLeaders } from '@restate-preflight/core/host'
+import { type BrokenLogLinks, isDown, type withStuckLeaders } from '@restate-preflight/core/host'
 import { maxSilentSeconds, type OpenLoglet, openLoglets } from './open-loglets.ts'
 
 /** A snapshot to compare with. It is conclusive if it is far enough from the first one. */
@@ -115,10 +114,7 @@ const linksOf = (
   loglets: readonly OpenLoglet[],
   snapshot: Snapshot,
 ): BrokenLogLinks => {
-  const isUp = (node: number): boolean => {
-    const ident = factOf(snapshot, facts.ident, nodeKey(node))
-    return ident.status === 'collected' || !isSilence(ident.error)
-  }
+  const isUp = (node: number): boolean => !isDown(factOf(snapshot, facts.ident, nodeKey(node)))
   const affected = loglets.filter(({ copies }) => servers.some((server) => copies.has(server)))
   const stalled = affected.filter(
     ({ isQuorum }) => !isQuorum((node) => isUp(node) && !servers.includes(node)),

@@ -6,13 +6,12 @@ import {
   type ErrorRecord,
   factOf,
   facts,
-  isSilence,
   nodeKey,
   type Snapshot,
   valuesOf,
   without,
 } from '@restate-preflight/core'
-import { beforeStep, partsOf } from '@restate-preflight/core/host'
+import { beforeStep, partsOf, isDown } from '@restate-preflight/core/host'
 import type { ClusterReading } from './danger.ts'
 import type { Question } from './question.ts'
 import { componentsForRemoval } from './removal-components.ts'
@@ -90,7 +89,5 @@ const isOnlyPause = (
   // A frozen partition gets no leader when its node is back.
   !blockers.some(({ kind }) => kind === 'election-frozen')
 
-const isSilentIn = (snapshot: Snapshot, id: number): boolean => {
-  const ident = factOf(snapshot, facts.ident, nodeKey(id))
-  return ident.status === 'unavailable' && isSilence(ident.error)
-}
+const isSilentIn = (snapshot: Snapshot, id: number): boolean =>
+  isDown(factOf(snapshot, facts.ident, nodeKey(id)))

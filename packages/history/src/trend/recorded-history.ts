@@ -2,10 +2,11 @@ import {
   clusterSubject,
   type Fact,
   facts,
+  type NodeState,
   type RecordedHistory,
   type Snapshot,
 } from '@restate-preflight/core'
-import { type DailyCount, dayMs, hourMs, type LimitArrival } from '@restate-preflight/core/host'
+import { type DailyCount, dayMs, hourMs, isSilent, type LimitArrival } from '@restate-preflight/core/host'
 import type { ForecastReport } from '@restate-preflight/engine'
 import { median } from 'simple-statistics'
 import type { History, RecordedCluster, Sample } from '../store/history.ts'
@@ -76,13 +77,11 @@ const nodesOf = async (
       node,
       {
         restarts: restartsIn(own),
-        outages: own.filter(({ value, since }) => isOutage(value) && since >= from).length,
+        outages: own.filter(({ value, since }) => isSilent(value as NodeState) && since >= from).length,
       },
     ]),
   )
 }
-
-const isOutage = (state: string): boolean => state === 'unreachable' || state === 'hung'
 
 /**
  * Null if the last day or fewer than three days before it are known. The change during a gap in the history belongs to no single day.

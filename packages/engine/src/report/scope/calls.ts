@@ -1,19 +1,11 @@
-import {
-  counted,
-  factOf,
-  facts,
-  isSilence,
-  list,
-  nodeNames,
-  valueOf,
-  type Snapshot,
-} from '@restate-preflight/core'
+import { counted, factOf, facts, list, nodeNames, valueOf, type Snapshot } from '@restate-preflight/core'
 import {
   type BrokenPath,
   brokenPaths,
   brokenPathText,
   hasResults,
   ingressNodes,
+  isDown,
   listNodes,
 } from '@restate-preflight/core/host'
 import type { CallProbes, IngressProbes } from '@restate-preflight/core/model'
@@ -54,11 +46,7 @@ const withoutIngress = (snapshot: Snapshot): Failure | undefined => {
   const nodes = ingressNodes(configuration)
   if (nodes.length === 0)
     return { problem: 'no node has the http-ingress role', effect: 'All calls over HTTP are refused.' }
-  const isDown = (node: string): boolean => {
-    const ident = factOf(snapshot, facts.ident, node)
-    return ident.status === 'unavailable' && isSilence(ident.error)
-  }
-  return nodes.every(isDown)
+  return nodes.every((node) => isDown(factOf(snapshot, facts.ident, node)))
     ? { problem: 'no ingress is running', effect: 'All calls over HTTP fail.', nodes }
     : undefined
 }
