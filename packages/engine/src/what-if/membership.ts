@@ -1,0 +1,45 @@
+import type { ClusterState, NodeState, Snapshot } from '@restate-preflight/core'
+import { lifecycleOf } from '@restate-preflight/core/host'
+import { fullRequest } from '../decide/requests.ts'
+import { type Decide, done } from '../drive/decide.ts'
+import { drive, type DriveInput } from '../drive/drive.ts'
+import { everyRunReads } from '../source.ts'
+
+/** The nodes of a cluster, to find out which of them a question is about. */
+export interface Membership {
+  readonly state: ClusterState
+  /** The reason for the state, in one sentence. */
+  readonly because: string
+  readonly nodes: readonly Member[]
+}
+
+/** A node that is registered, or whose address was given. */
+export interface Member {
+  /** `N3`, or the address of a node without an ID. */
+  readonly id: string
+  readonly name: string | null
+  readonly address: string
+  /** Whether the node is in nodes_config. */
+  readonly isRegistered: boolean
+  readonly state: NodeState
+}
+
+/** Reads the nodes and their states once, without running a check. */
+export const readMembership = (input: DriveInput): Promise<Membership> => drive(afterOneRead, input)
+
+const afterOneRead: Decide<Membership> = ({ reads: [read] }) =>
+  read === undefined
+    ? { kind: 'read', request: fullRequest(everyRunReads) }
+    : done(membershipIn(read.snapshot))
+
+const membershipIn = (snapshot: Snapshot): Membership => {
+  const { state, because, nodes: states } = lifecycleOf(snapshot)
+  const nodes = snapshot.nodes.map(({ key, name, address, registered }) => ({
+    id: key,
+    name,
+    address,
+    isRegistered: registered,
+    state: states.get(key)?.state ?? 'unreachable',
+  }))
+  return { state, because, nodes }
+}
