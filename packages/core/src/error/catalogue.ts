@@ -3,6 +3,7 @@ import { adminErrors } from './admin-errors.ts'
 import { deploymentErrors } from './deployment-errors.ts'
 import type { ErrorDefinition } from './error-definition.ts'
 import { fileErrors } from './file-errors.ts'
+import { guardErrors } from './guard-errors.ts'
 import { ingressErrors } from './ingress-errors.ts'
 import { kubernetesErrors } from './kubernetes-errors.ts'
 import { nodeErrors } from './node-errors.ts'
@@ -60,6 +61,7 @@ export const errorCatalogue = define({
     meaning: 'Two loaded checks have the same ID.',
     fix: ['Give each check its own ID, and list each plugin only once in `plugins`.'],
   },
+  ...guardErrors,
   ...nodeErrors,
   ...kubernetesErrors,
   RP5001: {

@@ -106,7 +106,7 @@ export const usageErrors = {
   },
   RP1025: {
     title: 'address not available',
-    meaning: '`serve` cannot listen on this address.',
+    meaning: '`serve` or `guard` cannot listen on this address.',
     fix: ['Stop the process that uses the port, or choose another address with --listen.'],
   },
   RP1026: {

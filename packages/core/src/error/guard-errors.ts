@@ -1,0 +1,30 @@
+import type { ErrorDefinition } from './error-definition.ts'
+
+/** Errors of `guard`. */
+export const guardErrors = {
+  RP1270: {
+    title: 'unusable webhook certificate',
+    meaning: 'The folder of --cert-dir lacks tls.crt or tls.key, or they do not belong together.',
+    fix: ['Mount a Secret of the type kubernetes.io/tls at this folder.'],
+  },
+  RP1271: {
+    title: 'invalid state of the guard',
+    meaning: 'The ConfigMap of the guard was edited, or written by a later version.',
+    fix: ['When no pod is restarting, remove the key state.json from the ConfigMap.'],
+  },
+  RP1272: {
+    title: 'no decision in time',
+    meaning: 'The guard could not read the cluster within the timeout of the webhook.',
+    fix: ['Set timeoutSeconds of the webhook to 30, and find the nodes that answer slowly.'],
+  },
+  RP1273: {
+    title: 'pods do not match the cluster',
+    meaning: 'No node of the cluster that the guard reads has the name or address of a guarded pod.',
+    fix: ['Check that --address and --statefulset refer to the same cluster.'],
+  },
+  RP1274: {
+    title: 'invalid admission request',
+    meaning: 'The webhook of the guard was called with something else than an AdmissionReview of version v1.',
+    fix: ['Set admissionReviewVersions of the webhook to [v1].'],
+  },
+} as const satisfies Readonly<Record<`RP${number}`, ErrorDefinition>>

@@ -1,0 +1,38 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto'
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { createSecureContext } from 'node:tls'
+import { PreflightError } from '@restate-preflight/core'
+import { fileProblem } from '@restate-preflight/core/host'
+
+/** The certificate of the webhook with its key, in PEM format. */
+export interface Certificate {
+  readonly cert: string
+  readonly key: string
+  readonly expiresAt: Date
+}
+
+/**
+ * Reads the files of a mounted TLS Secret.
+ * @throws PreflightError RP1270 if they are missing or do not belong together, as in the middle of a renewal.
+ */
+export const readCertificate = async (directory: string): Promise<Certificate> => {
+  const read = (name: string) =>
+    readFile(join(directory, name), 'utf8').catch((cause: unknown) => {
+      throw new PreflightError('RP1270', `${join(directory, name)}: ${fileProblem(cause)}`, { cause })
+    })
+  const cert = await read('tls.crt')
+  const key = await read('tls.key')
+  try {
+    const parsed = new X509Certificate(cert)
+    if (!parsed.checkPrivateKey(createPrivateKey(key)))
+      throw new Error('the key belongs to another certificate')
+    createSecureContext({ cert, key })
+    return { cert, key, expiresAt: parsed.validToDate }
+  } catch (cause) {
+    const reason = cause instanceof Error ? cause.message : String(cause)
+    throw new PreflightError('RP1270', `Cannot use tls.crt and tls.key in ${directory}: ${reason}.`, {
+      cause,
+    })
+  }
+}

@@ -1,0 +1,87 @@
+import type { ErrorRecord } from '@restate-preflight/core'
+import { toErrorRecord } from '@restate-preflight/core/host'
+import type { RestatePod } from '../restate-pods.ts'
+import type { AdmissionRequest } from './admission.ts'
+import { type Attempt, type Change, readChange } from './change.ts'
+import type { Guard } from './guard.ts'
+import { judge } from './judge.ts'
+import { readObjects } from './objects.ts'
+import { type Entry, type State, withApproval } from './state.ts'
+import { changeState } from './state-store.ts'
+import { deniedByError, type Verdict } from './verdict.ts'
+
+/** The result of an attempt. */
+export interface Decision extends Verdict {
+  readonly attempt: Attempt
+  /** Null if its object could not be read. */
+  readonly change: Change | null
+  /** `warned` is a denial in the mode `warn`, which lets the change through. */
+  readonly result: 'allowed' | 'denied' | 'warned'
+  /** What went wrong on the way. */
+  readonly errors: readonly ErrorRecord[]
+}
+
+/**
+ * Decides about an attempt, and records an approval before the pod can stop. Null if it concerns no pod of Restate. Never rejects, and ends
+ * soon after the signal fires: a webhook that fails lets the pod go under `failurePolicy: Ignore`.
+ */
+export const decide = async (
+  guard: Guard,
+  attempt: Attempt,
+  request: AdmissionRequest,
+  signal: AbortSignal,
+): Promise<Decision | null> => {
+  const errors: ErrorRecord[] = []
+  let change: Change | null = null
+  let verdict: Verdict
+  try {
+    change = await readChange(guard, attempt, request, signal)
+    if (change === null) return null
+    verdict = await judgeInTurn(guard, change, attempt, signal)
+  } catch (thrown) {
+    const error = toErrorRecord(thrown)
+    errors.push(error)
+    verdict = { ...deniedByError(error, attempt.operation), rule: 'error' }
+  }
+  const whenDenied = guard.settings.mode === 'warn' ? 'warned' : 'denied'
+  const result = verdict.outcome === 'denied' ? whenDenied : 'allowed'
+  const pod = podToRemember(change, attempt)
+  if (pod !== null && (verdict.outcome === 'anyway' || result === 'warned')) {
+    const approve = (state: State) => withApproval(state, entryFor(guard, pod))
+    await changeState(guard, approve, signal.aborted ? AbortSignal.timeout(lastWriteMs) : signal).catch(
+      (thrown: unknown) => errors.push(toErrorRecord(thrown)),
+    )
+  }
+  return { ...verdict, attempt, change, result, errors }
+}
+
+/** A part of the time between our deadline and the timeout of the webhook. */
+const lastWriteMs = 500
+
+/** Judges again if another pod was approved meanwhile, here or by another replica. So approvals are given one at a time, without a lock. */
+const judgeInTurn = async (
+  guard: Guard,
+  change: Change,
+  attempt: Attempt,
+  signal: AbortSignal,
+): Promise<Verdict> => {
+  const pod = podToRemember(change, attempt)
+  for (;;) {
+    const { objects, ...verdict } = await judge(guard, change, () => readObjects(guard, signal), signal)
+    if (verdict.outcome !== 'safe' || pod === null) return verdict
+    const approve = (state: State) =>
+      state.sequence === objects?.state.sequence ? withApproval(state, entryFor(guard, pod)) : null
+    if (await changeState(guard, approve, signal)) return verdict
+  }
+}
+
+/** A scale-down itself stops no pod. The deletions that follow are judged one by one. */
+const podToRemember = (change: Change | null, { isDryRun }: Attempt): RestatePod | null =>
+  change === null || isDryRun || change.operation === 'scale-down' ? null : change.pod
+
+/** An entry of the state for a decision that is made now. */
+export const entryFor = ({ clock }: Guard, { name, uid }: RestatePod): Entry => ({
+  pod: name,
+  uid,
+  at: new Date(clock.now()).toISOString(),
+})

@@ -1,0 +1,93 @@
+import { readMembership } from '@restate-preflight/engine'
+import { isStanding } from './approvals.ts'
+import { annotations, type Guard } from './guard.ts'
+import { judge } from './judge.ts'
+import { type Objects, readObjects } from './objects.ts'
+import { fabricAddressesOf } from './pod-nodes.ts'
+import { type Entry, type State, without } from './state.ts'
+import { changeState, readState } from './state-store.ts'
+import { wantsToDelete } from './stateful-set.ts'
+
+/** What a follow-up has done. */
+export interface FollowUp {
+  readonly state: State
+  /** The pods whose deletion the StatefulSet controller now tries again. */
+  readonly retried: readonly string[]
+}
+
+/**
+ * Forgets approvals that have ended, and makes the StatefulSet controller repeat a denied deletion that would now be allowed. By itself, the
+ * controller doubles its pause after each denial, up to 16 minutes. Every replica does this, from the shared state alone.
+ * @throws PreflightError if Kubernetes cannot be read or written.
+ */
+export const followUp = async (guard: Guard, signal: AbortSignal): Promise<FollowUp> => {
+  const first = await readState(guard, signal)
+  if (first.approvals.length + first.waiting.length === 0) return { state: first, retried: [] }
+  const objects = await readObjects(guard, signal)
+  const waiting: Entry[] = []
+  const retried: string[] = []
+  for (const entry of objects.state.waiting) {
+    const result = await retryIfAllowed(guard, entry, objects, signal)
+    if (result !== 'denied') waiting.push(entry)
+    if (result === 'retried') retried.push(entry.pod)
+  }
+  const ended = { waiting, approvals: await endedApprovals(guard, objects, signal) }
+  if (ended.waiting.length + ended.approvals.length > 0)
+    await changeState(guard, (state) => without(state, ended), signal)
+  return { state: without(objects.state, ended), retried }
+}
+
+const shortestPauseMs = 2_000
+const longestPauseMs = 15_000
+
+/** The pause before the next follow-up. A rollout that is stuck for long must not keep the cluster busy. */
+export const pauseAfter = ({ waiting }: State, nowMs: number): number => {
+  if (waiting.length === 0) return shortestPauseMs
+  const waitedMs = nowMs - Math.max(...waiting.map(({ at }) => Date.parse(at)))
+  return Math.min(Math.max(waitedMs / 10, shortestPauseMs), longestPauseMs)
+}
+
+const retryIfAllowed = async (
+  guard: Guard,
+  { uid }: Entry,
+  objects: Objects,
+  signal: AbortSignal,
+): Promise<'retried' | 'denied' | 'not-wanted'> => {
+  const { statefulSet, pods } = objects
+  const pod = pods.find((one) => one.uid === uid && !one.terminating)
+  if (pod === undefined || statefulSet === null || !wantsToDelete(statefulSet, pod.object))
+    return 'not-wanted'
+  const { outcome } = await judge(
+    guard,
+    { operation: 'deletion', user: '', pod },
+    async () => objects,
+    signal,
+  )
+  if (outcome === 'denied' && guard.settings.mode === 'enforce') return 'denied'
+  await guard.api.request({
+    verb: 'patch',
+    resource: 'pods',
+    namespace: guard.settings.namespace,
+    name: pod.name,
+    body: { metadata: { annotations: { [annotations.retryAt]: new Date(guard.clock.now()).toISOString() } } },
+    signal,
+  })
+  return 'retried'
+}
+
+/** Restate is only read if a new pod runs in place of an approved one. */
+const endedApprovals = async (
+  guard: Guard,
+  objects: Objects,
+  signal: AbortSignal,
+): Promise<readonly Entry[]> => {
+  const { settings, clock } = guard
+  const { pods, state } = objects
+  const hasSuccessor = ({ pod, uid }: Entry) =>
+    pods.some((one) => one.name === pod && one.uid !== uid && one.running)
+  await using source = state.approvals.some(hasSuccessor)
+    ? await guard.openCluster(fabricAddressesOf(pods))
+    : null
+  const membership = source && (await readMembership({ source, clock, signal }))
+  return state.approvals.filter((approval) => !isStanding(approval, { ...objects, settings, membership }))
+}

@@ -1,0 +1,38 @@
+import type { Clock, PlannedCheck, CanIReport, SnapshotSource } from '@restate-preflight/engine'
+import type { KubernetesApi } from '../api.ts'
+
+/** What is guarded, and how strictly. */
+export interface GuardSettings {
+  readonly namespace: string
+  readonly statefulSet: string
+  /** The name of the ConfigMap with the approvals. */
+  readonly state: string
+  /** With `warn`, everything is allowed. */
+  readonly mode: 'enforce' | 'warn'
+  /** Whether the only node of a cluster may restart. */
+  readonly singleNode: 'deny' | 'allow'
+  /** How long an approved pod counts as down at most, in milliseconds. */
+  readonly approvalTimeoutMs: number
+}
+
+/** Everything that a decision needs. */
+export interface Guard {
+  readonly settings: GuardSettings
+  readonly api: KubernetesApi
+  /** Connects to the Restate cluster that has nodes at these fabric addresses. */
+  readonly openCluster: (addresses: readonly string[]) => Promise<SnapshotSource & AsyncDisposable>
+  /** The checks that can forbid stopping any node. */
+  readonly checks: readonly PlannedCheck[]
+  readonly tool: CanIReport['tool']
+  readonly clock: Clock
+}
+
+/** The annotations that the guard reads and writes. */
+export const annotations = {
+  /** `true` on a pod lets it stop whatever the answer is. */
+  allowStop: 'restate-preflight/allow-stop',
+  /** A number on the StatefulSet allows lowering `replicas` to it. Unlike `true`, it does not cover the next scale-down too. */
+  allowReplicas: 'restate-preflight/allow-replicas',
+  /** Any change of a pod makes the StatefulSet controller try again. */
+  retryAt: 'restate-preflight/retry-at',
+} as const

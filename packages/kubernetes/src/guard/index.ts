@@ -1,0 +1,1 @@
+export { type GuardProcess, runGuard } from './run-guard.ts'

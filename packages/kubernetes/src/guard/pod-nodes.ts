@@ -1,0 +1,40 @@
+import type { Member, Membership } from '@restate-preflight/engine'
+import type { RestatePod } from '../restate-pods.ts'
+
+/** The pods of the StatefulSet, and the nodes of the cluster. */
+export interface PodsAndNodes {
+  readonly pods: readonly RestatePod[]
+  readonly membership: Membership
+}
+
+/** The node that runs, or ran, in the pod with this name. The pod may not exist. */
+export const nodeOf = (name: string, { pods, membership }: PodsAndNodes): Member | undefined => {
+  const pod = pods.find((one) => one.name === name)
+  const own = pod && fabricAddressOf(pod)
+  const matching = membership.nodes.filter(
+    (node) =>
+      node.name === (pod?.nodeName ?? name) ||
+      hostLabelOf(node) === name ||
+      (typeof own === 'string' && URL.parse(node.address)?.host === URL.parse(own)?.host),
+  )
+  // A node that has lost its disk answers without an ID, but the cluster still counts on it.
+  return matching.find(({ isRegistered }) => isRegistered) ?? matching[0]
+}
+
+/** All names that a pod of the cluster may have, also if it does not exist now. */
+export const podNamesIn = ({ pods, membership }: PodsAndNodes): readonly string[] => [
+  ...new Set([
+    ...pods.map(({ name }) => name),
+    ...membership.nodes.flatMap((node) => [node.name ?? '', hostLabelOf(node)]),
+  ]),
+]
+
+/** The addresses of all nodes that run. One address alone may lead to a node that hangs, or that has lost its data. */
+export const fabricAddressesOf = (pods: readonly RestatePod[]): readonly string[] =>
+  pods.filter(({ running }) => running).flatMap((pod) => fabricAddressOf(pod) ?? [])
+
+const fabricAddressOf = ({ advertisedAddress, ip, ports }: RestatePod): string | null =>
+  advertisedAddress ?? (ip === null ? null : `http://${ip.includes(':') ? `[${ip}]` : ip}:${ports.fabric}`)
+
+/** `restate-0` of `http://restate-0.restate-cluster:5122`. */
+const hostLabelOf = ({ address }: Member): string => URL.parse(address)?.hostname.split('.')[0] ?? ''

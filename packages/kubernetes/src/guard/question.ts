@@ -1,0 +1,50 @@
+import type { Member, Membership } from '@restate-preflight/engine'
+import { stoppingPods } from './approvals.ts'
+import type { Change } from './change.ts'
+import type { GuardSettings } from './guard.ts'
+import type { Objects } from './objects.ts'
+import { nodeOf, podNamesIn } from './pod-nodes.ts'
+import { isReplica } from './stateful-set.ts'
+
+/** A change, with what Kubernetes and a first read of Restate show. */
+export interface WithNodes extends Objects {
+  readonly change: Change
+  readonly settings: GuardSettings
+  readonly membership: Membership
+}
+
+/** What `can-i` is asked about a change. */
+export interface Question {
+  readonly step: 'stop' | 'restart' | 'remove'
+  /** Names of registered nodes. */
+  readonly nodes: readonly string[]
+  readonly alreadyDown: readonly string[]
+}
+
+/** A pod beyond `replicas` does not come back. So it is a removal even if the guard did not see the scale-down. */
+export const isRemoval = (change: Change, { statefulSet }: Pick<Objects, 'statefulSet'>): boolean =>
+  change.operation === 'scale-down' || (statefulSet !== null && !isReplica(change.pod.name, statefulSet))
+
+/** The names of the pods that the change stops. */
+export const leavingPods = (seen: WithNodes): readonly string[] => {
+  const { change } = seen
+  return change.operation === 'scale-down'
+    ? podNamesIn(seen).filter((name) => isReplica(name, change.before) && !isReplica(name, change.after))
+    : [change.pod.name]
+}
+
+export const questionFor = (seen: WithNodes): Question => {
+  const nodes = registeredIn(leavingPods(seen), seen)
+  const alreadyDown = registeredIn(stoppingPods(seen), seen).filter((name) => !nodes.includes(name))
+  if (isRemoval(seen.change, seen)) return { step: 'remove', nodes, alreadyDown }
+  const isAlone = seen.membership.nodes.filter(({ isRegistered }) => isRegistered).length === 1
+  return { step: isAlone && seen.settings.singleNode === 'allow' ? 'restart' : 'stop', nodes, alreadyDown }
+}
+
+/** The names of the registered nodes of these pods. */
+export const registeredIn = (pods: readonly string[], seen: WithNodes): readonly string[] => {
+  const nodes = pods
+    .map((pod) => nodeOf(pod, seen))
+    .filter((node): node is Member => node?.isRegistered === true)
+  return [...new Set(nodes.map(({ name, id }) => name ?? id))]
+}

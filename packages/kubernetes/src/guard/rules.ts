@@ -1,0 +1,174 @@
+import type { V1StatefulSet } from '@kubernetes/client-node'
+import type { CanIReport } from '@restate-preflight/engine'
+import { exhaustedBudget } from './budget.ts'
+import type { Change } from './change.ts'
+import { annotations } from './guard.ts'
+import { nodeOf, podNamesIn } from './pod-nodes.ts'
+import {
+  isRemoval,
+  leavingPods,
+  type Question,
+  questionFor,
+  registeredIn,
+  type WithNodes,
+} from './question.ts'
+import { hasLostOwner, ordinalOf } from './stateful-set.ts'
+import { allowed, denied, deniedBy, type Judged, wayOut } from './verdict.ts'
+
+export interface Rule<Seen> {
+  readonly name: string
+  /** Null if the rule does not apply. */
+  readonly judge: (seen: Seen) => Judged | null
+}
+
+/** A change, with what Kubernetes shows. */
+export type WithObjects = Omit<WithNodes, 'membership'>
+
+/** A change, with the answer of `can-i`. */
+export interface WithAnswer extends WithNodes {
+  readonly question: Question
+  readonly report: CanIReport
+}
+
+/** They only delete what has lost its namespace or its owner. By then, the guard may have lost its permissions. */
+const cleaners: ReadonlySet<string> = new Set([
+  'system:serviceaccount:kube-system:namespace-controller',
+  'system:serviceaccount:kube-system:generic-garbage-collector',
+])
+
+/** The rules that need only the changed object, and so also work if nothing else can be read. */
+export const changeRules: readonly Rule<Change>[] = [
+  {
+    name: 'terminating',
+    judge: (change) =>
+      'pod' in change && change.pod.terminating ? allowed('exempt', 'the pod is already terminating') : null,
+  },
+  {
+    name: 'cleanup',
+    judge: ({ user }) =>
+      cleaners.has(user) ? allowed('exempt', 'the namespace or the StatefulSet is being deleted') : null,
+  },
+  {
+    name: 'override',
+    judge: (change) => {
+      if (change.operation === 'scale-down') return replicasAllowed(change.after)
+      return change.pod.object.metadata?.annotations?.[annotations.allowStop] === 'true'
+        ? allowed('anyway', `the pod has the annotation ${annotations.allowStop}`)
+        : null
+    },
+  },
+  {
+    name: 'not-running',
+    judge: (change) =>
+      'pod' in change && !change.pod.running ? allowed('anyway', 'Restate does not run in the pod') : null,
+  },
+]
+
+/** The rules that need other objects of Kubernetes. */
+export const objectRules: readonly Rule<WithObjects>[] = [
+  {
+    name: 'cleanup',
+    judge: ({ change, isNamespaceDeleted, statefulSet }) => {
+      if (isNamespaceDeleted) return allowed('exempt', 'the namespace is being deleted')
+      return 'pod' in change && hasLostOwner(change.pod.object, statefulSet)
+        ? allowed('exempt', 'the StatefulSet is being deleted')
+        : null
+    },
+  },
+  {
+    name: 'override',
+    judge: (seen) =>
+      isRemoval(seen.change, seen) && 'pod' in seen.change ? replicasAllowed(seen.statefulSet) : null,
+  },
+  {
+    name: 'nodes-unread',
+    judge: ({ change, pods }) =>
+      pods.some(({ running }) => running)
+        ? null
+        : denied(
+            'unknown',
+            'Restate runs in no pod, so the cluster cannot be read',
+            wayOut(change.operation),
+          ),
+  },
+]
+
+/** The rules that need the nodes of the cluster. */
+export const nodeRules: readonly Rule<WithNodes>[] = [
+  {
+    name: 'not-provisioned',
+    // The nodes that the guard cannot reach may form a cluster, so the pod must say so itself.
+    judge: (seen) =>
+      seen.membership.state === 'unprovisioned' && leavingPods(seen).every((pod) => isUnused(pod, seen))
+        ? allowed('anyway', 'the cluster is not provisioned yet')
+        : null,
+  },
+  {
+    name: 'nodes-unread',
+    judge: ({ change, membership: { state, because, nodes } }) =>
+      state === 'split' || !nodes.some(({ isRegistered }) => isRegistered)
+        ? denied('unknown', `the nodes of the cluster are not known: ${because}`, wayOut(change.operation))
+        : null,
+  },
+  {
+    name: 'other-cluster',
+    judge: (seen) => {
+      const { statefulSet } = seen.settings
+      const own = podNamesIn(seen).filter((name) => ordinalOf(name, statefulSet) !== null)
+      const because = `no node of the cluster has the name or address of a pod of ${statefulSet} (RP1273)`
+      return registeredIn(own, seen).length === 0
+        ? denied('unknown', because, wayOut(seen.change.operation))
+        : null
+    },
+  },
+  {
+    name: 'not-a-member',
+    judge: (seen) =>
+      questionFor(seen).nodes.length === 0 ? allowed('anyway', 'no node of the cluster is affected') : null,
+  },
+]
+
+/** The rules that need the answer of `can-i`. If none of them objects, the change is safe. */
+export const answerRules: readonly Rule<WithAnswer>[] = [
+  {
+    name: 'single-node',
+    judge: ({ change, question, report }) =>
+      question.step === 'stop' && report.rule === 'only-node'
+        ? denied(
+            'no',
+            report.because,
+            'If calls can wait while it restarts, start the guard with --single-node allow.',
+            wayOut(change.operation),
+          )
+        : null,
+  },
+  {
+    name: 'can-i',
+    judge: ({ change, question, report, settings }) =>
+      report.answer === 'yes'
+        ? null
+        : deniedBy({ ...report, answer: report.answer }, question, change, settings),
+  },
+  {
+    // Kubernetes checks the budget after the webhook. A drain that keeps trying would renew its approval, and block all other pods.
+    name: 'disruption-budget',
+    judge: ({ change, budgets, settings }) => {
+      const isAsked = change.operation === 'eviction' && settings.mode === 'enforce'
+      const budget = isAsked ? exhaustedBudget(budgets, change.pod.object) : null
+      return budget === null ? null : denied('not-now', `the disruption budget ${budget} allows no eviction`)
+    },
+  },
+]
+
+const replicasAllowed = (statefulSet: V1StatefulSet | null): Judged | null => {
+  const replicas = String(statefulSet?.spec?.replicas)
+  return statefulSet?.metadata?.annotations?.[annotations.allowReplicas] === replicas
+    ? allowed('anyway', `the StatefulSet has the annotation ${annotations.allowReplicas}=${replicas}`)
+    : null
+}
+
+const isUnused = (name: string, seen: WithNodes): boolean => {
+  const state = nodeOf(name, seen)?.state
+  const isRunning = seen.pods.some((pod) => pod.name === name && pod.running)
+  return !isRunning || state === 'awaiting-provisioning' || state === 'booting'
+}
