@@ -3,6 +3,8 @@ import type { LocalNode } from '@restate-preflight/local-cluster'
 import { partitionOf } from './partitions.ts'
 import type { Call } from './verdicts.ts'
 
+type Ingress = Pick<LocalNode, 'name' | 'ingressUrl' | 'running'>
+
 /** How often each partition is called. */
 export interface Pace {
   /** Interval between the calls of a partition while they are answered. */
@@ -41,7 +43,7 @@ export interface Callers extends AsyncDisposable {
 
 /** Calls the service continuously on keys of all partitions, through all nodes in turn. */
 export const callAll = (
-  nodes: readonly LocalNode[],
+  nodes: readonly Ingress[],
   partitions: number,
   { everyMs, patienceMs }: Pace = unhurried,
 ): Callers => {
@@ -52,15 +54,15 @@ export const callAll = (
   const nextKey = keysOf(partitions)
   let turn = 0
 
-  const nodesInUse = (): readonly LocalNode[] =>
+  const nodesInUse = (): readonly Ingress[] =>
     nodes.filter((node) => node.running && leaving.get(node.name)?.signal.aborted === false)
 
-  const nextNode = (): LocalNode | undefined => {
+  const nextNode = (): Ingress | undefined => {
     const inUse = nodesInUse()
     return inUse[(turn += 1) % inUse.length]
   }
 
-  const call = async (partition: number, through: LocalNode | undefined): Promise<void> => {
+  const call = async (partition: number, through: Ingress | undefined): Promise<void> => {
     const key = nextKey(partition)
     let node = through ?? nextNode()
     const one: OpenCall = {
@@ -91,7 +93,7 @@ export const callAll = (
     one.givenUpMs = performance.now()
   }
 
-  const begin = (partition: number, through?: LocalNode): void => {
+  const begin = (partition: number, through?: Ingress): void => {
     const running = call(partition, through).finally(() => pending.delete(running))
     pending.add(running)
   }
@@ -123,7 +125,7 @@ export const callAll = (
 }
 
 /** Resolves to undefined if the call was answered, or else to the error. */
-const send = async (node: LocalNode, key: string, signal: AbortSignal): Promise<string | undefined> => {
+const send = async (node: Ingress, key: string, signal: AbortSignal): Promise<string | undefined> => {
   try {
     const response = await fetch(`${node.ingressUrl}/Counter/${key}/add`, { method: 'POST', signal })
     const text = await response.text()

@@ -4,6 +4,7 @@ export { defaultVersion, serverVersions, type ServerVersion } from './versions.t
 export { createAuthority, type CertificateOptions } from './certificates.ts'
 export { findFreePorts } from './free-ports.ts'
 export { restateBinary, restatectlBinary } from './binaries.ts'
+export { getMetadata } from './raw-metadata.ts'
 export { failed } from './restatectl.ts'
 export { whyNoContainers } from './containers/engine.ts'
 export { mountDisk, type Disk } from './small-disk.ts'
