@@ -22,7 +22,7 @@ export const startKubernetes = async (cwd: string): Promise<Kubernetes> => {
   const store = await startEtcd()
   const [port] = await findFreePorts(1)
   const server = await startProgram(apiServer, async (folder) => {
-    await writeFile(join(folder, 'tokens'), 'secret,test,test')
+    await writeFile(join(folder, 'tokens'), 'secret,test,test,system:masters')
     await writeFile(join(folder, 'kubeconfig'), kubeconfig(`https://127.0.0.1:${port}`, folder))
     return [
       `--etcd-servers=http://${store.address}`,
@@ -30,6 +30,9 @@ export const startKubernetes = async (cwd: string): Promise<Kubernetes> => {
       `--secure-port=${port}`,
       `--cert-dir=${folder}`,
       `--token-auth-file=${folder}/tokens`,
+      '--authorization-mode=RBAC',
+      // A webhook with a service is then called at its pods. There are none, so no request leaves this machine.
+      '--enable-aggregator-routing=true',
       '--service-account-issuer=test',
       // The key of its own certificate, which the server creates.
       `--service-account-key-file=${folder}/apiserver.key`,
