@@ -1,3 +1,4 @@
+import { derived } from '../derived.ts'
 import { isAsynchronous } from '../asynchronous.ts'
 import type { Check, FindingDraft } from '../check.ts'
 import { errorRecord, isOutOfReach, PreflightError, toErrorRecord } from '../error/index.ts'
@@ -36,11 +37,14 @@ export const evaluateCheck = (check: Check, input: EvaluationInput): readonly Ju
   const options = optionsOf(check, input)
   if ('outcome' in options) return [{ target: wholeKind(check), outcome: options.outcome }]
   const resolved = { ...input, options: options.values }
-  return targets.targets.map((target) => ({
-    target,
-    outcome: input.outside?.(target) ?? judge(check, target, resolved),
-  }))
+  return targets.targets.map((target) => {
+    const outcome = input.outside?.(target) ?? judge(check, target, resolved)
+    return outcome === pass ? passOf(target) : { target, outcome }
+  })
 }
+
+/** All checks share these, because a large cluster passes millions of times. */
+const passOf = derived((target: Target): Judgement => Object.freeze({ target, outcome: pass }))
 
 /** The options were validated before. They can only be invalid here in tests, or if a schema is not deterministic. */
 const optionsOf = (

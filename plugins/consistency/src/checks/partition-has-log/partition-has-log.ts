@@ -56,7 +56,7 @@ export const partitionHasLog = defineCheck({
     },
   },
   run({ target, facts, lifecycle, report }) {
-    const { logsOf, partitionsOf } = assignments(facts.table)
+    const { byId, byLog } = assignments(facts.table)
     const { logs, register } = facts
     const causes = (): readonly Cause[] => {
       const unlocated = unlocatedServers(logs, register)
@@ -70,11 +70,11 @@ export const partitionHasLog = defineCheck({
             target: { kind: 'node', id: nodeKey(id) },
           }))
     }
-    for (const log of logsOf.get(target.id) ?? []) {
+    for (const log of new Set(byId.get(target.id)?.map(({ logId }) => logId))) {
       if (logWithId(logs, String(log)) === undefined) {
         report('log-missing', { partition: target.id, log }, { follows: causes() })
       }
-      const sharing = [...(partitionsOf.get(log) ?? [])]
+      const sharing = [...new Set(byLog.get(log)?.map(({ id }) => id))]
       if (sharing.length < 2) continue
       const targets: readonly Target[] = [target, { kind: 'log', id: String(log) }]
       report('log-shared', { log, sharing: sharing.map(String) }, { targets })
@@ -82,13 +82,8 @@ export const partitionHasLog = defineCheck({
   },
 })
 
-/** The logs of each partition, and the partitions of each log. In a damaged table, an ID can occur twice. */
-const assignments = derived(({ partitions }: PartitionTable) => {
-  const logsOf = new Map<string, Set<number>>()
-  const partitionsOf = new Map<number, Set<number>>()
-  for (const { id, logId } of partitions) {
-    logsOf.set(String(id), (logsOf.get(String(id)) ?? new Set()).add(logId))
-    partitionsOf.set(logId, (partitionsOf.get(logId) ?? new Set()).add(id))
-  }
-  return { logsOf, partitionsOf }
-})
+/** The entries of the table by partition and by log. In a damaged table, an ID can occur twice. */
+const assignments = derived(({ partitions }: PartitionTable) => ({
+  byId: Map.groupBy(partitions, ({ id }) => String(id)),
+  byLog: Map.groupBy(partitions, ({ logId }) => logId),
+}))
