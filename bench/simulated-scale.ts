@@ -44,6 +44,12 @@ const nameOf = ({ nodes, partitions }: Size): string => `${nodes}x${partitions}`
 /** Prints the resources that the process has used when it exits. */
 const usage = `data:text/javascript,process.on('exit',()=>console.error(JSON.stringify(process.resourceUsage())))`
 
+/** The heap that Node.js chooses in a container of this size. With more memory, it lets garbage grow to several times the data in use. */
+const heapIn = ({ megabytes }: Size): readonly string[] => [
+  `--max-old-space-size=${megabytes / 2}`,
+  '--max-semi-space-size=16',
+]
+
 /** One process simulates all nodes, so they answer much more slowly than real ones. */
 const patience = [
   ...['--connect-timeout', '1m', '--rpc-timeout', '3m', '--settle', '10m'],
@@ -59,10 +65,14 @@ const measure = async (size: Size, timeout: string): Promise<Measured> => {
     ),
   })
   const args = ['check', '-s', cluster.addresses[0] ?? '', '-o', 'json', '--timeout', timeout, ...patience]
-  const { stdout, stderr, durationMs } = await execa(process.execPath, ['--import', usage, cli, ...args], {
-    reject: false,
-    timeout: 20 * 60_000,
-  })
+  const { stdout, stderr, durationMs } = await execa(
+    process.execPath,
+    [...heapIn(size), '--import', usage, cli, ...args],
+    {
+      reject: false,
+      timeout: 20 * 60_000,
+    },
+  )
   const used = JSON.parse(stderr.split('\n').at(-1) ?? '') as NodeJS.ResourceUsage
   const measured = {
     size,
