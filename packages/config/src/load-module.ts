@@ -1,8 +1,9 @@
-import { statSync } from 'node:fs'
+import { realpathSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { pathToFileURL } from 'node:url'
 
 /**
- * Loads the default export of an ES module. Node.js removes the types of TypeScript files. The timeout cannot interrupt a module that
+ * Runs a module, and returns its default export. Node.js removes the types of TypeScript files. The timeout cannot interrupt a module that
  * blocks the event loop.
  */
 export const loadModule = async (file: string, limitMs: number): Promise<unknown> => {
@@ -11,7 +12,7 @@ export const loadModule = async (file: string, limitMs: number): Promise<unknown
     timer = setTimeout(() => reject(new Error(`it was not loaded within ${limitMs} ms`)), limitMs)
   })
   try {
-    const module = (await Promise.race([import(urlOf(file)), deadline])) as Record<string, unknown>
+    const module = (await Promise.race([import(freshUrlOf(file)), deadline])) as Record<string, unknown>
     if (!('default' in module)) throw new Error('it has no default export')
     return module['default']
   } finally {
@@ -19,12 +20,15 @@ export const loadModule = async (file: string, limitMs: number): Promise<unknown
   }
 }
 
-/** The time of the last change of each file when it was first loaded. */
-const firstVersions = new Map<string, number>()
+/** How often each file was loaded. */
+const loads = new Map<string, number>()
 
-/** Node.js loads a URL only once, so a file that has changed since needs another one. */
-const urlOf = (file: string): string => {
-  const { mtimeMs } = statSync(file)
-  if (!firstVersions.has(file)) firstVersions.set(file, mtimeMs)
-  return pathToFileURL(file).href + (firstVersions.get(file) === mtimeMs ? '' : `?changed=${mtimeMs}`)
+/** Node.js runs an ES module once for each URL, and a CommonJS module once for each path. It also remembers where a link has led. */
+const freshUrlOf = (file: string): string => {
+  const path = realpathSync(file)
+  const count = loads.get(path) ?? 0
+  loads.set(path, count + 1)
+  if (count === 0) return pathToFileURL(path).href
+  Reflect.deleteProperty(createRequire(path).cache, path)
+  return `${pathToFileURL(path).href}?again=${count}`
 }
