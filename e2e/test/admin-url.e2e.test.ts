@@ -114,6 +114,22 @@ describe('an Admin API that requires a token', () => {
     expect([check, preDeploy, canI].map(({ exitCode }) => exitCode)).toEqual([1, 0, 0])
   })
 
+  it('selects its runs in the history, where the variable of Restate hides no others', async () => {
+    const history = ['--history', fixture('admin-runs.db'), '-o', 'json']
+    const shown = async (args: readonly string[], RESTATE_ADMIN_URL = '') => {
+      const { stdout, stderr } = await preflight([...args, ...history], { env: { RESTATE_ADMIN_URL } })
+      return stdout === '' ? stderr : (JSON.parse(stdout) as { readonly cluster: string }).cluster
+    }
+    const other = 'http://127.0.0.1:1'
+    await preflight(['check', '--record', '--admin-url', url, ...history], { env })
+    expect(await shown(['history'], other)).toBe(url)
+    await preflight(['check', '--record', '--admin-url', other, '--settle', '0', ...history])
+    expect(await Promise.all([shown(['history'], url), shown(['trend', 'services'], `${url}/`)])).toEqual([
+      url,
+      url,
+    ])
+  })
+
   it('is enough for the dashboard and the history', async () => {
     const [port] = await findFreePorts(1)
     const history = ['--history', fixture('admin-history.db')]
@@ -133,5 +149,17 @@ describe('an Admin API that requires a token', () => {
     }, eventually)
     expect(page).not.toContain(token)
     expect((await preflight(['trend', 'calls-waiting', ...history])).stdout).toContain('203')
+    const ofCart = await preflight(['trend', 'service-calls-waiting', '--service', 'Cart', ...history])
+    expect(ofCart.stdout).toContain('Cart  now 203')
+    const timeline = await fetch(`http://127.0.0.1:${port}/api/clusters/default/timeline`)
+    expect(await timeline.json()).toMatchObject({
+      trends: expect.arrayContaining([
+        expect.objectContaining({
+          service: 'Cart',
+          title: 'Waiting calls of Cart',
+          points: expect.arrayContaining([{ at: expect.any(String), value: 203 }]),
+        }),
+      ]),
+    })
   })
 })

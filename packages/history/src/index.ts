@@ -9,5 +9,7 @@ export type { Decision, NewAlert, PendingAlert, StoredAlert, Watch, WatchedRun }
 export { type HistoryPage, historyReport } from './timeline/history-report.ts'
 export { forecast } from './trend/forecast.ts'
 export { forecastReport } from './trend/forecast-report.ts'
-export { trendReport } from './trend/trend-report.ts'
+export { samplesOf } from './trend/samples-of.ts'
+export { servicesIn, waitingCallsOf } from './trend/service-series.ts'
+export { type TrendQuery, trendReport } from './trend/trend-report.ts'
 export { historyReader, type HistoryReader, withRecordedHistory } from './trend/recorded-history.ts'

@@ -6,11 +6,13 @@ import { describeCopies } from './contract/copies.ts'
 import { describeFaults } from './contract/faults.ts'
 import { describePostgres } from './contract/postgres.ts'
 import { describeRuns } from './contract/runs.ts'
+import { describeServices } from './contract/services.ts'
 import { describeWatch } from './contract/watch.ts'
 
 /** What a history does, whatever its database is. */
 const describeContract = (backend: TestBackend) => {
   describeRuns(backend)
+  describeServices(backend)
   describeClocks(backend)
   describeFaults(backend)
   describeWatch(backend)

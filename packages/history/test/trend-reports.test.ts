@@ -75,7 +75,7 @@ describe('reports about recorded numbers', () => {
   const trendOf = async (id: string, node: string | null = null) => {
     const metric = metrics.find((one) => one.id === id)
     if (metric === undefined) throw new Error(`unknown metric ${id}`)
-    return trendReport(history, await recorded(), { metric, node, from: minute(dayMinutes) })
+    return trendReport(history, await recorded(), { metric, node, service: null, from: minute(dayMinutes) })
   }
 
   it('show a number of the cluster', async () => {

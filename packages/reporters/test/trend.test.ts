@@ -13,6 +13,14 @@ describe('the trend of a number', () => {
     await expect(trendSvg(trend)).toMatchFileSnapshot('./golden/trend/trend.svg')
   })
 
+  it('names services', () => {
+    const series = trend.series
+      .slice(0, 1)
+      .map((one) => ({ ...one, node: null, name: null, service: 'Cart' }))
+    expect(trendPretty({ ...trend, series })).toContain('\nCart  now ')
+    expect(trendSvg({ ...trend, series })).toContain('>Cart: now ')
+  })
+
   it('says so if the number was not recorded', () => {
     expect(trendPretty({ ...trend, series: [] })).toBe(
       'shop · usage of the fullest memory pool: no values since Dec 5, 09:00 UTC\n',

@@ -7,6 +7,9 @@ import {
   metrics,
   type Pause,
   type RecordedCluster,
+  samplesOf,
+  servicesIn,
+  waitingCallsOf,
 } from '@restate-preflight/history'
 import { type Availability, availabilityIn } from './availability.ts'
 import type { LiveCluster } from './live.ts'
@@ -55,7 +58,11 @@ const titles: Partial<Record<MetricId, string>> = {
   'metadata-read-time': 'Metadata read time',
   'log-segments': 'Log segments',
   findings: 'Findings',
+  'service-calls-waiting': 'Waiting calls of',
 }
+
+/** The number of services with a chart. Those in which no call has waited get none. */
+const maxServices = 8
 
 /** Null if no run of the cluster was recorded. */
 export const pastOf = async (history: History, cluster: LiveCluster, span: Span): Promise<Past | null> => {
@@ -98,14 +105,19 @@ const trendsIn = async (
   { id }: RecordedCluster,
   from: number,
 ): Promise<readonly Trend[]> => {
-  const trends: Trend[] = []
-  for (const metric of metrics) {
-    const title = titles[metric.id]
-    if (title === undefined) continue
-    const samples = await history.series(id, { metric: metric.id, subject: null, from })
-    trends.push(trendOf({ ...metric, title }, samples))
-  }
-  return trends
+  const shown = metrics.filter((metric) => metric.id in titles)
+  const runs = await history.numbers(id, { metrics: shown.map((metric) => metric.id), from })
+  return shown.flatMap((metric): readonly Trend[] => {
+    const title = titles[metric.id] ?? metric.title
+    if (metric.per !== 'service') return [trendOf({ ...metric, title }, samplesOf(runs, metric.id, null))]
+    return servicesIn(runs)
+      .slice(0, maxServices)
+      .map((service) => ({
+        ...trendOf({ ...metric, title: `${title} ${service}` }, waitingCallsOf(runs, service)),
+        service,
+      }))
+      .filter(({ points }) => points.some(({ value }) => value > 0))
+  })
 }
 
 const recordedOf = (history: History, { name, report }: LiveCluster): Promise<RecordedCluster | undefined> =>

@@ -2,6 +2,8 @@ import type { MetricInfo, Sample } from '@restate-preflight/history'
 
 /** A recorded number over time, as shown in a small chart. */
 export interface Trend extends Pick<MetricInfo, 'id' | 'title'> {
+  /** The name of the service; missing for numbers of the cluster. */
+  readonly service?: string
   /** `per second` for a count that only grows. */
   readonly unit: Exclude<MetricInfo['unit'], 'total'> | 'per second'
   readonly points: readonly { readonly at: string; readonly value: number }[]

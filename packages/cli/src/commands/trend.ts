@@ -9,7 +9,7 @@ import { standardStreams } from '../streams.ts'
 
 export default class Trend extends PreflightCommand {
   static override summary = 'Show a recorded number of a cluster over time.'
-  static override description = `Shows a sparkline for each node, for the longest logs, or for the cluster, with sudden changes. Record runs with check --record. With an unknown METRIC, it lists all metrics. If several clusters were recorded, use --cluster or --address. All times are in UTC.`
+  static override description = `Shows a sparkline for each node, for the longest logs, for the services with the most waiting calls, or for the cluster, with sudden changes. Record runs with check --record. With an unknown METRIC, it lists all metrics. If several clusters were recorded, use --cluster or --address. All times are in UTC.`
   static override examples = [
     '<%= config.bin %> trend metadata-size',
     {
@@ -30,6 +30,10 @@ export default class Trend extends PreflightCommand {
     address: connectionFlags.address,
     history: recordFlags.history,
     node: Flags.string({ description: 'name or ID of a node (default: all nodes)', helpValue: 'NODE' }),
+    service: Flags.string({
+      description: 'name of a service (default: the ten with the highest values)',
+      helpValue: 'NAME',
+    }),
     last: lastFlag,
     output: formatFlag(['pretty', 'json', 'svg']),
     'no-color': outputFlags['no-color'],
@@ -40,7 +44,12 @@ export default class Trend extends PreflightCommand {
     const settings = historySettings(await this.readConfig(flags), flags)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json', 'svg'])
     const { recordedTrend } = await import('../history/open-recorded.ts')
-    const query = { metric: args.metric, node: flags.node ?? null, from: startOf(flags.last) }
+    const query = {
+      metric: args.metric,
+      node: flags.node ?? null,
+      service: flags.service ?? null,
+      from: startOf(flags.last),
+    }
     const report = await recordedTrend(settings, query)
     const { json, trendPretty, trendSvg } = await import('@restate-preflight/reporters')
     const { width, color } = standardStreams(flags['no-color']).stdout

@@ -15,5 +15,5 @@ export const historySettings = (config: LoadedConfig, flags: SettingFlags): Sett
   const resolve = (given: SettingFlags) => resolveSettings({ flags: given, env: process.env, config })
   return cluster === undefined || Object.hasOwn(config.config.clusters ?? {}, cluster)
     ? resolve(flags)
-    : { ...resolve({ ...flags, cluster: undefined }), cluster, addresses: [] }
+    : { ...resolve({ ...flags, cluster: undefined }), cluster, addresses: [], adminUrl: null }
 }

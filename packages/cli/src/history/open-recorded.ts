@@ -1,4 +1,4 @@
-import { parseAddresses } from '@restate-preflight/cluster'
+import { parseAddresses, parseAdminUrl } from '@restate-preflight/cluster'
 import { preflight, PreflightError } from '@restate-preflight/core'
 import { nearestWord, type Settings } from '@restate-preflight/config'
 import type { ForecastReport, HistoryReport, Report, TrendReport } from '@restate-preflight/engine'
@@ -10,6 +10,7 @@ import {
   metrics,
   openHistory,
   type RecordedCluster,
+  type TrendQuery,
   trendReport,
 } from '@restate-preflight/history'
 import { noneSelected } from '../connection.ts'
@@ -25,29 +26,28 @@ export const openRecorded = (settings: Pick<Settings, 'history'>): Promise<Histo
 
 /**
  * The cluster in the settings, or the only recorded one if none is selected.
- * @throws PreflightError RP1224 if it was not recorded, RP1007 if several clusters are possible, RP1001 for an invalid address.
+ * @throws PreflightError RP1224 if it was not recorded, RP1007 if several clusters are possible, RP1001 or RP1045 for an invalid address.
  */
-export const recordedCluster = async (
-  history: History,
-  {
-    cluster: name,
-    addresses,
-    clusterNames,
-    clusterError,
-    origins,
-  }: Pick<Settings, 'cluster' | 'addresses' | 'clusterNames' | 'clusterError' | 'origins'>,
-): Promise<RecordedCluster> => {
-  if (name === null && addresses.length === 0) throw noneSelected('configuration', clusterNames)
-  const isSelected = name !== null || origins.addresses !== 'default'
-  // The name is enough if the address depends on a variable that is not set.
-  const address =
-    clusterError === null && addresses.length > 0 ? (parseAddresses(addresses)[0]?.url ?? null) : null
-  const found = isSelected
-    ? await history.find({ name, fingerprint: null, address })
-    : await onlyCluster(history)
+export const recordedCluster = async (history: History, settings: Settings): Promise<RecordedCluster> => {
+  const { cluster: name, addresses, adminUrl, clusterNames, origins } = settings
+  if (name === null && addresses.length === 0 && adminUrl === null)
+    throw noneSelected('configuration', clusterNames)
+  const address = recordedAddress(settings)
+  const isGiven = name !== null || origins.addresses !== 'default' || addresses.length === 0
+  const given = isGiven ? await history.find({ name, fingerprint: null, address }) : undefined
+  // Many shells have the variable of Restate's CLI for other reasons.
+  const isOpen = !isGiven || (name === null && origins.adminUrl.endsWith(' RESTATE_ADMIN_URL'))
+  const found = given ?? (isOpen ? await onlyCluster(history) : undefined)
   if (found !== undefined) return found
   const wanted = name ?? address ?? 'any cluster'
   throw new PreflightError('RP1224', `The history has no runs of ${wanted}.`, { target: wanted })
+}
+
+/** The first fabric address, or else the URL of the Admin API. The name is enough if they depend on a variable that is not set. */
+const recordedAddress = ({ addresses, adminUrl, clusterError }: Settings): string | null => {
+  if (clusterError !== null) return null
+  if (addresses.length > 0) return parseAddresses(addresses)[0]?.url ?? null
+  return adminUrl === null ? null : parseAdminUrl(adminUrl).url
 }
 
 /** Clusters that were created one after the other at the same address count as one. The last one is shown. */
@@ -73,11 +73,11 @@ export const recordedHistory = async (
 
 /**
  * A recorded number of the cluster in the settings since `from`.
- * @throws PreflightError RP1007 for an unknown metric or node, or if no cluster is selected, RP1001, or RP1221 to RP1224.
+ * @throws PreflightError RP1007 for an unknown metric, node or service, or if no cluster is selected, RP1001, or RP1221 to RP1224.
  */
 export const recordedTrend = async (
   settings: Settings,
-  { metric: id, ...query }: { readonly metric: string; readonly node: string | null; readonly from: number },
+  { metric: id, ...query }: Omit<TrendQuery, 'metric'> & { readonly metric: string },
 ): Promise<TrendReport> => {
   const metric = metrics.find((one) => one.id === id)
   if (metric === undefined) throw unknownMetric(id)

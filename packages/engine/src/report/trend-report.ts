@@ -21,17 +21,22 @@ export interface TrendReport {
   readonly from: Instant
   /** The time of the last run. */
   readonly until: Instant
-  /** One series for each node, for each of the longest logs, or a single one for the cluster. Empty if the number was not recorded. */
+  /**
+   * One series for each node, for each of the longest logs, for each of the services with the most waiting calls, or a single one for
+   * the cluster. Empty if the number was not recorded.
+   */
   readonly series: readonly TrendSeries[]
 }
 
-/** The values of a node, a log or the cluster. */
+/** The values of a node, a log, a service or the cluster. */
 export interface TrendSeries {
-  /** The ID of the node; null for the cluster and for logs. */
+  /** The ID of the node; null in other series. */
   readonly node: string | null
   readonly name: string | null
-  /** The ID of the log; null for the cluster and for nodes. */
+  /** The ID of the log; null in other series. */
   readonly log: string | null
+  /** The name of the service; missing in other series. */
+  readonly service?: string
   readonly minimum: number
   readonly maximum: number
   readonly latest: number

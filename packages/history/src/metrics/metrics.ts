@@ -8,7 +8,7 @@ import {
 } from '@restate-preflight/core'
 import { isCounted } from '@restate-preflight/core/host'
 import type { NodeMetrics, U64 } from '@restate-preflight/core/model'
-import type { MetricReport, MetricUnit, NodeReport, Report } from '@restate-preflight/engine'
+import type { MetricReport, MetricUnit, NodeReport, Report, ServiceReport } from '@restate-preflight/engine'
 
 interface Metric<Reading> {
   readonly title: string
@@ -236,14 +236,26 @@ const logMetrics = {
   },
 } as const satisfies Record<string, Metric<LogReading>>
 
+const serviceMetrics = {
+  'service-calls-waiting': {
+    title: 'waiting calls of a service',
+    unit: 'count',
+    read: ({ calls }) => calls.waiting,
+  },
+} as const satisfies Record<string, Metric<ServiceReport>>
+
 /** The name of a recorded number. */
-export type MetricId = keyof typeof clusterMetrics | keyof typeof nodeMetrics | keyof typeof logMetrics
+export type MetricId =
+  | keyof typeof clusterMetrics
+  | keyof typeof nodeMetrics
+  | keyof typeof logMetrics
+  | keyof typeof serviceMetrics
 
 /** A recorded number, as shown to people. */
 export interface MetricInfo extends MetricReport {
   readonly id: MetricId
-  /** For logs, only the longest ones are recorded. */
-  readonly per: 'cluster' | 'node' | 'log'
+  /** For logs, only the longest ones are recorded, and for services those with the most waiting calls. */
+  readonly per: 'cluster' | 'node' | 'log' | 'service'
 }
 
 const infosOf = (table: Record<string, Metric<never>>, per: MetricInfo['per']): readonly MetricInfo[] =>
@@ -254,13 +266,14 @@ export const metrics: readonly MetricInfo[] = [
   ...infosOf(clusterMetrics, 'cluster'),
   ...infosOf(nodeMetrics, 'node'),
   ...infosOf(logMetrics, 'log'),
+  ...infosOf(serviceMetrics, 'service'),
 ]
 
 /** The name of a number in a run: `leaders N1` for a node, `log-length 12` for a log, `findings` for the cluster. */
 export const numberKey = (metric: string, subject: string | null): string =>
   subject === null ? metric : `${metric} ${subject}`
 
-/** The nodes or logs of which a run has recorded a metric. */
+/** The nodes, logs or services of which a run has recorded a metric. */
 export const subjectsIn = (numbers: Readonly<Record<string, number>>, metric: MetricId): readonly string[] =>
   Object.keys(numbers).flatMap((key) => (key.startsWith(`${metric} `) ? key.slice(metric.length + 1) : []))
 
@@ -281,8 +294,17 @@ export const numbersOf = (report: Report, snapshot?: Snapshot): Readonly<Record<
     keep<NodeReading>(nodeMetrics, { ...reading, node, metrics: own }, node.id)
   }
   for (const log of longestLogs(snapshot)) keep<LogReading>(logMetrics, log, String(log.id))
+  for (const service of report.cluster.services?.listed.slice(0, maxServices) ?? [])
+    keep<ServiceReport>(serviceMetrics, service, service.name)
   return Object.fromEntries(numbers)
 }
+
+/** A cluster can have thousands of services. A report lists those with the most waiting calls first. */
+const maxServices = 10
+
+/** Whether a key names a number of this metric. */
+export const isOfMetric = (key: string, metric: MetricId): boolean =>
+  key.startsWith(metric) && (key.length === metric.length || key[metric.length] === ' ')
 
 const rounded = (value: number): number => Math.round(value * 1000) / 1000
 

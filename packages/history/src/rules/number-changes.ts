@@ -27,8 +27,20 @@ export const withChanges = (base: Numbers, changes: NumberChanges): Numbers => {
   return Object.fromEntries(numbers)
 }
 
-/** Reads a single number in runs with this base, which is much faster than restoring all of them. */
-export const readerOf = (base: Numbers, key: string): ((changes: NumberChanges) => number | null) => {
-  const name = key in base ? Object.keys(base).indexOf(key) : key
-  return (changes) => (changes[name] === undefined ? (base[key] ?? null) : changes[name])
+/** Reads the numbers with certain keys in runs with this base, which is much faster than restoring all of them. */
+export const readerOf = (
+  base: Numbers,
+  isWanted: (key: string) => boolean,
+): ((changes: NumberChanges) => Numbers) => {
+  const known = Object.entries(base).flatMap(([key, value], position) =>
+    isWanted(key) ? [{ key, value, position }] : [],
+  )
+  return (changes) => {
+    const numbers: Record<string, number> = {}
+    for (const { key, value, position } of known)
+      if (changes[position] !== null) numbers[key] = changes[position] ?? value
+    for (const [key, value] of Object.entries(changes))
+      if (value !== null && isWanted(key)) numbers[key] = value
+    return numbers
+  }
 }

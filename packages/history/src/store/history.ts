@@ -38,6 +38,8 @@ export interface History extends AsyncDisposable {
   latest(cluster: number): Promise<Snapshot | null>
   /** Periods that ended after `from`, the earliest first. */
   periods(cluster: number, query: PeriodsQuery): Promise<readonly Period[]>
+  /** The numbers of some metrics in each run, the oldest first. */
+  numbers(cluster: number, query: NumbersQuery): Promise<readonly RecordedNumbers[]>
   /** The values of a metric, the oldest first. */
   series(cluster: number, query: SeriesQuery): Promise<readonly Sample[]>
   /**
@@ -93,7 +95,7 @@ export interface ExportedRun extends Omit<RecordedRun, 'at'> {
   readonly report: Report | null
 }
 
-/** All numbers of a run. */
+/** Numbers of a run. */
 export interface RecordedNumbers {
   readonly at: number
   readonly numbers: Numbers
@@ -125,6 +127,11 @@ export interface PausesQuery {
 export interface PeriodsQuery {
   readonly from: number
   readonly kinds?: readonly HistoryEventKind[]
+}
+
+export interface NumbersQuery {
+  readonly metrics: readonly MetricId[]
+  readonly from: number
 }
 
 export interface SeriesQuery {

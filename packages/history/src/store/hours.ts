@@ -1,3 +1,4 @@
+import { isOfMetric } from '../metrics/metrics.ts'
 import { hourOf } from '../rules/clock.ts'
 import { parsed } from '../rules/pack.ts'
 import type { Queries } from './database.ts'
@@ -5,7 +6,7 @@ import type { Numbers, RecordedCluster, RecordedNumbers } from './history.ts'
 
 /**
  * Adds the numbers of a run to those of its hour, because expensive ones are read only by some of the runs. Returns whether it is the first
- * run of the hour.
+ * run of the hour. Services are left out, because each run can record other ones.
  */
 export const addToHour = async (
   db: Queries,
@@ -20,9 +21,12 @@ export const addToHour = async (
     .where('cluster.id', '=', cluster)
     .executeTakeFirstOrThrow()
   const earlier = known.fingerprint === known.earlierFingerprint ? parsed<Numbers>(known.numbers) : null
+  const added = Object.fromEntries(
+    Object.entries(numbers).filter(([key]) => !isOfMetric(key, 'service-calls-waiting')),
+  )
   const values = {
     at: Math.max(at, known.at ?? at),
-    numbers: JSON.stringify({ ...earlier, ...numbers }),
+    numbers: JSON.stringify({ ...earlier, ...added }),
     fingerprint: known.fingerprint,
   }
   await db

@@ -4,6 +4,7 @@ import type { Report } from '@restate-preflight/engine'
 import { numbersOf } from '../metrics/metrics.ts'
 import { weekMs, withFindingHistory } from '../rules/finding-history.ts'
 import { identityOf } from '../rules/identity.ts'
+import { samplesOf } from '../trend/samples-of.ts'
 import { type Access, accessTo, damageOf, type HistoryOptions } from './access.ts'
 import { watchIn, watchRun } from './alerts.ts'
 import { addressesIn, clusterIdOf, recordedClusters, saveCluster } from './clusters.ts'
@@ -14,7 +15,7 @@ import { latestOf, saveLatest } from './latest.ts'
 import { pausesOf } from './pauses.ts'
 import { followRun, periodsOf } from './periods.ts'
 import { prune } from './prune.ts'
-import { findRun, insertRun, listRuns, runsAfter, runsAt, seriesOf } from './runs.ts'
+import { findRun, insertRun, listRuns, numbersUntil, runsAfter, runsAt } from './runs.ts'
 
 /**
  * Opens the history in a file or at a `postgres://` URL, and creates it if it does not exist. Several processes can use it at the same time.
@@ -39,6 +40,8 @@ const historyIn = (access: Access, { now = Date.now }: HistoryOptions): History 
       const [cluster] = await recordedClusters(db, now(), id)
       return cluster === undefined ? [] : list(db, cluster)
     })
+  const numbers: History['numbers'] = (id, query) =>
+    listOf(id, (db, { lastRunAt }) => numbersUntil(db, id, query, lastRunAt))
   return {
     record: (run) => write((session) => record(session, run)),
     clusters: () => read(({ db }) => recordedClusters(db, now())),
@@ -69,7 +72,9 @@ const historyIn = (access: Access, { now = Date.now }: HistoryOptions): History 
     },
     latest: (id) => read((session) => latestOf(session, id)),
     periods: (id, query) => listOf(id, (db, { lastRunAt }) => periodsOf(db, id, query, lastRunAt)),
-    series: (id, query) => listOf(id, (db, { lastRunAt }) => seriesOf(db, id, query, lastRunAt)),
+    numbers,
+    series: async (id, { metric, subject, from }) =>
+      samplesOf(await numbers(id, { metrics: [metric], from }), metric, subject),
     hourlyNumbers: (id, from) => listOf(id, (db, cluster) => hourlyNumbersOf(db, cluster, from)),
     watch: watchIn(access),
     [Symbol.asyncDispose]: access[Symbol.asyncDispose],

@@ -1,12 +1,12 @@
 import { hourMs } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
-import { numberKey } from '../metrics/metrics.ts'
+import { isOfMetric } from '../metrics/metrics.ts'
 import { hourOf } from '../rules/clock.ts'
 import { changesOf, type NumberChanges, readerOf, withChanges } from '../rules/number-changes.ts'
 import { pack, parsed, unpack } from '../rules/pack.ts'
 import { reportIn, reportText } from '../rules/report-text.ts'
 import type { Queries, Session } from './database.ts'
-import type { Numbers, RecordedRun, RunsQuery, Sample, SeriesQuery } from './history.ts'
+import type { Numbers, NumbersQuery, RecordedNumbers, RecordedRun, RunsQuery } from './history.ts'
 
 /** A run with everything that is stored of it. */
 export interface WholeRun extends RecordedRun {
@@ -163,13 +163,13 @@ const numbersOf = ({ base, numbers, baseNumbers }: StoredRun): Numbers | null =>
   return whole && changes && withChanges(whole, changes)
 }
 
-/** The values of a metric until a time. Runs with damaged numbers have none. */
-export const seriesOf = async (
+/** The numbers of some metrics in each run until a time. Runs with damaged numbers are left out. */
+export const numbersUntil = async (
   db: Queries,
   cluster: number,
-  { metric, subject, from }: SeriesQuery,
+  { metrics, from }: NumbersQuery,
   until: number,
-): Promise<readonly Sample[]> => {
+): Promise<readonly RecordedNumbers[]> => {
   const rows = await db
     .selectFrom('run')
     .select(['id', 'at', 'base', 'numbers'])
@@ -178,13 +178,13 @@ export const seriesOf = async (
     .where('at', '<=', until)
     .orderBy('at')
     .execute()
-  const key = numberKey(metric, subject)
+  const isWanted = (key: string) => metrics.some((metric) => isOfMetric(key, metric))
   const readers = new Map<string, ReturnType<typeof readerOf>>()
   return rows.flatMap(({ id, at, base, numbers: text }) => {
-    const numbers = parsed<Numbers>(text)
-    if (numbers === null) return []
-    if (base === null) readers.set(id, readerOf(numbers, key))
-    const value = base === null ? numbers[key] : readers.get(base)?.(numbers)
-    return value == null || at < from ? [] : { at, value }
+    const stored = parsed<Numbers>(text)
+    if (stored === null) return []
+    if (base === null) readers.set(id, readerOf(stored, isWanted))
+    const numbers = readers.get(base ?? id)?.(base === null ? {} : stored)
+    return numbers === undefined || at < from ? [] : { at, numbers }
   })
 }

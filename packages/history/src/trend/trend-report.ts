@@ -7,50 +7,56 @@ import {
   unknownNodeText,
 } from '@restate-preflight/engine'
 import { max, min } from 'simple-statistics'
-import { type MetricInfo, subjectsIn } from '../metrics/metrics.ts'
-import type { History, RecordedCluster, Sample } from '../store/history.ts'
+import { type MetricInfo, numberKey, subjectsIn } from '../metrics/metrics.ts'
+import type { History, RecordedCluster, RecordedNumbers, Sample } from '../store/history.ts'
 import { instant } from '../timeline/events.ts'
 import { namesSince } from '../timeline/names.ts'
 import { changePoints } from './change-points.ts'
 import { mediansPer } from './medians.ts'
+import { samplesOf } from './samples-of.ts'
+import { servicesIn, waitingCallsOf } from './service-series.ts'
 
 const maxSamples = 500
+const maxServices = 10
+
+/** What a trend shows. */
+export interface TrendQuery {
+  readonly metric: MetricInfo
+  /** The ID or name of a node; null for all nodes. */
+  readonly node: string | null
+  /** The name of a service; null for the ten with the highest values. */
+  readonly service: string | null
+  readonly from: number
+}
 
 /**
- * A recorded number since `from`. `node` is the ID or name of a node; with null, there is a series for each node. For logs, there is one for
- * each that was among the longest in the last run.
- * @throws PreflightError RP1007 if the node is unknown, or the number is not recorded for nodes.
+ * A recorded number since `from`. For logs, there is a series for each that was among the longest when they were last read.
+ * @throws PreflightError RP1007 if the node or the service is unknown, or the number is not recorded for them.
  */
 export const trendReport = async (
   history: History,
   cluster: RecordedCluster,
-  {
-    metric,
-    node,
-    from,
-  }: { readonly metric: MetricInfo; readonly node: string | null; readonly from: number },
+  query: TrendQuery,
 ): Promise<TrendReport> => {
-  if (node !== null && metric.per !== 'node')
-    throw new PreflightError(
-      'RP1007',
-      `${metric.id} is recorded for ${metric.per === 'log' ? 'each log' : 'the cluster'}, not for each node. Remove --node.`,
-    )
+  const { metric, node, service, from } = query
+  if (node !== null && metric.per !== 'node') throw notRecordedFor('node', metric, 'Remove --node.')
+  if (service !== null && metric.per !== 'service')
+    throw notRecordedFor('service', metric, 'Remove --service, or use service-calls-waiting.')
   const names = await namesSince(history, cluster, from)
-  const nodes = [...names.nodes].filter(([id, name]) => node === null || id === node || name === node)
-  if (node !== null && nodes.length === 0 && names.nodes.size > 0)
-    throw new PreflightError(
-      'RP1007',
-      unknownNodeText(
-        node,
-        [...names.nodes].map(([id, name]) => name ?? id),
-      ),
-    )
-  const series: TrendSeries[] = []
-  for (const subject of await subjectsOf(history, cluster, metric, nodes)) {
-    const query = { metric: metric.id, subject: subject.node ?? subject.log, from }
-    const samples = await history.series(cluster.id, query)
-    if (samples.length > 0) series.push({ ...subject, ...seriesOf(samples) })
+  const runs = await history.numbers(cluster.id, { metrics: [metric.id], from })
+  const subjects: Readonly<Record<MetricInfo['per'], () => readonly Subject[]>> = {
+    cluster: () => [whole],
+    node: () => selectedNodes(names.nodes, node).map(([id, name]) => ({ ...whole, node: id, name })),
+    log: () => longestLogs(runs, metric).map((log) => ({ ...whole, log })),
+    service: () => selectedServices(runs, service).map((name) => ({ ...whole, service: name })),
   }
+  const series = subjects[metric.per]().flatMap((subject) => {
+    const samples =
+      subject.service === undefined
+        ? samplesOf(runs, metric.id, subject.node ?? subject.log)
+        : waitingCallsOf(runs, subject.service)
+    return samples.length === 0 ? [] : { ...subject, ...seriesOf(samples) }
+  })
   return {
     schemaVersion: reportSchemaVersion,
     cluster: names.cluster,
@@ -61,19 +67,43 @@ export const trendReport = async (
   }
 }
 
-type Subject = Pick<TrendSeries, 'node' | 'name' | 'log'>
+type Subject = Pick<TrendSeries, 'node' | 'name' | 'log' | 'service'>
 
-const subjectsOf = async (
-  history: History,
-  cluster: RecordedCluster,
-  { id, per }: MetricInfo,
-  nodes: readonly (readonly [id: string, name: string | null])[],
-): Promise<readonly Subject[]> => {
-  if (per === 'cluster') return [{ node: null, name: null, log: null }]
-  if (per === 'node')
-    return nodes.toSorted(([a], [b]) => compareText(a, b)).map(([node, name]) => ({ node, name, log: null }))
-  const [last] = await history.hourlyNumbers(cluster.id, cluster.lastRunAt)
-  return subjectsIn(last?.numbers ?? {}, id).map((log) => ({ node: null, name: null, log }))
+const whole: Subject = { node: null, name: null, log: null }
+
+const notRecordedFor = (kind: string, { id, per }: MetricInfo, advice: string): PreflightError =>
+  new PreflightError(
+    'RP1007',
+    `${id} is recorded for ${per === 'cluster' ? 'the cluster' : `each ${per}`}, not for each ${kind}. ${advice}`,
+  )
+
+const selectedNodes = (
+  all: ReadonlyMap<string, string | null>,
+  node: string | null,
+): readonly (readonly [id: string, name: string | null])[] => {
+  const nodes = [...all].filter(([id, name]) => node === null || id === node || name === node)
+  if (node === null || nodes.length > 0 || all.size === 0)
+    return nodes.toSorted(([a], [b]) => compareText(a, b))
+  const names = [...all].map(([id, name]) => name ?? id)
+  throw new PreflightError('RP1007', unknownNodeText(node, names))
+}
+
+/** The logs of the last run that has read any, the longest first. */
+const longestLogs = (runs: readonly RecordedNumbers[], { id }: MetricInfo): readonly string[] => {
+  const last = runs.findLast(({ numbers }) => subjectsIn(numbers, id).length > 0)?.numbers ?? {}
+  const lengthOf = (log: string) => last[numberKey(id, log)] ?? 0
+  return subjectsIn(last, id).toSorted((a, b) => lengthOf(b) - lengthOf(a))
+}
+
+const selectedServices = (runs: readonly RecordedNumbers[], service: string | null): readonly string[] => {
+  const all = servicesIn(runs)
+  const first = all.slice(0, maxServices)
+  if (service === null || all.length === 0) return first
+  if (all.includes(service)) return [service]
+  throw new PreflightError(
+    'RP1007',
+    `No run in this time has recorded the service "${service}". Those with the most waiting calls are ${first.join(', ')}.`,
+  )
 }
 
 const seriesOf = (samples: readonly Sample[]): Omit<TrendSeries, keyof Subject> => {

@@ -8,7 +8,7 @@ export const trendsSection = (trends: readonly Trend[]): Markup | null => {
   return section('trends', 'Trends', html`<div class="trends">${shown.map(figure)}</div>`)
 }
 
-const figure = ({ id, title, unit, points }: Trend): Markup => {
+const figure = ({ id, service, title, unit, points }: Trend): Markup => {
   const values = points.map(({ value }) => value)
   const text = (value: number) =>
     unit === 'per second' ? `${quantity(value, 'count')}/s` : quantity(value, unit)
@@ -21,7 +21,11 @@ const figure = ({ id, title, unit, points }: Trend): Markup => {
         <span class="faint peak">highest ${text(Math.max(...values))}</span>
       </p>
     </figcaption>
-    <div class="chart" id="trend-${id}" data-points="${JSON.stringify(data)}"></div>
+    <div
+      class="chart"
+      id="trend-${service === undefined ? id : `${id}-${encodeURIComponent(service)}`}"
+      data-points="${JSON.stringify(data)}"
+    ></div>
   </figure>`
 }
 

@@ -1,0 +1,26 @@
+import { compareText } from '@restate-preflight/core'
+import { type MetricId, numberKey, subjectsIn } from '../metrics/metrics.ts'
+import type { RecordedNumbers, Sample } from '../store/history.ts'
+
+const metric: MetricId = 'service-calls-waiting'
+
+/** The recorded services with the most calls that have waited at a time, the highest first. */
+export const servicesIn = (runs: readonly RecordedNumbers[]): readonly string[] => {
+  const peaks = new Map<string, number>()
+  for (const { numbers } of runs)
+    for (const service of subjectsIn(numbers, metric))
+      peaks.set(service, Math.max(peaks.get(service) ?? 0, numbers[numberKey(metric, service)] ?? 0))
+  return [...peaks].toSorted(([a, x], [b, y]) => y - x || compareText(a, b)).map(([service]) => service)
+}
+
+/**
+ * The waiting calls of a service. A run records only the services with the most. If one of them has none, neither has a service that the
+ * run leaves out. Otherwise, its number is unknown.
+ */
+export const waitingCallsOf = (runs: readonly RecordedNumbers[], service: string): readonly Sample[] =>
+  runs.flatMap(({ at, numbers }) => {
+    const of = (name: string) => numbers[numberKey(metric, name)]
+    const value = of(service)
+    if (value !== undefined) return { at, value }
+    return subjectsIn(numbers, metric).some((other) => of(other) === 0) ? { at, value: 0 } : []
+  })
