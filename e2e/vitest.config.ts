@@ -17,6 +17,7 @@ const commands = files(
   'gate-saved',
   'html-report',
   'kubernetes',
+  'namespace',
   'plugin-new',
   'plugins',
   'recipes',

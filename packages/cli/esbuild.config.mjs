@@ -41,6 +41,17 @@ const lazyExports = {
   },
 }
 
+/** The loader of kubeconfigs imports the classes for all resources of Kubernetes, and does not use them. */
+const unusedResources = {
+  name: 'unused-resources',
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^\.\.?\// }, ({ path, resolveDir }) =>
+      /client-node.dist.gen/.test(join(resolveDir, path))
+        ? { path: join(resolveDir, path), sideEffects: false }
+        : undefined,
+    ),
+}
+
 const api = await Array.fromAsync(glob('src/api/**/*.ts', { exclude: ['**/*.test.ts'] }))
 
 await rm('dist', { recursive: true, force: true })
@@ -63,7 +74,7 @@ const program = await build({
     // The test kit must use the copy that runs the tests.
     'vitest',
   ],
-  plugins: [lazyExports, protoLoader],
+  plugins: [lazyExports, protoLoader, unusedResources],
   // Some dependencies are CommonJS and use what ES modules do not have.
   banner: {
     js: `import { createRequire as __createRequire } from 'node:module'

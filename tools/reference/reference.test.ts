@@ -86,7 +86,7 @@ describe('the page of the configuration', () => {
     ])
     expect(row(page, '`addresses`')).toEqual([
       'a list; each is a string',
-      'Fabric addresses of one or more nodes. The other nodes are discovered. Required unless `adminUrl` is set.',
+      'Fabric addresses of one or more nodes. The other nodes are discovered. Required unless `namespace` or `adminUrl` is set.',
     ])
     expect(row(page, '`concurrency`')?.[0]).toBe('a whole number from 1 to 1000')
     expect(row(page, '`tls.ca`')?.[0]).toBe('a string')

@@ -10,6 +10,10 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     ],
   },
   {
+    reason: 'The Kubernetes of the tests has a single machine',
+    findings: ['health/pods-spread shared-node', 'health/pods-spread shared-zone'],
+  },
+  {
     reason: 'The tests have no Kafka broker',
     findings: ['services/subscriptions-deliver idle'],
   },

@@ -1,3 +1,4 @@
+import { basename } from 'node:path'
 import { Command } from '@oclif/core/command'
 import {
   loadConfig,
@@ -56,7 +57,8 @@ export abstract class PreflightCommand extends Command {
    * @throws PreflightError RP1003, RP1004, RP1006 or RP1007.
    */
   protected settingsFrom(config: LoadedConfig, flags: Flags, profile?: string): Settings {
-    return resolveSettings({ flags, env: process.env, config, profile })
+    const isKubectlPlugin = basename(process.argv[1] ?? '').startsWith('kubectl-')
+    return resolveSettings({ flags, env: process.env, config, profile, isKubectlPlugin })
   }
 
   /**

@@ -5,7 +5,7 @@ import { withoutCredentials } from '@restate-preflight/core/host'
 /** The flags with which a user selects a cluster. */
 export type ClusterFlags = Pick<
   SettingFlags,
-  'cluster' | 'address' | 'single-address' | TlsFlag | AdminFlag
+  'cluster' | 'address' | 'namespace' | 'kube-context' | 'single-address' | TlsFlag | AdminFlag
 > & {
   readonly config?: string | undefined
 }
@@ -15,7 +15,7 @@ type AdminFlag = (typeof adminFlags)[number]
 type FlagName = keyof ClusterFlags
 
 const tlsFlags = ['tls-ca', 'tls-cert', 'tls-key'] as const
-const ofRecords = ['config', 'cluster', 'address'] as const
+const ofRecords = ['config', 'cluster', 'address', 'namespace', 'kube-context'] as const
 const ofNodes = [...ofRecords, 'single-address', ...tlsFlags] as const
 const adminFlags = ['admin-url', 'admin-token-file'] as const
 const ofClusters = [...ofNodes, ...adminFlags] as const
@@ -50,12 +50,18 @@ export const restatectlFlags = (args: readonly string[], flags: ClusterFlags): r
   return names.flatMap((name) => missingFlag(args, name, flags[name]))
 }
 
+const shortFlags: { readonly [Name in FlagName]?: string } = {
+  address: '-s',
+  namespace: '-n',
+  'single-address': '-S',
+}
+
 const missingFlag = (
   args: readonly string[],
   name: FlagName,
   value: ClusterFlags[FlagName],
 ): readonly string[] => {
-  const flag = name === 'address' ? '-s' : name === 'single-address' ? '-S' : `--${name}`
+  const flag = shortFlags[name] ?? `--${name}`
   if (value === undefined || value === false || String(value) === '' || args.includes(flag)) return []
   return value === true
     ? [flag]
@@ -76,6 +82,8 @@ const parsedFlags = {
   cluster: text,
   address: { type: 'string', short: 's', multiple: true },
   'single-address': { type: 'boolean', short: 'S' },
+  namespace: { type: 'string', short: 'n' },
+  'kube-context': text,
   'admin-url': text,
   'admin-token-file': text,
   'tls-ca': text,

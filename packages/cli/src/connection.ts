@@ -10,6 +10,7 @@ import {
 import type { Settings } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { adminEndpointOf } from './admin-endpoint.ts'
+import { gatewayOf } from './gateway.ts'
 import { withNodes } from './with-nodes.ts'
 
 /**
@@ -32,26 +33,30 @@ export const connectWithAdmin = async (settings: Settings): Promise<Cluster> => 
   return openCluster({ ...options, admin })
 }
 
-const connectionOf = async ({
-  addresses,
-  adminUrl,
-  clusterNames,
-  clusterError,
-  addressMap,
-  tls,
-  tlsAnyHost,
-  ingress,
-  singleAddress,
-  connectTimeoutMs,
-  rpcTimeoutMs,
-  concurrency,
-}: Settings): Promise<ClusterOptions> => {
+const connectionOf = async (settings: Settings): Promise<ClusterOptions> => {
+  const {
+    addresses,
+    adminUrl,
+    clusterNames,
+    clusterError,
+    addressMap,
+    tls,
+    tlsAnyHost,
+    ingress,
+    singleAddress,
+    connectTimeoutMs,
+    rpcTimeoutMs,
+    concurrency,
+  } = settings
   if (clusterError !== null) throw clusterError
   const readFiles = async (): Promise<TlsMaterial> => ({ ...(await readTlsFiles(tls)), anyHost: tlsAnyHost })
   // Errors in the files must appear before the first connection.
   await readFiles()
   return {
-    addresses: parseAddresses(adminUrl === null ? chosen(addresses, clusterNames) : addresses),
+    addresses: parseAddresses(
+      adminUrl === null && !settings.usesKubernetes ? chosen(addresses, clusterNames) : addresses,
+    ),
+    gateway: await gatewayOf(settings),
     addressMap: parseAddressMap(addressMap),
     tls: readFiles,
     ingress: {

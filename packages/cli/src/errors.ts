@@ -20,6 +20,8 @@ import { printable } from '@restate-preflight/reporters/formats'
 /** The exit code for an error of a command: 2 for usage errors, 70 for bugs. */
 export const exitCodeFor = (error: unknown): number => {
   if (error instanceof Errors.ExitError) return error.oclif.exit ?? exitCodes.passed
+  // Kubernetes could not be read.
+  if (PreflightError.is(error) && error.code.startsWith('RP25')) return exitCodes.inconclusive
   if (PreflightError.is(error)) return error.code === 'RP9001' ? exitCodes.internal : exitCodes.usage
   return isUsage(error) ? exitCodes.usage : exitCodes.internal
 }

@@ -21,9 +21,29 @@ export const allFlag = (others: readonly string[]) =>
   Flags.boolean({
     description: 'all clusters in the configuration, worst first',
     relationships: [
-      { type: 'none', flags: ['cluster', 'address', 'admin-url', 'single-address', ...others] },
+      {
+        type: 'none',
+        flags: ['cluster', 'address', 'namespace', 'kube-context', 'admin-url', 'single-address', ...others],
+      },
     ],
   })
+
+/** Flags that select a cluster in Kubernetes. */
+export const kubernetesFlags = {
+  namespace: Flags.string({
+    char: 'n',
+    description: 'Kubernetes namespace in which to find the pods of Restate',
+    helpValue: 'NAME',
+    helpGroup: connection,
+  }),
+  'kube-context': Flags.string({
+    // The name in kubectl.
+    aliases: ['context'],
+    description: 'context of the kubeconfig (default: the current one)',
+    helpValue: 'NAME',
+    helpGroup: connection,
+  }),
+}
 
 /** Flags for the connection to the nodes. Names and defaults are the same as in restatectl. */
 export const connectionFlags = {
@@ -34,6 +54,7 @@ export const connectionFlags = {
     helpValue: 'ADDRESS',
     helpGroup: connection,
   }),
+  ...kubernetesFlags,
   'admin-url': Flags.string({
     description: 'URL of the Admin API (default: found from the nodes); alone, only services are examined',
     helpValue: 'URL',
@@ -84,6 +105,13 @@ export const connectionFlags = {
     helpValue: 'N',
     helpGroup: connection,
   }),
+}
+
+/** Flags that select a cluster in the history, as they did when it was recorded. */
+export const recordedClusterFlags = {
+  address: connectionFlags.address,
+  ...kubernetesFlags,
+  'admin-url': connectionFlags['admin-url'],
 }
 
 /** Flags that select checks and the rules of the gate. */

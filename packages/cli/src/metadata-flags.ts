@@ -28,7 +28,7 @@ export const metadataFlags = {
 export const fromFlag = Flags.string({
   description: 'use this saved snapshot instead of a cluster',
   helpValue: 'FILE',
-  exclusive: ['address', 'watch'],
+  exclusive: ['address', 'namespace', 'watch'],
 })
 
 const defaultIntervalMs = 1_000

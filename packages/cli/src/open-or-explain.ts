@@ -1,6 +1,7 @@
 import type { Settings } from '@restate-preflight/config'
 import { clusterSubject, type ErrorRecord, PreflightError, type Snapshot } from '@restate-preflight/core'
 import {
+  kubernetesAddress,
   snapshotFormat,
   snapshotSchemaVersion,
   toErrorRecord,
@@ -25,10 +26,14 @@ export const openOrExplain = async (
   } catch (error) {
     if (!PreflightError.is(error)) throw error
     const record = toErrorRecord(error)
+    const { namespace, kubeContext: context } = settings
+    const addresses = settings.usesKubernetes
+      ? [kubernetesAddress({ context: context ?? 'current', namespace: namespace ?? '' })]
+      : settings.addresses.map(withoutCredentials)
     return {
       live: false,
       collect: async ({ needs }) => ({
-        ...unreadSnapshot(settings.addresses.map(withoutCredentials), [...needs], record),
+        ...unreadSnapshot(addresses, [...needs], record),
         ...(settings.adminUrl === null ? {} : { adminUrl: withoutCredentials(settings.adminUrl) }),
       }),
       [Symbol.asyncDispose]: async () => {},

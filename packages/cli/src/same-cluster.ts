@@ -3,10 +3,12 @@ import type { Action, Command, ErrorRecord, NodeState, Target } from '@restate-p
 import { actionsFor, commandOf, commandText, shellWord } from '@restate-preflight/core/host'
 import type { StatusReport } from '@restate-preflight/engine'
 import { type ClusterFlags, preflightFlags, restatectlFlags } from './cluster-flags.ts'
+import { inPod, kubectlFlags, type KubectlTarget } from './kubectl-command.ts'
 import { restatectlCommand } from './restatectl-command.ts'
 
 /** Where restatectl finds the cluster. It does not read our configuration. */
-type ClusterSettings = Pick<Settings, 'addresses' | 'addressMap' | 'tls'>
+type ClusterSettings = Pick<Settings, 'addresses' | 'addressMap' | 'tls'> &
+  Partial<Pick<Settings, 'usesKubernetes' | 'namespace' | 'kubeContext'>>
 
 /** The cluster that commands should reach. */
 interface Destination {
@@ -15,6 +17,10 @@ interface Destination {
   readonly restatectl?: ClusterFlags
   /** For `restate`, which would otherwise act on the cluster in its own configuration. */
   readonly adminUrl?: string | undefined
+  /** Set if the cluster is reached through Kubernetes. Restate's own tools then run in a pod. */
+  readonly kubernetes?: KubectlTarget | undefined
+  /** Whether only the kubectl plugin has selected Kubernetes, which `restate-preflight` itself would not do. */
+  readonly isImplied?: boolean
   /** The versions of the servers. */
   readonly versions?: readonly string[]
 }
@@ -27,12 +33,16 @@ export const onSameCluster = <Report extends object>(
   report: Report,
   flags: ClusterFlags,
   settings: ClusterSettings,
+  place: KubectlTarget | undefined = (report as Clustered).run?.kubernetes,
 ): Report => {
+  const { usesKubernetes, namespace = null, kubeContext: context = null } = settings
   const { ca, cert, key } = settings.tls
   return completed(report, {
     flags,
     restatectl: { address: addressesIn(report, settings), 'tls-ca': ca, 'tls-cert': cert, 'tls-key': key },
     adminUrl: (report as Clustered).run?.adminUrl,
+    kubernetes: place ?? (usesKubernetes === true ? { namespace, context, statefulSet: null } : undefined),
+    isImplied: usesKubernetes === true && (namespace ?? context) === null,
     versions: (report as Clustered).cluster?.versions ?? [],
   }) as Report
 }
@@ -69,6 +79,8 @@ export const completeCommand = (given: Command | string, to: Destination): strin
   if (existing === null) return null
   const text =
     typeof given === 'string' ? [existing.program, ...existing.args].join(' ') : commandText(existing)
+  if (to.kubernetes !== undefined && ['restatectl', 'restate'].includes(existing.program))
+    return `${commandText(inPod(to.kubernetes))} ${text}`
   const variables =
     existing.program === 'restate' && to.adminUrl ? [`RESTATE_ADMIN_URL=${shellWord(to.adminUrl)}`] : []
   return [...variables, text, ...flagsFor(existing, to).map(shellWord)].join(' ')
@@ -79,14 +91,31 @@ const wordsOf = (text: string): Command => {
   return { program, args }
 }
 
-const flagsFor = ({ program, args }: Command, { flags, restatectl = {} }: Destination): readonly string[] => {
-  if (program === 'restate-preflight') return preflightFlags(args, flags)
-  return program === 'restatectl' ? restatectlFlags(args, restatectl) : []
+const flagsFor = ({ program, args }: Command, to: Destination): readonly string[] => {
+  const { flags, restatectl = {}, kubernetes } = to
+  // The command of a custom check can be about another namespace.
+  const hasNamespace = args.some((arg) => /^(?:-n|--namespace|-A|--all-namespaces|--$)/.test(arg))
+  if (program === 'kubectl') return kubernetes === undefined || hasNamespace ? [] : kubectlFlags(kubernetes)
+  if (program === 'restatectl') return restatectlFlags(args, restatectl)
+  if (program !== 'restate-preflight') return []
+  // Addresses replace the cluster of the configuration, and are only valid with its namespace.
+  if (kubernetes === undefined || !(args.includes('-s') || to.isImplied === true))
+    return preflightFlags(args, flags)
+  const { namespace, context } = kubernetes
+  return preflightFlags(args, {
+    ...flags,
+    namespace: namespace ?? undefined,
+    'kube-context': context ?? undefined,
+  })
 }
 
 /** The parts of a report about the cluster. Not every report has them. */
 interface Clustered {
-  readonly run?: { readonly addresses?: readonly string[]; readonly adminUrl?: string }
+  readonly run?: {
+    readonly addresses?: readonly string[]
+    readonly adminUrl?: string
+    readonly kubernetes?: KubectlTarget
+  }
   readonly cluster?: {
     readonly versions?: readonly string[]
     readonly nodes?: readonly { readonly id?: string; readonly address: string; readonly state?: NodeState }[]

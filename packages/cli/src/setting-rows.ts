@@ -13,6 +13,8 @@ export const settingRows = (settings: Settings, { config, file }: LoadedConfig):
   const effective = [
     row('defaultCluster', settings.cluster, origins.cluster),
     row(`${cluster}.addresses`, settings.addresses, origins.addresses),
+    row(`${cluster}.namespace`, settings.namespace, origins.namespace),
+    row(`${cluster}.kubeContext`, settings.kubeContext, origins.kubeContext),
     row(`${cluster}.adminUrl`, settings.adminUrl && withoutCredentials(settings.adminUrl), origins.adminUrl),
     row(`${cluster}.adminTokenFile`, settings.adminTokenFile, origins.adminTokenFile),
     row(`${cluster}.addressMap`, settings.addressMap, origins.addressMap),

@@ -108,7 +108,9 @@ describe('the texts of checks', async () => {
 
   it('have commands that a shell can run', () => {
     const commands = texts.flatMap(({ command }) => command ?? [])
-    expect(commands.filter((command) => !/^restate(ctl|-preflight)? [a-z]/.test(command))).toEqual([])
+    expect(commands.filter((command) => !/^(restate(ctl|-preflight)?|kubectl) [a-z]/.test(command))).toEqual(
+      [],
+    )
     expect(commands.length).toBeGreaterThan(10)
   })
 })

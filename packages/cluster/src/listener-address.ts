@@ -1,6 +1,8 @@
 import { facts, nodeKey, valueOf, type Snapshot } from '@restate-preflight/core'
 import { parseAddress, type Address, type AddressMap } from './address.ts'
 import { addressOf, dialable } from './collect/registered-address.ts'
+import type { ClusterOptions } from './options.ts'
+import type { Way } from './passage.ts'
 
 /**
  * Where this machine reaches the ingress or the Admin API of a node: the host of its fabric address, with the port that the server is bound
@@ -28,6 +30,27 @@ export const listenerAddress = (
   const fabric = isAdvertisedOpen ? advertised : used
   const reached = addressMap.get(fabric.url) ?? fabric
   return reached.socketPath === undefined && reached.port === advertised.port ? withPort(reached, port) : null
+}
+
+/** An ingress or Admin API, and the way to it if it is behind a gateway. */
+export interface Listener {
+  readonly address: Address
+  readonly way: Way
+}
+
+/** As `listenerAddress`, and opens the way through the gateway, unless the address is mapped. */
+export const openListener = async (
+  snapshot: Snapshot,
+  key: string,
+  server: 'ingress' | 'admin',
+  { addressMap = new Map(), gateway }: Pick<ClusterOptions, 'addressMap' | 'gateway'>,
+  signal: AbortSignal,
+): Promise<Listener | null> => {
+  const address = listenerAddress(snapshot, key, server, addressMap)
+  if (address === null) return null
+  const isDirect = address.socketPath !== undefined || [...addressMap.values()].includes(address)
+  const fabric = snapshot.nodes.find((node) => node.key === key)?.address ?? ''
+  return { address, way: isDirect ? undefined : await gateway?.open(fabric, address.port, signal) }
 }
 
 /** These servers have no TLS, even if the fabric port has. */

@@ -9,6 +9,7 @@ import { planFor } from './collect/plan.ts'
 import { sleep } from './collect/signals.ts'
 import { readerOf, type MetadataReader } from './metadata/metadata-reader.ts'
 import type { ClusterOptions, CollectOptions } from './options.ts'
+import { foundBy } from './passage.ts'
 import { createProber } from './probes/probes.ts'
 import { openSessions } from './transport/sessions.ts'
 
@@ -38,9 +39,10 @@ export const openCluster = (options: ClusterOptions): Cluster => {
   let running = 0
   let failures: ReadonlyMap<string, ErrorRecord> = new Map()
 
-  const read = (asked: Pick<CollectContext, 'plan' | 'signal' | 'singleAddress' | 'skipped'>) =>
+  const { addresses, gateway } = options
+  const read = async (asked: Pick<CollectContext, 'plan' | 'signal' | 'singleAddress' | 'skipped'>) =>
     collect({
-      addresses: options.addresses,
+      addresses: gateway === undefined ? addresses : await foundBy(gateway, addresses, asked.signal),
       now,
       sleep: options.sleep ?? sleep,
       session: sessions.of,
@@ -52,7 +54,8 @@ export const openCluster = (options: ClusterOptions): Cluster => {
     const ending = AbortSignal.any([closing.signal, signal])
     // Each call adds a listener, which is not a leak.
     setMaxListeners(0, ending)
-    if (options.addresses.length === 0) return withServices(withoutNodes(now()), needs, ending)
+    if (addresses.length === 0 && gateway === undefined)
+      return withServices(withoutNodes(now()), needs, ending)
     running += 1
     // Other running collections still need their connections.
     if (running === 1) sessions.renew()
@@ -71,7 +74,8 @@ export const openCluster = (options: ClusterOptions): Cluster => {
       )
       remember(snapshot)
       const probed = plan.wants(facts.probes) ? await withProbes(snapshot, ending) : snapshot
-      return await withServices(probed, needs, ending)
+      const complete = await withServices(probed, needs, ending)
+      return (await gateway?.describe(complete)) ?? complete
     } finally {
       running -= 1
     }
@@ -105,6 +109,7 @@ export const openCluster = (options: ClusterOptions): Cluster => {
     [Symbol.asyncDispose]: async () => {
       closing.abort()
       sessions.close()
+      await gateway?.[Symbol.asyncDispose]()
     },
   }
 }

@@ -1,13 +1,16 @@
+import type { Gateway } from '@restate-preflight/core/host'
 import type { Address, AddressMap } from './address.ts'
 import type { AdminEndpoint } from './admin/exchange.ts'
 import type { TlsMaterial } from './tls.ts'
 
 /** How to connect to a cluster. Times are in milliseconds. */
 export interface ClusterOptions {
-  /** Other nodes are discovered. Without an address, only `admin` is read. */
+  /** Other nodes are discovered. Without an address and a gateway, only `admin` is read. */
   readonly addresses: readonly Address[]
   /** Maps advertised addresses to addresses that this machine can reach. Default: none. */
   readonly addressMap?: AddressMap
+  /** Finds and reaches nodes in another network. It is closed with the cluster. `addressMap` has priority. Default: none. */
+  readonly gateway?: Gateway<AbortSignal> | undefined
   /** Returns the Admin API for each collection, so that renewed files are used. Default: that of a node, without a token. */
   readonly admin?: (() => Promise<AdminEndpoint>) | undefined
   /** How calls are tried. Default: through the ingress port of each node. */

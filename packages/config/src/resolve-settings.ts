@@ -12,6 +12,7 @@ import type { PolicyRules } from '@restate-preflight/engine'
 import type { Environment } from './config-search.ts'
 import { adminSettings, servicesCollector } from './admin-settings.ts'
 import { parseDuration, parseWait } from './duration.ts'
+import { asNamespace, kubernetesSettings } from './kubernetes-settings.ts'
 import { firstOf, said, textReader, type Layer, type Misuse, type Parse, type Sourced } from './layers.ts'
 import type { LoadedConfig } from './load-config.ts'
 import {
@@ -44,6 +45,8 @@ export interface SettingsInput {
   readonly config: LoadedConfig
   /** The profile from the command line. */
   readonly profile?: string | undefined
+  /** Whether the current context of the kubeconfig is the default, instead of localhost. Default false. */
+  readonly isKubectlPlugin?: boolean
 }
 
 const variable = (name: string) => `RESTATE_PREFLIGHT_${name}`
@@ -52,7 +55,8 @@ const variable = (name: string) => `RESTATE_PREFLIGHT_${name}`
  * Determines all settings. The order of priority is: flag, environment, profile, file, default. Lists are replaced, not merged.
  * @throws PreflightError RP1007 for flags, RP1004 for variables, RP1003 for the profile, RP1006 for the cluster.
  */
-export const resolveSettings = ({ flags, env, config: loaded, profile: named }: SettingsInput): Settings => {
+export const resolveSettings = (input: SettingsInput): Settings => {
+  const { flags, env, config: loaded, profile: named } = input
   const { config } = loaded
   const reader = textReader(env)
   const inFile = `file ${loaded.file ?? ''}`
@@ -62,7 +66,7 @@ export const resolveSettings = ({ flags, env, config: loaded, profile: named }: 
   )
   const profile = profileOf(profileName.value, config)
   const inProfile = `profile ${profileName.value}`
-  const target = targetOf(flags, loaded, reader)
+  const { usesKubernetes, ...target } = targetOf(input, reader)
 
   const both = <T>(name: string, text: string | undefined, parse: Parse<T>): readonly Layer<T>[] => [
     reader.flag(name, text, parse),
@@ -200,6 +204,7 @@ export const resolveSettings = ({ flags, env, config: loaded, profile: named }: 
   const settings = Object.entries(decided)
   return {
     ...Object.fromEntries(settings.map(([name, { value }]) => [name, value])),
+    usesKubernetes,
     adminTls: decided.collectors.value[servicesCollector]?.tls ?? target.tls.value,
     pluginDirectory: loaded.directory,
     clusterNames: Object.keys(config.clusters ?? {}),
@@ -214,6 +219,8 @@ type Target = Pick<
   { readonly [Name in SettingName]: Sourced<Settings[Name]> },
   | 'cluster'
   | 'addresses'
+  | 'namespace'
+  | 'kubeContext'
   | 'adminUrl'
   | 'adminTokenFile'
   | 'addressMap'
@@ -221,22 +228,29 @@ type Target = Pick<
   | 'tls'
   | 'tlsAnyHost'
   | 'ingress'
->
+> &
+  Pick<Settings, 'usesKubernetes'>
 
 /**
- * The nodes to connect to. A cluster name on the command line has the same priority as an address, and both have priority over variables. The TLS files of a cluster are only used
+ * The nodes to connect to. A cluster name on the command line has the same priority as an address or a namespace, and all have priority over variables. The TLS files of a cluster are only used
  * with its name or its own addresses, never with an address from another source.
  */
-const targetOf = (flags: SettingFlags, loaded: LoadedConfig, reader: Reader): Target => {
+const targetOf = ({ flags, config: loaded, isKubectlPlugin }: SettingsInput, reader: Reader): Target => {
   const { config, file, directory } = loaded
   const address = variable('ADDRESS')
   const addressFlag = reader.flag('address', flags.address?.join(','), asAddresses)
   const clusterFlag = reader.flag('cluster', flags.cluster, asText)
   const addressVariable = reader.variable([address], asAddresses)
   const adminFlag = reader.flag('admin-url', flags['admin-url'], asText)
+  const namespaceFlag = reader.flag('namespace', flags.namespace, asNamespace)
+  const namespaceVariable = reader.variable([variable('NAMESPACE')], asNamespace)
+  const hasFlag = (addressFlag ?? namespaceFlag ?? clusterFlag) !== undefined
+  const givenNamespace = hasFlag ? namespaceFlag : namespaceVariable
   const clusterVariable =
-    (addressFlag ?? adminFlag) === undefined ? reader.variable([variable('CLUSTER')], asText) : undefined
-  const given = addressFlag ?? (clusterFlag === undefined ? addressVariable : undefined)
+    (addressFlag ?? namespaceFlag ?? adminFlag) === undefined
+      ? reader.variable([variable('CLUSTER')], asText)
+      : undefined
+  const given = hasFlag ? addressFlag : addressVariable
   const adminVariable = reader.variable([variable('ADMIN_URL')], asText)
   const givenAdmin = adminFlag ?? (clusterFlag === undefined ? adminVariable : undefined)
   const clusterNames = Object.keys(config.clusters ?? {})
@@ -244,7 +258,7 @@ const targetOf = (flags: SettingFlags, loaded: LoadedConfig, reader: Reader): Ta
   const name: Layer<string> =
     clusterFlag ??
     clusterVariable ??
-    ((given ?? givenAdmin) === undefined
+    ((given ?? givenNamespace ?? givenAdmin) === undefined
       ? said(config.defaultCluster ?? onlyCluster, `file ${file ?? ''}`)
       : undefined)
   const cluster = name === undefined ? undefined : clusterOf(name.value, config)
@@ -260,20 +274,34 @@ const targetOf = (flags: SettingFlags, loaded: LoadedConfig, reader: Reader): Ta
   }
   const parts = { ca: tls('ca'), cert: tls('cert'), key: tls('key') }
   const origins = [...new Set(Object.values(parts).flatMap((part) => part?.origin ?? []))]
+  const kubernetes = kubernetesSettings({
+    given: givenNamespace,
+    cluster: said(cluster, inCluster),
+    flags,
+    reader,
+  })
+  const hasNodes = given !== undefined || clusterNames.length > 0
+  const usesKubernetes =
+    (kubernetes.namespace.value ?? kubernetes.kubeContext.value) !== null ||
+    (isKubectlPlugin === true && !hasNodes && givenAdmin === undefined)
   const { isTarget, ...admin } = adminSettings({
     given: givenAdmin,
     cluster: said(cluster, inCluster),
-    hasTarget: given !== undefined || clusterNames.length > 0,
+    hasTarget: hasNodes || usesKubernetes,
     flags,
     loaded,
     reader,
   })
   return {
     ...admin,
+    ...kubernetes,
+    usesKubernetes,
     cluster: { value: name?.value ?? null, origin: name?.origin ?? 'default' },
     addresses: firstOf<readonly string[]>(
       [given, said(cluster?.addresses, inCluster)],
-      isTarget || (name === undefined && clusterNames.length > 1) ? [] : defaultSettings.addresses,
+      isTarget || usesKubernetes || (name === undefined && clusterNames.length > 1)
+        ? []
+        : defaultSettings.addresses,
     ),
     addressMap: firstOf<Settings['addressMap']>(
       [said(cluster?.addressMap, inCluster)],

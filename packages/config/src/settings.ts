@@ -7,8 +7,14 @@ export interface Settings {
   /** Name of the selected cluster; null if only addresses are given. */
   readonly cluster: string | null
   readonly profile: string
-  /** Addresses as given, split at commas. Empty if only the Admin API is given, or if there are several clusters and none is selected. */
+  /** Addresses as given, split at commas. Empty if only a namespace or the Admin API is given, or if there are several clusters and none is selected. */
   readonly addresses: readonly string[]
+  /** Whether the nodes are found and reached through Kubernetes. */
+  readonly usesKubernetes: boolean
+  /** The Kubernetes namespace; null for that of the context. */
+  readonly namespace: string | null
+  /** The context of the kubeconfig; null for the current one. */
+  readonly kubeContext: string | null
   /** The URL of the Admin API as given; null if it is found from the nodes. */
   readonly adminUrl: string | null
   /** The file with the token for `adminUrl`; null for the token in `RESTATE_AUTH_TOKEN`. */
@@ -68,7 +74,7 @@ export interface Settings {
 
 export type SettingName = Exclude<
   keyof Settings,
-  'origins' | 'adminTls' | 'pluginDirectory' | 'clusterNames' | 'clusterError'
+  'origins' | 'usesKubernetes' | 'adminTls' | 'pluginDirectory' | 'clusterNames' | 'clusterError'
 >
 
 /** The settings of a check. */
@@ -82,6 +88,8 @@ export interface CheckSetting {
 /** The global flags, before they are parsed. */
 export interface SettingFlags {
   readonly address?: readonly string[] | undefined
+  readonly namespace?: string | undefined
+  readonly 'kube-context'?: string | undefined
   readonly 'admin-url'?: string | undefined
   readonly 'admin-token-file'?: string | undefined
   readonly 'single-address'?: boolean | undefined

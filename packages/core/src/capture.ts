@@ -9,9 +9,12 @@ import { facts } from './facts.ts'
 import { keysOf } from './metadata/places.ts'
 import { valueOf, type CaptureNote, type Recording, type Snapshot } from './snapshot.ts'
 
-/** The facts that a capture reads. Earlier snapshots and waivers are not part of the cluster, so they are excluded. */
+/**
+ * The facts that a capture reads. Earlier snapshots and waivers are not part of the cluster, so they are excluded.
+ * Pods are part of every snapshot that is read through Kubernetes, and of no other.
+ */
 export const capturableFacts: readonly FactDefinition<unknown>[] = Object.values(facts).filter(
-  ({ id }) => !id.startsWith('run.'),
+  ({ id }) => !id.startsWith('run.') && id !== facts.pods.id,
 )
 
 /** Removes facts from all snapshots of a recording, and notes their IDs. When the capture is read, these facts are unavailable. */

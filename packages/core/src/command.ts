@@ -23,6 +23,12 @@ export const preflight = <const Args extends readonly string[]>(...args: Args): 
   args,
 })
 
+/** A `kubectl` command. Reports add the namespace and the context of the cluster. */
+export const kubectl = <const Args extends readonly string[]>(...args: Args): Command<Args> => ({
+  program: 'kubectl',
+  args,
+})
+
 /** A command as it is typed into a shell. */
 export const commandText = ({ program, args }: Command): string =>
   [program, ...args].map(argumentText).join(' ')

@@ -77,8 +77,12 @@ export interface Config extends Omit<ConfigFile, 'plugins'> {
 
 /** A named cluster. */
 export interface ClusterConfig {
-  /** Fabric addresses of one or more nodes. The other nodes are discovered. Required unless `adminUrl` is set. */
+  /** Fabric addresses of one or more nodes. The other nodes are discovered. Required unless `namespace` or `adminUrl` is set. */
   readonly addresses?: readonly string[]
+  /** The Kubernetes namespace of its pods. They are reached through port-forwards, or directly from another pod. */
+  readonly namespace?: string
+  /** The context of the kubeconfig for `namespace`. Default: the current one. */
+  readonly kubeContext?: string
   /** URL of the Admin API. Default: it is found from the nodes. Without `addresses`, only services are examined. */
   readonly adminUrl?: string
   /** File with the bearer token for `adminUrl`, relative to this file. Default: the token in `RESTATE_AUTH_TOKEN`. */

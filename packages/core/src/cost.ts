@@ -123,6 +123,7 @@ const readsOfFacts: { readonly [Name in keyof typeof facts]: readonly Read[] } =
   gossip: [reads.gossip],
   settings: [reads.settings],
   probes: [reads.ingressHealth, reads.probes],
+  pods: [],
   earlierSnapshot: [],
   history: [],
   stuckLeaders: [reads.storedPartitionTable, reads.clusterState],

@@ -24,6 +24,7 @@ import {
   type NodeSettings,
   type NodesConfiguration,
   type PartitionTable,
+  type Pods,
   type U64,
 } from './model/index.ts'
 import { serviceFacts } from './service-facts.ts'
@@ -288,6 +289,13 @@ export const facts = {
         unanswered: unanswered.length,
         error: error?.code ?? null,
       })),
+  }),
+  pods: declareFact<Pods, 'cluster'>({
+    id: 'kubernetes.pods',
+    per: 'cluster',
+    summary: 'the pods of the nodes, with their states, Kubernetes nodes and zones (--namespace)',
+    brief: ({ pods }) =>
+      pods.slice(0, 10).map(({ name, status, kubeNode, zone }) => ({ name, status, kubeNode, zone })),
   }),
   earlierSnapshot: declareFact<EarlierSnapshot, 'cluster'>({
     id: 'run.earlier-snapshot',

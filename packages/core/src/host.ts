@@ -4,7 +4,7 @@
  */
 export type { AbortCause } from './abort-cause.ts'
 export { actionText, commandOf, toAction } from './action.ts'
-export { commandText } from './command.ts'
+export { commandText, kubectl } from './command.ts'
 export { capturableFacts, completeCapture, withoutFacts } from './capture.ts'
 export { docsOf, neededFacts, pluginOf } from './check.ts'
 export { type Collector, collectorOf, type PluginFact } from './collector.ts'
@@ -60,6 +60,7 @@ export {
 } from './finding.ts'
 export { refuseUnknownVersion } from './format-version.ts'
 export { overdueViews } from './fresh-views.ts'
+export { type Gateway, identifyingAddress, kubernetesAddress, type Passage } from './gateway.ts'
 export { hostFacts } from './host-facts.ts'
 export { clusterStateTable } from './lifecycle/cluster-states.ts'
 export { lifecycleFacts } from './lifecycle/cluster-view.ts'

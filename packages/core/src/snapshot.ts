@@ -6,7 +6,7 @@
 import { errorRecord, PreflightError } from './error/index.ts'
 import { clusterSubject, type Fact, type FactDefinition, type FactValue } from './fact.ts'
 import { facts } from './facts.ts'
-import type { Instant } from './model/index.ts'
+import type { Instant, KubernetesPlace } from './model/index.ts'
 import { nodeNames } from './node-names.ts'
 import { recordingDefect } from './snapshot-shape.ts'
 
@@ -47,6 +47,8 @@ export interface Snapshot {
   readonly addresses: readonly string[]
   /** The given URL of the Admin API. Without `addresses`, nothing else was read. */
   readonly adminUrl?: string | undefined
+  /** Set if the nodes were found through Kubernetes. `addresses` are then those of the pods. */
+  readonly kubernetes?: KubernetesPlace | undefined
   /** All nodes that are registered or that answered, sorted by ID, then by address. */
   readonly nodes: readonly NodeEntry[]
   /** Fact id → subject → fact. */

@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { request as httpRequest, type IncomingMessage } from 'node:http'
+import { request as httpRequest, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http'
 import { request as httpsRequest, type RequestOptions } from 'node:https'
 import { text } from 'node:stream/consumers'
 import { PreflightError } from '@restate-preflight/core'
@@ -40,21 +40,35 @@ export const openKubernetes = (options: KubernetesOptions = {}): KubernetesApi =
   }
 }
 
-const send = async ({ config }: Credentials, request: ApiRequest, timeoutMs: number): Promise<unknown> => {
-  const server = config.getCurrentCluster()?.server.replace(/\/$/, '') ?? ''
+/**
+ * The URL of the API, and the options with which Node.js connects and logs in.
+ * @throws PreflightError RP2502.
+ */
+export const connectionTo = async (
+  { config }: Credentials,
+  signal: AbortSignal,
+): Promise<{ readonly server: string; readonly options: RequestOptions }> => {
+  const options: RequestOptions = {}
+  await Promise.race([config.applyToHTTPSOptions(options), rejectOnAbort(signal)]).catch((cause: unknown) => {
+    throw new PreflightError('RP2502', `Cannot log in to Kubernetes: ${reasonOf(cause)}.`, { cause })
+  })
+  return { server: config.getCurrentCluster()?.server.replace(/\/$/, '') ?? '', options }
+}
+
+const send = async (credentials: Credentials, request: ApiRequest, timeoutMs: number): Promise<unknown> => {
   const deadline = AbortSignal.timeout(timeoutMs)
   const signal = AbortSignal.any([deadline, ...(request.signal === undefined ? [] : [request.signal])])
+  const { server, options: login } = await connectionTo(credentials, signal)
   const options: RequestOptions = {
+    ...login,
     method: methods[request.verb],
     headers: {
+      ...(login.headers as OutgoingHttpHeaders),
       accept: 'application/json',
       'content-type': request.verb === 'patch' ? 'application/merge-patch+json' : 'application/json',
     },
     signal,
   }
-  await Promise.race([config.applyToHTTPSOptions(options), rejectOnAbort(signal)]).catch((cause: unknown) => {
-    throw new PreflightError('RP2502', `Cannot log in to Kubernetes: ${reasonOf(cause)}.`, { cause })
-  })
   try {
     const outgoing = (server.startsWith('https:') ? httpsRequest : httpRequest)(
       server + pathOf(request),
@@ -78,7 +92,8 @@ const rejectOnAbort = async (signal: AbortSignal): Promise<void> => {
   signal.throwIfAborted()
 }
 
-const reasonOf = (error: unknown): string => {
+/** The text of an error, as the end of a sentence. */
+export const reasonOf = (error: unknown): string => {
   if (error instanceof AggregateError) return reasonOf(error.errors[0])
   if (!(error instanceof Error)) return String(error)
   return error.name === 'TimeoutError' ? 'no answer in time' : error.message.trim().replace(/\.$/, '')

@@ -1,3 +1,4 @@
+import { identifyingAddress } from '@restate-preflight/core/host'
 import type { HistoryReport } from '@restate-preflight/engine'
 import {
   type History,
@@ -124,7 +125,7 @@ const recordedOf = (history: History, { name, report }: LiveCluster): Promise<Re
   history.find({
     name: report === null ? name : report.run.cluster,
     fingerprint: report?.cluster.fingerprint ?? null,
-    address: report?.run.addresses[0] ?? null,
+    address: report && identifyingAddress(report.run),
   })
 
 const pastIn = async (

@@ -151,7 +151,7 @@ const covers = (whole: FindingDraft, part: FindingDraft): boolean =>
 
 /** Whether the fact depends on user input. Without it, the check may be skipped. */
 const isGiven = (fact: string | undefined): boolean =>
-  fact === facts.earlierSnapshot.id || fact === facts.history.id
+  fact === facts.earlierSnapshot.id || fact === facts.history.id || fact === facts.pods.id
 
 /**
  * Whether the target was already skipped, or the fact was not requested or is unreachable from this machine only. Runs convert these

@@ -30,6 +30,7 @@ import { oneMetadataLeader } from './checks/one-metadata-leader/one-metadata-lea
 import { partitionLed } from './checks/partition-led/partition-led.ts'
 import { partitionMakesProgress } from './checks/partition-makes-progress/partition-makes-progress.ts'
 import { partitionsNotBlocked } from './checks/partitions-not-blocked/partitions-not-blocked.ts'
+import { podsSpread } from './checks/pods-spread/pods-spread.ts'
 import { replicasIntact } from './checks/replicas-intact/replicas-intact.ts'
 import { rolesReady } from './checks/roles-ready/roles-ready.ts'
 import { snapshotsRecent } from './checks/snapshots-recent/snapshots-recent.ts'
@@ -57,6 +58,7 @@ export default definePlugin(
     callsAnswered,
     replicasIntact,
     survivesNodeLoss,
+    podsSpread,
     logWritable,
     logServersReached,
     logSealable,

@@ -1,6 +1,7 @@
 import { parseAddressMap } from '@restate-preflight/cluster'
 import { type DeploymentReads, withDeploymentFacts } from '@restate-preflight/cluster/deployments'
 import type { Settings } from '@restate-preflight/config'
+import type { Gateway } from '@restate-preflight/core/host'
 import {
   canIDeployment,
   type CanIDeploymentReport,
@@ -11,6 +12,7 @@ import { canIDeploymentPretty } from '@restate-preflight/reporters'
 import { adminEndpointOf } from '../admin-endpoint.ts'
 import type { ClusterFlags } from '../cluster-flags.ts'
 import { durationOf } from '../flag-values.ts'
+import { gatewayOf } from '../gateway.ts'
 import { interruptible } from '../interruption.ts'
 import { parseOutputs, writeReport } from '../outputs.ts'
 import { showProgress } from '../progress.ts'
@@ -42,9 +44,10 @@ export const answerAboutDeployment = async (
   using interruption = interruptible(settings.timeoutMs + waitMs)
   using progress = showProgress(streams.stderr)
   await using cluster = await openSource(settings, undefined, progress)
+  await using gateway = await gatewayOf(settings)
   const answer = await canIDeployment({
     tool,
-    source: alsoReading(cluster, reads, settings),
+    source: alsoReading(cluster, reads, settings, gateway),
     question,
     waitMs,
     signal: interruption.signal,
@@ -60,11 +63,17 @@ export const answerAboutDeployment = async (
 }
 
 /** The cluster, with the fact that the question needs. */
-const alsoReading = (cluster: SnapshotSource, reads: DeploymentReads, settings: Settings): SnapshotSource => {
+const alsoReading = (
+  cluster: SnapshotSource,
+  reads: DeploymentReads,
+  settings: Settings,
+  gateway: Gateway<AbortSignal> | undefined,
+): SnapshotSource => {
   const { adminUrl, connectTimeoutMs, rpcTimeoutMs } = settings
   const options = {
     admin: adminUrl === null ? undefined : () => adminEndpointOf(settings, adminUrl),
     addressMap: parseAddressMap(settings.addressMap),
+    gateway,
     connectTimeoutMs,
     rpcTimeoutMs,
   }

@@ -9,7 +9,7 @@ export type Subject = { readonly names: readonly string[] } & (
   | { readonly about: 'deployment'; readonly step: 'register' | 'remove deployment' }
 )
 
-const nodeFlags = ['zone', 'max', 'to', 'downtime', 'from']
+const nodeFlags = ['zone', 'kube-node', 'max', 'to', 'downtime', 'from']
 
 /**
  * A node can be named `deployment`. So `remove deployment` is only about a deployment if `--unused` or an ID, a URL or an ARN follows, or if

@@ -7,6 +7,7 @@ import { registerFlags, removalFlags } from '../can-i/deployment-flags.ts'
 import { subjectOf } from '../can-i/subject.ts'
 import { configFlags, connectionFlags, outputFlags } from '../flags.ts'
 import { durationOf, versionOf } from '../flag-values.ts'
+import { kubernetesOf } from '../gateway.ts'
 import { interruptible } from '../interruption.ts'
 import { parseOutputs, writeReport } from '../outputs.ts'
 import { prepareForRestart } from '../prepare.ts'
@@ -31,6 +32,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     '<%= config.bin %> can-i stop n2',
     '<%= config.bin %> can-i restart n2 --wait 5m && ssh n2 sudo systemctl restart restate',
     '<%= config.bin %> can-i stop --zone eu-west.a',
+    '<%= config.bin %> can-i stop --kube-node worker-3 -n restate',
     '<%= config.bin %> can-i stop --max',
   ]
   static override strict = false
@@ -53,6 +55,11 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
       description: 'all nodes of this region or zone, for example eu-west or eu-west.a',
       helpValue: 'LOCATION',
     }),
+    'kube-node': Flags.string({
+      description: 'all nodes whose pods run on this Kubernetes node',
+      helpValue: 'NAME',
+      exclusive: ['from'],
+    }),
     wait: Flags.string({
       description: 'wait until the answer is yes, for at most this time',
       helpValue: 'TIME',
@@ -67,7 +74,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     from: Flags.string({
       description: 'use this saved snapshot instead of a cluster',
       helpValue: 'FILE',
-      exclusive: ['address'],
+      exclusive: ['address', 'namespace'],
     }),
     ...registerFlags,
     ...removalFlags,
@@ -80,13 +87,20 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     const { flags, argv } = await this.parse(CanI)
     const loaded = await this.readConfig(flags)
     const given = this.settingsFrom(loaded, flags)
-    const subject = subjectOf(argv.map(String), flags, given.addresses.length > 0 || flags.from !== undefined)
+    const subject = subjectOf(
+      argv.map(String),
+      flags,
+      given.addresses.length > 0 || given.usesKubernetes || flags.from !== undefined,
+    )
     if (subject.about === 'deployment') {
       const { answerAboutDeployment } = await import('../can-i/answer-about-deployment.ts')
       return answerAboutDeployment(subject, flags, given, this.tool)
     }
     const { step, names } = subject
-    if (names.length === 0 && flags.zone === undefined && !flags.max)
+    const kubeNode = flags['kube-node']
+    if (kubeNode !== undefined && !given.usesKubernetes)
+      throw new PreflightError('RP1007', '--kube-node needs the namespace of the pods. Add --namespace NAME.')
+    if (names.length === 0 && (flags.zone ?? kubeNode) === undefined && !flags.max)
       throw new PreflightError('RP1007', `Name the nodes: can-i ${step} NODE…, or use --zone or --max.`)
     if (flags.to !== undefined && step !== 'upgrade')
       throw new PreflightError('RP1007', `--to is only for can-i upgrade, not for can-i ${step}.`)
@@ -102,12 +116,17 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     using interruption = interruptible(settings.timeoutMs + waitMs)
     using progress = showProgress(streams.stderr)
     await using source = await openSource(settings, flags.from, progress, collectors)
+    if (kubeNode !== undefined) {
+      const { api, namespace } = await kubernetesOf(settings)
+      const { requireKubeNode } = await import('@restate-preflight/kubernetes')
+      await requireKubeNode(api, namespace, kubeNode, interruption.signal)
+    }
     const { report: answer, snapshot } = await canI({
       tool: this.tool,
       source,
       checks: plan.planned,
       step,
-      nodes: { names, zone: flags.zone },
+      nodes: { names, zone: flags.zone, kubeNode },
       to,
       downtimeMs,
       withLargest: flags.max,
@@ -118,7 +137,12 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
       onAnswer: ({ because }, leftMs) => progress.blocked(because, leftMs),
     })
     progress.done()
-    const report = onSameCluster(answer, flags, { ...settings, addresses: snapshot.addresses })
+    const report = onSameCluster(
+      answer,
+      flags,
+      { ...settings, addresses: snapshot.addresses },
+      snapshot.kubernetes,
+    )
     process.exitCode = report.exitCode
     const { canIPretty } = await import('@restate-preflight/reporters')
     writeReport(outputs, streams.stdout, report, (_, style) =>

@@ -80,7 +80,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     from: Flags.string({
       description: 'check this saved snapshot instead of a cluster',
       helpValue: 'FILE',
-      exclusive: ['address', 'record'],
+      exclusive: ['address', 'namespace', 'record'],
     }),
     since: Flags.string({
       description: 'compare with this earlier snapshot, for example to detect lost metadata',

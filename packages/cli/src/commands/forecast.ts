@@ -1,5 +1,5 @@
 import { PreflightCommand } from '../base-command.ts'
-import { configFlags, connectionFlags, outputFlags, recordFlags } from '../flags.ts'
+import { configFlags, outputFlags, recordedClusterFlags, recordFlags } from '../flags.ts'
 import { historySettings } from '../history/history-settings.ts'
 import { parseOutputs, writeReport } from '../outputs.ts'
 import { standardStreams } from '../streams.ts'
@@ -13,7 +13,7 @@ export default class Forecast extends PreflightCommand {
   ]
   static override flags = {
     ...configFlags,
-    address: connectionFlags.address,
+    ...recordedClusterFlags,
     history: recordFlags.history,
     output: outputFlags.output,
     'no-color': outputFlags['no-color'],

@@ -87,12 +87,12 @@ export default class Gate extends PreflightCommand {
     from: Flags.string({
       description: 'check this saved snapshot instead of a cluster',
       helpValue: 'FILE',
-      exclusive: ['address', 'record'],
+      exclusive: ['address', 'namespace', 'record'],
     }),
     report: Flags.string({
       description: 'use this JSON report of check instead of checking a cluster',
       helpValue: 'FILE',
-      exclusive: ['from', 'waivers', 'record', 'cluster', 'address', 'single-address'],
+      exclusive: ['from', 'waivers', 'record', 'cluster', 'address', 'namespace', 'single-address'],
     }),
   }
 

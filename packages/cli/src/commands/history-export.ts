@@ -1,5 +1,5 @@
 import { PreflightCommand } from '../base-command.ts'
-import { configFlags, connectionFlags, recordFlags } from '../flags.ts'
+import { configFlags, recordedClusterFlags, recordFlags } from '../flags.ts'
 import { historySettings } from '../history/history-settings.ts'
 import { isStdoutLost } from '../standard-streams.ts'
 
@@ -15,7 +15,7 @@ export default class HistoryExport extends PreflightCommand {
   ]
   static override flags = {
     ...configFlags,
-    address: connectionFlags.address,
+    ...recordedClusterFlags,
     history: recordFlags.history,
   }
 

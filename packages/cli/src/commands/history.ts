@@ -3,7 +3,7 @@ import { readInstant } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { PreflightCommand } from '../base-command.ts'
 import { lastFlag, startOf } from '../last-flag.ts'
-import { configFlags, connectionFlags, outputFlags, recordFlags } from '../flags.ts'
+import { configFlags, outputFlags, recordedClusterFlags, recordFlags } from '../flags.ts'
 import { historySettings } from '../history/history-settings.ts'
 import { parseOutputs, writeReport } from '../outputs.ts'
 import { standardStreams } from '../streams.ts'
@@ -17,7 +17,7 @@ export default class History extends PreflightCommand {
   ]
   static override flags = {
     ...configFlags,
-    address: connectionFlags.address,
+    ...recordedClusterFlags,
     history: recordFlags.history,
     last: lastFlag,
     before: Flags.string({

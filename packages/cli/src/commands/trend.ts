@@ -1,7 +1,7 @@
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { PreflightCommand } from '../base-command.ts'
-import { configFlags, connectionFlags, formatFlag, outputFlags, recordFlags } from '../flags.ts'
+import { configFlags, formatFlag, outputFlags, recordedClusterFlags, recordFlags } from '../flags.ts'
 import { historySettings } from '../history/history-settings.ts'
 import { lastFlag, startOf } from '../last-flag.ts'
 import { parseOutputs, writeOutput } from '../outputs.ts'
@@ -27,7 +27,7 @@ export default class Trend extends PreflightCommand {
   }
   static override flags = {
     ...configFlags,
-    address: connectionFlags.address,
+    ...recordedClusterFlags,
     history: recordFlags.history,
     node: Flags.string({ description: 'name or ID of a node (default: all nodes)', helpValue: 'NODE' }),
     service: Flags.string({

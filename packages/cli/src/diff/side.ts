@@ -51,12 +51,13 @@ export const readSide = async (word: string, context: SideContext): Promise<Comp
   }
 }
 
-const liveSide = async (addresses: string, context: SideContext): Promise<Comparable> => {
+const liveSide = async (given: string, context: SideContext): Promise<Comparable> => {
   const { settingsOf, progress, collectors } = context
-  const chosen = settingsOf(addresses === '' ? undefined : addresses.split(','))
+  const chosen = settingsOf(given === '' ? undefined : given.split(','))
   await using source = await openSource(chosen, undefined, progress, collectors)
   const side = await judged(source, context)
-  return { name: `the cluster at ${chosen.addresses.join(', ')}`, kind: 'cluster', ...side }
+  const addresses = chosen.addresses.length > 0 ? chosen.addresses : side.report.run.addresses
+  return { name: `the cluster at ${addresses.join(', ')}`, kind: 'cluster', ...side }
 }
 
 const judged = async (

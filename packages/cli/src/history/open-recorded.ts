@@ -16,6 +16,7 @@ import {
 import { noneSelected } from '../connection.ts'
 import { warnAboutDamage } from './damage.ts'
 import { historyFileOf } from './history-file.ts'
+import { addressInKubernetes } from '../gateway.ts'
 
 /**
  * Opens the history in the settings, but does not create it.
@@ -30,9 +31,11 @@ export const openRecorded = (settings: Pick<Settings, 'history'>): Promise<Histo
  */
 export const recordedCluster = async (history: History, settings: Settings): Promise<RecordedCluster> => {
   const { cluster: name, addresses, adminUrl, clusterNames, origins } = settings
-  if (name === null && addresses.length === 0 && adminUrl === null)
+  if (name === null && addresses.length === 0 && adminUrl === null && !settings.usesKubernetes)
     throw noneSelected('configuration', clusterNames)
-  const address = recordedAddress(settings)
+  // A name is enough without a kubeconfig.
+  const address =
+    settings.usesKubernetes && name === null ? await addressInKubernetes(settings) : recordedAddress(settings)
   const isGiven = name !== null || origins.addresses !== 'default' || addresses.length === 0
   const given = isGiven ? await history.find({ name, fingerprint: null, address }) : undefined
   // Many shells have the variable of Restate's CLI for other reasons.

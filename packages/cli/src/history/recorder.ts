@@ -1,6 +1,6 @@
 import type { Settings } from '@restate-preflight/config'
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { withEarlierSnapshot } from '@restate-preflight/core/host'
+import { withEarlierSnapshot, identifyingAddress } from '@restate-preflight/core/host'
 import type { Report, RunResult, SnapshotSource } from '@restate-preflight/engine'
 import {
   type History,
@@ -119,7 +119,7 @@ const clusterOf = (
   return history.find({
     name,
     fingerprint: configuration?.clusterFingerprint ?? null,
-    address: snapshot.addresses[0] ?? snapshot.adminUrl ?? null,
+    address: identifyingAddress(snapshot) ?? snapshot.adminUrl ?? null,
     label: configuration?.clusterName ?? null,
   })
 }

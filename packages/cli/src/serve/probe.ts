@@ -70,7 +70,16 @@ export const completerOf =
     onSameCluster(report, flagsFor(settings), settings)
 
 /** Readers of the dashboard may not have the configuration. */
-const flagsFor = ({ addresses, adminUrl, singleAddress, tls }: Settings): ClusterFlags => ({
+const flagsFor = ({
+  addresses,
+  namespace,
+  kubeContext,
+  adminUrl,
+  singleAddress,
+  tls,
+}: Settings): ClusterFlags => ({
+  namespace: namespace ?? undefined,
+  'kube-context': kubeContext ?? undefined,
   'admin-url': adminUrl ?? undefined,
   address: addresses,
   'single-address': singleAddress,

@@ -12,6 +12,7 @@ import type { Probe, Schedule, Setup } from '@restate-preflight/server'
 import type { Judging } from '../judging.ts'
 import { prepare, type Prepared, waiversOf } from '../prepare.ts'
 import { completerOf, scheduleOf } from './probe.ts'
+import { addressInKubernetes } from '../gateway.ts'
 
 export interface SetupInput {
   readonly loaded: LoadedConfig
@@ -35,6 +36,7 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
   const isOne =
     flags.cluster !== undefined ||
     flags.address !== undefined ||
+    flags.namespace !== undefined ||
     flags['admin-url'] !== undefined ||
     names.length === 0
   // Only the connection differs between the clusters.
@@ -63,9 +65,7 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
     for (const other of others) schedules.push(await scheduled(other, false))
     return {
       name: common.cluster ?? 'default',
-      key:
-        common.cluster ??
-        (common.addresses.map(withoutCredentials).join() || withoutCredentials(common.adminUrl ?? '')),
+      key: common.cluster ?? (await keyOf(common)),
       label: loaded.config.clusters?.[common.cluster ?? '']?.label ?? null,
       schedules,
       complete: completerOf(common),
@@ -75,3 +75,9 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
   for (const name of isOne ? [flags.cluster] : names) probes.push(await probeOf(name))
   return { probes, settings }
 }
+
+/** Identifies a cluster that has no name. */
+const keyOf = async (settings: Settings): Promise<string> =>
+  settings.usesKubernetes
+    ? addressInKubernetes(settings)
+    : settings.addresses.map(withoutCredentials).join() || withoutCredentials(settings.adminUrl ?? '')

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { Agent, request, type IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
 import { PreflightError } from '@restate-preflight/core'
-import { formatDuration } from '@restate-preflight/core/host'
+import { formatDuration, type Passage } from '@restate-preflight/core/host'
 import { classifyConnection } from '../errors/connection.ts'
 import { tlsOptions, type TlsMaterial } from '../tls.ts'
 
@@ -12,6 +12,8 @@ export interface AdminEndpoint {
   readonly url: string
   /** A Unix socket to connect to instead of the host in the URL. */
   readonly socketPath?: string | undefined
+  /** Where to connect instead of the host in the URL. */
+  readonly passage?: Passage<AbortSignal> | undefined
   /** Sent as a bearer token, only to `url`. */
   readonly token?: string | undefined
   /** User name and password in Base64. Sent if there is no token. */
@@ -47,6 +49,7 @@ export const openExchange = async (endpoint: AdminEndpoint): Promise<Exchange> =
   const {
     url,
     socketPath,
+    passage,
     token,
     basicAuth,
     tls = {},
@@ -65,12 +68,13 @@ export const openExchange = async (endpoint: AdminEndpoint): Promise<Exchange> =
     ...(basicAuth === undefined ? {} : { authorization: `Basic ${basicAuth}` }),
     ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
   }
+  const entrance = passage === undefined ? { socketPath } : { hostname: passage.host, port: passage.port }
   return {
     send: async (path, body, signal) => {
       const method = body === undefined ? 'GET' : 'POST'
       const what = `${method} ${url}${path}`
       const deadline = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)])
-      const sent = request(`${url}${path}`, { method, headers, agent, socketPath, signal: deadline })
+      const sent = request(`${url}${path}`, { ...entrance, method, headers, agent, signal: deadline })
       let used: Socket | undefined
       sent.once('socket', (socket) => {
         used = socket

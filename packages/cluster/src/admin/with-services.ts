@@ -10,8 +10,9 @@ import {
 } from '@restate-preflight/core'
 import { lifecycleOf, serviceFacts, stoppedPartitions, toErrorRecord } from '@restate-preflight/core/host'
 import type { AdminApi } from '@restate-preflight/core/model'
-import { listenerAddress } from '../listener-address.ts'
+import { listenerAddress, openListener } from '../listener-address.ts'
 import type { ClusterOptions } from '../options.ts'
+import { isBlocked } from '../passage.ts'
 import { openAdminClient, type AdminClient } from './admin-client.ts'
 import type { AdminEndpoint } from './exchange.ts'
 import { readAdminApi, serviceReads, type ServiceReads } from './read-services.ts'
@@ -44,16 +45,27 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
     const { connectTimeoutMs, rpcTimeoutMs: timeoutMs } = options
     const serving = servingNodes(snapshot)
     if (given !== undefined) return firstToAnswer([await given], signal)
-    const endpoints = serving
-      .flatMap((node) => listenerAddress(snapshot, node, 'admin', options.addressMap) ?? [])
+    const candidates = serving
+      .filter((node) => listenerAddress(snapshot, node, 'admin', options.addressMap) !== null)
       .slice(0, maxCandidates)
-      .map(({ url, socketPath }) => ({
+    const listeners = await Promise.all(
+      candidates.map((node) => openListener(snapshot, node, 'admin', options, signal)),
+    )
+    const endpoints = listeners.flatMap((listener) => {
+      if (listener === null || isBlocked(listener.way)) return []
+      const { url, socketPath } = listener.address
+      return {
         url: socketPath === undefined ? url : 'http://localhost',
         socketPath,
+        passage: listener.way,
         connectTimeoutMs: Math.min(connectTimeoutMs ?? Infinity, discoveryTimeoutMs),
         timeoutMs,
-      }))
-    if (endpoints.length === 0) throw leftOut('no Admin API was found')
+      }
+    })
+    if (endpoints.length === 0)
+      throw leftOut(
+        listeners.map((listener) => listener?.way).find(isBlocked)?.message ?? 'no Admin API was found',
+      )
     return firstToAnswer(endpoints, signal).catch((error: unknown) => {
       throw signal.aborted || !PreflightError.is(error) ? error : leftOut(whyUnusable(error), error)
     })

@@ -123,9 +123,10 @@ const errorOf = ({ key, error }: Unreached, { replies: { ident } }: Contact, nam
   const admin =
     ident?.ok === true && ident.value.nodeId !== null ? nameOf(ident.value.nodeId.id) : 'an admin node'
   const known = isErrorCode(error.code) ? errorCatalogue[error.code] : undefined
-  const reason = known?.title ?? error.message
-  // Another network would not help if TLS fails.
-  const fix = error.code.startsWith('RP22') ? known?.fix[0] : undefined
+  const isKubernetes = error.code.startsWith('RP25')
+  const reason = isKubernetes ? error.message.replace(/\.$/, '') : (known?.title ?? error.message)
+  // Another network would not help if TLS or Kubernetes fails.
+  const fix = isKubernetes || error.code.startsWith('RP22') ? known?.fix[0] : undefined
   return errorRecord('RP6006', {
     target: key,
     message: `this machine cannot reach ${nameOf(key)} (${reason}), but ${admin} reports it as alive`,

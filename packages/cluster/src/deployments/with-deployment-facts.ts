@@ -1,4 +1,11 @@
-import { clusterSubject, factOf, facts, type Fact, type Snapshot } from '@restate-preflight/core'
+import {
+  clusterSubject,
+  factOf,
+  facts,
+  type Fact,
+  type Snapshot,
+  PreflightError,
+} from '@restate-preflight/core'
 import {
   deploymentFacts,
   type Manifest,
@@ -11,11 +18,12 @@ import type { AdminEndpoint } from '../admin/exchange.ts'
 import { queries } from '../admin/queries.ts'
 import { rowsOf } from '../admin/read-services.ts'
 import { recordOf } from '../admin/with-services.ts'
-import { listenerAddress } from '../listener-address.ts'
+import { listenerAddress, openListener } from '../listener-address.ts'
 import type { ClusterOptions } from '../options.ts'
 import type { Candidate } from './candidate.ts'
 import { latestIn } from './contracts.ts'
 import { dryRun } from './dry-run.ts'
+import { isBlocked } from '../passage.ts'
 
 /** What to read for a question. A manifest with a candidate is only used if Restate already knows the address. */
 export type DeploymentReads =
@@ -23,7 +31,10 @@ export type DeploymentReads =
   | { readonly fact: 'registration'; readonly candidate: Candidate; readonly manifest?: Manifest | undefined }
   | { readonly fact: 'registration'; readonly candidate?: undefined; readonly manifest: Manifest }
 
-type AdminOptions = Pick<ClusterOptions, 'admin' | 'addressMap' | 'connectTimeoutMs' | 'rpcTimeoutMs'>
+type AdminOptions = Pick<
+  ClusterOptions,
+  'admin' | 'addressMap' | 'gateway' | 'connectTimeoutMs' | 'rpcTimeoutMs'
+>
 
 /** Adds one of `deploymentFacts` to a snapshot, from the Admin API that it was read from. Never rejects because of the cluster. */
 export const withDeploymentFacts = async (
@@ -41,7 +52,8 @@ export const withDeploymentFacts = async (
   if (api.status === 'unavailable') return withFact(api)
   const askedAt = new Date().toISOString()
   try {
-    const endpoint = (await options.admin?.()) ?? foundEndpoint(snapshot, api.value.address, options)
+    const endpoint =
+      (await options.admin?.()) ?? (await foundEndpoint(snapshot, api.value.address, options, signal))
     using client = await openAdminClient(endpoint)
     const value =
       wanted.fact === 'attempts'
@@ -55,16 +67,23 @@ export const withDeploymentFacts = async (
 }
 
 /** The Admin API of a node. If it was reached through a Unix socket, its URL does not name the socket. */
-const foundEndpoint = (snapshot: Snapshot, url: string, options: AdminOptions): AdminEndpoint => {
-  const listeners = snapshot.nodes.map(({ key }) =>
-    listenerAddress(snapshot, key, 'admin', options.addressMap),
-  )
-  const isTcp = listeners.some((listener) => listener?.url === url)
+const foundEndpoint = async (
+  snapshot: Snapshot,
+  url: string,
+  options: AdminOptions,
+  signal: AbortSignal,
+): Promise<AdminEndpoint> => {
+  const addressOf = (key: string) => listenerAddress(snapshot, key, 'admin', options.addressMap)
+  const keys = snapshot.nodes.map(({ key }) => key)
+  const node =
+    keys.find((key) => addressOf(key)?.url === url) ??
+    keys.find((key) => addressOf(key)?.socketPath !== undefined)
+  const { address, way } = (await openListener(snapshot, node ?? '', 'admin', options, signal)) ?? {}
+  if (isBlocked(way)) throw new PreflightError('RP2420', way.message, { target: url })
   return {
     url,
-    socketPath: isTcp
-      ? undefined
-      : listeners.find((listener) => listener?.socketPath !== undefined)?.socketPath,
+    socketPath: address?.socketPath,
+    passage: way,
     connectTimeoutMs: options.connectTimeoutMs,
     timeoutMs: options.rpcTimeoutMs,
   }

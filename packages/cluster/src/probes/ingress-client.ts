@@ -1,10 +1,13 @@
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
+import type { Passage } from '@restate-preflight/core/host'
 import type { Address } from '../address.ts'
 
 /** Where requests to an ingress go. */
 export interface IngressEndpoint {
   readonly address: Address
+  /** Where to connect instead of the address. */
+  readonly passage?: Passage<AbortSignal> | undefined
   /** What a proxy expects in front of `/restate`, without a trailing slash. */
   readonly pathPrefix?: string
   readonly token?: string | undefined
@@ -39,7 +42,7 @@ export const openIngressClient = (endpoint: IngressEndpoint, limits: ClientLimit
     ? process.getBuiltinModule('node:https')
     : process.getBuiltinModule('node:http')
   const agent = new Agent({ keepAlive: true })
-  const { host, port, socketPath } = address
+  const { host, port } = endpoint.passage ?? address
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` }
   return {
     get: async (path) => {
@@ -48,7 +51,7 @@ export const openIngressClient = (endpoint: IngressEndpoint, limits: ClientLimit
       const request = get({
         host,
         port,
-        socketPath,
+        socketPath: address.socketPath,
         path: pathPrefix + path,
         agent,
         headers,

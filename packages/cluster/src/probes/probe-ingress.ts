@@ -1,4 +1,5 @@
 import { errorRecord, type ErrorRecord } from '@restate-preflight/core'
+import type { Passage } from '@restate-preflight/core/host'
 import type { IngressProbes } from '@restate-preflight/core/model'
 import { createLimiter } from '../transport/limiter.ts'
 import type { Meter } from '../transport/meter.ts'
@@ -11,6 +12,7 @@ import { invocationIdFor } from './invocation-id.ts'
 export interface Ingress {
   readonly client: IngressClient
   readonly address: Address
+  readonly passage?: Passage<AbortSignal> | undefined
   readonly meter: Meter
   readonly signal: AbortSignal
 }
@@ -22,13 +24,16 @@ export interface Ingress {
 export const greet = async (ingress: Ingress): Promise<ErrorRecord | null> => {
   const response = await ask(ingress, '/restate/health')
   // A proxy may forward only the path of the probes.
-  return response.kind === 'response' && response.status < 500 ? null : errorOf(response, ingress)
+  if (response.kind === 'response' && response.status < 500) return null
+  return (await causeInPassage(ingress)) ?? errorOf(response, ingress)
 }
 
 /** Number of connections to an ingress while probes are answered. */
 const lanes = 4
 /** A probe that waits this long gives its place to the next one, so that unanswered probes wait at the same time. */
 const turnMs = 20
+/** Through a port-forward, answers take longer, and each further connection is a request to Kubernetes. */
+const forwardedTurnMs = 300
 
 /** Tries partitions through an ingress. `keys` are partition keys by partition ID. */
 export const probeThrough = async (
@@ -39,7 +44,7 @@ export const probeThrough = async (
   const results = await Promise.all(
     [...keys].map(([id, key]) =>
       limiter.run(async (leave) => {
-        const yielding = setTimeout(leave, turnMs)
+        const yielding = setTimeout(leave, ingress.passage?.isForwarded === true ? forwardedTurnMs : turnMs)
         // Never `/attach`, which appends a command to the log even for an unknown ID.
         const response = await ask(ingress, `/restate/invocation/${invocationIdFor(key)}/output`)
         clearTimeout(yielding)
@@ -49,12 +54,26 @@ export const probeThrough = async (
   )
   const idsWith = (wanted: Result) => results.filter(({ result }) => result === wanted).map(({ id }) => id)
   const unclear = results.find(({ result }) => result === 'unclear')
+  const cause = results.every(({ response }) => response.kind === 'response')
+    ? undefined
+    : await causeInPassage(ingress)
+  if (cause !== undefined) return { answered: idsWith('answered'), unanswered: [], error: cause }
   return {
     answered: idsWith('answered'),
     unanswered: idsWith('unanswered'),
     error: unclear === undefined ? null : errorOf(unclear.response, ingress),
   }
 }
+
+/** If the passage has failed, silence shows nothing about the cluster. */
+const causeInPassage = async ({ passage, address, signal }: Ingress): Promise<ErrorRecord | undefined> => {
+  const cause = signal.aborted ? undefined : await passage?.causeOfFailure(signal)
+  return cause && notReached(cause, address)
+}
+
+/** The error if a gateway does not lead to an ingress. */
+export const notReached = ({ message }: ErrorRecord, { url }: Address): ErrorRecord =>
+  errorRecord('RP2401', { target: url, message })
 
 const ask = async ({ client, meter }: Ingress, path: string): Promise<IngressResponse> => {
   const response = await client.get(path)

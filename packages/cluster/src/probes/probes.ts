@@ -15,13 +15,14 @@ import {
 import { ingressNodes, lifecycleOf, stoppedPartitions } from '@restate-preflight/core/host'
 import type { CallProbes, IngressProbes, ProbedPartition } from '@restate-preflight/core/model'
 import { unavailable } from '../assemble/fact-of-reply.ts'
-import { listenerAddress } from '../listener-address.ts'
+import { openListener } from '../listener-address.ts'
 import type { ClusterOptions } from '../options.ts'
+import { isBlocked, type Way } from '../passage.ts'
 import { createMeter, type Meter } from '../transport/meter.ts'
 import { endOfRun } from '../transport/session.ts'
 import { openIngressClient, type IngressEndpoint } from './ingress-client.ts'
 import { planProbes } from './plan-probes.ts'
-import { greet, probeThrough, type Ingress } from './probe-ingress.ts'
+import { greet, notReached, probeThrough, type Ingress } from './probe-ingress.ts'
 
 /** Adds `facts.probes` to a snapshot, which shows the ingresses and the leaders. Never rejects. */
 export type Prober = (snapshot: Snapshot, signal: AbortSignal) => Promise<Snapshot>
@@ -53,12 +54,15 @@ export const createProber = (options: ClusterOptions, now: () => Date): Prober =
     const limits = { connectMs, answerMs: Math.min(answerMs, options.rpcTimeoutMs ?? answerMs), signal }
     using clients = new DisposableStack()
     const greeted = await Promise.all(
-      endpointsOf(snapshot, options).map(async ({ node, endpoint }): Promise<Greeted> => {
-        if (endpoint === null) return { node, ingress: null, error: withoutAddress(node, snapshot) }
-        const client = clients.use(openIngressClient(endpoint, limits))
-        const ingress = { client, address: endpoint.address, meter, signal }
-        return { node, ingress, error: await greetOnce(ingress) }
-      }),
+      (await endpointsOf(snapshot, options, signal)).map(
+        async ({ node, endpoint, way }): Promise<Greeted> => {
+          if (endpoint === null) return { node, ingress: null, error: withoutAddress(node, snapshot) }
+          if (isBlocked(way)) return { node, ingress: null, error: notReached(way, endpoint.address) }
+          const client = clients.use(openIngressClient({ ...endpoint, passage: way }, limits))
+          const ingress = { client, address: endpoint.address, passage: way, meter, signal }
+          return { node, ingress, error: await greetOnce(ingress) }
+        },
+      ),
     )
     const keys = new Map(table.value.partitions.map(({ id, start }) => [id, BigInt(start)]))
     const value = await probeAll(greeted, partitionsToTry(snapshot, keys), keys)
@@ -113,18 +117,28 @@ const probeAll = async (
   return { partitions: partitions.filter(({ id }) => planned.has(id)), ingresses, leftOut }
 }
 
+interface Found {
+  readonly node: string | null
+  readonly endpoint: IngressEndpoint | null
+  readonly way?: Way
+}
+
 /** The ingress in the configuration, and those of the nodes that are up. */
-const endpointsOf = (
+const endpointsOf = async (
   snapshot: Snapshot,
-  { ingress, addressMap }: ClusterOptions,
-): readonly { readonly node: string | null; readonly endpoint: IngressEndpoint | null }[] => {
+  options: ClusterOptions,
+  signal: AbortSignal,
+): Promise<readonly Found[]> => {
+  const { ingress } = options
   const configuration = valueOf(snapshot, facts.nodesConfiguration)
-  const ofNodes = (configuration === undefined ? [] : ingressNodes(configuration))
-    .filter((node) => valueOf(snapshot, facts.ident, node)?.status === 'alive')
-    .map((node) => {
-      const address = listenerAddress(snapshot, node, 'ingress', addressMap)
-      return { node, endpoint: address === null ? null : { address } }
-    })
+  const ofNodes = await Promise.all(
+    (configuration === undefined ? [] : ingressNodes(configuration))
+      .filter((node) => valueOf(snapshot, facts.ident, node)?.status === 'alive')
+      .map(async (node) => {
+        const listener = await openListener(snapshot, node, 'ingress', options, signal)
+        return { node, endpoint: listener && { address: listener.address }, way: listener?.way }
+      }),
+  )
   return ingress?.url === undefined
     ? ofNodes
     : [{ node: null, endpoint: endpointAt(ingress.url, ingress.token) }, ...ofNodes]

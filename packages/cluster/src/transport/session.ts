@@ -1,9 +1,10 @@
 import { errorRecord, type ErrorRecord } from '@restate-preflight/core'
 import type { Instant } from '@restate-preflight/core/model'
-import type { AbortCause } from '@restate-preflight/core/host'
+import { type AbortCause, errorKind, type Passage } from '@restate-preflight/core/host'
 import { rpcs, type QueryName, type Rpc, type RpcEffect } from '@restate-preflight/wire'
 import type { Address } from '../address.ts'
 import { classifyConnection, type SeenCertificate } from '../errors/connection.ts'
+import { entranceOf, explained, isBlocked, type OpenWay } from '../passage.ts'
 import type { TlsMaterial } from '../tls.ts'
 import { callUnary, type CallLimits, type CallOutcome } from './call.ts'
 import type { Connection } from './connection.ts'
@@ -17,6 +18,8 @@ import type { Reply } from './reply.ts'
 export interface SessionOptions {
   /** The address that this machine can reach. Default: the address itself. */
   readonly reachedAt?: Address | undefined
+  /** Asks a gateway for each new connection. */
+  readonly openWay?: OpenWay | undefined
   /** Called for each new connection, because files can be renewed at any time. */
   readonly tls: () => Promise<TlsMaterial>
   readonly connectTimeoutMs: number
@@ -56,9 +59,9 @@ const messageSizeLimit = 32 << 20
 const callsPerNode = 16
 
 export const openSession = (address: Address, options: SessionOptions): Session => {
-  const { reachedAt = address } = options
   /** With the IP address that answered, so that the metrics come from the same node as all other replies. */
-  let resolved = reachedAt
+  let resolved = options.reachedAt ?? address
+  let passage: Passage<AbortSignal> | undefined
   const nodeLimiter = createLimiter(callsPerNode)
   let connection: Connection | undefined
   let tls: TlsMaterial = {}
@@ -77,6 +80,10 @@ export const openSession = (address: Address, options: SessionOptions): Session 
 
   /** Connects layer by layer first, because grpc-js does not say which layer failed. */
   const connect = async (signal: AbortSignal): Promise<Connection | ErrorRecord> => {
+    const way = await options.openWay?.(signal)
+    if (isBlocked(way)) return { ...way, target: address.url }
+    passage = way
+    const reachedAt = way === undefined ? (options.reachedAt ?? address) : entranceOf(way, address)
     const startedAt = performance.now()
     const timeoutMs = Math.ceil(Math.min(options.rpcTimeoutMs, options.connectTimeoutMs))
     const ending = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)])
@@ -86,6 +93,7 @@ export const openSession = (address: Address, options: SessionOptions): Session 
       diagnose(reachedAt, tls, ending, startedAt),
     ])
     if (seen.obstacle.kind !== 'none') {
+      if (way !== undefined) return explained(classifyConnection(address.url, seen), way, signal)
       const error = classifyConnection(reachedAt.url, seen)
       return reachedAt === address ? error : seenFrom(address, error)
     }
@@ -120,21 +128,24 @@ export const openSession = (address: Address, options: SessionOptions): Session 
       // Time in our own queue does not count as silence of the node.
       if (sentAt - queuedAt >= 1) askedAt = instant(options.now)
       const yielding = setTimeout(leave, silentTurnMs)
-      const outcome = await ask(reached, {
+      const limits = {
         url: address.url,
-        deadline: startedAt + (sentAt - queuedAt) + options.rpcTimeoutMs,
+        // The time that a gateway took is not silence of the node either.
+        deadline: (passage === undefined ? startedAt + (sentAt - queuedAt) : sentAt) + options.rpcTimeoutMs,
         signal,
         messageSizeLimit,
         received: meter.received,
         heard: () => clearTimeout(yielding),
-      })
+      }
+      const outcome = await againIfBroken(() => ask(reached, limits), passage)
       clearTimeout(yielding)
       if (outcome.ok) {
         const tookMs = Math.round((performance.now() - sentAt) * 10) / 10
         return { ok: true, value: outcome.value, askedAt, readAt: instant(options.now), tookMs }
       }
       if (outcome.error.code === 'RP3001') isSilent = true
-      return refuse(signal.aborted ? endOfRun(signal) : outcome.error)
+      const error = signal.aborted ? outcome.error : await explained(outcome.error, passage, signal)
+      return refuse(signal.aborted ? endOfRun(signal) : error)
     })
   }
 
@@ -154,6 +165,17 @@ export const openSession = (address: Address, options: SessionOptions): Session 
       send(rpcs.query.effect, context, (connection, limits) => askQuery(connection, name, limits)),
     metrics: (context) => send('local-read', context, (_, limits) => fetchMetrics(resolved, tls, limits)),
   }
+}
+
+/** Port-forwards break without a fault of the node. All calls only read, and the second one opens a new connection. */
+const againIfBroken = async <A>(
+  ask: () => Promise<CallOutcome<A>>,
+  passage: Passage<AbortSignal> | undefined,
+): Promise<CallOutcome<A>> => {
+  const outcome = await ask()
+  return passage?.isForwarded === true && !outcome.ok && errorKind(outcome.error) === 'connection-failed'
+    ? ask()
+    : outcome
 }
 
 /** The error refers to the advertised address. The address that was actually used is added. */

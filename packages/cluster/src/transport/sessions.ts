@@ -21,8 +21,11 @@ export const openSessions = (options: ClusterOptions, now: () => Date): Sessions
     of: (address) => {
       const present = sessions.get(address.url)
       if (present !== undefined) return present
+      const mapped = options.addressMap?.get(address.url)
+      const gateway = mapped === undefined ? options.gateway : undefined
       const opened = openSession(address, {
-        reachedAt: options.addressMap?.get(address.url),
+        reachedAt: mapped,
+        openWay: gateway && ((signal) => gateway.open(address.url, undefined, signal)),
         tls,
         connectTimeoutMs: options.connectTimeoutMs ?? 3000,
         rpcTimeoutMs: options.rpcTimeoutMs ?? 13_000,

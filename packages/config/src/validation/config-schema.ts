@@ -22,6 +22,7 @@ import { nameMistakes } from './names.ts'
 import { accepted, acceptedText, filledList, mistakesIn, settings, table } from './schema.ts'
 import { isLabel, labelWords } from '../label.ts'
 import { serveNameMistakes } from './serve-names.ts'
+import { isNamespace, namespaceWords } from '../kubernetes-settings.ts'
 
 /** All errors in a configuration. */
 export const configMistakes = (value: unknown): readonly Mistake[] => [
@@ -75,6 +76,8 @@ const ingress = settings<NonNullable<ClusterConfig['ingress']>>({
 
 const cluster = settings<ClusterConfig>({
   addresses: filledList(text),
+  namespace: acceptedText(namespaceWords, isNamespace),
+  kubeContext: text,
   adminUrl: text,
   adminTokenFile: text,
   addressMap: table(text),
@@ -85,11 +88,15 @@ const cluster = settings<ClusterConfig>({
   schedules: table(duration),
   label: acceptedText(labelWords, isLabel),
 }).check(
-  z.refine((value) => !isRecord(value) || (value['addresses'] ?? value['adminUrl']) !== undefined, {
-    error: 'missing setting "addresses"',
-    // Also next to other mistakes in the cluster.
-    when: () => true,
-  }),
+  z.refine(
+    (value) =>
+      !isRecord(value) || (value['addresses'] ?? value['namespace'] ?? value['adminUrl']) !== undefined,
+    {
+      error: 'missing setting "addresses"',
+      // Also next to other mistakes in the cluster.
+      when: () => true,
+    },
+  ),
 )
 
 const policy = settings<PolicyConfig>({

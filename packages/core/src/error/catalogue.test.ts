@@ -29,7 +29,7 @@ describe('the error catalogue', () => {
   it('gives commands that a shell can run, and never as a part of the text', () => {
     expect(fixes.map(toAction).filter(({ text }) => /`restat(ectl|e-preflight) /.test(text))).toEqual([])
     for (const { command } of fixes.map(toAction))
-      if (command !== undefined) expect(command).toMatch(/^(restate-preflight|restatectl) /)
+      if (command !== undefined) expect(command).toMatch(/^(restate-preflight|restatectl|kubectl) /)
   })
 
   it('never reuses a retired code', () => {

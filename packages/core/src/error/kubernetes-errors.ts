@@ -1,3 +1,4 @@
+import { kubectl } from '../command.ts'
 import type { ErrorDefinition } from './error-definition.ts'
 
 /** Why a cluster could not be found or reached through Kubernetes. */
@@ -16,6 +17,11 @@ export const kubernetesErrors = {
     title: 'unknown Kubernetes context',
     meaning: 'The kubeconfig does not have this context, or it has no current context.',
     fix: ['Select one of its contexts with --kube-context NAME.'],
+  },
+  RP1063: {
+    title: 'unknown Kubernetes node',
+    meaning: 'The Kubernetes cluster has no node with the name in --kube-node.',
+    fix: ['Use a name that `kubectl get nodes` shows.'],
   },
   RP2501: {
     title: 'Kubernetes not reachable',
@@ -36,5 +42,39 @@ export const kubernetesErrors = {
     title: 'Kubernetes request failed',
     meaning: 'The API of Kubernetes answered with an error.',
     fix: ['Correct what the message shows, or run the command again.'],
+  },
+  RP2505: {
+    title: 'port-forward failed',
+    meaning: 'The port-forward to a running pod could not be opened, or it broke. The node may still work.',
+    fix: [
+      'Run the command again. If it keeps failing, check that `kubectl port-forward` works for this pod.',
+    ],
+  },
+  RP2506: {
+    title: 'pod not running',
+    kind: 'connection-failed',
+    meaning: 'Kubernetes shows that the pod of the node does not exist, or that its container does not run.',
+    fix: [{ text: 'To see the pods, run', command: kubectl('get', 'pods', '-o', 'wide') }],
+  },
+  RP2507: {
+    title: 'Kubernetes node does not respond',
+    kind: 'no-route',
+    meaning: 'The pod cannot be reached, and Kubernetes has lost contact with the machine that it runs on.',
+    fix: [
+      {
+        text: 'Start the machine or restore its network. To see its state, run',
+        command: kubectl('get', 'nodes'),
+      },
+    ],
+  },
+  RP2508: {
+    title: 'no pods of Restate',
+    meaning: 'No pod of a StatefulSet in this namespace runs Restate.',
+    fix: ['Check the namespace and the context. If Restate was just installed, wait for its pods.'],
+  },
+  RP2509: {
+    title: 'several clusters in the namespace',
+    meaning: 'The pods of Restate in this namespace have different cluster names.',
+    fix: ['Select one by the name of its headless service, for example with --address restate-cluster.'],
   },
 } as const satisfies Readonly<Record<`RP${number}`, ErrorDefinition>>

@@ -55,6 +55,7 @@ import {
   type Report,
   type StatusReport,
 } from './report.ts'
+import { withPods } from './pods.ts'
 
 /** The input of a report. */
 export interface ReportInput {
@@ -104,7 +105,10 @@ export const buildReport = (input: ReportInput): Report => {
   const nameOf = nodeNames(snapshot.nodes)
   const judged = input.checks.toSorted((a, b) => compareText(a.check.id, b.check.id))
   const { graded } = findingsOf(judged, holdingIn(input.waivers?.waivers ?? [], snapshot), nameOf)
-  const findings = graded.map(({ finding }) => finding).sort(compareFindings)
+  const ofNodes = new Set(judged.flatMap(({ check }) => (check.per === 'node' ? check.id : [])))
+  const findings = graded
+    .map(({ finding }) => (ofNodes.has(finding.check) ? withPods(finding, snapshot) : finding))
+    .sort(compareFindings)
   const explain = explanations(findings, judged, snapshot)
   const checks = judged.map((check) => checkReport(check, findings, { explain, advise }))
   const { id, profile, cluster = null, abortedBy } = input.run
@@ -130,6 +134,7 @@ export const buildReport = (input: ReportInput): Report => {
       ...snapshot.cost,
       addresses: isWithoutNodes(snapshot) ? [snapshot.adminUrl ?? ''] : snapshot.addresses,
       ...(adminUrl === undefined ? {} : { adminUrl }),
+      ...(snapshot.kubernetes === undefined ? {} : { kubernetes: snapshot.kubernetes }),
     },
     scope: scopeOf(examined),
     cluster: clusterReport(input, examined, advise),

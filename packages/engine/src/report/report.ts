@@ -21,6 +21,7 @@ import type {
 } from './overview/index.ts'
 import type { Scope } from './scope/examination.ts'
 import type { WaiversReport } from './waivers-report.ts'
+import type { KubernetesPlace } from '@restate-preflight/core/model'
 
 /** The version of all reports. Its major version changes if a field is removed or changes its meaning. */
 export const reportSchemaVersion = '2.0.0'
@@ -56,6 +57,8 @@ export interface Report {
     readonly addresses: readonly string[]
     /** The URL of the Admin API that was read. Missing if none was. */
     readonly adminUrl?: string | undefined
+    /** Set if the nodes were found through Kubernetes. */
+    readonly kubernetes?: KubernetesPlace | undefined
   }
   /** What was examined. Missing in reports of earlier versions. */
   readonly scope?: Scope | undefined

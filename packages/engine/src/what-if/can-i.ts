@@ -38,7 +38,13 @@ export const canI = async (
     questionFor: (snapshot) => questionIn(snapshot, input),
   })
   const report = buildCanIReport(asked, { tool, abortedBy: abortCause(signal) })
-  return { report: { ...report, notes: [...report.notes, ...notes()] }, snapshot: asked.situation.snapshot }
+  const { kubeNode } = input.nodes
+  const isFree = kubeNode !== undefined && report.answer === 'yes' && report.nodes.length === 0
+  const because = isFree ? `no node of this cluster runs on ${kubeNode}` : report.because
+  return {
+    report: { ...report, because, notes: [...report.notes, ...notes()] },
+    snapshot: asked.situation.snapshot,
+  }
 }
 
 const questionIn = (

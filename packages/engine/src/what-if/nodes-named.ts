@@ -6,6 +6,8 @@ export interface NodeWords {
   readonly names: readonly string[]
   /** A region, or a region and a zone. */
   readonly zone?: string | undefined
+  /** A Kubernetes node, which stands for the nodes whose pods run on it. There may be none. */
+  readonly kubeNode?: string | undefined
 }
 
 /** The nodes that words stand for. */
@@ -22,12 +24,15 @@ export interface NamedNodes {
  */
 export const nodesNamed = (
   snapshot: Snapshot,
-  { names, zone }: NodeWords,
+  { names, zone, kubeNode }: NodeWords,
 ): NamedNodes | { readonly problem: string } => {
   const configured = valueOf(snapshot, facts.nodesConfiguration)?.nodes
   const known = knownNodes(snapshot)
   const words = [...new Set(names.flatMap((word) => singleWords(word, known)))]
-  const nodes = nodesMatching(snapshot, words)
+  const pods = valueOf(snapshot, facts.pods)?.pods
+  const hosted = (pods ?? []).flatMap((pod) => (pod.kubeNode === kubeNode ? (pod.node ?? []) : []))
+  const hostedIds = known.flatMap(({ id, plainId }) => (hosted.includes(id) ? plainId : []))
+  const nodes = nodesMatching(snapshot, words).union(new Set(hostedIds))
   const ambiguities = words.flatMap((word) => ambiguityOf(word, known) ?? [])
   if (configured === undefined) return { nodes, ambiguities }
   const unknown = words.find((word) => nodeNamed(word, known) === undefined)
@@ -35,6 +40,8 @@ export const nodesNamed = (
     const all = known.map(({ id, name }) => name ?? id)
     return { problem: unknownNodeText(unknown, all) }
   }
+  if (kubeNode !== undefined && pods === undefined)
+    return { problem: `The nodes on ${kubeNode} are unknown, because the pods could not be read.` }
   if (zone === undefined) return { nodes, ambiguities }
   const inZone = configured.filter(({ location }) => location === zone || location.startsWith(`${zone}.`))
   if (inZone.length === 0)

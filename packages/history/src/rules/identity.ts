@@ -1,3 +1,4 @@
+import { identifyingAddress } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 
 /** What identifies a cluster in a run. */
@@ -5,7 +6,7 @@ export interface Identity {
   /** The name in the configuration. */
   readonly name: string | null
   readonly fingerprint: string | null
-  /** The first address that was given. */
+  /** The first address that was given, or the context and namespace in Kubernetes. */
   readonly address: string | null
   /** The name that the cluster has in Restate. */
   readonly label?: string | null
@@ -15,7 +16,7 @@ export interface Identity {
 export const identityOf = ({ run, cluster }: Report): Identity => ({
   name: run.cluster,
   fingerprint: cluster.fingerprint,
-  address: run.addresses[0] ?? null,
+  address: identifyingAddress(run),
   label: cluster.name,
 })
 

@@ -1,3 +1,4 @@
+import { kubectl } from '../../command.ts'
 import { isWithoutNodes } from '../../evaluate/scope.ts'
 import { identOf } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
@@ -17,11 +18,14 @@ export const noContact: ClusterStateDefinition = {
       ? null
       : { because: 'no node answered', waitsFor: ['a node to answer'] }
   },
-  nextSteps: ({ snapshot }) =>
-    isWithoutNodes(snapshot)
-      ? ['Check the URL of the Admin API (default port: 9070) and its token.']
-      : [
-          'Check that the addresses are fabric addresses (default port: 5122) and that the nodes are running.',
-          'Pass another address of the cluster with --address.',
-        ],
+  nextSteps: ({ snapshot }) => {
+    if (isWithoutNodes(snapshot))
+      return ['Check the URL of the Admin API (default port: 9070) and its token.']
+    if (snapshot.kubernetes !== undefined)
+      return [{ text: 'Check that the pods are running:', command: kubectl('get', 'pods') }]
+    return [
+      'Check that the addresses are fabric addresses (default port: 5122) and that the nodes are running.',
+      'Pass another address of the cluster with --address.',
+    ]
+  },
 }

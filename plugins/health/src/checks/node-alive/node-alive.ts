@@ -1,4 +1,5 @@
 import {
+  clusterSubject,
   defineCheck,
   facts,
   type FindingDetails,
@@ -7,9 +8,16 @@ import {
   preflight,
   restatectl,
 } from '@restate-preflight/core'
+import { kubectl } from '@restate-preflight/core/host'
+import type { PodView } from '@restate-preflight/core/model'
 import { addressIsWrong, metadataHasNoQuorum, processIsOutdated, storageIsLost } from '../../causes.ts'
 import { registrationOf } from '../../registration.ts'
 import { errorName } from '../../silence.ts'
+
+const removeIfGone = {
+  text: 'If {node} {node|is|are} gone for good, see how to remove {node|it|them}:',
+  command: preflight('explain', 'health/node-alive'),
+} as const
 
 export const nodeAlive = defineCheck({
   id: 'health/node-alive',
@@ -23,8 +31,9 @@ export const nodeAlive = defineCheck({
     reads: facts.linearizableRead,
     servers: facts.metadataServer,
     views: facts.clusterState,
+    pods: facts.pods,
   },
-  absence: { judged: ['ident'], spared: ['views'], handled: ['reads', 'servers'] },
+  absence: { judged: ['ident'], spared: ['views', 'pods'], handled: ['reads', 'servers'] },
   explains: [
     'RP2101',
     'RP2102',
@@ -32,6 +41,8 @@ export const nodeAlive = defineCheck({
     'RP2104',
     'RP2301',
     'RP2302',
+    'RP2506',
+    'RP2507',
     'RP3001',
     'RP4009',
     'RP4011',
@@ -46,10 +57,7 @@ export const nodeAlive = defineCheck({
         'Start restate-server on {node}.',
         'If {node|it runs|they run} but {node|does|do} not answer on {node|its|their} own {node|host|hosts} either, restart {node|it|them}.',
         'If {node|it answers|they answer} there, check whether this machine can reach {address}.',
-        {
-          text: 'If {node} {node|is|are} gone for good, see how to remove {node|it|them}:',
-          command: preflight('explain', 'health/node-alive'),
-        },
+        removeIfGone,
       ],
     },
     'other-cluster': {
@@ -125,9 +133,13 @@ export const nodeAlive = defineCheck({
       // A log server that has lost its log data exits whenever it starts.
       const follows = storageState === 'data-loss' && state === 'unreachable' ? [storageIsLost(node)] : []
       const data = { node, address, error: errorName(error) }
-      if (state === 'hung') return report('hung', data, { follows })
+      const pod = available('pods')
+        .get(clusterSubject)
+        ?.pods.find((one) => one.node === node)
+      if (state === 'hung') return report('hung', data, { follows, ...(pod && stepsForHungPod(pod)) })
       return report('no-answer', data, {
         follows,
+        ...(pod && stepsForSilentPod(pod)),
         ...(workerState === 'draining' && stepToRemove(node, nameOf)),
       })
     }
@@ -148,6 +160,26 @@ export const nodeAlive = defineCheck({
       report('not-alive', { node, state, because, ageSeconds }, { follows })
     }
   },
+})
+
+const stepsForHungPod = ({ name }: PodView): Pick<FindingDetails, 'fix'> => ({
+  fix: [
+    {
+      text: `Check whether ${name} is out of memory, disk space or CPU time:`,
+      command: kubectl('describe', 'pod', name),
+    },
+    { text: 'Then restart it:', command: kubectl('delete', 'pod', name) },
+  ],
+})
+
+/** Kubernetes starts the server. The report adds the steps for a pod that does not run. */
+const stepsForSilentPod = ({ name, status }: PodView): Pick<FindingDetails, 'fix'> => ({
+  fix: [
+    ...(status === 'Running'
+      ? [{ text: `Read the log of ${name}:`, command: kubectl('logs', name, '--tail', '50') }]
+      : []),
+    removeIfGone,
+  ],
 })
 
 /** A node stops for good once it is drained. */

@@ -1,0 +1,194 @@
+import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { gunzipSync } from 'node:zlib'
+import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
+import { execa } from 'execa'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { noKubernetes, startKubernetes, type Kubernetes } from '../src/kubernetes.ts'
+import { binary, preflight, type Report, stepsText } from '../src/preflight.ts'
+import { operated } from '../src/restate-operator.ts'
+
+/** A pod as restate-operator creates it. */
+const pod = (namespace: string, name: string, nodeName?: string, clusterName = 'shop') => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name, namespace, labels: { 'statefulset.kubernetes.io/pod-name': name } },
+  spec: {
+    nodeName,
+    subdomain: name.replace(/\d+$/, 'cluster'),
+    containers: [
+      {
+        name: 'restate',
+        image: 'restate',
+        env: [
+          { name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } },
+          { name: 'RESTATE_CLUSTER_NAME', value: clusterName },
+          {
+            name: 'RESTATE_ADVERTISED_ADDRESS',
+            value: `http://$(POD_NAME).${name.replace(/\d+$/, 'cluster')}:5122`,
+          },
+        ],
+      },
+    ],
+  },
+})
+
+const machine = (name: string, zone: string) => ({
+  apiVersion: 'v1',
+  kind: 'Node',
+  metadata: { name, labels: { 'topology.kubernetes.io/zone': zone } },
+})
+
+const container = (status: object) => ({
+  containerStatuses: [
+    { name: 'restate', image: 'restate', imageID: '', ready: false, restartCount: 0, ...status },
+  ],
+})
+const running = { phase: 'Running', ...container({ state: { running: {} } }) }
+const crashing = {
+  phase: 'Running',
+  ...container({
+    restartCount: 5,
+    state: { waiting: { reason: 'CrashLoopBackOff' } },
+    lastState: { terminated: { reason: 'OOMKilled', exitCode: 137, finishedAt: new Date().toISOString() } },
+  }),
+}
+
+// Skipped only if its programs are not installed, which the output shows, and never with CI=true.
+describe.skipIf(noKubernetes !== undefined)('--namespace', () => {
+  let folder: string
+  let kubernetes: Kubernetes
+  let cluster: SimulatedCluster
+  let env: Readonly<Record<string, string>>
+
+  const setStatus = (namespace: string, name: string, status: object) =>
+    kubernetes.run(
+      `kubectl patch pod ${name} -n ${namespace} --subresource status --type merge -p '${JSON.stringify({ status })}'`,
+    )
+  const report = async (...args: readonly string[]) => {
+    const { stdout, exitCode } = await preflight([...args, '-o', 'json'], { env })
+    return {
+      ...(JSON.parse(stdout) as Report & { readonly answer: string; readonly because: string }),
+      exitCode,
+    }
+  }
+  /** Without a kubelet, no port-forward opens. The nodes of `shop` are simulated, and their pods are found by name. */
+  const shop = () => ['-n', 'shop', '-s', cluster.addresses.join(',')]
+
+  beforeAll(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'preflight-namespace-'))
+    kubernetes = await startKubernetes(folder)
+    cluster = await simulate({ nodes: [0, 1, 2].map((index) => ({ name: `restate-${index}` })) })
+    const items = [
+      ...['restate', 'shop', 'two'].map((name) => ({
+        apiVersion: 'v1',
+        kind: 'Namespace',
+        metadata: { name },
+      })),
+      machine('rack-1', 'north'),
+      machine('rack-2', 'north'),
+      machine('rack-3', 'south'),
+      pod('restate', 'restate-0', 'gone'),
+      pod('restate', 'restate-1'),
+      pod('shop', 'restate-0', 'rack-1'),
+      pod('shop', 'restate-1', 'rack-1'),
+      pod('shop', 'restate-2', 'rack-2'),
+      pod('two', 'shop-0'),
+      pod('two', 'billing-0', undefined, 'billing'),
+    ]
+    await writeFile(join(folder, 'objects.json'), JSON.stringify({ apiVersion: 'v1', kind: 'List', items }))
+    await kubernetes.run('kubectl create -f objects.json')
+    await setStatus('restate', 'restate-0', running)
+    for (const { name } of cluster.nodes) await setStatus('shop', name, running)
+    env = { KUBECONFIG: join(folder, 'kubeconfig') }
+    await kubernetes.run(`set -e
+      kubectl create serviceaccount dev
+      token=$(kubectl create token dev)
+      cp "$KUBECONFIG" kubeconfig && export KUBECONFIG=kubeconfig
+      kubectl create role lists -n restate --verb list --resource pods
+      kubectl create rolebinding lists -n restate --role lists --serviceaccount default:dev
+      kubectl config set-credentials dev --token "$token"
+      kubectl config set-context dev --cluster test --user dev --namespace restate`)
+  })
+  afterAll(async () => {
+    await cluster[Symbol.asyncDispose]()
+    await kubernetes[Symbol.asyncDispose]()
+  })
+
+  it('finds the pods, and tells a pod that does not run from a port-forward that fails', async () => {
+    const { run, errors, exitCode } = await report('status', '-n', operated.namespace)
+    expect(run).toMatchObject({
+      addresses: operated.advertisedAddresses.slice(0, 2),
+      kubernetes: { context: 'test', namespace: 'restate', statefulSet: operated.statefulSet },
+    })
+    expect(errors).toMatchObject([
+      { code: 'RP2505', target: operated.advertisedAddresses[0] },
+      { code: 'RP2506', message: 'the pod restate-1 is not running (Pending)' },
+    ])
+    expect(exitCode).toBe(3)
+  })
+
+  it.each([
+    [['-n', 'default'], 'RP2508', 'The namespace default has no pods of Restate.'],
+    [['-n', 'two'], 'RP2509', '"billing-cluster", "shop-cluster"'],
+    [['-n', 'two', '-s', 'shop-cluster'], 'RP2506', 'the pod shop-0 is not running'],
+    [['-n', 'restate', '-s', 'restate-7.restate-cluster'], 'RP2506', 'the pod restate-7 does not exist'],
+    [['-n', 'shop', '--kube-context', 'dev'], 'RP2503', 'permission to list pods in the namespace shop.'],
+    [['--kube-context', 'dev'], 'RP2503', 'pods/portforward in the namespace restate.'],
+  ])('is inconclusive for %j, with the reason', async (args, code, text) => {
+    const { errors, exitCode } = await report('check', ...args, '--confirm', 'off')
+    expect(errors[0]).toMatchObject({ code, message: expect.stringContaining(text) })
+    expect(exitCode).toBe(3)
+  })
+
+  it('runs as a plugin of kubectl, in the namespace of the context', async () => {
+    await kubernetes.run('kubectl --kubeconfig kubeconfig config set-context test --namespace two')
+    const { stdout } = await execa('kubectl', ['restate-preflight', 'status', '-o', 'json'], {
+      env: { ...env, PATH: `${dirname(binary())}:${process.env['PATH']}` },
+      cwd: folder,
+      reject: false,
+    })
+    expect(JSON.parse(stdout)).toMatchObject({ run: { kubernetes: { context: 'test', namespace: 'two' } } })
+  })
+
+  it('reports the machine and the zone that the cluster cannot lose', async () => {
+    const { findings } = await report('check', 'health/pods-spread', ...shop())
+    expect(findings.map(({ summary }) => summary)).toEqual([
+      'The cluster stops if the Kubernetes node rack-1 fails',
+      'The cluster stops if the zone north fails',
+    ])
+    expect(stepsText(findings[0]?.actions ?? [])).toContain('kubectl get pods -o wide -n shop --context test')
+  })
+
+  it('answers for all nodes on a machine', async () => {
+    const ask = (name: string) => report('can-i', 'stop', '--kube-node', name, ...shop())
+    expect(await ask('rack-1')).toMatchObject({ answer: 'no', nodes: [{}, {}] })
+    expect(await ask('rack-2')).toMatchObject({ answer: 'yes', nodes: [{ name: 'restate-2' }] })
+    expect(await ask('rack-3')).toMatchObject({
+      answer: 'yes',
+      because: 'no node of this cluster runs on rack-3',
+    })
+    const misspelled = await preflight(['can-i', 'stop', '--kube-node', 'rak-1', ...shop()], { env })
+    expect(misspelled).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('RP1063') })
+  })
+
+  it('adds the state of its pod to the finding about a node, also in a capture without names', async () => {
+    await cluster.kill('restate-2')
+    await setStatus('shop', 'restate-2', crashing)
+    const [finding] = (await report('check', 'health/node-alive', ...shop(), '--confirm', 'off')).findings
+    const state = 'has the status CrashLoopBackOff after 5 restarts. Its container last ended with OOMKilled'
+    expect(finding?.details).toContain(`The pod restate-2 ${state}`)
+    expect(finding?.actions[0]).toEqual({
+      text: expect.stringContaining('Raise the memory limit of restate-2'),
+      command: 'kubectl describe pod restate-2 -n shop --context test',
+    })
+
+    const file = join(folder, 'capture.json.gz')
+    await preflight(['capture', ...shop(), '--confirm', 'off', '-o', file], { env })
+    expect(gunzipSync(await readFile(file)).toString()).not.toMatch(/rack-|north|shop|restate-\d|"test"/)
+    const replayed = await report('check', '--from', file)
+    expect(replayed.findings.map(({ details }) => details).join()).toContain(state)
+    expect(replayed.findings.filter(({ check }) => check === 'health/pods-spread')).toHaveLength(2)
+  })
+})

@@ -1,0 +1,22 @@
+import type { Command } from '@restate-preflight/core'
+import { kubectl } from '@restate-preflight/core/host'
+
+/** What kubectl needs to reach a cluster. It has its own defaults for what is null. */
+export interface KubectlTarget {
+  readonly namespace: string | null
+  readonly context: string | null
+  readonly statefulSet: string | null
+}
+
+/** The flags with which kubectl uses the namespace and the context of the cluster. */
+export const kubectlFlags = ({ namespace, context }: KubectlTarget): readonly string[] => [
+  ...(namespace === null ? [] : ['-n', namespace]),
+  ...(context === null ? [] : ['--context', context]),
+]
+
+/**
+ * Runs the command that follows it in a pod. The image of Restate contains `restatectl` and `restate`, which use the node in that pod. For a
+ * StatefulSet, kubectl prefers a pod that is ready. The terminal is for commands that ask for a confirmation.
+ */
+export const inPod = (target: KubectlTarget): Command =>
+  kubectl('exec', '-it', ...kubectlFlags(target), `statefulset/${target.statefulSet ?? 'restate'}`, '--')
