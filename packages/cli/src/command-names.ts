@@ -13,6 +13,7 @@ export const commandNames = [
   'explain',
   'forecast',
   'gate',
+  'guard',
   'help',
   'history copy',
   'history diff',

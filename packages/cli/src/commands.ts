@@ -10,6 +10,7 @@ import Diff from './commands/diff.ts'
 import Explain from './commands/explain.ts'
 import Forecast from './commands/forecast.ts'
 import Gate from './commands/gate.ts'
+import Guard from './commands/guard.ts'
 import Help from './commands/help.ts'
 import History from './commands/history.ts'
 import HistoryCopy from './commands/history-copy.ts'
@@ -47,6 +48,7 @@ export const commands = {
   explain: Explain,
   forecast: Forecast,
   gate: Gate,
+  guard: Guard,
   help: Help,
   history: History,
   'history:copy': HistoryCopy,

@@ -1,4 +1,4 @@
-import { parseDuration, parsePeriod } from '@restate-preflight/config'
+import { type Listen, parseDuration, parseListen, parsePeriod } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { parseByteSize } from '@restate-preflight/core/host'
 import { isVersion } from '@restate-preflight/engine'
@@ -39,4 +39,17 @@ export const durationOf = (flag: string, text: string | undefined, example: stri
 export const versionOf = (flag: string, text: string): string => {
   if (isVersion(text)) return text.replace(/^v/u, '')
   throw new PreflightError('RP1007', `Invalid version for --${flag}: "${text}". Use a value such as 1.8.1.`)
+}
+
+/**
+ * Parses an address to listen on.
+ * @throws PreflightError RP1007
+ */
+export const listenOf = (flag: string, text: string): Listen => {
+  const listen = parseListen(text)
+  if (listen !== null) return listen
+  throw new PreflightError(
+    'RP1007',
+    `Invalid address for --${flag}: "${text}". Use a value such as 0.0.0.0:9443.`,
+  )
 }

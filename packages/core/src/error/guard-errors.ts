@@ -4,8 +4,9 @@ import type { ErrorDefinition } from './error-definition.ts'
 export const guardErrors = {
   RP1270: {
     title: 'unusable webhook certificate',
-    meaning: 'The folder of --cert-dir lacks tls.crt or tls.key, or they do not belong together.',
-    fix: ['Mount a Secret of the type kubernetes.io/tls at this folder.'],
+    meaning:
+      'The folder of --cert-dir lacks tls.crt or tls.key, they do not belong together, or the certificate has expired.',
+    fix: ['Mount a Secret of the type kubernetes.io/tls with a valid certificate at this folder.'],
   },
   RP1271: {
     title: 'invalid state of the guard',

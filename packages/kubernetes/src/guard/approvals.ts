@@ -3,12 +3,13 @@ import type { GuardSettings } from './guard.ts'
 import type { Objects } from './objects.ts'
 import { nodeOf } from './pod-nodes.ts'
 import type { Entry } from './state.ts'
+import { isReplica } from './stateful-set.ts'
 
 /** The API server ends a request after 34 s. A pod that is not terminating by then stays, for example because another webhook objected. */
 const unusedMs = 45_000
 
 /** What decides whether an approval has ended. */
-export interface ApprovalFacts extends Pick<Objects, 'readAtMs' | 'state' | 'pods'> {
+export interface ApprovalFacts extends Pick<Objects, 'readAtMs' | 'state' | 'pods' | 'statefulSet'> {
   readonly settings: Pick<GuardSettings, 'approvalTimeoutMs'>
   /** Read after the pods; null if Restate was not read. */
   readonly membership: Membership | null
@@ -19,12 +20,14 @@ export interface ApprovalFacts extends Pick<Objects, 'readAtMs' | 'state' | 'pod
  * approval. Whether that node has also caught up is part of each answer of `can-i`.
  */
 export const isStanding = (approval: Entry, facts: ApprovalFacts): boolean => {
-  const { readAtMs, pods, settings, membership } = facts
+  const { readAtMs, pods, statefulSet, settings, membership } = facts
   const ageMs = readAtMs - Date.parse(approval.at)
   if (ageMs >= settings.approvalTimeoutMs) return false
   const pod = pods.find(({ name }) => name === approval.pod)
   if (pod?.uid === approval.uid) return pod.terminating || ageMs < unusedMs
-  if (pod?.running !== true || membership === null) return true
+  // After a scale-down, no successor comes.
+  if (pod === undefined) return statefulSet === null || isReplica(approval.pod, statefulSet)
+  if (!pod.running || membership === null) return true
   return nodeOf(pod.name, { pods, membership })?.state !== 'serving'
 }
 

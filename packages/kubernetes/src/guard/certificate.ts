@@ -14,9 +14,9 @@ export interface Certificate {
 
 /**
  * Reads the files of a mounted TLS Secret.
- * @throws PreflightError RP1270 if they are missing or do not belong together, as in the middle of a renewal.
+ * @throws PreflightError RP1270 if they are missing, have expired, or do not belong together, as in the middle of a renewal.
  */
-export const readCertificate = async (directory: string): Promise<Certificate> => {
+export const readCertificate = async (directory: string, nowMs: number): Promise<Certificate> => {
   const read = (name: string) =>
     readFile(join(directory, name), 'utf8').catch((cause: unknown) => {
       throw new PreflightError('RP1270', `${join(directory, name)}: ${fileProblem(cause)}`, { cause })
@@ -27,6 +27,9 @@ export const readCertificate = async (directory: string): Promise<Certificate> =
     const parsed = new X509Certificate(cert)
     if (!parsed.checkPrivateKey(createPrivateKey(key)))
       throw new Error('the key belongs to another certificate')
+    // The API server would not call the guard, and by default let every pod go.
+    if (parsed.validToDate.getTime() < nowMs)
+      throw new Error(`it expired at ${parsed.validToDate.toISOString()}`)
     createSecureContext({ cert, key })
     return { cert, key, expiresAt: parsed.validToDate }
   } catch (cause) {

@@ -19,7 +19,7 @@ export interface Judgement extends Verdict {
  * @throws PreflightError if Kubernetes cannot be read, or when the signal fires.
  */
 export const judge = async (
-  guard: Guard,
+  guard: Omit<Guard, 'api'>,
   change: Change,
   readObjects: () => Promise<Objects>,
   signal: AbortSignal,
@@ -31,7 +31,11 @@ export const judge = async (
   return { ...(firstVerdict(objectRules, seen) ?? (await askRestate(guard, seen, signal))), objects }
 }
 
-const askRestate = async (guard: Guard, known: WithObjects, signal: AbortSignal): Promise<Verdict> => {
+const askRestate = async (
+  guard: Omit<Guard, 'api'>,
+  known: WithObjects,
+  signal: AbortSignal,
+): Promise<Verdict> => {
   const { tool, checks, clock, settings } = guard
   await using source = await guard.openCluster(fabricAddressesOf(known.pods))
   const seen = { ...known, membership: await readMembership({ source, clock, signal }) }

@@ -33,7 +33,7 @@ export interface GuardProcess extends Guard {
  */
 export const runGuard = async (guard: GuardProcess): Promise<void> => {
   const { settings, signal, clock, log } = guard
-  const certificate = await readCertificate(guard.certDirectory)
+  const certificate = await readCertificate(guard.certDirectory, clock.now())
   const never = new AbortController().signal
   await checkPermissions(guard, never)
   const observers = observersFor(guard)
@@ -117,7 +117,9 @@ const keepCertificate = async (
   while (!signal.aborted) {
     metrics.certificateExpiry.set(current.expiresAt.getTime() / 1_000)
     await clock.sleep(certificatePauseMs, signal)
-    const next = await readCertificate(certDirectory).catch((error: unknown) => onError(toErrorRecord(error)))
+    const next = await readCertificate(certDirectory, clock.now()).catch((error: unknown) =>
+      onError(toErrorRecord(error)),
+    )
     if (next === undefined || next.cert === current.cert) continue
     server.setSecureContext(next)
     current = next

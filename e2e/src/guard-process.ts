@@ -1,0 +1,114 @@
+import { execa } from 'execa'
+import { vi } from 'vitest'
+import { binary } from './preflight.ts'
+
+/** A running `restate-preflight guard`. Disposing kills it. */
+export interface GuardProcess extends AsyncDisposable {
+  /** The body of `/metrics`, `/healthz` or `/readyz`. */
+  get(path: string): Promise<string>
+  log(): string
+  /** Sends SIGTERM. @returns the exit code. */
+  terminate(): Promise<number | undefined>
+}
+
+/** Starts a guard whose webhook listens on this port of 127.0.0.1, and waits until it does. */
+export const startGuard = async (
+  port: number,
+  args: readonly string[],
+  kubeconfig: string,
+): Promise<GuardProcess> => {
+  const listen = ['--listen', `127.0.0.1:${port}`, '--metrics-listen', '127.0.0.1:0']
+  const running = execa(binary(), ['guard', ...listen, ...args], {
+    env: { KUBECONFIG: kubeconfig },
+    reject: false,
+    forceKillAfterDelay: false,
+  })
+  let log = ''
+  running.stderr.on('data', (piece: Buffer) => (log += piece.toString()))
+  const url = await vi.waitFor(
+    () => {
+      const [, found] = /metrics at (\S+)\/metrics/.exec(log) ?? []
+      if (found === undefined) throw new Error(`the guard has not started: ${log}`)
+      return found
+    },
+    { timeout: 60_000 },
+  )
+  const end = async (signal: NodeJS.Signals) => {
+    running.kill(signal)
+    return (await running).exitCode
+  }
+  return {
+    get: async (path) => (await fetch(url + path)).text(),
+    log: () => log,
+    terminate: () => end('SIGTERM'),
+    [Symbol.asyncDispose]: async () => void (await end('SIGKILL')),
+  }
+}
+
+/** The permissions that docs/reference/guard.md lists, for the service account `guard`. */
+export const guardAccess = (namespace: string): readonly object[] => {
+  const metadata = { name: 'guard', namespace }
+  const apiVersion = 'rbac.authorization.k8s.io/v1'
+  const rule = (
+    group: string,
+    resource: string,
+    verbs: readonly string[],
+    ...resourceNames: readonly string[]
+  ) => ({
+    apiGroups: [group],
+    resources: [resource],
+    verbs,
+    resourceNames,
+  })
+  const rules = [
+    rule('', 'pods', ['get', 'list', 'patch']),
+    rule('', 'events', ['create']),
+    rule('', 'configmaps', ['get', 'update'], 'restate-guard'),
+    rule('', 'configmaps', ['create']),
+    rule('', 'namespaces', ['get'], namespace),
+    rule('apps', 'statefulsets', ['get'], 'restate'),
+    rule('policy', 'poddisruptionbudgets', ['list']),
+  ]
+  const subjects = [{ kind: 'ServiceAccount', ...metadata }]
+  return [
+    { apiVersion, kind: 'Role', metadata, rules },
+    {
+      apiVersion,
+      kind: 'RoleBinding',
+      metadata,
+      subjects,
+      roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: 'guard' },
+    },
+  ]
+}
+
+/** Sends requests about the pod restate-0 to the second port, and all others to the first, so that both processes must agree. */
+export const guardWebhooks = (ports: readonly number[], authority: string): object => {
+  const isFirstPod = 'has(request.name) && request.name == "restate-0"'
+  const rule = (group: string, operation: string, ...resources: readonly string[]) => ({
+    apiGroups: [group],
+    apiVersions: ['v1'],
+    operations: [operation],
+    resources,
+  })
+  return {
+    apiVersion: 'admissionregistration.k8s.io/v1',
+    kind: 'ValidatingWebhookConfiguration',
+    metadata: { name: 'guard' },
+    webhooks: ports.map((port, index) => ({
+      name: `guard-${index}.restate-preflight.internal`,
+      admissionReviewVersions: ['v1'],
+      sideEffects: 'NoneOnDryRun',
+      timeoutSeconds: 30,
+      // A guard that is not reached must fail the test.
+      failurePolicy: 'Fail',
+      clientConfig: { url: `https://127.0.0.1:${port}/validate`, caBundle: btoa(authority) },
+      matchConditions: [{ name: 'share', expression: `(${isFirstPod}) == ${index === 1}` }],
+      rules: [
+        rule('', 'DELETE', 'pods'),
+        rule('', 'CREATE', 'pods/eviction'),
+        rule('apps', 'UPDATE', 'statefulsets', 'statefulsets/scale'),
+      ],
+    })),
+  }
+}

@@ -1,0 +1,285 @@
+import type { V1PodDisruptionBudget } from '@kubernetes/client-node'
+import {
+  addressOf,
+  clusterBuilder,
+  type ClusterBuilder,
+  unprovisionedBuilder,
+} from '@restate-preflight/testkit'
+import { describe, expect, it } from 'vitest'
+import { entry, nowMs, pod, settings, statefulSet } from '../../test/guard-objects.ts'
+import type { RestatePod } from '../restate-pods.ts'
+import type { Change } from './change.ts'
+import type { GuardSettings } from './guard.ts'
+import { judge } from './judge.ts'
+import type { Objects } from './objects.ts'
+import { answerRules, changeRules, nodeRules, objectRules } from './rules.ts'
+import { emptyState, type Entry } from './state.ts'
+
+const cluster = (nodes = 3) =>
+  clusterBuilder({ nodes, names: Array.from({ length: nodes }, (_, ordinal) => `restate-${ordinal}`) })
+
+const evict = (own: RestatePod = pod(0)): Change => ({ operation: 'eviction', user: 'dev', pod: own })
+const remove = (own: RestatePod = pod(0), user = 'dev'): Change => ({ operation: 'deletion', user, pod: own })
+const scale = (from: number, to: number, annotations = {}): Change => ({
+  operation: 'scale-down',
+  user: 'dev',
+  before: statefulSet(from),
+  after: statefulSet(to, { annotations }),
+})
+
+interface Scene extends Partial<Objects> {
+  readonly change?: Change
+  readonly restate?: ClusterBuilder
+  readonly approvals?: readonly Entry[]
+  readonly settings?: Partial<GuardSettings>
+  readonly signal?: AbortSignal
+}
+
+/** By default, restate-0 of three healthy nodes is evicted. */
+const verdictIn = ({ change = evict(), restate = cluster(), approvals = [], ...scene }: Scene) => {
+  let clockMs = nowMs
+  const objects: Objects = {
+    readAtMs: nowMs,
+    state: { ...emptyState, approvals },
+    isNamespaceDeleted: false,
+    statefulSet: statefulSet(),
+    pods: [pod(0), pod(1), pod(2)],
+    budgets: [],
+    ...scene,
+  }
+  const source = { live: true, collect: async () => restate.build(), [Symbol.asyncDispose]: async () => {} }
+  const guard = {
+    settings: { ...settings, ...scene.settings },
+    openCluster: async () => source,
+    checks: [],
+    tool: { name: 'restate-preflight', version: '0.0.0' },
+    clock: { now: () => clockMs, random: () => 0, sleep: async (ms: number) => void (clockMs += ms) },
+  }
+  return judge(guard, change, async () => objects, scene.signal ?? new AbortController().signal)
+}
+
+const degraded = cluster().down('N3')
+const terminating = { deletionTimestamp: new Date(nowMs) }
+const second = { uid: 'second' }
+const allowStop = (value: string) => ({ annotations: { 'restate-preflight/allow-stop': value } })
+const allowReplicas = (value: string) => ({ 'restate-preflight/allow-replicas': value })
+const budget = (disruptionsAllowed: number, app = 'restate'): V1PodDisruptionBudget => ({
+  metadata: { name: 'restate' },
+  spec: { selector: { matchLabels: { app } } },
+  status: { disruptionsAllowed, currentHealthy: 3, desiredHealthy: 2, expectedPods: 3 },
+})
+const alone = { restate: cluster(1), pods: [pod(0)], statefulSet: statefulSet(1) }
+const addressed = [0, 1, 2].map((n) => ({ ...pod(n), advertisedAddress: addressOf(n + 1) }))
+const nothingAnswers = [1, 2, 3].reduce((builder, id) => builder.down(addressOf(id)), unprovisionedBuilder())
+
+const table: readonly (readonly [title: string, Scene, verdict: string])[] = [
+  ['an eviction in a healthy cluster', {}, 'safe by can-i'],
+  ['a deletion in a healthy cluster', { change: remove() }, 'safe by can-i'],
+  ['another node is down', { restate: degraded }, 'denied by can-i'],
+  ['its own node is down', { change: evict(pod(2)), restate: degraded }, 'safe by can-i'],
+  [
+    'the pod is terminating',
+    { change: remove(pod(0, terminating)), restate: degraded },
+    'exempt by terminating',
+  ],
+  [
+    'its container does not run',
+    { change: evict({ ...pod(0), running: false }), restate: degraded },
+    'anyway by not-running',
+  ],
+  [
+    'the pod is only not Ready',
+    { change: evict({ ...pod(0), ready: false }), restate: degraded },
+    'denied by can-i',
+  ],
+  [
+    'the pod has the override',
+    { change: evict(pod(0, allowStop('true'))), restate: degraded },
+    'anyway by override',
+  ],
+  [
+    'the override is false',
+    { change: evict(pod(0, allowStop('false'))), restate: degraded },
+    'denied by can-i',
+  ],
+
+  [
+    'the garbage collector asks',
+    {
+      change: remove(pod(0), 'system:serviceaccount:kube-system:generic-garbage-collector'),
+      restate: degraded,
+    },
+    'exempt by cleanup',
+  ],
+  ['the namespace is being deleted', { isNamespaceDeleted: true, restate: degraded }, 'exempt by cleanup'],
+  ['the StatefulSet is gone', { statefulSet: null, restate: degraded }, 'exempt by cleanup'],
+  [
+    'the StatefulSet was replaced',
+    { statefulSet: statefulSet(3, second), restate: degraded },
+    'exempt by cleanup',
+  ],
+  [
+    'the StatefulSet is being deleted',
+    { statefulSet: statefulSet(3, terminating), restate: degraded },
+    'exempt by cleanup',
+  ],
+  [
+    'the StatefulSet leaves its pods behind',
+    { statefulSet: statefulSet(3, { ...terminating, finalizers: ['orphan'] }), restate: degraded },
+    'denied by can-i',
+  ],
+  [
+    'the pod was left behind',
+    { change: evict(pod(0, { ownerReferences: [] })), statefulSet: null, restate: degraded },
+    'denied by can-i',
+  ],
+
+  ['another pod was just approved', { approvals: [entry(1)] }, 'denied by can-i'],
+  ['the same pod was just approved', { approvals: [entry(0)] }, 'safe by can-i'],
+  ['an approval was never used', { approvals: [entry(1, 45)] }, 'safe by can-i'],
+  [
+    'another pod is terminating without an approval',
+    { pods: [pod(0), pod(1, terminating), pod(2)] },
+    'denied by can-i',
+  ],
+  [
+    'an approved pod is not recreated yet',
+    { approvals: [entry(1, 100)], pods: [pod(0), pod(2)] },
+    'denied by can-i',
+  ],
+  [
+    'its successor does not run yet',
+    { approvals: [entry(1, 100)], pods: [pod(0), { ...pod(1, second), running: false }, pod(2)] },
+    'denied by can-i',
+  ],
+  [
+    'its successor serves',
+    { approvals: [entry(1, 10)], pods: [pod(0), pod(1, second), pod(2)] },
+    'safe by can-i',
+  ],
+  ['its approval has expired', { approvals: [entry(1, 600)], pods: [pod(0), pod(2)] }, 'safe by can-i'],
+
+  [
+    'it is gone after a scale-down',
+    { approvals: [entry(2, 10)], pods: [pod(0), pod(1)], statefulSet: statefulSet(2) },
+    'safe by can-i',
+  ],
+
+  ['the budget is used up', { budgets: [budget(0)] }, 'denied by disruption-budget'],
+  ['the budget allows it', { budgets: [budget(1)] }, 'safe by can-i'],
+  ['the budget of other pods is used up', { budgets: [budget(0, 'cart')] }, 'safe by can-i'],
+  ['a deletion ignores the budget', { change: remove(), budgets: [budget(0)] }, 'safe by can-i'],
+  [
+    'the mode warn leaves the budget to Kubernetes',
+    { budgets: [budget(0)], settings: { mode: 'warn' } },
+    'safe by can-i',
+  ],
+
+  ['the only node', alone, 'denied by single-node'],
+  ['the only node may restart', { ...alone, settings: { singleNode: 'allow' } }, 'safe by can-i'],
+  [
+    'that choice is only for one node',
+    { restate: degraded, settings: { singleNode: 'allow' } },
+    'denied by can-i',
+  ],
+  [
+    'that choice is not for a scale-down',
+    { ...alone, change: scale(1, 0), settings: { singleNode: 'allow' } },
+    'denied by can-i',
+  ],
+
+  [
+    'the cluster is not provisioned',
+    { restate: unprovisionedBuilder(), pods: addressed },
+    'anyway by not-provisioned',
+  ],
+  ['only other nodes wait to be provisioned', { restate: unprovisionedBuilder() }, 'denied by nodes-unread'],
+  ['no node answers', { restate: nothingAnswers }, 'denied by nodes-unread'],
+  ['Restate runs in no pod', { change: scale(3, 2), pods: [] }, 'denied by nodes-unread'],
+  ['the nodes have other names', { restate: clusterBuilder() }, 'denied by other-cluster'],
+  [
+    'the pods set these names',
+    { restate: clusterBuilder(), pods: [0, 1, 2].map((n) => ({ ...pod(n), nodeName: `n${n + 1}` })) },
+    'safe by can-i',
+  ],
+  ['the pods have these addresses', { restate: clusterBuilder(), pods: addressed }, 'safe by can-i'],
+  [
+    'the node has not joined',
+    { change: evict(pod(3)), statefulSet: statefulSet(4), restate: degraded },
+    'anyway by not-a-member',
+  ],
+
+  [
+    'a scale-down removes a node that is used',
+    { change: scale(4, 3), restate: cluster(4) },
+    'denied by can-i',
+  ],
+  [
+    'a scale-down removes only pods that never joined',
+    { change: scale(2 ** 31 - 1, 3) },
+    'anyway by not-a-member',
+  ],
+  ['a scale-down has the override', { change: scale(3, 0, allowReplicas('0')) }, 'anyway by override'],
+  ['the override is for another number', { change: scale(3, 0, allowReplicas('2')) }, 'denied by can-i'],
+  [
+    'a deletion follows that override',
+    { change: remove(), statefulSet: statefulSet(0, { annotations: allowReplicas('0') }) },
+    'anyway by override',
+  ],
+  [
+    'that override does not cover the remaining pods',
+    { statefulSet: statefulSet(2, { annotations: allowReplicas('2') }), restate: degraded },
+    'denied by can-i',
+  ],
+  [
+    'a deletion follows an unchecked scale-down',
+    { change: remove(pod(3)), restate: cluster(4) },
+    'denied by can-i',
+  ],
+]
+
+describe('the rules', () => {
+  it.each(table)('%s', async (_, scene, expected) => {
+    const { outcome, rule } = await verdictIn(scene)
+    expect(`${outcome} by ${rule}`).toBe(expected)
+  })
+
+  it('all have a case', () => {
+    const names = [...changeRules, ...objectRules, ...nodeRules, ...answerRules].map(({ name }) => name)
+    expect(new Set(table.map(([, , verdict]) => verdict.split(' by ')[1]))).toEqual(new Set(names))
+  })
+
+  it('give no verdict on a read that was cut short', async () => {
+    await expect(verdictIn({ signal: AbortSignal.abort() })).rejects.toMatchObject({ code: 'RP1272' })
+  })
+})
+
+it.each<[string, Scene, string]>([
+  [
+    'an approved pod',
+    { approvals: [entry(1)] },
+    'Not now: the metadata store would lose its quorum (1 of 3 servers left, 2 needed). Waiting for restate-1 to restart and serve again.',
+  ],
+  [
+    'a node that is down',
+    { restate: degraded },
+    'No: the metadata store would lose its quorum (1 of 3 servers left, 2 needed). restate-2 (N3) is already down. To stop it anyway, annotate the pod with restate-preflight/allow-stop=true.',
+  ],
+  [
+    'the only node',
+    alone,
+    'No: restate-0 (N1) is the only node. If calls can wait while it restarts, start the guard with --single-node allow. To stop it anyway, annotate the pod with restate-preflight/allow-stop=true.',
+  ],
+  [
+    'a scale-down',
+    { change: scale(4, 3), restate: cluster(4) },
+    'No: restate-3 (N4) still has replicas of 2 partitions. For the next steps, run `restate-preflight can-i remove restate-3 -n shop`. To scale down anyway, annotate the StatefulSet with restate-preflight/allow-replicas=REPLICAS.',
+  ],
+  [
+    'silent nodes',
+    { restate: nothingAnswers },
+    'Unknown: the nodes of the cluster are not known: no node answered. To stop it anyway, annotate the pod with restate-preflight/allow-stop=true.',
+  ],
+])('the denial for %s has the reason and what to do', async (_, scene, message) => {
+  await expect(verdictIn(scene)).resolves.toMatchObject({ message })
+})

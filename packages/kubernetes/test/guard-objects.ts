@@ -1,0 +1,47 @@
+import type { V1Pod, V1StatefulSet } from '@kubernetes/client-node'
+import type { GuardSettings } from '../src/guard/guard.ts'
+import type { Entry } from '../src/guard/state.ts'
+import { type RestatePod, restatePodOf } from '../src/restate-pods.ts'
+
+export const nowMs = Date.parse('2026-01-05T12:00:00Z')
+
+export const settings: GuardSettings = {
+  namespace: 'shop',
+  statefulSet: 'restate',
+  state: 'restate-guard',
+  mode: 'enforce',
+  singleNode: 'deny',
+  approvalTimeoutMs: 600_000,
+}
+
+/** A StatefulSet whose pods are up to date. */
+export const statefulSet = (replicas = 3, metadata: V1StatefulSet['metadata'] = {}): V1StatefulSet => ({
+  metadata: { name: 'restate', uid: 'set', ...metadata },
+  spec: { replicas, selector: {}, template: {} },
+  status: { replicas, updateRevision: 'new' },
+})
+
+/** A pod of that StatefulSet in which Restate runs. */
+export const pod = (ordinal: number, metadata: V1Pod['metadata'] = {}): RestatePod => {
+  const name = `restate-${ordinal}`
+  const found = restatePodOf({
+    metadata: {
+      name,
+      uid: `${name}-first`,
+      labels: { app: 'restate', 'controller-revision-hash': 'new' },
+      ownerReferences: [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'restate', uid: 'set' }],
+      ...metadata,
+    },
+    spec: { containers: [{ name: 'restate', ports: [{ containerPort: 5122 }] }] },
+    status: { conditions: [{ type: 'Ready', status: 'True' }] },
+  })
+  if (found === undefined) throw new Error('not a pod of Restate')
+  return { ...found, running: true }
+}
+
+/** The entry for the first pod with this ordinal. */
+export const entry = (ordinal: number, secondsAgo = 0): Entry => ({
+  pod: `restate-${ordinal}`,
+  uid: `restate-${ordinal}-first`,
+  at: new Date(nowMs - secondsAgo * 1_000).toISOString(),
+})
