@@ -1,0 +1,85 @@
+import assert from 'node:assert/strict'
+import { copyFile, mkdtemp, readFile, symlink } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { Report } from '@restate-preflight/engine'
+import type { Kubernetes } from '@restate-preflight/local-cluster/kubernetes'
+import { execa } from 'execa'
+import { type Fault, startRelay } from './relay.ts'
+
+const root = join(import.meta.dirname, '../..')
+
+/** Follows "Check a cluster in Kubernetes" as a user with the permissions on that page, and breaks its port-forwards. */
+export const proveLaptop = async (kubernetes: Kubernetes): Promise<void> => {
+  const page = await readFile(join(root, 'docs/how-to/check-a-cluster-in-kubernetes.md'), 'utf8')
+  const blocks = Array.from(page.matchAll(/```\w+\n(.*?)```/gs), ([, block = '']) => block.trim())
+  const documented = (start: string): string =>
+    blocks.find((block) => block.startsWith(start)) ?? assert.fail(`the page has no block "${start}"`)
+  const shell = await laptopOf(kubernetes, documented('apiVersion'))
+  const check = async (flags = ''): Promise<Report> =>
+    JSON.parse((await shell(`${documented('restate-preflight check')} -o json ${flags}`)).stdout) as Report
+
+  await succeeds(shell('restate-preflight wait --for serving -n restate --timeout 2m'))
+  const report = await check()
+  assert.deepEqual(report.errors, [])
+  assert.deepEqual([report.scope?.calls.status, report.scope?.services.status], ['examined', 'examined'])
+  assert.deepEqual(
+    report.checks.filter(({ outcome }) => outcome === 'unknown'),
+    [],
+  )
+  const shared = report.findings.find(({ check }) => check === 'health/pods-spread')
+  assert.equal(shared?.key, kubernetes.nodeName)
+  assert.match(await succeeds(shell(shared.actions.at(-1)?.command ?? 'false')), /restate-2 /)
+
+  await succeeds(shell(`${documented('kubectl restate-preflight')} --wait 1m`))
+  const drain = await shell(documented('restate-preflight can-i').replace('worker-3', kubernetes.nodeName))
+  assert.equal(drain.exitCode, 5, drain.all)
+
+  const { stdout: server } = await shell("kubectl config view -o jsonpath='{.clusters[0].cluster.server}'")
+  const through = async (fault: Fault, count: number, flags: string): Promise<Report> => {
+    using relay = await startRelay(new URL(server), fault, count)
+    const name = '"$(kubectl config view -o jsonpath="{.clusters[0].name}")"'
+    await succeeds(
+      shell(
+        `kubectl config set-cluster ${name} --server ${relay.url} --tls-server-name ${new URL(server).hostname}`,
+      ),
+    )
+    const broken = await check(`--select health/node-alive --confirm off ${flags}`)
+    assert.equal(relay.hits, count)
+    return broken
+  }
+  const cut = await through('cut', 3, '')
+  assert.deepEqual([cut.errors, cut.findings, cut.verdict], [[], [], 'ok'])
+  const stalled = await through('stall', 1, '--rpc-timeout 3s')
+  assert.deepEqual(stalled.findings, [])
+  assert.match(JSON.stringify(stalled.errors), /port-forward to port 5122 .* stopped responding/)
+  console.log(
+    'From a laptop, the documented commands work, and no broken port-forward counts as a node that is down.',
+  )
+}
+
+/** A shell with both programs, and with the kubeconfig of a user who has only these roles. */
+const laptopOf = async (kubernetes: Kubernetes, roles: string) => {
+  const folder = await mkdtemp(join(kubernetes.folder, 'laptop-'))
+  for (const name of ['restate-preflight', 'kubectl-restate_preflight'])
+    await symlink(join(root, `packages/cli/bin/${name}.js`), join(folder, name))
+  const kubeconfig = join(folder, 'kubeconfig')
+  await copyFile(kubernetes.env['KUBECONFIG'] ?? '', kubeconfig)
+  const env = { ...kubernetes.env, KUBECONFIG: kubeconfig, PATH: `${folder}:${process.env['PATH']}` }
+  const shell = execa({ cwd: folder, env, shell: 'bash', all: true, reject: false, timeout: 180_000 })
+  await succeeds(
+    shell({ input: roles })(`set -e
+      kubectl apply -f -
+      kubectl create serviceaccount laptop -n default
+      kubectl create rolebinding laptop -n restate --role restate-preflight-user --serviceaccount default:laptop
+      kubectl create clusterrolebinding laptop --clusterrole restate-preflight-user --serviceaccount default:laptop
+      kubectl config set-credentials laptop --token "$(kubectl create token laptop -n default)"
+      kubectl config set-context --current --user laptop`),
+  )
+  return shell
+}
+
+const succeeds = async (running: PromiseLike<{ readonly exitCode?: number; readonly all: string }>) => {
+  const { exitCode, all } = await running
+  assert.equal(exitCode, 0, all)
+  return all
+}
