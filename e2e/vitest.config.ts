@@ -15,6 +15,7 @@ const commands = files(
   'explain',
   'formats',
   'gate-saved',
+  'guard',
   'html-report',
   'kubernetes',
   'namespace',

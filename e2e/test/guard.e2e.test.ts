@@ -63,7 +63,6 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
     restate = await simulate({ nodes: [0, 1, 2].map((ordinal) => ({ name: `restate-${ordinal}` })) })
     pods = await createGuardedPods(kubernetes, namespace, restate.addresses)
     ports = await findFreePorts(2)
-    await issueCertificate(new Date('2048-01-01'))
     await pods.kubectl('create serviceaccount guard')
     const token = await pods.kubectl('create token guard')
     const admin = await readFile(await kubernetes.run('echo $KUBECONFIG'), 'utf8')
@@ -74,13 +73,27 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
     await rm(folder, { recursive: true })
   })
 
-  it('start only with their permissions', async () => {
-    const args = ['guard', ...common(), '--listen', '127.0.0.1:0', '--metrics-listen', '127.0.0.1:0']
-    const { stderr, exitCode } = await preflight(args, { env: { KUBECONFIG: kubeconfig() } })
-    expect(stderr.replaceAll(/\s+/g, ' ')).toContain(
-      'the guard lacks the permission to get pods, list pods, patch pods',
-    )
+  /** The error of a guard that does not start. */
+  const refusal = async (...args: readonly string[]): Promise<string> => {
+    const listen = ['--listen', '127.0.0.1:0', '--metrics-listen', '127.0.0.1:0']
+    const { stderr, exitCode } = await preflight(['guard', ...listen, ...args], {
+      env: { KUBECONFIG: kubeconfig() },
+    })
     expect(exitCode).toBeGreaterThan(1)
+    return stderr.replaceAll(/\s+/g, ' ')
+  }
+
+  it('start only with valid flags and a valid certificate', async () => {
+    expect(await refusal('--cert-dir', folder)).toContain('Missing namespace')
+    expect(await refusal(...common(), '--approval-timeout', '5s')).toContain('Use at least 1m')
+    expect(await refusal(...common())).toMatch(/RP1270.*tls\.crt/)
+    await issueCertificate(new Date('2020-01-01'))
+    expect(await refusal(...common())).toContain('it expired at 2020-01-01')
+    await issueCertificate(new Date('2048-01-01'))
+  })
+
+  it('start only with their permissions', async () => {
+    expect(await refusal(...common())).toContain('lacks the permission to get pods, list pods, patch pods')
     await pods.apply(...guardAccess(namespace), guardWebhooks(ports, authority.cert))
     for (const guard of await Promise.all([restart(0), restart(1)])) {
       expect(guard.log()).toContain('Guarding 3 pods of the StatefulSet shop/restate')

@@ -5,6 +5,7 @@ import { printable } from '@restate-preflight/reporters/formats'
 import { PreflightCommand } from '../base-command.ts'
 import { configFlags, connectionFlags } from '../flags.ts'
 import { durationOf, listenOf } from '../flag-values.ts'
+import { kubernetesOf } from '../gateway.ts'
 import { interruptible } from '../interruption.ts'
 import { prepareForRestart } from '../prepare.ts'
 
@@ -15,7 +16,7 @@ export default class Guard extends PreflightCommand {
   static override summary = 'Let Kubernetes stop a pod of Restate only if the cluster can do without it.'
   static override description = `Runs a validating admission webhook. It answers evictions and deletions of the pods of one StatefulSet with \`can-i stop\`, and a lower number of replicas with \`can-i remove\`. Drains and rollouts wait until the answer is yes. To stop a pod anyway, annotate it with restate-preflight/allow-stop=true.
 
-The guard runs in the Kubernetes cluster, and connects to the advertised addresses of the pods. Ctrl-C or SIGTERM stops it with exit code 0.`
+The guard runs in the Kubernetes cluster, and connects to the pods directly. Ctrl-C or SIGTERM stops it with exit code 0.`
   static override examples = [
     '<%= config.bin %> guard -n restate --cert-dir /tls',
     {
@@ -26,12 +27,6 @@ The guard runs in the Kubernetes cluster, and connects to the advertised address
   static override flags = {
     ...configFlags,
     ...nodeFlags,
-    namespace: Flags.string({
-      char: 'n',
-      description: 'Kubernetes namespace of the pods',
-      helpValue: 'NAMESPACE',
-      required: true,
-    }),
     statefulset: Flags.string({
       description: 'StatefulSet of Restate (default: restate)',
       helpValue: 'NAME',
@@ -75,17 +70,22 @@ The guard runs in the Kubernetes cluster, and connects to the advertised address
 
   override async run(): Promise<void> {
     const { flags } = await this.parse(Guard)
-    const { namespace, statefulset: statefulSet = 'restate', mode = 'enforce', ...others } = flags
+    const { statefulset: statefulSet = 'restate', mode = 'enforce' } = flags
     const loaded = await this.readConfig(flags)
-    const settings = this.settingsFrom(loaded, others)
+    const settings = this.settingsFrom(loaded, flags)
+    if (!settings.usesKubernetes)
+      throw new PreflightError(
+        'RP1007',
+        'Missing namespace. Name the one of Restate, for example: guard -n restate',
+      )
     const approvalTimeoutMs = approvalTimeoutOf(flags['approval-timeout'])
     const shutdownDelayMs = durationOf('shutdown-delay', flags['shutdown-delay'], '5s') ?? 5_000
     const webhook = listenOf('listen', flags.listen ?? '0.0.0.0:9443')
     const status = listenOf('metrics-listen', flags['metrics-listen'] ?? '0.0.0.0:9123')
     const { plan, collectors } = await prepareForRestart(loaded, settings)
     const { clusterOpener } = await import('../guard/cluster-opener.ts')
-    const { openKubernetes } = await import('@restate-preflight/kubernetes')
     const { runGuard } = await import('@restate-preflight/kubernetes/guard')
+    const { api, namespace } = await kubernetesOf(settings)
     using interruption = interruptible()
     await runGuard({
       settings: {
@@ -96,8 +96,8 @@ The guard runs in the Kubernetes cluster, and connects to the advertised address
         singleNode: flags['single-node'] ?? 'deny',
         approvalTimeoutMs,
       },
-      openCluster: await clusterOpener(settings, collectors),
-      api: openKubernetes(),
+      openCluster: await clusterOpener(settings, api, collectors),
+      api,
       checks: plan.planned,
       tool: this.tool,
       clock: systemClock,

@@ -1,5 +1,6 @@
 import type { Settings } from '@restate-preflight/config'
 import type { PlannedCollector } from '@restate-preflight/engine'
+import type { KubernetesApi } from '@restate-preflight/kubernetes'
 import { showProgress } from '../progress.ts'
 import { openSource, type OpenSource } from '../source.ts'
 
@@ -10,12 +11,17 @@ import { openSource, type OpenSource } from '../source.ts'
  */
 export const clusterOpener = async (
   settings: Settings,
+  api: KubernetesApi,
   collectors: readonly PlannedCollector[],
 ): Promise<(ofPods: readonly string[]) => Promise<OpenSource>> => {
   const silent = showProgress({ isTerminal: false, width: 0, color: false })
-  const given = settings.origins.addresses === 'default' ? [] : settings.addresses
-  const open = (ofPods: readonly string[]) =>
-    openSource({ ...settings, addresses: [...new Set([...ofPods, ...given])] }, undefined, silent, collectors)
+  // In a pod, nodes are reached by IP, so a drain that moves the DNS server does no harm. Elsewhere, port-forwards are not used: they
+  // would take a wide permission, and much of the time for a decision.
+  const usesKubernetes = api.context === null
+  const open = (ofPods: readonly string[]) => {
+    const addresses = [...new Set([...ofPods, ...settings.addresses])]
+    return openSource({ ...settings, addresses, usesKubernetes }, undefined, silent, collectors)
+  }
   // Opening does not connect yet, but reports invalid settings before the first decision.
   await (await open(['localhost']))[Symbol.asyncDispose]()
   return open

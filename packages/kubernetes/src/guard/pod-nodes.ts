@@ -1,4 +1,5 @@
 import type { Member, Membership } from '@restate-preflight/engine'
+import { podAt } from '../gateway/pod-addresses.ts'
 import type { RestatePod } from '../restate-pods.ts'
 
 /** The pods of the StatefulSet, and the nodes of the cluster. */
@@ -10,12 +11,11 @@ export interface PodsAndNodes {
 /** The node that runs, or ran, in the pod with this name. The pod may not exist. */
 export const nodeOf = (name: string, { pods, membership }: PodsAndNodes): Member | undefined => {
   const pod = pods.find((one) => one.name === name)
-  const own = pod && fabricAddressOf(pod)
   const matching = membership.nodes.filter(
     (node) =>
       node.name === (pod?.nodeName ?? name) ||
       hostLabelOf(node) === name ||
-      (typeof own === 'string' && URL.parse(node.address)?.host === URL.parse(own)?.host),
+      podAt(pods, node.address)?.name === name,
   )
   // A node that has lost its disk answers without an ID, but the cluster still counts on it.
   return matching.find(({ isRegistered }) => isRegistered) ?? matching[0]
