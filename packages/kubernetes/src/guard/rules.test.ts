@@ -1,4 +1,5 @@
 import type { V1PodDisruptionBudget } from '@kubernetes/client-node'
+import { facts } from '@restate-preflight/core'
 import {
   addressOf,
   clusterBuilder,
@@ -71,6 +72,27 @@ const budget = (disruptionsAllowed: number, app = 'restate'): V1PodDisruptionBud
 const alone = { restate: cluster(1), pods: [pod(0)], statefulSet: statefulSet(1) }
 const addressed = [0, 1, 2].map((n) => ({ ...pod(n), advertisedAddress: addressOf(n + 1) }))
 const nothingAnswers = [1, 2, 3].reduce((builder, id) => builder.down(addressOf(id)), unprovisionedBuilder())
+
+/** A fourth node that has nothing and gets nothing. */
+const drained = cluster()
+  .change(facts.nodesConfiguration, (configuration) => ({
+    ...configuration,
+    nodes: [
+      ...configuration.nodes,
+      ...configuration.nodes.slice(0, 1).map((node) => ({
+        ...node,
+        id: 4,
+        name: 'restate-3',
+        metadataServerState: 'standby' as const,
+        storageState: 'read-only' as const,
+        workerState: 'draining' as const,
+      })),
+    ],
+  }))
+  .nodes((nodes) => [
+    ...nodes,
+    { key: 'N4', id: 4, name: 'restate-3', address: addressOf(4), registered: true },
+  ])
 
 const table: readonly (readonly [title: string, Scene, verdict: string])[] = [
   ['an eviction in a healthy cluster', {}, 'safe by can-i'],
@@ -219,6 +241,9 @@ const table: readonly (readonly [title: string, Scene, verdict: string])[] = [
     { change: scale(2 ** 31 - 1, 3) },
     'anyway by not-a-member',
   ],
+  ['a scale-down removes a drained node', { change: scale(4, 3), restate: drained }, 'safe by can-i'],
+  ['its deletion follows', { change: remove(pod(3)), restate: drained }, 'safe by can-i'],
+  ['a scale-down goes further', { change: scale(4, 2), restate: drained }, 'denied by can-i'],
   ['a scale-down has the override', { change: scale(3, 0, allowReplicas('0')) }, 'anyway by override'],
   ['the override is for another number', { change: scale(3, 0, allowReplicas('2')) }, 'denied by can-i'],
   [
