@@ -30,6 +30,9 @@ export const proveLaptop = async (kubernetes: Kubernetes): Promise<void> => {
   assert.equal(shared?.key, kubernetes.nodeName)
   assert.match(await succeeds(shell(shared.actions.at(-1)?.command ?? 'false')), /restate-2 /)
 
+  const registration = await shell('restate-preflight can-i register http://localhost:9 -n restate')
+  assert.match(registration.stdout, /No: Restate cannot reach the endpoint/)
+
   await succeeds(shell(`${documented('kubectl restate-preflight')} --wait 1m`))
   const drain = await shell(documented('restate-preflight can-i').replace('worker-3', kubernetes.nodeName))
   assert.equal(drain.exitCode, 5, drain.all)

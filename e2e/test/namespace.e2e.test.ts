@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
-import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { noKubernetes, startKubernetes, type Kubernetes } from '../src/kubernetes.ts'
 import { binary, preflight, type Report, stepsText } from '../src/preflight.ts'
@@ -130,12 +129,12 @@ describe.skipIf(noKubernetes !== undefined)('--namespace', () => {
   })
 
   it.each([
-    [['-n', 'default'], 'RP2508', 'The namespace default has no pods of Restate.'],
+    [['-n', 'default'], 'RP2508', 'the namespace default has no pods of Restate'],
     [['-n', 'two'], 'RP2509', '"billing-cluster", "shop-cluster"'],
     [['-n', 'two', '-s', 'shop-cluster'], 'RP2506', 'the pod shop-0 is not running'],
     [['-n', 'restate', '-s', 'restate-7.restate-cluster'], 'RP2506', 'the pod restate-7 does not exist'],
-    [['-n', 'shop', '--kube-context', 'dev'], 'RP2503', 'permission to list pods in the namespace shop.'],
-    [['--kube-context', 'dev'], 'RP2503', 'pods/portforward in the namespace restate.'],
+    [['-n', 'shop', '--kube-context', 'dev'], 'RP2503', 'permission to list pods in the namespace shop'],
+    [['--kube-context', 'dev'], 'RP2503', 'pods/portforward in the namespace restate'],
   ])('is inconclusive for %j, with the reason', async (args, code, text) => {
     const { errors, exitCode } = await report('check', ...args, '--confirm', 'off')
     expect(errors[0]).toMatchObject({ code, message: expect.stringContaining(text) })
@@ -144,11 +143,9 @@ describe.skipIf(noKubernetes !== undefined)('--namespace', () => {
 
   it('runs as a plugin of kubectl, in the namespace of the context', async () => {
     await kubernetes.run('kubectl --kubeconfig kubeconfig config set-context test --namespace two')
-    const { stdout } = await execa('kubectl', ['restate-preflight', 'status', '-o', 'json'], {
-      env: { ...env, PATH: `${dirname(binary())}:${process.env['PATH']}` },
-      cwd: folder,
-      reject: false,
-    })
+    const stdout = await kubernetes.run(
+      `PATH=${dirname(binary())}:$PATH KUBECONFIG=kubeconfig kubectl restate-preflight status -o json || true`,
+    )
     expect(JSON.parse(stdout)).toMatchObject({ run: { kubernetes: { context: 'test', namespace: 'two' } } })
   })
 

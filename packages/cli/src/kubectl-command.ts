@@ -15,8 +15,12 @@ export const kubectlFlags = ({ namespace, context }: KubectlTarget): readonly st
 ]
 
 /**
- * Runs the command that follows it in a pod. The image of Restate contains `restatectl` and `restate`, which use the node in that pod. For a
- * StatefulSet, kubectl prefers a pod that is ready. The terminal is for commands that ask for a confirmation.
+ * Runs the command that follows it in the pod at a fabric address, or else in one that kubectl selects. The image of Restate contains
+ * `restatectl` and `restate`, which use the node in that pod. The terminal is for commands that ask for a confirmation.
  */
-export const inPod = (target: KubectlTarget): Command =>
-  kubectl('exec', '-it', ...kubectlFlags(target), `statefulset/${target.statefulSet ?? 'restate'}`, '--')
+export const inPod = (target: KubectlTarget, address = ''): Command => {
+  const statefulSet = target.statefulSet ?? 'restate'
+  const [, pod, owner] = /^https?:\/\/(([a-z0-9-]+)-\d+)[.:]/.exec(address) ?? []
+  const where = pod !== undefined && owner === statefulSet ? pod : `statefulset/${statefulSet}`
+  return kubectl('exec', '-it', ...kubectlFlags(target), where, '--')
+}

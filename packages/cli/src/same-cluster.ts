@@ -19,6 +19,8 @@ interface Destination {
   readonly adminUrl?: string | undefined
   /** Set if the cluster is reached through Kubernetes. Restate's own tools then run in a pod. */
   readonly kubernetes?: KubectlTarget | undefined
+  /** The advertised address of a node that works. */
+  readonly serving?: string | undefined
   /** Whether only the kubectl plugin has selected Kubernetes, which `restate-preflight` itself would not do. */
   readonly isImplied?: boolean
   /** The versions of the servers. */
@@ -37,11 +39,17 @@ export const onSameCluster = <Report extends object>(
 ): Report => {
   const { usesKubernetes, namespace = null, kubeContext: context = null } = settings
   const { ca, cert, key } = settings.tls
+  const serving = servingAddress(report)
+  const address =
+    serving === undefined
+      ? ((report as Clustered).run?.addresses ?? settings.addresses)
+      : [settings.addressMap[serving] ?? serving]
   return completed(report, {
     flags,
-    restatectl: { address: addressesIn(report, settings), 'tls-ca': ca, 'tls-cert': cert, 'tls-key': key },
+    restatectl: { address, 'tls-ca': ca, 'tls-cert': cert, 'tls-key': key },
     adminUrl: (report as Clustered).run?.adminUrl,
     kubernetes: place ?? (usesKubernetes === true ? { namespace, context, statefulSet: null } : undefined),
+    serving,
     isImplied: usesKubernetes === true && (namespace ?? context) === null,
     versions: (report as Clustered).cluster?.versions ?? [],
   }) as Report
@@ -80,7 +88,7 @@ export const completeCommand = (given: Command | string, to: Destination): strin
   const text =
     typeof given === 'string' ? [existing.program, ...existing.args].join(' ') : commandText(existing)
   if (to.kubernetes !== undefined && ['restatectl', 'restate'].includes(existing.program))
-    return `${commandText(inPod(to.kubernetes))} ${text}`
+    return `${commandText(inPod(to.kubernetes, to.serving))} ${text}`
   const variables =
     existing.program === 'restate' && to.adminUrl ? [`RESTATE_ADMIN_URL=${shellWord(to.adminUrl)}`] : []
   return [...variables, text, ...flagsFor(existing, to).map(shellWord)].join(' ')
@@ -127,10 +135,7 @@ interface Clustered {
  * A serving node, because the one that the user gave may be down. Of these, one with the fewest findings: the advice may be to restart the
  * others.
  */
-const addressesIn = (
-  { run, cluster, findings = [] }: Clustered,
-  settings: ClusterSettings,
-): readonly string[] => {
+const servingAddress = ({ cluster, findings = [] }: Clustered): string | undefined => {
   const affected = findings.flatMap(({ targets = [] }) =>
     targets.filter(({ kind }) => kind === 'node').map(({ id }) => id),
   )
@@ -138,10 +143,7 @@ const addressesIn = (
   const [first] = (cluster?.nodes ?? [])
     .filter(({ state }) => state === 'serving')
     .toSorted((a, b) => findingsOf(a.id) - findingsOf(b.id))
-  const serving = first?.address
-  return serving === undefined
-    ? (run?.addresses ?? settings.addresses)
-    : [settings.addressMap[serving] ?? serving]
+  return first?.address
 }
 
 /** Data from the cluster is left as it is. */

@@ -172,3 +172,27 @@ describe('a report', () => {
     })
   })
 })
+
+describe('a command for a cluster in Kubernetes', () => {
+  const kubernetes = { namespace: 'shop', context: 'production', statefulSet: 'restate' }
+  const exec = 'kubectl exec -it -n shop --context production'
+
+  it.each([
+    ['kubectl get pods', 'kubectl get pods -n shop --context production'],
+    ['kubectl get pods -n other', 'kubectl get pods -n other'],
+    ['restatectl nodes list', `${exec} statefulset/restate -- restatectl nodes list`],
+    ['restate deployments list', `${exec} statefulset/restate -- restate deployments list`],
+    ['restate-preflight status', 'restate-preflight status --cluster shop'],
+    [
+      'restate-preflight check -s restate-1',
+      'restate-preflight check -s restate-1 -n shop --kube-context production',
+    ],
+  ])('%s reaches it', (command, expected) => {
+    expect(completeCommand(command, { flags: { cluster: 'shop' }, kubernetes })).toBe(expected)
+  })
+
+  it('runs in the pod of a node that works', () => {
+    const to = { flags: {}, kubernetes, serving: 'http://restate-2.restate-cluster:5122' }
+    expect(completeCommand('restatectl status', to)).toBe(`${exec} restate-2 -- restatectl status`)
+  })
+})

@@ -16,7 +16,7 @@ export interface RestatePod {
   readonly clusterName: string | null
   readonly container: string
   readonly ip: string | null
-  readonly ports: Readonly<Record<'fabric' | 'ingress' | 'admin', number>>
+  readonly fabricPort: number
   /** The Kubernetes node; null until the pod is scheduled. */
   readonly kubeNode: string | null
   /** Whether the container of Restate runs. It still does while the pod is terminating. */
@@ -51,7 +51,6 @@ export const restatePodOf = (pod: V1Pod): RestatePod | undefined => {
   const name = pod.metadata?.name ?? ''
   const env = environmentOf(container, pod)
   const status = pod.status?.containerStatuses?.find((one) => one.name === container.name)
-  const portNamed = (wanted: string) => container.ports?.find((port) => port.name === wanted)?.containerPort
   return {
     name,
     uid: pod.metadata?.uid ?? '',
@@ -63,11 +62,7 @@ export const restatePodOf = (pod: V1Pod): RestatePod | undefined => {
     clusterName: env.get('RESTATE_CLUSTER_NAME') ?? null,
     container: container.name,
     ip: pod.status?.podIP ?? null,
-    ports: {
-      fabric: portNamed('node') ?? fabricPort,
-      ingress: portNamed('ingress') ?? 8080,
-      admin: portNamed('admin') ?? 9070,
-    },
+    fabricPort: container.ports?.find((port) => port.name === 'node')?.containerPort ?? fabricPort,
     kubeNode: pod.spec?.nodeName ?? null,
     running: status?.state?.running !== undefined,
     ready: status?.ready ?? false,

@@ -124,7 +124,7 @@ const errorOf = ({ key, error }: Unreached, { replies: { ident } }: Contact, nam
     ident?.ok === true && ident.value.nodeId !== null ? nameOf(ident.value.nodeId.id) : 'an admin node'
   const known = isErrorCode(error.code) ? errorCatalogue[error.code] : undefined
   const isKubernetes = error.code.startsWith('RP25')
-  const reason = isKubernetes ? error.message.replace(/\.$/, '') : (known?.title ?? error.message)
+  const reason = isKubernetes ? error.message : (known?.title ?? error.message)
   // Another network would not help if TLS or Kubernetes fails.
   const fix = isKubernetes || error.code.startsWith('RP22') ? known?.fix[0] : undefined
   return errorRecord('RP6006', {

@@ -1,5 +1,5 @@
 import { clusterSubject, errorRecord, type ErrorRecord, type Fact, facts } from '@restate-preflight/core'
-import { type Gateway, kubernetesAddress, type Passage, toErrorRecord } from '@restate-preflight/core/host'
+import { type Gateway, kubernetesAddress, type Passage } from '@restate-preflight/core/host'
 import type { Pods } from '@restate-preflight/core/model'
 import type { KubernetesApi } from '../api.ts'
 import { listRestatePods, type RestatePod } from '../restate-pods.ts'
@@ -8,6 +8,7 @@ import { missingPod, type PodState, stateOf } from './pod-view.ts'
 import { podsOf } from './pods-fact.ts'
 import { openPortForward, type PortForward } from './port-forward.ts'
 import { zoneReader, type Zones } from './zones.ts'
+import { factError } from './fact-error.ts'
 
 /** The result of listing the pods. After an error, `pods` are those of the last list, whose states are out of date. */
 interface Listing {
@@ -41,7 +42,7 @@ export const openGateway = (
     (running ??= listRestatePods(api, namespace, signal)
       .then(
         (pods) => ({ pods, error: null }),
-        (error: unknown) => ({ pods: listing?.pods ?? [], error: toErrorRecord(error) }),
+        (error: unknown) => ({ pods: listing?.pods ?? [], error: factError(error) }),
       )
       .then((result) => {
         running = undefined
@@ -90,7 +91,7 @@ export const openGateway = (
       try {
         start = startAddresses(pods, given, namespace)
       } catch (thrown) {
-        whyNoStart = error ?? toErrorRecord(thrown)
+        whyNoStart = error ?? factError(thrown)
       }
       return start.length > 0 ? start : [kubernetesAddress(place)]
     },
@@ -103,8 +104,8 @@ export const openGateway = (
       // Without the API, the names of the pods still work from another pod.
       if (api.context === null && (current.error !== null || pod?.ip == null)) return undefined
       if (pod === undefined) return current.error ?? undefined
-      const wanted = port ?? pod.ports.fabric
-      if (api.context !== null) return forwarded(pod.name, wanted, url, signal).catch(toErrorRecord)
+      const wanted = port ?? pod.fabricPort
+      if (api.context !== null) return forwarded(pod.name, wanted, url, signal).catch(factError)
       const causeOfFailure = (ending: AbortSignal) => causeOf(undefined, url, ending)
       return { host: pod.ip ?? '', port: wanted, isForwarded: false, causeOfFailure }
     },

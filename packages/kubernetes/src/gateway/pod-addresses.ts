@@ -49,12 +49,12 @@ export const expectedPodAt = (pods: readonly RestatePod[], url: string): string 
     : undefined
 }
 
-const addressOf = ({ advertisedAddress, name, service, ports }: RestatePod): string =>
+const addressOf = ({ advertisedAddress, name, service, fabricPort }: RestatePod): string =>
   advertisedAddress !== null &&
   /^https?:\/\/[^/]+\/?$/.test(advertisedAddress) &&
   URL.canParse(advertisedAddress)
     ? advertisedAddress
-    : `http://${name}${service === null ? '' : `.${service}`}:${ports.fabric}`
+    : `http://${name}${service === null ? '' : `.${service}`}:${fabricPort}`
 
 /** Whether a host is this DNS name in the namespace of the pod, in its short or a longer form. */
 const isName = (host: string, name: string | null, { object }: RestatePod): boolean => {

@@ -1,9 +1,9 @@
 import type { V1Node } from '@kubernetes/client-node'
 import type { ErrorRecord } from '@restate-preflight/core'
-import { toErrorRecord } from '@restate-preflight/core/host'
 import { hasStatus } from '../api-error.ts'
 import type { KubernetesApi } from '../api.ts'
 import type { RestatePod } from '../restate-pods.ts'
+import { factError } from './fact-error.ts'
 
 /** The zones of pods. */
 export interface Zones {
@@ -42,7 +42,7 @@ export const zoneReader = (api: KubernetesApi) => {
     const failed = results.find((result) => result.status === 'rejected')
     return {
       zones: new Map(results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []))),
-      error: failed === undefined ? null : toErrorRecord(failed.reason),
+      error: failed === undefined ? null : factError(failed.reason),
     }
   }
 }

@@ -33,8 +33,8 @@ export const podNamesIn = ({ pods, membership }: PodsAndNodes): readonly string[
 export const fabricAddressesOf = (pods: readonly RestatePod[]): readonly string[] =>
   pods.filter(({ running }) => running).flatMap((pod) => fabricAddressOf(pod) ?? [])
 
-const fabricAddressOf = ({ advertisedAddress, ip, ports }: RestatePod): string | null =>
-  advertisedAddress ?? (ip === null ? null : `http://${ip.includes(':') ? `[${ip}]` : ip}:${ports.fabric}`)
+const fabricAddressOf = ({ advertisedAddress, ip, fabricPort }: RestatePod): string | null =>
+  advertisedAddress ?? (ip === null ? null : `http://${ip.includes(':') ? `[${ip}]` : ip}:${fabricPort}`)
 
 /** `restate-0` of `http://restate-0.restate-cluster:5122`. */
 const hostLabelOf = ({ address }: Member): string => URL.parse(address)?.hostname.split('.')[0] ?? ''

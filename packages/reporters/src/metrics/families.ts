@@ -1,5 +1,5 @@
 import { severities, type Severity } from '@restate-preflight/core'
-import { clusterStates, nodeStates } from '@restate-preflight/core/host'
+import { clusterStates, nodeStates, identifyingAddress } from '@restate-preflight/core/host'
 import type { Report, Verdict } from '@restate-preflight/engine'
 import { standingOf, standings, type Standing } from '../standing.ts'
 
@@ -27,7 +27,7 @@ export const familiesOf = (report: Report): readonly Family[] => {
   // The name from the configuration is also known if no node answers, so the labels of a series do not change.
   const own = {
     cluster: run.cluster ?? cluster.name ?? '',
-    address: run.addresses[0] ?? '',
+    address: identifyingAddress(run) ?? '',
     profile: run.profile,
   }
   const sample = (value: number, labels: Labels = {}): Sample => ({ labels: { ...own, ...labels }, value })

@@ -76,7 +76,7 @@ export const degraded: ClusterStateDefinition = {
           ? otherClusterStep
           : nodes.get(key)?.state === 'unreachable' && isDraining(view, id)
             ? removalStep(key)
-            : stepForNode(nodes.get(key)?.state)
+            : (stepForPod(view, key) ?? stepForNode(nodes.get(key)?.state))
       if (step === null) return []
       const draft = typeof step === 'string' ? { text: step } : step
       return [{ ...draft, text: `${nodeAt(view, key, address)}: ${draft.text}` }]
@@ -85,6 +85,14 @@ export const degraded: ClusterStateDefinition = {
     const [silent] = silentAdmins(view, nodes)
     return [silent === undefined ? checkAgain(view) : askTheAdmins(view, silent)]
   },
+}
+
+/** Kubernetes starts the node, once the problem of its pod is solved. */
+const stepForPod = (view: ClusterView, key: string): ActionDraft | null => {
+  const ident = factOfNode(view, key)
+  return ident?.status === 'unavailable' && ['RP2506', 'RP2507'].includes(ident.error.code)
+    ? { text: 'find out why its pod does not run:', command: preflight('check', 'health/node-alive') }
+    : null
 }
 
 /** The next step if every node is serving: the cluster usually recovers on its own, and if not, a check shows why. */
