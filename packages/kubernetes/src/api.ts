@@ -50,7 +50,8 @@ export const connectionTo = async (
 ): Promise<{ readonly server: string; readonly options: RequestOptions }> => {
   const options: RequestOptions = {}
   await Promise.race([config.applyToHTTPSOptions(options), rejectOnAbort(signal)]).catch((cause: unknown) => {
-    throw new PreflightError('RP2502', `Cannot log in to Kubernetes: ${reasonOf(cause)}.`, { cause })
+    const reason = reasonOf(cause) || 'the login program of the kubeconfig failed without a message'
+    throw new PreflightError('RP2502', `Cannot log in to Kubernetes: ${reason}.`, { cause })
   })
   return { server: config.getCurrentCluster()?.server.replace(/\/$/, '') ?? '', options }
 }

@@ -36,6 +36,14 @@ describe('loadCredentials', () => {
     )
   })
 
+  it('finds a login program next to the file', () => {
+    const users = [{ name: 'user', user: { exec: { command: './get-token' } } }]
+    const env = { KUBECONFIG: [first, file('users', JSON.stringify({ users }))].join(delimiter) }
+    expect(loadCredentials(undefined, env).config.getCurrentUser()?.exec).toEqual({
+      command: join(folder, 'get-token'),
+    })
+  })
+
   it('has no default server', () => {
     expect(() => loadCredentials(undefined, { HOME: folder })).toThrow(failure('RP1060', '.kube'))
   })

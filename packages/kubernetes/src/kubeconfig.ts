@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { delimiter, join } from 'node:path'
+import { delimiter, dirname, join, resolve } from 'node:path'
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js'
 import { PreflightError } from '@restate-preflight/core'
 
@@ -39,6 +39,11 @@ const readKubeconfig = (file: string): KubeConfig => {
   try {
     // As in kubectl, an incomplete entry only matters if it is used.
     config.loadFromFile(file, { onInvalidEntry: 'filter' })
+    for (const user of config.users) {
+      const login = user.exec as { command?: string } | undefined
+      // As in kubectl, the path of a login program is relative to the file.
+      if (login?.command?.includes('/') === true) login.command = resolve(dirname(file), login.command)
+    }
     return config
   } catch (cause) {
     // The following lines of a YAML error quote the file, which contains secrets.
