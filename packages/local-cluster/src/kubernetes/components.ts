@@ -70,6 +70,8 @@ export const laterComponents = (folder: string): readonly Component[] => {
       ...alone,
       `--root-ca-file=${folder}/ca.crt`,
       `--service-account-private-key-file=${folder}/accounts.key`,
+      // Webhooks then see which controller asks, as in other clusters.
+      '--use-service-account-credentials',
       `--flex-volume-plugin-dir=${folder}/plugins`,
       // On a busy machine, the node must not count as lost.
       '--node-monitor-grace-period=5m',
@@ -151,16 +153,16 @@ const kubeletSettings = (folder: string): object => ({
   authorization: { mode: 'AlwaysAllow' },
 })
 
-/** Other names do not exist. An error instead would make lookups inconclusive. */
+/** Pods ask at the bridge, and this process at 127.0.0.1. Other names do not exist: an error instead would make lookups inconclusive. */
 const corefile = (folder: string): string => `cluster.local {
-  bind ${hostAddress}
+  bind ${hostAddress} 127.0.0.1
   kubernetes {
     kubeconfig ${folder}/kubeconfig test
     ttl 1
   }
 }
 . {
-  bind ${hostAddress}
+  bind ${hostAddress} 127.0.0.1
   template ANY ANY {
     rcode NXDOMAIN
   }

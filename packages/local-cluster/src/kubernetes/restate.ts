@@ -1,7 +1,8 @@
-import { chmod, mkdir } from 'node:fs/promises'
+import { chmod, mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { defaultVersion, type ServerVersion } from '../versions.ts'
 import { restateImage } from './images.ts'
+import { hostAddress } from './namespaces.ts'
 import type { Kubernetes } from './start-kubernetes.ts'
 
 export interface RestateOptions {
@@ -12,6 +13,8 @@ export interface RestateOptions {
   /** Default: 8. */
   readonly partitions?: number
   readonly version?: ServerVersion
+  /** A port of `hostAddress`. If something listens there, a pod gets its SIGTERM only after the response to a GET request. */
+  readonly preStopPort?: number
 }
 
 /**
@@ -23,12 +26,13 @@ export const installRestate = async (kubernetes: Kubernetes, options: RestateOpt
   const image = restateImage(version)
   await kubernetes.addImage(image)
   const data = join(kubernetes.folder, 'volumes', namespace)
+  await rm(data, { recursive: true, force: true })
   await mkdir(data, { recursive: true })
   await chmod(data, 0o777)
   await kubernetes.apply([
     { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } },
     service(namespace),
-    statefulSet({ namespace, replicas, image: image.name, data }),
+    statefulSet({ namespace, replicas, image: image.name, data, preStopPort: options.preStopPort }),
   ])
   const inNamespace = (...args: readonly string[]) => kubernetes.kubectlUntilItWorks('-n', namespace, ...args)
   const provision = [
@@ -62,9 +66,10 @@ interface Deployment {
   readonly image: string
   /** A folder of this machine. Restate keeps the data of each node in a subfolder with its name. */
   readonly data: string
+  readonly preStopPort: number | undefined
 }
 
-const statefulSet = ({ namespace, replicas, image, data }: Deployment): object => ({
+const statefulSet = ({ namespace, replicas, image, data, preStopPort }: Deployment): object => ({
   apiVersion: 'apps/v1',
   kind: 'StatefulSet',
   metadata: { name: 'restate', namespace, labels },
@@ -76,7 +81,9 @@ const statefulSet = ({ namespace, replicas, image, data }: Deployment): object =
     template: {
       metadata: { labels },
       spec: {
-        containers: [container(namespace, image)],
+        // As long as Restate may need to shut down.
+        terminationGracePeriodSeconds: 60,
+        containers: [container(namespace, image, preStopPort)],
         volumes: [
           { name: 'data', hostPath: { path: data } },
           { name: 'tmp', emptyDir: {} },
@@ -86,7 +93,7 @@ const statefulSet = ({ namespace, replicas, image, data }: Deployment): object =
   },
 })
 
-const container = (namespace: string, image: string): object => ({
+const container = (namespace: string, image: string, preStopPort: number | undefined): object => ({
   name: 'restate',
   image,
   imagePullPolicy: 'Never',
@@ -109,6 +116,7 @@ const container = (namespace: string, image: string): object => ({
     initialDelaySeconds: 5,
     periodSeconds: 5,
   },
+  lifecycle: preStopPort && { preStop: { httpGet: { host: hostAddress, port: preStopPort } } },
   volumeMounts: [
     { name: 'data', mountPath: '/restate-data' },
     { name: 'tmp', mountPath: '/tmp' },
