@@ -9,6 +9,7 @@ const commands = files(
   'action',
   'admin-url',
   'autocomplete',
+  'chart',
   'collector-example',
   'docs-site',
   'ends',

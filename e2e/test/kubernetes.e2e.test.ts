@@ -1,10 +1,11 @@
-import { cp, mkdir, mkdtemp, readFile, writeFile } from 'node:fs/promises'
+import { cp, mkdtemp, readFile, symlink } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { simulate } from '@restate-preflight/testkit/simulation'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { parse } from 'yaml'
 import { repository } from '../src/action-runner.ts'
+import { noHelm, render } from '../src/chart.ts'
 import { noKubernetes, startKubernetes, type Kubernetes } from '../src/kubernetes.ts'
 import { preflight } from '../src/preflight.ts'
 import { operated } from '../src/restate-operator.ts'
@@ -39,13 +40,7 @@ interface NetworkPolicy {
   }
 }
 
-/** The job that the CronJob creates, and the gate. */
-const jobs = async (): Promise<readonly Job[]> => {
-  const { metadata, spec } = parse(await recipe('cronjob')) as Pick<Job, 'metadata'> & {
-    readonly spec: { readonly jobTemplate: Pick<Job, 'spec'> }
-  }
-  return [{ kind: 'Job', metadata, ...spec.jobTemplate }, parse(await recipe('gate-job')) as Job]
-}
+const gateJob = async () => parse(await recipe('gate-job')) as Job
 
 // Skipped only if its programs are not installed, which the output shows, and never with CI=true.
 describe.skipIf(noKubernetes !== undefined)('the API server of Kubernetes', () => {
@@ -54,26 +49,18 @@ describe.skipIf(noKubernetes !== undefined)('the API server of Kubernetes', () =
   beforeAll(async () => {
     const folder = await mkdtemp(join(tmpdir(), 'preflight-recipes-'))
     await cp(join(repository, 'docs/examples/recipes'), folder, { recursive: true })
-    await mkdir(join(folder, 'preflight'))
-    await writeFile(join(folder, 'preflight/waivers.yaml'), 'waivers: []\n')
+    await symlink(join(repository, 'charts'), join(folder, 'charts'))
     kubernetes = await startKubernetes(folder)
     await kubernetes.run(`kubectl create namespace ${namespace}`)
-    // Prints a warning for each job whose pods would have privileges.
+    // Prints a warning for each object whose pods would have privileges.
     await kubernetes.run(`kubectl label namespace ${namespace} pod-security.kubernetes.io/warn=restricted`)
   })
   afterAll(() => kubernetes[Symbol.asyncDispose]())
 
-  it('accepts the commands of the documentation that create all objects', async () => {
-    const page = await text('how-to/run-in-kubernetes.md')
-    const printed: string[] = []
-    for (const [command] of page.matchAll(/^kubectl (?:apply|create|replace) .+$/gm))
-      printed.push(await kubernetes.run(command))
-    expect(printed).toEqual([
-      'configmap/restate-preflight created',
-      'cronjob.batch/restate-preflight created',
-      'job.batch/first-check created',
+  it('accepts the job without a warning', async () => {
+    expect(await kubernetes.run('kubectl replace --force -f kubernetes-gate-job.yaml')).toBe(
       'job.batch/restate-gate replaced',
-    ])
+    )
   })
 
   it('gets the network policy only if the operator has its own', async () => {
@@ -124,47 +111,155 @@ describe.skipIf(noKubernetes !== undefined)('the API server of Kubernetes', () =
       { type: 'RollingUpdate', rollingUpdate: { partition: 3 } },
     ])
   })
+
+  // Skipped only if Helm is not installed, which the output shows, and never with CI=true.
+  describe.skipIf(noHelm !== undefined)('with the chart', () => {
+    /** A name that YAML would read as a number. */
+    const shop = '2024'
+    const webhook = `${shop}.guard.restate-preflight.internal`
+    const run = (command: string) => kubernetes.run(`${command} -n ${shop}`)
+    const helm = (values: string) =>
+      run(
+        `helm upgrade --install restate-preflight charts/restate-preflight --set image.repository=image,${values}`,
+      )
+    const create = (object: object, path = '') =>
+      run(`kubectl create ${path && `--raw ${path}`} -f - <<< '${JSON.stringify(object)}'`)
+    const evict = (name: string) =>
+      create(
+        { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } },
+        `/api/v1/namespaces/${shop}/pods/${name}/eviction?dryRun=All`,
+      )
+    /** No pod of the guard runs, so a request fails if it is sent to the guard. */
+    const isGuarded = (request: Promise<string>) =>
+      request.then(
+        () => false,
+        (error: unknown) => {
+          expect(String(error)).toContain(`failed calling webhook "${webhook}"`)
+          return true
+        },
+      )
+    const kept = () =>
+      run('kubectl get secrets,configmaps -l app.kubernetes.io/name=restate-preflight -o jsonpath={..data}')
+    let notes: string
+
+    beforeAll(async () => {
+      await kubernetes.run(`kubectl create namespace ${shop}`)
+      const spec = { containers: [{ name: 'restate', image: 'restate' }] }
+      const template = { metadata: { labels: podLabels }, spec }
+      const pods = ['restate-0', 'restate-preflight-guard-0', 'my-restate-0']
+      const items = [
+        ...pods.map((name) => ({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec })),
+        ...['restate', 'other'].map((name) => ({
+          apiVersion: 'apps/v1',
+          kind: 'StatefulSet',
+          metadata: { name },
+          spec: { replicas: 3, selector: { matchLabels: podLabels }, template },
+        })),
+      ]
+      await create({ apiVersion: 'v1', kind: 'List', items })
+      await kubernetes.run(`kubectl label namespace ${shop} pod-security.kubernetes.io/warn=restricted`)
+      notes = await helm('guard.failurePolicy=Fail')
+      await vi.waitFor(async () => expect(await isGuarded(evict('restate-0'))).toBe(true), {
+        timeout: 60_000,
+      })
+    })
+
+    it('accepts it without a warning, and the notes name the networkPeers', () => {
+      expect(notes).not.toMatch(/warning|would violate/i)
+      expect(notes).toMatch(
+        /networkPeers:\s+node:\s+- podSelector:\s+matchLabels: \{ reads-restate-nodes: 'true' \}/,
+      )
+    })
+
+    it('accepts the other objects that values can add, also for a long name that starts with a digit', async () => {
+      const objects = await render(
+        {
+          image: { repository: 'localhost:5000/image', pullSecrets: ['1'] },
+          serve: { replicas: 2, postgres: { secret: '2' }, tokenSecret: '3' },
+          pods: { tolerations: [{ operator: 'Exists' }], priorityClassName: 'true' },
+        },
+        { release: `1.${'x'.repeat(51)}`, namespace: shop },
+      )
+      const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects })
+      const printed = await kubernetes.run(`kubectl create --dry-run=server -f - <<'END'\n${list}\nEND`)
+      expect(printed.split('\n').filter((line) => !line.endsWith('created (server dry run)'))).toEqual([])
+    })
+
+    it('asks the guard only before a pod of Restate would stop', async () => {
+      const requests = {
+        'delete pod restate-0': true,
+        'scale statefulset restate --replicas=2': true,
+        'scale statefulset restate --replicas=0': true,
+        'patch statefulset restate -p \'{"spec": {"replicas": 2}}\'': true,
+        'patch statefulset restate -p \'{"spec": {"ordinals": {"start": 1}}}\'': true,
+        'delete pod restate-preflight-guard-0 my-restate-0': false,
+        'delete pod restate-0 --as=system:serviceaccount:kube-system:namespace-controller': false,
+        'scale statefulset restate --replicas=4': false,
+        'scale statefulset other --replicas=0': false,
+        'set image statefulset/restate restate=newer': false,
+        'delete statefulset restate': false,
+      }
+      const seen: Record<string, boolean> = {}
+      for (const request of Object.keys(requests))
+        seen[request] = await isGuarded(run(`kubectl ${request} --dry-run=server`))
+      expect(seen).toEqual(requests)
+      expect(await isGuarded(evict('restate-preflight-guard-0'))).toBe(false)
+    })
+
+    it('keeps the certificate, the token and the approvals during an upgrade', async () => {
+      await run(`kubectl patch configmap restate-preflight-guard -p '{"data": {"state.json": "{}"}}'`)
+      const before = await kept()
+      expect(before).toMatch(/tls\.key.*token.*state\.json/)
+      await helm('guard.failurePolicy=Ignore')
+      expect(await kept()).toBe(before)
+    })
+
+    it('has the metrics of the alert for a guard that is not reached', async () => {
+      await helm('guard.failurePolicy=Ignore')
+      await vi.waitFor(() => evict('restate-0'), { timeout: 60_000 })
+      const counters = await kubernetes.run(`kubectl get --raw /metrics | grep -F 'name="${webhook}"'`)
+      expect(counters).toMatch(/^apiserver_admission_webhook_fail_open_count\{.+\} [1-9]/m)
+      expect(counters).toMatch(
+        /^apiserver_admission_webhook_rejection_count\{error_type="calling_webhook_error".+\} [1-9]/m,
+      )
+    })
+  })
 })
 
 describe('the manifest', () => {
-  it('of each job has no privileges, a deadline, and no retry that would hide a failure', async () => {
-    for (const { spec } of await jobs()) {
-      expect(spec).toMatchObject({ backoffLimit: 0, activeDeadlineSeconds: expect.any(Number) })
-      expect(spec.template.spec).toMatchObject({
-        restartPolicy: 'Never',
-        automountServiceAccountToken: false,
-      })
-      const [container] = spec.template.spec.containers
-      expect(container.resources).toMatchObject({ requests: {}, limits: {} })
-      // The Pod Security Standard "restricted", and a read-only file system.
-      expect(container.securityContext).toMatchObject({
-        allowPrivilegeEscalation: false,
-        readOnlyRootFilesystem: true,
-        runAsNonRoot: true,
-        capabilities: { drop: ['ALL'] },
-        seccompProfile: { type: 'RuntimeDefault' },
-      })
-    }
+  it('of the job has no privileges, a deadline, and no retry that would hide a failure', async () => {
+    const { spec } = await gateJob()
+    expect(spec).toMatchObject({ backoffLimit: 0, activeDeadlineSeconds: expect.any(Number) })
+    expect(spec.template.spec).toMatchObject({
+      restartPolicy: 'Never',
+      automountServiceAccountToken: false,
+    })
+    const [container] = spec.template.spec.containers
+    expect(container.resources).toMatchObject({ requests: {}, limits: {} })
+    // The Pod Security Standard "restricted", and a read-only file system.
+    expect(container.securityContext).toMatchObject({
+      allowPrivilegeEscalation: false,
+      readOnlyRootFilesystem: true,
+      runAsNonRoot: true,
+      capabilities: { drop: ['ALL'] },
+      seccompProfile: { type: 'RuntimeDefault' },
+    })
   })
 
-  it('of each job uses the files in the ConfigMap, if there is one', async () => {
-    const page = await text('how-to/run-in-kubernetes.md')
-    const [, name] = /^kubectl create configmap (\S+)/m.exec(page) ?? []
-    for (const { spec } of await jobs()) {
-      const { volumes, containers } = spec.template.spec
-      expect(volumes).toEqual([{ name: 'config', configMap: { name, optional: true } }])
-      expect(containers[0].volumeMounts).toEqual([{ name: 'config', mountPath: containers[0].workingDir }])
-    }
+  it('of the job uses the files in the ConfigMap of the chart, if there is one', async () => {
+    const { spec } = await gateJob()
+    const { volumes, containers } = spec.template.spec
+    expect(volumes).toEqual([{ name: 'config', configMap: { name: 'restate-preflight', optional: true } }])
+    expect(containers[0].volumeMounts).toEqual([{ name: 'config', mountPath: containers[0].workingDir }])
   })
 
-  it('of each job has arguments that make it succeed only if the checks pass', async () => {
+  it('of the job has arguments that make it succeed only if the checks pass', async () => {
     await using healthy = await simulate()
-    for (const { spec } of await jobs()) {
-      const { args } = spec.template.spec.containers[0]
-      expect((await preflight([...args, '-s', healthy.node('n1').address])).exitCode).toBe(0)
-      const once = args.filter((arg) => !arg.startsWith('--wait='))
-      expect((await preflight([...once, '--from', recorded('node-killed')])).exitCode).toBe(1)
-    }
+    const { spec } = await gateJob()
+    const { args } = spec.template.spec.containers[0]
+    expect((await preflight([...args, '-s', healthy.node('n1').address])).exitCode).toBe(0)
+    const once = args.filter((arg) => !arg.startsWith('--wait='))
+    expect((await preflight([...once, '--from', recorded('node-killed')])).exitCode).toBe(1)
   })
 
   it('of the init container waits for the cluster', async () => {
@@ -178,43 +273,35 @@ describe('the manifest', () => {
 })
 
 describe('a cluster of restate-operator', () => {
-  it('is where the jobs run, and what they check', async () => {
-    for (const { metadata, spec } of await jobs()) {
-      expect(metadata.namespace).toBe(operated.namespace)
-      expect(spec.template.spec.containers[0].env).toEqual([
-        {
-          name: 'RESTATE_PREFLIGHT_ADDRESS',
-          value: `http://${operated.headlessService}:${operated.nodePort}`,
-        },
-      ])
-    }
+  it('is where the job runs, and what it checks', async () => {
+    const { metadata, spec } = await gateJob()
+    expect(metadata.namespace).toBe(operated.namespace)
+    expect(spec.template.spec.containers[0].env).toEqual([
+      {
+        name: 'RESTATE_PREFLIGHT_ADDRESS',
+        value: `http://${operated.headlessService}:${operated.nodePort}`,
+      },
+    ])
   })
 
-  it('lets only the jobs reach its nodes', async () => {
+  it('lets only our pods reach its nodes', async () => {
     const { metadata, spec } = parse(await recipe('network-policy')) as NetworkPolicy
     expect(metadata.namespace).toBe(operated.namespace)
     expect(operated.podLabels).toMatchObject(spec.podSelector.matchLabels)
-    const allowed = (await jobs()).map(({ spec: { template } }) => template.metadata.labels)
+    const allowed = (await gateJob()).spec.template.metadata.labels
     expect(spec.ingress).toEqual([
       {
-        from: [{ podSelector: { matchLabels: allowed[0] } }],
+        from: [{ podSelector: { matchLabels: allowed } }],
         ports: [{ protocol: 'TCP', port: operated.nodePort }],
       },
     ])
-    expect(allowed[1]).toEqual(allowed[0])
     // Otherwise, the operator would treat the pods as nodes.
-    expect(allowed[0]).not.toHaveProperty(['app.kubernetes.io/name'])
+    expect(allowed).not.toHaveProperty(['app.kubernetes.io/name'])
 
     const [, yaml = ''] = /```yaml\n(spec:.*?)```/s.exec(await text('how-to/run-in-kubernetes.md')) ?? []
     const { spec: resource } = parse(yaml) as {
       readonly spec: { readonly security: { readonly networkPeers: { readonly node: readonly object[] } } }
     }
     expect(resource.security.networkPeers.node).toEqual(spec.ingress[0]?.from)
-  })
-
-  it('has the addresses of the port-forwards', async () => {
-    const page = await text('how-to/check-through-a-port-forward.md')
-    for (const address of operated.advertisedAddresses)
-      expect(page).toContain(`${address}: http://localhost:`)
   })
 })

@@ -14,6 +14,7 @@ spec:
       restartPolicy: Never
       automountServiceAccountToken: false
       volumes:
+        # The configuration and the waivers of our Helm chart, if it is installed.
         - name: config
           configMap: { name: restate-preflight, optional: true }
       containers:
@@ -22,6 +23,7 @@ spec:
           args: [gate, pre-deploy, --wait=5m, --explain, --output=pretty]
           env:
             - name: RESTATE_PREFLIGHT_ADDRESS
+              # This name resolves to all pods, and any node that answers is enough.
               value: http://restate-cluster:5122
           workingDir: /config
           volumeMounts: [{ name: config, mountPath: /config }]

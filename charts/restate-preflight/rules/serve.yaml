@@ -1,0 +1,38 @@
+# Each worker has the metrics of all clusters, so `max` makes one alert of them.
+groups:
+  - name: restate-preflight-serve
+    rules:
+      - alert: RestateClusterFailing
+        expr: max by (namespace, cluster) (restate_preflight_verdict{namespace="NAMESPACE", job="SERVICE", verdict="failing"}) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The Restate cluster {{ $labels.cluster }} fails its checks.
+      - alert: RestateClusterUnknown
+        expr: max by (namespace, cluster) (restate_preflight_verdict{namespace="NAMESPACE", job="SERVICE", verdict="inconclusive"}) == 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: The Restate cluster {{ $labels.cluster }} could not be checked completely.
+      - alert: RestateCheckOutdated
+        expr: time() - max by (namespace, cluster) (restate_preflight_run_end_timestamp_seconds{namespace="NAMESPACE", job="SERVICE"}) > 600
+        labels: { severity: warning }
+        annotations:
+          summary: The Restate cluster {{ $labels.cluster }} has not been checked for 10 minutes.
+      - alert: RestatePreflightDown
+        expr: absent(up{namespace="NAMESPACE", job="SERVICE"} == 1)
+        for: 5m
+        labels: { severity: warning, namespace: 'NAMESPACE' }
+        annotations:
+          summary: restate-preflight does not answer, so no Restate cluster is monitored.
+      - alert: RestatePreflightImpaired
+        expr: min by (namespace, part) (restate_preflight_serve_up{namespace="NAMESPACE", job="SERVICE"}) == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: restate-preflight has a problem with its {{ $labels.part }}.
+      - alert: RestatePreflightCannotAlert
+        expr: sum by (namespace, receiver) (increase(restate_preflight_alert_failures_total{namespace="NAMESPACE", job="SERVICE"}[15m])) > 2
+        labels: { severity: warning }
+        annotations:
+          summary: restate-preflight cannot send alerts to {{ $labels.receiver }}.

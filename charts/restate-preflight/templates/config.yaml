@@ -1,0 +1,27 @@
+{{- $config := deepCopy .Values.config }}
+{{- if not (include "preflight.components" .) }}
+{{- fail "Nothing to install. Set guard.enabled or serve.enabled to true." }}
+{{- end }}
+{{- if hasKey $config "history" }}
+{{- fail "Remove config.history. The chart takes the history from serve.persistence or serve.postgres." }}
+{{- end }}
+{{- range $key := list "listen" "tls" "tokenFile" }}
+{{- if hasKey ($config.serve | default dict) $key }}
+{{- fail (printf "Remove config.serve.%s. The pods serve HTTP on port 9122, with the token of serve.tokenSecret." $key) }}
+{{- end }}
+{{- end }}
+{{- if not $config.clusters }}
+{{- $_ := set $config "clusters" (dict .Release.Namespace (dict "namespace" .Release.Namespace)) }}
+{{- end }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "preflight.name" . }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "preflight.labels" (list . "config") | nindent 4 }}
+data:
+  restate-preflight.config.yaml: {{ toYaml $config | quote }}
+  {{- with .Values.waivers }}
+  waivers.yaml: {{ quote . }}
+  {{- end }}

@@ -1,0 +1,134 @@
+{{- define "preflight.serve" -}}
+{{- $serve := .Values.serve -}}
+container:
+  args:
+    - serve
+    - --config=/config/restate-preflight.config.yaml
+    - --listen=0.0.0.0:9122
+  ports:
+    - { name: http, containerPort: 9122 }
+  readinessProbe:
+    httpGet: { path: /readyz, port: http }
+    periodSeconds: 5
+    timeoutSeconds: 5
+  # A new version may migrate the history before it listens.
+  startupProbe:
+    httpGet: { path: /livez, port: http }
+    periodSeconds: 2
+    timeoutSeconds: 5
+    failureThreshold: 300
+  livenessProbe:
+    httpGet: { path: /livez, port: http }
+    timeoutSeconds: 5
+    failureThreshold: 6
+env:
+  - name: RESTATE_PREFLIGHT_TOKEN
+    valueFrom:
+      secretKeyRef: { name: {{ include "preflight.tokenSecret" . | quote }}, key: token }
+  - name: RESTATE_PREFLIGHT_HISTORY
+  {{- if $serve.postgres.secret }}
+    valueFrom:
+      secretKeyRef: { name: {{ $serve.postgres.secret | quote }}, key: {{ $serve.postgres.key | quote }} }
+  {{- else }}
+    value: /history/history.db
+volumeMounts:
+  - { name: history, mountPath: /history }
+  # SQLite records nothing without a folder for temporary files.
+  - { name: tmp, mountPath: /tmp }
+volumes:
+  - { name: tmp, emptyDir: {} }
+  - name: history
+    {{- if $serve.persistence.enabled }}
+    persistentVolumeClaim:
+      claimName: {{ $serve.persistence.existingClaim | default (printf "%s-serve" (include "preflight.name" .)) | quote }}
+    {{- else }}
+    emptyDir: {}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
+{{- if .Values.serve.enabled }}
+{{- $serve := .Values.serve }}
+{{- $component := list . "serve" }}
+{{- if and (gt (int $serve.replicas) 1) (not $serve.postgres.secret) }}
+{{- fail "Several replicas of serve need a shared history. Set serve.postgres.secret, or set serve.replicas to 1." }}
+{{- end }}
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  {{- include "preflight.metadata" $component | nindent 2 }}
+spec:
+  replicas: {{ $serve.replicas }}
+  # Only one process may have the file of the history, and all workers of a database need the same configuration.
+  strategy:
+    type: Recreate
+  selector:
+    matchLabels:
+      {{- include "preflight.selector" $component | nindent 6 }}
+  template:
+    {{- include "preflight.pod" (dict "root" . "component" "serve" "own" (include "preflight.serve" . | fromYaml)) | nindent 4 }}
+{{- if and $serve.persistence.enabled (not $serve.persistence.existingClaim) (not $serve.postgres.secret) }}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  {{- include "preflight.metadata" $component | nindent 2 }}
+  annotations:
+    helm.sh/resource-policy: keep
+spec:
+  accessModes: [ReadWriteOnce]
+  {{- with $serve.persistence.storageClass }}
+  storageClassName: {{ quote . }}
+  {{- end }}
+  resources:
+    requests:
+      storage: {{ $serve.persistence.size }}
+{{- end }}
+{{- if not $serve.tokenSecret }}
+{{- $secret := include "preflight.tokenSecret" . }}
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  {{- include "preflight.metadata" (list . "token") | nindent 2 }}
+data:
+  token: {{ dig "data" "token" "" (lookup "v1" "Secret" .Release.Namespace $secret) | default (randAlphaNum 48 | b64enc) | quote }}
+{{- end }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  {{- include "preflight.metadata" $component | nindent 2 }}
+rules:
+  - apiGroups: ['']
+    resources: [pods]
+    verbs: [list]
+{{- if $serve.readZones }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ include "preflight.globalName" . }}
+  labels:
+    {{- include "preflight.labels" $component | nindent 4 }}
+rules:
+  - apiGroups: ['']
+    resources: [nodes]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ include "preflight.globalName" . }}
+  labels:
+    {{- include "preflight.labels" $component | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: {{ include "preflight.globalName" . }}
+subjects:
+  - kind: ServiceAccount
+    name: {{ include "preflight.name" . }}-serve
+    namespace: {{ .Release.Namespace | quote }}
+{{- end }}
+{{- end }}
