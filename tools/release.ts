@@ -1,6 +1,6 @@
-/** `npm run release [-- TAG]` builds the package file that would be published into `release/`, and checks it. It publishes nothing. */
-import { execFileSync } from 'node:child_process'
-import { mkdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+/** `npm run release [-- TAG]` builds the package file and the Helm chart into `release/`, and checks them. It publishes nothing. */
+import { execFileSync, spawnSync } from 'node:child_process'
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { cli, pack, problemsOf } from './package-file.ts'
 
@@ -25,6 +25,21 @@ const main = async (tag: string | undefined): Promise<number> => {
     return 1
   }
   console.log(`Built ${relative('.', tarball)} (${(statSync(tarball).size / 1e6).toFixed(1)} MB).`)
+  return packChart(join(folder, 'charts'), tag !== undefined)
+}
+
+/** The chart has a folder of its own, because its file has the same name as the package file. Users who only install the command need no Helm. */
+const packChart = (folder: string, isRequired: boolean): number => {
+  if (spawnSync('helm', ['version'], { timeout: 60_000 }).error !== undefined) {
+    console.error('The Helm chart was not packaged, because helm is not installed.')
+    return isRequired ? 1 : 0
+  }
+  const chart = join(cli, '../../charts/restate-preflight')
+  const helm = (...args: readonly string[]) =>
+    execFileSync('helm', args, { encoding: 'utf8', timeout: 60_000 })
+  helm('lint', '--strict', '--set=image.repository=registry.example/restate-preflight', chart)
+  helm('package', '--destination', folder, chart)
+  console.log(`Built ${relative('.', join(folder, ...readdirSync(folder)))}.`)
   return 0
 }
 

@@ -17,6 +17,7 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version-file: .node-version
+      # The runner has helm, which packages the chart.
       - run: npm run release -- "$GITHUB_REF_NAME"
       # Without CI, tests that need a program that the runner lacks are skipped.
       - run: env -u CI npm test
@@ -24,6 +25,11 @@ jobs:
         with:
           name: package
           path: release/*.tgz
+          if-no-files-found: error
+      - uses: actions/upload-artifact@v4
+        with:
+          name: chart
+          path: release/charts/*.tgz
           if-no-files-found: error
 
   # A separate job, so that no dependency runs where the token is.
