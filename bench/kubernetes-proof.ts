@@ -1,77 +1,113 @@
 /**
- * Follows "Restart or upgrade a cluster" on a real Kubernetes, with the commands as the page has them. Needs root.
+ * Proves that the guard of our Helm chart keeps a real Kubernetes from stopping a node that the cluster needs, and follows the how-to guides
+ * for Kubernetes. Needs root.
  *
- *   npm run proof:kubernetes
+ *   npm run proof:kubernetes [-- --short]      exit code 2 if the guard broke a promise, 1 for any other failure
+ *
+ * The same steps also run without the guard. A pod must then stop while `can-i` answers no or not now, or the proof shows nothing.
  */
 import assert from 'node:assert/strict'
-import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
+import { parseArgs } from 'node:util'
 import {
   enterOwnNamespaces,
-  installRestate,
   restateImage,
   startKubernetes,
   whyNoKubernetes,
 } from '@restate-preflight/local-cluster/kubernetes'
-import { execa } from 'execa'
+import { restartByHand } from './kubernetes-proof/by-hand.ts'
+import * as chart from './kubernetes-proof/chart.ts'
+import { proveLaptop } from './kubernetes-proof/laptop.ts'
+import { observe } from './kubernetes-proof/observer.ts'
+import { isUnsafe, type Outcome, summaryOf, violationsOf } from './kubernetes-proof/outcome.ts'
+import { startRestate, untilSettled } from './kubernetes-proof/restate.ts'
+import { type Stage, stageOn } from './kubernetes-proof/stage.ts'
+import {
+  evictionWhileAnotherHangs,
+  rolloutRestart,
+  type Step,
+  twoEvictions,
+  upgrade,
+  withGuardKilled,
+} from './kubernetes-proof/steps.ts'
+import { serveCounter } from './truth-proof/counter-service.ts'
+
+const isShort = parseArgs({ options: { short: { type: 'boolean', default: false } } }).values.short
 
 const obstacle = whyNoKubernetes()
-if (obstacle !== undefined) throw new Error(`Kubernetes cannot run here: ${obstacle}`)
+if (obstacle !== undefined) {
+  console.log(`SKIPPED: Kubernetes cannot run here: ${obstacle}`)
+  // The short form is part of a pipeline, which also runs in containers without user namespaces.
+  process.exit(isShort ? 0 : 1)
+}
 await enterOwnNamespaces()
 
-const root = join(import.meta.dirname, '..')
-const blocksOf = async (page: string, language: string): Promise<readonly string[]> => {
-  const text = await readFile(join(root, 'docs/how-to', page), 'utf8')
-  const blocks = text.matchAll(new RegExp(`\`\`\`${language}\n(.*?)\`\`\``, 'gs'))
-  return Array.from(blocks, ([, block = '']) => block)
-}
-const [config = ''] = await blocksOf('check-through-a-port-forward.md', 'yaml')
-const commands = await blocksOf('restart-or-upgrade-a-cluster.md', 'sh')
-const [forward = '', restart = '', hold = '', roll = ''] = commands.filter((block) =>
-  block.includes('kubectl'),
-)
+const announce = (title: string): void =>
+  console.log(`[${process.uptime().toFixed(0).padStart(4)} s] ${title}`)
 
 await using kubernetes = await startKubernetes()
-const { folder } = kubernetes
-await installRestate(kubernetes, { version: '1.7.12' })
-const newer = restateImage('1.8.1')
-await kubernetes.addImage(newer)
-await mkdir(join(folder, 'bin'))
-await symlink(join(root, 'packages/cli/bin/restate-preflight.js'), join(folder, 'bin/restate-preflight'))
-await writeFile(join(folder, 'restate-preflight.config.yaml'), config)
+announce(`Kubernetes runs, with its logs in ${kubernetes.folder}`)
+const stage = await stageOn(kubernetes)
+await using service = await serveCounter()
+await kubernetes.expose(Number(new URL(service.uri).port))
 
-const env = { ...kubernetes.env, PATH: `${folder}/bin:${process.env['PATH']}` }
-const shell = execa({ cwd: folder, env, shell: 'bash', timeout: 900_000 })
-const run = (command: string) => shell(command, { stdio: 'inherit' })
-const kubectl = (...args: readonly string[]): Promise<string> => kubernetes.kubectl('-n', 'restate', ...args)
-const ofPods = async (field: string): Promise<readonly string[]> =>
-  (await kubectl('get', 'pods', '-o', `jsonpath={.items[*].${field}}`)).split(' ')
-
-const assertNoPodRestarts = async (...change: readonly string[]): Promise<void> => {
-  const before = await ofPods('metadata.uid')
-  await kubectl(...change)
-  await delay(10_000)
-  assert.deepEqual(await ofPods('metadata.uid'), before, `kubectl ${change.join(' ')} restarted a pod`)
-  assert.deepEqual(await ofPods('metadata.deletionTimestamp'), [''])
+const run = async (title: string, part: (stage: Stage) => Promise<void>): Promise<void> => {
+  announce(title)
+  await part(stage)
+}
+const observed = async (title: string, step: Step): Promise<Outcome> => {
+  announce(title)
+  await untilSettled(stage)
+  const outcome = await observe(stage, (scene) => step(stage, scene))
+  console.log(summaryOf(outcome))
+  return outcome
+}
+const guarded = async (title: string, step: Step): Promise<void> => {
+  const violations = violationsOf(await observed(`With the guard: ${title}`, step))
+  if (violations.length === 0) return
+  process.exitCode = 2
+  for (const violation of violations) console.log(`  FAILED: ${violation}`)
+  console.log(await stage.kubectl('logs', '-l', 'app.kubernetes.io/component=guard', '--prefix', '--tail=10'))
+}
+const unguarded: Outcome[] = []
+const unprotected = async (title: string, step: Step): Promise<void> => {
+  unguarded.push(await observed(`Without the guard: ${title}`, step))
 }
 
-await shell(forward, { stdio: 'ignore' })
-await run('restate-preflight wait --for serving --cluster shop --timeout 3m')
+await Promise.all([
+  startRestate(stage, '1.7.12', service),
+  kubernetes.addImage(restateImage('1.8.1')).then(() => chart.addImage(stage)),
+])
+await run('Check from a laptop', () => proveLaptop(kubernetes))
+await run('Install the chart', chart.installChart)
+await run('Open the dashboard', chart.openDashboard)
+if (!isShort) await guarded('rollout restart', rolloutRestart)
+await guarded('two evictions at the same moment', twoEvictions)
+await guarded('an eviction while another node hangs', evictionWhileAnotherHangs)
+// With Ignore, Kubernetes would stop pods unchecked until the guard is back.
+await run('Set failurePolicy to Fail', chart.failClosed)
+await guarded('upgrade from 1.7.12 to 1.8.1, and the guard is killed', withGuardKilled(upgrade))
+if (!isShort) {
+  await guarded('two evictions, and the guard is killed', withGuardKilled(twoEvictions))
+  await run('Add a configuration, and keep the history', chart.configure)
+  await run('Gate a deployment', chart.gateDeployment)
+  await run('Run two replicas of serve with PostgreSQL', chart.usePostgres)
+}
+await run('Uninstall the chart', chart.uninstallChart)
+if (!isShort) {
+  await run('Delete the namespace with the guard in it', chart.deleteNamespaceWithGuard)
+  await startRestate(stage, '1.7.12', service)
+  await unprotected('rollout restart', rolloutRestart)
+  await unprotected('an eviction while another node hangs', evictionWhileAnotherHangs)
+  await unprotected('upgrade from 1.7.12 to 1.8.1', upgrade)
+}
+await unprotected('two evictions at the same moment', twoEvictions)
+if (!isShort) await run('Restart and change the pods by hand', restartByHand)
 
-console.log('Upgrade')
-await run(hold)
-await assertNoPodRestarts('set', 'image', 'statefulset/restate', `restate=${newer.name}`)
-await run(roll)
-assert.deepEqual(await ofPods('spec.containers[0].image'), Array(3).fill(newer.name))
-
-console.log('Restart')
-const upgraded = await ofPods('metadata.uid')
-await run(restart)
-assert.deepEqual(await ofPods('status.containerStatuses[0].ready'), Array(3).fill('true'))
-assert.ok(new Set(await ofPods('metadata.uid')).isDisjointFrom(new Set(upgraded)), 'a pod was not restarted')
-
-console.log('Next change')
-await assertNoPodRestarts('set', 'env', 'statefulset/restate', 'CHANGED=yes')
-await run('restate-preflight check --cluster shop')
-console.log('The documented commands upgraded and restarted all pods, and no change restarted one by itself.')
+const handovers = unguarded.flatMap((outcome) => outcome.handovers)
+announce(
+  `Without the guard, ${handovers.filter(isUnsafe).length} of ${handovers.length} pods stopped unsafely.`,
+)
+if (process.exitCode === undefined) {
+  assert.ok(handovers.some(isUnsafe), 'The steps were safe without the guard, so the proof shows nothing.')
+  announce('With the guard, none did, the metadata store kept its quorum, and each rollout ended.')
+}
