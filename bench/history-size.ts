@@ -2,16 +2,16 @@
  * Measures how much space 14 days of one cluster take at one run a minute. The runs of one hour are real: a cluster with three nodes and 24
  * partitions executes calls while it is checked 59 times and audited once. They are recorded again for each hour.
  *
- *   npm run bench:history [-- --postgres]      exit code 1 above 30 MB
+ *   npm run bench:history      in SQLite and in PostgreSQL; exit code 1 above 30 MB
  */
 import { randomUUID } from 'node:crypto'
 import { mkdtemp, readFile, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { isDeepStrictEqual, parseArgs } from 'node:util'
+import { parseArgs } from 'node:util'
 import { dayMs, type Recording } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
-import { openHistory } from '@restate-preflight/history'
+import { copyHistory, openHistory } from '@restate-preflight/history'
 import { startCluster, startPostgres } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
 import { callAll } from './truth-proof/calls.ts'
@@ -19,7 +19,6 @@ import { registerService, serveCounter } from './truth-proof/counter-service.ts'
 
 const { values: options } = parseArgs({
   options: {
-    postgres: { type: 'boolean', default: false },
     cli: {
       type: 'string',
       default: new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname,
@@ -58,53 +57,56 @@ const realRuns = async (folder: string): Promise<readonly Run[]> => {
   return runs
 }
 
-/** Records 14 days, and verifies that every report is whole. */
-const fill = async (location: string, hour: readonly Run[]): Promise<void> => {
-  await using history = await openHistory(location, { synchronous: 'normal' })
-  const start = (Math.floor(Date.now() / dayMs) - 14) * dayMs
-  const ids = Array.from({ length: minutes }, () => randomUUID())
-  const runAt = (minute: number): Run => {
-    const { report, recording } = hour[minute % hour.length] as Run
-    const run = {
-      ...report.run,
-      id: ids[minute] ?? '',
-      endedAt: new Date(start + minute * 60_000).toISOString(),
-    }
-    return { report: { ...report, run }, recording }
+const start = (Math.floor(Date.now() / dayMs) - 14) * dayMs
+const ids = Array.from({ length: minutes }, () => randomUUID())
+
+const runAt = (hour: readonly Run[], minute: number): Run => {
+  const { report, recording } = hour[minute % hour.length] as Run
+  const run = {
+    ...report.run,
+    id: ids[minute] ?? '',
+    endedAt: new Date(start + minute * 60_000).toISOString(),
   }
+  return { report: { ...report, run }, recording }
+}
+
+const fill = async (file: string, hour: readonly Run[]): Promise<void> => {
+  await using history = await openHistory(file, { synchronous: 'normal' })
   const before = process.cpuUsage()
-  for (let minute = 0; minute < minutes; minute++) await history.record(runAt(minute))
+  for (let minute = 0; minute < minutes; minute++) await history.record(runAt(hour, minute))
   const { user, system } = process.cpuUsage(before)
   console.log(`recording a run: ${((user + system) / 1_000 / minutes).toFixed(1)} ms of CPU time`)
+}
+
+/** Verifies that every report is whole, and prints the size. */
+const judge = async (name: string, location: string, bytes: number, hour: readonly Run[]): Promise<void> => {
+  await using history = await openHistory(location)
   const [cluster] = await history.clusters()
   let whole = 0
   for await (const { report } of history.export(cluster?.id ?? 0))
-    if (isDeepStrictEqual(report, runAt(whole).report)) whole++
-  if (whole !== minutes) throw new Error(`run ${whole} is not whole`)
-}
-
-const bytesInFile = async (file: string, hour: readonly Run[]): Promise<number> => {
-  await fill(file, hour)
-  return (await stat(file)).size
-}
-
-const bytesInPostgres = async (hour: readonly Run[]): Promise<number> => {
-  await using postgres = await startPostgres()
-  const url = await postgres.createDatabase()
-  await fill(url, hour)
-  const sizes = `select sum(pg_total_relation_size(relid)) from pg_stat_user_tables`
-  return Number((await postgres.query(url, sizes))[0])
+    if (JSON.stringify(report) === JSON.stringify(runAt(hour, whole).report)) whole++
+  if (whole !== minutes) throw new Error(`run ${whole} is not whole in ${name}`)
+  console.log(`${name}: ${minutes} runs, all whole: ${(bytes / 1e6).toFixed(1)} MB (limit ${limitMegabytes})`)
+  if (bytes / 1e6 > limitMegabytes) process.exitCode = 1
 }
 
 const folder = await mkdtemp(join(tmpdir(), 'bench-history-'))
 try {
   const hour = await realRuns(folder)
   console.log(`a report: ${(JSON.stringify(hour[0]?.report).length / 1_000).toFixed(0)} kB of JSON`)
-  const bytes = await (options.postgres
-    ? bytesInPostgres(hour)
-    : bytesInFile(join(folder, 'history.db'), hour))
-  console.log(`${minutes} runs, all whole: ${(bytes / 1e6).toFixed(1)} MB (limit ${limitMegabytes})`)
-  process.exitCode = bytes / 1e6 > limitMegabytes ? 1 : 0
+  const file = join(folder, 'history.db')
+  await fill(file, hour)
+  await judge('SQLite', file, (await stat(file)).size, hour)
+
+  // A copy stores the same rows as a recording, with far fewer queries.
+  await using postgres = await startPostgres()
+  const url = await postgres.createDatabase()
+  for await (const { added } of copyHistory(file, url)) console.log(`${added} runs copied`)
+  const [bytes] = await postgres.query(
+    url,
+    'select sum(pg_total_relation_size(relid)) from pg_stat_user_tables',
+  )
+  await judge('PostgreSQL', url, Number(bytes), hour)
 } finally {
   await rm(folder, { recursive: true })
 }

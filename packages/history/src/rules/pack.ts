@@ -7,6 +7,10 @@ const params = { [constants.ZSTD_c_checksumFlag]: 1, [constants.ZSTD_c_compressi
 export const pack = (text: string, base?: string): Uint8Array =>
   zstdCompressSync(text, { params, ...dictionaryOf(base) })
 
+/** Compresses a text that is soon replaced, in a quarter of the time. */
+export const packQuickly = (text: string): Uint8Array =>
+  zstdCompressSync(text, { params: { ...params, [constants.ZSTD_c_compressionLevel]: 1 } })
+
 /** The text that was packed with this base; null if the bytes are damaged. */
 export const unpack = (bytes: Uint8Array, base?: string): string | null => {
   try {

@@ -1,6 +1,6 @@
 import type { Snapshot } from '@restate-preflight/core'
 import { supersedes } from '../rules/clock.ts'
-import { pack, parsed, unpack } from '../rules/pack.ts'
+import { packQuickly, parsed, unpack } from '../rules/pack.ts'
 import type { Queries, Session } from './database.ts'
 
 /** Keeps the snapshot that the next run is compared with, unless a later run has left one. */
@@ -14,7 +14,7 @@ export const saveLatest = async (
   if (!supersedes(at, stored?.at)) return
   await db
     .insertInto('latest')
-    .values({ cluster, at, recording: pack(JSON.stringify(snapshot)) })
+    .values({ cluster, at, recording: packQuickly(JSON.stringify(snapshot)) })
     .onConflict((conflict) =>
       conflict
         .column('cluster')

@@ -1,0 +1,105 @@
+/**
+ * Measures each command that reads deployments on a real server with 5,000 of them: 500 services in 10 revisions.
+ * `npm run bench:deployments`; exit code 1 if an answer is wrong, or if more than 4 connections are open at a time.
+ */
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer } from 'node:net'
+import { pipeline } from 'node:stream'
+import { setTimeout as delay } from 'node:timers/promises'
+import { developerAt, restatectlBinary, serveServices, startCluster } from '@restate-preflight/local-cluster'
+import { service } from '@restatedev/restate-sdk'
+import { execa } from 'execa'
+
+const cli = new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname
+const [deployments, services] = [5_000, 500]
+/** A patch is an argument of restatectl, which Linux limits to 128 KiB. */
+const batch = 250
+
+const done = async (): Promise<void> => undefined
+const handlers = { add: done, remove: done, view: done, charge: done, expire: done }
+
+await using local = await startCluster({ driver: 'processes', nodes: 1 })
+await local.provision({ partitions: 4 })
+await local.waitUntilServing()
+const node = local.node('n1')
+const developer = developerAt(node)
+await using first = await serveServices([service({ name: 'Service0', handlers })])
+await using next = await serveServices([service({ name: 'Service0', handlers })])
+const firstId = await developer.register(first)
+
+const idOf = (index: number) => `${firstId.slice(0, 10)}${String(index).padStart(5, '0')}${firstId.slice(15)}`
+
+/** Each registration rewrites the whole registry, so the others are added as copies of the first one. */
+const copyOf = (index: number) => [
+  { op: 'copy', from: '/deployments_v2/0', path: '/deployments_v2/0' },
+  ...Object.entries({
+    id: idOf(index),
+    'ty/Http/address': `${first.uri}/${index}/`,
+    'services/0/name': `Service${index % services}`,
+    'services/0/revision': 1 + Math.floor(index / services),
+  }).map(([path, value]) => ({ op: 'replace', path: `/deployments_v2/0/${path}`, value })),
+]
+for (let start = 1; start < deployments; start += batch) {
+  const length = Math.min(batch, deployments - start)
+  const patch = Array.from({ length }, (_, offset) => copyOf(start + offset)).flat()
+  const args = [
+    '-s',
+    node.address,
+    'metadata',
+    'patch',
+    '--key',
+    'schema_registry',
+    '--patch',
+    JSON.stringify(patch),
+  ]
+  // It prints the whole registry.
+  await execa(restatectlBinary(), args, { stdout: 'ignore', timeout: 120_000 })
+}
+const registered = async () =>
+  ((await developer.admin('GET', '/deployments')) as { readonly deployments: readonly unknown[] }).deployments
+    .length
+for (let tries = 0; tries < 60 && (await registered()) < deployments; tries++) await delay(1_000)
+assert.equal(await registered(), deployments)
+
+const connections = { open: 0, most: 0 }
+await using relay = createServer((client) => {
+  connections.most = Math.max(connections.most, ++connections.open)
+  const server = connect(Number(new URL(node.adminUrl).port), '127.0.0.1')
+  pipeline(client, server, client, () => connections.open--)
+}).listen(0, '127.0.0.1')
+await once(relay, 'listening')
+const adminUrl = `http://127.0.0.1:${(relay.address() as AddressInfo).port}`
+
+/** Makes the command print what it has used when it ends. */
+const usage = `data:text/javascript,process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))`
+
+const measure = async (args: readonly string[], exitCode: number, text: RegExp): Promise<void> => {
+  connections.most = 0
+  const result = await execa(process.execPath, ['--import', usage, cli, ...args, '--admin-url', adminUrl], {
+    reject: false,
+  })
+  const used = JSON.parse(result.stderr.split('\n').at(-1) ?? '') as NodeJS.ResourceUsage
+  const figures = [
+    `${(result.durationMs / 1_000).toFixed(1)} s`,
+    `${((used.userCPUTime + used.systemCPUTime) / 1e6).toFixed(1)} s of CPU time`,
+    `${(used.maxRSS / 1_000).toFixed(0)} MB`,
+    `${connections.most} connections`,
+  ]
+  console.log(`${args.join(' ')}: ${figures.join(', ')}`)
+  assert.match(result.stdout.replaceAll(/\s+/g, ' '), text)
+  assert.equal(result.exitCode, exitCode)
+  assert.ok(connections.most <= 4)
+}
+
+await measure(['check'], 0, /500 services have no stuck calls/)
+await measure(
+  ['check', 'audit', '-s', node.address, '--fail-on', 'never'],
+  0,
+  /500 services have no stuck calls/,
+)
+await measure(['can-i', 'register', next.uri], 0, /Yes/)
+await measure(['can-i', 'register', first.uri], 5, /No/)
+await measure(['can-i', 'remove', 'deployment', idOf(1)], 0, /Yes/)
+await measure(['can-i', 'remove', 'deployment', idOf(deployments - 1)], 5, /No/)
+await measure(['can-i', 'remove', 'deployment', '--unused'], 0, /4,?500 of 5,?000 deployments/)
