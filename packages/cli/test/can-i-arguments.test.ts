@@ -12,7 +12,11 @@ describe('the arguments of can-i', () => {
     ['remove deployment n2', 'nodes', ['deployment', 'n2']],
     ['remove deployment,http://n2:5122', 'nodes', ['deployment,http://n2:5122']],
     ['stop deployment dp_1', 'nodes', ['deployment', 'dp_1']],
+    ['remove dp_1', 'nodes', ['dp_1']],
+    ['remove deployments', 'nodes', ['deployments']],
     ['remove deployment dp_1', 'deployment', ['dp_1']],
+    ['remove deployments dp_1', 'deployment', ['dp_1']],
+    ['remove dp_14PakR9lxGsMWSZRReIWuYh', 'deployment', ['dp_14PakR9lxGsMWSZRReIWuYh']],
     ['remove deployment http://cart:9080', 'deployment', ['http://cart:9080']],
   ])('"%s" are about %s', (line, about, names) => {
     expect(subjectOf(line.split(' '), {}, true)).toMatchObject({ about, names })
@@ -32,6 +36,7 @@ describe('the arguments of can-i', () => {
     ['registr cart', {}, 'Did you mean "register"?'],
     ['register', {}, 'Name the deployment'],
     ['register a b', {}, 'takes one deployment'],
+    ['register manifest.json', {}, 'To ask about a file, use --manifest manifest.json.'],
     ['register cart', { zone: 'a' }, '--zone is only for nodes'],
     ['register cart', { accept: ['all'] }, 'Invalid value for --accept: "all"'],
     ['register cart', { 'extra-header': ['s3cr3t'] }, 'Invalid value for --extra-header. Use'],

@@ -60,6 +60,9 @@ const acceptedIn = (values: readonly string[]): readonly string[] => {
 }
 
 const candidateOf = (name: string, flags: DeploymentFlags): Candidate => {
+  // Without a scheme, the name of a file would be taken for a host.
+  if (/^[^:]*\.json$/i.test(name))
+    throw usage(`"${name}" is not a URL or an ARN. To ask about a file, use --manifest ${name}.`)
   const parsed = parseDeploymentAddress(name)
   const { 'use-http1.1': useHttp1, 'assume-role-arn': assumeRoleArn, 'extra-header': headers } = flags
   const isLambda = parsed.address.startsWith('arn:')

@@ -12,20 +12,17 @@ export type Subject = { readonly names: readonly string[] } & (
 const nodeFlags = ['zone', 'kube-node', 'max', 'to', 'downtime', 'from']
 
 /**
- * A node can be named `deployment`. So `remove deployment` is only about a deployment if `--unused` or an ID, a URL or an ARN follows, or if
- * there are no nodes to ask.
+ * Decides whether the words are about nodes or a deployment.
  * @throws PreflightError RP1007 for an unknown step, or a flag of another question.
  */
 export const subjectOf = (words: readonly string[], flags: DeploymentFlags, hasNodes: boolean): Subject => {
   const [word = '', ...names] = words
-  const [first, ...rest] = names
-  const namesDeployment =
-    flags.unused === true || !hasNodes || /^(?:dp_|arn:|https?:\/\/)/i.test(rest[0] ?? '')
+  const deployments = word === 'remove' ? deploymentsIn(names, flags, hasNodes) : null
   const subject: Subject =
     word === 'register'
       ? { about: 'deployment', step: word, names }
-      : word === 'remove' && first === 'deployment' && namesDeployment
-        ? { about: 'deployment', step: 'remove deployment', names: rest }
+      : deployments !== null
+        ? { about: 'deployment', step: 'remove deployment', names: deployments }
         : { about: 'nodes', step: stepIn(word), names }
   const foreign = [
     ...(subject.about === 'nodes' ? [] : nodeFlags.map((name) => [name, 'nodes'])),
@@ -41,6 +38,22 @@ export const subjectOf = (words: readonly string[], flags: DeploymentFlags, hasN
     'RP1007',
     `--${foreign[0]} is only for ${foreign[1]}, not for can-i ${subject.step}.`,
   )
+}
+
+/**
+ * The deployments in the words after `remove`; null if they name nodes. A node can be named `deployment`. So this word only counts if
+ * `--unused` or an ID, a URL or an ARN follows, or if there are no nodes to ask. Restate's CLI uses the plural, and a full ID needs no word.
+ */
+const deploymentsIn = (
+  names: readonly string[],
+  flags: DeploymentFlags,
+  hasNodes: boolean,
+): readonly string[] | null => {
+  const [first = '', ...rest] = names
+  if (/^dp_1[0-9A-Za-z]{22}$/.test(first)) return names
+  const namesDeployment =
+    flags.unused === true || !hasNodes || /^(?:dp_|arn:|https?:\/\/)/i.test(rest[0] ?? '')
+  return /^deployments?$/.test(first) && namesDeployment ? rest : null
 }
 
 const stepIn = (word: string): Step => {
