@@ -191,6 +191,26 @@ describe.skipIf(skip !== undefined)(
       expect(new Set(alerts.map(({ id }) => id)).size).toBe(alerts.length)
     })
 
+    it('shows the value of a chart under the pointer with its local time, also after the next check', async () => {
+      const figure = page.locator('figure', { has: page.locator('#trend-findings') })
+      const chart = figure.locator('.u-over')
+      const shown = () => figure.locator('.ends > *').allInnerTexts()
+      const data = async () =>
+        JSON.parse((await figure.locator('.chart').getAttribute('data-points')) ?? '') as readonly number[][]
+      const [times = [], values = []] = await data()
+      const [first = 0] = times
+      const atFirst = [
+        String(values[0]),
+        expect.stringContaining(new Date((first + 5.5 * 3_600) * 1_000).toISOString().slice(11, 19)),
+      ]
+      await chart.hover({ position: { x: 1, y: 20 } })
+      await expect.poll(shown, soon).toEqual(atFirst)
+      await expect.poll(async () => (await data())[0]?.length, soon).toBeGreaterThan(times.length)
+      expect(await shown()).toEqual(atFirst)
+      await page.locator('h1').hover()
+      await expect.poll(shown, soon).toEqual([expect.any(String), `highest ${Math.max(...values)}`])
+    })
+
     it('shows the past incident in local time, and opens its report', async () => {
       await page.locator('.lane .bad').last().hover()
       expect(await page.locator('#tooltip').innerText()).toMatch(/^unreachable\n/u)

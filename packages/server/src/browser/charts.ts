@@ -8,6 +8,10 @@ const timeLabels = [
   [60, '{HH}:{mm}'],
   [0, '{HH}:{mm}:{ss}'],
 ]
+/** The distances between the labels of a count. */
+const wholeSteps = Array.from({ length: 16 }, (_, power) =>
+  [1, 2, 5].map((step) => step * 10 ** power),
+).flat()
 const compact = new Intl.NumberFormat('en-US', { notation: 'compact' })
 
 /** The chart of each element, and the data that it shows. */
@@ -18,17 +22,23 @@ export const drawCharts = (): void => {
   for (const element of document.querySelectorAll<HTMLElement>('.chart')) {
     const { points = '[[],[],[]]' } = element.dataset
     const drawn = charts.get(element)
-    if (drawn?.points === points) continue
+    // A refresh of the page has replaced the value under the pointer with the latest one.
+    const { left = -1, top = -1 } = drawn?.chart.over.matches(':hover') === true ? drawn.chart.cursor : {}
+    if (drawn?.points === points && left < 0) continue
     const [times, values, texts] = JSON.parse(points) as [number[], number[], (string | null)[]]
     drawn?.chart.destroy()
-    charts.set(element, {
-      points,
-      chart: new UPlot(optionsOf(element, texts), [times, values], element),
-    })
+    const chart = new UPlot(optionsOf(element, values, texts), [times, values], element)
+    charts.set(element, { points, chart })
+    // uPlot draws in a microtask.
+    if (left >= 0) queueMicrotask(() => chart.setCursor({ left, top }))
   }
 }
 
-const optionsOf = (element: HTMLElement, texts: readonly (string | null)[]): UPlot.Options => {
+const optionsOf = (
+  element: HTMLElement,
+  values: readonly (number | null)[],
+  texts: readonly (string | null)[],
+): UPlot.Options => {
   const style = getComputedStyle(element)
   const [ink, line, lead] = ['--faint', '--line', '--lead'].map((name) => style.getPropertyValue(name))
   const axis: UPlot.Axis = {
@@ -52,7 +62,8 @@ const optionsOf = (element: HTMLElement, texts: readonly (string | null)[]): UPl
       {
         ...axis,
         size: 44,
-        space: 34,
+        space: 24,
+        ...(values.every((one) => Number.isInteger(one ?? 0)) && { incrs: wholeSteps }),
         grid: { stroke: line ?? '', width: 1 },
         values: (_, ticks) => ticks.map((value) => compact.format(value)),
       },

@@ -39,8 +39,12 @@ const listOf = ({ alerts, next }: AlertList, cluster: string | undefined): Marku
 const rowOf = (alert: Alert): Markup => {
   const { cluster, run, change, severity, status, revision, durationSeconds, changedAt } = alert
   const { answer, findings } = printable(alert)
+  const causes = findings
+    .slice(0, 1)
+    .map(({ summary }) => summary)
+    .filter((summary) => !answer.toLowerCase().includes(summary.toLowerCase()))
   const notes = [
-    ...(status === 'firing' ? [...findings.slice(0, 1).map(({ summary }) => summary), severity] : []),
+    ...(status === 'firing' ? [...causes, severity] : []),
     ...(revision > 1 ? [`after ${elapsed(durationSeconds * 1_000)}`] : []),
   ]
   return html`<li>
@@ -48,7 +52,7 @@ const rowOf = (alert: Alert): Markup => {
     <span class="chip ${toneOf(alert)}">${changeWords[change]}</span>
     <span>
       ${run === null ? answer : html`<a href="${runPath(cluster, run)}">${answer}</a>`}
-      <span class="faint">${notes.join(' \u00b7 ')}</span>
+      <span class="faint">${notes.map((note) => ` \u00b7 ${note}`)}</span>
     </span>
   </li>`
 }
