@@ -124,10 +124,12 @@ describe('an Admin API that requires a token', () => {
     await preflight(['check', '--record', '--admin-url', url, ...history], { env })
     expect(await shown(['history'], other)).toBe(url)
     await preflight(['check', '--record', '--admin-url', other, '--settle', '0', ...history])
-    expect(await Promise.all([shown(['history'], url), shown(['trend', 'services'], `${url}/`)])).toEqual([
-      url,
-      url,
-    ])
+    expect(
+      await Promise.all([
+        shown(['history'], url),
+        shown(['trend', 'services', '--admin-url', `${url}/`], other),
+      ]),
+    ).toEqual([url, url])
   })
 
   it('is enough for the dashboard and the history', async () => {

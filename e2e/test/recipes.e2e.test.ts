@@ -2,11 +2,13 @@ import { existsSync } from 'node:fs'
 import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
+import { findFreePorts, startPostgres, whyNoPostgres } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
-import { describe, expect, inject, it } from 'vitest'
+import { describe, expect, inject, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
 import { repository } from '../src/action-runner.ts'
-import { preflight } from '../src/preflight.ts'
+import { eventually } from '../src/eventually.ts'
+import { binary, preflight } from '../src/preflight.ts'
 import { program } from '../src/program.ts'
 
 const file = (name: string) => join(repository, 'docs/examples/recipes', name)
@@ -19,6 +21,12 @@ const analyze = (process.env['PATH'] ?? '')
   .find((path) => existsSync(path))
 
 const promtool = program('promtool', 'promtool')
+
+interface ComposeService {
+  readonly command?: readonly string[]
+  readonly environment: Readonly<Record<string, string>>
+  readonly ports?: readonly string[]
+}
 
 /** Runs the commands of the recipes unchanged, but on recorded snapshots. */
 describe('the recipe', () => {
@@ -60,6 +68,41 @@ describe('the recipe', () => {
       timeout: 30_000,
     })
     expect({ exitCode, all }).toEqual({ exitCode: 0, all: '' })
+  })
+
+  // Skipped only if PostgreSQL is not installed, and never with CI=true. `npm run proof:compose` starts the containers.
+  it.skipIf(whyNoPostgres())('for Compose starts a worker that uses the database and the token', async () => {
+    const { services } = parse(await text('compose.yaml'), { merge: true }) as {
+      readonly services: Record<string, ComposeService>
+    }
+    const { command = [], environment, ports } = services['worker-2'] ?? expect.unreachable()
+    await using postgres = await startPostgres()
+    const database = new URL(await postgres.createDatabase())
+    const { POSTGRES_USER: user } = services['postgres']?.environment ?? {}
+    await postgres.query(database.href, `create database ${user}`)
+    const folder = await mkdtemp(join(tmpdir(), 'preflight-compose-'))
+    await writeFile(
+      join(folder, 'restate-preflight.config.yaml'),
+      'clusters: { shop: { addresses: [127.0.0.1:1] } }',
+    )
+    const [port] = await findFreePorts(1)
+    const outside = (value: string) =>
+      value
+        .replace(/^\/config\//, `${folder}/`)
+        .replace(`0.0.0.0:${ports?.[0]?.split(':').at(-1)}`, `127.0.0.1:${port}`)
+        .replace('@postgres/', `@${database.host}/`)
+        .replace(/^\$\{POSTGRES_PASSWORD.*/, postgres.password)
+    const env = Object.fromEntries(Object.entries(environment).map(([name, value]) => [name, outside(value)]))
+    const worker = execa(binary(), command.map(outside), {
+      env: { ...env, RESTATE_PREFLIGHT_TOKEN: 's3cr3t' },
+      reject: false,
+    })
+    onTestFinished(() => void worker.kill('SIGKILL'))
+    const status = async (path: string) => (await fetch(`http://127.0.0.1:${port}${path}`)).status
+    await expect.poll(() => status('/readyz'), eventually).toBe(200)
+    expect(await status('/')).toBe(401)
+    const tables = `select count(*) from pg_tables where schemaname = 'restate_preflight' and tablename = 'run'`
+    expect(await postgres.query(new URL(`/${user}`, database).href, tables)).toEqual(['1'])
   })
 
   it('for Prometheus and Grafana only uses metrics and labels that exist', async () => {

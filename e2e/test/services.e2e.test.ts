@@ -8,7 +8,7 @@ import {
   type ServiceEndpoint,
   startCluster,
 } from '@restate-preflight/local-cluster'
-import { service } from '@restatedev/restate-sdk'
+import { type Context, service } from '@restatedev/restate-sdk'
 import * as oldSdk from 'restate-sdk-1-4'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { followAdvice } from '../src/advice.ts'
@@ -224,6 +224,34 @@ describe('services on a real server', () => {
       fault: 'The last deployment of a service is removed while calls sleep on it',
       finds: ['services/deployments-registered service-removed'],
     })
+  })
+
+  it('advises to pause and move a call that is retried on a removed deployment', async () => {
+    const mailer = service({
+      name: 'Mailer',
+      handlers: { remind: async (context: Context) => context.sleep(3_600_000) },
+      options: { inactivityTimeout: 200, retryPolicy: { maxAttempts: 1_000, initialInterval: 1_000 } },
+    })
+    const removed = await deploy(mailer)
+    const INVOCATION = await developer.send('Mailer/remind')
+    await untilCount("status = 'suspended'", 1)
+    const latest = await deploy(mailer)
+    await developer.remove(removed)
+    await developer.admin('PATCH', `/invocations/${INVOCATION}/resume`)
+    await untilCount("status IN ('ready', 'backing-off')", 1)
+    const { actions } = findingOf(await judged(), 'services/deployments-registered')
+    const follow = (verb: string) =>
+      followAdvice(
+        { actions: actions.filter(({ command }) => command?.includes(` ${verb} `)) },
+        { INVOCATION },
+      )
+
+    await follow('pause')
+    await untilCount("status = 'paused'", 1)
+    await follow('resume')
+    await untilCount(`status = 'suspended' AND pinned_deployment_id = '${latest}'`, 1)
+    await follow('kill')
+    await untilCount("status <> 'completed'", 0)
   })
 
   it('finds a service whose calls all fail, in every command, and lets the cure be deployed', async () => {
