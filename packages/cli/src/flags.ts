@@ -28,8 +28,15 @@ export const allFlag = (others: readonly string[]) =>
     ],
   })
 
-/** Flags that select a cluster in Kubernetes. */
-export const kubernetesFlags = {
+/** Flags for the connection to the nodes. Names and defaults are the same as in restatectl. */
+export const connectionFlags = {
+  address: Flags.string({
+    char: 's',
+    ...repeatable,
+    description: 'fabric address of any node; separate several by commas or repeat the flag',
+    helpValue: 'ADDRESS',
+    helpGroup: connection,
+  }),
   namespace: Flags.string({
     char: 'n',
     description: 'Kubernetes namespace in which to find the pods of Restate',
@@ -43,18 +50,6 @@ export const kubernetesFlags = {
     helpValue: 'NAME',
     helpGroup: connection,
   }),
-}
-
-/** Flags for the connection to the nodes. Names and defaults are the same as in restatectl. */
-export const connectionFlags = {
-  address: Flags.string({
-    char: 's',
-    ...repeatable,
-    description: 'fabric address of any node; separate several by commas or repeat the flag',
-    helpValue: 'ADDRESS',
-    helpGroup: connection,
-  }),
-  ...kubernetesFlags,
   'admin-url': Flags.string({
     description: 'URL of the Admin API (default: found from the nodes); alone, only services are examined',
     helpValue: 'URL',
@@ -105,13 +100,6 @@ export const connectionFlags = {
     helpValue: 'N',
     helpGroup: connection,
   }),
-}
-
-/** Flags that select a cluster in the history, as they did when it was recorded. */
-export const recordedClusterFlags = {
-  address: connectionFlags.address,
-  ...kubernetesFlags,
-  'admin-url': connectionFlags['admin-url'],
 }
 
 /** Flags that select checks and the rules of the gate. */

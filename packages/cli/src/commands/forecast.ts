@@ -1,5 +1,6 @@
 import { PreflightCommand } from '../base-command.ts'
-import { configFlags, outputFlags, recordedClusterFlags, recordFlags } from '../flags.ts'
+import { configFlags, outputFlags, recordFlags } from '../flags.ts'
+import { recordedClusterFlags } from '../history/flags.ts'
 import { historySettings } from '../history/history-settings.ts'
 import { parseOutputs, writeReport } from '../outputs.ts'
 import { standardStreams } from '../streams.ts'

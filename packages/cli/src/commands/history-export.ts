@@ -1,5 +1,6 @@
 import { PreflightCommand } from '../base-command.ts'
-import { configFlags, recordedClusterFlags, recordFlags } from '../flags.ts'
+import { configFlags, recordFlags } from '../flags.ts'
+import { recordedClusterFlags } from '../history/flags.ts'
 import { historySettings } from '../history/history-settings.ts'
 import { isStdoutLost } from '../standard-streams.ts'
 
