@@ -96,6 +96,14 @@ describe('an admin URL', () => {
     expect(parseAdminUrl(text)).toEqual({ url })
   })
 
+  it.each([
+    ['http://host:9070/ui/', 'http://host:9070'],
+    ['host/ui/invocations?status=paused', 'http://host:9070'],
+    ['https://proxy/ui/restate', 'https://proxy/ui/restate'],
+  ])('can be the address of the web UI on the port of Restate: %s', (text, url) => {
+    expect(parseAdminUrl(text)).toEqual({ url })
+  })
+
   it('can have credentials, which are not part of the result', () => {
     expect(parseAdminUrl('https://me:p%40ss@host')).toEqual({
       url: 'https://host',

@@ -7,8 +7,8 @@ import type { AdminEndpoint } from './exchange.ts'
 const defaultPort = 9070
 
 /**
- * Normalizes the URL of an Admin API: no trailing slash, and `http://` and port 9070 for a host alone. A path is kept, for proxies.
- * Credentials are taken out of the URL.
+ * Normalizes the URL of an Admin API: no trailing slash, and `http://` and port 9070 for a host alone. A path is kept, for proxies,
+ * unless it is a page of Restate's web UI. Credentials are taken out of the URL.
  * @throws PreflightError RP1045
  */
 export const parseAdminUrl = (text: string): Pick<AdminEndpoint, 'url' | 'basicAuth'> => {
@@ -18,9 +18,10 @@ export const parseAdminUrl = (text: string): Pick<AdminEndpoint, 'url' | 'basicA
   if (url === null) throw invalid(text, 'it is not a URL')
   if (url.protocol !== 'http:' && url.protocol !== 'https:')
     throw invalid(text, 'it must start with http:// or https://')
-  if (url.search !== '' || url.hash !== '') throw invalid(text, 'it has a query or a fragment')
   if (!hasScheme && !/^[^/]*:\d+(?:\/|$)/.test(trimmed)) url.port = String(defaultPort)
-  const plain = `${url.origin}${url.pathname.replace(/\/+$/, '')}`
+  const isWebUi = url.port === String(defaultPort) && /^\/ui(?:\/|$)/.test(url.pathname)
+  if (!isWebUi && (url.search !== '' || url.hash !== '')) throw invalid(text, 'it has a query or a fragment')
+  const plain = `${url.origin}${isWebUi ? '' : url.pathname.replace(/\/+$/, '')}`
   if (url.username === '' && url.password === '') return { url: plain }
   return {
     url: plain,
