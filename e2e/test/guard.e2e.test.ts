@@ -31,7 +31,7 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
   const guards: GuardProcess[] = []
 
   const kubeconfig = () => join(folder, 'kubeconfig')
-  const common = () => ['-n', namespace, '--cert-dir', folder]
+  const common = () => ['-n', namespace, '--cert-dir', folder, '--settle', '1s']
   const restart = async (index: number, ...args: readonly string[]): Promise<GuardProcess> => {
     await guards[index]?.[Symbol.asyncDispose]()
     return (guards[index] = await startGuard(ports[index] ?? 0, [...common(), ...args], kubeconfig()))
@@ -134,7 +134,7 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
     // The new pod is Ready, and its node is down.
     await expect(pods.evict(other)).rejects.toThrow(`Waiting for restate-${evicted} to restart`)
     await recover(`restate-${evicted}`)
-    await pods.evict(other)
+    await vi.waitFor(() => pods.evict(other), soon)
     await comeBack(other)
   })
 

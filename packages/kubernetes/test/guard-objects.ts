@@ -12,6 +12,7 @@ export const settings: GuardSettings = {
   mode: 'enforce',
   singleNode: 'deny',
   approvalTimeoutMs: 600_000,
+  settleMs: 15_000,
 }
 
 /** A StatefulSet whose pods are up to date. */

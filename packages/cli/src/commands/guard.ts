@@ -50,6 +50,10 @@ The guard runs in the Kubernetes cluster, and connects to the pods directly. Ctr
       description: 'how long a pod that was allowed to stop counts as down at most (default: 10m)',
       helpValue: 'TIME',
     }),
+    settle: Flags.string({
+      description: 'how long a restarted node must serve before other pods can rely on it (default: 15s)',
+      helpValue: 'TIME',
+    }),
     state: Flags.string({
       description: 'ConfigMap that all replicas of the guard share (default: STATEFULSET-guard)',
       helpValue: 'NAME',
@@ -79,6 +83,7 @@ The guard runs in the Kubernetes cluster, and connects to the pods directly. Ctr
         'Missing namespace. Name the one of Restate, for example: guard -n restate',
       )
     const approvalTimeoutMs = approvalTimeoutOf(flags['approval-timeout'])
+    const settleMs = durationOf('settle', flags.settle, '15s') ?? 15_000
     const shutdownDelayMs = durationOf('shutdown-delay', flags['shutdown-delay'], '5s') ?? 5_000
     const webhook = listenOf('listen', flags.listen ?? '0.0.0.0:9443')
     const status = listenOf('metrics-listen', flags['metrics-listen'] ?? '0.0.0.0:9123')
@@ -95,6 +100,7 @@ The guard runs in the Kubernetes cluster, and connects to the pods directly. Ctr
         mode,
         singleNode: flags['single-node'] ?? 'deny',
         approvalTimeoutMs,
+        settleMs,
       },
       openCluster: await clusterOpener(settings, api, collectors),
       api,

@@ -10,31 +10,37 @@ const unusedMs = 45_000
 
 /** What decides whether an approval has ended. */
 export interface ApprovalFacts extends Pick<Objects, 'readAtMs' | 'state' | 'pods' | 'statefulSet'> {
-  readonly settings: Pick<GuardSettings, 'approvalTimeoutMs'>
+  readonly settings: Pick<GuardSettings, 'approvalTimeoutMs' | 'settleMs'>
   /** Read after the pods; null if Restate was not read. */
   readonly membership: Membership | null
 }
 
 /**
- * Whether the pod of an approval still counts as down. A new pod is Ready long before its node has joined, so only Restate can end an
- * approval. Whether that node has also caught up is part of each answer of `can-i`.
+ * The approval after these reads; null if its pod no longer counts as down. A new pod is Ready long before its node has joined, so only
+ * Restate can end an approval. Whether that node has also caught up is part of each answer of `can-i`.
  */
-export const isStanding = (approval: Entry, facts: ApprovalFacts): boolean => {
+export const approvalAfter = (approval: Entry, facts: ApprovalFacts): Entry | null => {
   const { readAtMs, pods, statefulSet, settings, membership } = facts
+  const { servesAt = new Date(readAtMs).toISOString(), ...notServing } = approval
   const ageMs = readAtMs - Date.parse(approval.at)
-  if (ageMs >= settings.approvalTimeoutMs) return false
+  if (ageMs >= settings.approvalTimeoutMs) return null
   const pod = pods.find(({ name }) => name === approval.pod)
-  if (pod?.uid === approval.uid) return pod.terminating || ageMs < unusedMs
+  if (pod?.uid === approval.uid) return pod.terminating || ageMs < unusedMs ? approval : null
   // After a scale-down, no successor comes.
-  if (pod === undefined) return statefulSet === null || isReplica(approval.pod, statefulSet)
-  if (!pod.running || membership === null) return true
-  return nodeOf(pod.name, { pods, membership })?.state !== 'serving'
+  if (pod === undefined && statefulSet !== null && !isReplica(approval.pod, statefulSet)) return null
+  const node =
+    pod?.running === true && membership !== null ? nodeOf(pod.name, { pods, membership }) : undefined
+  if (node?.state !== 'serving') return notServing
+  // Restate now moves leaders and logs back in bursts, and `can-i` can say yes between two of them.
+  return readAtMs - Date.parse(servesAt) < settings.settleMs ? { ...approval, servesAt } : null
 }
 
 /** The names of the pods that count as down, even if their nodes still answer. */
 export const stoppingPods = (facts: ApprovalFacts): readonly string[] => [
   ...new Set([
-    ...facts.state.approvals.filter((approval) => isStanding(approval, facts)).map(({ pod }) => pod),
+    ...facts.state.approvals
+      .filter((approval) => approvalAfter(approval, facts) !== null)
+      .map(({ pod }) => pod),
     ...facts.pods.filter(({ terminating }) => terminating).map(({ name }) => name),
   ]),
 ]

@@ -1,10 +1,10 @@
 import { readMembership } from '@restate-preflight/engine'
-import { isStanding } from './approvals.ts'
+import { approvalAfter } from './approvals.ts'
 import { annotations, type Guard } from './guard.ts'
 import { judge } from './judge.ts'
 import { type Objects, readObjects } from './objects.ts'
 import { fabricAddressesOf } from './pod-nodes.ts'
-import { type Entry, type State, without } from './state.ts'
+import { type Entry, type State, type Updates, withUpdates } from './state.ts'
 import { changeState, readState } from './state-store.ts'
 import { wantsToDelete } from './stateful-set.ts'
 
@@ -24,17 +24,17 @@ export const followUp = async (guard: Guard, signal: AbortSignal): Promise<Follo
   const first = await readState(guard, signal)
   if (first.approvals.length + first.waiting.length === 0) return { state: first, retried: [] }
   const objects = await readObjects(guard, signal)
-  const waiting: Entry[] = []
+  const waiting: [Entry, null][] = []
   const retried: string[] = []
   for (const entry of objects.state.waiting) {
     const result = await retryIfAllowed(guard, entry, objects, signal)
-    if (result !== 'denied') waiting.push(entry)
+    if (result !== 'denied') waiting.push([entry, null])
     if (result === 'retried') retried.push(entry.pod)
   }
-  const ended = { waiting, approvals: await endedApprovals(guard, objects, signal) }
-  if (ended.waiting.length + ended.approvals.length > 0)
-    await changeState(guard, (state) => without(state, ended), signal)
-  return { state: without(objects.state, ended), retried }
+  const updates = { waiting, approvals: await changedApprovals(guard, objects, signal) }
+  if (updates.waiting.length + updates.approvals.length > 0)
+    await changeState(guard, (state) => withUpdates(state, updates), signal)
+  return { state: withUpdates(objects.state, updates), retried }
 }
 
 const shortestPauseMs = 2_000
@@ -76,11 +76,11 @@ const retryIfAllowed = async (
 }
 
 /** Restate is only read if a new pod runs in place of an approved one. */
-const endedApprovals = async (
+const changedApprovals = async (
   guard: Guard,
   objects: Objects,
   signal: AbortSignal,
-): Promise<readonly Entry[]> => {
+): Promise<Updates['approvals']> => {
   const { settings, clock } = guard
   const { pods, state } = objects
   const hasSuccessor = ({ pod, uid }: Entry) =>
@@ -89,5 +89,7 @@ const endedApprovals = async (
     ? await guard.openCluster(fabricAddressesOf(pods))
     : null
   const membership = source && (await readMembership({ source, clock, signal }))
-  return state.approvals.filter((approval) => !isStanding(approval, { ...objects, settings, membership }))
+  return state.approvals
+    .map((approval) => [approval, approvalAfter(approval, { ...objects, settings, membership })] as const)
+    .filter(([before, after]) => after === null || after.servesAt !== before.servesAt)
 }

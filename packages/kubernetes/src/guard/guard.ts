@@ -13,6 +13,8 @@ export interface GuardSettings {
   readonly singleNode: 'deny' | 'allow'
   /** How long an approved pod counts as down at most, in milliseconds. */
   readonly approvalTimeoutMs: number
+  /** How long the node of an approved pod must serve again before it counts, in milliseconds. */
+  readonly settleMs: number
 }
 
 /** Everything that a decision needs. */

@@ -62,6 +62,7 @@ const verdictIn = ({ change = evict(), restate = cluster(), approvals = [], ...s
 const degraded = cluster().down('N3')
 const terminating = { deletionTimestamp: new Date(nowMs) }
 const second = { uid: 'second' }
+const served = (seconds: number): Entry => ({ ...entry(1, 100), servesAt: entry(1, seconds).at })
 const allowStop = (value: string) => ({ annotations: { 'restate-preflight/allow-stop': value } })
 const allowReplicas = (value: string) => ({ 'restate-preflight/allow-replicas': value })
 const budget = (disruptionsAllowed: number, app = 'restate'): V1PodDisruptionBudget => ({
@@ -175,8 +176,18 @@ const table: readonly (readonly [title: string, Scene, verdict: string])[] = [
     'denied by can-i',
   ],
   [
-    'its successor serves',
-    { approvals: [entry(1, 10)], pods: [pod(0), pod(1, second), pod(2)] },
+    'its successor has just begun to serve',
+    { approvals: [entry(1, 100)], pods: [pod(0), pod(1, second), pod(2)] },
+    'denied by can-i',
+  ],
+  [
+    'its successor has served for 14 s',
+    { approvals: [served(14)], pods: [pod(0), pod(1, second), pod(2)] },
+    'denied by can-i',
+  ],
+  [
+    'its successor has served for 15 s',
+    { approvals: [served(15)], pods: [pod(0), pod(1, second), pod(2)] },
     'safe by can-i',
   ],
   ['its approval has expired', { approvals: [entry(1, 600)], pods: [pod(0), pod(2)] }, 'safe by can-i'],

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { entry, nowMs } from '../../test/guard-objects.ts'
 import { pauseAfter } from './follow-up.ts'
-import { emptyState, parseState, withApproval, without, withWaiting } from './state.ts'
+import { emptyState, parseState, withApproval, withUpdates, withWaiting } from './state.ts'
 
 /** Never change this text: during an upgrade, a new guard reads what the old one wrote. */
 const version1 =
@@ -35,9 +35,15 @@ it('counts only approvals in the sequence, and keeps one entry for each pod', ()
 
 it('keeps an approval that was renewed after it seemed to have ended', () => {
   const state = { ...emptyState, approvals: [entry(0, 50), entry(1)] }
-  expect(without(state, { approvals: [entry(0, 50), entry(1, 50)], waiting: [] }).approvals).toEqual([
-    entry(1),
-  ])
+  expect(
+    withUpdates(state, {
+      approvals: [
+        [entry(0, 50), null],
+        [entry(1, 50), null],
+      ],
+      waiting: [],
+    }).approvals,
+  ).toEqual([entry(1)])
 })
 
 it.each([

@@ -1,7 +1,13 @@
 import { PreflightError } from '@restate-preflight/core'
 import * as z from 'zod/mini'
 
-const entrySchema = z.object({ pod: z.string(), uid: z.string(), at: z.iso.datetime() })
+const entrySchema = z.object({
+  pod: z.string(),
+  uid: z.string(),
+  at: z.iso.datetime(),
+  /** For an approval: when the node of the next pod was first seen to serve. */
+  servesAt: z.optional(z.iso.datetime()),
+})
 
 const stateSchema = z.object({
   version: z.literal(1),
@@ -50,11 +56,18 @@ export const withWaiting = (state: State, entry: Entry): State => ({
   waiting: [...others(state.waiting, entry), entry],
 })
 
-/** Removes entries, unless a later decision has replaced them. */
-export const without = (state: State, ended: Pick<State, 'approvals' | 'waiting'>): State => {
-  const kept = (list: 'approvals' | 'waiting') =>
-    state[list].filter((entry) => !ended[list].some(({ uid, at }) => uid === entry.uid && at === entry.at))
-  return { ...state, approvals: kept('approvals'), waiting: kept('waiting') }
+/** What became of entries: their new value, or null if they have ended. */
+export type Updates = Readonly<Record<'approvals' | 'waiting', readonly (readonly [Entry, Entry | null])[]>>
+
+/** Changes and removes entries, unless a later decision has replaced them. */
+export const withUpdates = (state: State, updates: Updates): State => {
+  const updated = (list: keyof Updates) =>
+    state[list].flatMap((entry) => {
+      const [, next = entry] =
+        updates[list].find(([{ uid, at }]) => uid === entry.uid && at === entry.at) ?? []
+      return next ?? []
+    })
+  return { ...state, approvals: updated('approvals'), waiting: updated('waiting') }
 }
 
 const others = (entries: readonly Entry[], { pod }: Entry): readonly Entry[] =>
