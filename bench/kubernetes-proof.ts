@@ -2,7 +2,7 @@
  * Proves that the guard of our Helm chart keeps a real Kubernetes from stopping a node that the cluster needs, and follows the how-to guides
  * for Kubernetes. Needs root.
  *
- *   npm run proof:kubernetes [-- --short]      exit code 2 if the guard broke a promise, 1 for any other failure
+ *   npm run proof:kubernetes [-- --short]      exit code 2 if a pod stopped unsafely with the guard, 1 for any other failure
  *
  * The same steps also run without the guard. A pod must then stop while `can-i` answers no or not now, or the proof shows nothing.
  */
@@ -44,6 +44,8 @@ await enterOwnNamespaces()
 const announce = (title: string): void =>
   console.log(`[${process.uptime().toFixed(0).padStart(4)} s] ${title}`)
 
+// Connections to pods that are gone would keep the process alive for another half minute.
+using _ending = { [Symbol.dispose]: () => void setTimeout(() => process.exit(), 1_000).unref() }
 await using kubernetes = await startKubernetes()
 announce(`Kubernetes runs, with its logs in ${kubernetes.folder}`)
 const stage = await stageOn(kubernetes)
@@ -62,9 +64,12 @@ const observed = async (title: string, step: Step): Promise<Outcome> => {
   return outcome
 }
 const guarded = async (title: string, step: Step): Promise<void> => {
-  const violations = violationsOf(await observed(`With the guard: ${title}`, step))
+  const outcome = await observed(`With the guard: ${title}`, step)
+  const violations = violationsOf(outcome)
   if (violations.length === 0) return
-  process.exitCode = 2
+  process.exitCode = 1
+  // A later error must not replace this exit code.
+  if (outcome.handovers.some(isUnsafe)) process.once('exit', () => (process.exitCode = 2))
   for (const violation of violations) console.log(`  FAILED: ${violation}`)
   console.log(await stage.kubectl('logs', '-l', 'app.kubernetes.io/component=guard', '--prefix', '--tail=10'))
 }
@@ -77,12 +82,16 @@ await Promise.all([
   startRestate(stage, '1.7.12', service),
   kubernetes.addImage(restateImage('1.8.1')).then(() => chart.addImage(stage)),
 ])
-await run('Check from a laptop', () => proveLaptop(kubernetes))
-await run('Install the chart', chart.installChart)
+await Promise.all([
+  run('Check from a laptop', () => proveLaptop(kubernetes)),
+  run('Install the chart', chart.installChart),
+])
 await run('Open the dashboard', chart.openDashboard)
-if (!isShort) await guarded('rollout restart', rolloutRestart)
 await guarded('two evictions at the same moment', twoEvictions)
-await guarded('an eviction while another node hangs', evictionWhileAnotherHangs)
+if (!isShort) {
+  await guarded('rollout restart', rolloutRestart)
+  await guarded('an eviction while another node hangs', evictionWhileAnotherHangs)
+}
 // With Ignore, Kubernetes would stop pods unchecked until the guard is back.
 await run('Set failurePolicy to Fail', chart.failClosed)
 await guarded('upgrade from 1.7.12 to 1.8.1, and the guard is killed', withGuardKilled(upgrade))

@@ -23,4 +23,14 @@ export const untilSettled = async (stage: Stage): Promise<void> => {
   await stage.kubectl('wait', 'pods', '-l', 'app=restate', '--for=condition=Ready', '--timeout=5m')
   const { exitCode, all } = await stage.preflight('can-i', 'stop', 'restate-0', '--wait=5m')
   assert.equal(exitCode, 0, all)
+  // Otherwise, the guard could deny a pod only because of an approval from the step before.
+  await stage.kubernetes.kubectlUntilItWorks(
+    'delete',
+    'pods',
+    '-n',
+    namespace,
+    'restate-0',
+    'restate-1',
+    '--dry-run=server',
+  )
 }
