@@ -11,6 +11,7 @@ container:
     - --mode={{ .Values.guard.mode }}
     - --single-node={{ .Values.guard.singleNode }}
     - --approval-timeout={{ .Values.guard.approvalTimeout }}
+    - --settle={{ .Values.guard.settle }}
   ports:
     - { name: webhook, containerPort: 9443 }
     - { name: http, containerPort: 9123 }
