@@ -115,7 +115,7 @@ describe('a cluster of three nodes and 24 partitions', () => {
     })
     const { run, verdict, checks } = report
     const notRun = checks.filter(({ outcome }) => !['pass', 'finding'].includes(outcome)).map(({ id }) => id)
-    // This cluster does not use TLS, has no memory limit, no history and no subscriptions, and is younger than an hour. The machine may be slow.
+    // This cluster uses neither TLS nor Kubernetes, has no memory limit, no history and no subscriptions, and is younger than an hour. The machine may be slow.
     expect({ verdict, found: problems(report), notRun }).toEqual({
       verdict: 'ok',
       found: [],
@@ -127,6 +127,7 @@ describe('a cluster of three nodes and 24 partitions', () => {
         'health/metadata-reads-are-quick',
         'health/nodes-have-work',
         'health/nodes-stay-up',
+        'health/pods-spread',
         'services/subscriptions-deliver',
       ],
     })
