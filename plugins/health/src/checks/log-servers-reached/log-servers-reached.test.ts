@@ -26,8 +26,8 @@ testCheck({ describe, it }, logServersReached, {
       ],
     },
     {
-      name: 'the logs that have lost their quorum',
-      snapshot: cutOff(['N2', 'N3'], [3]),
+      name: 'the logs that have lost their quorum, with the servers in the order of their names',
+      snapshot: cutOff(['N3', 'N2'], [3]),
       findings: [
         {
           message: 'no-quorum',

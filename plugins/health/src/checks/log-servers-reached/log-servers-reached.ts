@@ -1,4 +1,4 @@
-import { defineCheck, facts, restatectl, type Target } from '@restate-preflight/core'
+import { compareText, defineCheck, facts, restatectl, type Target } from '@restate-preflight/core'
 
 const checkNetwork = 'Check the network from {sequencer} to the fabric port of {server}.'
 const checkAddress = {
@@ -35,22 +35,23 @@ export const logServersReached = defineCheck({
       fix: [checkNetwork, checkAddress],
     },
   },
-  run({ target, look, report, unknown, notApplicable }) {
+  run({ target, look, nameOf, report, unknown, notApplicable }) {
     const links = look('links')
     if (links.status === 'unavailable')
       return isNotInSnapshot(links.error.code)
         ? notApplicable('the snapshot does not contain the tails of the logs')
         : unknown(links.error)
     for (const { sequencer, servers, logs, stalledLogs } of links.value) {
+      const server = servers.toSorted((a, b) => compareText(nameOf(a), nameOf(b)))
       const isStalled = stalledLogs.length > 0
       const log = (isStalled ? stalledLogs : logs).map(String)
       report(
         isStalled ? 'no-quorum' : 'link-broken',
-        { sequencer, server: servers, log },
+        { sequencer, server, log },
         {
           key: sequencer,
           severity: isStalled ? 'critical' : 'medium',
-          targets: [target, ...[sequencer, ...servers].map((id): Target => ({ kind: 'node', id }))],
+          targets: [target, ...[sequencer, ...server].map((id): Target => ({ kind: 'node', id }))],
           magnitude: log.length,
         },
       )
