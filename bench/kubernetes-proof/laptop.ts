@@ -37,6 +37,24 @@ export const proveLaptop = async (kubernetes: Kubernetes): Promise<void> => {
   const drain = await shell(documented('restate-preflight can-i').replace('worker-3', kubernetes.nodeName))
   assert.equal(drain.exitCode, 5, drain.all)
 
+  const checkNodes = (flags = '') => check(`--select health/node-alive --confirm off ${flags}`)
+  const limitForwardsTo = (pods: readonly string[]) => {
+    const patch = JSON.stringify([{ op: 'add', path: '/rules/1/resourceNames', value: pods }])
+    return kubernetes.kubectl(
+      'patch',
+      'role/restate-preflight-user',
+      '-n',
+      'restate',
+      '--type=json',
+      '-p',
+      patch,
+    )
+  }
+  // The other nodes report restate-2 as alive, which must not be enough to pass.
+  await limitForwardsTo(['restate-0', 'restate-1'])
+  assertUnknown(await checkNodes(), /lacks the permission .*pods\/portforward/)
+  await limitForwardsTo([])
+
   const { stdout: server } = await shell("kubectl config view -o jsonpath='{.clusters[0].cluster.server}'")
   const through = async (fault: Fault, count: number, flags: string): Promise<Report> => {
     using relay = await startRelay(new URL(server), fault, count)
@@ -46,18 +64,31 @@ export const proveLaptop = async (kubernetes: Kubernetes): Promise<void> => {
         `kubectl config set-cluster ${name} --server ${relay.url} --tls-server-name ${new URL(server).hostname}`,
       ),
     )
-    const broken = await check(`--select health/node-alive --confirm off ${flags}`)
-    assert.equal(relay.hits, count)
+    const broken = await checkNodes(flags)
+    assert.ok(count === Infinity ? relay.hits > 0 : relay.hits === count, `${relay.hits} hits`)
     return broken
   }
-  const cut = await through('cut', 3, '')
-  assert.deepEqual([cut.errors, cut.findings, cut.verdict], [[], [], 'ok'])
-  const stalled = await through('stall', 1, '--rpc-timeout 3s')
-  assert.deepEqual(stalled.findings, [])
-  assert.match(JSON.stringify(stalled.errors), /port-forward to port 5122 .* stopped responding/)
-  console.log(
-    'From a laptop, the documented commands work, and no broken port-forward counts as a node that is down.',
+  assertAllRead(await through('cut', 3, ''))
+  assertAllRead(await through('stall', 1, '--rpc-timeout 3s'))
+  assertUnknown(
+    await through('stall', Infinity, '--rpc-timeout 3s'),
+    /port-forward to port 5122 .* stopped responding/,
   )
+  console.log(
+    'From a laptop, the documented commands work, and a node without a port-forward is unknown, not down.',
+  )
+}
+
+/** A node that is only reported as alive would be skipped, and not judged. */
+const assertAllRead = ({ errors, findings, checks, verdict }: Report): void => {
+  assert.deepEqual([errors, findings, verdict], [[], [], 'ok'])
+  assert.equal(checks.find(({ id }) => id === 'health/node-alive')?.targets.judged, 3)
+}
+
+const assertUnknown = ({ findings, errors, gate }: Report, cause: RegExp): void => {
+  assert.deepEqual(findings, [])
+  assert.match(JSON.stringify(errors), cause)
+  assert.equal(gate.exitCode, 3)
 }
 
 /** A shell with both programs, and with the kubeconfig of a user who has only these roles. */

@@ -40,3 +40,20 @@ it.each([
   const snapshot = await cluster.collect({ needs: new Set() })
   expect(Object.values(nodeGists(snapshot)).toSorted()).toEqual([code, 'ok', 'ok'])
 })
+
+it.each([
+  ['RP2501', 'RP2501'],
+  ['RP2503', 'RP2503'],
+  ['RP2505', 'RP2505'],
+  ['RP2507', 'RP6006'],
+] as const)('reports %s of the gateway as %s, if other nodes see the node alive', async (cause, code) => {
+  await using simulated = await simulate()
+  const working = gatewayTo(simulated, new Set())
+  const gateway: Gateway<AbortSignal> = {
+    ...working,
+    open: async (url, port, signal) =>
+      url === simulated.node('n3').address ? errorRecord(cause) : working.open(url, port, signal),
+  }
+  await using cluster = openCluster({ addresses: [], gateway })
+  expect(Object.values(nodeGists(await cluster.collect())).toSorted()).toEqual([code, 'ok', 'ok'])
+})

@@ -1,4 +1,4 @@
-import { errorRecord, nodeNames, type ErrorRecord, type NameOf } from '@restate-preflight/core'
+import { errorRecord, isSilence, nodeNames, type ErrorRecord, type NameOf } from '@restate-preflight/core'
 import type { NodeView } from '@restate-preflight/core/model'
 import { errorCatalogue, isErrorCode } from '@restate-preflight/core/host'
 import { rpcs, toClusterStateView } from '@restate-preflight/wire'
@@ -80,8 +80,12 @@ const unreachedOf = (
   return [{ key: entry.key, id: registered.id, error, failedAtMs: Date.parse(gaveUpAt) }]
 }
 
-/** The host is unknown, unreachable or refuses the connection, or another service listens on the port. */
-const isUnconnected = ({ code }: ErrorRecord): boolean => code.startsWith('RP2')
+/**
+ * The host is unknown, unreachable or refuses the connection, or another service listens on the port. A failure of Kubernetes is not
+ * included: every pod should be reachable through it, so the checks of the node stay unknown, and are not skipped.
+ */
+const isUnconnected = (error: ErrorRecord): boolean =>
+  error.code.startsWith('RP25') ? isSilence(error) : error.code.startsWith('RP2')
 
 interface View {
   readonly admin: Contact
@@ -125,7 +129,7 @@ const errorOf = ({ key, error }: Unreached, { replies: { ident } }: Contact, nam
   const known = isErrorCode(error.code) ? errorCatalogue[error.code] : undefined
   const isKubernetes = error.code.startsWith('RP25')
   const reason = isKubernetes ? error.message : (known?.title ?? error.message)
-  // Another network would not help if TLS or Kubernetes fails.
+  // Another network would not help if TLS fails, or if Kubernetes has lost the machine.
   const fix = isKubernetes || error.code.startsWith('RP22') ? known?.fix[0] : undefined
   return errorRecord('RP6006', {
     target: key,
