@@ -92,6 +92,20 @@ describe('the texts of checks', async () => {
     expect(guarding.length).toBeGreaterThan(5)
   })
 
+  it.each([
+    [/(?<!\b(?:not|a|A|each|you) )\b[Rr]estart\b(?! at least)/, ['restart', 'configure']],
+    [/[Ss]tart restate-server/, ['start', 'restart']],
+    [/\b(?:[Cc]heck|[Ss]earch|[Ii]n) the (?:\{\w+\|log\|logs\}|(?:restate-server )?logs?\b)/, ['read-log']],
+  ])('have the task for kubectl if a step matches %s', (words, wanted) => {
+    const steps = plugins
+      .flatMap(({ checks }) => checks)
+      .flatMap(({ messages }) => Object.values<Message>(messages).flatMap(({ fix = [] }) => fix))
+      .map((step) => (typeof step === 'string' ? { text: step } : step))
+      .filter(({ text }) => words.test(text))
+    expect(steps.length).toBeGreaterThan(3)
+    expect(steps.filter(({ tasks = [] }) => !tasks.some((task) => wanted.includes(task)))).toEqual([])
+  })
+
   it('are plain English', () => {
     const odd =
       /\b(nobody|somebody|whoever|mend|wholly|anew|looks? (again|whether|into)|restart no|stop no)\b/i

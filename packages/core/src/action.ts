@@ -15,10 +15,23 @@ export interface Action {
 export interface ActionDraft {
   readonly text: string
   readonly command?: Command | string
+  /** What the text asks to do with the servers of nodes. In Kubernetes, reports add the `kubectl` commands for it. */
+  readonly tasks?: readonly ServerTask[]
+  /** The nodes of `tasks`: a placeholder such as `{node}`, or a node key. Default: the operator chooses. */
+  readonly on?: string
 }
+
+/** `inspect`: check the disk, the volumes or the limits. `configure`: change a setting, and restart. */
+export const serverTasks = ['start', 'inspect', 'read-log', 'restart', 'configure'] as const
+
+/** Something to do with the server of a node, for which the command depends on where it runs. */
+export type ServerTask = (typeof serverTasks)[number]
 
 /** A step as authors write it. A text alone has no command. */
 export type ActionText = string | ActionDraft
+
+/** A step in its long form. */
+export const draftOf = (step: ActionText): ActionDraft => (typeof step === 'string' ? { text: step } : step)
 
 /** Reports and files have only the text of a command, so its data is kept in a property that is not enumerable. */
 const data = Symbol.for('restate-preflight.command')
@@ -26,8 +39,10 @@ const data = Symbol.for('restate-preflight.command')
 /** A step with its command printed. `commandOf` returns the data of the command. */
 export const toAction = (step: ActionText): Action => {
   if (typeof step === 'string') return { text: step }
-  const { text, command } = step
-  if (typeof command !== 'object') return step as Action
+  const { text } = step
+  const command = commandOf(step)
+  if (command === undefined) return { text }
+  if (typeof command === 'string') return { text, command }
   return Object.defineProperty({ text, command: commandText(command) }, data, { value: command })
 }
 

@@ -116,6 +116,7 @@ export {
   periodText,
   secondsText,
 } from './quantities.ts'
+export { distinctSteps, maxPodsInAdvice, podsIn, stepToDiagnose } from './pod-steps.ts'
 export { fingerprintHash, renderMessage } from './render-message.ts'
 export {
   type CaptureNote,

@@ -52,7 +52,7 @@ type TextsOf<M extends Message> =
   | M[keyof M & ('summary' | 'details' | 'impact' | 'outage')]
   | (M['fix'] extends readonly (infer Step)[]
       ? Step extends { readonly text: string }
-        ? Step['text'] | WordsOf<Step[keyof Step & 'command']>
+        ? Step['text'] | Step[keyof Step & 'on'] | WordsOf<Step[keyof Step & 'command']>
         : Step
       : never)
 
@@ -71,7 +71,9 @@ export const textsIn = ({ summary, details = '', impact = '', fix = [] }: Messag
   summary,
   details,
   impact,
-  ...fix.flatMap((step) => (typeof step === 'string' ? [step] : [step.text, ...wordsIn(step.command)])),
+  ...fix.flatMap((step) =>
+    typeof step === 'string' ? [step] : [step.text, ...wordsIn(step.on), ...wordsIn(step.command)],
+  ),
 ]
 
 /** The templates in a command. */

@@ -1,4 +1,4 @@
-import { commandOf, toAction, type Action } from './action.ts'
+import { commandOf, draftOf, toAction, type Action, type ActionDraft } from './action.ts'
 import type { Command } from './command.ts'
 import { compareText } from './finding.ts'
 import {
@@ -9,7 +9,9 @@ import {
   type MessageValue,
   wordsIn,
 } from './message.ts'
+import type { PodView } from './model/pods.ts'
 import type { NameOf } from './node-names.ts'
+import { stepsInPods } from './pod-steps.ts'
 import { reported } from './reported.ts'
 import { shellWord } from './shell-word.ts'
 import { list, secondOf } from './words.ts'
@@ -32,6 +34,7 @@ export const renderMessage = (
   { summary, details = '', impact = '', fix = [] }: Message,
   findings: readonly Data[],
   nameOf: NameOf,
+  pods: readonly PodView[] = [],
 ): FindingText => {
   const byNode = inOrderOfNodes(findings, nameOf)
   const all = byNode ?? findings
@@ -52,17 +55,22 @@ export const renderMessage = (
     return shown.join(texts[0]?.endsWith('.') === true ? ' ' : '; ')
   }
   const values = valuesIn(all, order)
+  const renderStep = (step: ActionDraft): Action => {
+    const [text, command] = [render(step.text, values), commandOf(step)]
+    if (command === undefined) return { text }
+    const filled = typeof command === 'string' ? fillCommand(command, values) : fillArguments(command, values)
+    return toAction({ text: withChoices(text, command, filled, values), command: filled })
+  }
+  const steps = fix.map(draftOf).map((step) => ({
+    action: renderStep(step),
+    tasks: step.tasks,
+    nodes: step.on === undefined ? undefined : (values(placeholdersIn(step.on)[0] ?? '') ?? [step.on]),
+  }))
   return {
     summary: renderEach(summary),
     details: renderEach(details),
     impact: isText ? renderEach(impact) : render(impact, values),
-    actions: fix.map((step): Action => {
-      const [text, command] = typeof step === 'string' ? [step] : [step.text, commandOf(step)]
-      if (command === undefined) return { text: render(text, values) }
-      const filled =
-        typeof command === 'string' ? fillCommand(command, values) : fillArguments(command, values)
-      return toAction({ text: withChoices(render(text, values), command, filled, values), command: filled })
-    }),
+    actions: stepsInPods(steps, pods),
   }
 }
 

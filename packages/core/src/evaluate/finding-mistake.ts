@@ -1,3 +1,4 @@
+import { serverTasks } from '../action.ts'
 import type { FindingDetails, FindingDraft } from '../check.ts'
 import { severities } from '../finding.ts'
 import { placeholdersIn, textsIn, type Message } from '../message.ts'
@@ -9,7 +10,7 @@ export const mistakeIn = (
   details: FindingDetails,
 ): string | null => {
   if (!listOf(isStep)(texts.fix ?? []))
-    return `the fix of the message "${message}" must be a list of steps, with commands as texts or { program, args }`
+    return `the fix of the message "${message}" must be a list of steps, with commands as texts or { program, args }, and tasks out of ${serverTasks.join(', ')}`
   const missing = textsIn(texts)
     .flatMap(placeholdersIn)
     .find((name) => data[name] === undefined)
@@ -50,8 +51,14 @@ const isCommand = (value: unknown): boolean =>
   value === undefined ||
   isText(value) ||
   (isRecord(value) && isText(value['program']) && listOf(isText)(value['args']))
+const isTask = (value: unknown): boolean => serverTasks.some((task) => task === value)
 const isStep = (value: unknown): boolean =>
-  isText(value) || (isRecord(value) && isText(value['text']) && isCommand(value['command']))
+  isText(value) ||
+  (isRecord(value) &&
+    isText(value['text']) &&
+    isCommand(value['command']) &&
+    listOf(isTask)(value['tasks'] ?? []) &&
+    isText(value['on'] ?? ''))
 const listOf =
   (accepts: (value: unknown) => boolean) =>
   (value: unknown): boolean =>

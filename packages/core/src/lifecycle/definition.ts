@@ -34,7 +34,7 @@ export interface NodeStateDefinition extends StateDefinition<NodeState> {
   /** Why the node is in this state, or null if it is not. */
   readonly judge: (view: ClusterView, node: NodeEntry) => string | null
   /** What to do about a node in this state, to follow "N3: …"; null if no action is needed. */
-  readonly nextStep: string | null
+  readonly nextStep: ActionText | null
 }
 
 /** Node key → its state. */

@@ -1,4 +1,5 @@
-import { toAction } from '../action.ts'
+import { draftOf, toAction } from '../action.ts'
+import { podsIn, stepsInPods } from '../pod-steps.ts'
 import type { Snapshot } from '../snapshot.ts'
 import { clusterStateTable } from './cluster-states.ts'
 import { viewCluster } from './cluster-view.ts'
@@ -13,11 +14,18 @@ export const lifecycleOf = (snapshot: Snapshot): Lifecycle => {
   for (const { state, judge, nextSteps } of clusterStateTable) {
     const judgement = judge(view, nodes)
     if (judgement === null) continue
+    const steps = nextSteps(view, nodes)
+      .map(draftOf)
+      .map((step) => ({
+        action: toAction(step),
+        tasks: step.tasks,
+        nodes: step.on === undefined ? undefined : [step.on],
+      }))
     return {
       state,
       because: judgement.because,
       waitsFor: judgement.waitsFor ?? [],
-      nextSteps: nextSteps(view, nodes).map(toAction),
+      nextSteps: stepsInPods(steps, podsIn(snapshot)),
       nodes,
       settling: isSettling(state, view),
       transitions: transitionsIn(state, judgement, view, nodes),

@@ -18,6 +18,7 @@ import {
   isWithoutNodes,
   partsOf,
   pluginOf,
+  podsIn,
   reviewProvisioning,
   type Tolerance,
   toleranceOf,
@@ -104,10 +105,11 @@ export const buildReport = (input: ReportInput): Report => {
   const advise = adviceIn(snapshot, lifecycle)
   const nameOf = nodeNames(snapshot.nodes)
   const judged = input.checks.toSorted((a, b) => compareText(a.check.id, b.check.id))
-  const { graded } = findingsOf(judged, holdingIn(input.waivers?.waivers ?? [], snapshot), nameOf)
+  const pods = podsIn(snapshot)
+  const { graded } = findingsOf(judged, holdingIn(input.waivers?.waivers ?? [], snapshot), nameOf, pods)
   const ofNodes = new Set(judged.flatMap(({ check }) => (check.per === 'node' ? check.id : [])))
   const findings = graded
-    .map(({ finding }) => (ofNodes.has(finding.check) ? withPods(finding, snapshot) : finding))
+    .map(({ finding }) => (ofNodes.has(finding.check) ? withPods(finding, pods) : finding))
     .sort(compareFindings)
   const explain = explanations(findings, judged, snapshot)
   const checks = judged.map((check) => checkReport(check, findings, { explain, advise }))

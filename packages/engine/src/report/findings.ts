@@ -4,6 +4,7 @@ import {
   compareText,
   type Finding,
   type FindingDraft,
+  type Message,
   type NameOf,
   nodeNames,
   type Severity,
@@ -11,11 +12,13 @@ import {
 } from '@restate-preflight/core'
 import {
   type Confirmation,
+  type FindingText,
   fingerprintHash,
   isCounted,
   renderMessage,
   worstSeverity,
 } from '@restate-preflight/core/host'
+import type { PodView } from '@restate-preflight/core/model'
 import type { GradedFinding } from './grade.ts'
 import { coverOf, waivedBy, type Cover } from '../waive/cover.ts'
 import type { Waiver } from '../waive/waiver.ts'
@@ -40,6 +43,7 @@ export const findingsOf = (
   judged: readonly JudgedCheck[],
   waivers: readonly Waiver[] = [],
   nameOf: NameOf = nodeNames([]),
+  pods: readonly PodView[] = [],
 ): FoundFindings => {
   const entries = judged.flatMap(entriesOf)
   const findRoots = rootsIn(entries, kindOf)
@@ -52,7 +56,8 @@ export const findingsOf = (
   const groups = Map.groupBy(entries, (entry) =>
     [entry, root(entry)].map((one) => one && `${kindOf(one)} ${cover.waiverOf(one)?.id ?? ''}`).join(' < '),
   )
-  const made = [...groups.values()].map((group) => ({ group, ...gradedFinding(group, cover, nameOf) }))
+  const render: Render = (message, data) => renderMessage(message, data, nameOf, pods)
+  const made = [...groups.values()].map((group) => ({ group, ...gradedFinding(group, cover, render) }))
   const idOf = new Map(made.flatMap(({ group, finding }) => group.map((entry) => [entry, finding.id])))
   const linked = made.map(({ group: [first], finding, spread }) => {
     const cause = first === undefined ? undefined : root(first)
@@ -64,6 +69,8 @@ export const findingsOf = (
   }))
   return { graded, cover }
 }
+
+type Render = (message: Message, data: readonly FindingDraft['data'][]) => FindingText
 
 interface OwnEntry extends Entry {
   readonly judged: JudgedCheck
@@ -88,14 +95,14 @@ const entriesOf = (judged: JudgedCheck): readonly OwnEntry[] =>
 const kindOf = ({ check, draft, severity, confirmation }: Entry): string =>
   [check, draft.message, draft.key ?? '', severity, confirmation].join(' ')
 
-const gradedFinding = (group: readonly OwnEntry[], cover: Cover<OwnEntry>, nameOf: NameOf): GradedFinding => {
+const gradedFinding = (group: readonly OwnEntry[], cover: Cover<OwnEntry>, render: Render): GradedFinding => {
   const [first] = group
   if (first === undefined) throw new Error('a group has at least one entry')
   const { check } = first.judged
   const waiver = cover.waiverOf(first)
   const drafts = group.map(({ draft }) => draft)
   const finding: Finding = {
-    ...merged(check, first, drafts, nameOf),
+    ...merged(check, first, drafts, render),
     waiver: waiver && waivedBy(waiver),
     ...(first.judged.advisory && { advisory: true }),
   }
@@ -108,7 +115,7 @@ const merged = (
   check: Check,
   { draft, severity, confirmation }: OwnEntry,
   drafts: readonly FindingDraft[],
-  nameOf: NameOf,
+  render: Render,
 ): Finding => {
   const targets = uniqueTargets(drafts.flatMap((member) => member.targets))
   const about = targets.map(({ kind, id }) => `${kind}=${id}`).join(',')
@@ -120,10 +127,9 @@ const merged = (
     message: draft.message,
     key: draft.key,
     severity,
-    ...renderMessage(
+    ...render(
       { ...draft.texts, fix: stepsOf(drafts) },
       drafts.map(({ data }) => data),
-      nameOf,
     ),
     targets,
     magnitude: drafts.reduce((sum, { magnitude }) => sum + magnitude, 0),

@@ -8,7 +8,14 @@ import {
   type Snapshot,
   type Target,
 } from '@restate-preflight/core'
-import { compareFindings, isSilent, lifecycleOf, neededFacts, toAction } from '@restate-preflight/core/host'
+import {
+  compareFindings,
+  isSilent,
+  lifecycleOf,
+  neededFacts,
+  podsIn,
+  toAction,
+} from '@restate-preflight/core/host'
 import { confirming, type RecheckProgress } from '../confirm/confirm.ts'
 import { done, type Done, type Moment, type NextRead } from '../drive/decide.ts'
 import type { Timeline } from '../drive/timeline.ts'
@@ -58,7 +65,7 @@ export const guarding = (
 }
 
 const dangerIn = (checks: readonly JudgedCheck[], snapshot: Snapshot): Judged | null => {
-  const found = findingsOf(checks, [], nodeNames(snapshot.nodes))
+  const found = findingsOf(checks, [], nodeNames(snapshot.nodes), podsIn(snapshot))
     .graded.map(({ finding }) => finding)
     .filter(({ confirmation }) => confirmation !== 'transient')
     .toSorted((a, b) => Number(isUncertain(a)) - Number(isUncertain(b)) || compareFindings(a, b))

@@ -1,6 +1,6 @@
 import { preflight } from '../../command.ts'
 import { counted } from '../../words.ts'
-import type { ActionDraft } from '../../action.ts'
+import { type ActionDraft, type ActionText, draftOf } from '../../action.ts'
 import { brokenPathsIn, brokenPathText } from '../../broken-paths.ts'
 import { closedLogs } from '../../closed-logs.ts'
 import { stoppedPartitions } from '../../stopped-partitions.ts'
@@ -76,23 +76,15 @@ export const degraded: ClusterStateDefinition = {
           ? otherClusterStep
           : nodes.get(key)?.state === 'unreachable' && isDraining(view, id)
             ? removalStep(key)
-            : (stepForPod(view, key) ?? stepForNode(nodes.get(key)?.state))
+            : stepForNode(nodes.get(key)?.state)
       if (step === null) return []
-      const draft = typeof step === 'string' ? { text: step } : step
-      return [{ ...draft, text: `${nodeAt(view, key, address)}: ${draft.text}` }]
+      const draft = draftOf(step)
+      return [{ ...draft, text: `${nodeAt(view, key, address)}: ${draft.text}`, on: key }]
     })
     if (steps.length > 0) return steps
     const [silent] = silentAdmins(view, nodes)
     return [silent === undefined ? checkAgain(view) : askTheAdmins(view, silent)]
   },
-}
-
-/** Kubernetes starts the node, once the problem of its pod is solved. */
-const stepForPod = (view: ClusterView, key: string): ActionDraft | null => {
-  const ident = factOfNode(view, key)
-  return ident?.status === 'unavailable' && ['RP2506', 'RP2507'].includes(ident.error.code)
-    ? { text: 'find out why its pod does not run:', command: preflight('check', 'health/node-alive') }
-    : null
 }
 
 /** The next step if every node is serving: the cluster usually recovers on its own, and if not, a check shows why. */
@@ -134,5 +126,5 @@ const leadsElsewhere = (view: ClusterView, key: string): boolean => {
 const otherClusterStep =
   'another cluster answers at its address. If this node started with an empty data directory, it may have created this cluster: stop it, mount its original data directory, set `auto-provision = false`, and start it. Otherwise, start it with a new address (RESTATE_ADVERTISED_ADDRESS), and do not change the other node.'
 
-const stepForNode = (state: NodeState | undefined): string | null =>
+const stepForNode = (state: NodeState | undefined): ActionText | null =>
   nodeStateTable.find((definition) => definition.state === state)?.nextStep ?? null

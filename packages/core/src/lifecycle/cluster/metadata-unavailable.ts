@@ -1,3 +1,4 @@
+import type { ActionDraft } from '../../action.ts'
 import { isHostSilent } from '../../error/silence.ts'
 import type { UnavailableFact } from '../../fact.ts'
 import { hasExternalMetadataStore } from '../../metadata-store.ts'
@@ -63,14 +64,16 @@ export const metadataUnavailable: ClusterStateDefinition = {
         ]
       : []),
     ...stepsForMoved(view),
-    ...emptyMembers(view).map(
-      (node) =>
-        `The data directory of ${node} is empty. Stop the node, mount its original data, and start it again.`,
-    ),
-    ...silentMembers(view, nodes).map(
-      ({ node, isHostDown }) =>
-        `${isHostDown ? `Check whether the metadata server ${node} is running. If not, start it. If it is, restore its network connection.` : `Restart the metadata server ${node}.`}${movedIn(view).length === 0 ? '' : ' If its address has changed too, pass the new one with --address.'}`,
-    ),
+    ...emptyMembers(view).map(({ key, node }): ActionDraft => ({
+      text: `The data directory of ${node} is empty. Stop the node, mount its original data, and start it again.`,
+      tasks: ['inspect', 'restart'],
+      on: key,
+    })),
+    ...silentMembers(view, nodes).map(({ key, node, isHostDown }): ActionDraft => ({
+      text: `${isHostDown ? `Check whether the metadata server ${node} is running. If not, start it. If it is, restore its network connection.` : `Restart the metadata server ${node}.`}${movedIn(view).length === 0 ? '' : ' If its address has changed too, pass the new one with --address.'}`,
+      tasks: ['start', isHostDown ? 'inspect' : 'restart'],
+      on: key,
+    })),
     ...(view.nodes.some((node) => wasNotAsked(view, node))
       ? ['To check the other metadata servers too, remove --single-address.']
       : []),
@@ -131,17 +134,23 @@ const lacksMajority = ({ metadataServers }: ClusterView): boolean => {
 /** Errors of the run itself, such as a timeout, do not count: they say nothing about the metadata store. */
 const failed = ({ error }: UnavailableFact): boolean => !error.code.startsWith('RP6')
 
+interface Member {
+  readonly key: string
+  /** Its name and address. */
+  readonly node: string
+}
+
 /** Members that wait to be provisioned have no storage marker. Source: `uninitialized.rs`. */
-const emptyMembers = (view: ClusterView): readonly string[] =>
+const emptyMembers = (view: ClusterView): readonly Member[] =>
   (view.nodesConfiguration?.nodes ?? [])
     .filter(isMetadataMember)
     .filter(({ id }) => identOf(view, nodeKey(id))?.metadataServerStatus === 'awaiting-provisioning')
-    .map(({ id, address }) => nodeAt(view, nodeKey(id), plainAddress(address)))
+    .map(({ id, address }) => ({ key: nodeKey(id), node: nodeAt(view, nodeKey(id), plainAddress(address)) }))
 
 const silentMembers = (
   view: ClusterView,
   nodes: NodeStates,
-): readonly { readonly node: string; readonly isHostDown: boolean }[] =>
+): readonly (Member & { readonly isHostDown: boolean })[] =>
   (view.nodesConfiguration?.nodes ?? [])
     .filter(isMetadataMember)
     .filter(({ id }) => {
@@ -152,6 +161,7 @@ const silentMembers = (
     .map(({ id, address }) => {
       const ident = factOfNode(view, nodeKey(id))
       return {
+        key: nodeKey(id),
         node: nodeAt(view, nodeKey(id), plainAddress(address)),
         isHostDown: ident?.status === 'unavailable' && isHostSilent(ident.error),
       }

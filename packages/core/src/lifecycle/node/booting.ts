@@ -14,5 +14,5 @@ export const booting: NodeStateDefinition = {
     const unjoined = unjoinedOf(view, node)
     return unjoined !== null && !unjoined.waits ? 'its process has just started' : null
   },
-  nextStep: 'wait. If this takes longer than 60 s, check its log.',
+  nextStep: { text: 'wait. If this takes longer than 60 s, check its log.', tasks: ['read-log'] },
 }

@@ -16,6 +16,8 @@ export const hung: NodeStateDefinition = {
     if (fact?.status !== 'unavailable' || errorKind(fact.error) !== 'hung') return null
     return 'it accepts connections but does not answer'
   },
-  nextStep:
-    'check whether its process is suspended, swapping or out of disk space. Restart it if it does not recover.',
+  nextStep: {
+    text: 'check whether its process is suspended, swapping or out of disk space. Restart it if it does not recover.',
+    tasks: ['inspect', 'restart'],
+  },
 }

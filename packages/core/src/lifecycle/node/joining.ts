@@ -21,5 +21,5 @@ export const joining: NodeStateDefinition = {
     if (hadTime) return null
     return `${view.nameOf(joinedPeer.key)} belongs to a cluster, and this node has just started to join it`
   },
-  nextStep: 'wait. If this takes longer than 60 s, check its log.',
+  nextStep: { text: 'wait. If this takes longer than 60 s, check its log.', tasks: ['read-log'] },
 }

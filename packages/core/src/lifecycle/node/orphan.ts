@@ -17,5 +17,8 @@ export const orphan: NodeStateDefinition = {
     if (peer == null) return null
     return `${view.nameOf(peer.key)} belongs to the cluster "${peer.clusterName}", but this node is waiting for another one`
   },
-  nextStep: 'do not provision it. Correct its metadata-client.addresses, then restart it.',
+  nextStep: {
+    text: 'do not provision it. Correct its metadata-client.addresses, then restart it.',
+    tasks: ['configure'],
+  },
 }

@@ -15,5 +15,5 @@ export const starting: NodeStateDefinition = {
     if (ident === undefined || ident.nodeId === null || ident.status === 'alive') return null
     return `it has joined as ${view.nameOf(formatNodeId(ident.nodeId))}, and its roles are starting`
   },
-  nextStep: 'wait. If this takes longer than 60 s, check its log.',
+  nextStep: { text: 'wait. If this takes longer than 60 s, check its log.', tasks: ['read-log'] },
 }

@@ -16,6 +16,8 @@ export const unreachable: NodeStateDefinition = {
     if (outOfReach(view, key) !== undefined) return null
     return fact?.error.message ?? 'it was not checked'
   },
-  nextStep:
-    'start the node, restart it if it hangs, or restore its network connection. If it is permanently gone, remove it from the cluster.',
+  nextStep: {
+    text: 'start the node, restart it if it hangs, or restore its network connection. If it is permanently gone, remove it from the cluster.',
+    tasks: ['start', 'read-log', 'restart'],
+  },
 }

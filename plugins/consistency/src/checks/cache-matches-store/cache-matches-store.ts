@@ -25,7 +25,11 @@ export const cacheMatchesStore = defineCheck({
           text: 'Check whether {node} {node|catches|catch} up:',
           command: restatectl('nodes', 'list', '--extra'),
         },
-        'If not, check the {node|log|logs} of {node} for errors about metadata, and restart {node|it|them}.',
+        {
+          text: 'If not, check the {node|log|logs} of {node} for errors about metadata, and restart {node|it|them}.',
+          tasks: ['read-log', 'restart'],
+          on: '{node}',
+        },
       ],
     },
     'value-refused': {
@@ -38,6 +42,7 @@ export const cacheMatchesStore = defineCheck({
         'Do not restart any node.',
         {
           text: 'Check the logs of the nodes for the reason. To show the stored value:',
+          tasks: ['read-log'],
           command: restatectl('metadata', 'get', '--key', '{key}'),
         },
         {

@@ -26,7 +26,7 @@ export const featuresKept = defineCheck({
           text: 'Then restore the features in nodes_config. The command applies the change immediately, even with --dry-run:',
           command: restatectl('metadata', 'patch', '--key', 'nodes_config', '--patch', '{patch}'),
         },
-        'Restart the nodes that have started since {earlierAt}, one at a time.',
+        { text: 'Restart the nodes that have started since {earlierAt}, one at a time.', tasks: ['restart'] },
       ],
     },
     'features-at-risk': {

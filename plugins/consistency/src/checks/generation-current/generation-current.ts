@@ -35,6 +35,8 @@ export const generationCurrent = defineCheck({
         },
         {
           text: 'If it has not, restart {node} to register again. To compare the generations:',
+          tasks: ['restart'],
+          on: '{node}',
           command: restatectl('nodes', 'list'),
         },
       ],

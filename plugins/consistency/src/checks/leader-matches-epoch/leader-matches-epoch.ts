@@ -26,7 +26,7 @@ export const leaderMatchesEpoch = defineCheck({
           text: 'Compare it with leader_metadata in the metadata store:',
           command: restatectl('metadata', 'get', '--key', '{key}'),
         },
-        'If this lasts, restart {node}.',
+        { text: 'If this lasts, restart {node}.', tasks: ['restart'], on: '{node}' },
       ],
     },
     'epoch-unknown-to-store': {
@@ -49,7 +49,11 @@ export const leaderMatchesEpoch = defineCheck({
         '{key} {key|names|name} {stored} in epoch {storedEpoch}. {admin} still {admin|sees|see} {node} lead in epoch {epoch}.',
       impact: 'The old leader can no longer write once the new epoch is in the log, so calls may wait.',
       fix: [
-        'Check the {stored|log|logs} of {stored} for the reason.',
+        {
+          text: 'Check the {stored|log|logs} of {stored} for the reason.',
+          tasks: ['read-log'],
+          on: '{stored}',
+        },
         { text: 'To show what each replica does:', command: restatectl('partitions', 'list') },
       ],
     },

@@ -22,7 +22,11 @@ export const leadersApplySchema = defineCheck({
         'Services that were registered since then do not work in {partition|this partition|these partitions}. The log of {partition|the partition|each partition} probably is stalled.',
       fix: [
         { text: 'Check whether the applied LSN increases:', command: restatectl('partitions', 'list') },
-        'If not, check the {node|log|logs} of {node} for the reason.',
+        {
+          text: 'If not, check the {node|log|logs} of {node} for the reason.',
+          tasks: ['read-log'],
+          on: '{node}',
+        },
       ],
     },
   },

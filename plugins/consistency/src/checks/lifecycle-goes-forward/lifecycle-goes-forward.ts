@@ -39,8 +39,16 @@ export const lifecycleGoesForward = defineCheck({
         'The data of {node} is missing from the cluster, because {node|it|they} started with an empty data directory or cannot find the metadata store. Provisioning {node|it|them} would create a second cluster.',
       fix: [
         'Do not provision {node}.',
-        'Stop {node|it|them}, and restore the data {node|directory or its volume|directories or their volumes}.',
-        'Check `metadata-client.addresses`, and start {node|it|them} again.',
+        {
+          text: 'Stop {node|it|them}, and restore the data {node|directory or its volume|directories or their volumes}.',
+          tasks: ['inspect'],
+          on: '{node}',
+        },
+        {
+          text: 'Check `metadata-client.addresses`, and start {node|it|them} again.',
+          tasks: ['restart'],
+          on: '{node}',
+        },
       ],
     },
     'generation-fell': {

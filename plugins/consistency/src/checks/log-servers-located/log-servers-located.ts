@@ -22,7 +22,10 @@ export const logServersLocated = defineCheck({
       impact:
         'Restate cannot choose log servers for new segments. A new cluster does not start to serve, and a log that has to move when a node fails is stalled.',
       fix: [
-        'Set `location` in the configuration of {node}, for example `location = "eu.a"`, and restart {node|it|them}.',
+        {
+          text: 'Set `location` in the configuration of {node}, for example `location = "eu.a"`, and restart {node|it|them}.',
+          tasks: ['configure'],
+        },
         {
           text: 'Or exclude {node|it|them} from new segments. For a node without the role `log-server`, add `--force`:',
           command: restatectl(

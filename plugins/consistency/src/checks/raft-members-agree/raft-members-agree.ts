@@ -52,6 +52,7 @@ export const raftMembersAgree = defineCheck({
         'After a change of members, wait a few seconds.',
         {
           text: 'If this lasts, check the log of the member with the oldest version, and whether the leader can reach its advertised address. To compare the versions:',
+          tasks: ['read-log'],
           command: restatectl('metadata-server', 'list-servers'),
         },
       ],

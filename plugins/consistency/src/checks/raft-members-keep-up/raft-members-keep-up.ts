@@ -31,7 +31,11 @@ export const raftMembersKeepUp = defineCheck({
       impact:
         '{node} {node|counts|count} toward the quorum but cannot vote, so the metadata store tolerates fewer failures.',
       fix: [
-        'If the data still exists, for example on a volume that is not mounted, stop {node}, mount the volume, and start {node|it|them} again.',
+        {
+          text: 'If the data still exists, for example on a volume that is not mounted, stop {node}, mount the volume, and start {node|it|them} again.',
+          tasks: ['inspect', 'restart'],
+          on: '{node}',
+        },
         {
           text: 'If the data is lost, remove {node|it|them} from the metadata store, one member at a time:',
           command: restatectl('metadata-server', 'remove-node', '{node}'),
@@ -49,7 +53,11 @@ export const raftMembersKeepUp = defineCheck({
       impact:
         '{node} cannot take over, and metadata reads through {node|it|them} are slow or fail. The metadata store tolerates fewer failures.',
       fix: [
-        'Check the log and the disk of {node}, and the connection to {leader}.',
+        {
+          text: 'Check the log and the disk of {node}, and the connection to {leader}.',
+          tasks: ['read-log'],
+          on: '{node}',
+        },
         {
           text: 'If a member does not catch up, remove it from the metadata store, one member at a time. For <NODE>, use its ID:',
           command: restatectl('metadata-server', 'remove-node', '<NODE>'),

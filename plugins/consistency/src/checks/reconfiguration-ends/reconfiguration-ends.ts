@@ -29,6 +29,8 @@ export const reconfigurationEnds = defineCheck({
         'Do not stop {current} yet.',
         {
           text: 'Check the {next|log|logs} of {next} for what is missing. A new replica needs a snapshot or the whole log. To show the progress:',
+          tasks: ['read-log'],
+          on: '{next}',
           command: restatectl('partitions', 'list'),
         },
       ],

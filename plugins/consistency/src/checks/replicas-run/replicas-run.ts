@@ -35,6 +35,7 @@ export const replicasRun = defineCheck({
         },
         {
           text: 'On nodes that are up, check the log to see why the {partition|partition does|partitions do} not start. To show the replicas:',
+          tasks: ['read-log'],
           command: restatectl('partitions', 'list'),
         },
       ],
@@ -46,7 +47,11 @@ export const replicasRun = defineCheck({
       impact: 'The additional copy uses memory and disk space, but does not count as a replica.',
       fix: [
         'After a move, wait a few seconds, until the old copy stops.',
-        'If this lasts, check the {nodes|log|logs} of {nodes}. A restart of the node stops the copy.',
+        {
+          text: 'If this lasts, check the {nodes|log|logs} of {nodes}. A restart of the node stops the copy.',
+          tasks: ['read-log'],
+          on: '{nodes}',
+        },
       ],
     },
   },

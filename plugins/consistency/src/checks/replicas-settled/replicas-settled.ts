@@ -1,4 +1,5 @@
 import {
+  type ActionDraft,
   defineCheck,
   facts,
   freshness,
@@ -11,8 +12,11 @@ import { ifAllAreDown } from '../../causes.ts'
 import { activeReplicas } from '../../seen-replicas.ts'
 
 /** A new replica starts from the latest snapshot. */
-const ifItLasts = (nodes: string) =>
-  `If this lasts, check that the snapshot repository answers, if there is one (\`worker.snapshots.destination\`), and check the logs of ${nodes}.`
+const ifItLasts = (nodes: string): ActionDraft => ({
+  text: `If this lasts, check that the snapshot repository answers, if there is one (\`worker.snapshots.destination\`), and check the logs of ${nodes}.`,
+  tasks: ['read-log'],
+  on: nodes,
+})
 
 export const replicasSettled = defineCheck({
   id: 'consistency/replicas-settled',

@@ -1,4 +1,11 @@
-import { compareText, defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
+import {
+  type ActionText,
+  compareText,
+  defineCheck,
+  facts,
+  nodeKey,
+  restatectl,
+} from '@restate-preflight/core'
 import {
   settingNames,
   type NodeSettings,
@@ -31,7 +38,10 @@ export const settingsAgree = defineCheck({
           text: 'Compare the values in use:',
           command: restatectl('sql', 'select key, plain_node_id, value from config order by key'),
         },
-        'Correct the wrong value in the configuration file or the RESTATE_ variables of the node, and restart the node.',
+        {
+          text: 'Correct the wrong value in the configuration file or the RESTATE_ variables of the node, and restart the node.',
+          tasks: ['configure'],
+        },
       ],
     },
   },
@@ -72,8 +82,10 @@ export const settingsAgree = defineCheck({
 /** If only some of the nodes restarted within this time, the setting may be about to change on all of them. */
 const rollingSeconds = 3_600
 
-const finishRestarts =
-  'If you are changing this setting, restart the other nodes with the new value, too. If not, correct it on {node}, and restart {node|it|them}.'
+const finishRestarts: ActionText = {
+  text: 'If you are changing this setting, restart the other nodes with the new value, too. If not, correct it on {node}, and restart {node|it|them}.',
+  tasks: ['configure'],
+}
 
 /** Whether a node uses a setting. Some settings only matter for nodes with a certain role. */
 const applies = (name: SettingName, { roles }: RegisteredNode): boolean => {

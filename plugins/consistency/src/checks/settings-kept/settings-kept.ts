@@ -26,7 +26,10 @@ export const settingsKept = defineCheck({
       impact:
         'Unless you have changed the value, or the setting has a new default, the new version ignores what is configured.',
       fix: [
-        'Look for {setting} in the release notes of Restate. If it was renamed, change the name in the configuration of {node}, and restart {node|it|them one at a time}. If you have changed its value, or it only has a new default, there is nothing to do.',
+        {
+          text: 'Look for {setting} in the release notes of Restate. If it was renamed, change the name in the configuration of {node}, and restart {node|it|them one at a time}. If you have changed its value, or it only has a new default, there is nothing to do.',
+          tasks: ['configure'],
+        },
         'To see which settings the new version reads, run `restate-server --dump-config` on {node}, with the same configuration.',
       ],
     },

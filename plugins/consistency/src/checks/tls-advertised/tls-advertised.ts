@@ -22,7 +22,10 @@ export const tlsAdvertised = defineCheck({
           text: 'Make sure that `tls.mode` is not "off" on any node, because such a node cannot connect to an https:// address:',
           command: restatectl('sql', "select plain_node_id, value from config where key = 'tls.mode'"),
         },
-        'Set `tls.mode` of {node} to "prefer" and `advertised-address` (RESTATE_ADVERTISED_ADDRESS) to {node|an https:// address|https:// addresses}. Then restart {node|the node|the nodes one at a time}.',
+        {
+          text: 'Set `tls.mode` of {node} to "prefer" and `advertised-address` (RESTATE_ADVERTISED_ADDRESS) to {node|an https:// address|https:// addresses}. Then restart {node|the node|the nodes one at a time}.',
+          tasks: ['configure'],
+        },
       ],
     },
   },

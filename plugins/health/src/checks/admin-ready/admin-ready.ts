@@ -28,8 +28,15 @@ export const adminReady = defineCheck({
       impact:
         'Failed partition leaders are not replaced, logs are not repaired, and deployments cannot be registered.',
       fix: [
-        'Start a node that has the admin role. If it runs, check its log.',
-        'If no node has the role, add `admin` to the `roles` of a node and restart it.',
+        {
+          text: 'Start a node that has the admin role. If it runs, check its log.',
+          tasks: ['start', 'read-log'],
+          on: '{admins}',
+        },
+        {
+          text: 'If no node has the role, add `admin` to the `roles` of a node and restart it.',
+          tasks: ['configure'],
+        },
       ],
     },
     'no-fresh-view': {
@@ -39,7 +46,11 @@ export const adminReady = defineCheck({
         'The cluster controller works with old information, or not at all. Failed partition leaders are not replaced.',
       fix: [
         'Check whether {admins} {admins|hangs or has|hang or have} lost the connection to other nodes.',
-        'Check the {admins|log|logs} of {admins} for errors about the cluster state.',
+        {
+          text: 'Check the {admins|log|logs} of {admins} for errors about the cluster state.',
+          tasks: ['read-log'],
+          on: '{admins}',
+        },
       ],
     },
   },

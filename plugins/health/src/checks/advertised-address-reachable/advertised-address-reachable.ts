@@ -36,7 +36,10 @@ export const advertisedAddressReachable = defineCheck({
       impact:
         'Other nodes cannot call {node}. They still count {node|it|them} as alive and keep placing partitions and logs there, which then fail.',
       fix: [
-        'Set `advertised-address` (RESTATE_ADVERTISED_ADDRESS) of {node} to an address that the other nodes can reach, and restart {node|it|them}.',
+        {
+          text: 'Set `advertised-address` (RESTATE_ADVERTISED_ADDRESS) of {node} to an address that the other nodes can reach, and restart {node|it|them}.',
+          tasks: ['configure'],
+        },
         { text: 'To show the current addresses:', command: restatectl('nodes', 'list') },
       ],
     },
@@ -46,8 +49,15 @@ export const advertisedAddressReachable = defineCheck({
       details: '{answering} {answering|answers|answer} at {address}.',
       impact: 'Calls to {node} reach another process, which refuses them.',
       fix: [
-        'Give every node its own address: correct `advertised-address` (RESTATE_ADVERTISED_ADDRESS) of {node}, and restart {node|it|them}.',
-        'If the setting is right, correct what maps {address} to the wrong process: a port mapping, a load balancer or swapped host names. Then restart {node}.',
+        {
+          text: 'Give every node its own address: correct `advertised-address` (RESTATE_ADVERTISED_ADDRESS) of {node}, and restart {node|it|them}.',
+          tasks: ['configure'],
+        },
+        {
+          text: 'If the setting is right, correct what maps {address} to the wrong process: a port mapping, a load balancer or swapped host names. Then restart {node}.',
+          tasks: ['restart'],
+          on: '{node}',
+        },
       ],
     },
   },

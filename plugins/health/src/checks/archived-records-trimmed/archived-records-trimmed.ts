@@ -44,7 +44,10 @@ export const archivedRecordsTrimmed = defineCheck({
       impact: 'The log servers keep records that are no longer needed, so disks fill up.',
       fix: [
         'If a snapshot was taken in the last 15 minutes, wait. Restate trims the logs 10 minutes after it.',
-        'If `durability-mode` in the section `[worker]` of the configuration is `none`, remove it, and restart the workers one at a time.',
+        {
+          text: 'If `durability-mode` in the section `[worker]` of the configuration is `none`, remove it, and restart the workers one at a time.',
+          tasks: ['configure'],
+        },
         {
           text: 'Take snapshots and trim the logs. Run it again after a minute, because the first time may not trim all segments:',
           command: restatectl('snapshots', 'create', '--trim-log'),

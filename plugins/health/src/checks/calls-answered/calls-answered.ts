@@ -36,7 +36,11 @@ export const callsAnswered = defineCheck({
         'Calls to keys of {partition|this partition|these partitions} wait if they arrive at {ingress}.',
       fix: [
         'Send calls to another ingress.',
-        'Check the network from {ingress} to the other nodes, and its log. If both look normal, restart it.',
+        {
+          text: 'Check the network from {ingress} to the other nodes, and its log. If both look normal, restart it.',
+          tasks: ['read-log', 'restart'],
+          on: '{ingress}',
+        },
       ],
     },
     'partition-silent': {
@@ -45,8 +49,16 @@ export const callsAnswered = defineCheck({
         'No ingress that was tried gets an answer from {partition|it|them}. Last known leader: {leader}.',
       impact: 'Calls to keys of {partition|this partition|these partitions} wait.',
       fix: [
-        'Check the load and the log of the leader, and the network from the ingress nodes to it.',
-        'If these look normal, restart the leader, so that another replica takes over.',
+        {
+          text: 'Check the load and the log of the leader, and the network from the ingress nodes to it.',
+          tasks: ['read-log'],
+          on: '{leader}',
+        },
+        {
+          text: 'If these look normal, restart the leader, so that another replica takes over.',
+          tasks: ['restart'],
+          on: '{leader}',
+        },
       ],
     },
   },

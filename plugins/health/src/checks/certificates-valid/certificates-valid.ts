@@ -57,7 +57,10 @@ export const certificatesValid = defineCheck({
       fix: [
         'Issue a certificate for the host in the advertised {node|address|addresses} of {node}, and replace `tls.cert-file` and `tls.key-file`. Restate loads the new files within `tls.refresh-interval` (1 h by default), without a restart.',
         'If the nodes check `tls.allowed-subject-names` instead of hosts, set `tls.anyHost` to `true` for the cluster in the configuration of restate-preflight.',
-        'If the certificate is right, correct `advertised-address` (RESTATE_ADVERTISED_ADDRESS) of {node}, and restart {node|it|them}.',
+        {
+          text: 'If the certificate is right, correct `advertised-address` (RESTATE_ADVERTISED_ADDRESS) of {node}, and restart {node|it|them}.',
+          tasks: ['configure'],
+        },
       ],
     },
   },

@@ -30,7 +30,10 @@ export const databaseMemoryFits = defineCheck({
       impact:
         'Under load, {node} can run out of memory, and the operating system kills {node|it|them}. This can happen again after each restart.',
       fix: [
-        'Set `rocksdb-total-memory-size` (RESTATE_ROCKSDB_TOTAL_MEMORY_SIZE) of {node} to at most half of the memory limit, or increase the limit. Restart {node|the node|the nodes one at a time}.',
+        {
+          text: 'Set `rocksdb-total-memory-size` (RESTATE_ROCKSDB_TOTAL_MEMORY_SIZE) of {node} to at most half of the memory limit, or increase the limit. Restart {node|the node|the nodes one at a time}.',
+          tasks: ['configure'],
+        },
       ],
     },
   },

@@ -14,7 +14,12 @@ export const ingressAvailable = defineCheck({
     'no-ingress': {
       summary: 'No node has the http-ingress role',
       impact: 'All calls over HTTP are refused.',
-      fix: ['Add `http-ingress` to `roles` in the configuration of at least one node, and restart it.'],
+      fix: [
+        {
+          text: 'Add `http-ingress` to `roles` in the configuration of at least one node, and restart it.',
+          tasks: ['configure'],
+        },
+      ],
     },
     'ingress-down': {
       summary: 'No ingress is running',

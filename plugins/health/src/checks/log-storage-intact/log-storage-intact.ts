@@ -17,7 +17,11 @@ export const logStorageIntact = defineCheck({
       impact:
         'The affected logs have one copy fewer, and restate-server on {node} exits whenever it starts. If another copy fails, records are lost.',
       fix: [
-        'Stop restate-server on {node}, and mount the original data {node|directory|directories}. Do not use a backup, because it lacks the latest records.',
+        {
+          text: 'Stop restate-server on {node}, and mount the original data {node|directory|directories}. Do not use a backup, because it lacks the latest records.',
+          tasks: ['inspect'],
+          on: '{node}',
+        },
         {
           text: 'Only with the original data, allow {node} to write again:',
           command: restatectl(
@@ -30,7 +34,7 @@ export const logStorageIntact = defineCheck({
             '--force',
           ),
         },
-        'Then start restate-server on {node}.',
+        { text: 'Then start restate-server on {node}.', tasks: ['restart'], on: '{node}' },
         {
           text: 'If the data is gone for good, keep all other log servers running. To replace {node}, see:',
           command: preflight('explain', 'health/log-storage-intact'),

@@ -26,7 +26,10 @@ export const metadataLogTrimmed = defineCheck({
       details: 'Number of entries in the Raft log: {entries}.',
       impact: 'Each entry contains a complete metadata value, so the log can fill the disk.',
       fix: [
-        'Remove `log-trim-threshold` from the section `[metadata-server]` of the configuration of {node}, or set it to 1000. Then restart {node|it|them one at a time}.',
+        {
+          text: 'Remove `log-trim-threshold` from the section `[metadata-server]` of the configuration of {node}, or set it to 1000. Then restart {node|it|them one at a time}.',
+          tasks: ['configure'],
+        },
       ],
     },
   },

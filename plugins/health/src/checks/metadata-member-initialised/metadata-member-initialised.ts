@@ -21,7 +21,10 @@ export const metadataMemberInitialised = defineCheck({
       impact:
         '{node} {node|counts|count} toward the quorum of the metadata store but {node|does|do} not vote, so the store tolerates fewer failures.',
       fix: [
-        'Check whether the other nodes can reach {node} at {address}. If not, correct `advertised-address` (RESTATE_ADVERTISED_ADDRESS), and restart {node}.',
+        {
+          text: 'Check whether the other nodes can reach {node} at {address}. If not, correct `advertised-address` (RESTATE_ADVERTISED_ADDRESS), and restart {node}.',
+          tasks: ['configure'],
+        },
         {
           text: 'If {node} should not be in the metadata store, remove {node|it|them}:',
           command: restatectl('metadata-server', 'remove-node', '{node}'),

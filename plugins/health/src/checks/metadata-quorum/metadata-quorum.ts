@@ -11,7 +11,10 @@ import { movedNodes } from '@restate-preflight/core/host'
 import { doNotProvision, memberKeys } from '../../metadata-members.ts'
 import { nodeIsDown } from '../../causes.ts'
 
-const startMembers = ['Start restate-server on {missingNodes}.', doNotProvision] as const
+const startMembers = [
+  { text: 'Start restate-server on {missingNodes}.', tasks: ['start'], on: '{missingNodes}' },
+  doNotProvision,
+] as const
 const checkNetwork = ['Check the network between the members.', doNotProvision] as const
 
 export const metadataQuorum = defineCheck({
@@ -46,7 +49,10 @@ export const metadataQuorum = defineCheck({
         'The metadata store has no quorum, so {nodes} cannot join the cluster and cannot register new addresses. The cluster does not start.',
       fix: [
         'Restart at least {majority} members with their old addresses, or forward the old addresses to the new ones. Once the nodes have joined, they register their new addresses.',
-        'Then set `advertised-address` (RESTATE_ADVERTISED_ADDRESS) to DNS names that stay the same after a restart.',
+        {
+          text: 'Then set `advertised-address` (RESTATE_ADVERTISED_ADDRESS) to DNS names that stay the same after a restart.',
+          tasks: ['configure'],
+        },
         doNotProvision,
       ],
     },

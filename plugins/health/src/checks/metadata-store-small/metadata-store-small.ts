@@ -29,7 +29,10 @@ export const metadataStoreSmall = defineCheck({
       impact:
         'By default, Restate keeps up to 1000 changes, each with a complete metadata value. They can fill the disk.',
       fix: [
-        'Set `log-trim-threshold = 100` in the section `[metadata-server]` of the configuration of {node}, and restart {node|it|them one at a time}.',
+        {
+          text: 'Set `log-trim-threshold = 100` in the section `[metadata-server]` of the configuration of {node}, and restart {node|it|them one at a time}.',
+          tasks: ['configure'],
+        },
         {
           text: 'Then free the disk space:',
           command: restatectl(

@@ -27,7 +27,10 @@ export const metadataValuesFit = defineCheck({
       impact:
         'Restate rejects larger values. A new deployment, or a change of logs or partitions, then fails.',
       fix: [
-        'Increase `networking.message-size-limit` on all nodes, and `metadata-client.message-size-limit` if it is set. Then restart them one at a time.',
+        {
+          text: 'Increase `networking.message-size-limit` on all nodes, and `metadata-client.message-size-limit` if it is set. Then restart them one at a time.',
+          tasks: ['configure'],
+        },
       ],
     },
   },

@@ -8,11 +8,11 @@ import {
   preflight,
   restatectl,
 } from '@restate-preflight/core'
-import { kubectl } from '@restate-preflight/core/host'
-import type { PodView } from '@restate-preflight/core/model'
 import { addressIsWrong, metadataHasNoQuorum, processIsOutdated, storageIsLost } from '../../causes.ts'
 import { registrationOf } from '../../registration.ts'
 import { errorName } from '../../silence.ts'
+
+const start = { text: 'Start restate-server on {node}.', tasks: ['start'], on: '{node}' } as const
 
 const removeIfGone = {
   text: 'If {node} {node|is|are} gone for good, see how to remove {node|it|them}:',
@@ -54,8 +54,12 @@ export const nodeAlive = defineCheck({
       details: '{address}: {error}.',
       impact: 'The copies of partitions, logs and metadata on {node} are missing.',
       fix: [
-        'Start restate-server on {node}.',
-        'If {node|it runs|they run} but {node|does|do} not answer on {node|its|their} own {node|host|hosts} either, restart {node|it|them}.',
+        start,
+        {
+          text: 'If {node|it runs|they run} but {node|does|do} not answer on {node|its|their} own {node|host|hosts} either, restart {node|it|them}.',
+          tasks: ['restart'],
+          on: '{node}',
+        },
         'If {node|it answers|they answer} there, check whether this machine can reach {address}.',
         removeIfGone,
       ],
@@ -66,9 +70,16 @@ export const nodeAlive = defineCheck({
       impact:
         'The copies of partitions, logs and metadata on {node} are missing. If {node} {node|restarts|restart}, {node|it|they} may ask the other cluster for metadata, and exit.',
       fix: [
-        'If {node} started with an empty data directory, {node|it|they} may have created a new cluster. Stop {node|it|them}, mount the original data directory, set `auto-provision = false`, and start {node|it|them}.',
+        {
+          text: 'If {node} started with an empty data directory, {node|it|they} may have created a new cluster. Stop {node|it|them}, mount the original data directory, set `auto-provision = false`, and start {node|it|them}.',
+          tasks: ['inspect'],
+          on: '{node}',
+        },
         'Otherwise, another cluster uses {node|this address|these addresses} now. Remove {address} from `metadata-client.addresses` (RESTATE_METADATA_CLIENT__ADDRESSES) of all nodes.',
-        'Set `advertised-address` (RESTATE_ADVERTISED_ADDRESS) of {node} to an address that no other node has, and start {node|it|them}.',
+        {
+          text: 'Set `advertised-address` (RESTATE_ADVERTISED_ADDRESS) of {node} to an address that no other node has, and start {node|it|them}.',
+          tasks: ['configure'],
+        },
         'Do not change what runs at {address}, because it may belong to another team.',
       ],
     },
@@ -78,8 +89,16 @@ export const nodeAlive = defineCheck({
       impact:
         'Calls to {node} wait until they time out. The partitions that {node|it leads|they lead} get a new leader after 13 to 15 s.',
       fix: [
-        'Check whether the process is suspended, swapping, or out of disk space or CPU time. A restart can hide the cause.',
-        'Then restart restate-server on {node}. If it does not stop within a minute, kill it with SIGKILL.',
+        {
+          text: 'Check whether the process is suspended, swapping, or out of disk space or CPU time. A restart can hide the cause.',
+          tasks: ['inspect'],
+          on: '{node}',
+        },
+        {
+          text: 'Then restart restate-server on {node}. If it does not stop within a minute, kill it with SIGKILL.',
+          tasks: ['restart'],
+          on: '{node}',
+        },
       ],
     },
     'not-alive': {
@@ -87,7 +106,11 @@ export const nodeAlive = defineCheck({
       details: 'Up for {ageSeconds} s: {because}.',
       impact: 'The partitions, logs and metadata on {node} are not available yet.',
       fix: [
-        'Check the {node|log|logs} of {node} to see what {node|it is|they are} waiting for.',
+        {
+          text: 'Check the {node|log|logs} of {node} to see what {node|it is|they are} waiting for.',
+          tasks: ['read-log'],
+          on: '{node}',
+        },
         'Do not provision {node}, because the cluster exists.',
       ],
     },
@@ -133,13 +156,13 @@ export const nodeAlive = defineCheck({
       // A log server that has lost its log data exits whenever it starts.
       const follows = storageState === 'data-loss' && state === 'unreachable' ? [storageIsLost(node)] : []
       const data = { node, address, error: errorName(error) }
+      if (state === 'hung') return report('hung', data, { follows })
       const pod = available('pods')
         .get(clusterSubject)
         ?.pods.find((one) => one.node === node)
-      if (state === 'hung') return report('hung', data, { follows, ...(pod && stepsForHungPod(pod)) })
       return report('no-answer', data, {
         follows,
-        ...(pod && stepsForSilentPod(pod)),
+        ...(pod !== undefined && pod.status !== 'Running' && { fix: [start, removeIfGone] }),
         ...(workerState === 'draining' && stepToRemove(node, nameOf)),
       })
     }
@@ -160,26 +183,6 @@ export const nodeAlive = defineCheck({
       report('not-alive', { node, state, because, ageSeconds }, { follows })
     }
   },
-})
-
-const stepsForHungPod = ({ name }: PodView): Pick<FindingDetails, 'fix'> => ({
-  fix: [
-    {
-      text: `Check whether ${name} is out of memory, disk space or CPU time:`,
-      command: kubectl('describe', 'pod', name),
-    },
-    { text: 'Then restart it:', command: kubectl('delete', 'pod', name) },
-  ],
-})
-
-/** Kubernetes starts the server. The report adds the steps for a pod that does not run. */
-const stepsForSilentPod = ({ name, status }: PodView): Pick<FindingDetails, 'fix'> => ({
-  fix: [
-    ...(status === 'Running'
-      ? [{ text: `Read the log of ${name}:`, command: kubectl('logs', name, '--tail', '50') }]
-      : []),
-    removeIfGone,
-  ],
 })
 
 /** A node stops for good once it is drained. */

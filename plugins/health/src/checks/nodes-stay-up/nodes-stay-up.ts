@@ -34,7 +34,11 @@ export const nodesStayUp = defineCheck({
       impact:
         'With each restart, the partitions that {node} {node|leads|lead} get new leaders, and calls wait for them.',
       fix: [
-        'In the {node|log|logs} of {node}, read the last lines that were written before each restart.',
+        {
+          text: 'In the {node|log|logs} of {node}, read the last lines that were written before each restart.',
+          tasks: ['read-log'],
+          on: '{node}',
+        },
         'Check whether the operating system or Kubernetes stops {node|it|them}, for example because of a memory limit or a failed liveness probe.',
       ],
     },

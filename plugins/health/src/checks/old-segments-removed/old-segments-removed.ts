@@ -25,7 +25,10 @@ export const oldSegmentsRemoved = defineCheck({
       impact:
         'Old segments are kept until the log is trimmed. They use disk space, and need the log servers that they were written to.',
       fix: [
-        'If no snapshots are taken, set `destination` and `snapshot-interval` in the section `[worker.snapshots]` of the configuration, and restart the workers one at a time.',
+        {
+          text: 'If no snapshots are taken, set `destination` and `snapshot-interval` in the section `[worker.snapshots]` of the configuration, and restart the workers one at a time.',
+          tasks: ['configure'],
+        },
         {
           text: 'Take snapshots and trim the logs. Run it again after a minute, because the first time may not remove all segments:',
           command: restatectl('snapshots', 'create', '--trim-log'),

@@ -19,7 +19,11 @@ type Views = readonly (readonly [member: string, view: MetadataServerView])[]
 const waitForElection = 'Wait a few seconds, because an election may be running.'
 const startMembers = [
   waitForElection,
-  'If there is still no leader, start restate-server on {silent}.',
+  {
+    text: 'If there is still no leader, start restate-server on {silent}.',
+    tasks: ['start'],
+    on: '{silent}',
+  },
   doNotProvision,
 ] as const
 const checkNetwork = [

@@ -67,7 +67,7 @@ export const partitionLed = defineCheck({
       details: '{node} {node|does|do} not answer, and no other node has taken over yet.',
       impact:
         'Calls to keys of {partition|this partition|these partitions} wait until another node takes over, usually within 15 s.',
-      fix: ['Restart restate-server on {node}.'],
+      fix: [{ text: 'Restart restate-server on {node}.', tasks: ['start', 'restart'], on: '{node}' }],
     },
     'election-frozen': {
       summary:
@@ -93,6 +93,7 @@ export const partitionLed = defineCheck({
       fix: [
         {
           text: 'If this lasts, restart the node that is not in leader_metadata. To show this field:',
+          tasks: ['restart'],
           command: restatectl('metadata', 'get', '--key', '{key}'),
         },
       ],

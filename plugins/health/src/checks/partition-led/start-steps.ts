@@ -1,8 +1,11 @@
 import { type ActionText, restatectl } from '@restate-preflight/core'
 import type { NodeSettings } from '@restate-preflight/core/model'
 
-const checkDisk =
-  'Check whether the disk of {replicas} is full or failing. Once it works and has free space, restart {replicas}.'
+const checkDisk: ActionText = {
+  text: 'Check whether the disk of {replicas} is full or failing. Once it works and has free space, restart {replicas}.',
+  tasks: ['inspect', 'restart'],
+  on: '{replicas}',
+}
 
 const checkStore: ActionText = {
   text: 'Check that the snapshot repository answers {replicas} and accepts the credentials. A replica without local data waits for it. To show its address:',
@@ -15,8 +18,11 @@ const checkStore: ActionText = {
 const checkPossibleStore =
   'If `worker.snapshots.destination` is set, check that the snapshot repository answers. A replica without local data waits for it.'
 
-const readLog =
-  'The restate-server log of {replicas} shows why the {replicas|replica does|replicas do} not start.'
+const readLog: ActionText = {
+  text: 'The restate-server log of {replicas} shows why the {replicas|replica does|replicas do} not start.',
+  tasks: ['read-log'],
+  on: '{replicas}',
+}
 
 /**
  * What to do about replicas that do not start, from the settings of their nodes (undefined if unknown). A replica needs its disk, and the

@@ -27,7 +27,7 @@ export const partitionMakesProgress = defineCheck({
         '{node} {partition|leads it|leads them}, has applied record {applied}, and has {backlog} more to apply.',
       impact: 'Calls to keys of {partition|this partition|these partitions} are accepted and never run.',
       fix: [
-        'Restart {node}, so that another replica takes over.',
+        { text: 'Restart {node}, so that another replica takes over.', tasks: ['restart'], on: '{node}' },
         {
           text: 'If {partition|the partition is|the partitions are} still stuck after that, {partition|its log has a gap|their logs have gaps} that no replica can read past. Ask the Restate team for help before you change the segments. To show them:',
           command: restatectl('logs', 'describe', '{partition}'),

@@ -2,7 +2,11 @@ import { defineCheck, facts, nodeKey, type ActionText, preflight, restatectl } f
 import { answerOf } from '../../silence.ts'
 
 const searchLog = [
-  'Search the {node|log|logs} of {node} for the {partitions|partition|partitions} and this reason.',
+  {
+    text: 'Search the {node|log|logs} of {node} for the {partitions|partition|partitions} and this reason.',
+    tasks: ['read-log'],
+    on: '{node}',
+  },
 ] as const
 
 export const partitionsNotBlocked = defineCheck({

@@ -28,7 +28,11 @@ export const rolesReady = defineCheck({
       details: 'The role is {status} on {node}. Other nodes where it is ready: {others}.',
       impact: '{node} {node|does|do} not do the work of this role. Other nodes do it, if there are any.',
       fix: [
-        'Check the {node|log|logs} of {node} for errors while the role starts.',
+        {
+          text: 'Check the {node|log|logs} of {node} for errors while the role starts.',
+          tasks: ['read-log'],
+          on: '{node}',
+        },
         'If the role was removed from `roles` in the configuration, add it again, or move the data of the role to other nodes first.',
       ],
     },
@@ -39,8 +43,12 @@ export const rolesReady = defineCheck({
         'After a failed write, a log server stays read-only until the node restarts. Other nodes with a working log server: {others}.',
       impact: '{node} {node|stores|store} no new log records. The logs depend on the other log servers.',
       fix: [
-        'Check the disk of {node}. Free up space, or replace the disk. The {node|log|logs} of {node} {node|shows|show} the failed write.',
-        'Then restart {node|the node|the nodes one at a time}.',
+        {
+          text: 'Check the disk of {node}. Free up space, or replace the disk. The {node|log|logs} of {node} {node|shows|show} the failed write.',
+          tasks: ['read-log'],
+          on: '{node}',
+        },
+        { text: 'Then restart {node|the node|the nodes one at a time}.', tasks: ['restart'], on: '{node}' },
       ],
     },
   },

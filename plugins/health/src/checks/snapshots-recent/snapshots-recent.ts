@@ -30,7 +30,11 @@ export const snapshotsRecent = defineCheck({
       impact:
         'Logs are not trimmed, so disks fill up. A replica on a new node starts from an old snapshot and takes longer to catch up.',
       fix: [
-        'The reason is in the {node|log|logs} of {node}: search for "Create snapshot failed".',
+        {
+          text: 'The reason is in the {node|log|logs} of {node}: search for "Create snapshot failed".',
+          tasks: ['read-log'],
+          on: '{node}',
+        },
         'Check the access of {node} to `worker.snapshots.destination`, and the free space there.',
         {
           text: 'Restate then continues on its own. To take the missing snapshots now:',

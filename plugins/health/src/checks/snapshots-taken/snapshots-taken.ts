@@ -28,7 +28,10 @@ export const snapshotsTaken = defineCheck({
       impact:
         'Disks fill up over time. A replica on a new node has to replay the whole log before it can take over.',
       fix: [
-        'Set `destination` and `snapshot-interval` in the section `[worker.snapshots]` of the configuration, and restart the workers one at a time.',
+        {
+          text: 'Set `destination` and `snapshot-interval` in the section `[worker.snapshots]` of the configuration, and restart the workers one at a time.',
+          tasks: ['configure'],
+        },
       ],
     },
     'not-scheduled': {
@@ -38,7 +41,10 @@ export const snapshotsTaken = defineCheck({
       impact:
         'Logs are never trimmed, so disks fill up. A replica on a new node has to replay the whole log before it can take over.',
       fix: [
-        'Set `snapshot-interval` in the section `[worker.snapshots]` of the configuration, for example to "1h", and restart the workers one at a time.',
+        {
+          text: 'Set `snapshot-interval` in the section `[worker.snapshots]` of the configuration, for example to "1h", and restart the workers one at a time.',
+          tasks: ['configure'],
+        },
         { text: 'To take the first snapshots now:', command: restatectl('snapshots', 'create') },
       ],
     },
@@ -53,7 +59,10 @@ export const snapshotsTaken = defineCheck({
           text: 'To see the reason, try to take a snapshot:',
           command: restatectl('snapshots', 'create'),
         },
-        'Correct the address or the credentials in the section `[worker.snapshots]` of the configuration of {node}, and restart {node|it|them one at a time}.',
+        {
+          text: 'Correct the address or the credentials in the section `[worker.snapshots]` of the configuration of {node}, and restart {node|it|them one at a time}.',
+          tasks: ['configure'],
+        },
       ],
     },
   },

@@ -26,8 +26,12 @@ export const storageNotStalled = defineCheck({
       impact:
         'No data is lost yet, but a disk may be failing. After some errors, RocksDB is read-only until the node restarts.',
       fix: [
-        'Before you restart anything, check whether the disk of {node} is full, and search the restate-server log and the kernel log for I/O errors.',
-        'Once the disk works and has free space, restart {node}.',
+        {
+          text: 'Before you restart anything, check whether the disk of {node} is full, and search the restate-server log and the kernel log for I/O errors.',
+          tasks: ['read-log'],
+          on: '{node}',
+        },
+        { text: 'Once the disk works and has free space, restart {node}.', tasks: ['restart'], on: '{node}' },
       ],
     },
     'writes-delayed': {

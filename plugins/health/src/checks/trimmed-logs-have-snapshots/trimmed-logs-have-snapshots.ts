@@ -27,7 +27,10 @@ export const trimmedLogsHaveSnapshots = defineCheck({
         'The data of {partition|this partition|these partitions} {partition|exists|exist} only on {replicas}. {partition|It|They} cannot move to another node, and {partition|is|are} lost with the {replicas|disk|disks} of {replicas|this node|these nodes}.',
       fix: [
         'Do not remove or replace {replicas} before a snapshot exists.',
-        'If there is no snapshot destination yet, set `destination` and `snapshot-interval` in the section `[worker.snapshots]` of the configuration, and restart the workers one at a time.',
+        {
+          text: 'If there is no snapshot destination yet, set `destination` and `snapshot-interval` in the section `[worker.snapshots]` of the configuration, and restart the workers one at a time.',
+          tasks: ['configure'],
+        },
         { text: 'Then take a snapshot of each partition:', command: restatectl('snapshots', 'create') },
       ],
     },

@@ -17,7 +17,10 @@ export const autoProvisionLimited = defineCheck({
       impact:
         'A node that starts with an empty disk does not join this cluster. It creates its own, and answers calls there.',
       fix: [
-        'Set `auto-provision = false` (RESTATE_AUTO_PROVISION) on all nodes, and restart them one at a time. A cluster that is already provisioned does not need this setting.',
+        {
+          text: 'Set `auto-provision = false` (RESTATE_AUTO_PROVISION) on all nodes, and restart them one at a time. A cluster that is already provisioned does not need this setting.',
+          tasks: ['configure'],
+        },
       ],
     },
   },

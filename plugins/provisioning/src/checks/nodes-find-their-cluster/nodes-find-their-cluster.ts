@@ -21,7 +21,10 @@ export const nodesFindTheirCluster = defineCheck({
         '{node|This node does|These nodes do} no work. Provisioning {node|it|them} would create a second cluster with the same name.',
       fix: [
         'Do not provision {node}.',
-        'Correct `metadata-client.addresses` or the network, so that {node} {node|reaches|reach} a metadata server of the cluster, and restart {node|it|them}.',
+        {
+          text: 'Correct `metadata-client.addresses` or the network, so that {node} {node|reaches|reach} a metadata server of the cluster, and restart {node|it|them}.',
+          tasks: ['configure'],
+        },
         {
           text: 'To list the metadata servers:',
           command: restatectl('metadata-server', 'list-servers', '--address', '{address}'),

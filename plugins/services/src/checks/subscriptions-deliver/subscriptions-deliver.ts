@@ -26,6 +26,7 @@ export const subscriptionsDeliver = defineCheck({
       fix: [
         {
           text: 'If you expect events, search the logs of the nodes for "kafka", and compare the settings with those of the broker:',
+          tasks: ['read-log'],
           command: restate('subscriptions', 'describe', '{subscription}'),
         },
       ],
