@@ -14,6 +14,7 @@ import {
   startKubernetes,
   whyNoKubernetes,
 } from '@restate-preflight/local-cluster/kubernetes'
+import { followAdvice } from './kubernetes-proof/advice.ts'
 import { restartByHand } from './kubernetes-proof/by-hand.ts'
 import * as chart from './kubernetes-proof/chart.ts'
 import { proveLaptop } from './kubernetes-proof/laptop.ts'
@@ -110,7 +111,10 @@ if (!isShort) {
   await unprotected('upgrade from 1.7.12 to 1.8.1', upgrade)
 }
 await unprotected('two evictions at the same moment', twoEvictions)
-if (!isShort) await run('Restart and change the pods by hand', restartByHand)
+if (!isShort) {
+  await run('Follow the advice for a pod that hangs, and for a lost quorum', followAdvice)
+  await run('Restart and change the pods by hand', restartByHand)
+}
 
 const handovers = unguarded.flatMap((outcome) => outcome.handovers)
 announce(

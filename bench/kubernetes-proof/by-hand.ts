@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { setTimeout as delay } from 'node:timers/promises'
+import { suggestedRestart } from './advice.ts'
 import { blocksOf, type Stage } from './stage.ts'
 
 /** Follows the steps of "Restart or upgrade a cluster" for a Kubernetes without the guard. */
@@ -28,6 +29,7 @@ export const restartByHand = async (stage: Stage): Promise<void> => {
   }
 
   await assertAllPodsRestart(restart)
+  await assertAllPodsRestart(await suggestedRestart(stage))
   await stage.shell(hold)
   await assertNoPodRestarts('CHANGE=first')
   await assertAllPodsRestart(roll)

@@ -50,3 +50,33 @@ it('does not show how to restart the nodes while they may not start again', asyn
     nextSteps: [{ text: 'Repair it.' }],
   })
 })
+
+it('suggests kubectl instead of ssh in Kubernetes', async () => {
+  const lastStep = async (podName: (node: string) => string, input: Partial<PlanInput> = {}) => {
+    const cluster = clusterBuilder({ version: '1.7.12' })
+    const usual = {
+      status: 'Running',
+      message: null,
+      restarts: 0,
+      lastExit: null,
+      kubeNode: null,
+      zone: null,
+    }
+    const pods = cluster
+      .build()
+      .nodes.map(({ key, name }) => ({ ...usual, node: key, name: podName(name ?? '') }))
+    const snapshot = {
+      ...cluster.set(facts.pods, { pods, error: null }).build(),
+      kubernetes: { context: null, namespace: 'shop', statefulSet: 'restate' },
+    }
+    const source = { live: true, collect: async () => snapshot }
+    return (await planOf(cluster, { ...input, source })).nextSteps.at(-1)
+  }
+  expect((await lastStep((node) => node))?.command).toMatch(
+    /--run 'kubectl delete pod\/\{name\} -n shop && kubectl wait .* -n shop'$/,
+  )
+  expect((await lastStep((node) => `pod-of-${node}`))?.command).toMatch(/--run 'kubectl delete pod …'$/)
+  expect(await lastStep((node) => node, { to: '1.8.1' })).toEqual({
+    text: expect.stringContaining('install the guard'),
+  })
+})

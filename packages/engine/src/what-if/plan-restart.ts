@@ -1,5 +1,5 @@
-import { type Action, preflight, type Snapshot } from '@restate-preflight/core'
-import { formatDuration, lifecycleOf, partsOf, toAction } from '@restate-preflight/core/host'
+import type { Snapshot } from '@restate-preflight/core'
+import { lifecycleOf, partsOf } from '@restate-preflight/core/host'
 import { reportSchemaVersion } from '../report/report.ts'
 import { exitCodes } from '../report/verdict.ts'
 import { type Asked, askCluster, type AskInput } from './ask.ts'
@@ -7,6 +7,7 @@ import type { PlanReport } from './plan-report.ts'
 import type { Question } from './question.ts'
 import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
 import { irreversibleChange, rejectionProblem, upgradeProblem } from './upgrade.ts'
+import { waysToRun } from './ways-to-run.ts'
 
 export interface PlanInput
   extends
@@ -56,7 +57,7 @@ const buildPlanReport = (asked: Asked, tool: PlanReport['tool']): PlanReport => 
     nodes,
     stoppedBy: null,
     notes: [...notes, ...(answer === 'yes' ? [] : [`The first node has to wait: ${because}.`])],
-    nextSteps: [...nextSteps, ...(danger === null ? waysToRun(question) : [])],
+    nextSteps: [...nextSteps, ...(danger === null ? waysToRun(question, snapshot) : [])],
     exitCode: exitCodes.passed,
   }
 }
@@ -66,27 +67,4 @@ const nodesLeft = (snapshot: Snapshot, to: string | undefined): readonly Planned
   return 'unread' in parts
     ? []
     : restartOrder(parts).filter(({ version }) => to === undefined || version !== to)
-}
-
-const waysToRun = ({ step, to, downtimeMs }: Question): readonly Action[] => {
-  const flags = [
-    ...(to === undefined ? [] : ['--to', to]),
-    ...(downtimeMs === undefined ? [] : ['--downtime', formatDuration(downtimeMs)]),
-  ]
-  return [
-    {
-      text: 'Before you restart a node, wait until the answer is yes:',
-      command: preflight('can-i', step, '<NODE>', ...flags, '--wait', '5m'),
-    },
-    {
-      text: 'Or let this command do all of it. Add the command that restarts one node:',
-      command: preflight(
-        'plan',
-        step === 'restart' ? 'rolling-restart' : step,
-        ...flags,
-        '--run',
-        'ssh {name} …',
-      ),
-    },
-  ].map(toAction)
 }

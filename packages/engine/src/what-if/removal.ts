@@ -92,7 +92,11 @@ export const replicasUnread = ({ parts, question: { step, nodes } }: Modelled): 
   }
 }
 
-export const nothingLeftOnNode = ({ parts, question: { step, nodes } }: Modelled): Judged | null => {
+export const nothingLeftOnNode = ({
+  parts,
+  snapshot,
+  question: { step, nodes },
+}: Modelled): Judged | null => {
   if (step !== 'remove') return null
   const ids = [...nodes].map(nodeKey)
   return {
@@ -102,7 +106,10 @@ export const nothingLeftOnNode = ({ parts, question: { step, nodes } }: Modelled
     notes: fewNodesLeft(parts, nodes),
     nextSteps: [
       toAction({
-        text: 'Stop the server, and then remove the node:',
+        text:
+          snapshot.kubernetes === undefined
+            ? 'Stop the server, and then remove the node:'
+            : 'Lower the replicas in the `RestateCluster` or in the values of the Helm chart, which stops the pods with the highest numbers. Then remove the node:',
         command: restatectl('nodes', 'remove', '--nodes', ids.join(',')),
       }),
     ],
