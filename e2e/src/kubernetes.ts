@@ -7,14 +7,17 @@ import { etcd, startEtcd } from './etcd.ts'
 import { program, startProgram } from './program.ts'
 
 const apiServer = program('The API server of Kubernetes', 'kube-apiserver')
+const scheduler = program('The scheduler of Kubernetes', 'kube-scheduler')
 const kubectl = program('kubectl', 'kubectl')
 
 /** Why tests with Kubernetes are skipped. */
-export const noKubernetes = etcd.skip ?? apiServer.skip ?? kubectl.skip
+export const noKubernetes = etcd.skip ?? apiServer.skip ?? scheduler.skip ?? kubectl.skip
 
 export interface Kubernetes extends AsyncDisposable {
   /** Runs a command in a shell whose kubectl uses this cluster. @returns what it prints, warnings included. */
   run(command: string): Promise<string>
+  /** Starts the scheduler, which assigns pods to the objects of machines. */
+  startScheduler(): Promise<AsyncDisposable>
 }
 
 /** Starts a cluster on 127.0.0.1 that validates and stores objects. It has no nodes and no controllers. Commands run in the folder `cwd`. */
@@ -47,6 +50,12 @@ export const startKubernetes = async (cwd: string): Promise<Kubernetes> => {
   await vi.waitFor(() => run('kubectl get --raw /readyz'), { timeout: 120_000, interval: 500 })
   return {
     run,
+    startScheduler: () =>
+      startProgram(scheduler, () => [
+        `--kubeconfig=${env.KUBECONFIG}`,
+        '--leader-elect=false',
+        '--secure-port=0',
+      ]),
     [Symbol.asyncDispose]: async () => {
       await server[Symbol.asyncDispose]()
       await store[Symbol.asyncDispose]()

@@ -4,6 +4,8 @@ import { dirname, join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { parse } from 'yaml'
+import { repository } from '../src/action-runner.ts'
 import { noKubernetes, startKubernetes, type Kubernetes } from '../src/kubernetes.ts'
 import { binary, preflight, type Report, stepsText } from '../src/preflight.ts'
 import { operated } from '../src/restate-operator.ts'
@@ -36,8 +38,19 @@ const pod = (namespace: string, name: string, nodeName?: string, clusterName = '
 const machine = (name: string, zone: string) => ({
   apiVersion: 'v1',
   kind: 'Node',
-  metadata: { name, labels: { 'topology.kubernetes.io/zone': zone } },
+  metadata: { name, labels: { 'kubernetes.io/hostname': name, 'topology.kubernetes.io/zone': zone } },
+  status: { allocatable: { pods: '9' }, capacity: { pods: '9' } },
 })
+
+/** Without a constraint, the scheduler puts such a pod on rack-1, or else on rack-2. */
+const crowding = {
+  nodeAffinity: {
+    preferredDuringSchedulingIgnoredDuringExecution: [['rack-1'], ['rack-1', 'rack-2']].map((values) => ({
+      weight: 100,
+      preference: { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values }] },
+    })),
+  },
+}
 
 const container = (status: object) => ({
   containerStatuses: [
@@ -80,7 +93,7 @@ describe.skipIf(noKubernetes !== undefined)('--namespace', () => {
     kubernetes = await startKubernetes(folder)
     cluster = await simulate({ nodes: [0, 1, 2].map((index) => ({ name: `restate-${index}` })) })
     const items = [
-      ...['restate', 'shop', 'two'].map((name) => ({
+      ...['restate', 'shop', 'two', 'spread'].map((name) => ({
         apiVersion: 'v1',
         kind: 'Namespace',
         metadata: { name },
@@ -88,6 +101,7 @@ describe.skipIf(noKubernetes !== undefined)('--namespace', () => {
       machine('rack-1', 'north'),
       machine('rack-2', 'north'),
       machine('rack-3', 'south'),
+      machine('rack-4', 'east'),
       pod('restate', 'restate-0', 'gone'),
       pod('restate', 'restate-1'),
       pod('shop', 'restate-0', 'rack-1'),
@@ -156,6 +170,53 @@ describe.skipIf(noKubernetes !== undefined)('--namespace', () => {
       'The cluster stops if the zone north fails',
     ])
     expect(stepsText(findings[0]?.actions ?? [])).toContain('kubectl get pods -o wide -n shop --context test')
+  })
+
+  it('reports neither after the scheduler has followed the advice', async () => {
+    const page = await readFile(
+      join(repository, 'plugins/health/src/checks/pods-spread/pods-spread.md'),
+      'utf8',
+    )
+    const [ofOperator, ofChart] = Array.from(page.matchAll(/```yaml\n(.*?)```/gs), ([, block = '']) => block)
+    const { spec } = parse(ofOperator ?? '') as {
+      readonly spec: { readonly compute: { readonly topologySpreadConstraints: readonly [object] } }
+    }
+    const [constraint] = spec.compute.topologySpreadConstraints
+    // The chart adds the selector.
+    const values = parse(ofChart ?? '') as { readonly topologySpreadConstraints: object }
+    expect(constraint).toEqual({ ...values.topologySpreadConstraints, labelSelector: expect.anything() })
+
+    await kubernetes.run('kubectl taint nodes --all node.kubernetes.io/not-ready-')
+    await using _scheduler = await kubernetes.startScheduler()
+    const findingsAfterRollout = async (...topologySpreadConstraints: readonly object[]) => {
+      for (const name of ['restate-2', 'restate-1', 'restate-0']) {
+        const base = pod('spread', name)
+        const replacement = {
+          ...base,
+          metadata: { ...base.metadata, labels: { ...base.metadata.labels, ...operated.podLabels } },
+          spec: { ...base.spec, affinity: crowding, topologySpreadConstraints },
+        }
+        await kubernetes.run(`set -e
+          kubectl delete pod ${name} -n spread --force --ignore-not-found
+          kubectl create -f - <<< '${JSON.stringify(replacement)}'
+          kubectl wait pod ${name} -n spread --for=condition=PodScheduled`)
+        await setStatus('spread', name, running)
+      }
+      const { findings, checks } = await report(
+        'check',
+        'health/pods-spread',
+        '-n',
+        'spread',
+        '-s',
+        cluster.addresses.join(','),
+      )
+      const outcome = checks.find(({ id }) => id === 'health/pods-spread')?.outcome
+      return [outcome, ...findings.map(({ message, key }) => `${message} ${key}`)]
+    }
+    expect(await findingsAfterRollout()).toEqual(['finding', 'shared-node rack-1'])
+    expect(await findingsAfterRollout(constraint)).toEqual(['finding', 'shared-zone north'])
+    const byZone = { ...constraint, topologyKey: 'topology.kubernetes.io/zone' }
+    expect(await findingsAfterRollout(byZone)).toEqual(['pass'])
   })
 
   it('answers for all nodes on a machine', async () => {

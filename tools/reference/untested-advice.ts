@@ -10,7 +10,8 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     ],
   },
   {
-    reason: 'The Kubernetes of the tests has a single machine',
+    reason:
+      'The advice is tested with the real scheduler of Kubernetes, but the machines and the nodes are simulated',
     findings: ['health/pods-spread shared-node', 'health/pods-spread shared-zone'],
   },
   {

@@ -6,6 +6,7 @@ import {
   facts,
   list,
   nodeKey,
+  preflight,
   type Subsystem,
   without,
   working,
@@ -14,7 +15,7 @@ import { kubectl } from '@restate-preflight/core/host'
 import type { PodView } from '@restate-preflight/core/model'
 
 const moveOnePod = {
-  text: 'Then restart the pods one at a time. A pod only moves if its volume can be attached in the new place. To see where they run:',
+  text: 'The change replaces the pods, one at a time. A pod only moves if its volume can be attached in the new place. To see where they run:',
   command: kubectl('get', 'pods', '-o', 'wide'),
 } as const
 
@@ -43,7 +44,10 @@ export const podsSpread = defineCheck({
       details: '{node} run on {place}. Its loss would stop {stopped}.',
       impact: 'Calls would wait until the pods run again. {place} cannot be drained at once either.',
       fix: [
-        'Give the pods a required `podAntiAffinity` or a `topologySpreadConstraints` entry with the key `kubernetes.io/hostname`.',
+        {
+          text: 'Give the pods a `topologySpreadConstraints` entry with the key `kubernetes.io/hostname`. For examples, see:',
+          command: preflight('explain', 'health/pods-spread'),
+        },
         moveOnePod,
       ],
     },
@@ -52,7 +56,10 @@ export const podsSpread = defineCheck({
       details: '{node} run in {place}. Its loss would stop {stopped}.',
       impact: 'Calls would wait until the zone is back, because volumes usually cannot leave their zone.',
       fix: [
-        'Use three zones, and give the pods a `topologySpreadConstraints` entry with the key `topology.kubernetes.io/zone`.',
+        {
+          text: 'Use three zones, and give the pods a `topologySpreadConstraints` entry with the key `topology.kubernetes.io/zone`. For examples, see:',
+          command: preflight('explain', 'health/pods-spread'),
+        },
         moveOnePod,
       ],
     },
