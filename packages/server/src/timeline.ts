@@ -24,7 +24,15 @@ export interface Past {
   readonly until: string
   readonly states: readonly StatePeriod[]
   /** The times in which the cluster was not checked. The last one can end now. */
-  readonly pauses: readonly { readonly since: string; readonly until: string }[]
+  readonly pauses: readonly Interval[]
+  /** The times in which the checks of its most frequent schedule failed, for example because of a service. */
+  readonly failures: readonly Interval[]
+}
+
+/** A time between two instants. */
+export interface Interval {
+  readonly since: string
+  readonly until: string
 }
 
 /** The time during which successive checks showed the same state. */
@@ -70,7 +78,7 @@ export const pastOf = async (history: History, cluster: LiveCluster, span: Span)
   const recorded = await recordedOf(history, cluster)
   return recorded === undefined
     ? null
-    : pastIn(history, recorded, span.from, await pausesIn(history, recorded, span))
+    : pastIn(history, cluster, recorded, span.from, await pausesIn(history, recorded, span))
 }
 
 /** Null if no run of the cluster was recorded. */
@@ -86,7 +94,7 @@ export const timelineOf = async (
   const pauses = await pausesIn(history, recorded, span)
   return {
     ...(await historyReport(history, recorded, from, page)),
-    ...(await pastIn(history, recorded, from, pauses)),
+    ...(await pastIn(history, cluster, recorded, from, pauses)),
     trends: await trendsIn(history, recorded, from),
     availability: await availabilityIn(history, recorded.id, from, pauses),
   }
@@ -130,13 +138,18 @@ const recordedOf = (history: History, { name, report }: LiveCluster): Promise<Re
 
 const pastIn = async (
   history: History,
+  { report }: LiveCluster,
   { id, firstRunAt, lastRunAt }: RecordedCluster,
   from: number,
   pauses: readonly Pause[],
 ): Promise<Past> => ({
   from: instant(Math.max(from, firstRunAt)),
   until: instant(lastRunAt),
-  pauses: pauses.map(({ since, until }) => ({ since: instant(since), until: instant(until) })),
+  pauses: pauses.map(intervalOf),
+  failures:
+    report === null
+      ? []
+      : (await history.failures(id, { from, profile: report.run.profile })).map(intervalOf),
   states: (await history.periods(id, { from, kinds: ['cluster', 'node'] })).map(
     ({ subject, value, since, until, ended }) => ({
       node: subject || null,
@@ -147,5 +160,7 @@ const pastIn = async (
     }),
   ),
 })
+
+const intervalOf = ({ since, until }: Pause): Interval => ({ since: instant(since), until: instant(until) })
 
 const instant = (ms: number): string => new Date(ms).toISOString()

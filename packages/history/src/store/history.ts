@@ -24,6 +24,8 @@ export interface History extends AsyncDisposable {
   runs(cluster: number, query: RunsQuery): Promise<readonly RecordedRun[]>
   /** The times in which no run was recorded, the earliest first. */
   pauses(cluster: number, query: PausesQuery): Promise<readonly Pause[]>
+  /** The times in which the runs of a profile failed, the earliest first. */
+  failures(cluster: number, query: FailuresQuery): Promise<readonly Failure[]>
   /** The IDs of the runs that ended at these times and still have their report. */
   runsAt(cluster: number, times: readonly number[]): Promise<ReadonlyMap<number, string>>
   /**
@@ -122,6 +124,17 @@ export interface Pause {
 export interface PausesQuery {
   readonly from: number
   readonly longerThanMs: number
+}
+
+/** From a run that failed until the next one that did not, or until the last run. */
+export interface Failure {
+  readonly since: number
+  readonly until: number
+}
+
+export interface FailuresQuery {
+  readonly from: number
+  readonly profile: string
 }
 
 export interface PeriodsQuery {

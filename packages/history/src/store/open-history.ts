@@ -12,6 +12,7 @@ import type { Queries, Session } from './database.ts'
 import type { History, NewRun, RecordedCluster } from './history.ts'
 import { addToHour, hourlyNumbersOf } from './hours.ts'
 import { latestOf, saveLatest } from './latest.ts'
+import { failuresOf } from './failures.ts'
 import { pausesOf } from './pauses.ts'
 import { followRun, periodsOf } from './periods.ts'
 import { prune } from './prune.ts'
@@ -51,6 +52,7 @@ const historyIn = (access: Access, { now = Date.now }: HistoryOptions): History 
         return id === undefined ? undefined : (await recordedClusters(db, now(), id))[0]
       }),
     runs: (id, query) => listOf(id, (db, { lastRunAt }) => listRuns(db, id, query, lastRunAt)),
+    failures: (id, query) => listOf(id, (db, { lastRunAt }) => failuresOf(db, id, query, lastRunAt)),
     pauses: (id, query) => listOf(id, (db, { lastRunAt }) => pausesOf(db, id, query, lastRunAt)),
     runsAt: (id, times) => read(({ db }) => runsAt(db, id, times)),
     report: (id) =>

@@ -51,6 +51,23 @@ export const describeRuns = ({ newLocation }: TestBackend) =>
       ])
     })
 
+    it('finds the times in which the runs of a profile failed', async () => {
+      await using history = await open()
+      for (const minutes of [0, 1, 2, 3, 4, 5, 6, 7])
+        await history.record(
+          await runAt(minutes, [0, 4, 5].includes(minutes) ? {} : { cluster: clusterBuilder().down('N3') }),
+        )
+      const { report } = await runAt(2.5)
+      await history.record({ report: { ...report, run: { ...report.run, profile: 'audit' } } })
+      const failures = async (from: number, profile = 'default') =>
+        history.failures(await shopIn(history), { from: minute(from), profile })
+      const last = { since: minute(6), until: minute(7) }
+      expect(await failures(0)).toEqual([{ since: minute(1), until: minute(4) }, last])
+      expect(await failures(3.5)).toEqual([{ since: minute(3), until: minute(4) }, last])
+      expect(await failures(4)).toEqual([last])
+      expect(await failures(0, 'audit')).toEqual([])
+    })
+
     it('joins runs that show the same into periods', async () => {
       await using history = await open()
       await history.record(await runAt(0))

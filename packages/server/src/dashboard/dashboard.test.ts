@@ -23,6 +23,7 @@ const timeline: Timeline = {
   ...{ from: '2026-01-05T12:00:00Z', until: '2026-01-05T13:00:00Z' },
   before: null,
   pauses: [],
+  failures: [],
   availability: null,
   hasEarlierRuns: false,
   nodes: [{ id: 'N1', name: 'n1', restarts: 0 }],
@@ -162,6 +163,26 @@ it('draws the times without data over the state of a node', async () => {
     ([, tone, x]) => `${tone} ${x}`,
   )
   expect(drawn).toEqual(['good 0.0', 'good 750.0', 'bad 500.0', 'no-data 100.0', 'no-data 800.0'])
+})
+
+it('draws failed checks over a cluster that serves, but not over its nodes', async () => {
+  const serving = {
+    node: null,
+    state: 'serving',
+    since: timeline.from,
+    lastSeenAt: timeline.until,
+    until: null,
+  }
+  const failures = [{ since: '2026-01-05T12:06:00Z', until: '2026-01-05T12:12:00Z' }]
+  const page = clusterPage({
+    ...(await clusterOf('shop')),
+    timeline: { ...timeline, states: [serving, ...timeline.states], failures },
+  })
+  const drawn = [...page.matchAll(/<rect\s+class="([\w-]+)"\s+x="([\d.]+)"/gu)].map(
+    ([, tone, x]) => `${tone} ${x}`,
+  )
+  expect(drawn).toEqual(['good 0.0', 'bad 100.0', 'good 0.0', 'good 750.0', 'bad 500.0'])
+  expect(page).toContain('Cluster: serving since 12:00 UTC; checks failed at 12:06 UTC')
 })
 
 it('links each event to its run, and to the older events', async () => {

@@ -24,19 +24,23 @@ export const lane = (label: string, node: string | null, past: Past): Markup => 
   const length = Math.max(Date.parse(endOf(past)) - start, 1)
   const x = (instant: string) => (width * Math.max(Date.parse(instant) - start, 0)) / length
   const own = past.states.filter((period) => period.node === node).map(segmentOf)
+  const failed =
+    node === null ? past.failures.map((failure) => ({ ...failure, tone: 'bad', text: 'checks failed' })) : []
   // Drawn later, problems are not covered by the states around them. The history continues a state through a time without data.
   const ordered = [
     ...own.filter(({ tone }) => tone === 'good'),
+    ...failed,
     ...own.filter(({ tone }) => tone !== 'good'),
     ...withoutData(node, past),
   ]
   const words = own.slice(-3).map(({ text, since }) => `${text} since ${since.slice(11, 16)} UTC`)
+  const failure = failed.slice(-1).map(({ text, since }) => `; ${text} at ${since.slice(11, 16)} UTC`)
   return html`<svg
     class="lane"
     viewBox="0 0 ${width} 1"
     preserveAspectRatio="none"
     role="img"
-    aria-label="${label}: ${words.join(', then ') || 'unknown'}"
+    aria-label="${label}: ${words.join(', then ') || 'unknown'}${failure.join('')}"
   >
     ${ordered.map(({ tone, text, since, until }) => {
       const begin = Math.min(x(since), width - minWidth)

@@ -78,6 +78,7 @@ it('has timelines, if the history is available', async () => {
   const timeline = (await (await get('/api/clusters/shop/timeline?last=1h')).json()) as object
   expect(timeline).toMatchObject({
     states: ['cluster', 'N1', 'N2', 'N3'].map(() => ({ state: 'serving' })),
+    failures: [],
   })
   expect((await get('/api/clusters/mail/timeline')).status).toBe(503)
   expect((await get('/api/clusters/shop/timeline?last=week')).status).toBe(400)
@@ -94,6 +95,9 @@ it('opens a recorded run, but only under its own cluster', async () => {
   )
   expect(await (await get(`/api/clusters/mail/runs/${report.run.id}`)).json()).toMatchObject({
     run: report.run,
+  })
+  expect(await (await get('/api/clusters/mail/timeline')).json()).toMatchObject({
+    failures: [{ since: report.run.endedAt }],
   })
   expect((await get(`/clusters/shop/runs/${report.run.id}`)).status).toBe(404)
 })
