@@ -1,5 +1,6 @@
 import { errorRecord, facts } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
+import type { ReplicaView } from '@restate-preflight/core/model'
 import { clusterBuilder, type ClusterBuilder, seeingDead } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { answerFor } from '../../test/answers.ts'
@@ -36,26 +37,40 @@ const withEpoch = (change: object): ClusterBuilder =>
 const onlyReplica = (): ClusterBuilder =>
   withEpoch({ current: { version: 2, replication: null, replicaSet: [2], modifiedAt: null } })
 
-/** N2 and N3 have the replicas of partition 1, and neither leads it. */
-const leaderless = (): ClusterBuilder =>
-  onAll((builder, admin) =>
-    builder.change(
-      facts.clusterState,
-      (view) => ({
-        ...view,
-        nodes: view.nodes.map((node) =>
-          node.state === 'dead'
-            ? node
-            : {
-                ...node,
-                partitions: node.partitions.map((replica) =>
-                  replica.partitionId === 1 ? { ...replica, effectiveMode: 'follower' as const } : replica,
-                ),
-              },
-        ),
-      }),
-      admin,
-    ),
+/** Changes the replicas of partition 1, which are on N2 and N3, in all views. */
+const withReplicas = (
+  change: (node: number) => Partial<ReplicaView>,
+  cluster = clusterBuilder(),
+): ClusterBuilder =>
+  onAll(
+    (builder, admin) =>
+      builder.change(
+        facts.clusterState,
+        (view) => ({
+          ...view,
+          nodes: view.nodes.map((node) =>
+            node.state === 'dead'
+              ? node
+              : {
+                  ...node,
+                  partitions: node.partitions.map((replica) =>
+                    replica.partitionId === 1 ? { ...replica, ...change(node.id) } : replica,
+                  ),
+                },
+          ),
+        }),
+        admin,
+      ),
+    cluster,
+  )
+
+const leaderless = (): ClusterBuilder => withReplicas(() => ({ effectiveMode: 'follower' }))
+
+/** N3 has stored a new epoch for partition 1, but N2 still leads it. */
+const claimed = (plannedMode: ReplicaView['plannedMode']): ClusterBuilder =>
+  withReplicas(
+    (node) => (node === 3 ? { plannedMode } : {}),
+    withEpoch({ epoch: '9', leader: { nodeId: { id: 3, generation: 1 }, partitionId: 1 } }),
   )
 
 /** N1 is the sequencer of log 0, and N3 lacks its last records. Without N2, the log would have no write quorum. */
@@ -181,6 +196,9 @@ const table: readonly Row[] = [
   ],
   ['leaders-changing', 'not-now', clusterBuilder(), stop(1), after(withEpoch({ epoch: '2' }))],
   ['leaders-changing', 'not-now', leaderless(), pause(1)],
+  ['leaders-changing', 'not-now', claimed('follower'), stop(1), after(claimed('follower'), 3_000)],
+  ['leaders-changing', 'not-now', claimed('leader'), stop(1), after(claimed('leader'), 4_500)],
+  ['leaders-changing', 'not-now', leaderless(), stop(1), after(leaderless(), 4_500)],
   ['records-stuck', 'not-now', logServerCutOff(), stop(2), after(logServerCutOff())],
   ['records-stuck', 'not-now', logServerCutOff(), stop(2), after(logServerCutOff(40), 6_000)],
   ['records-stuck', 'not-now', leaderStuck(), stop(3), after(leaderStuck(), 6_000)],
@@ -195,6 +213,7 @@ const table: readonly Row[] = [
   ['placement-moving', 'not-now', clusterBuilder(), stop(1), after(onlyReplica())],
   ['nothing-left-on-node', 'yes', withSpare(), remove(4)],
   ['pause-accepted', 'yes', clusterBuilder({ nodes: 1 }), pause(1)],
+  ['others-take-over', 'yes', claimed('follower'), stop(1), after(claimed('follower'), 4_500)],
   ['others-take-over', 'yes', clusterBuilder(), stop(1), after(clusterBuilder())],
   ['others-take-over', 'yes', clusterBuilder(), pause(1)],
   ['others-take-over', 'yes', leaderless().down('N1'), stop(1)],

@@ -12,6 +12,9 @@ export const viewPauseMs = 1_000
 /** Once a leader was seen to change, it must stay this long. */
 const calmMs = 2_500
 
+/** After this time, the views show a node that has stored a new epoch as a candidate. They are up to 1.5 s old, and its report 1 s more. */
+const candidacyMs = 4_000
+
 /** Partitions have no leader, or have just got one. Stopping a node in the middle of an election can prolong it. */
 export const leadersChanging = (situation: Modelled): Judged | null => {
   const changing = changingPartitions(situation).filter((id) => !isOnlyOn(id, situation))
@@ -66,8 +69,10 @@ const notNow = (situation: Modelled, because: string, recheckMs: number): Judged
   recheckMs,
 })
 
-/** The partitions without a leader, with another one than the metadata store names, or with a new one since an earlier read. */
-const changingPartitions = ({ parts: { table, views, epochs }, earlier }: Modelled): readonly number[] => {
+/** The partitions without a leader, with a successor in the metadata store, or with a new leader since an earlier read. */
+const changingPartitions = (situation: Modelled): readonly number[] => {
+  const { earlier, parts } = situation
+  const { table, views, epochs } = parts
   const leaders = leadersOf(views, epochs)
   const recent = (earlier ?? []).filter(({ agoMs }, index, all) => agoMs < calmMs || index === all.length - 1)
   const before = recent.map(({ snapshot }) => valuesOf(snapshot, facts.epoch))
@@ -77,10 +82,30 @@ const changingPartitions = ({ parts: { table, views, epochs }, earlier }: Modell
     if (leaders === null || stored === undefined) return []
     // Without a replica set, it was stopped on purpose.
     if (stored?.current.replicaSet.length === 0) return []
-    const isLed = leaders.has(id) && leaders.get(id) === stored?.leader?.nodeId.id
+    const leader = leaders.get(id) ?? null
+    const isLed = leader !== null && (leader === stored?.leader?.nodeId.id || isClaimGivenUp(id, situation))
     const isNew = before.some((own) => (own.get(String(id))?.epoch ?? stored?.epoch) !== stored?.epoch)
     return isLed && !isNew ? [] : [id]
   })
+}
+
+/**
+ * Whether the node that the metadata store names no longer tries to lead. If it stops its replica before it has announced its epoch in the
+ * log, the old leader continues, and the store keeps the wrong name until the next election (seen on 1.8.1).
+ */
+const isClaimGivenUp = (partition: number, { parts: { views, epochs }, earlier }: Modelled): boolean => {
+  const { epoch, leader } = epochs.get(String(partition)) ?? {}
+  const isOld = earlier?.some(
+    ({ snapshot, agoMs }) =>
+      agoMs >= candidacyMs && valuesOf(snapshot, facts.epoch).get(String(partition))?.epoch === epoch,
+  )
+  return (
+    isOld === true &&
+    ![...views.values()]
+      .flatMap(({ nodes }) => nodes)
+      .flatMap((node) => (node.state === 'alive' && node.id === leader?.nodeId.id ? node.partitions : []))
+      .some(({ partitionId, plannedMode }) => partitionId === partition && plannedMode !== 'follower')
+  )
 }
 
 /** If all replicas of a partition stop, the components decide whether it starts again. */
