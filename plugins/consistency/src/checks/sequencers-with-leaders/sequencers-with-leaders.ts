@@ -1,12 +1,20 @@
-import { compareText, defineCheck, facts, logWithId, restatectl, type Target } from '@restate-preflight/core'
+import {
+  compareText,
+  defineCheck,
+  facts,
+  leadersOf,
+  logWithId,
+  restatectl,
+  type Target,
+} from '@restate-preflight/core'
 
 export const sequencersWithLeaders = defineCheck({
   id: 'consistency/sequencers-with-leaders',
   should: 'the sequencer of every log is on the node that leads its partition',
   tags: ['logs', 'partitions'],
   severity: 'info',
-  facts: { logs: facts.logs, table: facts.partitionTable, epochs: facts.epoch },
-  absence: { handled: ['epochs'] },
+  facts: { logs: facts.logs, table: facts.partitionTable, epochs: facts.epoch, views: facts.clusterState },
+  absence: { handled: ['epochs'], spared: ['views'] },
   settleMs: 30_000,
   required: false,
   messages: {
@@ -27,8 +35,11 @@ export const sequencersWithLeaders = defineCheck({
   run({ target, facts, available, missing, nameOf, report, unknown }) {
     const { logs, table } = facts
     const epochs = available('epochs')
+    // The metadata store also names a node that has tried to lead, and has given up.
+    const leaders = leadersOf(available('views'), epochs)
     const apart = table.partitions.flatMap(({ id, logId }) => {
-      const leader = epochs.get(String(id))?.leader?.nodeId.id
+      const stored = epochs.get(String(id))?.leader?.nodeId.id
+      const leader = stored === undefined ? undefined : (leaders?.get(id) ?? stored)
       const tail = logWithId(logs, String(logId))?.chain.at(-1)?.loglet
       if (leader === undefined || tail?.kind !== 'replicated' || tail.sequencer.id === leader) return []
       return [
