@@ -30,6 +30,7 @@ import {
   upgrade,
   withGuardKilled,
 } from './kubernetes-proof/steps.ts'
+import { requireTls } from './kubernetes-proof/tls.ts'
 import { serveCounter } from './truth-proof/counter-service.ts'
 
 const isShort = parseArgs({ options: { short: { type: 'boolean', default: false } } }).values.short
@@ -114,6 +115,7 @@ await unprotected('two evictions at the same moment', twoEvictions)
 if (!isShort) {
   await run('Follow the advice for a pod that hangs, and for a lost quorum', followAdvice)
   await run('Restart and change the pods by hand', restartByHand)
+  await run('Require TLS, and check from a laptop and with the chart', requireTls)
 }
 
 const handovers = unguarded.flatMap((outcome) => outcome.handovers)
