@@ -35,13 +35,13 @@ export const sequencersWithLeaders = defineCheck({
   run({ target, facts, available, missing, nameOf, report, unknown }) {
     const { logs, table } = facts
     const epochs = available('epochs')
-    // The metadata store also names a node that has tried to lead, and has given up.
     const leaders = leadersOf(available('views'), epochs)
     const apart = table.partitions.flatMap(({ id, logId }) => {
-      const stored = epochs.get(String(id))?.leader?.nodeId.id
-      const leader = stored === undefined ? undefined : (leaders?.get(id) ?? stored)
+      const leader = epochs.get(String(id))?.leader?.nodeId.id
       const tail = logWithId(logs, String(logId))?.chain.at(-1)?.loglet
       if (leader === undefined || tail?.kind !== 'replicated' || tail.sequencer.id === leader) return []
+      // The metadata store also names a node that has not taken over yet, or has given up.
+      if (tail.sequencer.id === leaders?.get(id)) return []
       return [
         {
           id: String(id),
