@@ -25,20 +25,31 @@ export const throughKnownNodes = (
     live: given.live,
     collect: async (request) => {
       if (widened !== undefined) return widened.collect(request)
-      const snapshot = await given.collect(request)
-      if (!given.live || settings.singleAddress || valueOf(snapshot, facts.nodesConfiguration) !== undefined)
-        return snapshot
-      const recorded = await recordedOf(snapshot)
-      const others = recorded?.addresses.filter((address) => !snapshot.addresses.includes(address)) ?? []
-      const address = await firstMember(others, recorded?.fingerprint ?? null, settings, request.signal)
-      if (address === null) return snapshot
+      let snapshot = await given.collect(request)
+      if (!given.live || settings.singleAddress || showsCluster(snapshot)) return snapshot
+      const { addresses: known = [], fingerprint = null } = (await recordedOf(snapshot)) ?? {}
+      const tried = new Set(snapshot.addresses)
       // The history finds a cluster without a name by its first address.
-      widened = await open({ ...settings, addresses: [...settings.addresses, address] })
-      return widened.collect(request)
+      let { addresses } = settings
+      // A node can stop between its verification and the read.
+      do {
+        const others = known.filter((address) => !tried.has(address))
+        const address = await firstMember(others, fingerprint, settings, request.signal)
+        if (address === null) break
+        tried.add(address)
+        addresses = [...addresses, address]
+        await widened?.[Symbol.asyncDispose]()
+        widened = await open({ ...settings, addresses })
+        snapshot = await widened.collect(request)
+      } while (!showsCluster(snapshot))
+      return snapshot
     },
     [Symbol.asyncDispose]: async () => widened?.[Symbol.asyncDispose](),
   }
 }
+
+const showsCluster = (snapshot: Snapshot): boolean =>
+  valueOf(snapshot, facts.nodesConfiguration) !== undefined
 
 /** The first of the addresses at which a node of the cluster answers; null if there is none. */
 const firstMember = async (

@@ -1,15 +1,18 @@
 import { resolveSettings, type SettingFlags } from '@restate-preflight/config'
+import { facts, valueOf } from '@restate-preflight/core'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { expect, it } from 'vitest'
 import { checkCluster } from '../src/check-cluster.ts'
 import { openRecorder } from '../src/history/recorder.ts'
+import { throughKnownNodes } from '../src/known-nodes.ts'
 import { openOrExplain } from '../src/open-or-explain.ts'
 import { prepare } from '../src/prepare.ts'
 import { temporaryFolder } from './folder.ts'
 
+const config = { config: {}, file: null, directory: '/', origin: 'none', source: null } as const
+
 /** `check --record`, with a new connection to the history as in a new process. */
 const recorded = async (history: string, flags: SettingFlags, addressMap = {}) => {
-  const config = { config: {}, file: null, directory: '/', origin: 'none', source: null } as const
   const settings = {
     ...resolveSettings({ flags: { ...flags, history, confirm: 'off', settle: '0' }, env: {}, config }),
     addressMap,
@@ -66,4 +69,35 @@ it('does not use a known address at which another cluster answers now', { timeou
     fingerprint: null,
     lifecycle: { state: 'no-contact' },
   })
+})
+
+it('takes the next known node if one stops right after it was verified', { timeout: 60_000 }, async () => {
+  await using folder = await temporaryFolder()
+  await using cluster = await simulate({})
+  const address = [cluster.node('n1').address]
+  const { fingerprint } = await recorded(folder.file('history.db'), { address })
+  await cluster.kill('n1')
+  const settings = resolveSettings({ flags: { address }, env: {}, config })
+  await using given = await openOrExplain(settings)
+  await using source = throughKnownNodes(given, {
+    settings,
+    recordedOf: async () => ({
+      id: 1,
+      name: 'shop',
+      fingerprint,
+      addresses: cluster.addresses,
+      firstRunAt: 0,
+      lastRunAt: 0,
+    }),
+    open: async (widened) => {
+      const chosen = cluster.nodes.find((node) => node.address === widened.addresses.at(-1))
+      if (widened.addresses.length === 2) await cluster.kill(chosen?.name ?? '')
+      return openOrExplain(widened)
+    },
+  })
+  const snapshot = await source.collect({
+    needs: new Set([facts.nodesConfiguration.id]),
+    signal: AbortSignal.timeout(50_000),
+  })
+  expect(valueOf(snapshot, facts.nodesConfiguration)?.clusterFingerprint).toBe(fingerprint)
 })
