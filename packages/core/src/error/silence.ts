@@ -13,6 +13,9 @@ export const isDown = (ident: Fact<Ident> | undefined): boolean =>
 /** Whether the error shows that the node does not answer, and not only that this run could not read from it. */
 export const isSilence = (error: Coded): boolean => errorKind(error) !== undefined
 
+/** Whether Kubernetes failed on the way to a node, for example a port-forward. That says nothing about the node. */
+export const isGatewayFailure = (error: Coded): boolean => error.code.startsWith('RP25') && !isSilence(error)
+
 /**
  * Whether the host does not respond at all, or its name is unknown here. The node may run and be cut off from this machine. A host that refuses
  * a connection responds.

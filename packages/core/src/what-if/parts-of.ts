@@ -1,5 +1,6 @@
 import type { ErrorRecord } from '../error/error-record.ts'
-import { clusterSubject } from '../fact.ts'
+import { clusterSubject, type UnavailableFact } from '../fact.ts'
+import { isGatewayFailure } from '../error/silence.ts'
 import { facts } from '../facts.ts'
 import type { Lifecycle } from '../lifecycle/state.ts'
 import type {
@@ -54,10 +55,20 @@ export const partsOf = (
     trimPoints: valuesOf(snapshot, facts.trimPoint),
     views: valuesOf(snapshot, facts.clusterState),
     servers: valuesOf(snapshot, facts.metadataServer),
-    identOf: (node) => factOf(snapshot, facts.ident, node),
+    identOf: (node) => brokenReadOf(snapshot, node) ?? factOf(snapshot, facts.ident, node),
     metricsOf: (node) => factOf(snapshot, facts.metrics, node),
     settings: valuesOf(snapshot, facts.settings),
     nameOf: nodeNames(snapshot.nodes),
     lifecycle,
   }
 }
+
+/** A node counts as unread if its port-forward broke after it had identified itself. It may be cut off, or unable to write. */
+const brokenReadOf = (snapshot: Snapshot, node: string): UnavailableFact | undefined =>
+  factOf(snapshot, facts.ident, node).status === 'unavailable'
+    ? undefined
+    : [
+        factOf(snapshot, facts.linearizableRead, node),
+        factOf(snapshot, facts.metadataServer, node),
+        factOf(snapshot, facts.metrics, node),
+      ].find((fact): fact is UnavailableFact => fact.status === 'unavailable' && isGatewayFailure(fact.error))

@@ -228,6 +228,14 @@ it.each(table.map(([rule, answer, ...given]) => ({ rule, answer, given })))(
   },
 )
 
+it('does not rely on a node whose port-forward broke after it had identified itself', () => {
+  const broken = [facts.linearizableRead, facts.metadataServer].reduce(
+    (cluster, fact) => cluster.lose(fact, 'N3', 'RP2505'),
+    clusterBuilder(),
+  )
+  expect(answerFor(broken, stop(1)).answer).toBe('unknown')
+})
+
 it('has a row for each rule, in their order', () => {
   expect([...new Set(table.map(([rule]) => rule))]).toEqual(rules.map(({ name }) => name))
 })

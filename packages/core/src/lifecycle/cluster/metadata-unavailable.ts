@@ -1,5 +1,5 @@
 import type { ActionDraft } from '../../action.ts'
-import { isHostSilent } from '../../error/silence.ts'
+import { isGatewayFailure, isHostSilent } from '../../error/silence.ts'
 import type { UnavailableFact } from '../../fact.ts'
 import { hasExternalMetadataStore } from '../../metadata-store.ts'
 import { isMetadataMember, plainAddress } from '../../model/index.ts'
@@ -131,8 +131,9 @@ const lacksMajority = ({ metadataServers }: ClusterView): boolean => {
   return known.length > 0 && known.length <= members / 2
 }
 
-/** Errors of the run itself, such as a timeout, do not count: they say nothing about the metadata store. */
-const failed = ({ error }: UnavailableFact): boolean => !error.code.startsWith('RP6')
+/** Errors of the run itself, such as a timeout or a broken port-forward, do not count: they say nothing about the metadata store. */
+const failed = ({ error }: UnavailableFact): boolean =>
+  !error.code.startsWith('RP6') && !isGatewayFailure(error)
 
 interface Member {
   readonly key: string

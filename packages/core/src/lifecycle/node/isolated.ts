@@ -1,3 +1,4 @@
+import { isGatewayFailure } from '../../error/silence.ts'
 import type { NodeEntry } from '../../snapshot.ts'
 import { identOf, type ClusterView } from '../cluster-view.ts'
 import type { NodeStateDefinition } from '../definition.ts'
@@ -22,6 +23,7 @@ export const isolated: NodeStateDefinition = {
 const isCutOff = (view: ClusterView, node: NodeEntry): boolean => {
   const own = view.reads.get(node.key)
   if (own === undefined || own.status === 'collected' || identOf(view, node.key) === undefined) return false
+  if (isGatewayFailure(own.error)) return false
   const server = view.metadataServers.get(node.key)
   if (server !== undefined && server.leader !== null) return false
   return [...view.reads].some(([key, read]) => key !== node.key && read.status === 'collected')
