@@ -26,7 +26,10 @@ it.each([[['N1']], [['N1', 'N2']], [['N1', 'N2', 'N3']]])(
         given,
       ).toEqual(['serving', 'serving', 'serving'])
       expect(seen.lifecycle.state, given).not.toBe('metadata-unavailable')
-      if (lost.includes(facts.linearizableRead)) expect(gate.exitCode, given).toBe(3)
+      if (!lost.includes(facts.linearizableRead)) continue
+      expect(gate.exitCode, given).toBe(3)
+      const alone = await judge(cluster.build(), { select: ['health/node-alive'] })
+      expect(alone.gate.exitCode, given).toBe(3)
     }
   },
   60_000,

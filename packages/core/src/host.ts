@@ -174,4 +174,4 @@ export {
 } from './broken-paths.ts'
 export { type RejectedDeployment, rejectedDeployments } from './service-protocol.ts'
 export type { BrokenLogLinks } from './facts.ts'
-export { errorKind, isDown } from './error/silence.ts'
+export { errorKind, isDown, isGatewayFailure } from './error/silence.ts'

@@ -1,6 +1,6 @@
-import { errorRecord, isSilence, nodeNames, type ErrorRecord, type NameOf } from '@restate-preflight/core'
+import { errorRecord, nodeNames, type ErrorRecord, type NameOf } from '@restate-preflight/core'
 import type { NodeView } from '@restate-preflight/core/model'
-import { errorCatalogue, isErrorCode } from '@restate-preflight/core/host'
+import { errorCatalogue, isErrorCode, isGatewayFailure } from '@restate-preflight/core/host'
 import { rpcs, toClusterStateView } from '@restate-preflight/wire'
 import type { Member, Membership } from '../assemble/members.ts'
 import { mapReply } from '../transport/reply.ts'
@@ -85,7 +85,7 @@ const unreachedOf = (
  * included: every pod should be reachable through it, so the checks of the node stay unknown, and are not skipped.
  */
 const isUnconnected = (error: ErrorRecord): boolean =>
-  error.code.startsWith('RP25') ? isSilence(error) : error.code.startsWith('RP2')
+  error.code.startsWith('RP2') && !isGatewayFailure(error)
 
 interface View {
   readonly admin: Contact

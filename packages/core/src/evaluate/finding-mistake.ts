@@ -10,7 +10,7 @@ export const mistakeIn = (
   details: FindingDetails,
 ): string | null => {
   if (!listOf(isStep)(texts.fix ?? []))
-    return `the fix of the message "${message}" must be a list of steps, with commands as texts or { program, args }, and tasks out of ${serverTasks.join(', ')}`
+    return `the fix of the message "${message}" must be a list of steps, with commands as texts or { program, args }; valid tasks are ${serverTasks.join(', ')}`
   const missing = textsIn(texts)
     .flatMap(placeholdersIn)
     .find((name) => data[name] === undefined)

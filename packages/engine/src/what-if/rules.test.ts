@@ -37,8 +37,9 @@ const withEpoch = (change: object): ClusterBuilder =>
 const onlyReplica = (): ClusterBuilder =>
   withEpoch({ current: { version: 2, replication: null, replicaSet: [2], modifiedAt: null } })
 
-/** Changes the replicas of partition 1, which are on N2 and N3, in all views. */
+/** Changes the replicas of a partition in all views. */
 const withReplicas = (
+  partition: number,
   change: (node: number) => Partial<ReplicaView>,
   cluster = clusterBuilder(),
 ): ClusterBuilder =>
@@ -54,7 +55,7 @@ const withReplicas = (
               : {
                   ...node,
                   partitions: node.partitions.map((replica) =>
-                    replica.partitionId === 1 ? { ...replica, ...change(node.id) } : replica,
+                    replica.partitionId === partition ? { ...replica, ...change(node.id) } : replica,
                   ),
                 },
           ),
@@ -64,11 +65,12 @@ const withReplicas = (
     cluster,
   )
 
-const leaderless = (): ClusterBuilder => withReplicas(() => ({ effectiveMode: 'follower' }))
+const leaderless = (): ClusterBuilder => withReplicas(1, () => ({ effectiveMode: 'follower' }))
 
 /** N3 has stored a new epoch for partition 1, but N2 still leads it. */
 const claimed = (plannedMode: ReplicaView['plannedMode']): ClusterBuilder =>
   withReplicas(
+    1,
     (node) => (node === 3 ? { plannedMode } : {}),
     withEpoch({ epoch: '9', leader: { nodeId: { id: 3, generation: 1 }, partitionId: 1 } }),
   )
@@ -90,25 +92,7 @@ const logServerCutOff = (committed = 46): ClusterBuilder =>
 
 /** The leader of the only partition, on N1, has records to apply. */
 const leaderStuck = (): ClusterBuilder =>
-  onAll(
-    (builder, admin) =>
-      builder.change(
-        facts.clusterState,
-        (view) => ({
-          ...view,
-          nodes: view.nodes.map((node) =>
-            node.state === 'dead'
-              ? node
-              : {
-                  ...node,
-                  partitions: node.partitions.map((replica) => ({ ...replica, targetTailLsn: '9999' })),
-                },
-          ),
-        }),
-        admin,
-      ),
-    clusterBuilder({ partitions: 1 }),
-  )
+  withReplicas(0, () => ({ targetTailLsn: '9999' }), clusterBuilder({ partitions: 1 }))
 
 /** N4 has no role that stores anything. */
 const withSpare = (): ClusterBuilder =>

@@ -8,6 +8,7 @@ import {
   preflight,
   restatectl,
 } from '@restate-preflight/core'
+import { isGatewayFailure } from '@restate-preflight/core/host'
 import { addressIsWrong, metadataHasNoQuorum, processIsOutdated, storageIsLost } from '../../causes.ts'
 import { registrationOf } from '../../registration.ts'
 import { errorName } from '../../silence.ts'
@@ -33,7 +34,7 @@ export const nodeAlive = defineCheck({
     views: facts.clusterState,
     pods: facts.pods,
   },
-  absence: { judged: ['ident'], spared: ['views', 'pods'], handled: ['reads', 'servers'] },
+  absence: { judged: ['ident'], spared: ['views', 'pods', 'reads'], handled: ['reads', 'servers'] },
   explains: [
     'RP2101',
     'RP2102',
@@ -181,6 +182,10 @@ export const nodeAlive = defineCheck({
       // It cannot join without the metadata store.
       const follows = lifecycle.state === 'metadata-unavailable' ? [metadataHasNoQuorum] : []
       report('not-alive', { node, state, because, ageSeconds }, { follows })
+    } else {
+      // If this read never reached the node, it may be isolated. health/metadata-path judges all other failures.
+      const own = look('reads')
+      if (own.status === 'unavailable' && isGatewayFailure(own.error)) unknown(own.error)
     }
   },
 })

@@ -1,4 +1,5 @@
-import { defineCheck, facts, isSilence, type Cause } from '@restate-preflight/core'
+import { defineCheck, facts, type Cause } from '@restate-preflight/core'
+import { isGatewayFailure } from '@restate-preflight/core/host'
 
 /** Errors of a run that ended before it asked the address, or that did not ask it. They say nothing about the address. */
 const notAsked = new Set(['RP1210', 'RP1211', 'RP3006', 'RP6001', 'RP6002', 'RP6003', 'RP6005', 'RP6006'])
@@ -28,8 +29,7 @@ export const addressesAnswer = defineCheck({
     if (contact.status === 'collected') return
     const { code, message } = contact.error
     if (code === 'RP4009') return notApplicable('it belongs to another cluster: see health/node-alive')
-    const isKubernetesAtFault = code.startsWith('RP25') && !isSilence(contact.error)
-    if (notAsked.has(code) || isKubernetesAtFault || available('contacts').size === 0)
+    if (notAsked.has(code) || isGatewayFailure(contact.error) || available('contacts').size === 0)
       return unknown(contact.error)
     const silent = nodes.filter(({ address, registered }) => registered && address === target.id)
     const follows = silent.map(({ key }): Cause => ({
