@@ -1,4 +1,4 @@
-import { isDown } from './error/silence.ts'
+import { logServerReadiness } from './cluster/role-readiness.ts'
 import { facts } from './facts.ts'
 import type { Lifecycle } from './lifecycle/state.ts'
 import type { Log } from './model/index.ts'
@@ -23,10 +23,8 @@ export const closedLogs = (snapshot: Snapshot, { nodes }: Pick<Lifecycle, 'nodes
   return logs.logs.filter(isClosed).map(({ id }) => id)
 }
 
-/** False only for a node that does not answer. Nodes that were not asked, or that this machine cannot reach, may accept records. */
+/** A log server whose readiness is unknown may accept records, for example one that was not asked. */
 const mayTakeRecords = (snapshot: Snapshot, nodes: Lifecycle['nodes'], node: string): boolean => {
-  const state = nodes.get(node)?.state
-  const ident = factOf(snapshot, facts.ident, node)
-  if (ident.status === 'unavailable') return !isDown(ident)
-  return ident.value.logServerStatus === 'ready' && state !== 'zombie' && state !== 'shutting-down'
+  const readiness = logServerReadiness(factOf(snapshot, facts.ident, node), nodes.get(node)?.state)
+  return readiness === 'ready' || readiness === 'unknown'
 }

@@ -7,6 +7,8 @@ export { actionText, commandOf, toAction } from './action.ts'
 export { commandText, kubectl } from './command.ts'
 export { capturableFacts, completeCapture, withoutFacts } from './capture.ts'
 export { docsOf, neededFacts, pluginOf } from './check.ts'
+export { waitingLeaders } from './cluster/leader-progress.ts'
+export { viewWithRaftLeader } from './cluster/raft.ts'
 export { type Collector, collectorOf, type PluginFact } from './collector.ts'
 export {
   type AlertConfig,
@@ -132,12 +134,7 @@ export { closedLogs } from './closed-logs.ts'
 export { canPlaceReplicas, isActiveWorker } from './quorum.ts'
 export { plainJson } from './plain-json.ts'
 export { isStandardSchema } from './standard-schema.ts'
-export {
-  lastRefreshMs,
-  leaderPositions,
-  type StoppedPartition,
-  stoppedPartitions,
-} from './stopped-partitions.ts'
+export { lastRefreshMs, type StoppedPartition, stoppedPartitions } from './stopped-partitions.ts'
 export { isAboutServices, isWithoutNodes, noFabricAddress, whyServicesAreLeftOut } from './evaluate/scope.ts'
 export { serviceFacts } from './service-facts.ts'
 export { acceptedProtocols } from './service-protocol.ts'

@@ -19,6 +19,15 @@ export {
   type ReportFunction,
   type TextDetails,
 } from './check.ts'
+export { backlogOf, type LeaderPosition, leaderPositions } from './cluster/leader-progress.ts'
+export { newestView } from './cluster/newest-view.ts'
+export {
+  newestRaftConfiguration,
+  type RaftConfiguration,
+  raftConfigurations,
+  raftMembers,
+} from './cluster/raft.ts'
+export { logServerReadiness } from './cluster/role-readiness.ts'
 export {
   type AbortSignalLike,
   type CollectorContext,
@@ -83,7 +92,6 @@ export {
 } from './quorum.ts'
 export { factOf, type NodeEntry, nodeKey, type Snapshot, valueOf, valuesOf } from './snapshot.ts'
 export type { StandardSchema } from './standard-schema.ts'
-export { backlogOf } from './stopped-partitions.ts'
 export { describeVersions, type VersionInUse, versionsInUse } from './versions-in-use.ts'
 export {
   type Answer,

@@ -8,7 +8,6 @@ import { facts } from './facts.ts'
 import { leadersOf } from './leaders.ts'
 import { isSilent } from './lifecycle/states-in.ts'
 import type { Lifecycle } from './lifecycle/state.ts'
-import type { ReplicaView } from './model/index.ts'
 import { factOf, nodeKey, valueOf, valuesOf, type Snapshot } from './snapshot.ts'
 
 /** A partition that does not execute calls, so callers have to wait. */
@@ -44,19 +43,6 @@ export const stoppedPartitions = (
   })
 }
 
-/** Number of log records that a replica still has to apply; null if the server does not report it. */
-export const backlogOf = ({ lastAppliedLsn, targetTailLsn }: ReplicaView): bigint | null => {
-  if (targetTailLsn === null) return null
-  const backlog = BigInt(targetTailLsn) - BigInt(lastAppliedLsn ?? 0) - 1n
-  return backlog > 0n ? backlog : 0n
-}
-
-/** The position of a partition leader in its log. */
-export interface LeaderPosition {
-  readonly applied: string
-  readonly backlog: bigint
-}
-
 /** When an admin node last asked the nodes for their state, in milliseconds since the epoch; null if none has. */
 export const lastRefreshMs = (snapshot: Snapshot): number | null => {
   const refreshes = snapshot.nodes.flatMap(({ key }) => {
@@ -66,24 +52,4 @@ export const lastRefreshMs = (snapshot: Snapshot): number | null => {
       : []
   })
   return refreshes.length === 0 ? null : Math.max(...refreshes)
-}
-
-/** Partition → position of its leader, from the newest view of an admin node. */
-export const leaderPositions = (snapshot: Snapshot): ReadonlyMap<number, LeaderPosition> => {
-  const [newest] = [...valuesOf(snapshot, facts.clusterState).values()]
-    .filter(({ refreshedAgoMs }) => refreshedAgoMs !== null)
-    .toSorted((a, b) => (a.refreshedAgoMs ?? 0) - (b.refreshedAgoMs ?? 0))
-  const replicas = (newest?.nodes ?? []).flatMap((node) => (node.state === 'alive' ? node.partitions : []))
-  return new Map(
-    replicas.flatMap((replica) =>
-      replica.effectiveMode === 'leader'
-        ? [
-            [
-              replica.partitionId,
-              { applied: replica.lastAppliedLsn ?? '0', backlog: backlogOf(replica) ?? 0n },
-            ] as const,
-          ]
-        : [],
-    ),
-  )
 }

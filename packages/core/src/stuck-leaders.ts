@@ -3,12 +3,13 @@
  * @packageDocumentation
  */
 
-import { derived } from './derived.ts'
+import { progressOf, waitingLeaders } from './cluster/leader-progress.ts'
+import { newestView } from './cluster/newest-view.ts'
 import { errorRecord } from './error/index.ts'
 import type { Fact } from './fact.ts'
 import { facts } from './facts.ts'
-import { nodeKey, type Snapshot, valueOf, valuesOf } from './snapshot.ts'
-import { backlogOf, type StoppedPartition } from './stopped-partitions.ts'
+import { type Snapshot, valueOf, valuesOf } from './snapshot.ts'
+import type { StoppedPartition } from './stopped-partitions.ts'
 
 /** Admin nodes poll every 1.5 s. A leader that works applies something within four polls. */
 export const stuckAfterMs = 6_000
@@ -23,7 +24,16 @@ export interface OtherSnapshot {
 /** Adds `facts.stuckLeaders`. It is unavailable (RP6007) for partitions whose leader may still be either stuck or busy. */
 export const withStuckLeaders = (snapshot: Snapshot, others: readonly OtherSnapshot[]): Snapshot => {
   const { endedAt } = snapshot
-  const comparable = others.filter((other) => waitingLeaders(other.snapshot) !== null)
+  const comparable = others.flatMap(({ snapshot: other, isConclusive }) => {
+    const view = newestView(valuesOf(other, facts.clusterState))
+    return view === undefined ? [] : [{ view, isConclusive }]
+  })
+  const unmovedByPartition = Map.groupBy(
+    waitingLeaders(snapshot).filter((leader) =>
+      comparable.every(({ view }) => progressOf(leader, view) === 'stuck'),
+    ),
+    ({ partition }) => partition,
+  )
   const collected = (value: readonly string[]): Fact<readonly string[]> => ({
     status: 'collected',
     value,
@@ -32,13 +42,7 @@ export const withStuckLeaders = (snapshot: Snapshot, others: readonly OtherSnaps
   })
   const none = collected([])
   const factFor = (partition: number): Fact<readonly string[]> => {
-    const unmoved = (waitingLeaders(snapshot)?.get(partition) ?? []).filter(({ applied }) =>
-      comparable.every((other) =>
-        waitingLeaders(other.snapshot)
-          ?.get(partition)
-          ?.some((leader) => leader.applied === applied),
-      ),
-    )
+    const unmoved = unmovedByPartition.get(partition) ?? []
     if (unmoved.length === 0) return none
     if (comparable.some(({ isConclusive }) => isConclusive)) return collected(unmoved.map(({ node }) => node))
     const error = errorRecord('RP6007', {
@@ -57,28 +61,3 @@ export const stuckPartitions = (snapshot: Snapshot): readonly StoppedPartition[]
   [...valuesOf(snapshot, facts.stuckLeaders)].flatMap(([partition, nodes]) =>
     nodes.map((node) => ({ partition: Number(partition), because: 'no-progress' as const, node })),
   )
-
-interface WaitingLeader {
-  readonly partition: number
-  readonly node: string
-  readonly applied: string
-}
-
-/** The leaders with records to apply, by partition, in the newest view of an admin node; null without a view. */
-const waitingLeaders = derived((snapshot: Snapshot): ReadonlyMap<number, readonly WaitingLeader[]> | null => {
-  const [newest] = [...valuesOf(snapshot, facts.clusterState).values()]
-    .filter(({ refreshedAgoMs }) => refreshedAgoMs !== null)
-    .toSorted((a, b) => (a.refreshedAgoMs ?? 0) - (b.refreshedAgoMs ?? 0))
-  if (newest === undefined) return null
-  const leaders = newest.nodes.flatMap((node) =>
-    (node.state === 'alive' ? node.partitions : [])
-      .filter(({ effectiveMode, brokenReason }) => effectiveMode === 'leader' && brokenReason === null)
-      .filter((replica) => (backlogOf(replica) ?? 0n) > 0n)
-      .map(({ partitionId, lastAppliedLsn }) => ({
-        partition: partitionId,
-        node: nodeKey(node.id),
-        applied: lastAppliedLsn ?? '0',
-      })),
-  )
-  return Map.groupBy(leaders, ({ partition }) => partition)
-})

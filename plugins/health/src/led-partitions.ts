@@ -1,6 +1,5 @@
-import { nodeKey, type Target } from '@restate-preflight/core'
+import { newestView, nodeKey, type Target } from '@restate-preflight/core'
 import type { ClusterStateView, ReplicaView } from '@restate-preflight/core/model'
-import { newestView } from './newest-view.ts'
 import type { Endings } from './silence.ts'
 
 /** The part of a check's context that finds the partitions of a worker. */

@@ -1,7 +1,7 @@
 import {
   counted,
   derived,
-  isOutOfReach,
+  logServerReadiness,
   logWithId,
   nodeKey,
   type Cause,
@@ -10,7 +10,6 @@ import {
   type NodesetView,
   type QuorumState,
   type Target,
-  isSilence,
   type NameOf,
 } from '@restate-preflight/core'
 import type {
@@ -129,19 +128,13 @@ const logServersOf = (
   for (const id of nodeset) {
     const state = lifecycle.nodes.get(nodeKey(id))?.state
     const fact = identOf(nodeKey(id))
-    if (fact.status === 'unavailable') {
-      // Only this machine cannot reach it. An admin node sees it alive.
-      if (isOutOfReach(fact.error)) ready.add(id)
-      else if (isSilence(fact.error)) rule(id, state ?? 'unreachable', nodeIsDown(nodeKey(id)))
-      else uncertain.add(id)
-    } else if (state === 'zombie' || state === 'shutting-down' || fact.value.nodeId === null) {
+    const readiness = logServerReadiness(fact, state)
+    if (readiness === 'ready') ready.add(id)
+    else if (readiness === 'unknown') uncertain.add(id)
+    else if (fact.status === 'unavailable') rule(id, state ?? 'unreachable', nodeIsDown(nodeKey(id)))
+    else if (fact.value.nodeId === null || state === 'zombie' || state === 'shutting-down')
       rule(id, state ?? 'not joined', nodeIsDown(nodeKey(id)))
-    } else if (fact.value.logServerStatus !== 'ready') {
-      rule(id, `not ready as a log server (${fact.value.logServerStatus})`, roleIsNotReady(nodeKey(id)))
-    } else if (state === 'isolated') {
-      // It cannot reach the metadata store, but the sequencer may still reach it.
-      uncertain.add(id)
-    } else ready.add(id)
+    else rule(id, `not ready as a log server (${fact.value.logServerStatus})`, roleIsNotReady(nodeKey(id)))
   }
   return { ready, unusable, causes, uncertain, allServe: allServe(lifecycle) }
 }

@@ -3,16 +3,18 @@
  * @packageDocumentation
  */
 
+import { raftMembers } from '../cluster/raft.ts'
+import { roleReadiness } from '../cluster/role-readiness.ts'
 import type { Fact } from '../fact.ts'
 import { settlingSeconds } from '../lifecycle/cluster-view.ts'
-import { type Ident, isMetadataMember, type Role } from '../model/index.ts'
+import type { Ident, Role } from '../model/index.ts'
 import { majority } from '../quorum.ts'
 import { nodeKey } from '../snapshot.ts'
 import type { Component, Failure, Readiness } from './component.ts'
 import { logComponents } from './logs.ts'
 import { partitionComponents } from './partitions.ts'
 import type { ClusterParts } from './parts-of.ts'
-import { memberReadiness, nodesInRole, readinessOf, roleReadiness, withStorage } from './readiness.ts'
+import { memberReadiness, nodesInRole, readinessOf, withStorage } from './readiness.ts'
 
 /** All components of a cluster. */
 export const componentsOf = (parts: ClusterParts): readonly Component[] => [
@@ -25,7 +27,7 @@ export const componentsOf = (parts: ClusterParts): readonly Component[] => [
 
 /** Members that do not answer also count for the size of the majority. None if the metadata is stored outside of the cluster. */
 const metadataComponent = (parts: ClusterParts): readonly Component[] => {
-  const members = membersOf(parts)
+  const members = raftMembers(parts.servers, parts.configuration)
   if (members.length === 0) return []
   const needed = majority(members.length)
   return [
@@ -79,16 +81,6 @@ const hasLostItsStore = (ident: Fact<Ident>): boolean =>
   ident.status === 'collected' &&
   ident.value.metadataServerStatus === 'standby' &&
   ident.value.ageSeconds > settlingSeconds
-
-/** The members of the Raft group, from the newest configuration that a server reports, or else from nodes_config. */
-const membersOf = ({ servers, configuration }: ClusterParts): readonly number[] => {
-  const [newest] = [...servers.values()]
-    .flatMap((view) => view.configuration ?? [])
-    .toSorted((a, b) => b.version - a.version)
-  const reported = Object.keys(newest?.members ?? {}).map(Number)
-  if (reported.length > 0) return reported
-  return configuration.nodes.filter(isMetadataMember).map(({ id }) => id)
-}
 
 /** A role of which any one node is enough. */
 const roleComponent = (

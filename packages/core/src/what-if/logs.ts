@@ -1,9 +1,10 @@
+import { logServerStatusOf, roleReadiness } from '../cluster/role-readiness.ts'
 import type { Loglet, NodesConfiguration } from '../model/index.ts'
 import { type QuorumState, sealMajority, writeQuorum } from '../quorum.ts'
 import type { Component, Failure, NodeSet, Readiness } from './component.ts'
 import { lastNodesetOf, type NextSegment, segmentAfter } from './next-segment.ts'
 import type { ClusterParts } from './parts-of.ts'
-import { nodesInRole, readinessOf, roleReadiness } from './readiness.ts'
+import { nodesInRole, readinessOf } from './readiness.ts'
 import { isReplicated, type ReplicatedLoglet } from './replay.ts'
 
 /**
@@ -18,7 +19,7 @@ export const logComponents = (parts: ClusterParts): readonly Component[] => {
   })
   const idsOf = (has: (loglet: Loglet) => boolean) =>
     tails.flatMap(({ id, loglet }) => (has(loglet) ? [id] : []))
-  const servers = nodesInRole(parts, 'log-server', ({ logServerStatus }) => roleReadiness(logServerStatus))
+  const servers = nodesInRole(parts, 'log-server', logServerStatusOf)
   const impairedFor = impairedSequencers(parts, servers)
   const groups = Map.groupBy(
     tails.filter(({ loglet }) => isReplicated(loglet) || (loglet.kind === 'sealed' && !loglet.permanent)),

@@ -1,3 +1,4 @@
+import { logServerStatusOf, roleReadiness } from '../cluster/role-readiness.ts'
 import { logWithId } from '../derived.ts'
 import { freshness, freshViews } from '../fresh-views.ts'
 import { leadersOf } from '../leaders.ts'
@@ -5,7 +6,7 @@ import type { Json } from '../model/index.ts'
 import { canPlaceReplicas, isActiveWorker, sealMajority } from '../quorum.ts'
 import type { Component, Failure, NodeSet, Readiness } from './component.ts'
 import type { ClusterParts } from './parts-of.ts'
-import { nodesInRole, roleReadiness } from './readiness.ts'
+import { nodesInRole } from './readiness.ts'
 import { lastLsnOf, replicaReadiness } from './replicas.ts'
 import { segmentsToReplay, type StoredSegment } from './replay.ts'
 import { needsRepository, usableSnapshotLsn } from './snapshots.ts'
@@ -20,7 +21,7 @@ export const partitionComponents = (parts: ClusterParts): readonly Component[] =
   const views = freshViews(parts.views, freshness.maxAgeMs.default)
   const leaders = leadersOf(views, epochs)
   const workers = nodesInRole(parts, 'worker', ({ workerStatus }) => roleReadiness(workerStatus))
-  const servers = nodesInRole(parts, 'log-server', ({ logServerStatus }) => roleReadiness(logServerStatus))
+  const servers = nodesInRole(parts, 'log-server', logServerStatusOf)
   const unreadReplicas = new Map(
     [...workers].map(([id, readiness]): [number, Readiness] => [
       id,

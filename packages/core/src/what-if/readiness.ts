@@ -1,7 +1,6 @@
-import { isOutOfReach } from '../error/error-record.ts'
+import { readinessInRole } from '../cluster/role-readiness.ts'
 import { isHostSilent, isSilence } from '../error/silence.ts'
 import type { Fact } from '../fact.ts'
-import { isArriving } from '../lifecycle/states-in.ts'
 import type { Lifecycle } from '../lifecycle/state.ts'
 import { freshness, freshViews } from '../fresh-views.ts'
 import type {
@@ -11,7 +10,6 @@ import type {
   NodeMetrics,
   NodesConfiguration,
   Role,
-  RoleStatus,
 } from '../model/index.ts'
 import { nodeKey } from '../snapshot.ts'
 import type { NodeSet, Readiness } from './component.ts'
@@ -31,7 +29,7 @@ export interface NodeReports {
   readonly alreadyDown?: NodeSet | undefined
 }
 
-/** Whether a node can do its part in a role, from what it reports and from its state in the cluster. */
+/** Whether a node can do its part in a role, for a decision to stop nodes: a silent node that may be hidden does not count as down. */
 export const readinessOf = (
   reports: NodeReports,
   id: number,
@@ -39,16 +37,8 @@ export const readinessOf = (
 ): Readiness => {
   const { identOf, lifecycle } = reports
   if (reports.alreadyDown?.has(id) === true) return 'down'
-  const ident = identOf(nodeKey(id))
-  if (ident.status === 'unavailable') {
-    // Only this machine cannot reach it. An admin node sees it alive.
-    if (isOutOfReach(ident.error)) return 'ready'
-    return isSilence(ident.error) && !isHidden(reports, id) ? 'down' : 'unknown'
-  }
-  const state = lifecycle.nodes.get(nodeKey(id))?.state
-  if (state === undefined || state === 'isolated') return 'unknown'
-  if (isArriving(state)) return statusOf(ident.value) === 'ready' ? 'ready' : 'arriving'
-  return state === 'serving' ? statusOf(ident.value) : 'down'
+  if (isHidden(reports, id)) return 'unknown'
+  return readinessInRole(identOf(nodeKey(id)), lifecycle.nodes.get(nodeKey(id))?.state, statusOf)
 }
 
 /**
@@ -102,21 +92,6 @@ const databases: { readonly [Name in Role]?: RegExp } = {
   'metadata-server': /^replicated-metadata-server$/,
   'log-server': /^log-server$/,
   worker: /^db(-\d+)?$/,
-}
-
-/** Whether a role can do its part. */
-export const roleReadiness = (status: RoleStatus): Readiness => {
-  switch (status) {
-    case 'ready':
-      return 'ready'
-    case 'starting-up':
-      return 'arriving'
-    case 'failsafe':
-    case 'stopping':
-      return 'down'
-    case 'unknown':
-      return 'unknown'
-  }
 }
 
 /** Whether a metadata server can vote. */

@@ -1,6 +1,6 @@
 import { replicasIn } from '../derived.ts'
 import type { ClusterStateView, EpochMetadata } from '../model/index.ts'
-import { backlogOf } from '../stopped-partitions.ts'
+import { backlogOf } from '../cluster/leader-progress.ts'
 import type { Readiness } from './component.ts'
 import type { ClusterParts } from './parts-of.ts'
 

@@ -1,5 +1,5 @@
 import { facts, type Lifecycle, nodeKey, type Snapshot, valuesOf } from '@restate-preflight/core'
-import { brokenPathsIn, leaderPositions, lifecycleOf, stoppedPartitions } from '@restate-preflight/core/host'
+import { brokenPathsIn, lifecycleOf, stoppedPartitions, waitingLeaders } from '@restate-preflight/core/host'
 
 /** How a re-check differs from the snapshot that was checked. */
 export interface Changes {
@@ -44,14 +44,6 @@ const brokenConnections = (snapshot: Snapshot, lifecycle: Lifecycle): readonly s
       .map(({ id }) => `${admin} cannot reach ${nodeKey(id)}`),
   )
 
-/**
- * Whether a leader has more records to apply than it has applied since the first snapshot. A busy leader catches up faster, so this one may
- * have stopped.
- */
-const isFallingBehind = (first: Snapshot, last: Snapshot): boolean => {
-  const before = leaderPositions(first)
-  return [...leaderPositions(last)].some(
-    ([partition, { applied, backlog }]) =>
-      backlog > 0n && backlog > BigInt(applied) - BigInt(before.get(partition)?.applied ?? 0),
-  )
-}
+/** Whether a leader may have stopped since the first snapshot. */
+const isFallingBehind = (first: Snapshot, last: Snapshot): boolean =>
+  waitingLeaders(last, first).some(({ progress }) => progress !== 'busy')

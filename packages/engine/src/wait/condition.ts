@@ -15,12 +15,12 @@ import {
   foundationFacts,
   isWithoutNodes,
   noFabricAddress,
-  leaderPositions,
   lifecycleFacts,
   neededFacts,
   renderMessage,
   type Stage,
   clusterStates,
+  waitingLeaders,
 } from '@restate-preflight/core/host'
 import { withDerivedFacts } from '../confirm/derived-facts.ts'
 import { judgeSnapshot } from '../judge/judge.ts'
@@ -162,11 +162,10 @@ const judgeState = (wanted: ClusterState, observation: Observation): ConditionOu
 
 /** Partitions whose leader has records to apply, but has applied none since the previous snapshot. */
 const withoutProgress = ({ snapshot, before }: Observation): readonly number[] => {
-  const earlier = before === undefined ? undefined : leaderPositions(before)
-  return [...leaderPositions(snapshot)].flatMap(([partition, { applied, backlog }]) => {
-    const was = earlier?.get(partition)
-    return backlog > 0n && (was === undefined || was.applied === applied) ? [partition] : []
-  })
+  const unmoved = waitingLeaders(snapshot, before).filter(
+    ({ progress }) => progress === 'stuck' || progress === 'unproven',
+  )
+  return [...new Set(unmoved.map(({ partition }) => partition))]
 }
 
 /** Why the cluster cannot serve until an operator fixes it. */

@@ -1,5 +1,5 @@
 import { type ClusterParts, leadersOf, nodeKey } from '@restate-preflight/core'
-import { newestView } from '../report/overview/metadata-service.ts'
+import { viewWithRaftLeader } from '@restate-preflight/core/host'
 import type { NodeOfReport } from './can-i-report.ts'
 import type { Question } from './question.ts'
 
@@ -25,7 +25,7 @@ export const restartOrder = ({
   servers,
 }: ClusterParts): readonly PlannedNode[] => {
   const leaders = [...(leadersOf(views, epochs)?.values() ?? [])]
-  const newest = newestView([...servers.values()].filter(({ leader }) => leader !== null))
+  const newest = viewWithRaftLeader(servers)
   return configuration.nodes
     .map(({ id, name, address, binaryVersion }) => ({
       id: nodeKey(id),

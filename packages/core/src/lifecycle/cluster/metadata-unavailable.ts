@@ -1,4 +1,5 @@
 import type { ActionDraft } from '../../action.ts'
+import { raftMembers } from '../../cluster/raft.ts'
 import { isGatewayFailure, isHostSilent } from '../../error/silence.ts'
 import type { UnavailableFact } from '../../fact.ts'
 import { hasExternalMetadataStore } from '../../metadata-store.ts'
@@ -124,11 +125,7 @@ const stepsForMoved = (view: ClusterView): readonly string[] => {
  */
 const lacksMajority = ({ metadataServers }: ClusterView): boolean => {
   const known = [...metadataServers.values()].filter(({ status }) => status === 'member')
-  const members = Math.max(
-    0,
-    ...known.map(({ configuration }) => Object.keys(configuration?.members ?? {}).length),
-  )
-  return known.length > 0 && known.length <= members / 2
+  return known.length > 0 && known.length <= raftMembers(metadataServers).length / 2
 }
 
 /** Errors of the run itself, such as a timeout or a broken port-forward, do not count: they say nothing about the metadata store. */

@@ -6,17 +6,15 @@ import {
   isOutOfReach,
   isSkipped,
   majority,
+  newestRaftConfiguration,
   nodeKey,
+  raftMembers,
   type Snapshot,
   valueOf,
   valuesOf,
 } from '@restate-preflight/core'
-import {
-  isMetadataMember,
-  type MetadataServerStatus,
-  type MetadataServerView,
-  type U64,
-} from '@restate-preflight/core/model'
+import { viewWithRaftLeader } from '@restate-preflight/core/host'
+import type { MetadataServerStatus, MetadataServerView, U64 } from '@restate-preflight/core/model'
 
 /** The Raft group of the metadata store, as its servers report it. The view of a server can be up to 5 s old. */
 export interface MetadataServiceReport {
@@ -59,9 +57,11 @@ export interface MetadataServerReport {
 /** Null if the cluster is not provisioned, if no node answers, or if the metadata is stored elsewhere (etcd or an object store). */
 export const metadataServiceOf = (snapshot: Snapshot): MetadataServiceReport | null => {
   const views = valuesOf(snapshot, facts.metadataServer)
-  const members = membersOf(snapshot, [...views.values()])
+  const members = raftMembers(views, valueOf(snapshot, facts.nodesConfiguration))
+    .map(nodeKey)
+    .toSorted(compareText)
   if (members.length === 0) return null
-  const leading = newestView([...views.values()].filter(({ leader }) => leader !== null))
+  const leading = viewWithRaftLeader(views)
   const leader = leading === undefined ? null : keyOf(leading.leader)
   const needs = majority(members.length)
   const following = members.filter((member) => leader !== null && keyOf(views.get(member)?.leader) === leader)
@@ -69,7 +69,7 @@ export const metadataServiceOf = (snapshot: Snapshot): MetadataServiceReport | n
     members,
     leader,
     term: leading?.raft?.term ?? null,
-    configurationVersion: newestConfiguration([...views.values()])?.version ?? null,
+    configurationVersion: newestRaftConfiguration(views)?.version ?? null,
     quorum: { has: following.length, needs, reached: following.length >= needs || wasRead(snapshot) },
     missing: members.filter(
       (member) =>
@@ -93,23 +93,6 @@ const wasRead = (snapshot: Snapshot): boolean => {
 }
 
 const keyOf = (id: number | null | undefined): string | null => (id == null ? null : nodeKey(id))
-
-const membersOf = (snapshot: Snapshot, views: readonly MetadataServerView[]): readonly string[] => {
-  const reported = Object.keys(newestConfiguration(views)?.members ?? {}).map((id) => nodeKey(Number(id)))
-  const registered = (valueOf(snapshot, facts.nodesConfiguration)?.nodes ?? [])
-    .filter(isMetadataMember)
-    .map(({ id }) => nodeKey(id))
-  return (reported.length > 0 ? reported : registered).toSorted(compareText)
-}
-
-const newestConfiguration = (
-  views: readonly MetadataServerView[],
-): NonNullable<MetadataServerView['configuration']> | undefined =>
-  views.flatMap(({ configuration }) => configuration ?? []).toSorted((a, b) => b.version - a.version)[0]
-
-/** The view of the latest term. During an election, two servers can report different leaders. */
-export const newestView = (views: readonly MetadataServerView[]): MetadataServerView | undefined =>
-  views.toSorted((a, b) => Number(BigInt(b.raft?.term ?? '0') - BigInt(a.raft?.term ?? '0')))[0]
 
 /** Servers on nodes of this cluster. */
 const serversOf = (snapshot: Snapshot): readonly string[] => {

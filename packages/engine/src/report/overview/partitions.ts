@@ -2,13 +2,14 @@ import {
   facts,
   leadersOf,
   type Lifecycle,
+  newestView,
   nodeKey,
   type Snapshot,
   valueOf,
   valuesOf,
 } from '@restate-preflight/core'
 import { type StoppedPartition, stoppedPartitions } from '@restate-preflight/core/host'
-import { type ClusterStateView, formatReplication } from '@restate-preflight/core/model'
+import { formatReplication } from '@restate-preflight/core/model'
 
 /** Statistics of the partitions. Lists have at most 100 items. */
 export interface PartitionsReport {
@@ -69,7 +70,9 @@ export interface NodePartitions {
 export const partitionsByNode = (snapshot: Snapshot): ReadonlyMap<string, NodePartitions> => {
   const leaders = leadersIn(snapshot) ?? new Map<number, null>()
   const ledBy = Map.groupBy(leaders, ([, leader]) => leader)
-  const alive = (freshest(snapshot)?.nodes ?? []).filter((node) => node.state === 'alive')
+  const alive = (newestView(valuesOf(snapshot, facts.clusterState))?.nodes ?? []).filter(
+    (node) => node.state === 'alive',
+  )
   return new Map(
     alive.map(({ id, partitions }) => [
       nodeKey(id),
@@ -82,12 +85,6 @@ export const partitionsByNode = (snapshot: Snapshot): ReadonlyMap<string, NodePa
     ]),
   )
 }
-
-/** The view of an admin node is empty until its first refresh. */
-const freshest = (snapshot: Snapshot): ClusterStateView | undefined =>
-  [...valuesOf(snapshot, facts.clusterState).values()]
-    .filter(({ refreshedAgoMs }) => refreshedAgoMs !== null)
-    .toSorted((a, b) => (a.refreshedAgoMs ?? 0) - (b.refreshedAgoMs ?? 0))[0]
 
 /** Null if no admin node has a view. */
 const leadersIn = (snapshot: Snapshot): ReturnType<typeof leadersOf> =>

@@ -3,13 +3,13 @@ import {
   externalMetadataStore,
   facts,
   hasExternalMetadataStore,
+  newestRaftConfiguration,
   nodeKey,
   restatectl,
   whyNotAsked,
   type Target,
 } from '@restate-preflight/core'
 import { isMetadataMember } from '@restate-preflight/core/model'
-import { newestConfiguration, raftConfigurations } from '../../raft-configuration.ts'
 
 export const membersMatchNodesConfig = defineCheck({
   id: 'consistency/members-match-nodes-config',
@@ -53,7 +53,7 @@ export const membersMatchNodesConfig = defineCheck({
   run({ available, missing, facts, report, unknown, notApplicable }) {
     const { register } = facts
     if (hasExternalMetadataStore(register)) return notApplicable(externalMetadataStore)
-    const newest = newestConfiguration(raftConfigurations(available('servers')))
+    const newest = newestRaftConfiguration(available('servers'))
     if (newest === undefined)
       return unknown(whyNotAsked(missing('servers'), 'no member of the metadata store could be read'))
     const inRaft = Object.keys(newest.members).map(Number)

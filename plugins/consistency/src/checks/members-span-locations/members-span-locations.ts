@@ -6,6 +6,7 @@ import {
   hasExternalMetadataStore,
   list,
   majority,
+  newestRaftConfiguration,
   nodeKey,
   restatectl,
   whyNotAsked,
@@ -15,7 +16,6 @@ import {
 } from '@restate-preflight/core'
 import { formatReplication, type RegisteredNode } from '@restate-preflight/core/model'
 import { demandedPlaces, placeOf, placesOf, type WideScope } from '../../locations.ts'
-import { newestConfiguration, raftConfigurations } from '../../raft-configuration.ts'
 
 export const membersSpanLocations = defineCheck({
   id: 'consistency/members-span-locations',
@@ -60,7 +60,7 @@ export const membersSpanLocations = defineCheck({
     )
     const spread = demands.filter(({ needs }) => needs > 1)
     if (spread.length === 0) return
-    const newest = newestConfiguration(raftConfigurations(available('servers')))
+    const newest = newestRaftConfiguration(available('servers'))
     if (newest === undefined)
       return unknown(whyNotAsked(missing('servers'), 'no member of the metadata store could be read'))
     const ids = Object.keys(newest.members).map(Number)

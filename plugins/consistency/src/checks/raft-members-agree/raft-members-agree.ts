@@ -5,12 +5,13 @@ import {
   facts,
   hasExternalMetadataStore,
   list,
+  newestRaftConfiguration,
   preflight,
+  raftConfigurations,
   restatectl,
   whyNotAsked,
   type NameOf,
 } from '@restate-preflight/core'
-import { newestConfiguration, raftConfigurations } from '../../raft-configuration.ts'
 import { causesOfDifference } from '../../split-clusters.ts'
 
 export const raftMembersAgree = defineCheck({
@@ -64,7 +65,7 @@ export const raftMembersAgree = defineCheck({
       return notApplicable(externalMetadataStore)
     }
     const configurations = raftConfigurations(available('servers'))
-    const newest = newestConfiguration(configurations)
+    const newest = newestRaftConfiguration(available('servers'))
     if (newest === undefined)
       return unknown(whyNotAsked(missing('servers'), 'no member of the metadata store could be read'))
     if (configurations.size === 1 && Object.keys(newest.members).length > 1) {

@@ -1,8 +1,14 @@
-import { defineCheck, facts, nodeKey, preflight, restatectl } from '@restate-preflight/core'
+import {
+  defineCheck,
+  facts,
+  newestRaftConfiguration,
+  nodeKey,
+  preflight,
+  restatectl,
+} from '@restate-preflight/core'
 import type { MetadataServerView } from '@restate-preflight/core/model'
 import { isRegistered, notRegistered } from '../../registered.ts'
 import { ifAllAreDown } from '../../causes.ts'
-import { newestConfiguration, raftConfigurations } from '../../raft-configuration.ts'
 
 export const raftMembersKeepUp = defineCheck({
   id: 'consistency/raft-members-keep-up',
@@ -90,7 +96,7 @@ export const raftMembersKeepUp = defineCheck({
     if (registered?.metadataServerState !== 'member' || !registered.roles.includes('metadata-server'))
       return notApplicable('it is not a member of the metadata store in nodes_config')
     const { raft, status } = facts.server
-    const members = newestConfiguration(raftConfigurations(available('server')))?.members ?? {}
+    const members = newestRaftConfiguration(available('server'))?.members ?? {}
     // The leader rejects a member that joins with another store than before.
     if (status === 'standby' && String(registered.id) in members)
       return report('store-lost', { node }, { severity: 'high' })

@@ -3,10 +3,10 @@ import {
   facts,
   hasExternalMetadataStore,
   leadersOf,
+  newestRaftConfiguration,
   restatectl,
   type Target,
 } from '@restate-preflight/core'
-import { newestConfiguration, raftConfigurations } from '../../raft-configuration.ts'
 import { strangersIn, usesOfNodes } from './uses.ts'
 
 export const removedNodesUnused = defineCheck({
@@ -95,7 +95,7 @@ export const removedNodesUnused = defineCheck({
     const epochs = available('epochs')
     const servers = available('servers')
     const leaders = leadersOf(available('views'), epochs)
-    const members = newestConfiguration(raftConfigurations(servers))
+    const members = newestRaftConfiguration(servers)
     const found = usesOfNodes(epochs, logs, members, leaders).flatMap(({ places, ...use }) =>
       strangersIn(places, register).map((stranger) => ({ ...use, stranger })),
     )

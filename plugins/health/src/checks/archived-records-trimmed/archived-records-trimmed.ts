@@ -4,11 +4,11 @@ import {
   facts,
   freshness,
   logWithId,
+  newestView,
   replicasIn,
   restatectl,
 } from '@restate-preflight/core'
 import type { PartitionTable } from '@restate-preflight/core/model'
-import { newestView } from '../../newest-view.ts'
 
 export const archivedRecordsTrimmed = defineCheck({
   id: 'health/archived-records-trimmed',

@@ -5,10 +5,12 @@ import {
   hasExternalMetadataStore,
   majority,
   isSilence,
+  nodeKey,
+  raftMembers,
 } from '@restate-preflight/core'
 import type { MetadataServerView } from '@restate-preflight/core/model'
 import { movedNodes } from '@restate-preflight/core/host'
-import { doNotProvision, memberKeys } from '../../metadata-members.ts'
+import { doNotProvision } from '../../metadata-members.ts'
 import { nodeIsDown } from '../../causes.ts'
 
 const startMembers = [
@@ -63,7 +65,7 @@ export const metadataQuorum = defineCheck({
     if (registered !== undefined && hasExternalMetadataStore(registered))
       return notApplicable(externalMetadataStore)
     const views = available('servers')
-    const members = memberKeys(views, registered)
+    const members = raftMembers(views, registered).map(nodeKey)
     if (members.length === 0) return unknown('no member of the metadata store could be read')
     const agreeingNodes = followersOfOneLeader(members, views)
     const needed = majority(members.length)

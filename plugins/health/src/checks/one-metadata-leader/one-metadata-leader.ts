@@ -4,6 +4,8 @@ import {
   facts,
   hasExternalMetadataStore,
   majority,
+  nodeKey,
+  raftMembers,
   restatectl,
   whyNotAsked,
   type Lifecycle,
@@ -11,7 +13,7 @@ import {
   type NameOf,
 } from '@restate-preflight/core'
 import type { MetadataServerView } from '@restate-preflight/core/model'
-import { doNotProvision, memberKeys } from '../../metadata-members.ts'
+import { doNotProvision } from '../../metadata-members.ts'
 import { metadataHasNoQuorum, nodeIsDown } from '../../causes.ts'
 
 type Views = readonly (readonly [member: string, view: MetadataServerView])[]
@@ -74,7 +76,7 @@ export const oneMetadataLeader = defineCheck({
     if (registered !== undefined && hasExternalMetadataStore(registered))
       return notApplicable(externalMetadataStore)
     const all = available('servers')
-    const members = memberKeys(all, registered)
+    const members = raftMembers(all, registered).map(nodeKey)
     const views = [...all].filter(
       ([key, { configuration: raft }]) => members.includes(key) && raft?.version !== 0,
     )

@@ -1,11 +1,9 @@
 import {
-  backlogOf,
   defineCheck,
   facts,
   freshness,
-  freshViews,
-  nodeKey,
-  replicasIn,
+  leaderPositions,
+  newestView,
   restatectl,
 } from '@restate-preflight/core'
 
@@ -37,17 +35,12 @@ export const partitionMakesProgress = defineCheck({
   },
   run({ facts, target, options, available, report, unknown }) {
     const partition = Number(target.id)
-    const [newest] = [...freshViews(available('views'), options.maxAgeMs).values()].toSorted(
-      (a, b) => (a.refreshedAgoMs ?? 0) - (b.refreshedAgoMs ?? 0),
-    )
+    const newest = newestView(available('views'), options.maxAgeMs)
     if (newest === undefined) return unknown('no admin node has a fresh view of the partitions')
-    for (const { node, replica } of replicasIn(newest, partition)) {
-      const backlog = backlogOf(replica) ?? 0n
-      if (replica.effectiveMode !== 'leader' || replica.brokenReason !== null || backlog === 0n) continue
+    for (const { node, applied, backlog } of leaderPositions(newest).get(partition) ?? []) {
       // A busy leader always has a backlog, but it applies records between two snapshots.
-      if (!facts.stuck.includes(nodeKey(node.id))) continue
-      const applied = replica.lastAppliedLsn ?? '0'
-      report('stuck', { partition, node: nodeKey(node.id), applied, backlog: String(backlog) })
+      if (backlog === 0n || !facts.stuck.includes(node)) continue
+      report('stuck', { partition, node, applied: String(applied), backlog: String(backlog) })
     }
   },
 })

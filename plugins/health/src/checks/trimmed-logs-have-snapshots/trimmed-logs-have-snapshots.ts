@@ -1,6 +1,13 @@
-import { defineCheck, facts, freshness, nodeKey, replicasIn, restatectl } from '@restate-preflight/core'
+import {
+  defineCheck,
+  facts,
+  freshness,
+  newestView,
+  nodeKey,
+  replicasIn,
+  restatectl,
+} from '@restate-preflight/core'
 import type { ClusterStateView } from '@restate-preflight/core/model'
-import { newestView } from '../../newest-view.ts'
 
 export const trimmedLogsHaveSnapshots = defineCheck({
   id: 'health/trimmed-logs-have-snapshots',
