@@ -1,6 +1,6 @@
 import { createServer, type RequestListener } from 'node:http'
 import { factOf, facts, valueOf } from '@restate-preflight/core'
-import { brokenPathsIn } from '@restate-preflight/core/host'
+import { lifecycleOf } from '@restate-preflight/core/host'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openCluster, parseAddresses, parseAddressMap, type ClusterOptions } from '../src/index.ts'
@@ -56,7 +56,7 @@ describe('probes', () => {
     const own = valueOf(await collect(), facts.probes)?.ingresses[1]?.address ?? ''
     using silent = await serve(({ url }, response) => void (url === '/restate/health' && response.end('{}')))
     const snapshot = await collect({ addressMap: parseAddressMap({ [own]: silent.url }) })
-    expect(brokenPathsIn(snapshot)).toEqual([
+    expect(lifecycleOf(snapshot).outages.map((outage) => 'path' in outage && outage.path)).toEqual([
       { part: 'ingress', ingress: 'N2', nodes: ['N2'], partitions: [0, 1] },
     ])
   })

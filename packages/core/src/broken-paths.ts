@@ -4,10 +4,9 @@
  */
 
 import { derived } from './derived.ts'
-import { facts } from './facts.ts'
 import type { CallProbes, IngressProbes, NodesConfiguration } from './model/index.ts'
 import type { NameOf } from './node-names.ts'
-import { nodeKey, valueOf, type Snapshot } from './snapshot.ts'
+import { nodeKey } from './snapshot.ts'
 import { counted } from './words.ts'
 
 /**
@@ -27,12 +26,6 @@ type Path = { readonly partitions: readonly number[] } & (
   | { readonly part: 'ingress'; readonly ingress: string | null }
   | { readonly part: 'partition'; readonly leader: string | null }
 )
-
-/** The calls that do not get through. Empty if all probes were answered, or if the snapshot has none. */
-export const brokenPathsIn = (snapshot: Snapshot): readonly BrokenPath[] => {
-  const probes = valueOf(snapshot, facts.probes)
-  return probes === undefined ? [] : brokenPaths(probes)
-}
 
 /** Explains each unanswered probe by one broken part. Partitions come first, then ingresses, then links. */
 export const brokenPaths = derived(({ partitions, ingresses }: CallProbes): readonly BrokenPath[] => {

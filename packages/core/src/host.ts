@@ -161,14 +161,8 @@ export { minuteOf, secondOf } from './words.ts'
 export { withoutCredentials } from './without-credentials.ts'
 export { stuckAfterMs, stuckPartitions, withStuckLeaders } from './stuck-leaders.ts'
 export { canCreateLogs } from './new-logs.ts'
-export {
-  type BrokenPath,
-  brokenPaths,
-  brokenPathsIn,
-  brokenPathText,
-  hasResults,
-  ingressNodes,
-} from './broken-paths.ts'
+export { type BrokenPath, brokenPaths, hasResults, ingressNodes } from './broken-paths.ts'
 export { type RejectedDeployment, rejectedDeployments } from './service-protocol.ts'
 export type { BrokenLogLinks } from './facts.ts'
 export { errorKind, isDown, isGatewayFailure } from './error/silence.ts'
+export { outagesIn, partitionsOut } from './outages/outages-in.ts'

@@ -111,3 +111,11 @@ export {
   workWithout,
 } from './what-if/index.ts'
 export { counted, list } from './words.ts'
+export type {
+  ClusterOutage,
+  IngressOutage,
+  MetadataOutage,
+  Outage,
+  OutageParts,
+  PartitionsOutage,
+} from './outages/outage.ts'

@@ -57,6 +57,7 @@ const lifecycle: Lifecycle = {
   nodes: new Map(),
   settling: false,
   transitions: [],
+  outages: [],
 }
 
 export const outcomesOf = (check: Check, input: Partial<EvaluationInput> = {}): readonly Outcome[] =>

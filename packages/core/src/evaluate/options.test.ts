@@ -28,6 +28,7 @@ const lifecycle: EvaluationInput['lifecycle'] = {
   nodes: new Map(),
   settling: false,
   transitions: [],
+  outages: [],
 }
 
 const outcomesOf = (check: Check, options: EvaluationInput['options'] = {}): readonly Outcome[] =>

@@ -1,4 +1,5 @@
 import { draftOf, toAction } from '../action.ts'
+import { outagesIn } from '../outages/outages-in.ts'
 import { podsIn, stepsInPods } from '../pod-steps.ts'
 import type { Snapshot } from '../snapshot.ts'
 import { clusterStateTable } from './cluster-states.ts'
@@ -29,6 +30,7 @@ export const lifecycleOf = (snapshot: Snapshot): Lifecycle => {
       nodes,
       settling: isSettling(state, view),
       transitions: transitionsIn(state, judgement, view, nodes),
+      outages: outagesIn(snapshot, { state, nodes }),
     }
   }
   throw new Error('the last state of a cluster always holds')

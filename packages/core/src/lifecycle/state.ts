@@ -1,4 +1,5 @@
 import type { Action } from '../action.ts'
+import type { Outage } from '../outages/outage.ts'
 
 /** The states of a node. */
 export const nodeStates = [
@@ -52,6 +53,8 @@ export interface Lifecycle {
   readonly settling: boolean
   /** Changes in progress that usually end within seconds, such as a starting node. Empty if the cluster has settled. */
   readonly transitions: readonly string[]
+  /** What does not work for callers. An outage comes before those that it can cause. */
+  readonly outages: readonly Outage[]
 }
 
 /** The state of a node, and the reason for it. */

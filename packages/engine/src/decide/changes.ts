@@ -1,5 +1,5 @@
-import { facts, type Lifecycle, nodeKey, type Snapshot, valuesOf } from '@restate-preflight/core'
-import { brokenPathsIn, lifecycleOf, stoppedPartitions, waitingLeaders } from '@restate-preflight/core/host'
+import { facts, type Lifecycle, nodeKey, type Outage, type Snapshot, valuesOf } from '@restate-preflight/core'
+import { lifecycleOf, waitingLeaders } from '@restate-preflight/core/host'
 
 /** How a re-check differs from the snapshot that was checked. */
 export interface Changes {
@@ -31,9 +31,15 @@ const troublesIn = (snapshot: Snapshot): ReadonlySet<string> => {
     ...(isUp ? [] : [lifecycle.state]),
     ...[...lifecycle.nodes].flatMap(([key, { state }]) => (state === 'serving' ? [] : [`${key} ${state}`])),
     ...brokenConnections(snapshot, lifecycle),
-    ...brokenPathsIn(snapshot).map(({ part, nodes }) => `broken ${part} ${nodes.join(' ')}`),
-    ...stoppedPartitions(snapshot, lifecycle).map(({ partition }) => `partition ${partition}`),
+    ...lifecycle.outages.flatMap(keysOf),
   ])
+}
+
+/** A partition that stays out for another reason is no change. Other outages change the state, or a re-check does not read them. */
+const keysOf = (outage: Outage): readonly string[] => {
+  if (outage.because === 'no-answer') return [`broken ${outage.path.part} ${outage.nodes.join(' ')}`]
+  const hasNoLeader = outage.because === 'no-leader' || outage.because === 'leader-silent'
+  return hasNoLeader ? outage.partitions.map((id) => `partition ${id}`) : []
 }
 
 /** The nodes that are serving, but that an admin node sees as dead. */

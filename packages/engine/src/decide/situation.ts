@@ -34,12 +34,16 @@ export interface Situation extends Confirming {
 /** Adds a read to the situation. */
 export const situationAfter = (before: Situation | undefined, read: Read, plan: RunPlan): Situation => {
   const { recheckAfterMs } = read.request
-  if (before !== undefined && recheckAfterMs !== undefined)
+  if (before !== undefined && recheckAfterMs !== undefined) {
+    const after = afterRecheck(before, { snapshot: read.snapshot, afterMs: recheckAfterMs })
     return {
       ...before,
-      ...afterRecheck(before, { snapshot: read.snapshot, afterMs: recheckAfterMs }),
+      ...after,
+      // The facts that are derived from re-checks can show an outage.
+      lifecycle: after.snapshot === before.snapshot ? before.lifecycle : lifecycleOf(after.snapshot),
       changes: changesBetween(before.read.snapshot, read.snapshot),
     }
+  }
   const sameRound = before?.rechecks.length === 0 ? before : undefined
   // Earlier reads are not compared, because only the re-checks are recorded, and a recording must give the same result.
   const snapshot = withDerivedFacts(read.snapshot, [], plan.needs)

@@ -1,5 +1,5 @@
 import { defineFact, errorRecord, facts, factOf } from '@restate-preflight/core'
-import { brokenPathsIn, type Recording } from '@restate-preflight/core/host'
+import { lifecycleOf, type Recording } from '@restate-preflight/core/host'
 import type { Json } from '@restate-preflight/core/model'
 import { redactRecording } from './redact.ts'
 import { createHash } from 'node:crypto'
@@ -129,5 +129,7 @@ it('replaces the hosts of ingresses, and keeps the results of probes', () => {
     .build()
   const redacted = redactRecording(recording, 'token', naming)
   expect(JSON.stringify(redacted)).not.toContain('shop')
-  expect(brokenPathsIn(redacted)).toMatchObject([{ part: 'link', nodes: ['N2', 'N3'], partitions: [2] }])
+  expect(lifecycleOf(redacted).outages).toMatchObject([
+    { path: { part: 'link' }, nodes: ['N2', 'N3'], partitions: [2] },
+  ])
 })

@@ -23,7 +23,6 @@ import {
   type Tolerance,
   toleranceOf,
   worstSeverity,
-  stoppedPartitions,
   stuckPartitions,
 } from '@restate-preflight/core/host'
 import { gradeOf, markOf } from './grade.ts'
@@ -37,10 +36,9 @@ import { gateOf } from './gate.ts'
 import { impactOf } from './impact.ts'
 import { applicableCount, judgedCount, type JudgedCheck } from './judged-check.ts'
 import { type Examinations, examine, scopeOf } from './scope/scope.ts'
-import { impactOfServices } from './services-impact.ts'
+import { outagesOf } from './outages/outages.ts'
 import { waiversReport } from './waivers-report.ts'
 import {
-  closedPartitions,
   logsOf,
   metadataServiceOf,
   metadataStoreOf,
@@ -231,11 +229,8 @@ const coverageOf = (judged: readonly JudgedCheck[]): number => {
   return shares.length === 0 ? 0 : shares.reduce((sum, share) => sum + share, 0) / shares.length
 }
 
-const clusterReport = (
-  { snapshot, lifecycle, withStore }: ReportInput,
-  examined: Examinations,
-  advise: Advise,
-): ClusterReport => {
+const clusterReport = (input: ReportInput, examined: Examinations, advise: Advise): ClusterReport => {
+  const { snapshot, lifecycle, withStore } = input
   const configuration = valueOf(snapshot, facts.nodesConfiguration)
   const idents = snapshot.nodes.flatMap(({ key }) => valueOf(snapshot, facts.ident, key) ?? [])
   const versions =
@@ -277,9 +272,8 @@ const clusterReport = (
       }
     }),
   }
-  if (isWithoutNodes(snapshot)) return { ...cluster, impact: impactOfServices(state, examined.services) }
-  const stopped = [...stoppedPartitions(snapshot, lifecycle), ...stuck]
-  return { ...cluster, impact: impactOf(cluster, stopped, closedPartitions(snapshot, lifecycle), examined) }
+  const outages = outagesOf(input, cluster)
+  return { ...cluster, impact: impactOf(input, cluster, outages, examined), outages }
 }
 
 const toleranceIn = (snapshot: Snapshot, lifecycle: Lifecycle): Tolerance | null => {

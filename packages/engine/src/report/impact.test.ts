@@ -169,3 +169,12 @@ describe('the impact of the state of a cluster', () => {
     })
   })
 })
+
+it('names a broken link, and the ingresses that work', () => {
+  expect(impactOf(clusterBuilder().unanswered('N2', [2]))).toEqual({
+    problem: 'calls through n2 (N2) do not reach n3 (N3)',
+    effect: '1 of 4 partitions does not answer through n2 (N2). It answers through n1 (N1) and n3 (N3).',
+    nodes: ['N2', 'N3'],
+    stoppedPartitions: 0,
+  })
+})

@@ -19,6 +19,7 @@ import type {
   PartitionsReport,
   ServicesReport,
 } from './overview/index.ts'
+import type { OutageReport } from './outages/outage-report.ts'
 import type { Scope } from './scope/examination.ts'
 import type { WaiversReport } from './waivers-report.ts'
 import type { KubernetesPlace } from '@restate-preflight/core/model'
@@ -150,6 +151,8 @@ export interface ClusterReport {
     readonly transitions: readonly string[]
   }
   readonly impact: Impact
+  /** What does not work for callers. `impact` shows the first one. Missing in reports of earlier versions. */
+  readonly outages?: readonly OutageReport[] | undefined
   readonly nodes: readonly NodeReport[]
   /** The Raft group of the metadata store; null if unknown, or if the metadata is stored elsewhere. */
   readonly metadata: MetadataServiceReport | null

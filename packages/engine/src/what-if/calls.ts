@@ -1,5 +1,4 @@
-import { factOf, facts, nodeKey } from '@restate-preflight/core'
-import { type BrokenPath, brokenPathsIn, brokenPathText } from '@restate-preflight/core/host'
+import { factOf, facts, type Lifecycle, nodeKey, type Outage } from '@restate-preflight/core'
 import type { Blocker } from './can-i-report.ts'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
@@ -7,14 +6,13 @@ import { askAgain, findOutWhy } from './ways-out.ts'
 
 /** Probes get no answer on a path that does not lead through the nodes. If it does, stopping them may be the cure. */
 export const callsHang = (situation: Modelled): Judged | null => {
-  const { snapshot, earlier } = situation
-  const elsewhere = brokenPathsIn(snapshot).filter(
-    ({ nodes }) => !nodes.some((node) => isAsked(node, situation)),
-  )
-  const blockers = elsewhere.map((path) => blockerFor(path, situation))
+  const { lifecycle, earlier } = situation
+  const blockers = probed(lifecycle)
+    .filter(({ nodes }) => !nodes.some((node) => isAsked(node, situation)))
+    .map(blockerFor)
   const [first] = blockers
   if (first === undefined || mayStopInOutage(situation)) return null
-  const hasLasted = earlier?.some((before) => brokenPathsIn(before.snapshot).length > 0)
+  const hasLasted = earlier?.some((before) => probed(before.lifecycle).length > 0)
   return {
     ...noDetails,
     answer: 'not-now',
@@ -32,7 +30,7 @@ export const mayStopInOutage = ({ areDown, question, hasWaited }: Modelled): boo
 
 /** The paths on which probes get no answer. */
 export const hangingCalls = (situation: Modelled): readonly Blocker[] =>
-  brokenPathsIn(situation.snapshot).map((path) => blockerFor(path, situation))
+  probed(situation.lifecycle).map(blockerFor)
 
 /** A sentence that says so if no probe was answered through an ingress that stays; otherwise null. */
 export const callsNotTried = (situation: Modelled): string | null => {
@@ -55,9 +53,12 @@ const isAsked = (node: string | null, { question }: Modelled): boolean =>
 
 const maxExamples = 10
 
-const blockerFor = (path: BrokenPath, { parts }: Modelled): Blocker => ({
-  subsystem: path.part === 'partition' ? 'partitions' : 'ingress',
-  reason: brokenPathText(path, parts.nameOf, parts.table.partitions.length),
-  count: path.partitions.length,
-  examples: path.partitions.slice(0, maxExamples).map(String),
+const probed = ({ outages }: Lifecycle): readonly Outage[] =>
+  outages.filter(({ because }) => because === 'no-answer')
+
+const blockerFor = ({ kind, problem, partitions }: Outage): Blocker => ({
+  subsystem: kind === 'partitions' ? 'partitions' : 'ingress',
+  reason: problem,
+  count: partitions.length,
+  examples: partitions.slice(0, maxExamples).map(String),
 })

@@ -1,12 +1,5 @@
 import { componentsOf, facts, list, nodeKey, nodeName, type Snapshot, valueOf } from '@restate-preflight/core'
-import {
-  brokenPathsIn,
-  brokenPathText,
-  lifecycleOf,
-  partsOf,
-  secondsText,
-  stoppedPartitions,
-} from '@restate-preflight/core/host'
+import { lifecycleOf, partsOf, secondsText } from '@restate-preflight/core/host'
 import type { RegisteredNode } from '@restate-preflight/core/model'
 import { type Decide, done } from '../drive/decide.ts'
 import type { ReadRequest } from '../drive/timeline.ts'
@@ -76,10 +69,8 @@ export const whyNotReady = (snapshot: Snapshot, nodes: readonly PlannedNode[]): 
   )
   if (late.length > 0)
     return `${list(late.map(nodeName))} ${late.length === 1 ? 'is' : 'are'} not ready to serve`
-  const [path] = brokenPathsIn(snapshot)
-  if (path !== undefined) return brokenPathText(path, parts.nameOf, parts.table.partitions.length)
-  const [stopped] = stoppedPartitions(snapshot, lifecycle)
-  return stopped === undefined ? null : `partition ${stopped.partition} has no leader`
+  const reasons = ['no-answer', 'no-leader', 'leader-silent']
+  return lifecycle.outages.find(({ because }) => reasons.includes(because))?.problem ?? null
 }
 
 /** From the node itself, or from nodes_config if this machine cannot reach it. */

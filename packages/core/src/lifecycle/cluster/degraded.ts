@@ -1,20 +1,13 @@
 import { preflight } from '../../command.ts'
 import { counted } from '../../words.ts'
 import { type ActionDraft, type ActionText, draftOf } from '../../action.ts'
-import { brokenPathsIn, brokenPathText } from '../../broken-paths.ts'
-import { closedLogs } from '../../closed-logs.ts'
-import { stoppedPartitions } from '../../stopped-partitions.ts'
+import type { Outage } from '../../outages/outage.ts'
+import { outagesIn } from '../../outages/outages-in.ts'
 import { factOfNode, nodeAt, type ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 import { nodeStateTable, wasNotAsked } from '../node-states.ts'
 import type { NodeState } from '../state.ts'
-import {
-  leaderlessPartitions,
-  missingParts,
-  silentAdmins,
-  unknownLeaders,
-  type SilentAdmin,
-} from './bootstrap.ts'
+import { missingParts, silentAdmins, unknownLeaders, type SilentAdmin } from './bootstrap.ts'
 
 export const degraded: ClusterStateDefinition = {
   state: 'degraded',
@@ -30,29 +23,18 @@ export const degraded: ClusterStateDefinition = {
       .filter((node) => !wasNotAsked(view, node) && nodes.get(node.key)?.state !== 'serving')
       .map(({ key }) => key)
     const wasRead = [...view.reads.values()].some(({ status }) => status === 'collected')
-    const leaderless = leaderlessPartitions(view)
-    const partitions = view.partitionTable?.partitions.length ?? 0
-    const silentlyLed = Map.groupBy(
-      stoppedPartitions(view.snapshot, { nodes }).filter(({ because }) => because === 'leader-silent'),
-      ({ node }) => node ?? 'no node',
+    const outages = outagesIn(view.snapshot, { state: 'degraded', nodes }).filter(
+      ({ because }, index, all) =>
+        ['no-leader', 'leader-silent', 'log-closed'].includes(because) ||
+        index === all.findIndex((other) => other.because === 'no-answer'),
     )
-    const closed = closedLogs(view.snapshot, { nodes }).length
-    const [broken] = brokenPathsIn(view.snapshot)
     const missing = missingParts(view)
     const unknown = unknownLeaders(view, nodes)
     const reasons = [
       ...(wasRead ? [] : ['the metadata store was not read']),
       ...missing.map(({ because }) => because),
       ...impaired.map((key) => `${view.nameOf(key)} is ${nodes.get(key)?.state ?? 'unknown'}`),
-      ...(leaderless.length > 0 ? [`${leaderless.length} of ${partitions} partitions have no leader`] : []),
-      ...[...silentlyLed].map(
-        ([node, stopped]) =>
-          `${stopped.length} of ${partitions} partitions ${stopped.length === 1 ? 'is' : 'are'} stalled because ${view.nameOf(node)} leads ${stopped.length === 1 ? 'it' : 'them'}`,
-      ),
-      ...(closed > 0
-        ? [`${closed} of ${counted(view.logs?.logs.length ?? closed, 'log')} cannot be written to`]
-        : []),
-      ...(broken === undefined ? [] : [brokenPathText(broken, view.nameOf, partitions)]),
+      ...outages.map(({ problem }) => problem),
       ...(unknown === null ? [] : [unknown.because]),
     ]
     if (reasons.length === 0) return null
@@ -61,9 +43,7 @@ export const degraded: ClusterStateDefinition = {
       waitsFor: [
         ...impaired.map((key) => `${view.nameOf(key)} to serve again`),
         ...missing.map(({ waitsFor }) => waitsFor),
-        ...(leaderless.length > 0 ? [`a leader for ${counted(leaderless.length, 'partition')}`] : []),
-        ...(closed > 0 ? [`${counted(closed, 'log')} to accept writes`] : []),
-        ...(broken === undefined ? [] : ['calls to get through']),
+        ...new Set(outages.flatMap(endOf)),
         ...(unknown === null ? [] : [unknown.waitsFor]),
       ],
     }
@@ -85,6 +65,14 @@ export const degraded: ClusterStateDefinition = {
     const [silent] = silentAdmins(view, nodes)
     return [silent === undefined ? checkAgain(view) : askTheAdmins(view, silent)]
   },
+}
+
+/** What ends an outage. A silent leader is already awaited as a node. */
+const endOf = ({ because, partitions }: Outage): readonly string[] => {
+  if (because === 'leader-silent') return []
+  if (because === 'no-leader') return [`a leader for ${counted(partitions.length, 'partition')}`]
+  if (because === 'log-closed') return [`${counted(partitions.length, 'log')} to accept writes`]
+  return ['calls to get through']
 }
 
 /** The next step if every node is serving: the cluster usually recovers on its own, and if not, a check shows why. */

@@ -35,13 +35,6 @@ export const logsOf = (snapshot: Snapshot, lifecycle: Lifecycle): LogsReport | n
   }
 }
 
-/** IDs of partitions whose log cannot be written to. */
-export const closedPartitions = (snapshot: Snapshot, lifecycle: Lifecycle): readonly number[] => {
-  const closed = new Set(closedLogs(snapshot, lifecycle))
-  const partitions = valueOf(snapshot, facts.partitionTable)?.partitions ?? []
-  return partitions.filter(({ logId }) => closed.has(logId)).map(({ id }) => id)
-}
-
 /** Number of tail nodesets that include a node, and number of logs that it writes as sequencer. */
 export interface NodeLogs {
   readonly nodesets: number

@@ -19,14 +19,6 @@ const closed = (...nodes: readonly string[]) =>
     ),
   }))
 
-it('names a broken link, and the ingresses that work', () => {
-  expect(examined(clusterBuilder().unanswered('N2', [2])).failure).toEqual({
-    problem: 'calls through n2 (N2) do not reach n3 (N3)',
-    effect: '1 of 4 partitions does not answer through n2 (N2). It answers through n1 (N1) and n3 (N3).',
-    nodes: ['N2', 'N3'],
-  })
-})
-
 it('does not examine calls if all ports are closed', () => {
   expect(examined(closed('N1', 'N2', 'N3'))).toEqual({
     scope: { status: 'not-examined', reason: error.message },

@@ -27,22 +27,8 @@ export type ScopePart =
 /** What a run has seen of one part of the scope. */
 export interface Examination {
   readonly scope: ScopePart
-  /** What does not work in this part. It opens the report unless a part that it depends on has failed. */
-  readonly failure?: Failure | undefined
   /** What works, as a sentence: `12 services have no stuck calls.` */
   readonly summary?: string | undefined
-}
-
-/** Something that does not work for callers. */
-export interface Failure {
-  /** A clause: `all calls to Cart fail`. */
-  readonly problem: string
-  /** The impact on callers, in sentences. */
-  readonly effect: string
-  /** IDs of the nodes that cause it. */
-  readonly nodes?: readonly string[]
-  /** The number of partitions that execute no calls because of it. */
-  readonly stoppedPartitions?: number
 }
 
 /** What an examination is derived from. A status report has no checks. */

@@ -1,13 +1,7 @@
-import { counted, factOf, facts, type FindingDraft, nodeNames, valueOf } from '@restate-preflight/core'
-import {
-  compareSeverity,
-  isAboutServices,
-  isWithoutNodes,
-  renderMessage,
-  whyServicesAreLeftOut,
-} from '@restate-preflight/core/host'
+import { counted, factOf, facts, type FindingDraft, valueOf } from '@restate-preflight/core'
+import { isAboutServices, whyServicesAreLeftOut } from '@restate-preflight/core/host'
 import { applicableCount, judgedCount, type JudgedCheck, severityOf } from '../judged-check.ts'
-import { type Examination, type Failure, notExamined, type Observations } from './examination.ts'
+import { type Examination, notExamined, type Observations } from './examination.ts'
 
 /** What the checks that read the Admin API have seen. Without such checks, nothing is claimed about services. */
 export const examineServices = (observations: Observations): Examination => {
@@ -28,33 +22,17 @@ export const examineServices = (observations: Observations): Examination => {
       unknown === 0
         ? { status: 'examined' }
         : { status: 'examined', leftOut: `${counted(unknown, 'check')} of services could not run.` },
-    failure: outageIn(found, observations),
     summary: summaryOf(found, observations, unknown === 0),
   }
 }
 
 /** The findings that are more than information, with their configured severity. */
-const draftsOf = (judged: JudgedCheck): readonly FindingDraft[] =>
+export const draftsOf = (judged: JudgedCheck): readonly FindingDraft[] =>
   judged.judgements
     .flatMap(({ outcome }) => (outcome.kind === 'finding' ? outcome.drafts : []))
     .filter(({ confirmation }) => confirmation !== 'transient')
     .map(({ draft }) => ({ ...draft, severity: severityOf(judged, draft) }))
     .filter(({ severity }) => severity !== 'info')
-
-/** The largest outage opens the report. */
-const outageIn = (
-  found: readonly FindingDraft[],
-  { snapshot, lifecycle }: Observations,
-): Failure | undefined => {
-  const [largest] = found
-    .filter(({ texts, severity }) => texts.outage !== undefined && compareSeverity(severity, 'high') >= 0)
-    .sort((a, b) => b.magnitude - a.magnitude)
-  if (largest === undefined) return undefined
-  const { outage = '', impact = '' } = largest.texts
-  const text = renderMessage({ summary: outage, impact }, [largest.data], nodeNames(snapshot.nodes))
-  const isServing = lifecycle.state === 'serving' && !isWithoutNodes(snapshot)
-  return { problem: text.summary, effect: `${isServing ? 'The nodes are healthy. ' : ''}${text.impact}` }
-}
 
 const summaryOf = (
   found: readonly FindingDraft[],

@@ -1,0 +1,34 @@
+import { brokenPaths, brokenPathText, hasResults, ingressNodes } from '../broken-paths.ts'
+import { isDown } from '../error/silence.ts'
+import { facts } from '../facts.ts'
+import { nodeNames } from '../node-names.ts'
+import { factOf, type Snapshot, valueOf } from '../snapshot.ts'
+import type { IngressOutage, Outage } from './outage.ts'
+
+/** No node accepts calls: none has the role, or those that have it are down. */
+export const missingIngress = (snapshot: Snapshot): readonly IngressOutage[] => {
+  const configuration = valueOf(snapshot, facts.nodesConfiguration)
+  if (configuration === undefined || valueOf(snapshot, facts.probes)?.ingresses.some(hasResults)) return []
+  const nodes = ingressNodes(configuration)
+  const outage = { kind: 'ingress', nodes, partitions: [] } as const
+  if (nodes.length === 0)
+    return [{ ...outage, because: 'no-role', problem: 'no node has the http-ingress role' }]
+  return nodes.every((node) => isDown(factOf(snapshot, facts.ident, node)))
+    ? [{ ...outage, because: 'down', problem: 'no ingress is running' }]
+    : []
+}
+
+/** The paths on which probes get no answer. */
+export const unansweredProbes = (snapshot: Snapshot): readonly Outage[] => {
+  const probes = valueOf(snapshot, facts.probes)
+  if (probes === undefined) return []
+  const total = valueOf(snapshot, facts.partitionTable)?.partitions.length ?? probes.partitions.length
+  return brokenPaths(probes).map((path) => ({
+    kind: path.part === 'partition' ? 'partitions' : 'ingress',
+    because: 'no-answer',
+    problem: brokenPathText(path, nodeNames(snapshot.nodes), total),
+    nodes: path.nodes,
+    partitions: path.partitions,
+    path,
+  }))
+}

@@ -1,0 +1,61 @@
+/**
+ * The one list of outages.
+ * @packageDocumentation
+ */
+
+import { facts } from '../facts.ts'
+import type { ClusterState, Lifecycle } from '../lifecycle/state.ts'
+import { type Snapshot, valueOf } from '../snapshot.ts'
+import type { ClusterOutage, Outage } from './outage.ts'
+import { missingIngress, unansweredProbes } from './ingress.ts'
+import { stalledPartitions, unreachedLogs } from './partitions.ts'
+
+/**
+ * What does not work for callers. This is the only place that decides it: states, reports, `wait`, `can-i`, `plan` and alerts filter this
+ * list, which is `lifecycle.outages`. An outage comes before those that it can cause.
+ */
+export const outagesIn = (
+  snapshot: Snapshot,
+  { state, nodes }: Pick<Lifecycle, 'state' | 'nodes'>,
+): readonly Outage[] => {
+  const stalled = stalledPartitions(snapshot, nodes)
+  const executesCalls = stalled.length === 0 && valueOf(snapshot, facts.partitionTable) !== undefined
+  return [
+    ...withoutCluster(state, executesCalls),
+    ...stalled,
+    ...(state === 'metadata-unavailable' ? [metadataUnreadable] : []),
+    ...missingIngress(snapshot),
+    ...unansweredProbes(snapshot),
+    ...unreachedLogs(snapshot),
+  ]
+}
+
+/** The IDs of the partitions that execute no calls. */
+export const partitionsOut = (outages: readonly Outage[]): ReadonlySet<number> =>
+  new Set(outages.flatMap(({ kind, partitions }) => (kind === 'partitions' ? partitions : [])))
+
+const metadataUnreadable: Outage = {
+  kind: 'metadata',
+  because: 'unreadable',
+  problem: 'the metadata store does not answer',
+  nodes: [],
+  partitions: [],
+}
+
+const withoutCluster = (state: ClusterState, executesCalls: boolean): readonly ClusterOutage[] => {
+  const outage = (because: ClusterOutage['because'], problem: string): readonly ClusterOutage[] => [
+    { kind: 'cluster', because, problem, nodes: [], partitions: [] },
+  ]
+  switch (state) {
+    case 'split':
+      return outage('split', 'the nodes belong to different clusters')
+    case 'unprovisioned':
+      return outage('unprovisioned', 'the cluster is not provisioned yet')
+    case 'provisioning':
+    case 'forming':
+    case 'bootstrapping':
+      return executesCalls ? [] : outage('starting', 'the cluster is still starting')
+    default:
+      return []
+  }
+}

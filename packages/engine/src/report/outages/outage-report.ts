@@ -1,0 +1,27 @@
+import type { Outage } from '@restate-preflight/core'
+import type { Instant } from '@restate-preflight/core/model'
+import type { ClusterReport } from '../report.ts'
+
+/** Something that does not work for callers. Outages of partitions, and of paths to them, are combined. */
+export interface OutageReport {
+  /** `service` is an outage that only a check has reported. */
+  readonly kind: Outage['kind'] | 'handler' | 'service'
+  /** A clause: `all calls to Cart/add fail`. */
+  readonly problem: string
+  /** The impact on callers, in sentences. */
+  readonly effect: string
+  /** IDs of the nodes that cause it. */
+  readonly nodes: readonly string[]
+  /** When it began; null if the cluster does not show it. */
+  readonly since: Instant | null
+  /** Set for the kind `handler`. */
+  readonly service?: string
+  readonly handler?: string
+  readonly deployment?: string | null
+}
+
+/** The words for one or more outages. */
+export type Wording = Pick<OutageReport, 'problem' | 'effect' | 'nodes'>
+
+/** What the words are made from, next to the outages. */
+export type Cluster = Omit<ClusterReport, 'impact' | 'outages'>

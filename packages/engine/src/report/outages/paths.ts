@@ -1,0 +1,38 @@
+import { counted, facts, list, type Outage, type Snapshot, valueOf } from '@restate-preflight/core'
+import type { BrokenPath } from '@restate-preflight/core/host'
+import { ingressNames } from '../scope/calls.ts'
+import type { Wording } from './outage-report.ts'
+
+/** The first path on which probes get no answer, with the ingresses that work, and the other paths. */
+export const brokenPathsWording = (
+  { problem, path }: { readonly problem: string; readonly path: BrokenPath },
+  outages: readonly Outage[],
+  snapshot: Snapshot,
+): Wording => {
+  const left = outages.length - 2
+  const others = [
+    ...outages.slice(1, 2).map((other) => other.problem),
+    ...(left > 0 ? [`${counted(left, 'more path')} ${left === 1 ? 'is' : 'are'} broken`] : []),
+  ]
+  return {
+    problem,
+    effect: [effectOf(path, snapshot), ...(others.length === 0 ? [] : [`Also, ${list(others)}.`])].join(' '),
+    nodes: [...new Set(outages.flatMap(({ nodes }) => nodes))],
+  }
+}
+
+const effectOf = (path: BrokenPath, snapshot: Snapshot): string => {
+  const { length } = path.partitions
+  const { ingresses = [], partitions = [] } = valueOf(snapshot, facts.probes) ?? {}
+  const total = valueOf(snapshot, facts.partitionTable)?.partitions.length ?? partitions.length
+  if (path.part === 'partition')
+    return length < total ? `Calls to ${length === 1 ? 'its' : 'their'} keys wait.` : 'All calls wait.'
+  const own = ingresses.filter(({ node }) => node === path.ingress)
+  const working = ingresses.filter(({ answered }) => path.partitions.every((id) => answered.includes(id)))
+  return [
+    `${length} of ${counted(total, 'partition')} ${length === 1 ? 'does' : 'do'} not answer through ${ingressNames(own, snapshot)}.`,
+    ...(working.length === 0
+      ? []
+      : [`${length === 1 ? 'It answers' : 'They answer'} through ${ingressNames(working, snapshot)}.`]),
+  ].join(' ')
+}
