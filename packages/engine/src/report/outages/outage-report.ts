@@ -1,11 +1,10 @@
-import type { Outage } from '@restate-preflight/core'
 import type { Instant } from '@restate-preflight/core/model'
 import type { ClusterReport } from '../report.ts'
 
 /** Something that does not work for callers. Outages of partitions, and of paths to them, are combined. */
 export interface OutageReport {
   /** `service` is an outage that only a check has reported. */
-  readonly kind: Outage['kind'] | 'handler' | 'service'
+  readonly kind: 'cluster' | 'partitions' | 'ingress' | 'metadata' | 'handler' | 'service'
   /** A clause: `all calls to Cart/add fail`. */
   readonly problem: string
   /** The impact on callers, in sentences. */
