@@ -113,6 +113,7 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
     return {
       ...snapshot,
       ...(adminUrl === undefined ? {} : { adminUrl }),
+      endedAt: now().toISOString(),
       facts: { ...snapshot.facts, ...Object.fromEntries(read) },
       cost: {
         ...cost,
