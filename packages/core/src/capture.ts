@@ -8,6 +8,7 @@ import { clusterSubject, type Fact, type FactDefinition } from './fact.ts'
 import { facts } from './facts.ts'
 import { keysOf } from './metadata/places.ts'
 import { valueOf, type CaptureNote, type Recording, type Snapshot } from './snapshot.ts'
+import { withFacts } from './with-facts.ts'
 
 /**
  * The facts that a capture reads. Earlier snapshots and waivers are not part of the cluster, so they are excluded.
@@ -67,7 +68,7 @@ const filled = <S extends Snapshot>(
       subjectsOf(fact, snapshot).map((subject) => [subject, absentFrom(snapshot, fact, subject, capture)]),
     ),
   ])
-  return { ...snapshot, facts: { ...snapshot.facts, ...(Object.fromEntries(entries) as Snapshot['facts']) } }
+  return withFacts(snapshot, Object.fromEntries(entries) as Snapshot['facts'])
 }
 
 const subjectsOf = ({ per }: FactDefinition<unknown>, snapshot: Snapshot): readonly string[] => {

@@ -1,4 +1,5 @@
 import { clusterSubject, type Fact, facts, type Snapshot } from '@restate-preflight/core'
+import { withFacts } from '@restate-preflight/core/host'
 import type { FailingCalls } from '@restate-preflight/core/model'
 
 /** A value of the fact that the services plugin collected before it was built in. */
@@ -13,13 +14,8 @@ interface FormerDeployment {
 export const withFormerServices = <S extends Snapshot>(snapshot: S): S => {
   const former = snapshot.facts['services.deployments']?.[clusterSubject]
   if (former === undefined) return snapshot
-  const adding = (added: readonly (readonly [{ readonly id: string }, Fact<unknown>])[]): S => ({
-    ...snapshot,
-    facts: {
-      ...snapshot.facts,
-      ...Object.fromEntries(added.map(([{ id }, fact]) => [id, { [clusterSubject]: fact }])),
-    },
-  })
+  const adding = (added: readonly (readonly [{ readonly id: string }, Fact<unknown>])[]): S =>
+    withFacts(snapshot, Object.fromEntries(added.map(([{ id }, fact]) => [id, { [clusterSubject]: fact }])))
   if (former.status === 'unavailable') return adding([[facts.adminApi, former]])
   const all = (Array.isArray(former.value) ? former.value : []) as readonly Partial<FormerDeployment>[]
   const silent = all.filter(

@@ -8,7 +8,13 @@ import {
   type Fact,
   type Snapshot,
 } from '@restate-preflight/core'
-import { lifecycleOf, serviceFacts, stoppedPartitions, toErrorRecord } from '@restate-preflight/core/host'
+import {
+  lifecycleOf,
+  serviceFacts,
+  stoppedPartitions,
+  toErrorRecord,
+  withFacts,
+} from '@restate-preflight/core/host'
 import type { AdminApi } from '@restate-preflight/core/model'
 import { listenerAddress, openListener } from '../listener-address.ts'
 import type { ClusterOptions } from '../options.ts'
@@ -109,19 +115,16 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
     )
     using client = (await opening.catch(() => undefined))?.client
     const { requests = 0, bytes = 0 } = client?.cost() ?? {}
-    const { cost } = snapshot
-    return {
-      ...snapshot,
-      ...(adminUrl === undefined ? {} : { adminUrl }),
-      endedAt: now().toISOString(),
-      facts: { ...snapshot.facts, ...Object.fromEntries(read) },
-      cost: {
-        ...cost,
-        rpcs: cost.rpcs + requests,
-        bytesReceived: cost.bytesReceived + bytes,
-        durationMs: cost.durationMs + Math.round(performance.now() - started),
+    return withFacts(
+      adminUrl === undefined ? snapshot : { ...snapshot, adminUrl },
+      Object.fromEntries(read),
+      {
+        endedAt: now().toISOString(),
+        rpcs: requests,
+        bytesReceived: bytes,
+        durationMs: performance.now() - started,
       },
-    }
+    )
   }
 }
 

@@ -12,6 +12,7 @@ import {
   type Registration,
   type RegistrationOutcome,
   toErrorRecord,
+  withFacts,
 } from '@restate-preflight/core/host'
 import { openAdminClient, type AdminClient } from '../admin/admin-client.ts'
 import type { AdminEndpoint } from '../admin/exchange.ts'
@@ -44,10 +45,8 @@ export const withDeploymentFacts = async (
   signal: AbortSignal,
 ): Promise<Snapshot> => {
   const { id } = deploymentFacts[wanted.fact]
-  const withFact = (fact: Fact<unknown>): Snapshot => ({
-    ...snapshot,
-    facts: { ...snapshot.facts, [id]: { [clusterSubject]: fact } },
-  })
+  const withFact = (fact: Fact<unknown>): Snapshot =>
+    withFacts(snapshot, { [id]: { [clusterSubject]: fact } })
   const api = factOf(snapshot, facts.adminApi)
   if (api.status === 'unavailable') return withFact(api)
   const askedAt = new Date().toISOString()

@@ -1,5 +1,4 @@
 import {
-  clusterSubject,
   errorRecord,
   factOf,
   facts,
@@ -12,7 +11,13 @@ import {
   type Fact,
   type Snapshot,
 } from '@restate-preflight/core'
-import { ingressNodes, lifecycleOf, stoppedPartitions } from '@restate-preflight/core/host'
+import {
+  ingressNodes,
+  lifecycleOf,
+  stoppedPartitions,
+  ofCluster,
+  withFacts,
+} from '@restate-preflight/core/host'
 import type { CallProbes, IngressProbes, ProbedPartition } from '@restate-preflight/core/model'
 import { unavailable } from '../assemble/fact-of-reply.ts'
 import { openListener } from '../listener-address.ts'
@@ -74,18 +79,10 @@ export const createProber = (options: ClusterOptions, now: () => Date): Prober =
     const startedMs = performance.now()
     const meter = createMeter()
     const fact = await read(snapshot, meter, signal)
-    const [before, own] = [snapshot.cost, meter.cost(performance.now() - startedMs)]
-    return {
-      ...snapshot,
+    return withFacts(snapshot, ofCluster(facts.probes, fact), {
+      ...meter.cost(performance.now() - startedMs),
       endedAt: now().toISOString(),
-      facts: { ...snapshot.facts, [facts.probes.id]: { [clusterSubject]: fact } },
-      cost: {
-        rpcs: before.rpcs + own.rpcs,
-        bytesReceived: before.bytesReceived + own.bytesReceived,
-        durationMs: before.durationMs + own.durationMs,
-        effects: [...new Set([...before.effects, ...own.effects])].toSorted(),
-      },
-    }
+    })
   }
 }
 

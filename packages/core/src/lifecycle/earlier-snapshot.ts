@@ -1,8 +1,8 @@
 import { facts, type EarlierSnapshot } from '../facts.ts'
 import { dayMs } from '../quantities.ts'
-import { clusterSubject, type Fact } from '../fact.ts'
 import type { Instant } from '../model/index.ts'
 import { valueOf, type Snapshot } from '../snapshot.ts'
+import { collectedAt, ofCluster, withFacts } from '../with-facts.ts'
 import { clusterStateTable } from './cluster-states.ts'
 import type { Stage } from './state.ts'
 import { lifecycleOf } from './lifecycle-of.ts'
@@ -60,13 +60,8 @@ const replacedBy = (
 
 /** Adds an earlier snapshot for comparison. */
 export const withEarlierSnapshot = (snapshot: Snapshot, earlier: Snapshot): Snapshot => {
-  const value = earlierSnapshotOf(earlier)
-  const fact: Fact<EarlierSnapshot> = { status: 'collected', value, node: null, readAt: earlier.takenAt }
-  return {
-    ...snapshot,
-    facts: { ...snapshot.facts, [facts.earlierSnapshot.id]: { [clusterSubject]: fact } },
-    previous: earlier.facts,
-  }
+  const fact = collectedAt(earlierSnapshotOf(earlier), earlier.takenAt)
+  return { ...withFacts(snapshot, ofCluster(facts.earlierSnapshot, fact)), previous: earlier.facts }
 }
 
 const furthest = (a: Stage = 0, b: Stage): Stage => (a > b ? a : b)

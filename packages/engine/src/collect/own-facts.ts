@@ -1,5 +1,5 @@
-import type { Fact, Snapshot } from '@restate-preflight/core'
-import type { Json } from '@restate-preflight/core/model'
+import type { Snapshot } from '@restate-preflight/core'
+import { withFacts } from '@restate-preflight/core/host'
 import type { PlannedCollector } from '../plugins/planned-collector.ts'
 import type { CollectRequest, SnapshotSource } from '../source.ts'
 import { collectOwn, type OpenClient } from './collect-own.ts'
@@ -22,11 +22,11 @@ export const withOwnFacts = (source: SnapshotSource, own: OwnFacts): SnapshotSou
     if (wanted.length === 0) return source.collect(request)
     const needs = wanted.flatMap(({ collector }) => Object.values(collector.facts).map(({ id }) => id))
     const snapshot = await source.collect({ ...request, needs: new Set([...request.needs, ...needs]) })
-    return withFacts(snapshot, wanted, own, request)
+    return withCollected(snapshot, wanted, own, request)
   },
 })
 
-const withFacts = async (
+const withCollected = async (
   snapshot: Snapshot,
   wanted: readonly PlannedCollector[],
   own: OwnFacts,
@@ -39,20 +39,9 @@ const withFacts = async (
     ),
   )
   const endedMs = own.now()
-  const { cost } = snapshot
-  return {
-    ...snapshot,
-    endedAt: new Date(Math.max(endedMs, Date.parse(snapshot.endedAt))).toISOString(),
-    facts: {
-      ...snapshot.facts,
-      ...Object.fromEntries(
-        collected.map(({ fact, bySubject }): [string, Record<string, Fact<Json>>] => [fact, bySubject]),
-      ),
-    },
-    cost: {
-      ...cost,
-      durationMs: cost.durationMs + endedMs - startedMs,
-      effects: [...new Set([...cost.effects, 'http-read'])].sort(),
-    },
-  }
+  return withFacts(snapshot, Object.fromEntries(collected.map(({ fact, bySubject }) => [fact, bySubject])), {
+    endedAt: new Date(endedMs).toISOString(),
+    durationMs: endedMs - startedMs,
+    effects: ['http-read'],
+  })
 }

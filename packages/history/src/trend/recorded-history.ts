@@ -1,12 +1,14 @@
+import { facts, type NodeState, type RecordedHistory, type Snapshot } from '@restate-preflight/core'
 import {
-  clusterSubject,
-  type Fact,
-  facts,
-  type NodeState,
-  type RecordedHistory,
-  type Snapshot,
-} from '@restate-preflight/core'
-import { type DailyCount, dayMs, hourMs, isSilent, type LimitArrival } from '@restate-preflight/core/host'
+  collectedAt,
+  type DailyCount,
+  dayMs,
+  hourMs,
+  isSilent,
+  type LimitArrival,
+  ofCluster,
+  withFacts,
+} from '@restate-preflight/core/host'
 import type { ForecastReport } from '@restate-preflight/engine'
 import { median } from 'simple-statistics'
 import type { History, RecordedCluster, Sample } from '../store/history.ts'
@@ -21,10 +23,8 @@ const maxAgeMs = 6 * hourMs
 const minDays = 3
 
 /** Adds what earlier runs have recorded, for checks that use `facts.history`. */
-export const withRecordedHistory = (snapshot: Snapshot, value: RecordedHistory): Snapshot => {
-  const fact: Fact<RecordedHistory> = { status: 'collected', value, node: null, readAt: snapshot.endedAt }
-  return { ...snapshot, facts: { ...snapshot.facts, [facts.history.id]: { [clusterSubject]: fact } } }
-}
+export const withRecordedHistory = (snapshot: Snapshot, value: RecordedHistory): Snapshot =>
+  withFacts(snapshot, ofCluster(facts.history, collectedAt(value, snapshot.endedAt)))
 
 /** Reads what runs have recorded about a cluster until `now`. */
 export type HistoryReader = (

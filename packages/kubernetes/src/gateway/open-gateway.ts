@@ -1,5 +1,11 @@
-import { clusterSubject, errorRecord, type ErrorRecord, type Fact, facts } from '@restate-preflight/core'
-import { type Gateway, kubernetesAddress, type Passage } from '@restate-preflight/core/host'
+import { errorRecord, type ErrorRecord, type Fact, facts } from '@restate-preflight/core'
+import {
+  type Gateway,
+  kubernetesAddress,
+  type Passage,
+  ofCluster,
+  withFacts,
+} from '@restate-preflight/core/host'
 import type { Pods } from '@restate-preflight/core/model'
 import type { KubernetesApi } from '../api.ts'
 import { listRestatePods, type RestatePod } from '../restate-pods.ts'
@@ -118,9 +124,8 @@ export const openGateway = (
           : { status: 'unavailable', error, askedAt: at, gaveUpAt: at }
       const first = podAt(pods, snapshot.addresses[0] ?? '') ?? pods[0]
       return {
-        ...snapshot,
+        ...withFacts(snapshot, ofCluster(facts.pods, fact)),
         kubernetes: { ...place, statefulSet: first?.statefulSet ?? null },
-        facts: { ...snapshot.facts, [facts.pods.id]: { [clusterSubject]: fact } },
       }
     },
     [Symbol.asyncDispose]: async () => {
