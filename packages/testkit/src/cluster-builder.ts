@@ -11,8 +11,9 @@ import {
   type NodeEntry,
   type Snapshot,
 } from '@restate-preflight/core'
-import { laterKeys, metadataKeys, type MetadataServerView } from '@restate-preflight/core/model'
+import type { MetadataServerView } from '@restate-preflight/core/model'
 import {
+  capturableFacts,
   deepFreeze,
   snapshotFormat,
   snapshotSchemaVersion,
@@ -20,23 +21,10 @@ import {
   collectorOf,
   plainJson,
 } from '@restate-preflight/core/host'
-import {
-  callProbes,
-  clusterStateView,
-  epochMetadata,
-  gossipView,
-  ident,
-  logletTails,
-  logs,
-  metadataDigest,
-  metadataServerView,
-  nodeMetrics,
-  nodeSettings,
-  nodesConfiguration,
-  partitionTable,
-  testFingerprint,
-} from './healthy-values.ts'
-import { invocations } from './service-builders.ts'
+import { healthyFacts } from './healthy-facts.ts'
+import { addressOf, ident, metadataDigest } from './healthy-values.ts'
+
+export { addressOf }
 
 /** The size of the cluster, and other properties. */
 export interface ClusterShape {
@@ -88,20 +76,10 @@ export interface ClusterBuilder {
 }
 
 /** Facts that are read from each node. */
-const factsOfNodes = [
-  facts.ident,
-  facts.advertised,
-  facts.cachedNodesConfiguration,
-  facts.cachedPartitionTable,
-  facts.cachedLogs,
-  facts.fingerprint,
-  facts.metadataServer,
-  facts.clusterState,
-  facts.linearizableRead,
-  facts.metrics,
-  facts.gossip,
-  facts.settings,
-] as const
+const factsOfNodes = capturableFacts.filter(({ per }) => per === 'node')
+
+/** Facts about the cluster as a whole that are read through its nodes. */
+const factsOfCluster = capturableFacts.filter(({ per, scope }) => per === 'cluster' && scope === undefined)
 
 /** A healthy cluster without services. */
 export const clusterBuilder = (shape: ClusterShape = {}): ClusterBuilder => {
@@ -117,58 +95,11 @@ export const clusterBuilder = (shape: ClusterShape = {}): ClusterBuilder => {
   }))
   const given = ids.slice(0, shape.addresses ?? 1)
   const builder = builderOf(entries, given.map(addressOf))
-  for (const id of given) builder.set(facts.addressContact, { node: nodeKey(id) }, addressOf(id))
-  // Shared by all nodes: with 200 nodes, separate views would need a lot of memory.
-  const [view, server, metrics, gossip] = [
-    clusterStateView(ids, partitions),
-    metadataServerView(ids),
-    nodeMetrics(ids),
-    gossipView(ids),
-  ]
-  for (const id of ids) {
-    const key = nodeKey(id)
-    builder
-      .set(facts.ident, ident(id), key)
-      .set(facts.advertised, { address: addressOf(id), nodeId: { id, generation: 1 } }, key)
-      .set(facts.cachedNodesConfiguration, metadataDigest('nodes_config'), key)
-      .set(facts.cachedPartitionTable, metadataDigest('partition_table'), key)
-      .set(facts.cachedLogs, metadataDigest('bifrost_config'), key)
-      .set(facts.fingerprint, testFingerprint, key)
-      .set(facts.metadataServer, server, key)
-      .set(facts.clusterState, view, key)
-      .set(facts.metrics, metrics, key)
-      .set(facts.gossip, gossip, key)
-      .set(facts.settings, nodeSettings, key)
-      .set(facts.linearizableRead, { version: 5, clusterFingerprint: testFingerprint, tookMs: 4 }, key)
-  }
-  for (const key of metadataKeys) builder.set(facts.stored, metadataDigest(key), key)
-  for (const key of laterKeys) builder.set(facts.stored, null, key)
-  for (const partition of partitions) {
-    builder.set(facts.stored, metadataDigest(`pp_epoch_${partition}`), `pp_epoch_${partition}`)
-    builder.set(facts.epoch, epochMetadata(partition, ids), String(partition))
-    builder.set(facts.trimPoint, '0', String(partition))
-  }
+  const healthy = healthyFacts({ ids, names, given, partitions, version: shape.version ?? '1.8.1' })
+  for (const name of Object.keys(healthy) as (keyof typeof healthy)[])
+    for (const [subject, value] of healthy[name])
+      builder.set<FactDefinition<unknown>>(facts[name], value, subject)
   return builder
-    .set(facts.storedAfter, {
-      nodes_config: 5,
-      partition_table: 5,
-      bifrost_config: 5,
-      schema_registry: null,
-    })
-    .set(facts.nodesConfiguration, nodesConfiguration(ids, names, shape.version))
-    .set(facts.partitionTable, partitionTable(partitions, ids))
-    .set(facts.logs, logs(partitions, ids))
-    .set(facts.logletTails, logletTails(partitions, ids))
-    .set(facts.brokenLogLinks, [])
-    .set(facts.adminApi, { address: 'http://127.0.0.1:9070', version: shape.version ?? '1.8.1' })
-    .set(facts.deployments, [])
-    .set(facts.services, [])
-    .set(facts.subscriptions, [])
-    .set(facts.invocations, invocations())
-    .set(facts.failingCalls, [])
-    .set(facts.callsWithoutSlot, [])
-    .set(facts.deadlockedCalls, [])
-    .set(facts.probes, callProbes(ids, partitions))
 }
 
 /** Nodes that are waiting to be provisioned. Their keys are their addresses. */
@@ -177,17 +108,9 @@ export const unprovisionedBuilder = (shape: Pick<ClusterShape, 'nodes'> = {}): C
   const builder = builderOf([], [])
   for (const id of ids) builder.waiting(id)
   for (const key of wellKnownKeys) builder.lose(facts.stored, key, 'RP4001')
+  for (const fact of factsOfCluster) builder.lose(fact, clusterSubject, 'RP4001')
   return builder
-    .lose(facts.storedAfter, clusterSubject, 'RP4001')
-    .lose(facts.nodesConfiguration, clusterSubject, 'RP4001')
-    .lose(facts.partitionTable, clusterSubject, 'RP4001')
-    .lose(facts.logs, clusterSubject, 'RP4001')
-    .lose(facts.logletTails, clusterSubject, 'RP4001')
-    .lose(facts.probes, clusterSubject, 'RP4001')
 }
-
-/** The fabric address of a node in built snapshots. */
-export const addressOf = (id: number): string => `http://127.0.0.1:${5000 + id}`
 
 const waitingEntry = (id: number): NodeEntry => ({
   key: addressOf(id),

@@ -17,6 +17,9 @@ import type {
 /** The fingerprint of built clusters. It exceeds 2^53, so it would lose digits as a number. */
 export const testFingerprint = '12345678901234567891'
 
+/** The fabric address of a node in built snapshots. */
+export const addressOf = (id: number): string => `http://127.0.0.1:${5000 + id}`
+
 const roles = ['admin', 'http-ingress', 'log-server', 'metadata-server', 'worker']
 const longAgo = '2026-01-01T08:00:00.000Z'
 

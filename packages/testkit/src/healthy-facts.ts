@@ -1,0 +1,91 @@
+import { clusterSubject, type facts, type FactValue, nodeKey } from '@restate-preflight/core'
+import { laterKeys, metadataKeys } from '@restate-preflight/core/model'
+import {
+  addressOf,
+  callProbes,
+  clusterStateView,
+  epochMetadata,
+  gossipView,
+  ident,
+  logletTails,
+  logs,
+  metadataDigest,
+  metadataServerView,
+  nodeMetrics,
+  nodeSettings,
+  nodesConfiguration,
+  partitionTable,
+  testFingerprint,
+} from './healthy-values.ts'
+import { invocations } from './service-builders.ts'
+
+/** The nodes and partitions of a built cluster. */
+export interface Layout {
+  readonly ids: readonly number[]
+  readonly names: readonly string[]
+  /** The IDs of the nodes whose addresses were given. */
+  readonly given: readonly number[]
+  readonly partitions: readonly number[]
+  readonly version: string
+}
+
+/** Values by subject. */
+type Values<T> = readonly (readonly [subject: string, value: T])[]
+
+/** The values of each built-in fact in a healthy cluster without services. A fact without values is not in the snapshot. */
+export const healthyFacts = ({
+  ids,
+  names,
+  given,
+  partitions,
+  version,
+}: Layout): { readonly [Name in keyof typeof facts]: Values<FactValue<(typeof facts)[Name]>> } => {
+  const ofCluster = <const T>(value: T): Values<T> => [[clusterSubject, value]]
+  const byNode = <T>(valueOf: (id: number) => T): Values<T> => ids.map((id) => [nodeKey(id), valueOf(id)])
+  // One value for all nodes: with 200 nodes, separate views would need a lot of memory.
+  const ofNodes = <const T>(value: T): Values<T> => byNode(() => value)
+  const byPartition = <T>(valueOf: (id: number) => T): Values<T> =>
+    partitions.map((id) => [String(id), valueOf(id)])
+  const digests = (keys: readonly string[]) => keys.map((key) => [key, metadataDigest(key)] as const)
+  return {
+    addressContact: given.map((id) => [addressOf(id), { node: nodeKey(id) }]),
+    ident: byNode(ident),
+    advertised: byNode((id) => ({ address: addressOf(id), nodeId: { id, generation: 1 } })),
+    cachedNodesConfiguration: byNode(() => metadataDigest('nodes_config')),
+    cachedPartitionTable: byNode(() => metadataDigest('partition_table')),
+    cachedLogs: byNode(() => metadataDigest('bifrost_config')),
+    fingerprint: ofNodes(testFingerprint),
+    metadataServer: ofNodes(metadataServerView(ids)),
+    clusterState: ofNodes(clusterStateView(ids, partitions)),
+    metrics: ofNodes(nodeMetrics(ids)),
+    gossip: ofNodes(gossipView(ids)),
+    settings: ofNodes(nodeSettings),
+    linearizableRead: byNode(() => ({ version: 5, clusterFingerprint: testFingerprint, tookMs: 4 })),
+    stored: [
+      ...digests(metadataKeys),
+      ...laterKeys.map((key) => [key, null] as const),
+      ...digests(partitions.map((id) => `pp_epoch_${id}`)),
+    ],
+    epoch: byPartition((id) => epochMetadata(id, ids)),
+    trimPoint: byPartition(() => '0'),
+    storedAfter: ofCluster({ nodes_config: 5, partition_table: 5, bifrost_config: 5, schema_registry: null }),
+    nodesConfiguration: ofCluster(nodesConfiguration(ids, names, version)),
+    partitionTable: ofCluster(partitionTable(partitions, ids)),
+    logs: ofCluster(logs(partitions, ids)),
+    logletTails: ofCluster(logletTails(partitions, ids)),
+    brokenLogLinks: ofCluster([]),
+    adminApi: ofCluster({ address: 'http://127.0.0.1:9070', version }),
+    deployments: ofCluster([]),
+    services: ofCluster([]),
+    subscriptions: ofCluster([]),
+    invocations: ofCluster(invocations()),
+    failingCalls: ofCluster([]),
+    callsWithoutSlot: ofCluster([]),
+    deadlockedCalls: ofCluster([]),
+    probes: ofCluster(callProbes(ids, partitions)),
+    pods: [],
+    earlierSnapshot: [],
+    history: [],
+    stuckLeaders: [],
+  }
+}
