@@ -3,8 +3,7 @@
  * @packageDocumentation
  */
 
-import { declareFact } from './fact.ts'
-import type { ClusterState, NodeState, Stage } from './lifecycle/state.ts'
+import { builtInFact, rarely, read, sized } from './fact-origin.ts'
 import {
   formatNodeId,
   type CallProbes,
@@ -15,7 +14,6 @@ import {
   type GossipView,
   type Ident,
   type Instant,
-  type Json,
   type LogletTails,
   type Logs,
   type MetadataKey,
@@ -27,6 +25,7 @@ import {
   type Pods,
   type U64,
 } from './model/index.ts'
+import { earlierRunFacts } from './earlier-run-facts.ts'
 import { serviceFacts } from './service-facts.ts'
 
 /** The node that answered on a given address. */
@@ -75,73 +74,6 @@ export interface LinearizableRead {
   readonly tookMs: number
 }
 
-/** The state of the cluster and its nodes in an earlier snapshot, for comparison. */
-export interface EarlierSnapshot {
-  readonly takenAt: Instant
-  readonly state: ClusterState
-  /** The furthest stage of the lifecycle up to then, over all earlier snapshots. */
-  readonly reached: Stage
-  readonly fingerprint: U64 | null
-  /** The cluster that another one has replaced within the last day, and when it was last seen. */
-  readonly replaced?: { readonly fingerprint: U64; readonly seenAt: Instant } | undefined
-  readonly nodes: readonly {
-    readonly key: string
-    readonly address: string
-    readonly state: NodeState
-    readonly reached: Stage
-    readonly generation: number | null
-  }[]
-  /** The metadata at that time; missing in snapshots of older versions. */
-  readonly metadata?: EarlierMetadata
-}
-
-/** The parts of the metadata that are compared with a later snapshot, if they were ever read. */
-export interface EarlierMetadata {
-  /** The highest version of each key in the store so far. */
-  readonly versions: { readonly [key: string]: number }
-  /** All features that `nodes_config` has had; null if it never contained a list of features. */
-  readonly features: readonly string[] | null
-  /** The policies of partitions, by partition ID. */
-  readonly policies: { readonly [partition: string]: PartitionPolicies }
-}
-
-/** Settings of operators for a partition; null if not set. */
-export interface PartitionPolicies {
-  readonly leadership: Json
-  readonly placement: Json
-}
-
-/** What earlier runs of the same cluster have recorded. */
-export interface RecordedHistory {
-  /** The last 24 hours of each node, by node ID. */
-  readonly nodes: { readonly [node: string]: { readonly restarts: number; readonly outages: number } }
-  /** Leader elections of the metadata store; null if unknown. */
-  readonly elections: DailyCount | null
-  /** Leader changes of all partitions together; null if unknown. */
-  readonly leaderChanges: DailyCount | null
-  /** When growing numbers reach their limits, by the name of the metric. */
-  readonly limits: { readonly [metric: string]: readonly LimitArrival[] }
-  /** The IDs of the logs that grow fastest, at most three. */
-  readonly growingLogs: readonly string[]
-}
-
-/** How often something happened in the last 24 hours, and on a usual day before. */
-export interface DailyCount {
-  readonly lastDay: number
-  readonly usual: number
-}
-
-/** When a number is expected to reach its limit. */
-export interface LimitArrival {
-  /** The node ID; null for the cluster. */
-  readonly node: string | null
-  readonly at: Instant
-  /** It is reached between `earliest` and `latest` in 80 % of the cases. */
-  readonly earliest: Instant
-  /** Null if it may never be reached. */
-  readonly latest: Instant | null
-}
-
 /** The log servers that receive nothing from a sequencer. Nodes are given by their keys. */
 export interface BrokenLogLinks {
   readonly sequencer: string
@@ -176,17 +108,37 @@ const briefMetrics = ({ bytes, databases, failureDetector, blockedPartitions, ab
   absent: absent.length,
 })
 
-/** The built-in facts. Reports and snapshots refer to them by ID. */
-export const facts = {
-  addressContact: declareFact<AddressContact, 'address'>({
+const getIdent = 'NodeCtlSvc.GetIdent'
+const getMetadata = 'NodeCtlSvc.GetMetadata'
+const proxyGet = 'MetadataProxySvc.Get'
+const query = 'ClusterCtrlSvc.Query'
+
+const nodesBytes = sized(150, 330)
+const tableBytes = sized(150, 0, 70)
+const logsBytes = sized(250, 0, 330)
+
+/** The requests that several facts share. */
+const reads = {
+  ident: read('node', 1, sized(260), getIdent),
+  linearizable: read('node', 1, nodesBytes, proxyGet),
+  table: read('run', 1, tableBytes, proxyGet),
+  logs: read('run', 1, logsBytes, proxyGet),
+  epochs: read('partition', 1, sized(330), proxyGet),
+}
+
+const readFacts = {
+  addressContact: builtInFact<AddressContact, 'address'>({
     id: 'address.contact',
     per: 'address',
     summary: 'the node that answers on a given address',
+    // From the given address, assuming that there is only one.
+    reads: [reads.ident, read('run', 1, nodesBytes, getMetadata)],
   }),
-  ident: declareFact<Ident, 'node'>({
+  ident: builtInFact<Ident, 'node'>({
     id: 'node.ident',
     per: 'node',
     summary: 'the identity and status of the node (GetIdent)',
+    reads: [reads.ident],
     brief: (ident) => ({
       status: ident.status,
       nodeId: ident.nodeId === null ? null : formatNodeId(ident.nodeId),
@@ -194,47 +146,54 @@ export const facts = {
       ageSeconds: ident.ageSeconds,
     }),
   }),
-  advertised: declareFact<AdvertisedContact, 'node'>({
+  advertised: builtInFact<AdvertisedContact, 'node'>({
     id: 'node.advertised',
     per: 'node',
     summary: 'the node that answers on the registered address of the node',
+    // Only if a given address is not the registered one.
+    reads: [reads.ident, rarely(read('run', 1, sized(260), getIdent))],
     brief: ({ address, nodeId, certificate }) => ({
       address,
       nodeId: nodeId === null ? null : formatNodeId(nodeId),
       ...(certificate === undefined ? {} : { certificateValidTo: certificate.validTo }),
     }),
   }),
-  cachedNodesConfiguration: declareFact<MetadataDigest, 'node'>({
+  cachedNodesConfiguration: builtInFact<MetadataDigest, 'node'>({
     id: 'node.cached-nodes-config',
     per: 'node',
     summary: "nodes_config in the node's cache (GetMetadata)",
+    reads: [read('node', 1, nodesBytes, getMetadata)],
     costly: true,
     brief: briefDigest,
   }),
-  cachedPartitionTable: declareFact<MetadataDigest, 'node'>({
+  cachedPartitionTable: builtInFact<MetadataDigest, 'node'>({
     id: 'node.cached-partition-table',
     per: 'node',
     summary: "partition_table in the node's cache (GetMetadata)",
+    reads: [read('node', 1, tableBytes, getMetadata)],
     costly: true,
     brief: briefDigest,
   }),
-  cachedLogs: declareFact<MetadataDigest, 'node'>({
+  cachedLogs: builtInFact<MetadataDigest, 'node'>({
     id: 'node.cached-logs',
     per: 'node',
     summary: "bifrost_config in the node's cache (GetMetadata)",
+    reads: [read('node', 1, logsBytes, getMetadata)],
     costly: true,
     brief: briefDigest,
   }),
-  fingerprint: declareFact<U64 | null, 'node'>({
+  fingerprint: builtInFact<U64 | null, 'node'>({
     id: 'node.fingerprint',
     per: 'node',
     summary:
       "the fingerprint of the node's cluster, from nodes_config in its cache or in its metadata store; null if there is none",
+    reads: [reads.linearizable],
   }),
-  metadataServer: declareFact<MetadataServerView, 'node'>({
+  metadataServer: builtInFact<MetadataServerView, 'node'>({
     id: 'node.metadata-server',
     per: 'node',
     summary: 'the Raft status of the metadata server (MetadataServerSvc.Status)',
+    reads: [read('node', 1, sized(80, 12), 'MetadataServerSvc.Status')],
     brief: (view) => ({
       status: view.status,
       leader: view.leader === null ? null : `N${view.leader}`,
@@ -242,46 +201,56 @@ export const facts = {
       term: view.raft?.term ?? null,
     }),
   }),
-  clusterState: declareFact<ClusterStateView, 'node'>({
+  clusterState: builtInFact<ClusterStateView, 'node'>({
     id: 'node.cluster-state',
     per: 'node',
     summary: "an admin node's view of the cluster (GetClusterState)",
+    reads: [read('node', 1, sized(0, 30, 180), 'ClusterCtrlSvc.GetClusterState')],
     brief: (view) => ({
       refreshedAgoMs: view.refreshedAgoMs,
       alive: view.nodes.filter(({ state }) => state === 'alive').map(({ id }) => `N${id}`),
       dead: view.nodes.filter(({ state }) => state === 'dead').map(({ id }) => `N${id}`),
     }),
   }),
-  linearizableRead: declareFact<LinearizableRead, 'node'>({
+  linearizableRead: builtInFact<LinearizableRead, 'node'>({
     id: 'node.linearizable-read',
     per: 'node',
     summary: 'a linearizable read of nodes_config through the node (MetadataProxySvc.Get)',
+    reads: [reads.linearizable],
   }),
-  metrics: declareFact<NodeMetrics, 'node'>({
+  metrics: builtInFact<NodeMetrics, 'node'>({
     id: 'node.metrics',
     per: 'node',
     summary: 'selected metrics of the node (GET /metrics)',
+    reads: [read('node', 1, sized(165_000, 0, 3_600), 'GET /metrics')],
     costly: true,
     brief: briefMetrics,
   }),
-  gossip: declareFact<GossipView, 'node'>({
+  gossip: builtInFact<GossipView, 'node'>({
     id: 'node.gossip',
     per: 'node',
     summary:
       'the nodes that are alive according to the gossip of an admin node (ClusterCtrlSvc.Query of the table nodes)',
+    reads: [read('node', 1, sized(810, 12), query)],
     costly: true,
     brief: ({ nodes }) => Object.fromEntries(nodes.map(({ id, state }) => [`N${id}`, state])),
   }),
-  settings: declareFact<NodeSettings, 'node'>({
+  settings: builtInFact<NodeSettings, 'node'>({
     id: 'node.settings',
     per: 'node',
     summary: 'a fixed list of node settings without secrets (ClusterCtrlSvc.Query of the table config)',
+    reads: [read('run', 1, sized(200, 2_600), query)],
     brief: (settings) => ({ settings: Object.keys(settings).length }),
   }),
-  probes: declareFact<CallProbes, 'cluster'>({
+  probes: builtInFact<CallProbes, 'cluster'>({
     id: 'calls.probes',
     per: 'cluster',
     summary: 'which partitions answer through which ingress (GET /restate/invocation/ID/output)',
+    // Large clusters get fewer.
+    reads: [
+      read('node', 1, sized(60), 'GET /restate/health'),
+      read('ingress and partition', 1, sized(80), 'GET /restate/invocation/ID/output'),
+    ],
     brief: ({ ingresses }) =>
       ingresses.slice(0, 10).map(({ node, answered, unanswered, error }) => ({
         node,
@@ -290,74 +259,59 @@ export const facts = {
         error: error?.code ?? null,
       })),
   }),
-  pods: declareFact<Pods, 'cluster'>({
+  pods: builtInFact<Pods, 'cluster'>({
     id: 'kubernetes.pods',
     per: 'cluster',
     summary: 'the pods of the nodes, with their states, Kubernetes nodes and zones (--namespace)',
+    reads: [],
     brief: ({ pods }) =>
       pods.slice(0, 10).map(({ name, status, kubeNode, zone }) => ({ name, status, kubeNode, zone })),
   }),
-  earlierSnapshot: declareFact<EarlierSnapshot, 'cluster'>({
-    id: 'run.earlier-snapshot',
-    per: 'cluster',
-    summary: 'the state of the cluster and its nodes in an earlier snapshot (--since FILE)',
-    brief: ({ takenAt, state }) => ({ takenAt, state }),
-  }),
-  history: declareFact<RecordedHistory, 'cluster'>({
-    id: 'run.history',
-    per: 'cluster',
-    summary: 'restarts, outages, elections and forecasts from earlier runs (--record)',
-  }),
-  stuckLeaders: declareFact<readonly string[], 'partition'>({
-    id: 'run.stuck-leaders',
-    per: 'partition',
-    summary:
-      'the nodes that lead the partition, have records to apply, and applied none for 6 seconds; derived from the re-checks of the run',
-  }),
-  brokenLogLinks: declareFact<readonly BrokenLogLinks[], 'cluster'>({
-    id: 'run.broken-log-links',
-    per: 'cluster',
-    summary:
-      'the log servers that receive nothing from a sequencer; derived from the tails of the loglets and the re-checks of the run',
-    brief: (links) => links.slice(0, 10).map(({ sequencer, servers }) => ({ sequencer, servers })),
-  }),
-  stored: declareFact<MetadataDigest | null, 'metadata-key'>({
+  stored: builtInFact<MetadataDigest | null, 'metadata-key'>({
     id: 'metadata.stored',
     per: 'metadata-key',
     summary: 'the value of a key in the metadata store; null if the key does not exist',
+    // The size of the optional keys is that for a few services.
+    reads: [reads.table, reads.logs, read('run', 2, sized(3_000), proxyGet), reads.epochs],
     brief: (value) => (value === null ? null : briefDigest(value)),
   }),
-  storedAfter: declareFact<StoredVersions, 'cluster'>({
+  storedAfter: builtInFact<StoredVersions, 'cluster'>({
     id: 'metadata.stored-after',
     per: 'cluster',
     summary: 'the versions in the metadata store after all nodes have reported theirs',
+    // Only if metadata has changed during the run.
+    reads: [rarely(read('run', 4, sized(40), 'MetadataProxySvc.GetVersion'))],
   }),
-  nodesConfiguration: declareFact<NodesConfiguration, 'cluster'>({
+  nodesConfiguration: builtInFact<NodesConfiguration, 'cluster'>({
     id: 'metadata.nodes-config',
     per: 'cluster',
     summary:
       'the node configuration (nodes_config) from the metadata store or, if it cannot be read, from the newest cache',
+    reads: [reads.linearizable],
     brief: ({ version, nodes }) => ({ version, nodes: nodes.map(({ id }) => `N${id}`) }),
   }),
-  partitionTable: declareFact<PartitionTable, 'cluster'>({
+  partitionTable: builtInFact<PartitionTable, 'cluster'>({
     id: 'metadata.partition-table',
     per: 'cluster',
     summary:
       'the partition table (partition_table) from the metadata store or, if it cannot be read, from the newest cache',
+    reads: [reads.table],
     brief: ({ version, partitions }) => ({ version, partitions: partitions.length }),
   }),
-  logs: declareFact<Logs, 'cluster'>({
+  logs: builtInFact<Logs, 'cluster'>({
     id: 'metadata.logs',
     per: 'cluster',
     summary:
       'the log configuration (bifrost_config) from the metadata store or, if it cannot be read, from the newest cache',
+    reads: [reads.logs],
     brief: ({ version, logs }) => ({ version, logs: logs.length }),
   }),
-  epoch: declareFact<EpochMetadata | null, 'partition'>({
+  epoch: builtInFact<EpochMetadata | null, 'partition'>({
     id: 'partition.epoch',
     per: 'partition',
     summary:
       'the epoch metadata of the partition (pp_epoch_N) from the metadata store; null if the key does not exist',
+    reads: [reads.table, reads.epochs],
     brief: (epoch) =>
       epoch === null
         ? null
@@ -368,18 +322,44 @@ export const facts = {
             replicaSet: epoch.current.replicaSet.map((id) => `N${id}`),
           },
   }),
-  trimPoint: declareFact<U64, 'partition'>({
+  trimPoint: builtInFact<U64, 'partition'>({
     id: 'partition.trim-point',
     per: 'partition',
     summary:
       'the last LSN that was trimmed from the log of the partition; 0 if none was (ClusterCtrlSvc.Query of the table loglet_workers)',
+    // Logs that the log servers have not used since they started need a request each, as do all logs before 1.7.
+    reads: [reads.table, reads.logs, read('run', 1, sized(300, 0, 30), query, 'ClusterCtrlSvc.DescribeLog')],
   }),
-  logletTails: declareFact<LogletTails, 'cluster'>({
+  logletTails: builtInFact<LogletTails, 'cluster'>({
     id: 'logs.loglet-tails',
     per: 'cluster',
     summary:
       'how far each log server has received the loglets that are in use (ClusterCtrlSvc.Query of the table loglet_workers)',
+    reads: [read('run', 1, sized(600, 600, 120), query)],
     brief: ({ copies, unanswered }) => ({ copies: copies.length, unanswered }),
+  }),
+} as const
+
+/** The built-in facts. Reports and snapshots refer to them by ID. */
+export const facts = {
+  ...readFacts,
+  ...earlierRunFacts,
+  stuckLeaders: builtInFact<readonly string[], 'partition'>({
+    id: 'run.stuck-leaders',
+    per: 'partition',
+    summary:
+      'the nodes that lead the partition, have records to apply, and applied none for 6 seconds; derived from the re-checks of the run',
+    compares: [readFacts.clusterState],
+    uses: [readFacts.partitionTable],
+  }),
+  brokenLogLinks: builtInFact<readonly BrokenLogLinks[], 'cluster'>({
+    id: 'run.broken-log-links',
+    per: 'cluster',
+    summary:
+      'the log servers that receive nothing from a sequencer; derived from the tails of the loglets and the re-checks of the run',
+    compares: [readFacts.logs, readFacts.logletTails],
+    uses: [readFacts.settings],
+    brief: (links) => links.slice(0, 10).map(({ sequencer, servers }) => ({ sequencer, servers })),
   }),
   ...serviceFacts,
 } as const

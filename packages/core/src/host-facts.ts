@@ -1,4 +1,26 @@
+import type { FactDefinition } from './fact.ts'
+import type { Origin } from './fact-origin.ts'
 import { facts } from './facts.ts'
 
 /** IDs of the built-in facts. All others belong to plugins. */
 export const hostFacts: ReadonlySet<string> = new Set(Object.values(facts).map(({ id }) => id))
+
+/** The facts that are not read, but derived by comparing snapshots. A read that asks for them gets their sources. */
+export const derivedFacts: readonly FactDefinition<unknown>[] = Object.values(facts).filter(
+  (fact) => 'compares' in fact,
+)
+
+/** The origin of the fact with this ID; empty for a custom fact. */
+export const originOf = (id: string): Origin => origins.get(id) ?? {}
+
+/** The IDs of these facts, and of those that they are derived from. */
+export const withSources = (ids: Iterable<string>): ReadonlySet<string> => {
+  const all = new Set(ids)
+  for (const id of all) {
+    const { compares = [], uses = [] } = originOf(id)
+    for (const source of [...compares, ...uses]) all.add(source.id)
+  }
+  return all
+}
+
+const origins = new Map(Object.values(facts).map((fact) => [fact.id, fact as Origin]))

@@ -39,6 +39,7 @@ export {
 } from './collector.ts'
 export { type Config, type ConfigFile, defineConfig } from './config.ts'
 export { derived, logWithId, type ReplicaOnNode, replicasIn } from './derived.ts'
+export type { EarlierSnapshot, RecordedHistory } from './earlier-run-facts.ts'
 export type { ErrorCode } from './error/catalogue.ts'
 export { type ErrorRecord, isOutOfReach, isSkipped, whyNotAsked } from './error/error-record.ts'
 export { isSilence } from './error/silence.ts'
@@ -56,11 +57,9 @@ export {
   type AddressContact,
   type AdvertisedContact,
   type CertificateValidity,
-  type EarlierSnapshot,
   facts,
   type LinearizableRead,
   type MetadataDigest,
-  type RecordedHistory,
   type StoredVersions,
 } from './facts.ts'
 export {

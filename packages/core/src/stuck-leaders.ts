@@ -5,25 +5,21 @@
 
 import { progressOf, waitingLeaders } from './cluster/leader-progress.ts'
 import { newestView } from './cluster/newest-view.ts'
-import { errorRecord } from './error/index.ts'
+import { inDoubt, type OtherSnapshot } from './doubt.ts'
 import type { Fact } from './fact.ts'
 import { facts } from './facts.ts'
 import { type Snapshot, valueOf, valuesOf } from './snapshot.ts'
 import type { StoppedPartition } from './stopped-partitions.ts'
+import { collectedAt } from './with-facts.ts'
 
 /** Admin nodes poll every 1.5 s. A leader that works applies something within four polls. */
 export const stuckAfterMs = 6_000
 
-/** A snapshot to compare with. */
-export interface OtherSnapshot {
-  readonly snapshot: Snapshot
-  /** Whether a leader that is at the same record in both snapshots is stuck. Otherwise, the snapshot can only show progress. */
-  readonly isConclusive: boolean
-}
-
-/** Adds `facts.stuckLeaders`. It is unavailable (RP6007) for partitions whose leader may still be either stuck or busy. */
-export const withStuckLeaders = (snapshot: Snapshot, others: readonly OtherSnapshot[]): Snapshot => {
-  const { endedAt } = snapshot
+/** Derives `facts.stuckLeaders` by partition. It is in doubt for partitions whose leader may still be either stuck or busy. */
+export const stuckLeadersIn = (
+  snapshot: Snapshot,
+  others: readonly OtherSnapshot[],
+): Record<string, Fact<readonly string[]>> => {
   const comparable = others.flatMap(({ snapshot: other, isConclusive }) => {
     const view = newestView(valuesOf(other, facts.clusterState))
     return view === undefined ? [] : [{ view, isConclusive }]
@@ -34,26 +30,17 @@ export const withStuckLeaders = (snapshot: Snapshot, others: readonly OtherSnaps
     ),
     ({ partition }) => partition,
   )
-  const collected = (value: readonly string[]): Fact<readonly string[]> => ({
-    status: 'collected',
-    value,
-    node: null,
-    readAt: endedAt,
-  })
+  const collected = (value: readonly string[]): Fact<readonly string[]> =>
+    collectedAt(value, snapshot.endedAt)
   const none = collected([])
   const factFor = (partition: number): Fact<readonly string[]> => {
     const unmoved = unmovedByPartition.get(partition) ?? []
     if (unmoved.length === 0) return none
     if (comparable.some(({ isConclusive }) => isConclusive)) return collected(unmoved.map(({ node }) => node))
-    const error = errorRecord('RP6007', {
-      target: String(partition),
-      message: `the leader of partition ${partition} may be stuck or busy`,
-    })
-    return { status: 'unavailable', error, askedAt: endedAt, gaveUpAt: endedAt }
+    return inDoubt(snapshot, `the leader of partition ${partition} may be stuck or busy`, String(partition))
   }
   const partitions = valueOf(snapshot, facts.partitionTable)?.partitions ?? []
-  const byPartition = Object.fromEntries(partitions.map(({ id }) => [id, factFor(id)]))
-  return { ...snapshot, facts: { ...snapshot.facts, [facts.stuckLeaders.id]: byPartition } }
+  return Object.fromEntries(partitions.map(({ id }) => [id, factFor(id)]))
 }
 
 /** The partitions with a stuck leader. Empty if the fact was not derived. */

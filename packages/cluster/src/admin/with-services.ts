@@ -14,6 +14,7 @@ import {
   stoppedPartitions,
   toErrorRecord,
   withFacts,
+  withSources,
 } from '@restate-preflight/core/host'
 import type { AdminApi } from '@restate-preflight/core/model'
 import { listenerAddress, openListener } from '../listener-address.ts'
@@ -78,10 +79,11 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
   }
 
   return async (snapshot, needs, signal) => {
+    const wanted = needs === undefined ? undefined : withSources(needs)
     // Without nodes, only the counts show whether the partitions answer.
     const names = (Object.keys(serviceFacts) as FactName[]).filter(
       (name) =>
-        (needs?.has(facts[name].id) ?? options.admin !== undefined) ||
+        (wanted?.has(facts[name].id) ?? options.admin !== undefined) ||
         (name === 'invocations' && snapshot.addresses.length === 0),
     )
     if (names.length === 0) return snapshot

@@ -5,7 +5,6 @@ import { putClusterFacts } from './cluster-facts.ts'
 import { factOfReply, unavailable } from './fact-of-reply.ts'
 import { membersOf } from './members.ts'
 import { factsOfRoles, putNodeFacts, unlessOutOfReach } from './node-facts.ts'
-import { settingsFact } from './settings-fact.ts'
 
 /** Builds the snapshot from the collected data. Pure. */
 export const assemble = (collected: Collected): Snapshot => {
@@ -36,11 +35,7 @@ export const assemble = (collected: Collected): Snapshot => {
       put(facts.addressContact, url, unavailable(skipped, collected.startedAt, collected.endedAt))
     }
   }
-  for (const member of membership.members) {
-    putNodeFacts(collected, membership, member, put)
-    if (member.registered !== null && collected.plan.wants(facts.settings))
-      put(facts.settings, member.entry.key, settingsFact(collected, membership, member.registered))
-  }
+  for (const member of membership.members) putNodeFacts(collected, membership, member, put)
   putClusterFacts(collected, membership, put)
   return {
     format: snapshotFormat,

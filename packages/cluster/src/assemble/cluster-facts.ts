@@ -16,12 +16,12 @@ import type { NodeReplies, Route } from '../collect/contact.ts'
 import { bodyOf } from '../collect/decoding.ts'
 import { mostTelling, type StoreRead } from '../collect/read-through-any.ts'
 import type { Reply } from '../transport/reply.ts'
-import { digestOf, factOfReply, unavailable, undecodable } from './fact-of-reply.ts'
+import { digestOf, factOfReply, notRead, unavailable, undecodable } from './fact-of-reply.ts'
 import { newest, type Membership } from './members.ts'
 
 type Put = (fact: FactDefinition<unknown>, subject: string, value: Fact<unknown>) => void
 
-/** The facts about the cluster, its metadata keys and its partitions. */
+/** The facts about the cluster, its metadata keys and its partitions, and those that an admin node has queried. */
 export const putClusterFacts = (collected: Collected, membership: Membership, put: Put): void => {
   const wanted: Put = (fact, subject, value) => {
     if (collected.plan.wants(fact)) put(fact, subject, value)
@@ -58,25 +58,15 @@ export const putClusterFacts = (collected: Collected, membership: Membership, pu
       wanted(facts.epoch, String(id), epochFact(id, of, collected, membership))
     }
   }
-  if (collected.plan.trimPoints && effectiveTable.status === 'collected') {
-    for (const { id } of effectiveTable.value.partitions) {
-      // They are calculated from the table and the log segments.
-      const read = table === undefined || logs === undefined ? undefined : collected.trimPoints.get(id)
-      const fact =
-        read === undefined || !membership.own.includes(read.via)
-          ? notRead(`the trim point of partition ${id}`, collected, null)
-          : factOfReply(read.reply, membership.keyOf(read.via))
-      put(facts.trimPoint, String(id), fact)
-    }
+  const partitions = effectiveTable.status === 'collected' ? effectiveTable.value.partitions : []
+  const assembly = {
+    collected,
+    membership,
+    partitions,
+    isStoreOwn: table !== undefined && logs !== undefined,
   }
-  const tails = collected.logletTails
-  wanted(
-    facts.logletTails,
-    'cluster',
-    tails === undefined || !membership.own.includes(tails.via)
-      ? notRead('the tails of the logs', collected, null)
-      : factOfReply(tails.reply, membership.keyOf(tails.via)),
-  )
+  for (const [fact, factsOf] of collected.throughAdmin)
+    for (const [subject, value] of factsOf(assembly)) put(fact, subject, value)
   const after = collected.versionsAfter
   if (after !== undefined) {
     const failed = after.via === null && nodes?.reply.ok === false ? nodes.reply : after.reply
@@ -104,13 +94,6 @@ const ownRead = <T>(
 
 const keyOf = (via: Route | null, membership: Membership): string | null =>
   via === null ? null : membership.keyOf(via.contact)
-
-const notRead = (what: string, collected: Collected, target: string | null = what): Fact<never> =>
-  unavailable(
-    errorRecord('RP6004', { target, message: `none of the nodes that answer could read ${what}` }),
-    collected.startedAt,
-    collected.endedAt,
-  )
 
 const storedFact = <T extends { readonly version: number }>(
   key: string,

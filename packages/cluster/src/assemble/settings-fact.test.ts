@@ -1,5 +1,4 @@
 import { actionsFor } from '@restate-preflight/core/host'
-import type { Collected } from '../collect/collected.ts'
 import type { Contact } from '../collect/contact.ts'
 import { expect, it } from 'vitest'
 import { settingsFact } from './settings-fact.ts'
@@ -12,21 +11,18 @@ const via = { session: { address: { url } } } as Contact
 const told = (message: string) =>
   settingsFact(
     {
-      startedAt: at,
-      endedAt: at,
-      settings: {
-        via,
-        reply: {
-          ok: true,
-          value: { byNode: new Map(), warnings: [{ node: 'N2', message }] },
-          askedAt: at,
-          readAt: at,
-          tookMs: 1,
-        },
+      via,
+      reply: {
+        ok: true,
+        value: { byNode: new Map(), warnings: [{ node: 'N2', message }] },
+        askedAt: at,
+        readAt: at,
+        tookMs: 1,
       },
-    } as Partial<Collected> as Collected,
+    },
+    { startedAt: at, endedAt: at },
     { keyOf: () => 'N1', own: [via] },
-    { id: 2, name: 'n1' } as Parameters<typeof settingsFact>[2],
+    { id: 2, name: 'n1' } as Parameters<typeof settingsFact>[3],
   )
 
 const tryAgain = /^Try again. If the error persists, check n1 \(N2\) and its network connection.$/

@@ -1,13 +1,15 @@
 import { errorRecord, nodeKey, nodeName, type ErrorCode, type Fact } from '@restate-preflight/core'
 import type { NodeSettings, RegisteredNode } from '@restate-preflight/core/model'
 import type { Collected } from '../collect/collected.ts'
+import type { SettingsRead } from '../collect/settings.ts'
 import { isBrokenOff, peerTexts } from '../errors/services.ts'
 import { factOfReply, unavailable } from './fact-of-reply.ts'
 import type { Membership } from './members.ts'
 
 /** The settings of a registered node, or why they are unknown. */
 export const settingsFact = (
-  { settings, startedAt, endedAt }: Collected,
+  settings: SettingsRead | undefined,
+  { startedAt, endedAt }: Pick<Collected, 'startedAt' | 'endedAt'>,
   { keyOf, own }: Pick<Membership, 'keyOf' | 'own'>,
   { id, name }: RegisteredNode,
 ): Fact<NodeSettings> => {

@@ -3,6 +3,7 @@ import { membersOf } from '../assemble/members.ts'
 import { createLimiter } from '../transport/limiter.ts'
 import { createMeter } from '../transport/meter.ts'
 import type { Collected, Versioned } from './collected.ts'
+import { readThroughAdmin } from './admin-readers.ts'
 import { answeringAdmins } from './admins.ts'
 import {
   bodyOfReply,
@@ -18,10 +19,7 @@ import { createChanges, createTaskGroup } from './signals.ts'
 import { correctMetrics } from './metrics.ts'
 import { readNames } from './names.ts'
 import { findOutOfReach } from './out-of-reach.ts'
-import { readSettings } from './settings.ts'
 import { readEpoch, readLater, readStore } from './store.ts'
-import { readLogletTails } from './loglet-tails.ts'
-import { readTrimPoints } from './trim-points.ts'
 import { readVersionsAfter } from './versions-after.ts'
 
 /**
@@ -100,13 +98,7 @@ export const collect = async (context: CollectContext): Promise<Collected> => {
   // An admin node waits three seconds for a node that hangs. This must not begin only after the same node has timed out here.
   const queried = changes
     .until(() => isOver || (areKeysRead() && answeringAdmins(collection).length > 0) || undefined)
-    .then(() =>
-      Promise.all([
-        plan.settings ? readSettings(collection) : undefined,
-        plan.trimPoints ? trimPointsOf(collection, store) : none,
-        plan.logletTails ? readLogletTails(collection) : undefined,
-      ]),
-    )
+    .then(() => readThroughAdmin(collection))
   await tasks.settled()
   isOver = true
   changes.notify()
@@ -115,7 +107,7 @@ export const collect = async (context: CollectContext): Promise<Collected> => {
     contacts: [...collection.contacts.values()],
     nodesConfiguration: store.nodesConfiguration,
   })
-  const [versionsAfter, [settings, trimPoints, logletTails], outOfReach] = await Promise.all([
+  const [versionsAfter, throughAdmin, outOfReach] = await Promise.all([
     plan.versionsAfter
       ? readVersionsAfter(collection, membership.own, {
           nodes_config: membership.stored,
@@ -145,21 +137,9 @@ export const collect = async (context: CollectContext): Promise<Collected> => {
     later,
     epochs: epochs.reads,
     versionsAfter,
-    settings,
-    trimPoints,
-    logletTails,
+    throughAdmin,
     cost: meter.cost(performance.now() - startedAt),
   }
-}
-
-const none: Collected['trimPoints'] = new Map()
-
-const trimPointsOf = async (
-  collection: Collection,
-  store: Pick<StoreReads, 'partitionTable' | 'logs'>,
-): Promise<Collected['trimPoints']> => {
-  const [table, logs] = [bodyOfReply(store.partitionTable?.reply), bodyOfReply(store.logs?.reply)]
-  return table === undefined || logs === undefined ? none : readTrimPoints(collection, table, logs)
 }
 
 /** With 200 nodes, each can return 17 MB of logs. */

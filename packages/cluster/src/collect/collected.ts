@@ -1,4 +1,4 @@
-import type { ErrorRecord, StoredVersions } from '@restate-preflight/core'
+import type { ErrorRecord, FactDefinition, StoredVersions } from '@restate-preflight/core'
 import type {
   EpochMetadata,
   LaterKey,
@@ -9,12 +9,10 @@ import type {
 } from '@restate-preflight/core/model'
 import type { SnapshotCost } from '@restate-preflight/core/host'
 import type { Address } from '../address.ts'
+import type { AdminRead } from './admin-readers.ts'
 import type { Contact } from './contact.ts'
-import type { LogletTailsRead } from './loglet-tails.ts'
 import type { Plan } from './plan.ts'
 import type { StoreRead } from './read-through-any.ts'
-import type { SettingsRead } from './settings.ts'
-import type { TrimPointRead } from './trim-points.ts'
 
 /** The raw results of a collection. */
 export interface Collected {
@@ -36,12 +34,8 @@ export interface Collected {
   readonly later: ReadonlyMap<LaterKey, StoreRead<MetadataValue<Versioned> | null>>
   readonly epochs: ReadonlyMap<number, StoreRead<MetadataValue<EpochMetadata> | null>>
   readonly versionsAfter: StoreRead<StoredVersions> | undefined
-  /** Undefined if no node could be asked or the settings are not needed. */
-  readonly settings: SettingsRead | undefined
-  /** By partition ID; empty if they are not needed. */
-  readonly trimPoints: ReadonlyMap<number, TrimPointRead>
-  /** Undefined if no node could be asked or the tails are not needed. */
-  readonly logletTails: LogletTailsRead | undefined
+  /** The wanted facts that one admin node has queried from all others. */
+  readonly throughAdmin: readonly (readonly [FactDefinition<unknown>, AdminRead])[]
   readonly cost: SnapshotCost
 }
 

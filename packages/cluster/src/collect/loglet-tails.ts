@@ -1,22 +1,5 @@
 import type { LogletCopy, LogletTails } from '@restate-preflight/core/model'
 import type { QueryAnswer } from '../transport/query.ts'
-import { mapReply, type Reply } from '../transport/reply.ts'
-import { answeringAdmins } from './admins.ts'
-import type { Collection } from './collection.ts'
-import type { Contact } from './contact.ts'
-
-/** The tails of the loglets on all log servers, and the admin node that was asked. */
-export interface LogletTailsRead {
-  readonly via: Contact
-  readonly reply: Reply<LogletTails>
-}
-
-/** Reads the tails through the first admin node that has answered; undefined if there is none. */
-export const readLogletTails = async (collection: Collection): Promise<LogletTailsRead | undefined> => {
-  const [via] = answeringAdmins(collection)
-  if (via === undefined) return undefined
-  return { via, reply: mapReply(await via.session.query('tails', collection.call), toLogletTails) }
-}
 
 /** A log server with a row that cannot be read counts as unanswered, because a missing row would mean that it has received nothing. */
 export const toLogletTails = ({ rows, warnings }: QueryAnswer): LogletTails => {

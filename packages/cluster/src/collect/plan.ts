@@ -1,6 +1,6 @@
 import { facts, type FactDefinition } from '@restate-preflight/core'
 import { laterKeys, type LaterKey } from '@restate-preflight/core/model'
-import { foundationFacts } from '@restate-preflight/core/host'
+import { foundationFacts, withSources } from '@restate-preflight/core/host'
 
 /** The requests that the wanted facts need. */
 export interface Plan {
@@ -17,10 +17,6 @@ export interface Plan {
   readonly epochs: boolean
   readonly versionsAfter: boolean
   readonly advertised: boolean
-  /** Whether to read the settings of all nodes through an admin node. */
-  readonly settings: boolean
-  readonly trimPoints: boolean
-  readonly logletTails: boolean
 }
 
 /** `instead`: only if the metadata store does not return the value soon. */
@@ -37,15 +33,11 @@ export interface NodeQuestions {
   readonly gossip: boolean
 }
 
-/** The facts that `brokenLogLinks` is derived from. */
-const sourcesOfLogLinks = [facts.logletTails, facts.logs, facts.settings]
-
 /** `needs` are fact IDs; undefined stands for all facts except expensive ones. The basic facts of every snapshot are always read. */
 export const planFor = (needs: ReadonlySet<string> | undefined, withoutEpochs = false): Plan => {
-  const sources = needs?.has(facts.brokenLogLinks.id) === true ? sourcesOfLogLinks : []
-  const implied = new Set([...foundationFacts, ...sources].map(({ id }) => id))
+  const implied = withSources([...foundationFacts.map(({ id }) => id), ...(needs ?? [])])
   const wants = (fact: FactDefinition<unknown>) =>
-    (needs === undefined && fact.costly !== true) || needs?.has(fact.id) === true || implied.has(fact.id)
+    (needs === undefined && fact.costly !== true) || implied.has(fact.id)
   const stored = wants(facts.stored)
   const epochs = (stored && !withoutEpochs) || wants(facts.epoch)
   const trimPoints = wants(facts.trimPoint)
@@ -76,8 +68,5 @@ export const planFor = (needs: ReadonlySet<string> | undefined, withoutEpochs = 
     epochs,
     versionsAfter: wants(facts.storedAfter),
     advertised: wants(facts.advertised),
-    settings: wants(facts.settings),
-    trimPoints,
-    logletTails: wants(facts.logletTails),
   }
 }

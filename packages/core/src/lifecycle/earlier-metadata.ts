@@ -1,4 +1,5 @@
-import { facts, type EarlierMetadata, type PartitionPolicies } from '../facts.ts'
+import type { EarlierMetadata, PartitionPolicies } from '../earlier-run-facts.ts'
+import { facts } from '../facts.ts'
 import { valueOf, valuesOf, type Snapshot } from '../snapshot.ts'
 
 /**

@@ -1,4 +1,5 @@
-import { facts, type EarlierSnapshot } from '../facts.ts'
+import type { EarlierSnapshot } from '../earlier-run-facts.ts'
+import { facts } from '../facts.ts'
 import { dayMs } from '../quantities.ts'
 import type { Instant } from '../model/index.ts'
 import { valueOf, type Snapshot } from '../snapshot.ts'

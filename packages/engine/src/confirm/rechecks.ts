@@ -1,5 +1,6 @@
 import type { Check, FindingDraft, Snapshot, Target } from '@restate-preflight/core'
 import {
+  isInDoubt,
   lastRefreshMs,
   lifecycleOf,
   neededFacts,
@@ -82,7 +83,7 @@ export const dueAt = (confirming: Confirming, afterMs: number): readonly Tracked
 
 /** The number of outcomes that are unknown until a later read shows whether a leader or a log server is stuck or busy. */
 export const doubtsIn = ({ judged }: Pick<Confirming, 'judged'>): number =>
-  judged.reduce((count, { judgements }) => count + judgements.filter(isInDoubt).length, 0)
+  judged.reduce((count, { judgements }) => count + judgements.filter(isDoubtful).length, 0)
 
 /** The results with the confirmation of each finding. A finding that could not be re-checked is unconfirmed, and counts. */
 export const confirmedChecks = ({ judged, findings }: Confirming): readonly JudgedCheck[] => {
@@ -132,7 +133,7 @@ const withDoubtsResolved = (before: Confirming, ageMs: number): Confirming => {
     .filter((recheck) => isRefreshed(before.snapshot, recheck.snapshot))
     .map((recheck) => ({ snapshot: recheck.snapshot, isConclusive: recheck.afterMs >= stuckAfterMs }))
   const plan = before.judged
-    .filter(({ judgements }) => judgements.some(isInDoubt))
+    .filter(({ judgements }) => judgements.some(isDoubtful))
     .map(({ planned }) => planned)
   const snapshot = withDerivedFacts(before.snapshot, others, neededFacts(plan.map(({ check }) => check)))
   const again = new Map(
@@ -141,7 +142,9 @@ const withDoubtsResolved = (before: Confirming, ageMs: number): Confirming => {
   const judged = before.judged.map((each) => ({
     ...each,
     judgements: each.judgements.map((judgement) => {
-      const outcome = isInDoubt(judgement) ? again.get(each.planned)?.get(keyOf(judgement.target)) : undefined
+      const outcome = isDoubtful(judgement)
+        ? again.get(each.planned)?.get(keyOf(judgement.target))
+        : undefined
       return outcome === undefined ? judgement : { ...judgement, outcome }
     }),
   }))
@@ -150,8 +153,8 @@ const withDoubtsResolved = (before: Confirming, ageMs: number): Confirming => {
   return { ...before, snapshot, judged, findings }
 }
 
-const isInDoubt = ({ outcome }: { readonly outcome: Outcome }): boolean =>
-  outcome.kind === 'unknown' && outcome.error.code === 'RP6007'
+const isDoubtful = ({ outcome }: { readonly outcome: Outcome }): boolean =>
+  outcome.kind === 'unknown' && isInDoubt(outcome.error)
 
 /** Whether an admin node has asked the nodes for their state in between. The views differ by some milliseconds even if it has not. */
 const isRefreshed = (first: Snapshot, later: Snapshot): boolean =>

@@ -3,8 +3,9 @@
  * @packageDocumentation
  */
 
-import { type FactDefinition, factOf, facts, type Snapshot } from '@restate-preflight/core'
-import { neededFacts, wellKnownKeys } from '@restate-preflight/core/host'
+import { type FactDefinition, facts, type Snapshot } from '@restate-preflight/core'
+import { neededFacts, originOf, wellKnownKeys } from '@restate-preflight/core/host'
+import { factsInDoubt } from '../confirm/derived-facts.ts'
 import type { ReadRequest } from '../drive/timeline.ts'
 import type { FoundDraft } from '../judge/judge.ts'
 import { silentNodes } from '../settle/sightings.ts'
@@ -29,18 +30,11 @@ export const pollRequest = (needs: Needs, before: Snapshot): ReadRequest =>
 export const recheckRequest = (first: Snapshot, due: readonly FoundDraft[], afterMs: number): ReadRequest => {
   const withoutEpochs = !due.some(restsOnEpochs)
   const checks = new Set(due.map(({ planned }) => planned.check))
-  const needs = [...everyRunReads, ...neededFacts([...checks]), ...toResolveLogLinks(first)].filter(
+  const compared = factsInDoubt(first).flatMap(({ id }) => originOf(id).compares ?? [])
+  const needs = [...everyRunReads, ...neededFacts([...checks]), ...compared].filter(
     ({ id }) => !withoutEpochs || id !== facts.epoch.id,
   )
   return { ...fullRequest(needs, silentNodes(first, afterMs)), withoutEpochs, recheckAfterMs: afterMs }
-}
-
-/** A second read of the tails shows whether a log server that lacks records is cut off. */
-const toResolveLogLinks = (first: Snapshot): Needs => {
-  const links = factOf(first, facts.brokenLogLinks)
-  return links.status === 'unavailable' && links.error.code === 'RP6007'
-    ? [facts.logletTails, facts.logs]
-    : []
 }
 
 /** Whether a finding depends on partition epochs. They are the most expensive part of a re-check. */

@@ -1,8 +1,8 @@
-import { factOf, facts } from '@restate-preflight/core'
+import { facts } from '@restate-preflight/core'
 import type { LogletCopy } from '@restate-preflight/core/model'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
-import { withBrokenLogLinks } from './broken-log-links.ts'
+import { brokenLogLinksIn } from './broken-log-links.ts'
 
 type Copy = readonly [tail: number, globalTail: number, silentSeconds?: number] | null
 
@@ -20,7 +20,7 @@ const withCopies = (...copies: readonly Copy[]): ClusterBuilder =>
 /** The second snapshot is from 2 seconds later if `isConclusive` is false, and otherwise from 6. */
 const derive = (first: ClusterBuilder, later?: ClusterBuilder, isConclusive = true) => {
   const others = later === undefined ? [] : [{ snapshot: later.build(), isConclusive }]
-  const fact = factOf(withBrokenLogLinks(first.build(), others), facts.brokenLogLinks)
+  const fact = brokenLogLinksIn(first.build(), others)
   return fact.status === 'collected' ? fact.value : fact.error.code
 }
 

@@ -4,29 +4,21 @@
  * @packageDocumentation
  */
 
+import { type Fact, factOf, facts, nodeKey, type Snapshot, valueOf } from '@restate-preflight/core'
 import {
-  clusterSubject,
-  errorRecord,
-  type Fact,
-  factOf,
-  facts,
-  nodeKey,
-  type Snapshot,
-  valueOf,
-} from '@restate-preflight/core'
-import { type BrokenLogLinks, isDown, type withStuckLeaders } from '@restate-preflight/core/host'
+  type BrokenLogLinks,
+  collectedAt,
+  inDoubt,
+  isDown,
+  type OtherSnapshot,
+} from '@restate-preflight/core/host'
 import { maxSilentSeconds, type OpenLoglet, openLoglets } from './open-loglets.ts'
 
-/** A snapshot to compare with. It is conclusive if it is far enough from the first one. */
-export type OtherSnapshot = Parameters<typeof withStuckLeaders>[1][number]
-
-/** Adds `facts.brokenLogLinks`. It is unavailable (RP6007) while a link may still be either broken or busy, unless a log is already stalled. */
-export const withBrokenLogLinks = (snapshot: Snapshot, others: readonly OtherSnapshot[]): Snapshot => ({
-  ...snapshot,
-  facts: { ...snapshot.facts, [facts.brokenLogLinks.id]: { [clusterSubject]: factFor(snapshot, others) } },
-})
-
-const factFor = (snapshot: Snapshot, others: readonly OtherSnapshot[]): Fact<readonly BrokenLogLinks[]> => {
+/** Derives `facts.brokenLogLinks`. It is in doubt while a link may still be either broken or busy, unless a log is already stalled. */
+export const brokenLogLinksIn = (
+  snapshot: Snapshot,
+  others: readonly OtherSnapshot[],
+): Fact<readonly BrokenLogLinks[]> => {
   const sources = [
     factOf(snapshot, facts.logletTails),
     factOf(snapshot, facts.logs),
@@ -49,11 +41,9 @@ const factFor = (snapshot: Snapshot, others: readonly OtherSnapshot[]): Fact<rea
     if (broken !== undefined) value.push(linksOf(sequencer, broken, loglets, snapshot))
     isInDoubt ||= byState.has('in-doubt')
   }
-  const { endedAt } = snapshot
-  if (!isInDoubt || value.some(({ stalledLogs }) => stalledLogs.length > 0))
-    return { status: 'collected', value, node: null, readAt: endedAt }
-  const error = errorRecord('RP6007', { message: 'a log server lacks records, and may be cut off or busy' })
-  return { status: 'unavailable', error, askedAt: endedAt, gaveUpAt: endedAt }
+  return !isInDoubt || value.some(({ stalledLogs }) => stalledLogs.length > 0)
+    ? collectedAt(value, snapshot.endedAt)
+    : inDoubt(snapshot, 'a log server lacks records, and may be cut off or busy')
 }
 
 /** The connection from a sequencer to a log server, and the loglets that use it. */

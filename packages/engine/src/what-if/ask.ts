@@ -1,5 +1,5 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { neededFacts } from '@restate-preflight/core/host'
+import { derivedFacts, neededFacts } from '@restate-preflight/core/host'
 import type { RecheckProgress } from '../confirm/confirm.ts'
 import { fullRequest } from '../decide/requests.ts'
 import { type Decide, done, type Moment, type Next } from '../drive/decide.ts'
@@ -131,7 +131,7 @@ const requestFor = (checks: readonly PlannedCheck[], silent?: ReadonlySet<string
       facts.metrics,
       facts.settings,
       facts.probes,
-      facts.logletTails,
+      ...derivedFacts,
       facts.deployments,
       facts.services,
       ...ofGuards,

@@ -3,9 +3,9 @@
  * @packageDocumentation
  */
 
-import { derived, factOf, facts, nodeKey, type Snapshot, valueOf } from '@restate-preflight/core'
-import { listNodes, stuckAfterMs, stuckPartitions } from '@restate-preflight/core/host'
-import { withDerivedFacts } from '../confirm/derived-facts.ts'
+import { derived, facts, nodeKey, type Snapshot, valueOf } from '@restate-preflight/core'
+import { listNodes, stuckPartitions } from '@restate-preflight/core/host'
+import { comparedWithEarlier, factsInDoubt } from '../confirm/derived-facts.ts'
 import { mayStopInOutage } from './calls.ts'
 import type { Blocker } from './can-i-report.ts'
 import { type Judged, noDetails } from './question.ts'
@@ -81,22 +81,9 @@ const standstills = (situation: Modelled): readonly Standstill[] => {
 }
 
 /** A recording has one read, and a first read is repeated in any case. */
-const isInDoubt = (situation: Modelled): boolean => {
-  if ((situation.earlier ?? []).length === 0) return false
-  const snapshot = compared(situation)
-  const leaders = Object.values(snapshot.facts[facts.stuckLeaders.id] ?? {})
-  return [factOf(snapshot, facts.brokenLogLinks), ...leaders].some(
-    (fact) => fact.status === 'unavailable' && fact.error.code === 'RP6007',
-  )
-}
+const isInDoubt = (situation: Modelled): boolean =>
+  (situation.earlier ?? []).length > 0 && factsInDoubt(compared(situation)).length > 0
 
 const compared = derived(({ snapshot, earlier }: Modelled): Snapshot =>
-  withDerivedFacts(
-    snapshot,
-    (earlier ?? []).map((before) => ({
-      snapshot: before.snapshot,
-      isConclusive: before.agoMs >= stuckAfterMs,
-    })),
-    [facts.stuckLeaders, facts.brokenLogLinks],
-  ),
+  comparedWithEarlier(snapshot, earlier ?? []),
 )

@@ -1,0 +1,64 @@
+/**
+ * Where the value of a built-in fact comes from: from requests, or from other facts.
+ * @packageDocumentation
+ */
+
+import { declareFact, type FactDefinition, type SubjectKind } from './fact.ts'
+
+/** The size of a cluster, which determines the cost of a run. */
+export interface ClusterSize {
+  readonly nodes: number
+  readonly partitions: number
+}
+
+/** Requests that are sent once, even if several facts and checks need them. */
+export interface Read {
+  readonly per: 'node' | 'partition' | 'ingress and partition' | 'run'
+  /** Number of requests for each node or partition, or for the run. */
+  readonly rpcs: number
+  /** Size of the responses to these requests. */
+  readonly bytes: (size: ClusterSize) => number
+  /** The called methods, with their names in Restate. */
+  readonly calls: readonly string[]
+  /** Whether these requests are unnecessary for a healthy cluster that does not change. The cost does not include them. */
+  readonly isRare?: true
+}
+
+/** How the value of a built-in fact is obtained. */
+export interface Origin {
+  /** The requests that are sent for it. Empty if it does not come from the nodes or the Admin API. */
+  readonly reads?: readonly Read[]
+  /** For a derived fact: the facts that are compared between snapshots. While it is in doubt, each re-check reads them. */
+  readonly compares?: readonly FactDefinition<unknown>[]
+  /** For a derived fact: further facts that are needed in the first snapshot. */
+  readonly uses?: readonly FactDefinition<unknown>[]
+}
+
+/** Declares a built-in fact with its origin, which authors of checks do not see. */
+export const builtInFact = <T, Per extends SubjectKind>(
+  definition: FactDefinition<T, Per> &
+    Origin &
+    ({ readonly reads: unknown } | { readonly compares: unknown }),
+): FactDefinition<T, Per> => declareFact(definition)
+
+/** Requests with responses of this size. `calls` are the methods, with their names in Restate. */
+export const read = (
+  per: Read['per'],
+  rpcs: number,
+  bytes: Read['bytes'],
+  ...calls: readonly string[]
+): Read => ({
+  per,
+  rpcs,
+  bytes,
+  calls,
+})
+
+/** Requests that a healthy cluster does not need. */
+export const rarely = (one: Read): Read => ({ ...one, isRare: true })
+
+/** A size in bytes that grows with the cluster. */
+export const sized =
+  (base: number, perNode = 0, perPartition = 0) =>
+  ({ nodes, partitions }: ClusterSize): number =>
+    base + perNode * nodes + perPartition * partitions
