@@ -40,6 +40,7 @@ const proofs = files(
   'faulty-disk',
   'faulty-network',
   'growth',
+  'impossible-replication',
   'outdated-server',
   'single-node',
   'starved-nodes',

@@ -8,6 +8,10 @@ export interface EtcdServer extends RunningProgram {
   readonly address: string
   /** Environment variables of a server that stores its metadata there. */
   readonly env: Readonly<Record<string, string>>
+  /** Writes other data until the quota is reached. etcd then refuses all writes, and still answers reads. */
+  fill(): Promise<void>
+  /** Removes this data, and lets etcd accept writes again. */
+  free(): Promise<void>
 }
 
 /** Starts a server of etcd on 127.0.0.1. */
@@ -20,13 +24,51 @@ export const startEtcd = async (): Promise<EtcdServer> => {
     ...['--listen-client-urls', client, '--advertise-client-urls', client],
     ...['--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer],
     ...['--initial-cluster', `default=${peer}`],
+    ...['--quota-backend-bytes', String(quotaBytes)],
   ])
+  const ask = (path: string, body: object) =>
+    fetch(`${client}/v3/${path}`, {
+      method: 'POST',
+      body: JSON.stringify(body),
+      signal: AbortSignal.timeout(30_000),
+    })
+  const demand = async (path: string, body: object): Promise<Answer> => {
+    const response = await ask(path, body)
+    if (!response.ok) throw new Error(`etcd refuses ${path}: ${await response.text()}`)
+    return (await response.json()) as Answer
+  }
   return {
     ...running,
     address,
+    fill: async () => {
+      const value = Buffer.alloc(fillerBytes).toString('base64')
+      for (let written = 0; written < 4 * quotaBytes; written += fillerBytes) {
+        const answer = await (await ask('kv/put', { key: filler, value })).text()
+        if (answer.includes('database space exceeded')) return
+      }
+      throw new Error('etcd accepts more than its quota')
+    },
+    free: async () => {
+      const { header } = await demand('kv/deleterange', { key: filler })
+      await demand('kv/compaction', { revision: header.revision, physical: true })
+      await demand('maintenance/defragment', {})
+      await demand('maintenance/alarm', {
+        action: 'DEACTIVATE',
+        alarm: 'NOSPACE',
+        memberID: header.member_id,
+      })
+    },
     env: {
       RESTATE_METADATA_CLIENT__TYPE: 'etcd',
       RESTATE_METADATA_CLIENT__ADDRESSES: JSON.stringify([address]),
     },
   }
+}
+
+const quotaBytes = 16 << 20
+const fillerBytes = 1 << 20
+const filler = btoa('filler')
+
+interface Answer {
+  readonly header: { readonly revision: string; readonly member_id: string }
 }

@@ -1,4 +1,4 @@
-import { type Cause, clusterTarget, type Lifecycle } from '@restate-preflight/core'
+import { type Cause, clusterTarget, type Lifecycle, nodeKey } from '@restate-preflight/core'
 import { isSilent as isSilentState } from '@restate-preflight/core/host'
 
 /** The node is down or cut off, or the cluster does not count it as alive. */
@@ -14,6 +14,12 @@ export const callsHang: Cause = { check: 'health/calls-answered', target: cluste
 export const envelopeIsWrong = (key: string): Cause => ({
   check: 'consistency/envelope-version-matches-body',
   target: { kind: 'metadata-key', id: key },
+})
+
+/** A log server lacks the location that the replication needs. */
+export const isNotLocated = ({ id }: { readonly id: number }): Cause => ({
+  check: 'consistency/log-servers-located',
+  target: { kind: 'node', id: nodeKey(id) },
 })
 
 /** Whether a node does not answer at all. */

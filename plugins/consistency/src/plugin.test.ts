@@ -2,6 +2,7 @@ import { facts } from '@restate-preflight/core'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { pluginTester } from '@restate-preflight/testkit/vitest'
 import { registered } from '../test/compared.ts'
+import { spread } from '../test/locations.ts'
 import { epochOfPartition0 } from '../test/processors.ts'
 import plugin from './plugin.ts'
 
@@ -18,9 +19,10 @@ const withoutConnection = clusterBuilder().change(
   'N3',
 )
 const pinnedToDeadNode = epochOfPartition0(() => ({ leadershipPolicy: { affinity: { Node: 2 } } })).down('N2')
+const inTwoZones = spread({ zone: 2 }, ['eu.a', 'eu.a', 'eu.b'])
 
 pluginTester(plugin, {
-  snapshots: [duringUpgrade, ofVersion17, withoutConnection, pinnedToDeadNode].map((builder) =>
+  snapshots: [duringUpgrade, ofVersion17, withoutConnection, pinnedToDeadNode, inTwoZones].map((builder) =>
     builder.build(),
   ),
 })

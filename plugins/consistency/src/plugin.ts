@@ -36,6 +36,7 @@ import { replicaSetComplete } from './checks/replica-set-complete/replica-set-co
 import { replicasRun } from './checks/replicas-run/replicas-run.ts'
 import { replicasSettled } from './checks/replicas-settled/replicas-settled.ts'
 import { replicationAsConfigured } from './checks/replication-as-configured/replication-as-configured.ts'
+import { replicationPossible } from './checks/replication-possible/replication-possible.ts'
 import { sameVersionSameBody } from './checks/same-version-same-body/same-version-same-body.ts'
 import { sequencersWithLeaders } from './checks/sequencers-with-leaders/sequencers-with-leaders.ts'
 import { sequencersRun } from './checks/sequencers-run/sequencers-run.ts'
@@ -86,6 +87,7 @@ export default definePlugin(
     replicasRun,
     replicasSettled,
     replicationAsConfigured,
+    replicationPossible,
     sameVersionSameBody,
     sequencersWithLeaders,
     sequencersRun,

@@ -66,6 +66,18 @@ testCheck({ describe, it }, logsOpen, {
       ],
     },
     {
+      name: 'a sealed log that gets no new segment because a region is missing',
+      snapshot: chain((own) => [...own, seal(false)], spread({ region: 2 }, ['eu.a', 'eu.b', 'eu.c'])),
+      findings: [
+        {
+          message: 'cannot-reopen',
+          targets: ['2'],
+          follows: ['consistency/replication-possible bifrost_config'],
+          commands: ['restate-preflight check consistency/replication-possible'],
+        },
+      ],
+    },
+    {
       name: 'a seal within a chain',
       snapshot: chain((own) => [seal(false), ...own]),
       findings: [{ message: 'sealed-inside', targets: ['2'] }],

@@ -9,7 +9,9 @@ import {
   restatectl,
 } from '@restate-preflight/core'
 import { segmentAfter, listNodes } from '@restate-preflight/core/host'
-import type { Loglet, RegisteredNode } from '@restate-preflight/core/model'
+import type { Loglet, Logs, NodesConfiguration } from '@restate-preflight/core/model'
+import { isNotLocated } from '../../causes.ts'
+import { logsCannotBeReplicated, logShortfall } from '../../shortfall.ts'
 import { undecoded } from '../../undecoded.ts'
 import { correctSegments } from '../../edited-logs.ts'
 import { unlocatedServers } from '../../locations.ts'
@@ -96,11 +98,7 @@ export const logsOpen = defineCheck({
       if (position < chain.length - 1) report('sealed-inside', data)
       else if (loglet.kind === 'sealed' && loglet.permanent) report('sealed-for-good', data)
       else if (!canReopen())
-        report(
-          'cannot-reopen',
-          { log: target.id },
-          becauseOf(unlocatedServers(facts.logs, facts.configuration), nameOf),
-        )
+        report('cannot-reopen', { log: target.id }, becauseOf(facts.logs, facts.configuration, nameOf))
       // The next append creates a segment (Restate's crates/bifrost/src/appender.rs).
       else report('not-reopened', data, { severity: 'info' })
     }
@@ -113,8 +111,17 @@ export const logsOpen = defineCheck({
   },
 })
 
-/** While a log server has no location, more of them do not help. */
-const becauseOf = (unlocated: readonly RegisteredNode[], nameOf: NameOf): FindingDetails => {
+/** The causes for which another storage state does not help. */
+const becauseOf = (logs: Logs, configuration: NodesConfiguration, nameOf: NameOf): FindingDetails => {
+  if (logShortfall(logs, configuration) !== null)
+    return {
+      fix: {
+        text: 'The cluster has too few log servers, zones or regions for its log replication. For the steps, run:',
+        command: preflight('check', 'consistency/replication-possible'),
+      },
+      follows: [logsCannotBeReplicated],
+    }
+  const unlocated = unlocatedServers(logs, configuration)
   if (unlocated.length === 0) return {}
   const nodes = unlocated.map(({ id }) => nodeKey(id))
   return {
@@ -122,7 +129,7 @@ const becauseOf = (unlocated: readonly RegisteredNode[], nameOf: NameOf): Findin
       text: `Logs are spread over locations, but the location of ${listNodes(nodes, nameOf)} is missing or incomplete. For the steps, see:`,
       command: preflight('explain', 'consistency/log-servers-located'),
     },
-    follows: nodes.map((id) => ({ check: 'consistency/log-servers-located', target: { kind: 'node', id } })),
+    follows: unlocated.map(isNotLocated),
   }
 }
 

@@ -30,6 +30,10 @@ const withMembers = (ids: readonly number[], builder: ClusterBuilder): ClusterBu
 testCheck({ describe, it }, membersSpanLocations, {
   passes: [
     {
+      name: 'members in one region, if there is no second one for the data',
+      snapshot: spread({ region: 2 }, ['eu.a', 'eu.b', 'eu.c']),
+    },
+    {
       name: 'nodes in one place, if data do not have to be spread',
       snapshot: spread({ node: 2 }, ['eu.a', 'eu.a', 'eu.a']),
     },
@@ -96,7 +100,7 @@ testCheck({ describe, it }, membersSpanLocations, {
     },
     {
       name: 'a region with all members, which are spread over its zones',
-      snapshot: spread({ region: 2, zone: 3 }, ['eu.a', 'eu.b', 'eu.c']),
+      snapshot: withMembers([1, 2, 3], spread({ region: 2, zone: 3 }, ['eu.a', 'eu.b', 'eu.c', 'us.a'])),
       findings: [
         {
           message: 'majority-in-one-place',

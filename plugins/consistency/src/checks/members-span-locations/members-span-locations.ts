@@ -16,6 +16,7 @@ import {
 } from '@restate-preflight/core'
 import { formatReplication, type RegisteredNode } from '@restate-preflight/core/model'
 import { demandedPlaces, placeOf, placesOf, type WideScope } from '../../locations.ts'
+import { logShortfall, partitionShortfall } from '../../shortfall.ts'
 
 export const membersSpanLocations = defineCheck({
   id: 'consistency/members-span-locations',
@@ -52,9 +53,15 @@ export const membersSpanLocations = defineCheck({
     const { register } = facts
     if (hasExternalMetadataStore(register)) return notApplicable(externalMetadataStore)
     const { logs, table } = facts
+    const { defaultProvider } = logs
+    // A replication that the cluster cannot provide spreads no data. consistency/replication-possible reports it.
     const demands = [
-      ...(logs.defaultProvider.kind === 'replicated' ? [logs.defaultProvider.replication] : []),
-      ...(table.replication === null ? [] : [table.replication]),
+      ...(defaultProvider.kind === 'replicated' && logShortfall(logs, register) === null
+        ? [defaultProvider.replication]
+        : []),
+      ...(table.replication === null || partitionShortfall(table, register) !== null
+        ? []
+        : [table.replication]),
     ].flatMap((replication) =>
       demandedPlaces(replication).map(([scope, needs]) => ({ scope, needs, replication })),
     )

@@ -1,6 +1,7 @@
 import { counted, defineCheck, facts, logWithId, restatectl } from '@restate-preflight/core'
 import { formatReplication } from '@restate-preflight/core/model'
 import { demandedPlaces, placesOf } from '../../locations.ts'
+import { logsCannotBeReplicated, logShortfall } from '../../shortfall.ts'
 
 export const nodesetsSpanLocations = defineCheck({
   id: 'consistency/nodesets-span-locations',
@@ -54,6 +55,7 @@ export const nodesetsSpanLocations = defineCheck({
     const demands = demandedPlaces(tail.replication)
     if (demands.length === 0) return
     const members = facts.register.nodes.filter(({ id }) => tail.nodeset.includes(id))
+    const follows = logShortfall(facts.logs, facts.register) === null ? [] : [logsCannotBeReplicated]
     for (const [scope, needs] of demands) {
       const places = placesOf(members, scope)
       const data = {
@@ -65,7 +67,7 @@ export const nodesetsSpanLocations = defineCheck({
           ({ id, location }) => `${nameOf(id)} ${location === '' ? 'without a location' : `in ${location}`}`,
         ),
       }
-      if (places.size < needs) report('too-few-places', data, { magnitude: needs - places.size })
+      if (places.size < needs) report('too-few-places', data, { magnitude: needs - places.size, follows })
       // If the replication needs only one place, one is enough.
       else if (places.size === needs && needs > 1) report('no-place-to-lose', data, { severity: 'info' })
     }

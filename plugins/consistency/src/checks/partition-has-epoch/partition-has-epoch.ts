@@ -1,5 +1,6 @@
 import { defineCheck, facts, preflight, restatectl, type Target } from '@restate-preflight/core'
 import { epochKey } from '@restate-preflight/core/model'
+import { partitionsCannotBeReplicated } from '../../shortfall.ts'
 
 export const partitionHasEpoch = defineCheck({
   id: 'consistency/partition-has-epoch',
@@ -56,7 +57,8 @@ export const partitionHasEpoch = defineCheck({
     const key = epochKey(Number(target.id))
     const targets: readonly Target[] = [target, { kind: 'metadata-key', id: key }]
     const data = { partition: target.id, key }
-    if (epoch === null) report('epoch-missing', data, { targets })
+    // Restate places no partition while it cannot place all its replicas.
+    if (epoch === null) report('epoch-missing', data, { targets, follows: [partitionsCannotBeReplicated] })
     else if (epoch.current.version === 0) report('replica-set-invalid', data, { targets })
   },
 })

@@ -45,6 +45,20 @@ testCheck({ describe, it }, partitionHasLog, {
         logs: [],
         defaultProvider: { kind: 'replicated' as const, replication: { node: 4 }, targetNodesetSize: 0 },
       })),
+      findings: [
+        {
+          message: 'log-missing',
+          targets: ['0'],
+          follows: ['consistency/replication-possible bifrost_config'],
+        },
+      ],
+    },
+    {
+      name: 'logs that need more log servers than are running',
+      snapshot: clusterBuilder({ partitions: 1 })
+        .change(facts.logs, (logs) => ({ ...logs, logs: [] }))
+        .down('N2')
+        .down('N3'),
       findings: [{ message: 'log-missing', targets: ['0'], follows: ['consistency/partition-has-epoch 0'] }],
     },
     {

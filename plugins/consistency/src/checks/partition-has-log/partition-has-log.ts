@@ -3,13 +3,14 @@ import {
   derived,
   facts,
   logWithId,
-  nodeKey,
   type Cause,
   restatectl,
   type Target,
 } from '@restate-preflight/core'
 import type { PartitionTable } from '@restate-preflight/core/model'
+import { isNotLocated } from '../../causes.ts'
 import { unlocatedServers } from '../../locations.ts'
+import { logsCannotBeReplicated, logShortfall } from '../../shortfall.ts'
 import { canCreateLogs } from '@restate-preflight/core/host'
 
 export const partitionHasLog = defineCheck({
@@ -59,16 +60,12 @@ export const partitionHasLog = defineCheck({
     const { byId, byLog } = assignments(facts.table)
     const { logs, register } = facts
     const causes = (): readonly Cause[] => {
+      if (logShortfall(logs, register) !== null) return [logsCannotBeReplicated]
       const unlocated = unlocatedServers(logs, register)
       const cause = canCreateLogs(logs, register, lifecycle)
         ? 'health/partition-led'
         : 'consistency/partition-has-epoch'
-      return unlocated.length === 0
-        ? [{ check: cause, target }]
-        : unlocated.map(({ id }) => ({
-            check: 'consistency/log-servers-located',
-            target: { kind: 'node', id: nodeKey(id) },
-          }))
+      return unlocated.length === 0 ? [{ check: cause, target }] : unlocated.map(isNotLocated)
     }
     for (const log of new Set(byId.get(target.id)?.map(({ logId }) => logId))) {
       if (logWithId(logs, String(log)) === undefined) {

@@ -57,7 +57,7 @@ testCheck({ describe, it }, replicaSetComplete, {
         {
           message: 'too-few-replicas',
           targets: ['0'],
-          follows: [],
+          follows: ['consistency/replication-possible partition_table'],
           data: { needs: '2 zones', has: '1 zone' },
         },
       ],

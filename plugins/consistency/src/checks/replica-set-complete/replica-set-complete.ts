@@ -3,6 +3,7 @@ import { freezeReason, epochKey, formatReplication, locationScopes } from '@rest
 import { isSilent, nodeIsDown } from '../../causes.ts'
 import { placesOf } from '../../locations.ts'
 import { placementOf } from '../../placement.ts'
+import { copiesOf, partitionsCannotBeReplicated, partitionShortfall } from '../../shortfall.ts'
 
 export const replicaSetComplete = defineCheck({
   id: 'consistency/replica-set-complete',
@@ -63,7 +64,7 @@ export const replicaSetComplete = defineCheck({
     const { replication, replicaSet } = epoch.current
     if (replication === null) return notApplicable('it has a replica on every node')
     const { nodes } = facts.register
-    const copies = replication.node ?? replication.zone ?? replication.region ?? 1
+    const copies = copiesOf(replication)
     const replicas = [...new Set(replicaSet)]
     const data = {
       partition: target.id,
@@ -98,7 +99,9 @@ export const replicaSetComplete = defineCheck({
       .map(({ id }) => nodeKey(id))
       .filter((node) => isSilent(lifecycle, node))
     // Whether a silent node would add a zone is not known, because Restate chooses the replicas.
-    const follows = scope === 'node' && has + silent.length >= needs ? silent.map(nodeIsDown) : []
+    const down = scope === 'node' && has + silent.length >= needs ? silent.map(nodeIsDown) : []
+    const follows =
+      partitionShortfall({ replication }, facts.register) === null ? down : [partitionsCannotBeReplicated]
     report(
       'too-few-replicas',
       {
