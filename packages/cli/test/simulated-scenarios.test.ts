@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { laterKeys } from '@restate-preflight/core/model'
 import { parseRecording, type Recording } from '@restate-preflight/core/host'
+import type { Report } from '@restate-preflight/engine'
 import {
   comparable,
   scenarios,
@@ -44,6 +45,7 @@ const likenesses: Readonly<Record<ScenarioName, Likeness>> = {
     differs: [
       'snapshot/node.cluster-state/n1/partitions',
       'snapshot/node.cluster-state/n2/nodes',
+      'summary/coverage',
       'summary/others',
     ],
   },
@@ -130,6 +132,9 @@ const played = async (name: ScenarioName, real: Recording, confirm: 'off' | 'fin
   return await look(recording)
 }
 
+/** Whether rounded figures differ would depend on the number of checks. */
+const exactSummary = (report: Report) => ({ ...summary(report), coverage: report.coverage })
+
 describe('a simulated cluster behaves like the real one', () => {
   it('in scenarios that are recorded', () => {
     const files = new Set(readdirSync(new URL('./recorded/', import.meta.url)))
@@ -143,11 +148,11 @@ describe('a simulated cluster behaves like the real one', () => {
     const found = {
       snapshot: comparable(readAs(real, recording)),
       // A recording with a single snapshot is judged without re-checks.
-      summary: summary(
+      summary: exactSummary(
         looksOnce ? await judge({ ...recording, facts: readAs(real, recording).facts, rereads: [] }) : report,
       ),
     }
-    const expected = { snapshot: comparable(withoutCostly(real)), summary: summary(await judge(real)) }
+    const expected = { snapshot: comparable(withoutCostly(real)), summary: exactSummary(await judge(real)) }
     const { differs = [] } = likenesses[name]
     const differing = differences(found, expected)
     expect(differing.filter(({ at }) => !differs.some((place) => at.startsWith(place)))).toEqual([])
