@@ -142,7 +142,14 @@ export default defineConfig(
         { minimumDescriptionLength: 0, 'ts-expect-error': false },
       ],
       'no-restricted-imports': ['error', { patterns: [hostIsForOthers] }],
-      'no-restricted-syntax': ['error', noDefaultExport()],
+      'no-restricted-syntax': [
+        'error',
+        noDefaultExport(),
+        {
+          selector: 'MemberExpression[property.name="pathname"] > NewExpression MetaProperty',
+          message: 'The path of a URL encodes spaces and other characters. Use fileURLToPath.',
+        },
+      ],
       eqeqeq: ['error', 'always', { null: 'ignore' }],
       'no-constant-binary-expression': 'error',
       'prefer-const': 'error',

@@ -8,12 +8,13 @@ import { mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import { isCounted } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
 
-const cli = new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname
+const cli = fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url))
 /** If something changed during an audit, it waits up to 30 s for its re-check, so many of them run in parallel. */
 const sideBySide = 32
 const auditTimeoutMs = 120_000

@@ -12,6 +12,7 @@
  * metadata servers, and those that contain a set that has stopped it.
  */
 import { setTimeout as delay } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { type LocalCluster, type LocalNode, startCluster } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
@@ -33,7 +34,7 @@ const { values: options } = parseArgs({
     jobs: { type: 'string', default: '3' },
     cli: {
       type: 'string',
-      default: new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname,
+      default: fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url)),
     },
   },
 })

@@ -9,6 +9,7 @@
  */
 import { createHash } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { type Developer, startCluster } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
@@ -22,7 +23,7 @@ const { values: options } = parseArgs({
     seed: { type: 'string', default: '1' },
     cli: {
       type: 'string',
-      default: new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname,
+      default: fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url)),
     },
   },
 })

@@ -7,11 +7,12 @@ import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import { pipeline } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import { developerAt, restatectlBinary, serveServices, startCluster } from '@restate-preflight/local-cluster'
 import { service } from '@restatedev/restate-sdk'
 import { execa } from 'execa'
 
-const cli = new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname
+const cli = fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url))
 const [deployments, services] = [5_000, 500]
 /** A patch is an argument of restatectl, which Linux limits to 128 KiB. */
 const batch = 250

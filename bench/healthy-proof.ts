@@ -7,6 +7,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { startCluster } from '@restate-preflight/local-cluster'
 import { callAll } from './truth-proof/calls.ts'
@@ -22,7 +23,7 @@ const { values: options } = parseArgs({
     runs: { type: 'string', default: '20' },
     cli: {
       type: 'string',
-      default: new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname,
+      default: fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url)),
     },
   },
 })

@@ -8,6 +8,7 @@ import { randomUUID } from 'node:crypto'
 import { mkdtemp, readFile, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { dayMs, type Recording } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
@@ -21,7 +22,7 @@ const { values: options } = parseArgs({
   options: {
     cli: {
       type: 'string',
-      default: new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname,
+      default: fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url)),
     },
   },
 })

@@ -9,6 +9,7 @@
  * shows nothing. One run in which each restart waited until the process before it was back had no failed call among 819.
  */
 import { setTimeout as delay } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { type LocalCluster, serveRestarts, startCluster } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
@@ -20,7 +21,7 @@ const { values: options } = parseArgs({
   options: {
     cli: {
       type: 'string',
-      default: new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname,
+      default: fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url)),
     },
   },
 })

@@ -7,10 +7,11 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { execa } from 'execa'
 
-const cli = new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname
+const cli = fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url))
 const clusterCount = 50
 const minutes = Number(process.env['BENCH_MINUTES'] ?? 3)
 /** Linux counts CPU time in ticks of 10 ms. */

@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import { openCluster, parseAddresses } from '@restate-preflight/cluster'
 import { facts, type FactDefinition, factOf } from '@restate-preflight/core'
 import { developerAt, serveServices, startCluster } from '@restate-preflight/local-cluster'
@@ -11,7 +12,7 @@ import { type Context, object, type ObjectContext, rpc, service } from '@restate
 import { execa } from 'execa'
 
 const invocations = Number(process.env['BENCH_INVOCATIONS'] ?? 100_000)
-const cli = new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname
+const cli = fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url))
 const batch = 1_000
 
 const done = async (): Promise<void> => undefined

@@ -3,11 +3,12 @@
  * growth matters most: with four times the partitions, a check may take at most six times the CPU time. `npm run bench:scale`, or
  * `npm run bench:scale -- 200x8192` for some sizes; exit code 1 if a budget is exceeded.
  */
+import { fileURLToPath } from 'node:url'
 import type { Report } from '@restate-preflight/engine'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { execa } from 'execa'
 
-const cli = new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname
+const cli = fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url))
 
 interface Size {
   readonly nodes: number

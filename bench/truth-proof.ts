@@ -13,6 +13,7 @@
 import { mkdir, mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { mountDisk } from '@restate-preflight/local-cluster'
 import { serveCounter } from './truth-proof/counter-service.ts'
@@ -30,7 +31,7 @@ const { values: options } = parseArgs({
     minutes: { type: 'string', default: '20' },
     cli: {
       type: 'string',
-      default: new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname,
+      default: fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url)),
     },
     out: { type: 'string' },
   },

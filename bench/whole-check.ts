@@ -3,13 +3,14 @@
  * and `--version` with the start of Node.js. They alternate, and the ratio of their medians counts, because the load of the machine varies.
  * `npm run bench`; exit code 1 if a budget is exceeded.
  */
+import { fileURLToPath } from 'node:url'
 import type { Report } from '@restate-preflight/engine'
 import { restatectlBinary, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 15)
 const partitions = 24
-const cli = new URL('../packages/cli/bin/restate-preflight.js', import.meta.url).pathname
+const cli = fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url))
 
 interface Budget {
   readonly figure: string

@@ -1,6 +1,7 @@
 import { globSync, realpathSync } from 'node:fs'
 import { cp, mkdir, mkdtemp, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { defaultVersion } from '@restate-preflight/local-cluster'
 import { preflightImage, restateImage } from '@restate-preflight/local-cluster/kubernetes'
 import { execa } from 'execa'
@@ -16,7 +17,7 @@ export interface Images extends AsyncDisposable {
 
 /** Makes the images below the folder `scratch`, so that no registry is needed. */
 export const makeImages = async (scratch: string): Promise<Images> => {
-  const cli = new URL('../../packages/cli', import.meta.url).pathname
+  const cli = fileURLToPath(new URL('../../packages/cli', import.meta.url))
   const postgres = await imported('postgres', await postgresImage(scratch), scratch)
   const worker = await imported('worker', preflightImage(cli), scratch)
   const restate = await imported('restate', restateImage(defaultVersion), scratch)

@@ -1,10 +1,11 @@
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { type AddressInfo, connect, createServer } from 'node:net'
+import { fileURLToPath } from 'node:url'
 import { findFreePorts } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
 
-const cli = new URL('../../packages/cli/bin/restate-preflight.js', import.meta.url).pathname
+const cli = fileURLToPath(new URL('../../packages/cli/bin/restate-preflight.js', import.meta.url))
 /** Linux counts CPU time in ticks of 10 ms. */
 const ticksPerSecond = 100
 

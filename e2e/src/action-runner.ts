@@ -1,5 +1,6 @@
 import { mkdir, mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
 import { parse } from 'yaml'
 
@@ -29,7 +30,7 @@ export interface ActionRun {
 /** What steps have left behind that need not run again. */
 export type Done = ReadonlyMap<string, ReadonlyMap<string, string>>
 
-export const repository = new URL('../..', import.meta.url).pathname
+export const repository = fileURLToPath(new URL('../..', import.meta.url))
 
 export const readAction = async (): Promise<Action> =>
   parse(await readFile(join(repository, 'action.yml'), 'utf8')) as Action

@@ -1,6 +1,7 @@
 import { cp, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
 import type { TestProject } from 'vitest/node'
 
@@ -13,7 +14,7 @@ declare module 'vitest' {
   }
 }
 
-const root = new URL('../..', import.meta.url).pathname
+const root = fileURLToPath(new URL('../..', import.meta.url))
 
 /** Packs what is published and installs it outside of the workspace, once for all tests. */
 export default async function installCli(project: TestProject): Promise<() => Promise<void>> {

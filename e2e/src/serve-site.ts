@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { fileURLToPath } from 'node:url'
 import sirv from 'sirv'
 
-const built = new URL('../../docs/.vitepress/dist', import.meta.url).pathname
+const built = fileURLToPath(new URL('../../docs/.vitepress/dist', import.meta.url))
 
 /** The documentation, served from loopback. */
 export interface ServedSite extends AsyncDisposable {

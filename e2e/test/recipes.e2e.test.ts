@@ -157,7 +157,7 @@ describe('the recipe', () => {
     // Checks the recording instead of the address that the script passes.
     const bin = await mkdtemp(join(tmpdir(), 'preflight-nagios-'))
     const command = join(inject('installation'), 'node_modules/.bin/restate-preflight')
-    const stub = `#!/bin/sh\necho A warning >&2\nexec ${command} check --from ${recorded(scenario)} -o nagios\n`
+    const stub = `#!/bin/sh\necho A warning >&2\nexec ${command} check --from "${recorded(scenario)}" -o nagios\n`
     await writeFile(join(bin, 'restate-preflight'), stub, { mode: 0o755 })
     const done = await execa(file('check_restate.sh'), ['http://127.0.0.1:1'], {
       reject: false,

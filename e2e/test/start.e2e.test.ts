@@ -1,4 +1,5 @@
-import { chmod } from 'node:fs/promises'
+import { chmod, copyFile, mkdtempDisposable } from 'node:fs/promises'
+import { delimiter, join } from 'node:path'
 import { execa } from 'execa'
 import { describe, expect, inject, it } from 'vitest'
 import { binary, fixture, preflight } from '../src/preflight.ts'
@@ -17,20 +18,18 @@ describe('the command', () => {
   })
 
   it('starts for a user without an entry in /etc/passwd, as in many containers', async ({ skip }) => {
-    const stranger = [
-      'setpriv',
-      '--reuid',
-      '12345',
-      '--clear-groups',
-      'env',
-      '-u',
-      'HOME',
-      '-u',
-      'SHELL',
-    ] as const
-    const node = await execa(stranger[0], [...stranger.slice(1), 'node', '--version'], { reject: false })
-    if (node.exitCode !== 0) skip('needs root, and Node where every user can run it')
-    await chmod(inject('installation'), 0o755)
-    expect(await preflight(['version'], { within: stranger })).toMatchObject({ exitCode: 0, stderr: '' })
+    const stranger = ['setpriv', '--reuid', '12345', '--clear-groups'] as const
+    if ((await execa(stranger[0], [...stranger.slice(1), 'true'], { reject: false })).failed)
+      skip('needs root and setpriv')
+    // Our Node.js is in the checkout, which other users may be unable to enter.
+    await using bin = await mkdtempDisposable(fixture('bin-'))
+    const node = join(bin.path, 'node')
+    await copyFile(process.execPath, node)
+    for (const path of [inject('installation'), bin.path, node]) await chmod(path, 0o755)
+    const outcome = await preflight(['version'], {
+      within: [...stranger, 'env', '-u', 'HOME', '-u', 'SHELL'],
+      env: { PATH: `${bin.path}${delimiter}${process.env['PATH'] ?? ''}` },
+    })
+    expect(outcome).toMatchObject({ exitCode: 0, stderr: '' })
   })
 })

@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url'
 import { errorRecord } from '@restate-preflight/core'
 import type { MetadataContent } from '@restate-preflight/core/host'
 import {
@@ -186,7 +187,7 @@ describe('a comparison', () => {
   })
 
   it('accepts the store, an existing file, or a node', () => {
-    const file = new URL('recorded/healthy.json', import.meta.url).pathname
+    const file = fileURLToPath(new URL('recorded/healthy.json', import.meta.url))
     const addresses = ['http://10.0.0.1:5122', '10.0.0.1:5122/', 'unix:/run/restate.sock']
     expect(['store', file, 'N3', ...addresses].map(operandOf)).toEqual([
       { kind: 'store' },
@@ -227,13 +228,13 @@ describe('a comparison', () => {
   })
 
   it('lists what a saved snapshot could not read', async () => {
-    const file = operandOf(new URL('recorded/quorum-lost.json', import.meta.url).pathname)
+    const file = operandOf(fileURLToPath(new URL('recorded/quorum-lost.json', import.meta.url)))
     const { unread } = await readOperand(file, null, [], true)
     expect([...unread.keys()]).toContain('pp_epoch_0')
   })
 
   it('is limited to the given keys, in a saved snapshot too', async () => {
-    const file = operandOf(new URL('recorded/healthy.json', import.meta.url).pathname)
+    const file = operandOf(fileURLToPath(new URL('recorded/healthy.json', import.meta.url)))
     const keysIn = async (...keys: readonly string[]) => [
       ...(await readOperand(file, null, keys, true)).contents.keys(),
     ]

@@ -28,7 +28,7 @@ export const serveRestarts = async (
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo
   return {
-    command: `${process.execPath} -e "fetch('http://127.0.0.1:${port}/{name}', { method: 'POST' }).then((reply) => process.exit(reply.ok ? 0 : 1))"`,
+    command: `'${process.execPath.replaceAll("'", String.raw`'\''`)}' -e "fetch('http://127.0.0.1:${port}/{name}', { method: 'POST' }).then((reply) => process.exit(reply.ok ? 0 : 1))"`,
     [Symbol.asyncDispose]: async () => {
       server.closeAllConnections()
       await new Promise((resolve) => server.close(resolve))

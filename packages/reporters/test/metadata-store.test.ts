@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url'
 import { buildStatus, type StatusReport } from '@restate-preflight/engine'
 import { facts } from '@restate-preflight/core'
 import type { NodeMetrics } from '@restate-preflight/core/model'
@@ -7,7 +8,7 @@ import { describe, expect, it } from 'vitest'
 import { json, statusPretty } from '../src/index.ts'
 
 /** `status --metadata`. Run `npm run golden` to update the screens, then review the diff line by line. */
-const golden = (name: string) => new URL(`golden/metadata-store/${name}.txt`, import.meta.url).pathname
+const golden = (name: string) => fileURLToPath(new URL(`golden/metadata-store/${name}.txt`, import.meta.url))
 
 const statusOf = (builder: ClusterBuilder, withStore = true): StatusReport => {
   const snapshot = builder.build()

@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import {
   metadataDiffPretty,
@@ -9,7 +10,7 @@ import {
 import { diff, gets, got, list, many, reading, silent, versions } from './metadata-reports.ts'
 
 /** What users see. Run `npm run golden` to update it, then review the diff line by line. */
-const golden = (name: string) => new URL(`golden/metadata/${name}.txt`, import.meta.url).pathname
+const golden = (name: string) => fileURLToPath(new URL(`golden/metadata/${name}.txt`, import.meta.url))
 
 const screens: readonly (readonly [string, (options: ReporterOptions) => string])[] = [
   ...Object.entries(gets).map(

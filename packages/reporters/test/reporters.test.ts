@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url'
 import type { Report } from '@restate-preflight/engine'
 import { deepFreeze } from '@restate-preflight/core/host'
 import { describe, expect, it } from 'vitest'
@@ -8,7 +9,7 @@ import { scenarios } from './scenarios.ts'
  * The output for users. After a deliberate change, run `npm run golden` and review the diff of test/golden line by
  * line.
  */
-const golden = (name: string) => new URL(`golden/${name}.txt`, import.meta.url).pathname
+const golden = (name: string) => fileURLToPath(new URL(`golden/${name}.txt`, import.meta.url))
 
 const names = Object.keys(scenarios)
 const reportOf = (name: string): Report => {

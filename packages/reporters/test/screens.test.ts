@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url'
 import { severities } from '@restate-preflight/core'
 import { nodeStates } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
@@ -11,7 +12,7 @@ import { scenarios } from './scenarios.ts'
 import { states } from './states.ts'
 
 /** What users see for each state of a cluster. Run `npm run golden` to update it, then review the diff line by line. */
-const golden = (name: string) => new URL(`golden/states/${name}.txt`, import.meta.url).pathname
+const golden = (name: string) => fileURLToPath(new URL(`golden/states/${name}.txt`, import.meta.url))
 
 const widths = [60, 80, 120] as const
 const commands = { status: statusPretty, check: pretty } as const
