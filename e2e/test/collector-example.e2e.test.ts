@@ -28,6 +28,7 @@ beforeAll(async () => {
     config(),
     JSON.stringify({
       plugins: ['./load-balancer.ts'],
+      clusters: { shop: { addresses: cluster.addresses } },
       collectors: { 'acme.load-balancer': { options: { url } } },
     }),
   )
@@ -62,6 +63,12 @@ describe('the example for a load balancer', () => {
     ])
     expect(exitCode).toBe(1)
     expect(findingOf(JSON.parse(stdout) as Report, 'acme/load-balancer-answers')).toMatchObject(finding)
+  })
+
+  it.each([['--cluster', 'shop'], ['--all']])('fails in status %s too', async (...flags) => {
+    const { stdout } = await preflight(['status', ...flags, '--config', config()])
+    expect(stdout).toContain('The load balancer does not answer')
+    expect(stdout).not.toMatch(/^✓/u)
   })
 
   it('is unknown if the snapshot was saved without the plugin', async () => {

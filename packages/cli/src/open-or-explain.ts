@@ -18,7 +18,7 @@ import { openSource, type OpenSource } from './source.ts'
  */
 export const openOrExplain = async (
   settings: Settings,
-  collectors: readonly PlannedCollector[] = [],
+  collectors: readonly PlannedCollector[],
 ): Promise<OpenSource> => {
   try {
     const silent = showProgress({ isTerminal: false, width: 0, color: false })

@@ -22,7 +22,7 @@ export const openSource = async (
   settings: Settings,
   file: string | undefined,
   progress: Progress,
-  collectors: readonly PlannedCollector[] = [],
+  collectors: readonly PlannedCollector[],
 ): Promise<OpenSource> => {
   if (file !== undefined) return openFile(file)
   const live = await (await import('./live-source.ts')).openLive(settings, progress)

@@ -22,7 +22,7 @@ const recorded = async (history: string, flags: SettingFlags, addressMap = {}) =
     prepared: await prepare(config, settings),
     waivers: undefined,
     tool: { name: 'test', version: '0.0.0' },
-    open: () => openOrExplain(settings),
+    open: () => openOrExplain(settings, []),
     openRecorder: () => openRecorder(settings, { isTerminal: false, width: 100, color: false }),
     signal: new AbortController().signal,
   })
@@ -78,7 +78,7 @@ it('takes the next known node if one stops right after it was verified', { timeo
   const { fingerprint } = await recorded(folder.file('history.db'), { address })
   await cluster.kill('n1')
   const settings = resolveSettings({ flags: { address }, env: {}, config })
-  await using given = await openOrExplain(settings)
+  await using given = await openOrExplain(settings, [])
   await using source = throughKnownNodes(given, {
     settings,
     recordedOf: async () => ({
@@ -92,7 +92,7 @@ it('takes the next known node if one stops right after it was verified', { timeo
     open: async (widened) => {
       const chosen = cluster.nodes.find((node) => node.address === widened.addresses.at(-1))
       if (widened.addresses.length === 2) await cluster.kill(chosen?.name ?? '')
-      return openOrExplain(widened)
+      return openOrExplain(widened, [])
     },
   })
   const snapshot = await source.collect({

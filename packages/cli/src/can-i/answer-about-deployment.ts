@@ -43,7 +43,7 @@ export const answerAboutDeployment = async (
   const streams = standardStreams(flags['no-color'])
   using interruption = interruptible(settings.timeoutMs + waitMs)
   using progress = showProgress(streams.stderr)
-  await using cluster = await openSource(settings, undefined, progress)
+  await using cluster = await openSource(settings, undefined, progress, [])
   await using gateway = await gatewayOf(settings)
   const answer = await canIDeployment({
     tool,

@@ -48,7 +48,7 @@ Exit codes: 0 all keys were read and decoded, 1 a key cannot be decoded, 3 a key
     }
     const { listedFacts, listReportOf } = await import('../metadata/in-snapshot.ts')
     using progress = showProgress(streams.stderr)
-    await using source = await openSource(settings, flags.from, progress)
+    await using source = await openSource(settings, flags.from, progress, [])
     const snapshot = await source.collect({ needs: listedFacts, signal })
     progress.done()
     const report = onSameCluster(listReportOf(snapshot), flags, settings)

@@ -40,7 +40,7 @@ export const openOne = async (
   file: string | undefined,
   context: StatusContext,
 ): Promise<OpenStatus<StatusReport>> => {
-  const source = await openSource(settings, file, context.progress)
+  const source = await openSource(settings, file, context.progress, context.prepared.collectors)
   return {
     read: () => readStatus(source, settings, context),
     [Symbol.asyncDispose]: () => source[Symbol.asyncDispose](),
@@ -53,7 +53,10 @@ export const openAll = async (
   context: StatusContext,
 ): Promise<OpenStatus<AllClustersStatus>> => {
   const opened = await Promise.all(
-    clusters.map(async (settings) => ({ settings, source: await openOrExplain(settings) })),
+    clusters.map(async (settings) => ({
+      settings,
+      source: await openOrExplain(settings, context.prepared.collectors),
+    })),
   )
   return {
     read: async () => {
