@@ -32,6 +32,12 @@ describe('the changes of a status', () => {
     ])
   })
 
+  it('include a node that was removed', () => {
+    const without = { ...before, cluster: { ...before.cluster, nodes: before.cluster.nodes.slice(0, 1) } }
+    expect(texts(before, without)).toEqual(['n2 (N2) serving → not listed'])
+    expect(texts(without, without)).toEqual([])
+  })
+
   it('have the name of the cluster if there are several', () => {
     const all = (only: StatusReport) => ({ reports: [only] }) as unknown as AllClustersStatus
     expect(texts(all(before), all(report('serving', 'starting')))).toEqual([

@@ -38,13 +38,14 @@ export const watch = async <State>(watching: Watching<State>): Promise<void> => 
   }
 }
 
-/** The changed texts, by what they describe. */
+/** The changed texts, by what they describe. That includes what has disappeared, such as a removed node. */
 export const changedPlaces = (
   earlier: ReadonlyMap<string, string>,
   later: ReadonlyMap<string, string>,
 ): readonly WatchedChange[] =>
-  [...later].flatMap(([place, after]) => {
+  [...new Set([...later.keys(), ...earlier.keys()])].flatMap((place) => {
     const before = earlier.get(place) ?? 'unknown'
+    const after = later.get(place) ?? 'not listed'
     return before === after ? [] : [{ text: `${place} ${before} → ${after}`, data: { place, before, after } }]
   })
 
