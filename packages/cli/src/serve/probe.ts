@@ -75,12 +75,16 @@ const flagsFor = ({
   namespace,
   kubeContext,
   adminUrl,
+  adminTokenFile,
   singleAddress,
   tls,
-}: Settings): ClusterFlags => ({
+}: Settings): {
+  readonly [Name in Exclude<keyof ClusterFlags, 'config' | 'cluster'>]: ClusterFlags[Name]
+} => ({
   namespace: namespace ?? undefined,
   'kube-context': kubeContext ?? undefined,
   'admin-url': adminUrl ?? undefined,
+  'admin-token-file': adminTokenFile ?? undefined,
   address: addresses,
   'single-address': singleAddress,
   'tls-ca': tls.ca,
