@@ -46,7 +46,8 @@ export type { LogsReport } from './report/overview/logs.ts'
 export type { MetadataServerReport, MetadataServiceReport } from './report/overview/metadata-service.ts'
 export type { MetadataAccessReport } from './report/overview/metadata-store.ts'
 export type { PartitionsReport } from './report/overview/partitions.ts'
-export type { ServiceReport } from './report/overview/services.ts'
+export type { RegistrationReport, ServiceReport } from './report/overview/services.ts'
+export { isAvailable, isServiceOutage, outageKey, outagesInReport } from './report/outages-in-report.ts'
 export { parseReport } from './report/parse-report.ts'
 export {
   type CheckOutcome,

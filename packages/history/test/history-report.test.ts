@@ -51,6 +51,7 @@ describe('the history report', () => {
     expect(events.map(textOf)).toEqual([
       'cluster degraded 12:01 12:02 12:03',
       'node N2 unreachable 12:01 12:02 12:03',
+      'outage 1 of 4 partitions is stalled because n2 (N2) is unreachable 12:01 12:02 12:03',
       'process N2 1 2 12:03 12:03 12:04',
       'process N2 2 5 12:04 12:04 now',
       'version N2 1.7.0 1.7.1 12:04 12:04 now',
@@ -80,6 +81,7 @@ describe('the history report', () => {
     expect(events.map(textOf)).toEqual([
       'cluster degraded 12:02 12:02 now',
       'node N2 unreachable 12:02 12:02 now',
+      'outage 1 of 4 partitions is stalled because n2 (N2) is unreachable 12:02 12:02 now',
     ])
   })
 
@@ -89,6 +91,7 @@ describe('the history report', () => {
     expect(events.map(textOf)).toEqual([
       'cluster degraded 12:00 12:00 12:01',
       'node N2 unreachable 12:00 12:02 now',
+      'outage 1 of 4 partitions is stalled because n2 (N2) is unreachable 12:00 12:02 now',
       'cluster no-contact 12:01 12:01 12:02',
       'cluster degraded 12:02 12:02 now',
     ])
@@ -103,11 +106,11 @@ describe('the history report', () => {
     const last = await historyReport(history, shop, 0, { limit: 1 })
     expect(last).toMatchObject({
       events: [{ kind: 'process', run: last.runs[0]?.id }],
-      omitted: 2,
+      omitted: 3,
       hasEarlierRuns: true,
     })
     expect(await historyReport(history, shop, 0, { limit: 1, before: minute(2) })).toMatchObject({
-      events: [{ kind: 'cluster' }, { kind: 'node' }],
+      events: [{ kind: 'cluster' }, { kind: 'node' }, { kind: 'outage' }],
       omitted: 0,
       runs: [{ state: 'degraded' }],
     })

@@ -1,6 +1,12 @@
-import { type ClusterState, counted, type NameOf, type NodeState } from '@restate-preflight/core'
+import { type ClusterState, counted, list, type NameOf, type NodeState } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
-import type { HistoryEvent, HistoryEventKind, HistoryReport, HistoryRun } from '@restate-preflight/engine'
+import type {
+  HistoryEvent,
+  HistoryEventKind,
+  HistoryReport,
+  HistoryRun,
+  RegistrationReport,
+} from '@restate-preflight/engine'
 import { namesOf } from './node-names.ts'
 import { verdictGlyphs } from './phrases.ts'
 import { hanging, padEnd, wrap } from './pretty/layout.ts'
@@ -69,9 +75,31 @@ const sentences: Readonly<Record<HistoryEventKind, Sentence>> = {
     `the leader of the metadata store moved from ${name(before ?? '')} to ${name(value)}`,
   fingerprint: ({ value, before }) =>
     `a different cluster answered, without the state of the earlier one (fingerprint ${value}, before ${before})`,
-  finding: (event, now) =>
-    event.until === null ? `${event.value} (until now)` : `${event.value} (${durationOf(event, now)})`,
+  finding: (event, now) => withDuration(event, now),
+  outage: (event, now) => withDuration(event, now),
+  deployment: ({ value, registration }) =>
+    registrationText(registration ?? { deployment: value, count: 0, services: [] }),
 }
+
+/** `revision 8 of Cart was registered (dp_14Ls)`. */
+export const registrationText = ({
+  deployment,
+  count,
+  services,
+}: Omit<RegistrationReport, 'registeredAt'>): string => {
+  const named = services
+    .slice(0, maxServices)
+    .map(({ name, revision }) => (revision === null ? name : `revision ${revision} of ${name}`))
+  const rest = count > named.length ? [counted(count - named.length, 'more service')] : []
+  return count === 0
+    ? `${deployment} was registered`
+    : `${list([...named, ...rest])} ${count === 1 ? 'was' : 'were'} registered (${deployment})`
+}
+
+const maxServices = 3
+
+const withDuration = (event: HistoryEvent, now: string): string =>
+  `${event.value} (${event.until === null ? 'until now' : durationOf(event, now)})`
 
 const wasFor = (event: HistoryEvent, now: string, words = event.value): string => {
   if (event.until !== null) return `was ${words} ${durationOf(event, now)}`

@@ -1,5 +1,5 @@
 /** The parts of the HTML report, for other pages about clusters. */
-export { eventText } from './history.ts'
+export { eventText, registrationText } from './history.ts'
 export { findingArticle } from './html/findings.ts'
 export { html as htmlReport } from './html/html.ts'
 export { glyph, html, type Markup, prose, section } from './html/markup.ts'

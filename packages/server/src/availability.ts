@@ -1,4 +1,4 @@
-import type { History, Pause } from '@restate-preflight/history'
+import type { History, Pause, Period } from '@restate-preflight/history'
 
 /** How long a cluster could execute calls, as seen by its checks. */
 export interface Availability {
@@ -14,7 +14,7 @@ interface Reading {
   readonly isAvailable: boolean
 }
 
-/** States in which no call is executed, whatever the partitions do. */
+/** States in which no call is executed. For the runs of earlier versions, which recorded no outages, they stand in for them. */
 const withoutService: ReadonlySet<string> = new Set([
   'no-contact',
   'split',
@@ -26,7 +26,7 @@ const withoutService: ReadonlySet<string> = new Set([
 /** More than the history keeps with an interval of 10 s. */
 const maxRuns = 150_000
 
-/** Available: a node answers, the cluster has formed, and no partition is stalled. Null with fewer than two runs. */
+/** A run is unavailable if nothing answered, or during an outage, as `isAvailable` decides for its report. Null with fewer than two runs. */
 export const availabilityIn = async (
   history: History,
   cluster: number,
@@ -35,12 +35,13 @@ export const availabilityIn = async (
 ): Promise<Availability | null> => {
   const stopped = await history.series(cluster, { metric: 'partitions-stopped', subject: null, from })
   const stalledAt = new Set(stopped.filter(({ value }) => value > 0).map(({ at }) => at))
-  const runs = await history.runs(cluster, { from, limit: maxRuns })
-  // Through the Admin API alone, partitions are not seen.
-  const readings = runs
-    .filter(({ state }) => state !== 'not-examined')
-    .map(({ at, state }) => ({ at, isAvailable: !withoutService.has(state) && !stalledAt.has(at) }))
-  return availabilityOf(readings.toReversed(), pauses)
+  const runs = (await history.runs(cluster, { from, limit: maxRuns })).toReversed()
+  const isInOutage = coveredBy(await history.periods(cluster, { from, kinds: ['outage'] }))
+  const readings = runs.map(({ at, state }) => ({
+    at,
+    isAvailable: !isInOutage(at) && !withoutService.has(state) && !stalledAt.has(at),
+  }))
+  return availabilityOf(readings, pauses)
 }
 
 /** Each reading counts until the next one. Pauses count as neither available nor unavailable. */
@@ -61,5 +62,15 @@ export const availabilityOf = (
     percent: Math.floor((10_000 * (checkedMs - unavailableMs)) / checkedMs) / 100,
     checkedSeconds: Math.round(checkedMs / 1_000),
     unavailableSeconds: Math.round(unavailableMs / 1_000),
+  }
+}
+
+/** Whether a time is within one of the periods. Both the periods and the times that are asked for must be in ascending order. */
+const coveredBy = (periods: readonly Period[]): ((at: number) => boolean) => {
+  let [next, coveredUntil] = [0, -Infinity]
+  return (at) => {
+    for (let period = periods[next]; period !== undefined && period.since <= at; period = periods[++next])
+      coveredUntil = Math.max(coveredUntil, period.until)
+    return at <= coveredUntil
   }
 }

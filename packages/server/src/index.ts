@@ -1,4 +1,6 @@
+export { conditionOf } from './alerts/condition.ts'
 export { sharedScheduler } from './fleet/shared-scheduler.ts'
 export type { SetupSource } from './reload.ts'
 export { serve } from './serve.ts'
 export type { Probe, Schedule, Setup } from './setup.ts'
+export { timelineOf } from './timeline.ts'

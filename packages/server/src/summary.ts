@@ -1,6 +1,6 @@
 import { type ClusterState, nodeName, type NodeState } from '@restate-preflight/core'
 import { isCounted, isHiddenByWaiver, secondOf } from '@restate-preflight/core/host'
-import type { Report, StatusReport, Verdict } from '@restate-preflight/engine'
+import { outagesInReport, type Report, type StatusReport, type Verdict } from '@restate-preflight/engine'
 import { type Headline, headlineOf, shortAnswerOf } from '@restate-preflight/reporters'
 import type { LiveCluster } from './live.ts'
 import { waivedAnswerOf } from './waivers.ts'
@@ -23,6 +23,8 @@ export interface ClusterSummary {
   readonly changing: boolean
   readonly state: ClusterState | null
   readonly nodes: readonly { readonly id: string; readonly name: string | null; readonly state: NodeState }[]
+  /** Number of outages in the last check, also those that do not fail its gate. */
+  readonly outages: number
   /** Number of findings that count. */
   readonly findings: number
   /** Number of findings that would count without their waivers. */
@@ -67,6 +69,7 @@ export const summaryOf = (
     changing: change !== null,
     state: status?.cluster.lifecycle.state ?? null,
     nodes: (status?.cluster.nodes ?? []).map(({ id, name, state }) => ({ id, name, state })),
+    outages: report === null ? 0 : outagesInReport(report).length,
     findings: report?.findings.filter(isCounted).length ?? 0,
     waived: report?.findings.filter(isHiddenByWaiver).length ?? 0,
     checkedAt,

@@ -1,5 +1,5 @@
 import { identifyingAddress } from '@restate-preflight/core/host'
-import type { HistoryReport } from '@restate-preflight/engine'
+import { type HistoryReport, isServiceOutage, type RegistrationReport } from '@restate-preflight/engine'
 import {
   type History,
   type HistoryPage,
@@ -7,8 +7,11 @@ import {
   type MetricId,
   metrics,
   type Pause,
+  type Period,
   type RecordedCluster,
+  registrationsIn,
   samplesOf,
+  serviceIn,
   servicesIn,
   waitingCallsOf,
 } from '@restate-preflight/history'
@@ -27,6 +30,18 @@ export interface Past {
   readonly pauses: readonly Interval[]
   /** The times in which the checks of its most frequent schedule failed, for example because of a service. */
   readonly failures: readonly Interval[]
+  /** What did not work for callers, the earliest first. */
+  readonly outages: readonly PastOutage[]
+}
+
+/** An outage, from the first check that showed it until the first one that showed its end, or else the last one that showed it. */
+export interface PastOutage extends Interval {
+  /** Whether it only affected services. Otherwise, it was an outage of the cluster itself. */
+  readonly isOfServices: boolean
+  /** Null if it names no service. */
+  readonly service: string | null
+  /** What did not work, as the last check showed it. */
+  readonly problem: string
 }
 
 /** A time between two instants. */
@@ -50,6 +65,10 @@ export interface StatePeriod {
 export interface Timeline extends HistoryReport, Past {
   readonly trends: readonly Trend[]
   readonly availability: Availability | null
+  /** The times in which checks have examined the services. */
+  readonly servicesExamined: readonly Interval[]
+  /** The 100 latest registrations of deployments, also those that are not on this page of events. */
+  readonly registrations: readonly RegistrationReport[]
 }
 
 /** The time to show. */
@@ -73,6 +92,8 @@ const titles: Partial<Record<MetricId, string>> = {
 /** The number of services with a chart. Those in which no call has waited get none. */
 const maxServices = 8
 
+const maxRegistrations = 100
+
 /** Null if no run of the cluster was recorded. */
 export const pastOf = async (history: History, cluster: LiveCluster, span: Span): Promise<Past | null> => {
   const recorded = await recordedOf(history, cluster)
@@ -92,11 +113,18 @@ export const timelineOf = async (
   if (recorded === undefined) return null
   const { from } = span
   const pauses = await pausesIn(history, recorded, span)
+  const periods = await history.periods(recorded.id, { from, kinds: ['services', 'deployment'] })
   return {
     ...(await historyReport(history, recorded, from, page)),
     ...(await pastIn(history, cluster, recorded, from, pauses)),
     trends: await trendsIn(history, recorded, from),
     availability: await availabilityIn(history, recorded.id, from, pauses),
+    servicesExamined: periods.filter(({ kind }) => kind === 'services').map(durationOf),
+    registrations: registrationsIn(periods, Math.max(from, recorded.firstRunAt))
+      .flatMap(({ registration, since }) =>
+        registration === undefined ? [] : { ...registration, registeredAt: since },
+      )
+      .slice(-maxRegistrations),
   }
 }
 
@@ -150,6 +178,12 @@ const pastIn = async (
     report === null
       ? []
       : (await history.failures(id, { from, profile: report.run.profile })).map(intervalOf),
+  outages: (await history.periods(id, { from, kinds: ['outage'] })).map((period) => ({
+    ...durationOf(period),
+    isOfServices: isServiceOutage(period.subject),
+    service: serviceIn(period),
+    problem: period.label,
+  })),
   states: (await history.periods(id, { from, kinds: ['cluster', 'node'] })).map(
     ({ subject, value, since, until, ended }) => ({
       node: subject || null,
@@ -160,6 +194,8 @@ const pastIn = async (
     }),
   ),
 })
+
+const durationOf = ({ since, until, ended }: Period): Interval => intervalOf({ since, until: ended ?? until })
 
 const intervalOf = ({ since, until }: Pause): Interval => ({ since: instant(since), until: instant(until) })
 

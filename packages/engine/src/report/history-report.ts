@@ -1,4 +1,5 @@
 import type { Instant } from '@restate-preflight/core/model'
+import type { RegistrationReport } from './overview/services.ts'
 import type { ReportSchemaVersion } from './report.ts'
 
 /** What recorded runs show about a cluster over time. Within a major version, fields are only added. */
@@ -31,20 +32,31 @@ export interface HistoryReport {
 /**
  * What runs follow over time. `cluster` and `node`: the state. `process`: the generation of a node, which increases with each start.
  * `finding`: a problem of a node, or of the cluster. `fingerprint`: the identity of the cluster, which changes if it is provisioned again.
+ * `outage`: something that did not work for callers. `deployment`: the registration of a deployment.
  */
 export type HistoryEventKind =
-  'cluster' | 'node' | 'process' | 'version' | 'metadata-leader' | 'finding' | 'fingerprint'
+  | 'cluster'
+  | 'node'
+  | 'process'
+  | 'version'
+  | 'metadata-leader'
+  | 'finding'
+  | 'fingerprint'
+  | 'outage'
+  | 'deployment'
 
 /** A change of the cluster, or a state that is not its normal one. */
 export interface HistoryEvent {
   readonly kind: HistoryEventKind
   /** The ID of the node; null if the event is about the cluster. */
   readonly node: string | null
-  /** The state, generation, version, leader or fingerprint; for a finding, its title. */
+  /** The state, generation, version, leader, fingerprint or ID of the deployment; for a finding or an outage, its title. */
   readonly value: string
-  /** The value before; null for states and findings. */
+  /** The value before; null for states, findings, outages and deployments. */
   readonly before: string | null
-  /** The first run that showed it. */
+  /** Only for a deployment: its services and their revisions. */
+  readonly registration?: RegistrationReport | undefined
+  /** The first run that showed it; for a deployment, the time of its registration, like the other two times. */
   readonly since: Instant
   /** The last successive run that showed it. */
   readonly lastSeenAt: Instant

@@ -28,7 +28,9 @@ export const follow = (around: readonly Period[], report: Report, neighbors: Nei
     const period = current.get(key)
     const now = observed.get(key)
     if (period !== undefined && now?.value === period.value) {
-      saved.push({ ...period, until: Math.max(period.until, at), label: now.label || period.label })
+      // Once a service has a later deployment, runs no longer show which revision this one was.
+      const label = period.kind === 'deployment' ? period.label : now.label || period.label
+      saved.push({ ...period, until: Math.max(period.until, at), label })
       continue
     }
     if (period !== undefined && (now !== undefined || isOver(period.kind, period.subject, report)))

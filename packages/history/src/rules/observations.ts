@@ -1,10 +1,14 @@
 import { type Finding, isSkipped } from '@restate-preflight/core'
 import { isCounted } from '@restate-preflight/core/host'
 import type { HistoryEventKind, NodeReport, Report } from '@restate-preflight/engine'
+import { callObservationsOf, wouldShowOutage } from './call-observations.ts'
+
+/** What periods are about. `services`: the runs of a profile have examined the services. That is not an event. */
+export type PeriodKind = HistoryEventKind | 'services'
 
 /** The time during which a subject had the same value in all runs. */
 export interface Period {
-  readonly kind: HistoryEventKind
+  readonly kind: PeriodKind
   readonly subject: string
   readonly value: string
   readonly label: string
@@ -18,22 +22,24 @@ export interface Period {
 
 /** What one run shows about a subject. */
 export interface Observation {
-  readonly kind: HistoryEventKind
-  /** The node ID; empty for the cluster. For a finding, `CHECK/MESSAGE#KEY NODE`. */
+  readonly kind: PeriodKind
+  /** The node ID; empty for the cluster. For a finding, `CHECK/MESSAGE#KEY NODE`. For others, see `call-observations.ts`. */
   readonly subject: string
   readonly value: string
-  /** The name of the cluster or node, or the title of a finding that counts. Empty if there is none. */
+  /** The name of the cluster or node, or the title of an outage or of a finding that counts. Empty if there is none. */
   readonly label: string
 }
 
 /** All observations of a run. */
-export const observationsOf = ({ cluster, findings }: Report): readonly Observation[] => {
+export const observationsOf = (report: Report): readonly Observation[] => {
+  const { cluster, findings } = report
   const { lifecycle, metadata, nodes, fingerprint } = cluster
   const leader = metadata?.leader ?? null
   const state = { kind: 'cluster', subject: '', value: lifecycle.state, label: cluster.name ?? '' } as const
   if (isSilent(cluster)) return [state]
   return [
     state,
+    ...callObservationsOf(report),
     ...(fingerprint === null
       ? []
       : [{ kind: 'fingerprint', subject: '', value: fingerprint, label: '' } as const]),
@@ -86,8 +92,12 @@ const isSilent = ({ lifecycle }: Report['cluster']): boolean => lifecycle.state 
  * Whether a run shows that a subject no longer has its last value, although it does not mention it. Findings only end if their check ran.
  * If a node did not report its version, it still has one.
  */
-export const isOver = (kind: HistoryEventKind, subject: string, { checks, cluster }: Report): boolean => {
+export const isOver = (kind: PeriodKind, subject: string, report: Report): boolean => {
+  const { checks, cluster } = report
+  if (kind === 'services') return subject === report.run.profile
   if (isSilent(cluster)) return false
+  if (kind === 'outage') return wouldShowOutage(subject, report)
+  if (kind === 'deployment') return cluster.services?.registrations !== undefined
   if (kind === 'node') return cluster.nodes.every((node) => node.id !== subject || wasAsked(node))
   if (kind !== 'finding') return false
   const check = checks.find(({ id }) => subject.startsWith(`${id}/`))

@@ -1,6 +1,6 @@
 import type { PreflightError } from '@restate-preflight/core'
-import type { HistoryEventKind } from '@restate-preflight/engine'
 import type { Generated, Kysely } from 'kysely'
+import type { PeriodKind } from '../rules/observations.ts'
 import type { RecordedRun } from './history.ts'
 
 /** What differs between SQLite and PostgreSQL. */
@@ -48,7 +48,7 @@ export interface Tables {
   }
   period: {
     cluster: number
-    kind: HistoryEventKind
+    kind: PeriodKind
     subject: string
     value: string
     label: string

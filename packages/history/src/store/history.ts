@@ -1,9 +1,9 @@
 import type { Snapshot } from '@restate-preflight/core'
 import type { Recording } from '@restate-preflight/core/host'
-import type { HistoryEventKind, Report } from '@restate-preflight/engine'
+import type { Report } from '@restate-preflight/engine'
 import type { MetricId } from '../metrics/metrics.ts'
 import type { Identity } from '../rules/identity.ts'
-import type { Period } from '../rules/observations.ts'
+import type { Period, PeriodKind } from '../rules/observations.ts'
 import type { Watch, WatchedRun } from './watch.ts'
 
 /**
@@ -139,7 +139,7 @@ export interface FailuresQuery {
 
 export interface PeriodsQuery {
   readonly from: number
-  readonly kinds?: readonly HistoryEventKind[]
+  readonly kinds?: readonly PeriodKind[]
 }
 
 export interface NumbersQuery {

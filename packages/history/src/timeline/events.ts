@@ -1,67 +1,111 @@
 import type { HistoryEvent, HistoryEventKind } from '@restate-preflight/engine'
-import type { Period } from '../rules/observations.ts'
+import { registrationIn } from '../rules/call-observations.ts'
+import type { Period, PeriodKind } from '../rules/observations.ts'
 
-/** An event without its run. */
-export type Change = Omit<HistoryEvent, 'run'>
+/** An event with the time of the first run that showed it, instead of the ID. */
+export type Change = Omit<HistoryEvent, 'run'> & { readonly runAt: number }
 
 /**
- * The events in the given periods, in the order in which they began: states other than `serving`, findings, and changes of everything
- * else. A finding about a node that began together with such a state of the node is left out, because both are the same problem.
+ * The events in the given periods, in the order in which they began: states other than `serving`, outages, findings, deployments that were
+ * registered after `from`, and changes of everything else. What only repeats an event of the same run is left out: a finding about a node
+ * whose state has changed, a finding with the words of an outage, and an outage that the state of the cluster names.
  */
-export const eventsOf = (periods: readonly Period[]): readonly Change[] => {
+export const eventsOf = (periods: readonly Period[], from: number): readonly Change[] => {
   const latest = new Map<string, Period>()
   const troubled = new Set<string>()
   const events: Change[] = []
   for (const period of periods.toSorted(byStartAndKind)) {
     const { kind, subject, value, since } = period
+    if (kind === 'services' || kind === 'deployment') continue
     const before = latest.get(`${kind} ${subject}`)
     latest.set(`${kind} ${subject}`, period)
     if (kind === 'cluster' || kind === 'node') {
       if (value === 'serving') continue
-      troubled.add(`${nodeOf(period)} ${since}`)
-      events.push(eventOf(period, value))
+      troubled.add(`${nodeOf(period) ?? outageOfState[value]} ${since}`)
+      events.push(eventOf(kind, period, value))
+    } else if (kind === 'outage') {
+      troubled.add(`${period.label.toLowerCase()} ${since}`)
+      if (!troubled.has(`${subject} ${since}`)) events.push(eventOf(kind, period, period.label))
     } else if (kind === 'finding') {
-      const node = nodeOf(period)
-      const isKnown = node !== null && troubled.has(`${node} ${since}`)
-      if (period.label !== '' && !isKnown) events.push(eventOf(period, period.label))
+      const isKnown = [nodeOf(period), period.label.toLowerCase()].some((one) =>
+        troubled.has(`${one} ${since}`),
+      )
+      if (period.label !== '' && !isKnown) events.push(eventOf(kind, period, period.label))
     } else if (before !== undefined && before.value !== value) {
-      events.push({ ...eventOf(period, value), before: before.value })
+      events.push({ ...eventOf(kind, period, value), before: before.value })
     }
   }
-  return mergedFindings(events)
+  return [...mergedFindings(events), ...registrationsIn(periods, from)].toSorted(
+    (a, b) => Date.parse(a.since) - Date.parse(b.since),
+  )
 }
 
-const kinds: readonly HistoryEventKind[] = [
+/** The registrations after `from`. One that the clock of the server dates after the first run that showed it gets the time of that run. */
+export const registrationsIn = (periods: readonly Period[], from: number): readonly Change[] =>
+  [
+    ...Map.groupBy(
+      periods.filter(({ kind }) => kind === 'deployment'),
+      ({ subject }) => subject,
+    ).values(),
+  ]
+    .flatMap((same) => same.slice(0, 1))
+    .flatMap((period) => {
+      const registration = registrationIn(period)
+      const at = Math.min(Date.parse(registration?.registeredAt ?? ''), period.since)
+      if (registration === null || at <= from) return []
+      const event = eventOf(
+        'deployment',
+        { ...period, since: at, until: at, ended: at },
+        registration.deployment,
+      )
+      return [{ ...event, registration, runAt: period.since }]
+    })
+
+/** The keys of the outages that a state of the cluster already names. */
+const outageOfState: Readonly<Record<string, string>> = {
+  split: 'cluster',
+  unprovisioned: 'cluster',
+  provisioning: 'cluster',
+  forming: 'cluster',
+  bootstrapping: 'cluster',
+  'metadata-unavailable': 'metadata',
+}
+
+const kinds: readonly PeriodKind[] = [
   'fingerprint',
   'cluster',
   'node',
   'process',
   'version',
   'metadata-leader',
+  'outage',
   'finding',
 ]
 
 const byStartAndKind = (a: Period, b: Period): number =>
   a.since - b.since || kinds.indexOf(a.kind) - kinds.indexOf(b.kind)
 
-const eventOf = (period: Period, value: string): Change => ({
-  kind: period.kind,
+const eventOf = (kind: HistoryEventKind, period: Period, value: string): Change => ({
+  kind,
   node: nodeOf(period),
   value,
   before: null,
   since: instant(period.since),
   lastSeenAt: instant(period.until),
   until: period.ended === null ? null : instant(period.ended),
+  runAt: period.since,
 })
 
-const nodeOf = ({ kind, subject }: Period): string | null =>
-  kind === 'finding' ? (/ (N\d+)$/.exec(subject)?.[1] ?? null) : subject === '' ? null : subject
+const nodeOf = ({ kind, subject }: Period): string | null => {
+  if (kind === 'finding') return / (N\d+)$/.exec(subject)?.[1] ?? null
+  return subject === '' || kind === 'outage' || kind === 'deployment' ? null : subject
+}
 
 /** A finding about several nodes has a period for each of them. */
 const mergedFindings = (events: readonly Change[]): readonly Change[] => [
   ...new Map(
     events.map((event) => [
-      event.kind === 'finding'
+      event.kind === 'finding' || event.kind === 'outage'
         ? `${event.since} ${event.value}`
         : `${event.since} ${event.kind} ${event.node}`,
       event,

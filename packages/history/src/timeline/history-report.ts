@@ -24,11 +24,13 @@ export const historyReport = async (
   { before = Infinity, limit }: HistoryPage = {},
 ): Promise<HistoryReport> => {
   const periods = await history.periods(cluster.id, { from })
-  const all = eventsOf(periods).filter(({ since }) => Date.parse(since) < before)
+  const all = eventsOf(periods, Math.max(from, cluster.firstRunAt)).filter(
+    ({ since }) => Date.parse(since) < before,
+  )
   const events = lastOf(all, limit ?? maxEvents)
   const runsAt = await history.runsAt(
     cluster.id,
-    events.map(({ since }) => Date.parse(since)),
+    events.map(({ runAt }) => runAt),
   )
   const runCount = limit ?? maxRuns
   const runs = await history.runs(cluster.id, { from, before, limit: runCount + 1 })
@@ -39,7 +41,7 @@ export const historyReport = async (
     until: instant(cluster.lastRunAt),
     before: before === Infinity ? null : instant(before),
     nodes: nodesOf(periods),
-    events: events.map((event) => ({ ...event, run: runsAt.get(Date.parse(event.since)) ?? null })),
+    events: events.map(({ runAt, ...event }) => ({ ...event, run: runsAt.get(runAt) ?? null })),
     omitted: all.length - events.length,
     runs: runs
       .slice(0, runCount)

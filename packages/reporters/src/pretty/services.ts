@@ -7,15 +7,21 @@ import {
   type Subsystem,
 } from '@restate-preflight/core'
 import type { Tolerance } from '@restate-preflight/core/host'
-import type { ClusterReport, StatusReport } from '@restate-preflight/engine'
+import {
+  type ClusterReport,
+  isServiceOutage,
+  type OutageReport,
+  outagesInReport,
+  type StatusReport,
+} from '@restate-preflight/engine'
 import { namesOf } from '../node-names.ts'
 import { hanging, listed, padEnd, wrapParts } from './layout.ts'
 import type { Block, Mark, Page } from './page.ts'
 
-/** A line each for the metadata store, the partitions, the logs, and what the cluster survives. Logs are shown only if some cannot be written to, or with -v. */
-export const serviceLines = (page: Page, { cluster }: StatusReport): Block =>
-  servicesOf(cluster).flatMap(({ name, mark, parts, details }) =>
-    name === 'logs' && mark === good && !page.verbose
+/** A line for each part of `servicesOf`. Logs are shown only if some cannot be written to, or with -v. Services are shown only with a problem, because the first lines report that they work. */
+export const serviceLines = (page: Page, report: StatusReport): Block =>
+  servicesOf(report).flatMap(({ name, mark, parts, details }) =>
+    mark === good && (name === 'services' || (name === 'logs' && !page.verbose))
       ? []
       : hanging(
           `${page.style[mark.tone](mark.glyph)} ${padEnd(name, nameWidth)}  `,
@@ -23,9 +29,16 @@ export const serviceLines = (page: Page, { cluster }: StatusReport): Block =>
         ),
   )
 
-/** The metadata store, the partitions, the logs, and what the cluster survives, as far as they are known. */
-export const servicesOf = (cluster: ClusterReport): readonly Service[] =>
-  [metadataLine, partitionLine, logLine, toleranceLine].flatMap((serviceIn) => serviceIn(cluster) ?? [])
+/** The metadata store, the partitions, the logs, a failing ingress, the services, and what the cluster survives, as far as they are known. */
+export const servicesOf = (report: Pick<StatusReport, 'cluster' | 'scope'>): readonly Service[] => {
+  const outages = outagesInReport(report)
+  // Without the checks of services, their counts do not show that they work.
+  const cluster =
+    report.scope?.services.status === 'examined' ? report.cluster : { ...report.cluster, services: undefined }
+  return [metadataLine, partitionLine, logLine, ingressLine, registeredLine, toleranceLine].flatMap(
+    (serviceIn) => serviceIn(cluster, outages) ?? [],
+  )
+}
 
 const good = { glyph: '✓', tone: 'good' } as const
 const warning = { glyph: '▲', tone: 'warning' } as const
@@ -43,13 +56,15 @@ export interface Service {
   readonly details: readonly string[]
 }
 
-const metadataLine = ({ metadata, nodes, partitions, lifecycle }: ClusterReport): Service | null => {
+const metadataLine = (cluster: ClusterReport, outages: readonly OutageReport[]): Service | null => {
+  const { metadata, nodes, partitions, lifecycle } = cluster
+  const isOut = outages.some(({ kind }) => kind === 'metadata')
   if (metadata === null) {
     if (partitions === null || !hasExternalMetadataStore({ nodes })) return null
     const isSilent = lifecycle.state === 'metadata-unavailable'
     return {
       name: 'metadata',
-      mark: isSilent ? bad : good,
+      mark: isOut ? bad : good,
       parts: ['stored outside of the cluster', ...(isSilent ? ['no answer'] : [])],
       details: [],
     }
@@ -67,7 +82,7 @@ const metadataLine = ({ metadata, nodes, partitions, lifecycle }: ClusterReport)
   const nameOf = (id: string) => nodeName(nodes.find((node) => node.id === id) ?? { id, name: null })
   return {
     name: 'metadata',
-    mark: !quorum.reached ? bad : missing.length > 0 ? warning : good,
+    mark: isOut || !quorum.reached ? bad : missing.length > 0 ? warning : good,
     parts: [
       `${agreeing} of ${counted(members.length, 'server')}${quorum.reached ? '' : `, ${quorum.needs} needed`}`,
       leader === null || missing.includes(leader) ? 'no leader' : `leader ${nameOf(leader)}`,
@@ -120,6 +135,34 @@ const logLine = ({ logs }: ClusterReport): Service | null => {
     ],
   }
 }
+
+/** Only shown during an outage, because the first lines of a report name the ingresses that work. */
+const ingressLine = (_: ClusterReport, outages: readonly OutageReport[]): Service | null => {
+  const problems = outages.filter(({ kind }) => kind === 'ingress').map(({ problem }) => problem)
+  return problems.length === 0 ? null : { name: 'ingress', mark: bad, parts: problems, details: [] }
+}
+
+/** `3 registered · all calls to Cart/add fail · 203 calls wait`. */
+const registeredLine = ({ services }: ClusterReport, outages: readonly OutageReport[]): Service | null => {
+  const problems = outages.filter(isServiceOutage).map(({ problem }) => problem)
+  if (services === undefined && problems.length === 0) return null
+  const { waiting = 0, paused = 0 } = services?.calls ?? {}
+  const left = problems.length - maxProblems
+  return {
+    name: 'services',
+    mark: problems.length > 0 ? bad : paused > 0 ? warning : good,
+    parts: [
+      ...(services === undefined ? [] : [`${services.count || 'none'} registered`]),
+      ...problems.slice(0, maxProblems),
+      ...(left > 0 ? [counted(left, 'more outage')] : []),
+      ...(waiting > paused ? [counted(waiting - paused, 'waiting call')] : []),
+      ...(paused > 0 ? [counted(paused, 'paused call')] : []),
+    ],
+    details: [],
+  }
+}
+
+const maxProblems = 3
 
 /** `any one node · not n1 (N1) + n2 (N2) (metadata store)`. Not shown if something is broken already. */
 const toleranceLine = ({ tolerance, nodes, impact }: ClusterReport): Service | null => {

@@ -1,6 +1,6 @@
 import type { Finding, Severity } from '@restate-preflight/core'
 import { compareSeverity, isCounted, isHiddenByWaiver, worstSeverity } from '@restate-preflight/core/host'
-import type { Report } from '@restate-preflight/engine'
+import { isServiceOutage, outageKey, outagesInReport, type Report } from '@restate-preflight/engine'
 
 /** What is wrong with a cluster, reduced to what alerts compare. Texts are left out, because they contain times and counters. */
 export interface Condition {
@@ -9,6 +9,8 @@ export interface Condition {
   readonly isBlind: boolean
   readonly affectsCalls: boolean
   readonly stoppedPartitions: number
+  /** The keys of the outages: see `outageKey`. Missing in conditions that earlier versions have stored. */
+  readonly outages?: readonly string[]
   /** The findings that fail the gate, sorted: see `problemsIn`. */
   readonly problems: readonly string[]
 }
@@ -27,6 +29,7 @@ export const conditionOf = (report: Report, ignored: readonly string[] = []): Co
     isBlind,
     affectsCalls: impact.problem !== null && !isBlind,
     stoppedPartitions: impact.stoppedPartitions,
+    outages: [...new Set(outagesInReport(report).map(outageKey))],
     problems: problemsIn(own),
   }
 }
@@ -63,8 +66,12 @@ export const changeBetween = (
 ): 'worse' | 'better' | 'changed' | 'waived' | null => {
   if (now.isBlind) return before.isBlind ? null : 'worse'
   if (before.isBlind) return 'changed'
-  const added = now.problems.filter((key) => !before.problems.includes(key))
-  const gone = before.problems.filter((key) => !now.problems.includes(key))
+  const [known, current] = [
+    [...before.problems, ...outagesBefore(before, now)],
+    [...now.problems, ...(now.outages ?? [])],
+  ]
+  const added = current.filter((key) => !known.includes(key))
+  const gone = known.filter((key) => !current.includes(key))
   const difference = compareImpact(now, before) || compareSeverity(now.severity, before.severity)
   if (difference > 0) return 'worse'
   if (difference === 0 && added.length > 0) return gone.length === 0 ? 'worse' : 'changed'
@@ -74,11 +81,23 @@ export const changeBetween = (
   return isKnown ? 'better' : 'changed'
 }
 
-/** Positive if more calls are affected in `a`. */
-export const compareImpact = (a: Condition, b: Condition): number =>
-  a.stoppedPartitions - b.stoppedPartitions || Number(a.affectsCalls) - Number(b.affectsCalls)
+/** Positive if more calls are affected now. An outage of the cluster itself weighs more than any number of broken handlers. */
+export const compareImpact = (now: Condition, before: Condition): number => {
+  const moreOutages = (ofServices: boolean) =>
+    (now.outages ?? []).filter((key) => isServiceOutage(key) === ofServices).length -
+    outagesBefore(before, now).filter((key) => isServiceOutage(key) === ofServices).length
+  return now.stoppedPartitions - before.stoppedPartitions || moreOutages(false) || moreOutages(true)
+}
 
-const wasChecked = (problem: string, { checks }: Report): boolean =>
+/** An earlier version has only stored whether calls are affected. That is taken for the present outages, except for further handlers. */
+const outagesBefore = ({ outages, affectsCalls }: Condition, now: Condition): readonly string[] => {
+  if (outages !== undefined || !affectsCalls) return outages ?? []
+  const same = (now.outages ?? []).filter((key, index) => index === 0 || !isServiceOutage(key))
+  return same.length > 0 ? same : ['cluster']
+}
+
+const wasChecked = (problem: string, { checks, scope }: Report): boolean =>
+  (!isServiceOutage(problem) || scope?.services.status !== 'not-examined') &&
   !checks.some(
     ({ id, outcome }) => problem.split(' ')[0] === id && (outcome === 'unknown' || outcome === 'error'),
   )

@@ -147,6 +147,7 @@ export const unknownCondition = (severity: Severity): Condition => ({
   isBlind: true,
   affectsCalls: false,
   stoppedPartitions: 0,
+  outages: [],
   problems: [],
 })
 

@@ -44,6 +44,8 @@ export const clusterPage = ({ cluster, summary, timeline, alerts, last }: Cluste
   const [report, status] = [printable(cluster.report), printable(cluster.status)]
   const { glyph: sign, tone } = markOf(summary)
   const { answer, effect } = headlineIn({ summary, report, status })
+  // The state during a check lacks the outages that only its checks find.
+  const current = summary.changing ? status : (report ?? status)
   const facts =
     report === null
       ? []
@@ -66,8 +68,8 @@ export const clusterPage = ({ cluster, summary, timeline, alerts, last }: Cluste
         </div>
       </header>
       <div class="columns">
-        ${status === null ? null : servicesSection(status)}
-        ${timeline === null ? null : timelineSection(timeline, summary, last)}
+        ${current === null ? null : servicesSection(current)}
+        ${timeline === null ? null : timelineSection(timeline, summary, report, last)}
       </div>
       ${report === null ? null : findingsSection(report, summary.changing)}
       ${report === null ? null : registeredSection(report)} ${othersSection(summary)}
@@ -85,8 +87,8 @@ const headlineIn = ({ summary, report, status }: Results): Headline => {
     : currentHeadline(summary, report)
 }
 
-const servicesSection = ({ cluster }: StatusReport): Markup | null => {
-  const services = servicesOf(cluster)
+const servicesSection = (report: StatusReport): Markup | null => {
+  const services = servicesOf(report)
   if (services.length === 0) return null
   return section(
     'services',

@@ -24,6 +24,9 @@ const timeline: Timeline = {
   before: null,
   pauses: [],
   failures: [],
+  outages: [],
+  servicesExamined: [],
+  registrations: [],
   availability: null,
   hasEarlierRuns: false,
   nodes: [{ id: 'N1', name: 'n1', restarts: 0 }],
@@ -40,12 +43,16 @@ const timeline: Timeline = {
   })),
 }
 
-it('shows in the title how many clusters need attention', async () => {
+it('names the worst problem in the title', async () => {
   const rows = [await clusterOf('mail', failing()), await clusterOf('shop')].map(({ summary }) => ({
     summary,
     past: null,
   }))
-  expect(overviewPage(rows)).toContain('<title>1 of 2 clusters needs attention</title>')
+  const problem = 'mail: 1 of 4 partitions is stalled because n3 (N3) is unreachable'
+  expect(overviewPage(rows)).toContain(`<title>${problem}</title>`)
+  expect(overviewPage([...rows, ...rows])).toContain(
+    `<title>${problem} (and 1 more cluster with problems)</title>`,
+  )
   expect(overviewPage(rows.slice(1))).toContain('<title>1 cluster, no problems</title>')
 })
 
@@ -227,10 +234,12 @@ it('does not count an audit that saw a node which is back', async () => {
   ])
 })
 
-it('counts a cluster whose audit fails as one that needs attention', async () => {
+it('names the problem of an audit in the title', async () => {
   const { cluster } = await clusterOf('shop')
   const others = [await reportOf('shop', clusterBuilder(), failing(), { profile: 'audit' })]
   const summary = summaryOf({ ...cluster, others }, 60_000, Date.now())
   expect(summary).toMatchObject({ healthy: true, others: [{ profile: 'audit', passed: false }] })
-  expect(overviewPage([{ summary, past: null }])).toContain('<title>1 of 1 cluster needs attention</title>')
+  expect(overviewPage([{ summary, past: null }])).toContain(
+    '<title>shop (audit): The cluster was degraded</title>',
+  )
 })

@@ -1,13 +1,14 @@
 import type { ClusterState, NodeState } from '@restate-preflight/core'
 import { html, type Markup, nodeMark, stateMarks } from '@restate-preflight/reporters/page'
-import type { Past, StatePeriod } from '../timeline.ts'
+import type { Past, PastOutage, StatePeriod } from '../timeline.ts'
 
 /** The width of a bar in the units of its drawing. */
 const width = 1_000
 /** A short outage remains visible in a long time. */
 const minWidth = 4
 
-interface Segment {
+/** A part of a bar. Later ones cover earlier ones. */
+export interface Segment {
   readonly tone: string
   readonly text: string
   readonly since: string
@@ -20,29 +21,46 @@ export const endOf = ({ until, pauses }: Past): string =>
 
 /** The states of the cluster, or of a node, over time as a bar. */
 export const lane = (label: string, node: string | null, past: Past): Markup => {
-  const start = Date.parse(past.from)
-  const length = Math.max(Date.parse(endOf(past)) - start, 1)
-  const x = (instant: string) => (width * Math.max(Date.parse(instant) - start, 0)) / length
   const own = past.states.filter((period) => period.node === node).map(segmentOf)
   const failed =
     node === null ? past.failures.map((failure) => ({ ...failure, tone: 'bad', text: 'checks failed' })) : []
+  const outages = node === null ? past.outages.map(outageSegment) : []
   // Drawn later, problems are not covered by the states around them. The history continues a state through a time without data.
   const ordered = [
     ...own.filter(({ tone }) => tone === 'good'),
     ...failed,
     ...own.filter(({ tone }) => tone !== 'good'),
+    ...outages,
     ...withoutData(node, past),
   ]
   const words = own.slice(-3).map(({ text, since }) => `${text} since ${since.slice(11, 16)} UTC`)
-  const failure = failed.slice(-1).map(({ text, since }) => `; ${text} at ${since.slice(11, 16)} UTC`)
+  const failure = (outages.length > 0 ? outages : failed).slice(-1).map((one) => `; ${segmentText(one)}`)
+  return bar(`${label}: ${words.join(', then ') || 'unknown'}${failure.join('')}`, ordered, past)
+}
+
+export const outageSegment = ({ problem, since, until }: PastOutage): Segment => ({
+  tone: 'bad',
+  text: problem,
+  since,
+  until,
+})
+
+/** A segment for screen readers. */
+export const segmentText = ({ text, since }: Segment): string => `${text} at ${since.slice(11, 16)} UTC`
+
+/** Draws segments on the time of `past`. */
+export const bar = (description: string, segments: readonly Segment[], past: Past): Markup => {
+  const start = Date.parse(past.from)
+  const length = Math.max(Date.parse(endOf(past)) - start, 1)
+  const x = (instant: string) => (width * Math.max(Date.parse(instant) - start, 0)) / length
   return html`<svg
     class="lane"
     viewBox="0 0 ${width} 1"
     preserveAspectRatio="none"
     role="img"
-    aria-label="${label}: ${words.join(', then ') || 'unknown'}${failure.join('')}"
+    aria-label="${description}"
   >
-    ${ordered.map(({ tone, text, since, until }) => {
+    ${segments.map(({ tone, text, since, until }) => {
       const begin = Math.min(x(since), width - minWidth)
       return html`<rect
         class="${tone}"
@@ -66,7 +84,7 @@ const segmentOf = ({ node, state, since, until, lastSeenAt }: StatePeriod): Segm
 })
 
 /** The times without runs, and for a node, those in which no node answered. */
-const withoutData = (node: string | null, { states, pauses }: Past): readonly Segment[] => [
+export const withoutData = (node: string | null, { states, pauses }: Past): readonly Segment[] => [
   ...states
     .filter((period) => node !== null && period.node === null && period.state === 'no-contact')
     .map((period) => ({ ...segmentOf(period), tone: 'no-data', text: 'no data: no node answered' })),

@@ -17,23 +17,20 @@ export interface OverviewRow {
 
 /** All clusters, worst first. */
 export const overviewPage = (rows: readonly OverviewRow[], alerts: AlertList | null): Page => {
-  const problems = rows.filter(
-    ({ summary }) =>
-      (summary.verdict !== null && !summary.healthy) ||
-      summary.others.some(({ needsAttention }) => needsAttention),
-  ).length
+  const problems = rows.flatMap(({ summary }) => problemOf(summary) ?? [])
+  const [worst] = problems
   const waived = rows.filter(({ summary }) => summary.waived > 0).length
   const unchecked = rows.filter(({ summary }) => summary.verdict === null).length
   const clusters = counted(rows.length, 'cluster')
   const title =
-    problems > 0
-      ? `${problems} of ${clusters} ${problems === 1 ? 'needs' : 'need'} attention`
+    worst !== undefined
+      ? `${worst}${problems.length === 1 ? '' : ` (and ${counted(problems.length - 1, 'more cluster')} with problems)`}`
       : unchecked > 0
         ? `${unchecked} of ${clusters} not checked yet`
         : `${clusters}, ${waived > 0 ? `${waived} with waived findings` : 'no problems'}`
   return {
     title,
-    tone: problems > 0 ? 'bad' : unchecked + waived > 0 ? 'notice' : 'good',
+    tone: worst !== undefined ? 'bad' : unchecked + waived > 0 ? 'notice' : 'good',
     main: html`<h1>${title}</h1>
       <ul class="clusters">
         ${rows.map(rowOf)}
@@ -42,12 +39,20 @@ export const overviewPage = (rows: readonly OverviewRow[], alerts: AlertList | n
   }
 }
 
+/** `shop: n3 (N3) does not answer`; null if the cluster has no problem. */
+const problemOf = ({ title, answer, verdict, healthy, outages, others }: ClusterSummary): string | null => {
+  if ((verdict !== null && !healthy) || outages > 0) return `${title}: ${answer}`
+  const other = others.find(({ needsAttention }) => needsAttention)
+  return other === undefined ? null : `${title} (${other.profile}): ${other.answer}`
+}
+
 /** How a summary is marked. */
 export const markOf = ({
   verdict,
   healthy,
   changing,
   waived,
+  outages,
   others,
 }: ClusterSummary): { readonly glyph: string; readonly tone: Tone } => {
   if (verdict === null || changing) return { glyph: '\u2026', tone: 'notice' }
@@ -56,7 +61,8 @@ export const markOf = ({
       glyph: verdictGlyphs[verdict === 'ok' ? 'inconclusive' : verdict],
       tone: verdict === 'failing' ? 'bad' : 'warning',
     }
-  const isWell = verdict === 'ok' && waived === 0 && !others.some(({ needsAttention }) => needsAttention)
+  const isWell =
+    verdict === 'ok' && waived + outages === 0 && !others.some(({ needsAttention }) => needsAttention)
   return isWell
     ? { glyph: verdictGlyphs.ok, tone: 'good' }
     : { glyph: verdictGlyphs.degraded, tone: 'warning' }

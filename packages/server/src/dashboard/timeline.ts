@@ -1,4 +1,5 @@
 import { elapsed } from '@restate-preflight/core/host'
+import type { Report } from '@restate-preflight/engine'
 import {
   eventText,
   glyph,
@@ -14,12 +15,18 @@ import type { ClusterSummary } from '../summary.ts'
 import type { Timeline } from '../timeline.ts'
 import { endOf, lane } from './lane.ts'
 import { runPath } from './paths.ts'
+import { serviceLanes } from './service-lanes.ts'
 import { localTime } from './time.ts'
 
 const periods = ['1h', '24h', '7d', '30d']
 
-/** The states of the nodes over time, and the events. `last` is the time that is shown, for example `24h`. */
-export const timelineSection = (timeline: Timeline, summary: ClusterSummary, last: string): Markup =>
+/** The states of the nodes and services over time, and the events. `last` is the time that is shown, for example `24h`. */
+export const timelineSection = (
+  timeline: Timeline,
+  summary: ClusterSummary,
+  report: Report | null,
+  last: string,
+): Markup =>
   section(
     'timeline',
     'Timeline',
@@ -29,7 +36,7 @@ export const timelineSection = (timeline: Timeline, summary: ClusterSummary, las
       </nav>
       ${timeline.availability === null ? null : availabilityOf(timeline.availability)}
     </div>`,
-    lanesOf(timeline, summary),
+    lanesOf(timeline, summary, report),
     eventsOf(timeline, summary.name, last),
   )
 
@@ -42,7 +49,7 @@ const availabilityOf = ({ percent, checkedSeconds, unavailableSeconds }: Availab
     </span>
   </p>`
 
-const lanesOf = (timeline: Timeline, { nodes, outdated }: ClusterSummary): Markup => {
+const lanesOf = (timeline: Timeline, { nodes, outdated }: ClusterSummary, report: Report | null): Markup => {
   const name = namesOf(timeline.nodes)
   // Before a node is provisioned, it only has an address. After that, it appears with its ID.
   const named = timeline.nodes.filter((node) => node.name !== null || nodes.some(({ id }) => id === node.id))
@@ -55,6 +62,7 @@ const lanesOf = (timeline: Timeline, { nodes, outdated }: ClusterSummary): Marku
   return html`<div class="lanes">
     <div><span>Cluster</span> ${lane('Cluster', null, timeline)}</div>
     ${named.map(({ id }) => html`<div><span>${name(id)}</span> ${lane(name(id), id, timeline)} ${stateOf(id)}</div>`)}
+    ${serviceLanes(timeline, outdated ? null : report)}
     <p class="ends faint">${localTime(timeline.from)} ${localTime(endOf(timeline))}</p>
   </div>`
 }

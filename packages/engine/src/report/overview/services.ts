@@ -1,5 +1,5 @@
 import { compareText, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import type { InvocationStatus, Service } from '@restate-preflight/core/model'
+import type { Deployment, Instant, InvocationStatus, Service } from '@restate-preflight/core/model'
 
 /** The registered services and their open calls. */
 export interface ServicesReport {
@@ -8,6 +8,19 @@ export interface ServicesReport {
   readonly calls: CallCounts
   /** At most 100 services. Those with the most waiting calls come first. */
   readonly listed: readonly ServiceReport[]
+  /** The 10 latest deployments, the newest first. Missing if deployments were not read, and in reports of earlier versions. */
+  readonly registrations?: readonly RegistrationReport[] | undefined
+}
+
+/** The registration of a deployment. If it is registered again with `force`, it keeps its ID and gets a new time. */
+export interface RegistrationReport {
+  readonly deployment: string
+  /** By the clock of the server. */
+  readonly registeredAt: Instant
+  /** The number of its services. */
+  readonly count: number
+  /** Its first 20 services. The revision is null if the service has a later one. */
+  readonly services: readonly { readonly name: string; readonly revision: number | null }[]
 }
 
 /** A service with its latest deployment and its open calls. */
@@ -32,6 +45,8 @@ export interface CallCounts {
 }
 
 const maxListed = 100
+const maxRegistrations = 10
+const maxServicesOfDeployment = 20
 const waiting: readonly InvocationStatus[] = ['pending', 'ready', 'backing-off', 'paused']
 
 /** Undefined unless both services and invocations were read. */
@@ -55,6 +70,7 @@ export const servicesOf = (snapshot: Snapshot): ServicesReport | undefined => {
       ),
     }
   }
+  const deployments = valueOf(snapshot, facts.deployments)
   const byService = Map.groupBy(open, ({ service }) => service)
   return {
     count: services.length,
@@ -68,5 +84,23 @@ export const servicesOf = (snapshot: Snapshot): ServicesReport | undefined => {
       }))
       .sort((a, b) => b.calls.waiting - a.calls.waiting || compareText(a.name, b.name))
       .slice(0, maxListed),
+    ...(deployments !== undefined && { registrations: registrationsOf(deployments, services) }),
   }
 }
+
+const registrationsOf = (
+  deployments: readonly Deployment[],
+  services: readonly Service[],
+): readonly RegistrationReport[] =>
+  deployments
+    .toSorted((a, b) => Date.parse(b.createdAt) - Date.parse(a.createdAt))
+    .slice(0, maxRegistrations)
+    .map(({ id, createdAt, services: names }) => ({
+      deployment: id,
+      registeredAt: createdAt,
+      count: names.length,
+      services: names.slice(0, maxServicesOfDeployment).map((name) => ({
+        name,
+        revision: services.find((one) => one.name === name && one.deployment === id)?.revision ?? null,
+      })),
+    }))

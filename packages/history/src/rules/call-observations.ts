@@ -1,0 +1,53 @@
+/**
+ * What a run shows about calls: outages, deployments, and whether it has examined the services. These observations have no value, because
+ * earlier versions that share the history fail on a changing value of an unknown kind, and ignore all others.
+ * @packageDocumentation
+ */
+
+import {
+  isServiceOutage,
+  outageKey,
+  outagesInReport,
+  type RegistrationReport,
+  type Report,
+} from '@restate-preflight/engine'
+import type { Observation } from './observations.ts'
+import { parsed } from './pack.ts'
+
+export const callObservationsOf = (report: Report): readonly Observation[] => [
+  // Of several outages with one key, the last observation is kept.
+  ...outagesInReport(report)
+    .slice(0, maxOutages)
+    .toReversed()
+    .map((outage) => observation('outage', outageKey(outage).slice(0, maxKeyLength), outage.problem)),
+  ...(report.cluster.services?.registrations ?? []).map((one) =>
+    observation('deployment', `${one.deployment} ${one.registeredAt}`, JSON.stringify(one)),
+  ),
+  ...(report.scope?.services.status === 'examined' ? [observation('services', report.run.profile, '')] : []),
+]
+
+/** Whether a run has examined the part of the cluster in which the outage with this key was seen. Only then can it end the outage. */
+export const wouldShowOutage = (key: string, { scope }: Report): boolean => {
+  if (scope === undefined) return true
+  // A query of the Admin API needs all partitions, so it also shows that they work.
+  const parts = isServiceOutage(key) ? [scope.services] : [scope.nodes, scope.services]
+  return parts.some(({ status }) => status === 'examined')
+}
+
+/** The registration in the label of a period of the kind `deployment`. */
+export const registrationIn = ({ label }: Observation): RegistrationReport | null => parsed(label)
+
+/** The service in the subject of a period of the kind `outage`; null if it names none. */
+export const serviceIn = ({ subject }: Observation): string | null =>
+  /^\w+ ([^/]+)/.exec(subject)?.[1] ?? null
+
+const maxOutages = 100
+/** PostgreSQL limits the size of index entries. */
+const maxKeyLength = 500
+
+const observation = (kind: Observation['kind'], subject: string, label: string): Observation => ({
+  kind,
+  subject,
+  value: '',
+  label,
+})
