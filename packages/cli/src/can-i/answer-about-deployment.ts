@@ -11,14 +11,10 @@ import {
 import { canIDeploymentPretty } from '@restate-preflight/reporters'
 import { adminEndpointOf } from '../admin-endpoint.ts'
 import type { ClusterFlags } from '../cluster-flags.ts'
+import { startRun } from '../command-run.ts'
 import { durationOf } from '../flag-values.ts'
 import { gatewayOf } from '../gateway.ts'
-import { interruptible } from '../interruption.ts'
-import { parseOutputs, writeReport } from '../outputs.ts'
-import { showProgress } from '../progress.ts'
-import { onSameCluster } from '../same-cluster.ts'
-import { openSource } from '../source.ts'
-import { standardStreams } from '../streams.ts'
+import { parseOutputs } from '../outputs.ts'
 import type { DeploymentFlags } from './deployment-flags.ts'
 import { deploymentQuestion } from './deployment-question.ts'
 import type { Subject } from './subject.ts'
@@ -40,26 +36,19 @@ export const answerAboutDeployment = async (
   const { question, reads } = deploymentQuestion(subject, flags)
   const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
   const waitMs = durationOf('wait', flags.wait, '5m') ?? 0
-  const streams = standardStreams(flags['no-color'])
-  using interruption = interruptible(settings.timeoutMs + waitMs)
-  using progress = showProgress(streams.stderr)
-  await using cluster = await openSource(settings, undefined, progress, [])
+  using run = startRun(flags, settings, { prepared: null, timeoutMs: settings.timeoutMs + waitMs })
+  await using cluster = await run.open()
   await using gateway = await gatewayOf(settings)
-  const answer = await canIDeployment({
+  const report = await canIDeployment({
     tool,
     source: alsoReading(cluster, reads, settings, gateway),
     question,
     waitMs,
-    signal: interruption.signal,
+    signal: run.signal,
     clock: systemClock,
-    onProgress: ({ because, leftMs }) => progress.blocked(because, leftMs),
+    onProgress: ({ because, leftMs }) => run.progress.blocked(because, leftMs),
   })
-  progress.done()
-  const report = onSameCluster(answer, flags, settings)
-  process.exitCode = report.exitCode
-  writeReport(outputs, streams.stdout, report, (_, style) =>
-    canIDeploymentPretty(report, { ...style, verbose: flags.verbose }),
-  )
+  run.finish(report, { outputs, exitCode: report.exitCode, pretty: canIDeploymentPretty })
 }
 
 /** The cluster, with the fact that the question needs. */

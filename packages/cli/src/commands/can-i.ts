@@ -3,18 +3,14 @@ import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
 import { canI, systemClock } from '@restate-preflight/engine'
 import { PreflightCommand } from '../base-command.ts'
+import { startRun } from '../command-run.ts'
 import { registerFlags, removalFlags } from '../can-i/deployment-flags.ts'
 import { subjectOf } from '../can-i/subject.ts'
 import { configFlags, connectionFlags, outputFlags } from '../flags.ts'
 import { durationOf, versionOf } from '../flag-values.ts'
 import { kubernetesOf } from '../gateway.ts'
-import { interruptible } from '../interruption.ts'
-import { parseOutputs, writeReport } from '../outputs.ts'
+import { parseOutputs } from '../outputs.ts'
 import { prepareForRestart } from '../prepare.ts'
-import { showProgress } from '../progress.ts'
-import { onSameCluster } from '../same-cluster.ts'
-import { openSource } from '../source.ts'
-import { standardStreams } from '../streams.ts'
 import { withNodes } from '../with-nodes.ts'
 
 export default class CanI extends PreflightCommand {
@@ -109,44 +105,33 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     const downtimeMs = durationOf('downtime', flags.downtime, '2m')
     const to = flags.to === undefined ? undefined : versionOf('to', flags.to)
     const settings = withNodes(given)
-    const { plan, collectors } = await prepareForRestart(loaded, settings)
+    const prepared = await prepareForRestart(loaded, settings)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const waitMs = durationOf('wait', flags.wait, '5m') ?? 0
-    const streams = standardStreams(flags['no-color'])
-    using interruption = interruptible(settings.timeoutMs + waitMs)
-    using progress = showProgress(streams.stderr)
-    await using source = await openSource(settings, flags.from, progress, collectors)
+    using run = startRun(flags, settings, { prepared, timeoutMs: settings.timeoutMs + waitMs })
+    const { signal, progress } = run
+    await using source = await run.open()
     if (kubeNode !== undefined) {
       const { api, namespace } = await kubernetesOf(settings)
       const { requireKubeNode } = await import('@restate-preflight/kubernetes')
-      await requireKubeNode(api, namespace, kubeNode, interruption.signal)
+      await requireKubeNode(api, namespace, kubeNode, signal)
     }
-    const { report: answer, snapshot } = await canI({
+    const { report, snapshot } = await canI({
       tool: this.tool,
       source,
-      checks: plan.planned,
+      checks: prepared.plan.planned,
       step,
       nodes: { names, zone: flags.zone, kubeNode },
       to,
       downtimeMs,
       withLargest: flags.max,
       waitMs,
-      signal: interruption.signal,
+      signal,
       clock: systemClock,
       onWait: progress.waiting,
       onAnswer: ({ because }, leftMs) => progress.blocked(because, leftMs),
     })
-    progress.done()
-    const report = onSameCluster(
-      answer,
-      flags,
-      { ...settings, addresses: snapshot.addresses },
-      snapshot.kubernetes,
-    )
-    process.exitCode = report.exitCode
     const { canIPretty } = await import('@restate-preflight/reporters')
-    writeReport(outputs, streams.stdout, report, (_, style) =>
-      canIPretty(report, { ...style, verbose: flags.verbose }),
-    )
+    run.finish(report, { outputs, exitCode: report.exitCode, pretty: canIPretty, snapshot })
   }
 }

@@ -4,14 +4,11 @@ import { actionsFor, actionText, capturableFacts } from '@restate-preflight/core
 import { exitCodes, type Report, runChecks } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
 import { PreflightCommand } from '../base-command.ts'
+import { startRun } from '../command-run.ts'
 import { parseBytes } from '../flag-values.ts'
 import { configFlags, connectionFlags, judgementFlags } from '../flags.ts'
-import { interruptible } from '../interruption.ts'
 import { judgingOf } from '../judging.ts'
 import { prepare, waiversOf } from '../prepare.ts'
-import { showProgress } from '../progress.ts'
-import { openSource } from '../source.ts'
-import { standardStreams } from '../streams.ts'
 
 const defaultMaxBytes = 16 * 2 ** 20
 
@@ -70,10 +67,9 @@ Exit codes: 0 written, 2 invalid usage or configuration, 3 written, but no node 
     const settings = this.settingsFrom(loaded, settable)
     const prepared = await prepare(loaded, settings)
     const waivers = await waiversOf(loaded, settings, prepared.plugins)
-    const streams = standardStreams()
-    using interruption = interruptible(settings.timeoutMs)
-    using progress = showProgress(streams.stderr)
-    await using source = await openSource(settings, undefined, progress, prepared.collectors)
+    using run = startRun(settable, settings, { prepared })
+    const { signal, progress } = run
+    await using source = await run.open()
     const { report, recording } = await runChecks({
       ...judgingOf(settings, prepared, waivers, this.tool),
       // A capture shows the cluster as it is now.
@@ -81,7 +77,7 @@ Exit codes: 0 written, 2 invalid usage or configuration, 3 written, but no node 
       source,
       also: settings.select.length === 0 ? capturableFacts : [],
       runId: randomUUID(),
-      signal: interruption.signal,
+      signal,
       onWait: progress.waiting,
     })
     progress.done()

@@ -5,6 +5,7 @@ import type { LoadedConfig } from '@restate-preflight/config'
 import { allClustersFormatNames, formatNames } from '@restate-preflight/reporters/formats'
 import { PreflightCommand } from '../base-command.ts'
 import { checkCluster } from '../check-cluster.ts'
+import { startRun } from '../command-run.ts'
 import { formatsFor } from '../compat/formats.ts'
 import {
   acceptanceFlags,
@@ -16,13 +17,9 @@ import {
   outputFlags,
   recordFlags,
 } from '../flags.ts'
-import { interruptible } from '../interruption.ts'
 import { outputsForAll, parseOutputs, writeOutput } from '../outputs.ts'
 import { prepare, waiversOf } from '../prepare.ts'
-import { showProgress } from '../progress.ts'
-import { onSameCluster, onSameClusters } from '../same-cluster.ts'
-import { openSource, readRecording } from '../source.ts'
-import { standardStreams } from '../streams.ts'
+import { readRecording } from '../source.ts'
 
 export default class Check extends PreflightCommand {
   static override summary = 'Check a cluster and report problems.'
@@ -99,29 +96,27 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     const settings = this.settingsOfWords(loaded, flags, argv)
     const outputs = parseOutputs(settings.output, formatsFor(settings.output))
     const prepared = await prepare(loaded, settings)
-    const { plugins, collectors } = prepared
+    const { plugins } = prepared
     const waivers = await waiversOf(loaded, settings, plugins)
     const earlier = flags.since === undefined ? undefined : await readRecording(flags.since)
-    const streams = standardStreams(flags['no-color'])
-    using interruption = interruptible(settings.timeoutMs)
-    using progress = showProgress(streams.stderr)
+    using run = startRun(flags, settings, { prepared })
+    const { streams, signal, progress } = run
     const history = flags.record ? await import('../history/recorder.ts') : undefined
     const { report, recording } = await checkCluster({
       settings,
       prepared,
       waivers,
       tool: this.tool,
-      open: () => openSource(settings, flags.from, progress, collectors),
+      open: run.open,
       openRecorder: history && (() => history.openRecorder(settings, streams.stderr)),
       earlier,
-      signal: interruption.signal,
+      signal,
       progress,
     })
     process.exitCode = report.gate.exitCode
     const { sayUnwritten, writeFormats } = await import('../write-formats.ts')
     const context = { flags, stdout: streams.stdout, plugins, env: process.env }
-    const completed = onSameCluster(report, flags, settings)
-    sayUnwritten(await writeFormats(outputs, completed, context), streams.stderr)
+    sayUnwritten(await writeFormats(outputs, run.completed(report), context), streams.stderr)
     // Last, because an error must not prevent the reports.
     if (flags['save-snapshot'] !== undefined)
       writeOutput(`${JSON.stringify(recording)}\n`, flags['save-snapshot'])
@@ -140,10 +135,8 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     const outputs = outputsForAll(parseOutputs(settings.output, formatNames), allClustersFormatNames)
     const prepared = await prepare(loaded, settings)
     const waivers = await waiversOf(loaded, settings, prepared.plugins)
-    const streams = standardStreams(flags['no-color'])
-    using interruption = interruptible(settings.timeoutMs)
-    using progress = showProgress(streams.stderr)
-    const { signal } = interruption
+    using run = startRun(flags, settings, { prepared, settingsOf })
+    const { streams, signal, progress } = run
     const history = flags.record ? await import('../history/recorder.ts') : undefined
     const report = await checkAll({
       ...prepared,
@@ -157,8 +150,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     progress.done()
     process.exitCode = report.exitCode
     const { sayUnwritten, writeAllClusters } = await import('../write-formats.ts')
-    const completed = onSameClusters(report, flags, settingsOf)
-    const failures = await writeAllClusters(outputs, completed, { flags, stdout: streams.stdout })
+    const failures = await writeAllClusters(outputs, run.completed(report), { flags, stdout: streams.stdout })
     sayUnwritten(failures, streams.stderr)
   }
 }

@@ -2,14 +2,12 @@ import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { compare, exitCodes, type DiffReport } from '@restate-preflight/engine'
 import { PreflightCommand } from '../base-command.ts'
+import { startRun } from '../command-run.ts'
 import { configFlags, connectionFlags, outputFlags } from '../flags.ts'
-import { interruptible } from '../interruption.ts'
 import { judgingOf } from '../judging.ts'
 import { interruptedOr } from '../metadata-flags.ts'
-import { parseOutputs, writeReport } from '../outputs.ts'
+import { parseOutputs } from '../outputs.ts'
 import { prepare, waiversOf } from '../prepare.ts'
-import { showProgress } from '../progress.ts'
-import { standardStreams } from '../streams.ts'
 
 export default class Diff extends PreflightCommand {
   static override summary = 'Show what changed between two reports, snapshots or clusters.'
@@ -57,27 +55,24 @@ Exit codes: 0 compared, 1 differences found and --exit-code is set, 2 invalid us
     const loaded = await this.readConfig(flags)
     const settings = this.settingsFrom(loaded, flags)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
-    const streams = standardStreams(flags['no-color'])
     const prepared = await prepare(loaded, settings)
     const waivers = await waiversOf(loaded, settings, prepared.plugins)
     const judging = judgingOf(settings, prepared, waivers, this.tool)
-    using interruption = interruptible(settings.timeoutMs)
-    using progress = showProgress(streams.stderr)
-    const { signal } = interruption
+    using run = startRun(flags, settings, { prepared })
+    const { signal, progress } = run
     const { readSide } = await import('../diff/side.ts')
     const settingsOf = (address?: readonly string[]) =>
       address === undefined ? settings : this.settingsFrom(loaded, { ...flags, address: [...address] })
     const context = { settingsOf, judging, collectors: prepared.collectors, signal, progress }
     const before = await readSide(args.before, context)
     const after = await readSide(args.after, context)
-    progress.done()
     const report = compare(before, after)
     const silent = [before, after].some(
       ({ kind, report: { cluster } }) => kind === 'cluster' && cluster.lifecycle.state === 'no-contact',
     )
-    process.exitCode = interruptedOr(signal, exitCodeOf(report, silent, flags['exit-code']))
+    const exitCode = interruptedOr(signal, exitCodeOf(report, silent, flags['exit-code']))
     const { diffPretty } = await import('@restate-preflight/reporters')
-    writeReport(outputs, streams.stdout, report, diffPretty)
+    run.finish(report, { outputs, exitCode, pretty: diffPretty })
   }
 }
 

@@ -14,6 +14,7 @@ import { PreflightError } from '@restate-preflight/core'
 import { formatNames, printable } from '@restate-preflight/reporters/formats'
 import { PreflightCommand } from '../base-command.ts'
 import { checkCluster } from '../check-cluster.ts'
+import { type RunFlags, startRun } from '../command-run.ts'
 import { expectedIn } from '../compat/files.ts'
 import { formatsFor } from '../compat/formats.ts'
 import { describeError } from '../errors.ts'
@@ -28,12 +29,10 @@ import {
 } from '../flags.ts'
 import { durationOf } from '../flag-values.ts'
 import type { RunOptions } from '../gate/run-command.ts'
-import { interruptible } from '../interruption.ts'
 import { parseOutputs } from '../outputs.ts'
 import { prepare, waiversOf, wantedOf, type Prepared } from '../prepare.ts'
-import { showProgress } from '../progress.ts'
 import { onSameCluster } from '../same-cluster.ts'
-import { openSource, readReport } from '../source.ts'
+import { readReport } from '../source.ts'
 import { outputFailure } from '../standard-streams.ts'
 import { standardStreams, type Streams } from '../streams.ts'
 
@@ -112,14 +111,7 @@ export default class Gate extends PreflightCommand {
     const saved = flags.report === undefined ? null : await readReport(flags.report)
     const report =
       saved === null
-        ? await this.check(loaded, settings, {
-            prepared,
-            policy,
-            from: flags.from,
-            waitMs,
-            streams,
-            isRecorded: flags.record,
-          })
+        ? await this.check(loaded, settings, { flags, prepared, policy, waitMs })
         : gateAgain(saved, policy, {
             nowMs: systemClock.now(),
             wanted: expectedIn(saved, wantedOf(prepared)),
@@ -161,12 +153,12 @@ export default class Gate extends PreflightCommand {
   private async check(
     loaded: LoadedConfig,
     settings: Settings,
-    { prepared, policy, from, waitMs, streams, isRecorded }: CheckOptions,
+    { flags, prepared, policy, waitMs }: CheckOptions,
   ): Promise<Report> {
     const waivers = await waiversOf(loaded, settings, prepared.plugins)
-    using interruption = interruptible(waitMs ?? settings.timeoutMs)
-    using progress = showProgress(streams.stderr)
-    const history = isRecorded ? await import('../history/recorder.ts') : undefined
+    using checking = startRun(flags, settings, { prepared, timeoutMs: waitMs ?? settings.timeoutMs })
+    const { streams, signal, progress } = checking
+    const history = flags.record ? await import('../history/recorder.ts') : undefined
     const onNotPassed = ({ gate }: Report, hasChanged: boolean): void => {
       progress.done()
       if (hasChanged)
@@ -180,23 +172,21 @@ export default class Gate extends PreflightCommand {
       waivers,
       tool: this.tool,
       policy,
-      open: () => openSource(settings, from, progress, prepared.collectors),
+      open: checking.open,
       openRecorder: history && (() => history.openRecorder(settings, streams.stderr)),
       untilPassed: waitMs === null ? undefined : { attemptMs: settings.timeoutMs, onNotPassed },
-      signal: interruption.signal,
+      signal,
       progress,
     })
-    return waitMs === null ? report : withInterruption(report, interruption.signal)
+    return waitMs === null ? report : withInterruption(report, signal)
   }
 }
 
 interface CheckOptions {
+  readonly flags: RunFlags & { readonly record: boolean }
   readonly prepared: Prepared
   readonly policy: GatePolicy
-  readonly from: string | undefined
   readonly waitMs: number | null
-  readonly streams: Streams
-  readonly isRecorded: boolean
 }
 
 /** If the user interrupts the wait, the command does not run, and the exit code shows the signal. */

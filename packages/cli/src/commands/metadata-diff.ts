@@ -2,12 +2,10 @@ import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
 import { PreflightCommand } from '../base-command.ts'
-import { interruptible } from '../interruption.ts'
+import { startRun } from '../command-run.ts'
 import { repeatable } from '../flags.ts'
 import { endOfWatch, interruptedOr, intervalOf, metadataFlags } from '../metadata-flags.ts'
-import { parseOutputs, writeReport, watchesAsJson } from '../outputs.ts'
-import { onSameCluster } from '../same-cluster.ts'
-import { standardStreams } from '../streams.ts'
+import { parseOutputs, watchesAsJson } from '../outputs.ts'
 
 export default class MetadataDiff extends PreflightCommand {
   static override summary = 'Compare the metadata in two places by node, partition and log.'
@@ -52,9 +50,8 @@ Exit codes: 0 no differences, 1 differences found, 3 some metadata could not be 
     const keys = flags.key ?? []
     const redact = !flags['no-redact']
     const [first, second] = places(args.before, args.after, flags.watch)
-    const streams = standardStreams(flags['no-color'])
-    using interruption = interruptible(settings.timeoutMs)
-    const { signal } = interruption
+    using run = startRun(flags, settings, { prepared: null })
+    const { signal } = run
     const asJson = flags.watch && watchesAsJson(outputs)
     const { connect } = await import('../connection.ts')
     const { operandOf, readOperand } = await import('../metadata/operands.ts')
@@ -105,10 +102,10 @@ Exit codes: 0 no differences, 1 differences found, 3 some metadata could not be 
       process.exitCode = endOfWatch(signal)
       return
     }
-    const report = onSameCluster(await compare(), flags, settings)
-    process.exitCode = interruptedOr(signal, diffExitCode(report))
+    const report = await compare()
+    const exitCode = interruptedOr(signal, diffExitCode(report))
     const { metadataDiffPretty } = await import('@restate-preflight/reporters')
-    writeReport(outputs, streams.stdout, report, metadataDiffPretty)
+    run.finish(report, { outputs, exitCode, pretty: metadataDiffPretty })
   }
 }
 

@@ -3,14 +3,12 @@ import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
 import { isCachedKey, mayHoldSecrets, metadataPlaces } from '@restate-preflight/core/host'
 import { PreflightCommand } from '../base-command.ts'
-import { interruptible } from '../interruption.ts'
+import { startRun } from '../command-run.ts'
 import { repeatable } from '../flags.ts'
 import { endOfWatch, fromFlag, interruptedOr, intervalOf, metadataFlags } from '../metadata-flags.ts'
 import type { GetRequest } from '../metadata/get.ts'
-import { parseOutputs, writeOutput, writeReport, watchesAsJson } from '../outputs.ts'
-import { onSameCluster } from '../same-cluster.ts'
+import { parseOutputs, writeOutput, watchesAsJson } from '../outputs.ts'
 import { readRecording } from '../source.ts'
-import { standardStreams } from '../streams.ts'
 
 export default class MetadataGet extends PreflightCommand {
   static override summary = 'Show a decoded key of the metadata store.'
@@ -73,18 +71,19 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
       flags,
     )
     const intervalMs = intervalOf(flags.interval)
-    const streams = standardStreams(flags['no-color'])
-    using interruption = interruptible(settings.timeoutMs)
-    const { signal } = interruption
+    using run = startRun(flags, settings, { prepared: null })
+    const { signal } = run
     const { connect } = await import('../connection.ts')
     const { getExitCode, getReport, readOne } = await import('../metadata/get.ts')
     const { json, metadataGetPretty } = await import('@restate-preflight/reporters')
     if (flags.from !== undefined) {
       const { getReportOf } = await import('../metadata/in-snapshot.ts')
-      const saved = onSameCluster(getReportOf(await readRecording(flags.from), args.key), flags, settings)
-      process.exitCode = getExitCode(saved)
-      writeReport(parseOutputs(wanted, ['pretty', 'json']), streams.stdout, saved, metadataGetPretty)
-      return
+      const saved = getReportOf(await readRecording(flags.from), args.key)
+      return run.finish(saved, {
+        outputs: parseOutputs(wanted, ['pretty', 'json']),
+        exitCode: getExitCode(saved),
+        pretty: metadataGetPretty,
+      })
     }
     await using cluster = await connect(settings)
     if (flags.watch) {
@@ -101,10 +100,10 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
       return
     }
     const result = await readOne(cluster, request, signal)
-    const report = onSameCluster(getReport(result, request), flags, settings)
+    const report = run.completed(getReport(result, request))
     process.exitCode = interruptedOr(signal, getExitCode(report))
     const { dumpLines } = await import('../metadata/dump.ts')
-    const { width, color } = streams.stdout
+    const { width, color } = run.streams.stdout
     const raw = result.read.status === 'present' ? result.read.raw : null
     for (const { format, file } of outputs) {
       const pretty = metadataGetPretty(report, { width, color: color && file === null })

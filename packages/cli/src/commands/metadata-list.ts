@@ -1,12 +1,8 @@
 import { exitCodes } from '@restate-preflight/engine'
 import { PreflightCommand } from '../base-command.ts'
-import { interruptible } from '../interruption.ts'
+import { startRun } from '../command-run.ts'
 import { endOfWatch, fromFlag, interruptedOr, intervalOf, metadataFlags } from '../metadata-flags.ts'
-import { parseOutputs, writeReport, watchesAsJson } from '../outputs.ts'
-import { showProgress } from '../progress.ts'
-import { onSameCluster } from '../same-cluster.ts'
-import { openSource } from '../source.ts'
-import { standardStreams } from '../streams.ts'
+import { parseOutputs, watchesAsJson } from '../outputs.ts'
 
 export default class MetadataList extends PreflightCommand {
   static override summary = 'List the keys of the metadata store with their version, size and codec.'
@@ -27,9 +23,8 @@ Exit codes: 0 all keys were read and decoded, 1 a key cannot be decoded, 3 a key
     const settings = this.settingsFrom(await this.readConfig(flags), flags)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const intervalMs = intervalOf(flags.interval)
-    const streams = standardStreams(flags['no-color'])
-    using interruption = interruptible(settings.timeoutMs)
-    const { signal } = interruption
+    using run = startRun(flags, settings, { prepared: null })
+    const { signal } = run
     if (flags.watch) {
       const { connect } = await import('../connection.ts')
       const { readKeys } = await import('../metadata/read-keys.ts')
@@ -47,18 +42,15 @@ Exit codes: 0 all keys were read and decoded, 1 a key cannot be decoded, 3 a key
       return
     }
     const { listedFacts, listReportOf } = await import('../metadata/in-snapshot.ts')
-    using progress = showProgress(streams.stderr)
-    await using source = await openSource(settings, flags.from, progress, [])
-    const snapshot = await source.collect({ needs: listedFacts, signal })
-    progress.done()
-    const report = onSameCluster(listReportOf(snapshot), flags, settings)
+    await using source = await run.open()
+    const report = listReportOf(await source.collect({ needs: listedFacts, signal }))
     const damaged = report.keys.some(({ summary }) => summary?.failure != null)
     const unread = report.keys.some(({ error }) => error !== null)
-    process.exitCode = interruptedOr(
+    const exitCode = interruptedOr(
       signal,
       damaged ? exitCodes.failed : unread ? exitCodes.inconclusive : exitCodes.passed,
     )
     const { metadataListPretty } = await import('@restate-preflight/reporters')
-    writeReport(outputs, streams.stdout, report, metadataListPretty)
+    run.finish(report, { outputs, exitCode, pretty: metadataListPretty })
   }
 }

@@ -2,11 +2,9 @@ import { exitCodes } from '@restate-preflight/engine'
 import { wellKnownKeys } from '@restate-preflight/core/host'
 import * as Args from '@oclif/core/args'
 import { PreflightCommand } from '../base-command.ts'
-import { interruptible } from '../interruption.ts'
+import { startRun } from '../command-run.ts'
 import { endOfWatch, interruptedOr, intervalOf, metadataFlags } from '../metadata-flags.ts'
-import { parseOutputs, writeReport, watchesAsJson } from '../outputs.ts'
-import { onSameCluster } from '../same-cluster.ts'
-import { standardStreams } from '../streams.ts'
+import { parseOutputs, watchesAsJson } from '../outputs.ts'
 
 export default class MetadataVersions extends PreflightCommand {
   static override summary = 'Compare the metadata versions of the store and all node caches.'
@@ -33,9 +31,8 @@ Exit codes: 0 the store was read through at least one node, 3 it could not be re
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const intervalMs = intervalOf(flags.interval)
     const keys = argv.length === 0 ? wellKnownKeys : argv.map(String)
-    const streams = standardStreams(flags['no-color'])
-    using interruption = interruptible(settings.timeoutMs)
-    const { signal } = interruption
+    using run = startRun(flags, settings, { prepared: null })
+    const { signal } = run
     const { connect } = await import('../connection.ts')
     const { versionsReport } = await import('../metadata/versions.ts')
     await using cluster = await connect(settings)
@@ -56,10 +53,9 @@ Exit codes: 0 the store was read through at least one node, 3 it could not be re
       process.exitCode = endOfWatch(signal)
       return
     }
-    const report = onSameCluster(await compare(), flags, settings)
-    const exitCode = report.error === null ? exitCodes.passed : exitCodes.inconclusive
-    process.exitCode = interruptedOr(signal, exitCode)
+    const report = await compare()
+    const exitCode = interruptedOr(signal, report.error === null ? exitCodes.passed : exitCodes.inconclusive)
     const { metadataVersionsPretty } = await import('@restate-preflight/reporters')
-    writeReport(outputs, streams.stdout, report, metadataVersionsPretty)
+    run.finish(report, { outputs, exitCode, pretty: metadataVersionsPretty })
   }
 }

@@ -7,14 +7,12 @@ import {
 } from '@restate-preflight/engine'
 import { configuredClusters } from '../all-clusters.ts'
 import { PreflightCommand } from '../base-command.ts'
+import { startRun } from '../command-run.ts'
 import { durationOf } from '../flag-values.ts'
 import { allFlag, configFlags, connectionFlags, outputFlags } from '../flags.ts'
-import { interruptible } from '../interruption.ts'
 import { endOfWatch } from '../metadata-flags.ts'
-import { parseOutputs, writeReport, watchesAsJson } from '../outputs.ts'
+import { parseOutputs, watchesAsJson } from '../outputs.ts'
 import { withDefaultTimeouts } from '../default-timeouts.ts'
-import { showProgress } from '../progress.ts'
-import { onSameCluster, onSameClusters } from '../same-cluster.ts'
 import { prepareStatus } from '../status/checks.ts'
 import { openAll, openOne } from '../status/open.ts'
 import { standardStreams, type StreamTraits } from '../streams.ts'
@@ -67,21 +65,14 @@ export default class Status extends PreflightCommand {
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const intervalMs =
       durationOf('interval', flags.interval, '2s') ?? intervals[flags.metadata ? 'withMetrics' : 'usual']
-    const streams = standardStreams(flags['no-color'])
-    using interruption = interruptible(settings.timeoutMs)
-    using progress = showProgress({
-      ...streams.stderr,
-      isTerminal: streams.stderr.isTerminal && !flags.watch,
-    })
-    const { signal } = interruption
-    const checks = await prepareStatus(loaded, settings, streams.stderr)
+    const checks = await prepareStatus(loaded, settings, standardStreams(flags['no-color']).stderr)
+    using run = startRun(flags, settings, { prepared: checks.prepared, isSilent: flags.watch, settingsOf })
+    const { streams, signal, progress } = run
     const context = { ...checks, tool: this.tool, withStore: flags.metadata, signal, progress }
     await using clusters = flags.all
       ? await openAll(configuredClusters(loaded).map(settingsOf), context)
       : await openOne(settings, flags.from, context)
     const { allStatusPretty, statusPretty } = await import('@restate-preflight/reporters')
-    const completed = (status: StatusReport | AllClustersStatus) =>
-      'reports' in status ? onSameClusters(status, flags, settingsOf) : onSameCluster(status, flags, settings)
     const pretty = (status: StatusReport | AllClustersStatus, style: StreamTraits) => {
       const options = {
         ...style,
@@ -97,15 +88,14 @@ export default class Status extends PreflightCommand {
       await (streams.stdout.isTerminal && !asJson
         ? // The width may change.
           showInPlace(watched, (status) =>
-            pretty(completed(status), standardStreams(flags['no-color']).stdout),
+            pretty(run.completed(status), standardStreams(flags['no-color']).stdout),
           )
         : printChanges(watched, asJson))
       process.exitCode = endOfWatch(signal)
       return
     }
-    const status = completed(await clusters.read())
-    progress.done()
-    process.exitCode = statusExitCode('reports' in status ? status.reports : [status], abortCause(signal))
-    writeReport(outputs, streams.stdout, status, pretty)
+    const status = await clusters.read()
+    const exitCode = statusExitCode('reports' in status ? status.reports : [status], abortCause(signal))
+    run.finish(status, { outputs, exitCode, pretty })
   }
 }

@@ -15,16 +15,12 @@ import {
 } from '@restate-preflight/engine'
 import { PreflightError } from '@restate-preflight/core'
 import { PreflightCommand } from '../base-command.ts'
+import { startRun } from '../command-run.ts'
 import { configFlags, connectionFlags, outputFlags, repeatable } from '../flags.ts'
 import { durationOf } from '../flag-values.ts'
-import { interruptible } from '../interruption.ts'
-import { parseOutputs, writeReport } from '../outputs.ts'
+import { parseOutputs } from '../outputs.ts'
 import { withDefaultTimeouts } from '../default-timeouts.ts'
 import { prepare } from '../prepare.ts'
-import { showProgress } from '../progress.ts'
-import { onSameCluster } from '../same-cluster.ts'
-import { openSource } from '../source.ts'
-import { standardStreams } from '../streams.ts'
 import { showWait } from '../wait-progress.ts'
 
 /** A wait takes longer than a check, but each snapshot should be recent, so a node that hangs must not delay it for long. */
@@ -78,44 +74,30 @@ Exit codes: 0 all conditions are met, 4 timed out, or waiting cannot help until 
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const holdMs = durationOf('hold', flags.hold, '10s') ?? 0
     const words = [...new Set(flags.for.flatMap((value) => value.split(',')))]
-    const { checks, collectors } = words.some((word) => word.includes('/'))
-      ? await prepare(loaded, settings, { all: true }).then(({ plan, collectors }) => ({
-          checks: plan.planned,
-          collectors,
-        }))
-      : { checks: [], collectors: [] }
-    const conditions = words.map((word) => conditionFor(word, checks))
-    const streams = standardStreams(flags['no-color'])
-    using interruption = interruptible(settings.timeoutMs)
-    await using source = await openSource(
-      settings,
-      undefined,
-      showProgress({ ...streams.stderr, isTerminal: false }),
-      collectors,
-    )
+    const prepared = words.some((word) => word.includes('/'))
+      ? await prepare(loaded, settings, { all: true })
+      : null
+    const conditions = words.map((word) => conditionFor(word, prepared?.plan.planned ?? []))
+    using run = startRun(flags, settings, { prepared, isSilent: true })
+    await using source = await run.open()
     const reporters = await import('@restate-preflight/reporters')
-    using shown = showWait(streams.stderr, reporters, flags.problems)
+    using shown = showWait(run.streams.stderr, reporters, flags.problems)
     const outcome = await waitFor({
       source,
       conditions,
       holdMs,
-      signal: interruption.signal,
+      signal: run.signal,
       clock: systemClock,
       onSnapshot: (progress) => shown.show(progress),
     })
-    const result: WaitReport = {
+    const report: WaitReport = {
       schemaVersion: reportSchemaVersion,
       tool: this.tool,
       ...outcome,
-      exitCode: exitCodeOf(outcome.end, interruption.signal),
+      exitCode: exitCodeOf(outcome.end, run.signal),
     }
-    process.exitCode = result.exitCode
-    const report = onSameCluster(result, flags, settings)
     shown[Symbol.dispose]()
-    const { waitPretty } = reporters
-    writeReport(outputs, streams.stdout, report, (_, style) =>
-      waitPretty(report, { ...style, verbose: flags.verbose }),
-    )
+    run.finish(report, { outputs, exitCode: report.exitCode, pretty: reporters.waitPretty })
   }
 }
 

@@ -1,10 +1,11 @@
 import * as Flags from '@oclif/core/flags'
 import type { InferredFlags } from '@oclif/core/interfaces'
+import type { Settings } from '@restate-preflight/config'
+import { dayMs } from '@restate-preflight/core/host'
+import { startRun } from '../command-run.ts'
 import { durationOf } from '../flag-values.ts'
 import { configFlags, connectionFlags, outputFlags } from '../flags.ts'
-import { parseOutputs, writeReport } from '../outputs.ts'
-import { onSameCluster } from '../same-cluster.ts'
-import { standardStreams } from '../streams.ts'
+import { parseOutputs } from '../outputs.ts'
 import { type PlanInput, runPlan } from './run-plan.ts'
 
 /** The flags of all plans. */
@@ -34,23 +35,27 @@ export const planFlags = {
 }
 
 const defaultWaitMs = 300_000
+/** A rolling restart has no timeout of its own: each wait has one. */
+const maxRunMs = dayMs
 
 /** Shows or runs a plan, prints it, and sets the exit code. `to` is the new version; undefined for a restart. */
 export const planCommand = async (
   flags: InferredFlags<typeof planFlags>,
   to: string | undefined,
-  { settings, prepared, tool }: Pick<PlanInput, 'settings' | 'prepared' | 'tool'>,
+  { settings, prepared, tool }: Pick<PlanInput, 'prepared' | 'tool'> & { readonly settings: Settings },
 ): Promise<void> => {
   const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
-  const streams = standardStreams(flags['no-color'])
-  const plan = await runPlan({
-    ...{ settings, prepared, tool, to, streams },
+  const timeoutMs = flags.run === undefined ? settings.timeoutMs : maxRunMs
+  using run = startRun(flags, settings, { prepared, timeoutMs })
+  const plan = await runPlan(run, {
+    prepared,
+    tool,
+    to,
     command: flags.run,
     waitMs: durationOf('wait', flags.wait, '5m') ?? defaultWaitMs,
     downtimeMs: durationOf('downtime', flags.downtime, '2m'),
     stateFile: flags.state,
   })
-  process.exitCode = plan.exitCode
   const { planPretty } = await import('@restate-preflight/reporters')
-  writeReport(outputs, streams.stdout, onSameCluster(plan, flags, settings), planPretty)
+  run.finish(plan, { outputs, exitCode: plan.exitCode, pretty: planPretty })
 }

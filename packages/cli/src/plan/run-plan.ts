@@ -1,5 +1,5 @@
 import { facts, list, nodeName, nodeNames, PreflightError, valueOf } from '@restate-preflight/core'
-import { dayMs, shellWord } from '@restate-preflight/core/host'
+import { shellWord } from '@restate-preflight/core/host'
 import {
   abortCause,
   exitCodes,
@@ -11,18 +11,13 @@ import {
   signalExitCode,
   systemClock,
 } from '@restate-preflight/engine'
-import type { Settings } from '@restate-preflight/config'
 import { printable } from '@restate-preflight/reporters/formats'
+import type { CommandRun } from '../command-run.ts'
 import { runCommand } from '../gate/run-command.ts'
-import { interruptible } from '../interruption.ts'
 import type { Prepared } from '../prepare.ts'
-import { showProgress } from '../progress.ts'
-import { openSource } from '../source.ts'
-import type { Streams } from '../streams.ts'
 import { openState, removeState, saveState } from './state-file.ts'
 
 export interface PlanInput {
-  readonly settings: Settings
   /** The checks that can forbid a restart. */
   readonly prepared: Prepared
   readonly tool: PlanReport['tool']
@@ -34,23 +29,17 @@ export interface PlanInput {
   /** How long the cluster may pause for each node, in milliseconds; undefined if not at all. */
   readonly downtimeMs: number | undefined
   readonly stateFile: string
-  readonly streams: Streams
 }
-
-/** A rolling restart has no timeout of its own: each wait has one. */
-const maxRunMs = dayMs
 
 /**
  * Shows the plan, or runs it.
  * @throws PreflightError RP1007 if the command names no node or the state file belongs to another plan, or RP1205 if it cannot be written.
  */
-export const runPlan = async (input: PlanInput): Promise<PlanReport> => {
-  const { settings, prepared, tool, to, command, waitMs, downtimeMs, stateFile, streams } = input
+export const runPlan = async (run: CommandRun, input: PlanInput): Promise<PlanReport> => {
+  const { prepared, tool, to, command, waitMs, downtimeMs, stateFile } = input
   if (command !== undefined) refuseWithoutNode(command)
-  using interruption = interruptible(command === undefined ? settings.timeoutMs : maxRunMs)
-  using progress = showProgress(streams.stderr)
-  await using source = await openSource(settings, undefined, progress, prepared.collectors)
-  const { signal } = interruption
+  await using source = await run.open()
+  const { signal, progress } = run
   const checks = prepared.plan.planned
   const { report: plan, snapshot } = await planRestart({
     tool,
