@@ -30,7 +30,11 @@ export const tableOf = (name: QueryName, model: ClusterModel, admin: NodeModel):
       logs.flatMap(({ id, chain }) => chain.map(({ index }) => [`${id}_${index}`, '0'])),
     )
   }
-  if (name === 'tails') return tails(model, admin)
+  return name === 'tails' ? tails(model, admin) : settings(name, model, admin)
+}
+
+/** The type of `name` makes the compiler ask for the answer to a new query. */
+const settings = (name: 'config', model: ClusterModel, admin: NodeModel): Answer<Response> => {
   const asked = (admin.cache.nodes?.nodes ?? []).map((entry) => ({
     entry,
     answer: scanned(model, admin, entry),
