@@ -37,8 +37,10 @@ const commands = files(
 /** Long, and not part of `npm test`: `npm run proof:advice`. */
 const proofs = files(
   'advice',
+  'disputed-node',
   'faulty-disk',
   'faulty-network',
+  'full-metadata-store',
   'growth',
   'impossible-replication',
   'outdated-server',

@@ -32,6 +32,7 @@ export const playStep = async (
     case 'partition':
     case 'heal':
     case 'lose-disk':
+    case 'set-clock':
       throw new Error(`the step "${step.do}" is not supported on a real cluster`)
   }
 }

@@ -125,6 +125,7 @@ describe('a cluster of three nodes and 24 partitions', () => {
         'health/leaders-stay',
         'health/limits-are-distant',
         'health/metadata-reads-are-quick',
+        'health/metadata-writes-accepted',
         'health/nodes-have-work',
         'health/nodes-stay-up',
         'health/pods-spread',

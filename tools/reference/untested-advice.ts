@@ -75,7 +75,10 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
   },
   {
     reason: 'It needs a node with a wrong clock, but all nodes of a test use the clock of the machine',
-    findings: ['consistency/gossip-matches-polling reached-but-not-heard'],
+    findings: [
+      'consistency/gossip-matches-polling reached-but-not-heard',
+      'health/clocks-agree clock-differs',
+    ],
   },
   {
     reason: 'With a slow disk, RocksDB stopped writes in tests without delaying them first',

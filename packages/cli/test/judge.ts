@@ -20,7 +20,7 @@ interface JudgeOptions extends Partial<GatePolicy> {
   readonly plugins?: readonly Plugin[]
 }
 
-const laterFacts = [facts.settings, facts.trimPoint].map(({ id }) => id)
+const laterFacts = [facts.settings, facts.trimPoint, facts.clock].map(({ id }) => id)
 
 /** Facts that a recording does not have, because it is older than their part in every run. A capture of it gives RP1210 for them. */
 export const missingFacts = ({ facts: recorded }: Snapshot): readonly string[] =>

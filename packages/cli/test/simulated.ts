@@ -1,5 +1,5 @@
 import { openCluster, parseAddresses, parseAddressMap } from '@restate-preflight/cluster'
-import { facts, type Snapshot } from '@restate-preflight/core'
+import { facts, type Snapshot, valuesOf } from '@restate-preflight/core'
 import type { Recording } from '@restate-preflight/core/host'
 import {
   comparedWith,
@@ -77,7 +77,7 @@ export const checkSimulated = async (
     source: since === undefined ? source : comparedWith(source, since),
     plan: planChecks(plugins, {
       select: [],
-      skip: as === undefined ? [] : [...checksAfter(as, plugins), ...withoutTails(as)],
+      skip: as === undefined ? [] : [...checksAfter(as, plugins), ...skippedIn(as)],
       settings: {},
       costly,
     }),
@@ -92,6 +92,8 @@ export const checkSimulated = async (
   })
 }
 
-/** This check skips a recording that has no tails of loglets. */
-const withoutTails = (recording: Snapshot): readonly string[] =>
-  facts.logletTails.id in recording.facts ? [] : ['health/log-servers-reached']
+/** These checks skip a recording that lacks their fact. */
+const skippedIn = (recording: Snapshot): readonly string[] => [
+  ...(facts.logletTails.id in recording.facts ? [] : ['health/log-servers-reached']),
+  ...(valuesOf(recording, facts.clock).size > 0 ? [] : ['health/clocks-agree']),
+]

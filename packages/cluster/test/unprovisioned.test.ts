@@ -21,6 +21,8 @@ describe('an unprovisioned cluster', () => {
       'node.cluster-state': { [address]: 'RP4004' },
       'node.linearizable-read': { [address]: 'RP4001' },
       'metadata.stored': Object.fromEntries(wellKnownKeys.map((key) => [key, 'RP4001'])),
+      'metadata.write-counts': { cluster: 'RP4001' },
+      'node.clock': { [address]: 'ok' },
       'metadata.stored-after': { cluster: 'RP4001' },
       'metadata.nodes-config': { cluster: 'RP4001' },
       'metadata.partition-table': { cluster: 'RP4001' },

@@ -18,12 +18,15 @@ import {
   type Logs,
   type MetadataKey,
   type MetadataServerView,
+  type MetadataWrites,
+  type NodeClock,
   type NodeMetrics,
   type NodeSettings,
   type NodesConfiguration,
   type PartitionTable,
   type Pods,
   type U64,
+  type WritesOfNode,
 } from './model/index.ts'
 import { earlierRunFacts } from './earlier-run-facts.ts'
 import { serviceFacts } from './service-facts.ts'
@@ -121,6 +124,8 @@ const logsBytes = sized(250, 0, 330)
 const reads = {
   ident: read('node', 1, sized(260), getIdent),
   linearizable: read('node', 1, nodesBytes, proxyGet),
+  view: read('node', 1, sized(0, 30, 180), 'ClusterCtrlSvc.GetClusterState'),
+  metrics: read('node', 1, sized(165_000, 0, 3_600), 'GET /metrics'),
   table: read('run', 1, tableBytes, proxyGet),
   logs: read('run', 1, logsBytes, proxyGet),
   epochs: read('partition', 1, sized(330), proxyGet),
@@ -205,7 +210,7 @@ const readFacts = {
     id: 'node.cluster-state',
     per: 'node',
     summary: "an admin node's view of the cluster (GetClusterState)",
-    reads: [read('node', 1, sized(0, 30, 180), 'ClusterCtrlSvc.GetClusterState')],
+    reads: [reads.view],
     brief: (view) => ({
       refreshedAgoMs: view.refreshedAgoMs,
       alive: view.nodes.filter(({ state }) => state === 'alive').map(({ id }) => `N${id}`),
@@ -222,9 +227,24 @@ const readFacts = {
     id: 'node.metrics',
     per: 'node',
     summary: 'selected metrics of the node (GET /metrics)',
-    reads: [read('node', 1, sized(165_000, 0, 3_600), 'GET /metrics')],
+    reads: [reads.metrics],
     costly: true,
     brief: briefMetrics,
+  }),
+  writeCounts: builtInFact<readonly WritesOfNode[], 'cluster'>({
+    id: 'metadata.write-counts',
+    per: 'cluster',
+    summary:
+      'how many metadata writes of each node have succeeded and failed; only read for an external store',
+    reads: [rarely(reads.metrics)],
+    brief: (counts) => counts.slice(0, 10).map((own) => ({ ...own })),
+  }),
+  clock: builtInFact<NodeClock, 'node'>({
+    id: 'node.clock',
+    per: 'node',
+    summary: 'how far the clock of the node is ahead of this machine, from the times in its replies',
+    // If clocks differ, imprecise ones are measured again.
+    reads: [reads.ident, reads.view, rarely(read('node', 6, sized(1_560), getIdent))],
   }),
   gossip: builtInFact<GossipView, 'node'>({
     id: 'node.gossip',
@@ -360,6 +380,12 @@ export const facts = {
     compares: [readFacts.logs, readFacts.logletTails],
     uses: [readFacts.settings],
     brief: (links) => links.slice(0, 10).map(({ sequencer, servers }) => ({ sequencer, servers })),
+  }),
+  metadataWrites: builtInFact<MetadataWrites, 'cluster'>({
+    id: 'run.metadata-writes',
+    per: 'cluster',
+    summary: 'whether an external metadata store accepts writes; derived from the re-checks of the run',
+    compares: [readFacts.writeCounts],
   }),
   ...serviceFacts,
 } as const

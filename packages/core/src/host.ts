@@ -168,3 +168,5 @@ export { type RejectedDeployment, rejectedDeployments } from './service-protocol
 export type { BrokenLogLinks } from './facts.ts'
 export { errorKind, isDown, isGatewayFailure } from './error/silence.ts'
 export { outagesIn, partitionsOut } from './outages/outages-in.ts'
+export { offsetText, wrongClocks } from './cluster/clocks.ts'
+export { type Dispute, disputesIn } from './cluster/disputes.ts'

@@ -7,6 +7,12 @@ export const nodeIsDown = (node: string): Cause => ({
   target: { kind: 'node', id: node },
 })
 
+/** The clock of the node differs so much from the others that gossip is ignored. */
+export const clockIsWrong = (node: string): Cause => ({
+  check: 'health/clocks-agree',
+  target: { kind: 'node', id: node },
+})
+
 /** Probes show which calls do not get through. */
 export const callsHang: Cause = { check: 'health/calls-answered', target: clusterTarget }
 

@@ -20,9 +20,10 @@ const withoutConnection = clusterBuilder().change(
 )
 const pinnedToDeadNode = epochOfPartition0(() => ({ leadershipPolicy: { affinity: { Node: 2 } } })).down('N2')
 const inTwoZones = spread({ zone: 2 }, ['eu.a', 'eu.a', 'eu.b'])
+const unheard = clusterBuilder().set(facts.gossip, { nodes: [{ id: 3, state: 'dead' }] }, 'N1')
 
 pluginTester(plugin, {
-  snapshots: [duringUpgrade, ofVersion17, withoutConnection, pinnedToDeadNode, inTwoZones].map((builder) =>
-    builder.build(),
+  snapshots: [duringUpgrade, ofVersion17, withoutConnection, pinnedToDeadNode, inTwoZones, unheard].map(
+    (builder) => builder.build(),
   ),
 })

@@ -42,9 +42,15 @@ const notStarting = [1, 2].reduce(
   clusterBuilder(),
 )
 
+const clockBehind = clusterBuilder()
+  .set(facts.clock, { minAheadMs: -30_005, maxAheadMs: -29_995 }, 'N3')
+  .change(facts.metrics, (metrics) => ({ ...metrics, failureDetector: { nodes: {}, lonely: true } }), 'N3')
+  .unanswered('N3', [0])
+
 pluginTester(plugin, {
   snapshots: [
     withTls,
+    clockBehind.build(),
     ...[withSchedule, trimmed, untrimmed, blocked, notStarting, recordedCluster({})].map((builder) =>
       builder.build(),
     ),

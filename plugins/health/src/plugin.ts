@@ -4,6 +4,7 @@ import { advertisedAddressReachable } from './checks/advertised-address-reachabl
 import { archivedRecordsTrimmed } from './checks/archived-records-trimmed/archived-records-trimmed.ts'
 import { callsAnswered } from './checks/calls-answered/calls-answered.ts'
 import { certificatesValid } from './checks/certificates-valid/certificates-valid.ts'
+import { clocksAgree } from './checks/clocks-agree/clocks-agree.ts'
 import { databaseMemoryFits } from './checks/database-memory-fits/database-memory-fits.ts'
 import { failureDetectorSeesPeers } from './checks/failure-detector-sees-peers/failure-detector-sees-peers.ts'
 import { ingressAvailable } from './checks/ingress-available/ingress-available.ts'
@@ -22,6 +23,7 @@ import { metadataQuorum } from './checks/metadata-quorum/metadata-quorum.ts'
 import { metadataReadsAreQuick } from './checks/metadata-reads-are-quick/metadata-reads-are-quick.ts'
 import { metadataStoreSmall } from './checks/metadata-store-small/metadata-store-small.ts'
 import { metadataValuesFit } from './checks/metadata-values-fit/metadata-values-fit.ts'
+import { metadataWritesAccepted } from './checks/metadata-writes-accepted/metadata-writes-accepted.ts'
 import { nodeAlive } from './checks/node-alive/node-alive.ts'
 import { nodesHaveWork } from './checks/nodes-have-work/nodes-have-work.ts'
 import { nodesStayUp } from './checks/nodes-stay-up/nodes-stay-up.ts'
@@ -47,6 +49,7 @@ export default definePlugin(
     rolesReady,
     advertisedAddressReachable,
     certificatesValid,
+    clocksAgree,
     metadataQuorum,
     metadataPath,
     oneMetadataLeader,
@@ -75,6 +78,7 @@ export default definePlugin(
     nodesHaveWork,
     leadersSpread,
     metadataValuesFit,
+    metadataWritesAccepted,
     partitionsNotBlocked,
     failureDetectorSeesPeers,
     memoryPoolsHaveRoom,

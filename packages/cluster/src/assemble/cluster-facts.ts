@@ -18,6 +18,7 @@ import { mostTelling, type StoreRead } from '../collect/read-through-any.ts'
 import type { Reply } from '../transport/reply.ts'
 import { digestOf, factOfReply, notRead, unavailable, undecodable } from './fact-of-reply.ts'
 import { newest, type Membership } from './members.ts'
+import { writeCountsFact } from './write-counts.ts'
 
 type Put = (fact: FactDefinition<unknown>, subject: string, value: Fact<unknown>) => void
 
@@ -37,11 +38,8 @@ export const putClusterFacts = (collected: Collected, membership: Membership, pu
     const read = orAsTable(ownRead(collected.later.get(key), membership), table)
     wanted(facts.stored, key, storedFact(key, read, collected, membership))
   }
-  wanted(
-    facts.nodesConfiguration,
-    'cluster',
-    effectiveFact('nodes_config', nodes, 'cachedNodes', collected, membership),
-  )
+  const configuration = effectiveFact('nodes_config', nodes, 'cachedNodes', collected, membership)
+  wanted(facts.nodesConfiguration, 'cluster', configuration)
   const effectiveTable = effectiveFact(
     'partition_table',
     table,
@@ -67,6 +65,11 @@ export const putClusterFacts = (collected: Collected, membership: Membership, pu
   }
   for (const [fact, factsOf] of collected.throughAdmin)
     for (const [subject, value] of factsOf(assembly)) put(fact, subject, value)
+  wanted(
+    facts.writeCounts,
+    'cluster',
+    configuration.status === 'collected' ? writeCountsFact(collected, membership) : configuration,
+  )
   const after = collected.versionsAfter
   if (after !== undefined) {
     const failed = after.via === null && nodes?.reply.ok === false ? nodes.reply : after.reply

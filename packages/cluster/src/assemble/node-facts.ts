@@ -100,6 +100,7 @@ const nodeFacts: readonly NodeFact[] = [
     read: ({ linearizableRead }, key) => linearizable(linearizableRead, key),
   },
   { fact: facts.metrics, role: null, read: ({ metrics }, key) => plain(metrics, key) },
+  { fact: facts.clock, role: null, read: ({ clock }, key) => plain(clock, key) },
   { fact: facts.gossip, role: 'admin', read: ({ gossip }, key) => plain(gossip, key) },
 ]
 

@@ -1,3 +1,4 @@
+import { facts } from '@restate-preflight/core'
 import type { LaterKey } from '@restate-preflight/core/model'
 import { membersOf } from '../assemble/members.ts'
 import { createLimiter } from '../transport/limiter.ts'
@@ -16,7 +17,8 @@ import { decoders } from './decoding.ts'
 import { createEpochReader } from './epochs.ts'
 import { contactGiven, contactPeer, contactRegistered, isDiscovered } from './rounds.ts'
 import { createChanges, createTaskGroup } from './signals.ts'
-import { correctMetrics } from './metrics.ts'
+import { readClocks } from './clocks.ts'
+import { completeMetrics } from './metrics.ts'
 import { readNames } from './names.ts'
 import { findOutOfReach } from './out-of-reach.ts'
 import { readEpoch, readLater, readStore } from './store.ts'
@@ -118,7 +120,12 @@ export const collect = async (context: CollectContext): Promise<Collected> => {
       : undefined,
     queried,
     findOutOfReach(collection, membership),
-    correctMetrics(collection, membership),
+    completeMetrics(collection, membership),
+    plan.wants(facts.clock) &&
+      readClocks(
+        collection,
+        membership.members.flatMap(({ contact }) => contact ?? []),
+      ),
   ])
   signal.removeEventListener('abort', changes.notify)
 

@@ -5,6 +5,7 @@ import type {
   Logs,
   MetadataServerView,
   MetadataValue,
+  NodeClock,
   NodeMetrics,
   NodesConfiguration,
   PartitionTable,
@@ -52,6 +53,7 @@ export interface RepliesByName {
   linearizableRead: Reply<MetadataValue<NodesConfiguration> | null>
   metrics: Reply<NodeMetrics>
   gossip: Reply<GossipView>
+  clock: Reply<NodeClock>
 }
 
 export const createContact = (

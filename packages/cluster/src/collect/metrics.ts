@@ -1,6 +1,7 @@
-import { errorRecord } from '@restate-preflight/core'
+import { errorRecord, facts } from '@restate-preflight/core'
 import type { NodeMetrics } from '@restate-preflight/core/model'
 import type { Membership } from '../assemble/members.ts'
+import { needsWriteCounts } from '../assemble/write-counts.ts'
 import { nodeMetricsOf } from '../metrics/node-metrics.ts'
 import type { Reply } from '../transport/reply.ts'
 import type { Collection } from './collection.ts'
@@ -16,12 +17,27 @@ export const readMetrics = async (contact: Contact, { call }: Asking): Promise<R
   return nodeMetricsOf(reply, contact.session.address.url)
 }
 
+/** Fetches the metrics that turn out to be needed or wrong once the members of the cluster are known. */
+export const completeMetrics = async (
+  collection: Pick<Collection, 'call' | 'context'>,
+  membership: Pick<Membership, 'members'>,
+): Promise<void> => {
+  if (collection.context.plan.wants(facts.writeCounts) && needsWriteCounts(membership))
+    await Promise.all(
+      membership.members.map(async ({ contact }) => {
+        if (contact?.replies.ident?.ok === true)
+          contact.replies.metrics ??= await readMetrics(contact, collection)
+      }),
+    )
+  await correctMetrics(collection, membership)
+}
+
 const maxReads = 10
 
 /**
  * Fetches metrics again that are from another node than all other replies. Each request for metrics has its own connection, and a load balancer can route each connection to a different node.
  */
-export const correctMetrics = async (
+const correctMetrics = async (
   collection: Asking,
   { members }: Pick<Membership, 'members'>,
 ): Promise<void> => {

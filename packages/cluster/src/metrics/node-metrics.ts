@@ -5,6 +5,7 @@ import type {
   MemoryPoolMetrics,
   NodeMetrics,
   RaftMetrics,
+  WriteCounts,
 } from '@restate-preflight/core/model'
 import type { Reply } from '../transport/reply.ts'
 import { parseMetrics, type Sample } from './parse-metrics.ts'
@@ -42,6 +43,8 @@ const names = {
   poolUsage: 'restate_memory_pool_usage_bytes',
   poolCapacity: 'restate_memory_pool_capacity_bytes',
   snapshotAge: 'restate_partition_snapshot_age_seconds',
+  puts: 'restate_metadata_client_put_total',
+  putDuration: 'restate_metadata_client_put_duration_seconds',
 } as const
 
 /** Different names in 1.6.2. */
@@ -49,8 +52,14 @@ const olderNames = { delayedWrites: 'restate_rocksdb_actual_delayed_write_rate' 
 
 const wanted: ReadonlySet<string> = new Set([...Object.values(names), ...Object.values(olderNames)])
 
-/** Exported only after a partition was blocked, with a view of its partitions, or since 1.7. */
-const onlySometimes: ReadonlySet<string> = new Set([names.blocked, names.snapshotAge, names.blobFiles])
+/** Exported only after a partition was blocked, with a view of its partitions, after a write, or since 1.7. */
+const onlySometimes: ReadonlySet<string> = new Set([
+  names.blocked,
+  names.snapshotAge,
+  names.blobFiles,
+  names.puts,
+  names.putDuration,
+])
 
 /** Null if the text is not in the Prometheus text format. */
 export const toNodeMetrics = (text: string): NodeMetrics | null => {
@@ -74,6 +83,7 @@ export const toNodeMetrics = (text: string): NodeMetrics | null => {
     snapshotAgeSeconds: single(
       all(names.snapshotAge).filter(({ labels }) => labels.get('quantile') === '0.5'),
     ),
+    metadataWrites: writesIn(all),
     absent: Object.values(names)
       .filter((name) => !onlySometimes.has(name) && !byName.has(name))
       .toSorted(compareText),
@@ -155,6 +165,19 @@ const failureDetectorIn = (all: Samples): FailureDetectorMetrics | null => {
     ),
     lonely: lonely === null ? null : lonely !== 0,
   }
+}
+
+/** The quantiles of the duration cover the last 40 to 60 s, and are 0 without a write in that time. */
+const writesIn = (all: Samples): WriteCounts | null => {
+  const counted = (status: string): number =>
+    single(all(names.puts).filter(({ labels }) => labels.get('status') === status)) ?? 0
+  return all(names.puts).length === 0
+    ? null
+    : {
+        completed: counted('completed'),
+        failed: counted('failed'),
+        isRecent: greatest(all(names.putDuration)) !== 0,
+      }
 }
 
 const memoryPoolsIn = (all: Samples): readonly MemoryPoolMetrics[] | null => {

@@ -10,7 +10,8 @@ export interface CallLimits extends ExchangeLimits {
 }
 
 export type CallOutcome<T> =
-  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: ErrorRecord }
+  | { readonly ok: true; readonly value: T; readonly date?: string }
+  | { readonly ok: false; readonly error: ErrorRecord }
 
 /** Calls an RPC that returns one message. */
 export const callUnary = async <Q, A>(
@@ -22,7 +23,9 @@ export const callUnary = async <Q, A>(
   const outcome = await callStreaming(connection, rpc, request, limits)
   if (!outcome.ok) return outcome
   const [value] = outcome.value
-  return value === undefined ? undecodable(limits.url, rpc, '0 messages instead of one') : { ok: true, value }
+  return value === undefined
+    ? undecodable(limits.url, rpc, '0 messages instead of one')
+    : { ...outcome, value }
 }
 
 /** Calls an RPC that returns a stream of messages. Returns all of them or none. */
@@ -34,14 +37,14 @@ export const callStreaming = async <Q, A>(
 ): Promise<CallOutcome<readonly A[]>> => {
   const { url, received } = limits
   const sentAt = performance.now()
-  const { messages, ...ended } = await connection.exchange(rpc.path, rpc.serialize(request), limits)
+  const { messages, date, ...ended } = await connection.exchange(rpc.path, rpc.serialize(request), limits)
   if (ended.status !== 0) {
     const waitedMs = performance.now() - sentAt
     return { ok: false, error: classifyCall({ ...ended, url, method: nameOf(rpc), waitedMs }) }
   }
   received(messages.reduce((sum, { length }) => sum + length, 0))
   try {
-    return { ok: true, value: messages.map(rpc.deserialize) }
+    return { ok: true, value: messages.map(rpc.deserialize), ...(date !== null && { date }) }
   } catch (error) {
     return undecodable(url, rpc, error instanceof Error ? error.message : String(error))
   }

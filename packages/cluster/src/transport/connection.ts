@@ -42,6 +42,8 @@ export interface Ended {
   readonly contentType: string | null
   /** The metadata leader, as named by a member that is not the leader; null if it names none. */
   readonly leader: string | null
+  /** The Date header of the response; null if there is none. */
+  readonly date: string | null
   readonly messages: readonly Uint8Array[]
 }
 
@@ -120,6 +122,7 @@ const exchange = (
         details: givenUp?.details ?? details,
         contentType: textIn(received, 'content-type') ?? (isResponse ? noContentType : null),
         leader: textIn(metadata, 'x-restate-known-leader'),
+        date: textIn(received, 'date'),
         messages,
       })
     }

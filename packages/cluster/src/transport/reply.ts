@@ -10,6 +10,8 @@ export interface Answer<T> {
   readonly askedAt: Instant
   readonly readAt: Instant
   readonly tookMs: number
+  /** The Date header, by the clock of the node. */
+  readonly date?: string
 }
 
 export interface Refusal {

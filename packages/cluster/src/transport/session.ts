@@ -141,7 +141,7 @@ export const openSession = (address: Address, options: SessionOptions): Session 
       clearTimeout(yielding)
       if (outcome.ok) {
         const tookMs = Math.round((performance.now() - sentAt) * 10) / 10
-        return { ok: true, value: outcome.value, askedAt, readAt: instant(options.now), tookMs }
+        return { ...outcome, askedAt, readAt: instant(options.now), tookMs }
       }
       if (outcome.error.code === 'RP3001') isSilent = true
       const error = signal.aborted ? outcome.error : await explained(outcome.error, passage, signal)

@@ -1,3 +1,5 @@
+import type { WriteCounts } from './metadata-writes.ts'
+
 /**
  * The metrics that are read from a node. They depend on the version of Restate, and some exist only after a certain event. Null means
  * that the metric is missing, not that it is zero.
@@ -16,6 +18,8 @@ export interface NodeMetrics {
    * missing in snapshots of older versions of this tool.
    */
   readonly snapshotAgeSeconds?: number | null
+  /** Null until the node has tried to write; missing in snapshots of older versions of this tool. */
+  readonly metadataWrites?: WriteCounts | null
   /** Names of wanted metrics that this node does not export. */
   readonly absent: readonly string[]
 }

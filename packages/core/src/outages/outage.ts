@@ -33,5 +33,5 @@ export type IngressOutage = OutageParts & { readonly kind: 'ingress' } & (
 /** Partitions cannot get new leaders, and deployments fail. */
 export interface MetadataOutage extends OutageParts {
   readonly kind: 'metadata'
-  readonly because: 'unreadable'
+  readonly because: 'unreadable' | 'unwritable'
 }

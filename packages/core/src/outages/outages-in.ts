@@ -8,6 +8,7 @@ import type { ClusterState, Lifecycle } from '../lifecycle/state.ts'
 import { type Snapshot, valueOf } from '../snapshot.ts'
 import type { ClusterOutage, Outage } from './outage.ts'
 import { missingIngress, unansweredProbes } from './ingress.ts'
+import { refusedWrites } from './metadata.ts'
 import { stalledPartitions, unreachedLogs } from './partitions.ts'
 
 /**
@@ -22,6 +23,7 @@ export const outagesIn = (
   const executesCalls = stalled.length === 0 && valueOf(snapshot, facts.partitionTable) !== undefined
   return [
     ...withoutCluster(state, executesCalls),
+    ...refusedWrites(snapshot),
     ...stalled,
     ...(state === 'metadata-unavailable' ? [metadataUnreadable] : []),
     ...missingIngress(snapshot),

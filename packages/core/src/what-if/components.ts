@@ -51,7 +51,9 @@ const metadataComponent = (parts: ClusterParts): readonly Component[] => {
  * may vote even if the admin nodes cannot reach the node, because Raft also uses the connections that the member opens itself.
  */
 const memberReadinessIn = (parts: ClusterParts, id: number): Readiness => {
-  const readiness = withStorage(parts, id, 'metadata-server', readinessOf(parts, id, memberReadiness))
+  // Raft does not use gossip.
+  const own = readinessOf({ ...parts, disputes: new Map() }, id, memberReadiness)
+  const readiness = withStorage(parts, id, 'metadata-server', own)
   const leader = parts.servers.get(nodeKey(id))?.leader
   const ident = parts.identOf(nodeKey(id))
   const isMember = ident.status === 'collected' && ident.value.metadataServerStatus === 'member'

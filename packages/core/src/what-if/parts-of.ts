@@ -1,3 +1,4 @@
+import { disputesIn } from '../cluster/disputes.ts'
 import type { ErrorRecord } from '../error/error-record.ts'
 import { clusterSubject, type UnavailableFact } from '../fact.ts'
 import { isGatewayFailure } from '../error/silence.ts'
@@ -58,6 +59,7 @@ export const partsOf = (
     identOf: (node) => brokenReadOf(snapshot, node) ?? factOf(snapshot, facts.ident, node),
     metricsOf: (node) => factOf(snapshot, facts.metrics, node),
     settings: valuesOf(snapshot, facts.settings),
+    disputes: disputesIn(snapshot),
     nameOf: nodeNames(snapshot.nodes),
     lifecycle,
   }

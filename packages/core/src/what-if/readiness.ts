@@ -1,3 +1,4 @@
+import type { Dispute } from '../cluster/disputes.ts'
 import { readinessInRole } from '../cluster/role-readiness.ts'
 import { isHostSilent, isSilence } from '../error/silence.ts'
 import type { Fact } from '../fact.ts'
@@ -25,6 +26,8 @@ export interface NodeReports {
   /** By admin node. */
   readonly views: ReadonlyMap<string, ClusterStateView>
   readonly lifecycle: Pick<Lifecycle, 'nodes'>
+  /** Nodes that their peers do not count as alive, by node key. They are not ready yet. Default: none. */
+  readonly disputes?: ReadonlyMap<string, Dispute>
   /** Nodes that count as down even if they answer. Default: none. */
   readonly alreadyDown?: NodeSet | undefined
 }
@@ -38,7 +41,9 @@ export const readinessOf = (
   const { identOf, lifecycle } = reports
   if (reports.alreadyDown?.has(id) === true) return 'down'
   if (isHidden(reports, id)) return 'unknown'
-  return readinessInRole(identOf(nodeKey(id)), lifecycle.nodes.get(nodeKey(id))?.state, statusOf)
+  const key = nodeKey(id)
+  const readiness = readinessInRole(identOf(key), lifecycle.nodes.get(key)?.state, statusOf)
+  return readiness === 'ready' && reports.disputes?.has(key) === true ? 'arriving' : readiness
 }
 
 /**

@@ -14,6 +14,7 @@ import {
   withFacts,
 } from '@restate-preflight/core/host'
 import { brokenLogLinksIn } from '../log-links/broken-log-links.ts'
+import { metadataWritesIn } from './metadata-writes.ts'
 
 /** Adds all derived facts. `agoMs` is how long before the snapshot another one was read. */
 export const comparedWithEarlier = (
@@ -50,4 +51,5 @@ type Derive = (snapshot: Snapshot, others: readonly OtherSnapshot[]) => Snapshot
 const derivations: readonly (readonly [FactDefinition<unknown>, Derive])[] = [
   [facts.stuckLeaders, stuckLeadersIn],
   [facts.brokenLogLinks, (snapshot, others) => ({ [clusterSubject]: brokenLogLinksIn(snapshot, others) })],
+  [facts.metadataWrites, (snapshot, others) => ({ [clusterSubject]: metadataWritesIn(snapshot, others) })],
 ]

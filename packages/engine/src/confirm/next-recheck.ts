@@ -1,8 +1,9 @@
-import type { Check, FindingDraft } from '@restate-preflight/core'
+import { type Check, facts, type FindingDraft } from '@restate-preflight/core'
 import type { FailOn } from '@restate-preflight/core/host'
 import { silentNodes } from '../settle/sightings.ts'
 import { severityOf } from '../report/judged-check.ts'
 import { fails } from '../report/verdict.ts'
+import { factsInDoubt } from './derived-facts.ts'
 import { type Confirming, doubtsIn, dueAt, earlyMs, pendingIn, type TrackedFinding } from './rechecks.ts'
 
 /**
@@ -32,9 +33,14 @@ export const failingIn = (
       !mayBeExcused(planned.check, draft),
   )
 
-/** When to re-check a leader that may be stuck or busy, in milliseconds after the snapshot; null if there is no need or no time left. */
-export const recheckForLeaders = (confirming: Confirming, { mode }: ConfirmPolicy): number | null =>
-  mode !== 'off' && doubtsIn(confirming) > 0 ? (timesLeft(confirming)[0] ?? null) : null
+/**
+ * When to re-check a leader that may be stuck or busy, in milliseconds after the snapshot; null if there is no need or no time left. Failed
+ * metadata writes are re-checked in every mode, because one read never shows them, and a healthy cluster rarely has recent ones.
+ */
+export const recheckForLeaders = (confirming: Confirming, { mode }: ConfirmPolicy): number | null => {
+  const isWanted = mode !== 'off' || factsInDoubt(confirming.snapshot).includes(facts.metadataWrites)
+  return isWanted && doubtsIn(confirming) > 0 ? (timesLeft(confirming)[0] ?? null) : null
+}
 
 /** When to re-check the findings that have not lasted their time; null if there are none, or if they cannot change the result. */
 export const recheckForFindings = (confirming: Confirming, policy: ConfirmPolicy): number | null => {

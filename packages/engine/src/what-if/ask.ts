@@ -130,6 +130,8 @@ const requestFor = (checks: readonly PlannedCheck[], silent?: ReadonlySet<string
       facts.trimPoint,
       facts.metrics,
       facts.settings,
+      facts.gossip,
+      facts.clock,
       facts.probes,
       ...derivedFacts,
       facts.deployments,

@@ -13,7 +13,7 @@ import type { Modelled } from './situation.ts'
 import { askAgain, findOutWhy } from './ways-out.ts'
 
 /** Admin nodes refresh their view within this time, so a busy leader has moved by the next read. */
-const recheckMs = 2_000
+export const progressPauseMs = 2_000
 
 /**
  * A sequencer does not reach a log server, or a leader applies nothing, or the reads so far cannot rule this out. If one of the nodes
@@ -34,7 +34,7 @@ export const recordsStuck = (situation: Modelled): Judged | null => {
     blockers,
     waitFor: ['records to be stored and applied'],
     nextSteps: [findOutWhy('Find out why:'), askAgain(situation, 'Then ask again:')],
-    recheckMs: first === undefined ? recheckMs : undefined,
+    recheckMs: first === undefined ? progressPauseMs : undefined,
   }
 }
 
@@ -84,6 +84,7 @@ const standstills = (situation: Modelled): readonly Standstill[] => {
 const isInDoubt = (situation: Modelled): boolean =>
   (situation.earlier ?? []).length > 0 && factsInDoubt(compared(situation)).length > 0
 
-const compared = derived(({ snapshot, earlier }: Modelled): Snapshot =>
-  comparedWithEarlier(snapshot, earlier ?? []),
+/** The latest read, with the facts that are derived from the earlier ones. */
+export const compared: (situation: Modelled) => Snapshot = derived(
+  ({ snapshot, earlier }: Modelled): Snapshot => comparedWithEarlier(snapshot, earlier ?? []),
 )

@@ -1,7 +1,12 @@
 import { errorRecord, facts } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
 import type { ReplicaView } from '@restate-preflight/core/model'
-import { clusterBuilder, type ClusterBuilder, seeingDead } from '@restate-preflight/testkit'
+import {
+  clusterBuilder,
+  type ClusterBuilder,
+  seeingDead,
+  withExternalMetadata,
+} from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { answerFor } from '../../test/answers.ts'
 import { type Judged, noDetails, type Question } from './question.ts'
@@ -125,6 +130,31 @@ const parted = () =>
 /** Calls through N2 do not reach N3, which leads partition 2. */
 const cutLink = () => clusterBuilder().unanswered('N2', [2])
 
+/** N1 has tried to write to an external store within the last minute. */
+const writing = (completed: number, failed: number) =>
+  withExternalMetadata(clusterBuilder()).set(facts.writeCounts, [
+    { node: 'N1', generation: 1, completed, failed, isRecent: true },
+  ])
+
+/** Gossip on these admin nodes counts the nodes as dead, although they answer. */
+const denying = (admins: readonly string[], ids: readonly number[], cluster = clusterBuilder()) =>
+  admins.reduce(
+    (builder, admin) =>
+      builder.change(
+        facts.gossip,
+        ({ nodes }) => ({
+          nodes: nodes.map((node) => (ids.includes(node.id) ? { ...node, state: 'dead' as const } : node)),
+        }),
+        admin,
+      ),
+    cluster,
+  )
+
+/** N3 and the other nodes do not hear each other. */
+const outcast = () => denying(['N3'], [1, 2], denying(['N1', 'N2'], [3]))
+
+const clockBehind = () => clusterBuilder().set(facts.clock, { minAheadMs: -3_000, maxAheadMs: -2_990 }, 'N3')
+
 type Row = readonly [
   rule: string,
   answer: Judged['answer'],
@@ -139,10 +169,13 @@ const table: readonly Row[] = [
   ['version-unsupported', 'no', clusterBuilder(), { ...pause(1), step: 'upgrade', to: '1.6.2' }],
   ['no-node-left', 'no', clusterBuilder(), remove(1, 2, 3)],
   ['too-few-nodes-left', 'no', clusterBuilder(), remove(1, 2)],
+  ['metadata-writes-refused', 'no', writing(9, 7), stop(1), after(writing(9, 3), 6_000)],
+  ['metadata-writes-refused', 'no', writing(9, 7), pause(1), after(writing(9, 3), 6_000)],
   ['only-node', 'no', clusterBuilder({ nodes: 1 }), stop(1)],
   ['component-stops', 'no', clusterBuilder().down('N3'), stop(1), { doubt: objection('unknown') }],
   ['metadata-store-silent', 'no', silentStore(), stop(1)],
   ['metadata-store-silent', 'no', silentStore().down('N3'), pause(1)],
+  ['metadata-writes-in-doubt', 'not-now', writing(9, 7), stop(1), after(writing(9, 6), 2_000)],
   [
     'node-hidden',
     'unknown',
@@ -150,6 +183,10 @@ const table: readonly Row[] = [
     stop(2),
   ],
   ['node-unread', 'unknown', clusterBuilder().lose(facts.metrics, 'N2', 'RP3001'), stop(1)],
+  ['node-disputed', 'not-now', outcast(), stop(2)],
+  ['node-disputed', 'not-now', denying(['N1'], [3]), stop(2)],
+  ['node-disputed', 'not-now', clusterBuilder(), stop(2), after(outcast())],
+  ['node-disputed', 'not-now', clockBehind(), stop(2)],
   [
     'node-not-ready',
     'not-now',
@@ -200,6 +237,8 @@ const table: readonly Row[] = [
   ['others-take-over', 'yes', claimed('follower'), stop(1), after(claimed('follower'), 4_500)],
   ['others-take-over', 'yes', clusterBuilder(), stop(1), after(clusterBuilder())],
   ['others-take-over', 'yes', clusterBuilder(), pause(1)],
+  ['others-take-over', 'yes', outcast(), stop(3)],
+  ['others-take-over', 'yes', writing(9, 7), stop(1), after(writing(9, 7), 6_000)],
   ['others-take-over', 'yes', leaderless().down('N1'), stop(1)],
   ['others-take-over', 'yes', leaderless(), pause(1), { hasWaited: true }],
 ]
@@ -218,6 +257,18 @@ it('does not rely on a node whose port-forward broke after it had identified its
     clusterBuilder(),
   )
   expect(answerFor(broken, stop(1)).answer).toBe('unknown')
+})
+
+it('names the node that its peers reject, and not those that it rejects', () => {
+  expect(answerFor(outcast(), stop(2)).because).toBe(
+    'the cluster would need n3 (N3), but gossip on n1 (N1) and n2 (N2) does not count it as alive',
+  )
+})
+
+it('says so if an external store has accepted a write', () => {
+  expect(answerFor(writing(10, 7), stop(1), after(writing(9, 6))).notes).toContain(
+    'The metadata is stored outside of the cluster, and the store has just accepted a write.',
+  )
 })
 
 it('has a row for each rule, in their order', () => {

@@ -1,5 +1,6 @@
 import { actionsFor } from '@restate-preflight/core/host'
 import { callsHang } from './calls.ts'
+import { nodeDisputed } from './disputed.ts'
 import { isPauseAccepted, pauseAccepted } from './pause.ts'
 import { type Judged, noDetails } from './question.ts'
 import { largestOutOfReach, nodeHidden, nodeOutOfReach } from './reach.ts'
@@ -8,6 +9,7 @@ import type { Modelled, Situation } from './situation.ts'
 import * as steadiness from './steadiness.ts'
 import * as stopping from './stopping.ts'
 import { versionUnsupported } from './upgrade.ts'
+import { writesInDoubt, writesRefused } from './writes.ts'
 import { othersTakeOver } from './yes.ts'
 import { recordsStuck } from './progress.ts'
 
@@ -63,15 +65,18 @@ export const rules: readonly Rule<Situation>[] = [
     { name: 'version-unsupported', judge: versionUnsupported },
     { name: 'no-node-left', judge: removal.noNodeLeft },
     { name: 'too-few-nodes-left', judge: removal.tooFewNodesLeft },
+    { name: 'metadata-writes-refused', judge: writesRefused },
     ...unlessPaused([
       { name: 'only-node', judge: stopping.onlyNode },
       { name: 'component-stops', judge: stopping.componentStops },
     ]),
     // After the components, because a lost quorum explains more.
     { name: 'metadata-store-silent', judge: stopping.metadataStoreSilent },
+    { name: 'metadata-writes-in-doubt', judge: writesInDoubt },
     ...unlessPaused([
       { name: 'node-hidden', judge: nodeHidden },
       { name: 'node-unread', judge: stopping.nodeUnread },
+      { name: 'node-disputed', judge: nodeDisputed },
       { name: 'node-not-ready', judge: stopping.nodeNotReady },
       { name: 'connection-broken', judge: stopping.connectionBroken },
       { name: 'node-out-of-reach', judge: nodeOutOfReach },

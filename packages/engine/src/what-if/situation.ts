@@ -11,7 +11,7 @@ import {
   valuesOf,
   without,
 } from '@restate-preflight/core'
-import { beforeStep, partsOf, isDown } from '@restate-preflight/core/host'
+import { beforeStep, disputesIn, partsOf, isDown } from '@restate-preflight/core/host'
 import type { ClusterReading } from './danger.ts'
 import type { Question } from './question.ts'
 import { componentsForRemoval } from './removal-components.ts'
@@ -54,8 +54,14 @@ export const situationOf = (asking: Asking): Situation => {
   const known = partsOf(snapshot, lifecycle)
   if ('unread' in known) return { ...asking, unread: known.unread }
   const [oldest] = earlier ?? []
+  const previous = earlier?.at(-1)
   const parts = beforeStep({
     ...known,
+    // A node can be counted as dead and alive in turns.
+    disputes: new Map([
+      ...(previous === undefined ? [] : disputesIn(previous.snapshot)),
+      ...(known.disputes ?? []),
+    ]),
     alreadyDown: question.alreadyDown,
     earlierViews: oldest && valuesOf(oldest.snapshot, facts.clusterState),
   })

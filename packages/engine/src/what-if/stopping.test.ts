@@ -108,12 +108,12 @@ describe('can-i stop', () => {
     expect(ask(behind({ 1: '200000', 2: '200000', 3: '200000' }), 'stop', [1]).answer).toBe('yes')
   })
 
-  it('explains that the metadata is stored outside of the cluster', () => {
+  it('says that an external metadata store was not seen to accept writes', () => {
     expect(ask(withExternalMetadata(clusterBuilder()), 'stop', [1])).toMatchObject({
       answer: 'yes',
       notes: [
         '2 partitions move to another leader (about 5 s).',
-        'The metadata is stored outside of the cluster, so it stays available.',
+        'The metadata is stored outside of the cluster. The store answers reads, but was not seen to accept writes, which a node needs to start. Check that it is not full.',
         'Until n1 (N1) is back, no other node can stop safely.',
       ],
     })

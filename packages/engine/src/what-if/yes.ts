@@ -3,7 +3,6 @@ import {
   brokenConnections,
   componentsOf,
   counted,
-  hasExternalMetadataStore,
   leadersOf,
   without,
 } from '@restate-preflight/core'
@@ -15,6 +14,7 @@ import type { Modelled } from './situation.ts'
 import { isInOutage } from './steadiness.ts'
 import { alreadyBrokenIn, recheckForReplicas } from './stopping.ts'
 import { irreversibleChange } from './upgrade.ts'
+import { externalStoreNote } from './writes.ts'
 
 /** Yes, with what the step means for callers and for the next step. */
 export const othersTakeOver = (situation: Modelled): Judged => {
@@ -68,9 +68,7 @@ const consequences = (situation: Modelled): readonly string[] => {
       : `${counted(moving, 'partition')} ${moving === 1 ? 'moves' : 'move'} to another leader (about 5 s).`,
     startedElsewhere(situation),
     situation.areDown || nodes.size === 0 ? null : callsNotTried(situation),
-    hasExternalMetadataStore(parts.configuration)
-      ? 'The metadata is stored outside of the cluster, so it stays available.'
-      : null,
+    externalStoreNote(situation),
     after.survives > 0 || nodes.size === 0
       ? null
       : `Until ${away} ${nodes.size === 1 ? 'is' : 'are'} back, no other node can stop safely.`,

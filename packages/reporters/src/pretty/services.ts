@@ -65,7 +65,10 @@ const metadataLine = (cluster: ClusterReport, outages: readonly OutageReport[]):
     return {
       name: 'metadata',
       mark: isOut ? bad : good,
-      parts: ['stored outside of the cluster', ...(isSilent ? ['no answer'] : [])],
+      parts: [
+        'stored outside of the cluster',
+        ...(isSilent ? ['no answer'] : isOut ? ['refuses writes'] : []),
+      ],
       details: [],
     }
   }

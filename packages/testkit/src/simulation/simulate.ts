@@ -110,6 +110,8 @@ export interface SimulatedCluster extends AsyncDisposable {
   remove(node: string): Promise<void>
   /** Deletes the data of a stopped log server. When the node is started again, it reports the loss and exits. */
   loseDisk(node: string): Promise<void>
+  /** Sets the clock of a node ahead of the others, or behind them with a negative number. Its partitions stay where they are. */
+  setClock(node: string, aheadMs: number): Promise<void>
   /** Advances the simulated time by this number of milliseconds, without waiting. */
   advance(ms: number): Promise<void>
   /** Advances the time until the cluster has settled and all nodes have noticed the changes. */
@@ -158,6 +160,10 @@ export const simulate = async (options: SimulationOptions = {}): Promise<Simulat
     servers.push(
       await openNodeServer({
         paths: [...routes.keys()],
+        now: () =>
+          new Date(
+            (options.startsAt === undefined ? Date.now() : epochMs + model.now) + nodeAt(index).clockAheadMs,
+          ),
         rpc: (path, request) => {
           const node = nodeAt(index)
           const rpc = routes.get(path)
@@ -179,7 +185,7 @@ export const simulate = async (options: SimulationOptions = {}): Promise<Simulat
             model: seen,
             node: seen.nodes[index] ?? node,
             encoder,
-            epochMs,
+            epochMs: epochMs + node.clockAheadMs,
             attempt,
             ingressPort,
           })
@@ -261,6 +267,7 @@ export const simulate = async (options: SimulationOptions = {}): Promise<Simulat
     corrupt: (damage) => only({ do: 'corrupt', ...damage }),
     loseDisk: (node) => only({ do: 'lose-disk', node }),
     remove: (node) => only({ do: 'remove', node }),
+    setClock: (node, aheadMs) => only({ do: 'set-clock', node, aheadMs }),
     advance: (ms) => only({ do: 'advance', ms }),
     settle: () => only({ do: 'settle' }),
     run,

@@ -1,3 +1,4 @@
+import { withNode } from './model/changes.ts'
 import { corrupt, type Damage } from './model/corrupt.ts'
 import { advance, provision, settle } from './model/model.ts'
 import { cut, hang, kill, loseDisk, resume, start } from './model/nodes.ts'
@@ -29,6 +30,8 @@ export type Step =
   | { readonly do: 'lose-disk'; readonly node: string }
   /** Drains a node and removes it from the cluster. Its process exits. If it is started again, it gets a new ID. */
   | { readonly do: 'remove'; readonly node: string }
+  /** Sets the clock of a node ahead of the others, or behind them with a negative number. */
+  | { readonly do: 'set-clock'; readonly node: string; readonly aheadMs: number }
   /** Advances the time. */
   | { readonly do: 'advance'; readonly ms: number }
   /** Advances the time until the cluster has settled and all nodes have noticed the changes. */
@@ -62,6 +65,8 @@ export const applyStep = (model: ClusterModel, step: Step): ClusterModel => {
       return loseDisk(model, step.node)
     case 'remove':
       return remove(model, step.node)
+    case 'set-clock':
+      return withNode(model, step.node, () => ({ clockAheadMs: step.aheadMs }))
     case 'advance':
       return advance(model, step.ms)
     case 'settle':

@@ -55,6 +55,12 @@ const wordingOf = (
       return { problem, effect: 'All calls over HTTP fail.', nodes }
     case 'unreadable':
       return withoutMetadata(cluster)
+    case 'unwritable':
+      return {
+        problem,
+        effect: 'No partition can get a new leader, nodes cannot start, and deployments fail.',
+        nodes,
+      }
   }
 }
 

@@ -29,8 +29,12 @@ export const clusterStateOf = (model: ClusterModel, admin: NodeModel, epochMs: n
   const view = admin.clusterView
   if (view === null) return { lastRefreshed: undefined, nodes: {} }
   const spelled = spelledNodes(view, admin.version, epochMs)
+  // The age of the view counts from the last answer.
+  const last = view.nodes.findLast(({ state }) => state === 'alive')
   const entries = view.nodes.map((seen) =>
-    seen.state === 'alive' ? spelled(seen) : entryOf(seen.id, deadNode(seen, epochMs)),
+    seen.state === 'alive'
+      ? spelled(seen, seen === last ? view.refreshedAt : undefined)
+      : entryOf(seen.id, deadNode(seen, epochMs)),
   )
   return {
     lastRefreshed: parts(model.now - view.refreshedAt),
@@ -59,7 +63,7 @@ const varint = (value: number): readonly number[] =>
 
 const maxIntervals = 2
 
-type Spell = (seen: AliveSeen) => Uint8Array
+type Spell = (seen: AliveSeen, heardAt?: number) => Uint8Array
 
 /** Cached by everything that determines the content: the replicas, and the time of the request. */
 const known = new WeakMap<ClusterViewModel['epochs'], Map<string, Spell>>()
@@ -84,16 +88,16 @@ const createSpell = (
 ): Spell => {
   const placed = placements(epochs)
   const entries = new Map<string, Uint8Array>()
-  return (seen) => {
+  return (seen, heardAt = askedAt) => {
     const { node, startedAt, version } = seen
-    const key = `${node.id}:${node.generation} ${startedAt} ${version}`
+    const key = `${node.id}:${node.generation} ${startedAt} ${version} ${heardAt}`
     const before = entries.get(key)
     if (before !== undefined) return before
     const updatedAt = parts(epochMs + askedAt)
     const isDetailed = adminVersion !== '1.6.2' && version !== '1.6.2'
     const value: AliveNode = {
       generationalNodeId: node,
-      lastHeartbeatAt: updatedAt,
+      lastHeartbeatAt: parts(epochMs + heardAt),
       partitions: Object.fromEntries(
         (placed.get(node.id) ?? []).map(({ partition, epoch }) => [
           partition,

@@ -27,6 +27,8 @@ export const durations = {
   gossipFailure: 1_400,
   gossipSuspect: 5_000,
   gossipSuspectOfItself: 5_600,
+  /** The default of `gossip-time-skew-threshold`. */
+  gossipTimeSkew: 1_000,
   /** From a restart, or the return of a silent process, until replicas move back. The node is suspect first. */
   placeAgain: 3_000,
   placeSuspect: 6_000,

@@ -23,12 +23,19 @@ const stateOf = (model: ClusterModel, viewer: NodeModel, seen: NodeModel): Gossi
   const { now } = model
   if (seen.gossipsSince === null) return 'dead'
   if (seen === viewer) return now >= seen.gossipsSince + ownSuspicion(viewer) ? 'alive' : 'suspect'
+  if (isOutOfStep(model, seen)) return 'dead'
   const isHeard = hear(viewer, seen) && isAlive(seen)
   const heardUntil = isHeard ? now : ((seen.silence ?? viewer.silence)?.since ?? now)
   if (hasFallenSilent(model, heardUntil)) return 'dead'
   const heardSince = Math.max(seen.gossipsSince, seen.reunitedAt, viewer.reunitedAt)
   return heardUntil >= heardSince + durations.gossipSuspect ? 'alive' : 'suspect'
 }
+
+/** A node ignores gossip from its future. So a node that is ahead is not heard, and one that is behind is lonely and calls itself dead. */
+const isOutOfStep = ({ nodes }: ClusterModel, seen: NodeModel): boolean =>
+  nodes.every(
+    (other) => other === seen || Math.abs(other.clockAheadMs - seen.clockAheadMs) > durations.gossipTimeSkew,
+  )
 
 /** In a cluster with a single node, there is no other node to wait for. */
 const ownSuspicion = ({ cache }: NodeModel): number =>

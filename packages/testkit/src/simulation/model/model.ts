@@ -39,6 +39,7 @@ export const createModel = ({ seed, nodes, ...settings }: ModelOptions): Cluster
     ...node,
     ...{
       group: 0,
+      clockAheadMs: 0,
       life: { phase: 'down' },
       id: null,
       generation: 0,

@@ -40,6 +40,8 @@ export interface NodeModel {
   readonly knowsOthers: boolean
   /** Only nodes in the same group can communicate. */
   readonly group: number
+  /** How far its clock is ahead of the clock of the cluster, in milliseconds. */
+  readonly clockAheadMs: number
   readonly life: NodeLife
   /** The registration on its disk. The plain ID stays the same, and the generation increases with each start. */
   readonly id: number | null

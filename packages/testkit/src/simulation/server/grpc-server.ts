@@ -7,9 +7,9 @@ export type RpcHandler = (path: string, request: Uint8Array) => Answer<Uint8Arra
 type Call = ServerWritableStream<Uint8Array, Uint8Array>
 
 /** A server for the RPCs with these paths. It does not listen on a port. */
-export const createGrpcServer = (paths: readonly string[], handler: RpcHandler): Server => {
+export const createGrpcServer = (paths: readonly string[], handler: RpcHandler, now: () => Date): Server => {
   const server = new Server({ 'grpc.enable_channelz': 0 })
-  const handle = (call: Call): void => respond(call, answerOf(handler, call))
+  const handle = (call: Call): void => respond(call, answerOf(handler, call), now())
   // On the wire, a unary response is a stream with one message.
   for (const path of paths) server.register(path, handle, asBuffer, asBuffer, 'serverStream')
   return server
@@ -24,7 +24,7 @@ const answerOf = (handler: RpcHandler, call: Call): Answer<Uint8Array> => {
   }
 }
 
-const respond = (call: Call, answer: Answer<Uint8Array>): void => {
+const respond = (call: Call, answer: Answer<Uint8Array>, now: Date): void => {
   if (answer.kind === 'silence') return
   if (answer.kind === 'refusal') {
     const metadata = new Metadata()
@@ -32,6 +32,9 @@ const respond = (call: Call, answer: Answer<Uint8Array>): void => {
     call.emit('error', { code: answer.status, details: answer.details, metadata })
     return
   }
+  const headers = new Metadata()
+  headers.set('date', now.toUTCString())
+  call.sendMetadata(headers)
   for (const message of answer.messages) call.write(message)
   call.end()
 }

@@ -22,6 +22,8 @@ export interface Routes {
   readonly paths: readonly string[]
   readonly rpc: RpcHandler
   readonly get: (path: string) => HttpAnswer
+  /** The time in the responses to RPCs. Default: the time of this machine. */
+  readonly now?: () => Date
 }
 
 /** The response to a GET request. */
@@ -34,10 +36,14 @@ export const openNodeServer = async (routes: Routes): Promise<NodeServer> => {
   const held = new Set<Socket>()
   let mode: PortMode = 'up'
   const count = (path: string): void => void asked.set(path, (asked.get(path) ?? 0) + 1)
-  const grpc = createGrpcServer(routes.paths, (path, request) => {
-    count(path)
-    return mode === 'up' ? routes.rpc(path, request) : silence
-  }).createConnectionInjector(ServerCredentials.createInsecure())
+  const grpc = createGrpcServer(
+    routes.paths,
+    (path, request) => {
+      count(path)
+      return mode === 'up' ? routes.rpc(path, request) : silence
+    },
+    routes.now ?? (() => new Date()),
+  ).createConnectionInjector(ServerCredentials.createInsecure())
   const http1 = createHttpServer(({ url: path = '' }, response) => {
     count(path)
     const answer = mode === 'up' ? routes.get(path) : 'silence'

@@ -51,6 +51,18 @@ testCheck({ describe, it }, gossipMatchesPolling, {
   ],
   finds: [
     {
+      name: 'a node that is not heard, with its clock as the cause',
+      snapshot: hears(3, 'dead').set(facts.clock, { minAheadMs: -30_005, maxAheadMs: -29_995 }, 'N3'),
+      findings: [
+        {
+          message: 'reached-but-not-heard',
+          targets: ['N1', 'N3'],
+          severity: 'medium',
+          follows: ['health/clocks-agree N3'],
+        },
+      ],
+    },
+    {
       name: 'a node that is heard, but not reached',
       snapshot: misses([3]),
       findings: [{ message: 'heard-but-not-reached', targets: ['N1', 'N3'], data: { nodes: ['N3'] } }],

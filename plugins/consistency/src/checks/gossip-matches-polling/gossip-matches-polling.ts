@@ -1,6 +1,7 @@
 import { defineCheck, facts, freshness, nodeKey, restatectl, type Target } from '@restate-preflight/core'
+import { wrongClocks } from '@restate-preflight/core/host'
 import type { ClusterStateView, NodeView } from '@restate-preflight/core/model'
-import { ifAllAreDown, isSilent } from '../../causes.ts'
+import { clockIsWrong, ifAllAreDown, isSilent } from '../../causes.ts'
 
 export const gossipMatchesPolling = defineCheck({
   id: 'consistency/gossip-matches-polling',
@@ -8,7 +9,13 @@ export const gossipMatchesPolling = defineCheck({
   tags: ['nodes', 'gossip'],
   severity: 'high',
   per: 'node',
-  facts: { gossip: facts.gossip, view: facts.clusterState, register: facts.nodesConfiguration },
+  facts: {
+    gossip: facts.gossip,
+    view: facts.clusterState,
+    register: facts.nodesConfiguration,
+    clocks: facts.clock,
+  },
+  absence: { spared: ['clocks'] },
   settleMs: 15_000,
   transitional: true,
   required: false,
@@ -33,13 +40,13 @@ export const gossipMatchesPolling = defineCheck({
       details: 'On {node}, gossip shows {nodes} as dead, but {nodes|it answers|they answer}.',
       impact: 'Restate places no partitions and logs on {nodes}, although {nodes|it works|they work}.',
       fix: [
-        'Compare the clocks of the nodes. Nodes ignore gossip whose timestamp is off by more than a second.',
         'Check the network from {nodes} to {node}.',
+        'Compare the clocks and the settings `gossip-…` of the nodes.',
       ],
     },
   },
   unchanged: ['nodes'],
-  run({ target, options, lifecycle, facts, report, unknown, notApplicable }) {
+  run({ target, options, lifecycle, facts, available, report, unknown, notApplicable }) {
     const { nodes: registered } = facts.register
     const own = registered.find(({ id }) => nodeKey(id) === target.id)
     if (own === undefined) return notApplicable('the node is not in nodes_config')
@@ -70,7 +77,13 @@ export const gossipMatchesPolling = defineCheck({
     const unheard = both('dead', 'alive')
     if (unheard.length > 0) {
       const data = { node: target.id, nodes: unheard }
-      report('reached-but-not-heard', data, { ...about(unheard), severity: 'medium' })
+      const wrong = wrongClocks(available('clocks'), new Map()).map(({ node }) => node)
+      const causes = [[target.id], unheard].find((nodes) => nodes.every((node) => wrong.includes(node))) ?? []
+      report('reached-but-not-heard', data, {
+        ...about(unheard),
+        severity: 'medium',
+        follows: causes.map(clockIsWrong),
+      })
     }
   },
 })

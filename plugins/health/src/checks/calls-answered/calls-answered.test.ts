@@ -24,6 +24,22 @@ testCheck({ describe, it }, callsAnswered, {
   ],
   finds: [
     {
+      name: 'calls through a node with a wrong clock, with the clock as the cause',
+      snapshot: cluster()
+        .unanswered('N3', [1, 4])
+        .set(facts.clock, { minAheadMs: -30_005, maxAheadMs: -29_995 }, 'N3'),
+      findings: [
+        { message: 'link-broken', targets: ['cluster', 'N3', 'N2'], follows: ['health/clocks-agree N3'] },
+      ],
+    },
+    {
+      name: 'a broken link between other nodes, which a wrong clock does not explain',
+      snapshot: cluster()
+        .unanswered('N1', [1, 4])
+        .set(facts.clock, { minAheadMs: -30_005, maxAheadMs: -29_995 }, 'N3'),
+      findings: [{ message: 'link-broken', targets: ['cluster', 'N1', 'N2'], follows: [] }],
+    },
+    {
       name: 'each direction of a broken link',
       snapshot: cluster().unanswered('N2', [2, 5]).unanswered('N3', [1, 4]),
       findings: [

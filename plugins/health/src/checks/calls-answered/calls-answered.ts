@@ -1,6 +1,7 @@
 import { defineCheck, facts, type Cause, type Lifecycle, type Target } from '@restate-preflight/core'
-import { brokenPaths, hasResults } from '@restate-preflight/core/host'
-import { nodeIsDown } from '../../causes.ts'
+import { brokenPaths, hasResults, wrongClocks } from '@restate-preflight/core/host'
+import type { NodeClock } from '@restate-preflight/core/model'
+import { clockIsWrong, nodeIsDown } from '../../causes.ts'
 
 /** A split network can break thousands of links. The first ones show the problem. */
 const maxFindings = 50
@@ -10,8 +11,8 @@ export const callsAnswered = defineCheck({
   should: 'every partition answers through every ingress',
   tags: ['calls', 'gate'],
   severity: 'high',
-  facts: { probes: facts.probes },
-  absence: { spared: ['probes'] },
+  facts: { probes: facts.probes, clocks: facts.clock },
+  absence: { spared: ['probes', 'clocks'] },
   // A probe has already waited for 3 s, and an ingress learns about a new leader within 5 s.
   settleMs: 6_000,
   transitional: true,
@@ -62,7 +63,7 @@ export const callsAnswered = defineCheck({
       ],
     },
   },
-  run({ target, lifecycle, look, report, unknown, notApplicable }) {
+  run({ target, lifecycle, look, available, report, unknown, notApplicable }) {
     const probes = look('probes')
     if (probes.status === 'unavailable') {
       const { error } = probes
@@ -77,10 +78,11 @@ export const callsAnswered = defineCheck({
       )
     for (const path of brokenPaths(probes.value).slice(0, maxFindings)) {
       const partition = path.partitions.map(String)
+      const down = downAmong(path.nodes, lifecycle)
       const about = {
         targets: [target, ...path.nodes.map((id): Target => ({ kind: 'node', id }))],
         magnitude: partition.length,
-        follows: downAmong(path.nodes, lifecycle),
+        follows: down.length > 0 ? down : clocksAmong(path.nodes, available('clocks')),
       }
       if (path.part === 'link') {
         const { ingress, leader } = path
@@ -105,3 +107,7 @@ const downAmong = (nodes: readonly string[], lifecycle: Lifecycle): readonly Cau
       ['unreachable', 'hung', 'isolated', 'zombie'].includes(lifecycle.nodes.get(node)?.state ?? ''),
     )
     .map(nodeIsDown)
+
+/** A node learns who leads a partition from gossip, which a wrong clock stops. */
+const clocksAmong = (nodes: readonly string[], clocks: ReadonlyMap<string, NodeClock>): readonly Cause[] =>
+  wrongClocks(clocks, new Map()).flatMap(({ node }) => (nodes.includes(node) ? [clockIsWrong(node)] : []))

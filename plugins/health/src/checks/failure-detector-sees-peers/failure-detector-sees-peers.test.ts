@@ -24,6 +24,23 @@ testCheck({ describe, it }, failureDetectorSeesPeers, {
   ],
   finds: [
     {
+      name: 'a node with a wrong clock, and a node that misses it, with the clock as the cause',
+      snapshot: seeing(seeing(clusterBuilder(), 'N3', lonely), 'N1', alive(2, 1)).set(
+        facts.clock,
+        { minAheadMs: -30_005, maxAheadMs: -29_995 },
+        'N3',
+      ),
+      findings: [
+        {
+          message: 'too-few-alive',
+          targets: ['N1'],
+          severity: 'medium',
+          follows: ['health/clocks-agree N3'],
+        },
+        { message: 'lonely', targets: ['N3'], follows: ['health/clocks-agree N3'] },
+      ],
+    },
+    {
       name: 'a node that sees no peers although all of them answer',
       snapshot: seeing(clusterBuilder(), 'N2', lonely),
       findings: [{ message: 'lonely', targets: ['N2'], severity: 'high', follows: [] }],

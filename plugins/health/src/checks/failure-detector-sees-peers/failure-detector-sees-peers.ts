@@ -1,5 +1,6 @@
 import { defineCheck, facts, nodeKey, type Cause, type Lifecycle, restatectl } from '@restate-preflight/core'
-import { nodeIsDown } from '../../causes.ts'
+import { wrongClocks } from '@restate-preflight/core/host'
+import { clockIsWrong, nodeIsDown } from '../../causes.ts'
 import { registrationOf } from '../../registration.ts'
 import { answerOf } from '../../silence.ts'
 
@@ -9,8 +10,13 @@ export const failureDetectorSeesPeers = defineCheck({
   tags: ['metrics'],
   severity: 'high',
   per: 'node',
-  facts: { ident: facts.ident, metrics: facts.metrics, configuration: facts.nodesConfiguration },
-  absence: { reported: ['ident'] },
+  facts: {
+    ident: facts.ident,
+    metrics: facts.metrics,
+    configuration: facts.nodesConfiguration,
+    clocks: facts.clock,
+  },
+  absence: { reported: ['ident'], spared: ['clocks'] },
   settleMs: 6_000,
   transitional: true,
   required: false,
@@ -33,12 +39,11 @@ export const failureDetectorSeesPeers = defineCheck({
       impact: 'Partitions are not placed on nodes that look dead.',
       fix: [
         'If health/node-alive passes, check the network from {node} to the nodes that {node|it does|they do} not see.',
-        'Compare the clocks of the nodes. Nodes ignore gossip whose timestamp is off by more than a second.',
       ],
     },
   },
   run(context) {
-    const { lifecycle, look, facts, nameOf, report, unknown, notApplicable } = context
+    const { lifecycle, look, available, facts, nameOf, report, unknown, notApplicable } = context
     const node = context.target.id
     const { nodes } = facts.configuration
     registrationOf(facts.configuration, node, context)
@@ -48,8 +53,19 @@ export const failureDetectorSeesPeers = defineCheck({
     const { failureDetector } = facts.metrics
     const peers = nodes.map(({ id }) => nodeKey(id)).filter((key) => key !== node)
     const down = peers.filter((key) => isDown(key, lifecycle))
+    // A node with a wrong clock can miss all others. Any other node misses only those with a wrong clock.
+    const ofClocks = (missing: number): readonly Cause[] => {
+      const wrong = wrongClocks(available('clocks'), new Map()).map((clock) => clock.node)
+      if (wrong.includes(node)) return [clockIsWrong(node)]
+      return missing <= wrong.length ? wrong.map(clockIsWrong) : []
+    }
     if (failureDetector?.lonely === true) {
-      return report('lonely', { node, registered }, { follows: loneliness(node, peers, down, lifecycle) })
+      const causes = loneliness(node, peers, down, lifecycle)
+      return report(
+        'lonely',
+        { node, registered },
+        { follows: causes.length > 0 ? causes : ofClocks(peers.length) },
+      )
     }
     const alive = failureDetector?.nodes['alive']
     if (failureDetector === null || alive === undefined)
@@ -60,7 +76,7 @@ export const failureDetectorSeesPeers = defineCheck({
       .map(([state, count]) => `${count} ${state}`)
     const magnitude = registered - alive
     // If more nodes are missing than are down, there is another cause.
-    const follows = magnitude <= down.length ? down.map(nodeIsDown) : []
+    const follows = magnitude <= down.length ? down.map(nodeIsDown) : ofClocks(magnitude)
     const data = { node, alive, registered, states: states.join(', ') }
     report('too-few-alive', data, { severity: 'medium', magnitude, follows })
   },

@@ -1,0 +1,99 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { type LocalCluster, startCluster } from '@restate-preflight/local-cluster'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { registerService, serveCounter } from '../../bench/truth-proof/counter-service.ts'
+import { etcd, type EtcdServer, startEtcd } from '../src/etcd.ts'
+import { eventually } from '../src/eventually.ts'
+import { check, preflight, problems } from '../src/preflight.ts'
+import { solve } from '../src/solve.ts'
+import { stopAfterFailure } from '../src/stop-after-failure.ts'
+
+const refused = 'health/metadata-writes-accepted writes-refused'
+
+// Skipped only if the program is not installed, which the output shows, and never with CI=true.
+describe.skipIf(etcd.skip !== undefined)('a cluster whose etcd reaches its quota', () => {
+  stopAfterFailure()
+  let store: EtcdServer
+  let cluster: LocalCluster
+  beforeAll(async () => {
+    store = await startEtcd()
+    const env = { ...store.env, RESTATE_ROLES: '["worker","admin","log-server","http-ingress"]' }
+    cluster = await startCluster({ driver: 'processes', nodes: 3, env })
+    await cluster.provision()
+    await cluster.waitUntilServing()
+  })
+  afterAll(async () => {
+    await cluster.stop()
+    await store[Symbol.asyncDispose]()
+  })
+
+  const all = () => cluster.addresses.join(',')
+  const shown = async (...args: readonly string[]) => {
+    const { exitCode, stdout, stderr } = await preflight([...args, '-s', all()])
+    return `${exitCode} ${stdout} ${stderr}`.replaceAll(/\s+/g, ' ')
+  }
+
+  it('passes after the races of its start', async () => {
+    const report = await check(all())
+    expect(problems(report)).toEqual([])
+    expect(report.checks).toContainEqual(
+      expect.objectContaining({ id: 'health/metadata-writes-accepted', outcome: 'pass' }),
+    )
+  })
+
+  it('says that the store was not seen to accept writes while the nodes have none', async () => {
+    // Leaders and logs can move at any time.
+    await vi.waitFor(async () => {
+      expect(await shown('can-i', 'restart', 'n2')).toMatch(/^0 ✓ Yes: .* was not seen to accept writes/)
+    }, eventually)
+  })
+
+  it('is an outage for all commands while the writes of the nodes fail, until the advice is followed', async () => {
+    await store.fill()
+    await cluster.node('n3').kill()
+    await vi.waitFor(async () => {
+      expect(await shown('check')).toMatch(
+        /^1 ✗ \S+: the metadata store refuses writes .* CRITICAL The metadata store refuses writes/,
+      )
+    }, eventually)
+    expect(await shown('status')).toContain('✗ metadata stored outside of the cluster · refuses writes')
+    await solve(cluster, {
+      args: [],
+      faults: [
+        {
+          fault: 'The metadata is in etcd, which has reached its quota',
+          finds: [refused],
+          byHand: { after: () => store.free() },
+        },
+      ],
+    })
+    await cluster.node('n3').start()
+    expect(await shown('wait', '--for', 'serving', '--timeout', '2m')).toMatch(/^0 /)
+  })
+
+  it('allows no restart if writes fail while all nodes run', async () => {
+    await cluster.waitUntilServing()
+    await store.fill()
+    const registering = new AbortController()
+    await using service = await serveCounter()
+    // A pipeline that repeats its deployment.
+    const pipeline = (async () => {
+      while (!registering.signal.aborted) {
+        await registerService(cluster.node('n1').adminUrl, service).catch(() => undefined)
+        await delay(500)
+      }
+    })()
+    try {
+      await vi.waitFor(async () => {
+        expect(await shown('check')).toMatch(/^1 ✗ \S+: the metadata store refuses writes /)
+      }, eventually)
+      expect(await shown('can-i', 'restart', 'n2', '--downtime', '2m')).toMatch(
+        /^5 ✗ No: .* the metadata store refuses writes/,
+      )
+    } finally {
+      registering.abort()
+      await store.free()
+      await pipeline
+    }
+  })
+})

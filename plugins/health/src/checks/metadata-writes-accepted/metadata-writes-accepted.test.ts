@@ -1,0 +1,40 @@
+import { facts } from '@restate-preflight/core'
+import {
+  clusterBuilder,
+  testCheck,
+  unprovisionedBuilder,
+  withExternalMetadata,
+} from '@restate-preflight/testkit'
+import { describe, it } from 'vitest'
+import { metadataWritesAccepted } from './metadata-writes-accepted.ts'
+
+const external = () => withExternalMetadata(clusterBuilder())
+
+testCheck({ describe, it }, metadataWritesAccepted, {
+  passes: [
+    { name: 'nodes that have nothing to write', snapshot: external() },
+    {
+      name: 'a store that accepts writes',
+      snapshot: external().set(facts.metadataWrites, { state: 'accepted' }),
+    },
+  ],
+  finds: [
+    {
+      name: 'a store that refuses writes',
+      snapshot: external().set(facts.metadataWrites, { state: 'refused', nodes: ['N1'], failed: 4 }),
+      findings: [{ message: 'writes-refused', targets: ['cluster'], data: { nodes: ['N1'], failed: 4 } }],
+    },
+  ],
+  unknown: [
+    {
+      name: 'failures that were not read again',
+      snapshot: external().lose(facts.metadataWrites, 'cluster', 'RP6007'),
+      targets: ['cluster'],
+    },
+  ],
+  skipped: [
+    { name: 'the store of Restate', snapshot: clusterBuilder() },
+    { name: 'a snapshot of an older version', snapshot: external().forget(facts.metadataWrites) },
+    { name: 'a cluster that is not provisioned', snapshot: unprovisionedBuilder() },
+  ],
+})

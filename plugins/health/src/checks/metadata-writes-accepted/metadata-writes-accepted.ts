@@ -1,0 +1,42 @@
+import { defineCheck, facts, hasExternalMetadataStore } from '@restate-preflight/core'
+
+export const metadataWritesAccepted = defineCheck({
+  id: 'health/metadata-writes-accepted',
+  should: 'an external metadata store does not refuse the writes of the nodes',
+  tags: ['metadata', 'gate'],
+  severity: 'critical',
+  facts: { writes: facts.metadataWrites, configuration: facts.nodesConfiguration },
+  absence: { spared: ['writes'] },
+  // The fact only shows a refusal that has lasted for 6 s.
+  settleMs: 0,
+  required: false,
+  messages: {
+    'writes-refused': {
+      summary: 'The metadata store refuses writes',
+      details: 'During this run, {failed} writes of {nodes} failed, and none succeeded.',
+      impact:
+        'Partitions get no new leader, logs cannot move, nodes cannot start, and nothing can be deployed.',
+      fix: [
+        {
+          text: 'Search the {nodes|log|logs} of {nodes} for "metadata store" to see the error.',
+          tasks: ['read-log'],
+          on: '{nodes}',
+        },
+        'If etcd has reached its quota, compact and defragment it, and then run `etcdctl alarm disarm`. For an object store, check the quota of the bucket and the permission to write.',
+        'Until the store accepts writes, keep the nodes running. Then start those that have exited.',
+      ],
+    },
+  },
+  run({ facts, look, report, unknown, notApplicable }) {
+    const writes = look('writes')
+    if (!hasExternalMetadataStore(facts.configuration))
+      return notApplicable('the nodes store the metadata themselves')
+    if (writes.status === 'unavailable')
+      return ['RP6003', 'RP1210'].includes(writes.error.code)
+        ? notApplicable('the snapshot does not contain the write counts of the nodes')
+        : unknown(writes.error)
+    if (writes.value.state !== 'refused') return
+    const { nodes, failed } = writes.value
+    report('writes-refused', { nodes, failed })
+  },
+})
