@@ -23,6 +23,7 @@ import {
   type NodeMetrics,
   type NodeSettings,
   type NodesConfiguration,
+  type OutageLimit,
   type PartitionTable,
   type Pods,
   type U64,
@@ -388,4 +389,10 @@ export const facts = {
     compares: [readFacts.writeCounts],
   }),
   ...serviceFacts,
+  outageLimits: builtInFact<readonly OutageLimit[], 'cluster'>({
+    id: 'run.outage-limits',
+    per: 'cluster',
+    summary: 'when the calls of a handler are an outage, if the configuration sets it (outages)',
+    reads: [],
+  }),
 } as const

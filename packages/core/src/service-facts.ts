@@ -7,6 +7,7 @@ import type { FactDefinition } from './fact.ts'
 import { builtInFact, rarely, type Read, read, sized } from './fact-origin.ts'
 import type {
   AdminApi,
+  CallOutcomes,
   CallsWithoutSlot,
   DeadlockedCalls,
   Deployment,
@@ -22,8 +23,9 @@ const reads = {
   version: read('run', 1, sized(600), 'GET /version'),
   subscriptions: read('run', 1, sized(20), 'GET /subscriptions'),
   counts: read('run', 1, sized(2_000), 'POST /query'),
+  outcomes: read('run', 1, sized(3_000), 'POST /query'),
   /** Only if the counts show calls that may be stuck, or if there are subscriptions. */
-  details: rarely(read('run', 5, sized(1_000), 'POST /query')),
+  details: rarely(read('run', 7, sized(1_000), 'POST /query')),
 }
 
 const adminFact = <T>(
@@ -77,7 +79,16 @@ export const serviceFacts = {
     'admin.invocations',
     'the number and age of open invocations by handler, deployment and status (POST /query)',
     ({ open }) => callsIn(open),
-    [reads.subscriptions, reads.counts],
+    [reads.subscriptions, reads.counts, reads.outcomes],
+  ),
+  outcomes: adminFact<CallOutcomes>(
+    'admin.outcomes',
+    'how many calls succeeded, failed for good, are retried or have not moved, by handler and deployment, and who called (POST /query)',
+    ({ handlers }) => ({
+      succeeded: handlers.reduce((sum, { recent }) => sum + recent.succeeded, 0),
+      failed: handlers.reduce((sum, { recent }) => sum + recent.failed, 0),
+    }),
+    [reads.counts, reads.outcomes, reads.details],
   ),
   failingCalls: adminFact<readonly FailingCalls[]>(
     'admin.failing-calls',

@@ -17,7 +17,7 @@ import {
   partitionTable,
   testFingerprint,
 } from './healthy-values.ts'
-import { invocations } from './service-builders.ts'
+import { invocations, outcomes } from './service-builders.ts'
 
 /** The nodes and partitions of a built cluster. */
 export interface Layout {
@@ -82,6 +82,7 @@ export const healthyFacts = ({
     services: ofCluster([]),
     subscriptions: ofCluster([]),
     invocations: ofCluster(invocations()),
+    outcomes: ofCluster(outcomes()),
     failingCalls: ofCluster([]),
     callsWithoutSlot: ofCluster([]),
     deadlockedCalls: ofCluster([]),
@@ -89,6 +90,7 @@ export const healthyFacts = ({
     pods: [],
     earlierSnapshot: [],
     history: [],
+    outageLimits: [],
     stuckLeaders: [],
   }
 }

@@ -1,13 +1,18 @@
 import type {
+  CallOutcomes,
   Calls,
   Deployment,
   FailingCalls,
+  FailedInARow,
   Handler,
+  HandlerOutcomes,
   InvocationCounts,
   OpenCalls,
   Service,
   Subscription,
+  UnmovedCalls,
 } from '@restate-preflight/core/model'
+import { durationSteps } from '@restate-preflight/core/model'
 
 /** A deployment for `facts.deployments`. By default, `dp_1` with the service `Cart` and a current SDK. */
 export const deployment = (fields: Partial<Deployment> = {}): Deployment => ({
@@ -83,5 +88,58 @@ export const failingCalls = (fields: Partial<FailingCalls> = {}): FailingCalls =
   oldestSeconds: 600,
   newestSeconds: Array.from({ length: Math.min(fields.count ?? 1, 20) }, () => fields.oldestSeconds ?? 600),
   queued: 0,
+  ...fields,
+})
+
+/** The value of `facts.outcomes` with these handlers, for a window of 15 minutes. By default, no call was seen. */
+export const outcomes = (handlers: readonly HandlerOutcomes[] = []): CallOutcomes => ({
+  now: null,
+  windowSeconds: 900,
+  handlers,
+})
+
+/**
+ * An entry for `outcomes`. By default, 1,000 calls of `Cart/add` through the ingress have succeeded quickly on `dp_1`, the last one a second
+ * ago. `recent` and `callers` follow from `retained`.
+ */
+export const handlerOutcomes = (fields: Partial<HandlerOutcomes> = {}): HandlerOutcomes => {
+  const { retained = { succeeded: 1_000, failed: fields.failedInARow?.count ?? 0, cancelled: 0 } } = fields
+  const { lastSuccessSeconds = retained.succeeded === 0 ? null : 1, failedInARow = null } = fields
+  const count = retained.succeeded + retained.failed + retained.cancelled
+  const lastSeconds = failedInARow?.lastSeconds ?? lastSuccessSeconds ?? 0
+  return {
+    service: 'Cart',
+    handler: 'add',
+    deployment: 'dp_1',
+    recent: retained,
+    retained,
+    lastSuccessSeconds,
+    failedInARow,
+    slowSuccesses: durationSteps.map(() => 0),
+    retried: 0,
+    lately: { succeeded: 0, retried: 0 },
+    unmoved: [],
+    callers: count === 0 ? [] : [{ kind: 'ingress', name: null, count, lastSeconds }],
+    ...fields,
+  }
+}
+
+/** Calls for `failedInARow` of `handlerOutcomes`. By default, 20 calls have ended with an error in the last minute. */
+export const failedInARow = (fields: Partial<FailedInARow> = {}): FailedInARow => ({
+  count: 20,
+  firstSeconds: 60,
+  lastSeconds: 1,
+  reason: '[500] out of stock',
+  example: 'inv_1',
+  ...fields,
+})
+
+/** Calls for `unmoved` of `handlerOutcomes`. By default, five calls have been running for a minute without progress. */
+export const unmovedCalls = (fields: Partial<UnmovedCalls> = {}): UnmovedCalls => ({
+  state: 'running',
+  count: 5,
+  minIdleSeconds: fields.maxIdleSeconds ?? 60,
+  maxIdleSeconds: 60,
+  example: 'inv_1',
   ...fields,
 })

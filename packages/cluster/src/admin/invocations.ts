@@ -1,7 +1,6 @@
 import type {
   CallsWithoutSlot,
   FailingCalls,
-  InvocationCounts,
   InvocationStatus,
   OpenCalls,
 } from '@restate-preflight/core/model'
@@ -20,12 +19,11 @@ interface CallsRow {
 
 /** A row of `queries.counts`. */
 export interface CountRow extends CallsRow {
-  readonly status: InvocationStatus | 'completed'
+  readonly status: InvocationStatus
   readonly created: string
   readonly first_change: string
   readonly last_change: string
   readonly last_due?: string
-  readonly last_success?: string
   readonly from_services: number
 }
 
@@ -35,6 +33,9 @@ export interface FailingRow extends CallsRow {
   readonly code?: string
   readonly since: string
   readonly newest: readonly string[]
+  readonly partition_keys: readonly (string | null)[]
+  readonly lately: number
+  readonly is_requested: boolean
   /** The beginning of a JSON string, without the quotes. */
   readonly escaped_message?: string
   readonly last_failure?: string
@@ -46,42 +47,35 @@ export interface SlotRow extends Pick<CallsRow, 'service' | 'count' | 'now'> {
   readonly since: string
 }
 
-export const countsIn = (rows: readonly CountRow[], delivering: readonly string[]): InvocationCounts => ({
-  open: rows.flatMap((row): readonly OpenCalls[] =>
-    row.status === 'completed'
-      ? []
-      : [
-          {
-            ...callsIn(row),
-            status: row.status,
-            oldestSeconds: secondsSince(row.created, row.now),
-            maxIdleSeconds: secondsSince(row.first_change, row.now),
-            minIdleSeconds: secondsSince(row.last_change, row.now),
-            lastDueInSeconds:
-              row.status === 'scheduled' && row.last_due !== undefined
-                ? 0 - secondsSince(row.last_due, row.now)
-                : null,
-          },
-        ],
-  ),
-  succeeded: rows.flatMap(({ service, last_success: time, now }) =>
-    time === undefined ? [] : [{ service, lastSeconds: secondsSince(time, now) }],
-  ),
-  delivering,
+export const openIn = (row: CountRow): OpenCalls => ({
+  ...callsIn(row),
+  status: row.status,
+  oldestSeconds: secondsSince(row.created, row.now),
+  maxIdleSeconds: secondsSince(row.first_change, row.now),
+  minIdleSeconds: secondsSince(row.last_change, row.now),
+  lastDueInSeconds:
+    row.status === 'scheduled' && row.last_due !== undefined ? 0 - secondsSince(row.last_due, row.now) : null,
 })
 
-export const failingIn = (row: FailingRow): FailingCalls => {
+/** `isUsual`: whether most successful calls of the handler were retried too. */
+export const failingIn = (row: FailingRow, isUsual: boolean): FailingCalls => {
+  const ageOf = (time: string): number => Math.max(secondsSince(time, row.now), 0)
   const message = row.escaped_message === undefined ? row.last_failure : unescaped(row.escaped_message)
   return {
     ...callsIn(row),
     status: row.is_paused ? 'paused' : 'retrying',
     code: row.code ?? null,
     reason: message === undefined ? null : firstLine(message),
-    oldestSeconds: secondsSince(row.since, row.now),
-    newestSeconds: row.newest.map((time) => secondsSince(time, row.now)),
+    oldestSeconds: ageOf(row.since),
+    newestSeconds: row.newest.map(ageOf),
     queued: row.queued ?? 0,
+    ...(isThrown(row) && (row.is_requested || isUsual) && { isPolling: true }),
+    partitionKeys: row.partition_keys.filter((key) => key !== null),
   }
 }
+
+/** Whether the calls are retried because their handler has thrown an error. */
+export const isThrown = ({ code, is_paused: isPaused }: FailingRow): boolean => code === 'RT0007' && !isPaused
 
 export const withoutSlotIn = ({ service, count, since, now }: SlotRow): CallsWithoutSlot => ({
   service,

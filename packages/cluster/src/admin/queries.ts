@@ -6,23 +6,17 @@ const maxWaits = 5_000
 export const maxSuspects = 200
 
 /**
- * All SQL that is sent to the Admin API. The server aggregates, and no query selects keys, state or payloads. Each query returns the clock of
+ * The SQL for open calls; `outcome-queries.ts` has the rest. The server aggregates, and no query selects keys, state or payloads. Each query returns the clock of
  * the server, so that ages do not depend on the clock of this machine. Its first line identifies it in logs and for simulated clusters.
  */
 export const queries = {
-  /**
-   * One scan counts open calls and finds the last success. Completed calls keep their pin, so it is ignored for them. Restate fills
-   * `scheduled_start_at` only if a query also reads `scheduled_at`.
-   */
+  /** The open calls. Restate fills `scheduled_start_at` only if a query also reads `scheduled_at`. */
   counts: `-- restate-preflight: counts
-    SELECT target_service_name AS service, status,
-      CASE WHEN status <> 'completed' THEN target_handler_name END AS handler,
-      CASE WHEN status <> 'completed' THEN pinned_deployment_id END AS deployment,
+    SELECT target_service_name AS service, status, target_handler_name AS handler, pinned_deployment_id AS deployment,
       count(*) AS count, min(id) AS example, min(created_at) AS created,
       min(modified_at) AS first_change, max(modified_at) AS last_change, max(scheduled_start_at) AS last_due,
-      max(CASE WHEN completion_result = 'success' THEN modified_at END) AS last_success,
       count(invoked_by_id) AS from_services, count(scheduled_at) AS delayed, now() AS now
-    FROM sys_invocation
+    FROM sys_invocation WHERE completed_at IS NULL
     GROUP BY 1, 2, 3, 4 ORDER BY 1, 3, 4, 2 LIMIT ${maxRows + 1}`,
 
   /** Only sent if there are subscriptions. */
@@ -32,13 +26,14 @@ export const queries = {
 
   /**
    * Since Restate 1.8, a call that waits for its next attempt is `ready` and has no `last_failure`, and paused calls never have one. The
-   * events of the journal show the errors in all versions. A call that runs again after one error may succeed, so it needs two.
+   * events of the journal show the errors in all versions. A call that runs again after one error may succeed, so it needs two. Only the
+   * stack trace shows that a handler has asked for a retry.
    */
   failing: `-- restate-preflight: failing
     WITH calls AS (
       SELECT i.id, i.target_service_name AS service, i.target_service_key AS key, i.target_handler_name AS handler,
         i.pinned_deployment_id AS deployment, i.status, i.retry_count, i.last_failure, i.last_failure_error_code,
-        coalesce(min(e.appended_at), i.modified_at) AS since, count(e.id) AS errors,
+        coalesce(min(e.appended_at), i.modified_at) AS since, count(e.id) AS errors, min(e.partition_key) AS partition_key,
         last_value(e.event_json ORDER BY e.appended_at) AS event
       FROM (SELECT * FROM sys_invocation WHERE status IN ('ready', 'running', 'backing-off', 'paused')) i
       LEFT JOIN (SELECT * FROM sys_journal_events WHERE event_type IN ('TransientError', 'Paused')) e
@@ -52,12 +47,22 @@ export const queries = {
       coalesce(regexp_match(event, '"restate_doc_error_code":"(\\w+)"')[1], last_failure_error_code) AS code,
       count(*) AS count, min(id) AS example, min(since) AS since,
       array_slice(array_agg(since ORDER BY since DESC), 1, 20) AS newest,
+      array_slice(array_agg(CAST(partition_key AS VARCHAR) ORDER BY since DESC), 1, 20) AS partition_keys,
+      count(CASE WHEN since BETWEEN now() - INTERVAL '30 seconds' AND now() - INTERVAL '10 seconds' THEN 1 END) AS lately,
+      bool_and(coalesce(event LIKE '%RetryableError%', false)) AS is_requested,
       min(left(regexp_match(event, '"error_message":"((?:[^"\\\\]|\\\\.)*)')[1], 1000)) AS escaped_message,
       min(left(last_failure, 1000)) AS last_failure, sum(queued) AS queued, now() AS now
     FROM calls c LEFT JOIN queues q ON q.service = c.service AND q.key = c.key
     WHERE status IN ('paused', 'backing-off') OR (status = 'ready' AND errors > 0)
       OR (status = 'running' AND (errors > 1 OR (errors > 0 AND retry_count > 2)))
     GROUP BY 1, 2, 3, 4, 5 ORDER BY 1, 2, 3, 4, 5 LIMIT ${maxRows + 1}`,
+
+  /** The successful calls whose handler had thrown an error before. Their journals are retained with them. */
+  recovered: `-- restate-preflight: recovered
+    SELECT target_service_name AS service, target_handler_name AS handler, count(*) AS count
+    FROM (SELECT DISTINCT id FROM sys_journal_events WHERE event_json LIKE '%"RT0007"%') e
+    JOIN sys_invocation_status i ON i.id = e.id
+    WHERE completion_result = 'success' GROUP BY 1, 2`,
 
   /** Reads only the memory of the invokers. */
   attempts: `-- restate-preflight: attempts
@@ -108,7 +113,8 @@ const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`
 export const secondsSince = (time: string, now: string): number =>
   Math.round((utcMs(now) - utcMs(time)) / 100) / 10
 
-const utcMs = (time: string): number => {
+/** A time of the server in milliseconds since the epoch. */
+export const utcMs = (time: string): number => {
   const ms = Date.parse(/(?:Z|[+-]\d\d:\d\d)$/.test(time) ? time : `${time}Z`)
   if (Number.isNaN(ms)) throw new TypeError('invalid time')
   return ms

@@ -1,27 +1,36 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { type facts, PreflightError, type FactValue } from '@restate-preflight/core'
+import { compareText, type facts, PreflightError, type FactValue } from '@restate-preflight/core'
 import type { serviceFacts } from '@restate-preflight/core/host'
 import type { AdminApi, InvocationStatus } from '@restate-preflight/core/model'
 import type { AdminClient } from './admin-client.ts'
 import { deadlocksIn, inCycles, type WaitRow } from './deadlocks.ts'
 import {
-  countsIn,
   failingIn,
+  isThrown,
+  openIn,
   withoutSlotIn,
   type CountRow,
   type FailingRow,
   type SlotRow,
 } from './invocations.ts'
-import { maxRows, maxSuspects, queries, secondsSince } from './queries.ts'
+import { freshSeconds, outcomesQuery, unmovedQuery, windowSeconds } from './outcome-queries.ts'
+import {
+  countOf,
+  handlerKey,
+  type HandlerRow,
+  lastOf,
+  type OutcomeRow,
+  outcomesIn,
+  successesBy,
+  type UnmovedRow,
+} from './outcomes.ts'
+import { maxRows, maxSuspects, queries, secondsSince, utcMs } from './queries.ts'
 import { deploymentsIn, servicesIn, subscriptionsIn } from './registry.ts'
 
 /** A function for each fact about services. Requests that several of them need are sent once. */
 export type ServiceReads = {
   readonly [Name in keyof typeof serviceFacts]: () => Promise<FactValue<(typeof facts)[Name]>>
 }
-
-/** Calls that made progress within this time are not stuck, so no further query is sent for them. */
-const freshSeconds = 2
 
 /** Queries fail for a moment while a partition gets a new leader. */
 const retryPausesMs = [200, 500, 1_000]
@@ -53,31 +62,73 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
         statuses.some((one) => one === status) &&
         (status === 'paused' || secondsSince(since, now) >= freshSeconds),
     )
+  const isBefore17 = api.version.startsWith('1.6.')
+  const ended = once(() => query<OutcomeRow>(outcomesQuery))
+  /** Ages are compared with that of the last success, so those of later queries are measured from the time of its query too. */
+  const asOfOutcomes = async <Row extends { readonly now: string }>(sql: string): Promise<readonly Row[]> => {
+    const [rows, [outcome]] = await Promise.all([query<Row>(sql), ended()])
+    return rows.map((row) => ({ ...row, now: outcome?.now ?? row.now }))
+  }
+  const failing = once(async () =>
+    (await idle('paused', 'ready', 'running', 'backing-off')).length === 0
+      ? []
+      : asOfOutcomes<FailingRow>(queries.failing),
+  )
+  const unmoved = async () => {
+    const [waiting, rows] = await Promise.all([idle('pending', 'ready', 'running'), ended()])
+    const successes = successesBy(rows, handlerKey)
+    const isQuiet = (row: HandlerRow) => lastOf(successes.get(handlerKey(row))) >= freshSeconds
+    return waiting.some(isQuiet)
+      ? (await asOfOutcomes<UnmovedRow>(unmovedQuery(!isBefore17))).filter(isQuiet)
+      : []
+  }
+  /** The handlers whose calls mostly succeed after retries. Only sent if that could explain retries that last. */
+  const usuallyRetried = async (rows: readonly FailingRow[]): Promise<ReadonlySet<string>> => {
+    const successes = successesBy(await ended(), handlerKey)
+    const isMost = (row: HandlerRow, count: number) => 2 * count > countOf(successes.get(handlerKey(row)))
+    const isSlow = (row: HandlerRow) =>
+      isMost(row, countOf(successes.get(handlerKey(row))?.filter(({ steps }) => steps > 0)))
+    if (!rows.some((row) => isThrown(row) && !row.is_requested && isSlow(row))) return new Set()
+    const recovered = await query<HandlerRow & { readonly count: number }>(queries.recovered)
+    return new Set(recovered.filter((row) => isMost(row, row.count)).map(handlerKey))
+  }
   return {
     adminApi: async () => api,
     deployments: async () => deploymentsIn(await client.get('/deployments', signal)),
     services,
     subscriptions,
     invocations: async () => {
-      const [rows, subscribed] = await Promise.all([counts(), subscriptions()])
+      const [rows, outcomes, subscribed] = await Promise.all([counts(), ended(), subscriptions()])
       const delivering =
         subscribed.length === 0 ? [] : await query<{ readonly id: string }>(queries.delivering)
-      return countsIn(
-        rows,
-        delivering.map(({ id }) => id),
+      const successes = [...successesBy(outcomes, ({ service }) => service)].sort(([a], [b]) =>
+        compareText(a, b),
       )
+      return {
+        open: rows.map(openIn),
+        succeeded: successes.map(([service, own]) => ({ service, lastSeconds: lastOf(own) })),
+        delivering: delivering.map(({ id }) => id),
+      }
     },
-    failingCalls: async () =>
-      (await idle('paused', 'ready', 'running', 'backing-off')).length === 0
-        ? []
-        : (await query<FailingRow>(queries.failing)).map(failingIn),
+    outcomes: async () => {
+      const [rows, open, retried, still] = await Promise.all([ended(), counts(), failing(), unmoved()])
+      const now = (rows[0] ?? open[0])?.now
+      return {
+        now: now === undefined ? null : new Date(utcMs(now)).toISOString(),
+        windowSeconds,
+        handlers: outcomesIn(rows, retried, still),
+      }
+    },
+    failingCalls: async () => {
+      const rows = await failing()
+      const usual = rows.some(isThrown) ? await usuallyRetried(rows) : new Set()
+      return rows.map((row) => failingIn(row, usual.has(handlerKey(row))))
+    },
     callsWithoutSlot: async () =>
       (await idle('ready', 'pending')).length === 0 ||
       !(await counts()).some(({ status }) => status === 'running')
         ? []
-        : (await query<SlotRow>(api.version.startsWith('1.6.') ? queries.ready : queries.blocked)).map(
-            withoutSlotIn,
-          ),
+        : (await query<SlotRow>(isBefore17 ? queries.ready : queries.blocked)).map(withoutSlotIn),
     deadlockedCalls: async () => {
       if (!(await idle('pending')).some((row) => row.from_services > 0)) return []
       const registered = await services()

@@ -1,3 +1,5 @@
+import type { U64 } from './scalar.ts'
+
 /** The Admin API that the facts about services were read from. */
 export interface AdminApi {
   readonly address: string
@@ -107,6 +109,10 @@ export interface FailingCalls extends Calls {
   readonly newestSeconds: readonly number[]
   /** The number of calls that wait for the keys of these calls. Only calls of exclusive handlers block them. */
   readonly queued: number
+  /** Set if the retries look intended: the handler has asked for them, or most of its successful calls were retried too. */
+  readonly isPolling?: true
+  /** The partition keys of the calls in `newestSeconds`. Missing in snapshots of older versions. */
+  readonly partitionKeys?: readonly U64[]
 }
 
 /** Invocations of a service that could run, but wait for a free slot of the invoker. */

@@ -1,4 +1,5 @@
 import type {
+  CallOutcomes,
   Calls,
   CallsWithoutSlot,
   DeadlockedCalls,
@@ -8,6 +9,7 @@ import type {
   Service,
   Subscription,
 } from '@restate-preflight/core/model'
+import { outcomeRows, unmovedRows } from './outcome-rows.ts'
 
 /** What the Admin API of a simulated cluster shows, as values of the facts with these names. Default: nothing is registered. */
 export interface SimulatedServices {
@@ -16,6 +18,8 @@ export interface SimulatedServices {
   readonly subscriptions?: readonly Subscription[]
   /** Further queries are only sent if calls in here have a status that suggests the problem, as on a real cluster. */
   readonly invocations?: InvocationCounts
+  /** Its counts of retried calls come from `failingCalls`. Default: one call for each of `invocations.succeeded`. */
+  readonly outcomes?: CallOutcomes
   readonly failingCalls?: readonly FailingCalls[]
   readonly callsWithoutSlot?: readonly CallsWithoutSlot[]
   readonly deadlockedCalls?: readonly DeadlockedCalls[]
@@ -84,7 +88,7 @@ export const adminRows = (
   nowMs: number,
 ): readonly object[] | undefined => {
   const { failingCalls = [], callsWithoutSlot = [], deadlockedCalls = [] } = shown
-  const { open = [], succeeded = [], delivering = [] } = shown.invocations ?? {}
+  const { open = [], delivering = [] } = shown.invocations ?? {}
   const ago = (seconds: number): string => new Date(nowMs - seconds * 1_000).toISOString()
   const now = ago(0)
   const columnsOf = ({ service, handler, deployment, count, example }: Calls) => ({
@@ -112,23 +116,20 @@ export const adminRows = (
   )
   switch (/^-- restate-preflight: (\w+)/.exec(sql)?.[1] ?? '') {
     case 'counts':
-      return [
-        ...open.map((calls) => ({
-          ...columnsOf(calls),
-          status: calls.status,
-          created: ago(calls.oldestSeconds),
-          first_change: ago(calls.maxIdleSeconds),
-          last_change: ago(calls.minIdleSeconds),
-          last_due: calls.lastDueInSeconds === null ? undefined : ago(-calls.lastDueInSeconds),
-          from_services: waits.length,
-        })),
-        ...succeeded.map(({ service, lastSeconds }) => ({
-          service,
-          status: 'completed',
-          last_success: ago(lastSeconds),
-          now,
-        })),
-      ]
+      return open.map((calls) => ({
+        ...columnsOf(calls),
+        status: calls.status,
+        created: ago(calls.oldestSeconds),
+        first_change: ago(calls.maxIdleSeconds),
+        last_change: ago(calls.minIdleSeconds),
+        last_due: calls.lastDueInSeconds === null ? undefined : ago(-calls.lastDueInSeconds),
+        from_services: waits.length,
+      }))
+    case 'outcomes':
+      return outcomeRows(shown, now)
+    case 'unmoved':
+      return unmovedRows(shown, now)
+    case 'recovered':
     case 'attempts':
       return []
     case 'delivering':
@@ -141,6 +142,9 @@ export const adminRows = (
         last_failure: calls.reason ?? undefined,
         since: ago(calls.oldestSeconds),
         newest: calls.newestSeconds.map(ago),
+        partition_keys: calls.partitionKeys ?? [],
+        lately: calls.newestSeconds.filter((seconds) => seconds >= 10 && seconds <= 30).length,
+        is_requested: calls.isPolling === true,
         queued: calls.queued,
       }))
     case 'ready':

@@ -1,0 +1,83 @@
+import { durationSteps } from '@restate-preflight/core/model'
+import { maxRows } from './queries.ts'
+
+/** The period for which reports count calls. Restate has no index on time, so a shorter one would not make the query faster. */
+export const windowSeconds = 900
+
+/** Calls that made progress within this time are not stuck, so no further query is sent for them. */
+export const freshSeconds = 2
+
+/** The values of the columns `result` and `period`. Numbers are cheaper to group by than texts. `lately` is a part of the window. */
+export const results = { succeeded: 0, failed: 1, cancelled: 2 } as const
+export const periods = { recent: 0, lately: 1, earlier: 2 } as const
+
+const msOf = (time: string): string => `CAST(${time} AS BIGINT)`
+const nowMs = `${msOf('now()')} / 1000000`
+
+/**
+ * How calls have ended, in one scan. It keeps only counts: of successes by period and duration, and of failures by the tenth of a second,
+ * or by the minute outside of the window. That is enough to count the failures since the last success. Calls that were not pinned are
+ * compared with the last success on any deployment.
+ */
+export const outcomesQuery = `-- restate-preflight: outcomes
+    WITH ended AS (
+      SELECT target_service_name AS service, target_handler_name AS handler, pinned_deployment_id AS deployment,
+        invoked_by, coalesce(invoked_by_service_name, invoked_by_subscription_id) AS caller,
+        CASE WHEN completion_failure IS NULL THEN ${results.succeeded}
+          WHEN completion_failure IN ('[409] Cancelled', '[409] cancelled', '[409] canceled', '[409] killed')
+          THEN ${results.cancelled} ELSE ${results.failed} END AS result,
+        ${nowMs} - ${msOf('completed_at')} AS age,
+        ${msOf('completed_at')} - ${msOf('CASE WHEN scheduled_at IS NULL THEN created_at ELSE running_at END')} AS took,
+        completion_failure AS failure, id
+      FROM sys_invocation_status WHERE completed_at IS NOT NULL
+    ), bins AS (
+      SELECT service, handler, deployment, invoked_by, caller, result,
+        CASE WHEN age >= ${windowSeconds * 1_000} THEN ${periods.earlier}
+          WHEN age BETWEEN 10000 AND 30000 THEN ${periods.lately} ELSE ${periods.recent} END AS period,
+        CASE WHEN result <> ${results.failed} THEN 0 WHEN age < ${windowSeconds * 1_000} THEN age / 100 ELSE age / 60000 END AS bin,
+        CASE ${durationSteps.map((seconds, step) => `WHEN took < ${seconds * 1_000} THEN ${step}`).join(' ')}
+          ELSE ${durationSteps.length} END AS steps,
+        count(*) AS count, min(age) AS last, max(age) AS first, min(left(failure, 300)) AS reason,
+        min(CASE WHEN result = ${results.failed} THEN id END) AS example
+      FROM ended GROUP BY 1, 2, 3, 4, 5, 6, 7, 8, 9
+    ), compared AS (
+      SELECT *, result = ${results.failed} AND first < coalesce(CASE WHEN deployment IS NULL
+        THEN min(CASE WHEN result = ${results.succeeded} THEN last END) OVER (PARTITION BY service, handler)
+        ELSE min(CASE WHEN result = ${results.succeeded} THEN last END) OVER (PARTITION BY service, handler, deployment)
+        END, first + 1) AS in_a_row
+      FROM bins
+    )
+    SELECT service, handler, deployment, invoked_by, caller, result, period, steps, in_a_row, sum(count) AS count,
+      min(last) AS last_ms, max(first) AS first_ms, min(CASE WHEN in_a_row THEN reason END) AS reason,
+      min(CASE WHEN in_a_row THEN example END) AS example, now() AS now
+    FROM compared GROUP BY 1, 2, 3, 4, 5, 6, 7, 8, 9 LIMIT ${maxRows + 1}`
+
+/**
+ * The open calls that have not moved, in groups whose ages differ by a fifth. A call in a queue moves when the call that holds its key does,
+ * or when one ends that has waited too; between two calls, none holds the key. Since Restate 1.7, SDKs report that a running call only waits, for example for a sleep.
+ */
+export const unmovedQuery = (showsWaits: boolean): string => `-- restate-preflight: unmoved
+    WITH open AS (
+      SELECT id, target_service_name AS service, target_handler_name AS handler, status, target_service_key AS key,
+        coalesce(pinned_deployment_id, CASE WHEN status = 'running' THEN last_attempt_deployment_id END) AS deployment,
+        ${showsWaits ? 'last_awaiting_on_future_json IS NOT NULL' : 'false'} AS waits,
+        greatest(${msOf('modified_at')}, ${msOf('CASE WHEN scheduled_at IS NOT NULL THEN scheduled_start_at END')}) AS changed,
+        bool_or(status NOT IN ('pending', 'completed')) OVER queue AS has_head,
+        max(CASE WHEN status <> 'pending' AND (target_service_key IS NOT NULL OR status = 'completed')
+          THEN ${msOf('modified_at')} END) OVER queue AS queue_changed,
+        bool_or(status IN ('running', 'suspended')) OVER queue AS head_works
+      FROM sys_invocation WHERE status <> 'scheduled' AND (completed_at IS NULL
+        OR (completed_at > now() - INTERVAL '30 seconds' AND ${msOf('running_at')} - ${msOf('created_at')} > 1000))
+      WINDOW queue AS (PARTITION BY target_service_name, target_service_key)
+    ), states AS (
+      SELECT *, CASE WHEN status = 'running' THEN 'running'
+        WHEN status = 'ready' OR key IS NULL OR NOT has_head THEN 'unstarted'
+        WHEN head_works THEN 'behind-call' ELSE 'behind-failure' END AS state,
+        CASE WHEN status = 'running' THEN changed ELSE greatest(changed, queue_changed) END AS since
+      FROM open WHERE status IN ('pending', 'ready') OR (status = 'running' AND NOT waits)
+    )
+    SELECT service, handler, deployment, state, status = 'ready' AS is_ready,
+      floor(4 * log2(CAST(${nowMs} - since AS DOUBLE))) AS age,
+      count(*) AS count, min(since) AS first_ms, max(since) AS last_ms, min(id) AS example, now() AS now
+    FROM states WHERE ${nowMs} - since >= ${freshSeconds * 1_000}
+    GROUP BY 1, 2, 3, 4, 5, 6 ORDER BY 1, 2, 3, 4, 5, 6 LIMIT ${maxRows + 1}`

@@ -1,0 +1,154 @@
+import { compareText } from '@restate-preflight/core'
+import {
+  type Caller,
+  durationSteps,
+  type EndedCalls,
+  type FailedInARow,
+  type HandlerOutcomes,
+  type UnmovedCalls,
+} from '@restate-preflight/core/model'
+import { firstLine } from './admin-client.ts'
+import type { FailingRow } from './invocations.ts'
+import { periods, results } from './outcome-queries.ts'
+import { utcMs } from './queries.ts'
+
+/** The columns that name a handler and its deployment. */
+export interface HandlerRow {
+  readonly service: string
+  readonly handler: string
+  readonly deployment?: string
+}
+
+/** A row of `outcomesQuery`. */
+export interface OutcomeRow extends HandlerRow {
+  readonly invoked_by: string
+  readonly caller?: string
+  readonly result: number
+  readonly period: number
+  /** How many of `durationSteps` the calls have reached. */
+  readonly steps: number
+  readonly in_a_row: boolean
+  readonly count: number
+  readonly last_ms: number
+  readonly first_ms: number
+  readonly reason?: string
+  readonly example?: string
+  readonly now: string
+}
+
+/** A row of `unmovedQuery`. */
+export interface UnmovedRow extends HandlerRow {
+  readonly state: UnmovedCalls['state']
+  readonly is_ready: boolean
+  readonly count: number
+  /** When the first and the last of the calls stopped moving, in milliseconds since the epoch. */
+  readonly first_ms: number
+  readonly last_ms: number
+  readonly example: string
+  readonly now: string
+}
+
+/** One entry for each handler and deployment that occurs in any of the rows. */
+export const outcomesIn = (
+  ended: readonly OutcomeRow[],
+  failing: readonly FailingRow[],
+  unmoved: readonly UnmovedRow[],
+): readonly HandlerOutcomes[] => {
+  const keyOf = (row: HandlerRow): string => `${handlerKey(row)} ${row.deployment ?? ''}`
+  const [endedBy, failingBy, unmovedBy] = [
+    Map.groupBy(ended, keyOf),
+    Map.groupBy(failing, keyOf),
+    Map.groupBy(unmoved, keyOf),
+  ]
+  const places = new Map([...ended, ...failing, ...unmoved].map((row) => [keyOf(row), row]))
+  return [...places]
+    .sort(([a], [b]) => compareText(a, b))
+    .map(([key, { service, handler, deployment = null }]) => {
+      const rows = endedBy.get(key) ?? []
+      const retried = failingBy.get(key) ?? []
+      const successes = rows.filter(isSuccess)
+      return {
+        service,
+        handler,
+        deployment,
+        recent: endedIn(rows.filter(({ period }) => period !== periods.earlier)),
+        retained: endedIn(rows),
+        lastSuccessSeconds: successes.length === 0 ? null : lastOf(successes),
+        failedInARow: failuresIn(rows.filter((row) => row.in_a_row)),
+        slowSuccesses: durationSteps.map((_, step) => countOf(successes.filter(({ steps }) => steps > step))),
+        retried: countOf(retried),
+        lately: {
+          succeeded: countOf(successes.filter(({ period }) => period === periods.lately)),
+          retried: retried.reduce((sum, { lately }) => sum + lately, 0),
+        },
+        // A call that waits for its next attempt is ready too.
+        unmoved: (unmovedBy.get(key) ?? [])
+          .filter((row) => !row.is_ready || retried.length === 0)
+          .map(unmovedIn),
+        callers: callersIn(rows),
+      }
+    })
+}
+
+/** `Cart/add`. */
+export const handlerKey = ({ service, handler }: HandlerRow): string => `${service}/${handler}`
+
+/** The rows of successful calls, by their key. */
+export const successesBy = (
+  rows: readonly OutcomeRow[],
+  keyOf: (row: HandlerRow) => string,
+): ReadonlyMap<string, readonly OutcomeRow[]> => Map.groupBy(rows.filter(isSuccess), keyOf)
+
+/** The time since the last of these calls ended, in seconds; infinite if there are none. */
+export const lastOf = (rows: readonly OutcomeRow[] = []): number =>
+  secondsOf(rows.reduce((last, { last_ms: ms }) => Math.min(last, ms), Infinity))
+
+export const countOf = (rows: readonly { readonly count: number }[] = []): number =>
+  rows.reduce((sum, { count }) => sum + count, 0)
+
+const isSuccess = ({ result }: OutcomeRow): boolean => result === results.succeeded
+
+const endedIn = (rows: readonly OutcomeRow[]): EndedCalls => {
+  const having = (wanted: number) => countOf(rows.filter(({ result }) => result === wanted))
+  return {
+    succeeded: having(results.succeeded),
+    failed: having(results.failed),
+    cancelled: having(results.cancelled),
+  }
+}
+
+const failuresIn = (rows: readonly OutcomeRow[]): FailedInARow | null => {
+  const [last] = rows.toSorted((a, b) => a.last_ms - b.last_ms)
+  if (last === undefined) return null
+  return {
+    count: countOf(rows),
+    firstSeconds: secondsOf(rows.reduce((first, { first_ms: ms }) => Math.max(first, ms), 0)),
+    lastSeconds: lastOf(rows),
+    reason: firstLine(last.reason ?? ''),
+    example: last.example ?? '',
+  }
+}
+
+const unmovedIn = ({ state, count, first_ms, last_ms, example, now }: UnmovedRow): UnmovedCalls => ({
+  state,
+  count,
+  minIdleSeconds: secondsOf(utcMs(now) - last_ms),
+  maxIdleSeconds: secondsOf(utcMs(now) - first_ms),
+  example,
+})
+
+/** The most frequent caller comes first. */
+const callersIn = (rows: readonly OutcomeRow[]): readonly Caller[] =>
+  [...Map.groupBy(rows, (row) => `${row.invoked_by} ${row.caller}`).values()]
+    .flatMap((own) =>
+      own.slice(0, 1).map(({ invoked_by: kind, caller = null }): Caller => ({
+        kind: kind === 'ingress' || kind === 'service' || kind === 'subscription' ? kind : 'other',
+        name: caller,
+        count: countOf(own),
+        lastSeconds: lastOf(own),
+      })),
+    )
+    .sort((a, b) => b.count - a.count)
+
+/** Calls can end while the query runs. */
+const secondsOf = (ms: number): number => Math.max(Math.round(ms / 100) / 10, 0)
