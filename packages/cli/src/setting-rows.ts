@@ -50,6 +50,7 @@ export const settingRows = (settings: Settings, { config, file }: LoadedConfig):
       originOf(config.plugins),
     ),
     row('checks', config.checks ?? {}, origins.checks),
+    row('outages', config.outages ?? {}, origins.outageLimits),
     row('collectors', settings.collectors, origins.collectors),
     ...Object.entries(shownServe(config)).map(([name, value]) =>
       row(`serve.${name}`, value, originOf(config.serve?.[name as keyof ServeConfig])),

@@ -1,4 +1,12 @@
-import { completeCapture, parseRecording, type Recording } from '@restate-preflight/core/host'
+import { facts } from '@restate-preflight/core'
+import {
+  collectedAt,
+  completeCapture,
+  ofCluster,
+  parseRecording,
+  type Recording,
+  withFacts,
+} from '@restate-preflight/core/host'
 import {
   type PlannedCollector,
   recordedSource,
@@ -24,7 +32,23 @@ export const openSource = async (
   progress: Progress,
   collectors: readonly PlannedCollector[],
 ): Promise<OpenSource> => {
-  if (file !== undefined) return openFile(file)
+  const source = file === undefined ? await openCluster(settings, progress, collectors) : await openFile(file)
+  const { outageLimits } = settings
+  if (outageLimits.length === 0) return source
+  return {
+    ...source,
+    collect: async (request) => {
+      const snapshot = await source.collect(request)
+      return withFacts(snapshot, ofCluster(facts.outageLimits, collectedAt(outageLimits, snapshot.endedAt)))
+    },
+  }
+}
+
+const openCluster = async (
+  settings: Settings,
+  progress: Progress,
+  collectors: readonly PlannedCollector[],
+): Promise<OpenSource> => {
   const live = await (await import('./live-source.ts')).openLive(settings, progress)
   return collectors.length === 0 ? live : (await import('./own-facts.ts')).collecting(live, collectors)
 }

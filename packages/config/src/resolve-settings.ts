@@ -15,6 +15,7 @@ import { parseDuration, parseWait } from './duration.ts'
 import { asNamespace, kubernetesSettings } from './kubernetes-settings.ts'
 import { firstOf, said, textReader, type Layer, type Misuse, type Parse, type Sourced } from './layers.ts'
 import type { LoadedConfig } from './load-config.ts'
+import { outageLimitsOf } from './outage-limits.ts'
 import {
   asAddresses,
   asConcurrency,
@@ -193,6 +194,10 @@ export const resolveSettings = (input: SettingsInput): Settings => {
     checks: {
       value: checkSettings(config),
       origin: config.checks === undefined ? 'default' : inFile,
+    },
+    outageLimits: {
+      value: outageLimitsOf(config),
+      origin: config.outages === undefined ? 'default' : inFile,
     },
     collectors: {
       value: collectorSettings(config, loaded.directory),

@@ -1,5 +1,6 @@
 import type { Plugin, PreflightError, Severity } from '@restate-preflight/core'
 import type { ClusterConfig, CollectorConfig, FailOn, FailOnUnknown } from '@restate-preflight/core/host'
+import type { OutageLimit } from '@restate-preflight/core/model'
 import type { ConfirmMode, PolicyRules } from '@restate-preflight/engine'
 
 /** The effective settings of a run. */
@@ -66,6 +67,8 @@ export interface Settings {
   /** Why the selected cluster cannot be read: environment variables in its configuration are not set. */
   readonly clusterError: PreflightError | null
   readonly checks: { readonly [checkId: string]: CheckSetting }
+  /** When the calls of a handler are an outage. */
+  readonly outageLimits: readonly OutageLimit[]
   /** Settings of collectors, by fact ID; their paths are absolute. */
   readonly collectors: { readonly [factId: string]: CollectorConfig }
   /** Where each setting comes from, as shown to the user: `flag`, `env NAME`, `profile NAME`, `cluster NAME`, `file PATH`, `default`. */

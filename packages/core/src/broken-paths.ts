@@ -71,6 +71,10 @@ export const brokenPathText = (path: BrokenPath, nameOf: NameOf, total: number):
 export const hasResults = ({ answered, unanswered }: IngressProbes): boolean =>
   answered.length + unanswered.length > 0
 
+/** Whether the ingress has shown what happens to calls. A refusal shows it too. */
+export const wasExamined = (ingress: IngressProbes): boolean =>
+  hasResults(ingress) || ingress.refusedWith !== undefined
+
 /** The keys of the nodes that accept calls, according to their roles. */
 export const ingressNodes = ({ nodes }: NodesConfiguration): readonly string[] =>
   nodes.filter(({ roles }) => roles.includes('http-ingress')).map(({ id }) => nodeKey(id))

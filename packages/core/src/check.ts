@@ -11,6 +11,7 @@ import type { Lifecycle } from './lifecycle/state.ts'
 import type { Message, MessageData, MessageValue } from './message.ts'
 import type { NameOf } from './node-names.ts'
 import type { Options, OptionValues } from './option.ts'
+import type { Outage } from './outages/outage.ts'
 import type { NodeEntry } from './snapshot.ts'
 
 /**
@@ -127,6 +128,10 @@ export interface FindingDetails {
    * them are counted findings, this finding is grouped under its cause and does not count.
    */
   readonly follows?: readonly Cause[]
+  /** The entries of `lifecycle.outages` that this finding explains. If it is at least `high`, it replaces the finding that only shows them. */
+  readonly causes?: readonly Outage[]
+  /** The entries of `lifecycle.outages` that this finding shows without knowing their cause. It is dropped if other findings explain them. */
+  readonly shows?: readonly Outage[]
 }
 
 /** A finding as a check reported it. */
@@ -141,6 +146,8 @@ export interface FindingDraft {
   readonly magnitude: number
   readonly evidence: readonly Evidence[]
   readonly follows: readonly Cause[]
+  readonly causes?: readonly Outage[]
+  readonly shows?: readonly Outage[]
 }
 
 /** The versions and features that a check applies to. For other clusters, it is skipped. */

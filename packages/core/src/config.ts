@@ -39,6 +39,8 @@ export interface ConfigFile {
   readonly profiles?: { readonly [name: string]: ProfileConfig }
   /** Settings of checks by check ID: `off`, a severity, or an object. */
   readonly checks?: { readonly [checkId: string]: 'off' | Severity | CheckConfig }
+  /** When calls count as an outage, by `Service/handler`, by `Service`, or `*` for all. With `off`, they never do. */
+  readonly outages?: { readonly [handler: string]: 'off' | OutageConfig }
   /** Settings of collectors by the ID of the fact that they collect. */
   readonly collectors?: { readonly [factId: string]: CollectorConfig }
   /** Connection timeout. */
@@ -214,6 +216,14 @@ export interface CheckConfig {
   readonly required?: boolean
   /** Options that the check declares. */
   readonly options?: { readonly [name: string]: Json }
+}
+
+/** When the calls of a handler count as an outage. */
+export interface OutageConfig {
+  /** How long all of its calls must fail or stand still. Default `10s`. */
+  readonly after?: Duration
+  /** How many calls must, from 1 to 20. Default 3. It takes more if the handler has often failed before. */
+  readonly calls?: number
 }
 
 /** Settings of one collector. Its plugin receives the options, but not the content of the `tls` files. */

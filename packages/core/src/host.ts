@@ -23,6 +23,7 @@ export {
   type FailOn,
   type FailOnUnknown,
   type HistoryConfig,
+  type OutageConfig,
   type PolicyConfig,
   type ProfileConfig,
   type ServeConfig,
@@ -161,7 +162,7 @@ export { minuteOf, secondOf } from './words.ts'
 export { withoutCredentials } from './without-credentials.ts'
 export { stuckAfterMs, stuckPartitions, stuckLeadersIn } from './stuck-leaders.ts'
 export { canCreateLogs } from './new-logs.ts'
-export { type BrokenPath, brokenPaths, hasResults, ingressNodes } from './broken-paths.ts'
+export { type BrokenPath, brokenPaths, hasResults, wasExamined, ingressNodes } from './broken-paths.ts'
 export { inDoubt, isInDoubt, type OtherSnapshot } from './doubt.ts'
 export { collectedAt, ofCluster, withFacts } from './with-facts.ts'
 export { type RejectedDeployment, rejectedDeployments } from './service-protocol.ts'
@@ -170,3 +171,6 @@ export { errorKind, isDown, isGatewayFailure } from './error/silence.ts'
 export { outagesIn, partitionsOut } from './outages/outages-in.ts'
 export { offsetText, wrongClocks } from './cluster/clocks.ts'
 export { type Dispute, disputesIn } from './cluster/disputes.ts'
+export { explainsOutage } from './outages/explained.ts'
+export { defaultOutageLimit, handlerProblem } from './outages/handlers.ts'
+export { isProbed } from './outages/ingress.ts'

@@ -112,9 +112,11 @@ export {
 export { counted, list } from './words.ts'
 export type {
   ClusterOutage,
+  HandlerOutage,
   IngressOutage,
   MetadataOutage,
   Outage,
   OutageParts,
   PartitionsOutage,
 } from './outages/outage.ts'
+export { lastingHandlerOutages } from './outages/explained.ts'

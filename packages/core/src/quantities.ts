@@ -48,6 +48,7 @@ const roughly = (ms: number) => {
 
 /** A human-readable duration, rounded down: `2 h 14 m`, `4 m`, `35 s`. */
 export const elapsed = (ms: number): string => {
+  if (!Number.isFinite(ms)) return 'an unknown time'
   const unit = elapsedUnits.find((one) => ms >= one.ms)
   if (unit === undefined) return `${Math.floor(Math.max(ms, 0) / 1_000)} s`
   const { symbol, next } = unit

@@ -67,6 +67,8 @@ export interface ClusterBuilder {
   down(node: string, code?: ErrorCode): ClusterBuilder
   /** Makes the probes for these partitions through the ingress of a node go unanswered. */
   unanswered(ingress: string, partitions: readonly number[]): ClusterBuilder
+  /** Makes the ingress of a node refuse all requests with this HTTP status. */
+  refusing(ingress: string, status: number): ClusterBuilder
   /** Adds a node that is waiting to be provisioned. Its key is `addressOf(id)`, which is also a given address. */
   waiting(id: number): ClusterBuilder
   /** Replaces the list of nodes. */
@@ -201,6 +203,13 @@ const builderOf = (
                 unanswered: [...new Set([...ingress.unanswered, ...partitions])],
               }
             : ingress,
+        ),
+      })),
+    refusing: (node, refusedWith) =>
+      builder.change(facts.probes, (probes) => ({
+        ...probes,
+        ingresses: probes.ingresses.map((ingress) =>
+          ingress.node === node ? { ...ingress, answered: [], unanswered: [], refusedWith } : ingress,
         ),
       })),
     waiting: (id) => {

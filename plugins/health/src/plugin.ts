@@ -29,6 +29,7 @@ import { nodesHaveWork } from './checks/nodes-have-work/nodes-have-work.ts'
 import { nodesStayUp } from './checks/nodes-stay-up/nodes-stay-up.ts'
 import { oldSegmentsRemoved } from './checks/old-segments-removed/old-segments-removed.ts'
 import { oneMetadataLeader } from './checks/one-metadata-leader/one-metadata-leader.ts'
+import { outagesExplained } from './checks/outages-explained/outages-explained.ts'
 import { partitionLed } from './checks/partition-led/partition-led.ts'
 import { partitionMakesProgress } from './checks/partition-makes-progress/partition-makes-progress.ts'
 import { partitionsNotBlocked } from './checks/partitions-not-blocked/partitions-not-blocked.ts'
@@ -59,6 +60,7 @@ export default definePlugin(
     partitionMakesProgress,
     ingressAvailable,
     callsAnswered,
+    outagesExplained,
     replicasIntact,
     survivesNodeLoss,
     podsSpread,

@@ -1,4 +1,11 @@
-import { type Command, counted } from '@restate-preflight/core'
+import {
+  type Command,
+  counted,
+  type HandlerOutage,
+  lastingHandlerOutages,
+  type Lifecycle,
+  type Severity,
+} from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
 import type { Calls, Handler, Service } from '@restate-preflight/core/model'
 
@@ -43,7 +50,7 @@ export const callsThat = (count: number, one: string, many: string): string =>
 /** The age of the oldest call: `12 m`. */
 export const oldestOf = (calls: readonly { readonly oldestSeconds: number }[]): string => {
   const seconds = calls.reduce((oldest, { oldestSeconds }) => Math.max(oldest, oldestSeconds), 0)
-  return Number.isFinite(seconds) ? elapsed(seconds * 1_000) : 'an unknown time'
+  return elapsed(seconds * 1_000)
 }
 
 export const servicesOf = (calls: readonly { readonly service: string }[]): readonly string[] => [
@@ -62,3 +69,28 @@ export const handlerOf = (
 /** The declaration of an option for how long something may last. Calls that made progress in the last 2 s are not examined. */
 export const secondsOption = (summary: string) =>
   ({ type: 'integer', default: 60, minimum: 2, maximum: 604_800, summary }) as const
+
+/** The details of a finding that explains these outages, if there are any. */
+export const explaining = (
+  causes: readonly HandlerOutage[],
+): { readonly causes: readonly HandlerOutage[]; readonly severity: Severity } => ({
+  causes,
+  severity: causes.length > 0 ? 'high' : 'medium',
+})
+
+/** The outages of these services in which calls stand still. */
+export const standstillsOf = (
+  { outages }: Lifecycle,
+  services: readonly string[],
+): readonly HandlerOutage[] =>
+  lastingHandlerOutages(outages).filter(
+    ({ because, service }) => because === 'unmoved' && services.includes(service),
+  )
+
+/** A sentence with its trailing space if the failures began with a deployment; otherwise empty. */
+export const beginningOf = (outages: readonly HandlerOutage[]): string => {
+  const release = outages.find((outage) => outage.release !== null)?.release
+  return release == null
+    ? ''
+    : `It began with revision ${release.revision}, which was registered ${elapsed(release.ageSeconds * 1_000)} ago. `
+}

@@ -1,6 +1,12 @@
-import { facts } from '@restate-preflight/core'
-import type { Deployment, FailingCalls, InvocationCounts, Service } from '@restate-preflight/core/model'
-import { countOf, handlerOf, serviceNamed, servicesOf } from './calls.ts'
+import {
+  type CheckContext,
+  clusterSubject,
+  facts,
+  type HandlerOutage,
+  lastingHandlerOutages,
+} from '@restate-preflight/core'
+import type { Deployment, FailingCalls, Service } from '@restate-preflight/core/model'
+import { countOf, handlerOf, serviceNamed } from './calls.ts'
 
 /** The facts of checks about failing calls. */
 export const failureFacts = {
@@ -8,6 +14,7 @@ export const failureFacts = {
   deployments: facts.deployments,
   services: facts.services,
   invocations: facts.invocations,
+  outcomes: facts.outcomes,
 } as const
 
 interface Registry {
@@ -46,34 +53,14 @@ export const errorOf = (all: readonly FailingCalls[]): string => {
   return `${code === null ? '' : `${code}, `}${reason.replace(/[\s.:]+$/, '')}`
 }
 
-interface Outage {
-  /** For how long a service must have had no success. */
-  readonly seconds: number
-  /** How many calls must have begun to fail since then. */
-  readonly calls: number
+/** The outages of handlers that count. The check is unknown without their facts; only snapshots of older versions may lack the outcomes. */
+export const outagesOf = ({ lifecycle, look, read, unknown }: FailureContext): readonly HandlerOutage[] => {
+  for (const name of ['failing', 'deployments', 'services', 'invocations'] as const)
+    read(name, clusterSubject)
+  const outcomes = look('outcomes')
+  if (outcomes.status === 'unavailable' && !['RP6003', 'RP1210'].includes(outcomes.error.code))
+    unknown(outcomes.error)
+  return lastingHandlerOutages(lifecycle.outages)
 }
 
-/** The services in which no call has succeeded or suspended for a while, although calls to their latest deployment were tried. */
-export const failingCompletely = (
-  all: readonly FailingCalls[],
-  services: readonly Service[],
-  { open, succeeded }: InvocationCounts,
-  limits: Outage,
-): readonly string[] =>
-  servicesOf(all).filter((name) => {
-    const sinceSuccess = Math.min(
-      ...succeeded.flatMap(({ service, lastSeconds }) => (service === name ? [lastSeconds] : [])),
-      ...open.flatMap((calls) =>
-        calls.service === name && calls.status === 'suspended' ? [calls.minIdleSeconds] : [],
-      ),
-    )
-    const latest = serviceNamed(services, name)?.deployment
-    const failedSince = all
-      .filter(
-        (calls) =>
-          calls.service === name && calls.reason !== null && deploymentOf(calls, services) === latest,
-      )
-      .flatMap(({ newestSeconds }) => newestSeconds)
-      .filter((seconds) => seconds < sinceSuccess)
-    return sinceSuccess >= limits.seconds && failedSince.length >= limits.calls
-  })
+type FailureContext = Pick<CheckContext<typeof failureFacts>, 'lifecycle' | 'look' | 'read' | 'unknown'>

@@ -1,11 +1,13 @@
 import { facts } from '@restate-preflight/core'
-import type { FailingCalls, InvocationCounts } from '@restate-preflight/core/model'
+import type { FailingCalls, HandlerOutcomes, InvocationCounts } from '@restate-preflight/core/model'
 import {
   type ClusterBuilder,
   clusterBuilder,
   deployment,
   handler,
+  handlerOutcomes,
   invocations,
+  outcomes,
   service,
 } from '@restate-preflight/testkit'
 
@@ -23,3 +25,7 @@ export const withFailing = (
 
 export const succeededAgo = (lastSeconds: number): InvocationCounts =>
   invocations([], { succeeded: [{ service: 'Cart', lastSeconds }] })
+
+/** The same with these outcomes of `Cart/add`. */
+export const withOutcomes = (...handlers: readonly Partial<HandlerOutcomes>[]): ClusterBuilder =>
+  withCart().set(facts.outcomes, outcomes(handlers.map((fields) => handlerOutcomes(fields))))

@@ -26,7 +26,10 @@ export const withFormerServices = <S extends Snapshot>(snapshot: S): S => {
   const having = (value: unknown): Fact<unknown> => ({ ...former, value })
   return adding([
     [facts.adminApi, having({ address: '', version: '' })],
-    [facts.deployments, having(silent.map(({ id, uri }) => ({ id, address: uri })))],
+    [
+      facts.deployments,
+      having(silent.map(({ id, uri }) => ({ id, address: uri, createdAt: longAgo, services: [] }))),
+    ],
     [
       facts.services,
       having(calls.map(({ service, deployment }) => ({ name: service, deployment, handlers: [] }))),
@@ -36,12 +39,14 @@ export const withFormerServices = <S extends Snapshot>(snapshot: S): S => {
   ])
 }
 
+const longAgo = '1970-01-01T00:00:00.000Z'
+
 const failingCalls = (
   deployment: string,
   { service, invocations }: FormerDeployment['waiting'][number],
 ): FailingCalls => ({
   service,
-  handler: '',
+  handler: '*',
   deployment,
   count: invocations,
   example: '',
@@ -50,6 +55,6 @@ const failingCalls = (
   reason: 'it did not answer when the snapshot was taken',
   // The age was not recorded.
   oldestSeconds: Infinity,
-  newestSeconds: [0],
+  newestSeconds: [Infinity],
   queued: 0,
 })

@@ -17,16 +17,30 @@ export interface Ingress {
   readonly signal: AbortSignal
 }
 
+/** What an ingress has shown. */
+export type Results = Pick<IngressProbes, 'answered' | 'unanswered' | 'refusedWith' | 'error'>
+
 /**
- * Null if a server responds at the address, or else the reason. The ingress answers this request by itself. Without it, silence could
- * also come from a firewall or a forwarded port, and would show nothing about the cluster.
+ * Null if a server accepts requests at the address, or else the refusal or the reason. The ingress answers this request by itself. Without
+ * it, silence could also come from a firewall or a forwarded port, and would show nothing about the cluster.
  */
-export const greet = async (ingress: Ingress): Promise<ErrorRecord | null> => {
+export const greet = async (ingress: Ingress): Promise<Results | null> => {
   const response = await ask(ingress, '/restate/health')
   // A proxy may forward only the path of the probes.
-  if (response.kind === 'response' && response.status < 500) return null
-  return (await causeInPassage(ingress)) ?? errorOf(response, ingress)
+  if (response.kind === 'response') return response.status < 500 ? null : refused(response.status)
+  return withoutResults((await causeInPassage(ingress)) ?? errorOf(response, ingress))
 }
+
+export const withoutResults = (error: ErrorRecord): Results => ({ answered: [], unanswered: [], error })
+
+const refused = (status: number): Results => ({
+  answered: [],
+  unanswered: [],
+  refusedWith: status,
+  error: null,
+})
+
+const tooManyRequests = 429
 
 /** Number of connections to an ingress while probes are answered. */
 const lanes = 4
@@ -36,10 +50,7 @@ const turnMs = 20
 const forwardedTurnMs = 300
 
 /** Tries partitions through an ingress. `keys` are partition keys by partition ID. */
-export const probeThrough = async (
-  ingress: Ingress,
-  keys: ReadonlyMap<number, bigint>,
-): Promise<Pick<IngressProbes, 'answered' | 'unanswered' | 'error'>> => {
+export const probeThrough = async (ingress: Ingress, keys: ReadonlyMap<number, bigint>): Promise<Results> => {
   const limiter = createLimiter(lanes)
   const results = await Promise.all(
     [...keys].map(([id, key]) =>
@@ -52,6 +63,12 @@ export const probeThrough = async (
       }),
     ),
   )
+  // If some probes get through, the limit of a proxy may only have been reached by the others.
+  if (
+    results.length > 0 &&
+    results.every(({ response }) => response.kind === 'response' && response.status === tooManyRequests)
+  )
+    return refused(tooManyRequests)
   const idsWith = (wanted: Result) => results.filter(({ result }) => result === wanted).map(({ id }) => id)
   const unclear = results.find(({ result }) => result === 'unclear')
   const cause = results.every(({ response }) => response.kind === 'response')

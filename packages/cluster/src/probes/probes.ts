@@ -27,7 +27,14 @@ import { createMeter, type Meter } from '../transport/meter.ts'
 import { endOfRun } from '../transport/session.ts'
 import { openIngressClient, type IngressEndpoint } from './ingress-client.ts'
 import { planProbes } from './plan-probes.ts'
-import { greet, notReached, probeThrough, type Ingress } from './probe-ingress.ts'
+import {
+  greet,
+  notReached,
+  probeThrough,
+  type Ingress,
+  type Results,
+  withoutResults,
+} from './probe-ingress.ts'
 
 /** Adds `facts.probes` to a snapshot, which shows the ingresses and the leaders. Never rejects. */
 export type Prober = (snapshot: Snapshot, signal: AbortSignal) => Promise<Snapshot>
@@ -38,15 +45,15 @@ const answerMs = 3_000
 const avoidMs = 60_000
 
 export const createProber = (options: ClusterOptions, now: () => Date): Prober => {
-  const avoided = new Map<string, { readonly untilMs: number; readonly error: ErrorRecord }>()
-  const greetOnce = async (ingress: Ingress): Promise<ErrorRecord | null> => {
+  const avoided = new Map<string, { readonly untilMs: number; readonly results: Results }>()
+  const greetOnce = async (ingress: Ingress): Promise<Results | null> => {
     const known = avoided.get(ingress.address.url)
     const startedMs = performance.now()
-    if (known !== undefined && startedMs < known.untilMs) return known.error
-    const error = await greet(ingress)
-    if (error?.code === 'RP2401' && performance.now() - startedMs > connectMs / 2)
-      avoided.set(ingress.address.url, { untilMs: startedMs + avoidMs, error })
-    return error
+    if (known !== undefined && startedMs < known.untilMs) return known.results
+    const results = await greet(ingress)
+    if (results?.error?.code === 'RP2401' && performance.now() - startedMs > connectMs / 2)
+      avoided.set(ingress.address.url, { untilMs: startedMs + avoidMs, results })
+    return results
   }
 
   const read = async (snapshot: Snapshot, meter: Meter, signal: AbortSignal): Promise<Fact<CallProbes>> => {
@@ -61,11 +68,13 @@ export const createProber = (options: ClusterOptions, now: () => Date): Prober =
     const greeted = await Promise.all(
       (await endpointsOf(snapshot, options, signal)).map(
         async ({ node, endpoint, way }): Promise<Greeted> => {
-          if (endpoint === null) return { node, ingress: null, error: withoutAddress(node, snapshot) }
-          if (isBlocked(way)) return { node, ingress: null, error: notReached(way, endpoint.address) }
+          if (endpoint === null)
+            return { node, ingress: null, results: withoutResults(withoutAddress(node, snapshot)) }
+          if (isBlocked(way))
+            return { node, ingress: null, results: withoutResults(notReached(way, endpoint.address)) }
           const client = clients.use(openIngressClient({ ...endpoint, passage: way }, limits))
           const ingress = { client, address: endpoint.address, passage: way, meter, signal }
-          return { node, ingress, error: await greetOnce(ingress) }
+          return { node, ingress, results: await greetOnce(ingress) }
         },
       ),
     )
@@ -89,7 +98,8 @@ export const createProber = (options: ClusterOptions, now: () => Date): Prober =
 interface Greeted {
   readonly node: string | null
   readonly ingress: Ingress | null
-  readonly error: ErrorRecord | null
+  /** Null if it can be probed. */
+  readonly results: Results | null
 }
 
 const probeAll = async (
@@ -97,15 +107,15 @@ const probeAll = async (
   partitions: readonly ProbedPartition[],
   keys: ReadonlyMap<number, bigint>,
 ): Promise<CallProbes> => {
-  const open = greeted.filter(({ error }) => error === null)
+  const open = greeted.filter(({ results }) => results === null)
   const { through, leftOut } = planProbes(open.length, partitions)
   const ingresses = await Promise.all(
     greeted.map(async (each): Promise<IngressProbes> => {
-      const { node, ingress, error } = each
+      const { node, ingress } = each
       const ids = through[open.indexOf(each)]
       const results =
         ingress === null || ids === undefined
-          ? { answered: [], unanswered: [], error }
+          ? (each.results ?? { answered: [], unanswered: [], error: null })
           : await probeThrough(ingress, new Map(ids.map((id) => [id, keys.get(id) ?? 0n])))
       return { node, address: ingress?.address.url ?? null, ...results }
     }),

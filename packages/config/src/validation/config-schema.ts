@@ -7,6 +7,7 @@ import {
   type CollectorConfig,
   confirmModes,
   type HistoryConfig,
+  type OutageConfig,
   parseByteSize,
   pluginDefect,
   type PolicyConfig,
@@ -136,6 +137,17 @@ const check = z.union([
   }),
 ])
 
+const outage = z.union([
+  z.pipe(z.string(), z.enum(['off'])),
+  settings<OutageConfig>({
+    after: duration,
+    calls: accepted(
+      'a whole number from 1 to 20',
+      (value) => Number.isInteger(value) && Number(value) >= 1 && Number(value) <= 20,
+    ),
+  }),
+])
+
 const collector = settings<CollectorConfig>({ options, tls: settings(tlsFiles) })
 
 /** The message does not contain the URL, because it often contains a secret. */
@@ -194,6 +206,7 @@ const config = settings<Config>({
   builtinPlugins: z.boolean(),
   profiles: table(profile),
   checks: table(check),
+  outages: table(outage),
   collectors: table(collector),
   connectTimeout: duration,
   rpcTimeout: duration,

@@ -7,6 +7,7 @@ const maxProfiles = 100
 /** Malformed IDs, references to undefined names, and profiles that extend themselves. Invalid values have their own errors. */
 export const nameMistakes = ({
   checks,
+  outages,
   collectors,
   clusters = {},
   defaultCluster,
@@ -17,6 +18,12 @@ export const nameMistakes = ({
     checks,
     /^[a-z][a-z0-9-]*\/[a-z][a-z0-9-]*$/,
     'a check ID of the form plugin/condition',
+  ),
+  ...malformedIds(
+    'outages',
+    outages,
+    /^(?:\*|[^\s/*]+(?:\/(?:[^\s/*]+|\*))?)$/,
+    'a handler such as Cart/add, a service, or *',
   ),
   ...malformedIds(
     'collectors',

@@ -90,11 +90,13 @@ export const contextFor = (
     const mistake = mistakeIn(texts, draft, details)
     if (mistake !== null) throw new TypeError(mistake)
     const { fix = texts.fix ?? [], key = null, severity = check.severity, targets = [target] } = details
-    const { magnitude = 1, follows = [] } = details
+    const { magnitude = 1, follows = [], causes, shows } = details
     const evidence = evidenceOf(cited.flatMap((citations) => citations()))
     add(
       Object.freeze({
         ...{ ...draft, key, severity, targets, magnitude, evidence, follows },
+        ...(causes && { causes }),
+        ...(shows && { shows }),
         texts: { ...texts, fix: isList(fix) ? fix : [fix] },
       }),
     )

@@ -47,6 +47,8 @@ const isMessageValue = (value: unknown): boolean =>
 const isTarget = (value: unknown): boolean => isRecord(value) && isText(value['kind']) && isText(value['id'])
 const isCause = (value: unknown): boolean =>
   isRecord(value) && isText(value['check']) && isTarget(value['target'])
+const isOutage = (value: unknown): boolean =>
+  isRecord(value) && isText(value['kind']) && isText(value['problem'])
 const isCommand = (value: unknown): boolean =>
   value === undefined ||
   isText(value) ||
@@ -71,4 +73,6 @@ const properties: Readonly<Record<keyof FindingDetails, Test>> = {
   targets: [listOf(isTarget), "a list of targets, such as { kind: 'node', id: 'N3' }"],
   magnitude: [Number.isFinite, 'a number'],
   follows: [listOf(isCause), 'a list of causes with check and target'],
+  causes: [listOf(isOutage), 'a list of entries of lifecycle.outages'],
+  shows: [listOf(isOutage), 'a list of entries of lifecycle.outages'],
 }

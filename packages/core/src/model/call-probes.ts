@@ -32,6 +32,8 @@ export interface IngressProbes {
   readonly answered: readonly number[]
   /** IDs of the partitions that did not answer in time, or for which the ingress reported a failure. */
   readonly unanswered: readonly number[]
+  /** Set if it answered no probe, and refused requests with this HTTP status: 429, or one from 500. */
+  readonly refusedWith?: number
   /** Why some or all probes have no result, for example a closed port; null if all have one. */
   readonly error: ErrorRecord | null
 }

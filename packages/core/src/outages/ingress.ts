@@ -18,6 +18,27 @@ export const missingIngress = (snapshot: Snapshot): readonly IngressOutage[] => 
     : []
 }
 
+/** The ingresses that answer with a refusal. */
+export const refusals = (snapshot: Snapshot): readonly IngressOutage[] =>
+  (valueOf(snapshot, facts.probes)?.ingresses ?? []).flatMap(({ node, refusedWith: status }) => {
+    if (status === undefined) return []
+    const name = node === null ? 'the configured ingress' : nodeNames(snapshot.nodes)(node)
+    const problem = `${name} refuses calls with HTTP ${status}`
+    return [
+      {
+        kind: 'ingress',
+        because: 'refused',
+        status,
+        problem,
+        nodes: node === null ? [] : [node],
+        partitions: [],
+      },
+    ]
+  })
+
+/** Whether a probe has shown the outage. */
+export const isProbed = ({ because }: Outage): boolean => because === 'no-answer' || because === 'refused'
+
 /** The paths on which probes get no answer. */
 export const unansweredProbes = (snapshot: Snapshot): readonly Outage[] => {
   const probes = valueOf(snapshot, facts.probes)

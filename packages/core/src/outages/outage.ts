@@ -1,7 +1,7 @@
 import type { BrokenPath } from '../broken-paths.ts'
 
 /** Something that does not work for callers. It is derived from what was seen, and does not need a known cause. */
-export type Outage = ClusterOutage | PartitionsOutage | IngressOutage | MetadataOutage
+export type Outage = ClusterOutage | PartitionsOutage | IngressOutage | MetadataOutage | HandlerOutage
 
 /** What all outages have. */
 export interface OutageParts {
@@ -27,11 +27,41 @@ export type PartitionsOutage = OutageParts & { readonly kind: 'partitions' } & (
 
 /** Calls do not get into the cluster, or not from an ingress to a leader. */
 export type IngressOutage = OutageParts & { readonly kind: 'ingress' } & (
-    { readonly because: 'no-role' | 'down' } | { readonly because: 'no-answer'; readonly path: BrokenPath }
+    | { readonly because: 'no-role' | 'down' }
+    | { readonly because: 'no-answer'; readonly path: BrokenPath }
+    | { readonly because: 'refused'; readonly status: number }
   )
 
 /** Partitions cannot get new leaders, and deployments fail. */
 export interface MetadataOutage extends OutageParts {
   readonly kind: 'metadata'
   readonly because: 'unreadable' | 'unwritable'
+}
+
+/** The calls of a handler on its latest deployment fail, or stand still. */
+export interface HandlerOutage extends OutageParts {
+  readonly kind: 'handler'
+  /**
+   * - `retried`: all calls fail, and are retried or paused.
+   * - `failed`: all calls end with an error.
+   * - `unmoved`: all calls stand still.
+   * - `partly-retried`: some calls succeed, but at least a fifth keeps failing.
+   */
+  readonly because: 'retried' | 'failed' | 'unmoved' | 'partly-retried'
+  readonly service: string
+  readonly handler: string
+  /** Null if the service is not registered. */
+  readonly deployment: string | null
+  /** The number of calls that wait, or that have ended with an error. */
+  readonly calls: number
+  /** The ID of one of them. */
+  readonly example: string
+  /** One of their errors, which can contain payload. If they stand still, a sentence that says where. */
+  readonly seen: string
+  /** For how long it has lasted. */
+  readonly seconds: number
+  /** Whether it has lasted long enough to count. A run reads again until it has, or until it is over. */
+  readonly hasLasted: boolean
+  /** Set if the handler worked on an earlier deployment, and never on this one. */
+  readonly release: { readonly revision: number; readonly ageSeconds: number } | null
 }

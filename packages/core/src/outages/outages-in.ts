@@ -7,7 +7,8 @@ import { facts } from '../facts.ts'
 import type { ClusterState, Lifecycle } from '../lifecycle/state.ts'
 import { type Snapshot, valueOf } from '../snapshot.ts'
 import type { ClusterOutage, Outage } from './outage.ts'
-import { missingIngress, unansweredProbes } from './ingress.ts'
+import { handlerOutages } from './handlers.ts'
+import { missingIngress, refusals, unansweredProbes } from './ingress.ts'
 import { refusedWrites } from './metadata.ts'
 import { stalledPartitions, unreachedLogs } from './partitions.ts'
 
@@ -27,8 +28,10 @@ export const outagesIn = (
     ...stalled,
     ...(state === 'metadata-unavailable' ? [metadataUnreadable] : []),
     ...missingIngress(snapshot),
+    ...refusals(snapshot),
     ...unansweredProbes(snapshot),
     ...unreachedLogs(snapshot),
+    ...handlerOutages(snapshot),
   ]
 }
 

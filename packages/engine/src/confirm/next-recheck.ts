@@ -4,7 +4,15 @@ import { silentNodes } from '../settle/sightings.ts'
 import { severityOf } from '../report/judged-check.ts'
 import { fails } from '../report/verdict.ts'
 import { factsInDoubt } from './derived-facts.ts'
-import { type Confirming, doubtsIn, dueAt, earlyMs, pendingIn, type TrackedFinding } from './rechecks.ts'
+import {
+  type Confirming,
+  doubtsIn,
+  dueAt,
+  earlyMs,
+  pendingIn,
+  standingIn,
+  type TrackedFinding,
+} from './rechecks.ts'
 
 /**
  * `off`: findings are not re-checked. `findings`: findings are re-checked until the result of the gate is certain. `all`: every
@@ -22,12 +30,11 @@ export interface ConfirmPolicy {
 
 /** The findings that fail the gate unless they turn out to be transient. */
 export const failingIn = (
-  { findings }: Confirming,
+  confirming: Confirming,
   { failOn, mayBeExcused }: ConfirmPolicy,
 ): readonly TrackedFinding[] =>
-  findings.filter(
-    ({ state, planned, draft }) =>
-      state !== 'transient' &&
+  standingIn(confirming).filter(
+    ({ planned, draft }) =>
       planned.advisory !== true &&
       fails(severityOf(planned, draft), failOn) &&
       !mayBeExcused(planned.check, draft),

@@ -7,6 +7,7 @@ import {
   type Outcome,
   stuckAfterMs,
 } from '@restate-preflight/core/host'
+import { withoutExplained } from '../judge/explained.ts'
 import { draftsIn, type FoundDraft, judgeSnapshot, type JudgedPlan } from '../judge/judge.ts'
 import { type JudgedCheck, severityOf } from '../report/judged-check.ts'
 import { withDerivedFacts } from './derived-facts.ts'
@@ -43,7 +44,9 @@ export const startConfirming = (
   ageMs: (found: FoundDraft) => number = () => 0,
 ): Confirming => {
   const findings = draftsIn(judged).map((found) => track(found, ageMs(found)))
-  const times = new Set(pendingIn({ findings }).map(({ planned }) => planned.check.settleMs))
+  const times = new Set(
+    findings.flatMap(({ state, planned }) => (state === 'pending' ? planned.check.settleMs : [])),
+  )
   if (doubtsIn({ judged }) > 0) times.add(stuckAfterMs)
   if ([...times].some((ms) => ms > earlyMs)) times.add(earlyMs)
   return { snapshot, judged, findings, schedule: [...times].sort((a, b) => a - b), rechecks: [] }
@@ -70,9 +73,13 @@ export const afterRecheck = (before: Confirming, recheck: Recheck): Confirming =
   return doubtsIn(after) === 0 ? after : withDoubtsResolved(after, afterMs)
 }
 
+/** The findings that are still there. One that only shows an outage is among them while no other explains it. */
+export const standingIn = ({ findings }: Pick<Confirming, 'findings'>): readonly TrackedFinding[] =>
+  withoutExplained(findings.filter(({ state }) => state !== 'transient'))
+
 /** The findings that have not lasted their time yet. */
-export const pendingIn = ({ findings }: Pick<Confirming, 'findings'>): readonly TrackedFinding[] =>
-  findings.filter(({ state }) => state === 'pending')
+export const pendingIn = (confirming: Pick<Confirming, 'findings'>): readonly TrackedFinding[] =>
+  standingIn(confirming).filter(({ state }) => state === 'pending')
 
 /** The findings that a re-check at this time looks at. Costly facts are read again only at the time of their check. */
 export const dueAt = (confirming: Confirming, afterMs: number): readonly TrackedFinding[] =>
@@ -92,6 +99,8 @@ export const confirmedChecks = ({ judged, findings }: Confirming): readonly Judg
     const state = states.get(draft) ?? 'pending'
     return { draft, confirmation: state === 'pending' ? 'unconfirmed' : state } as const
   }
+  const standing = new Set(standingIn({ findings }).map(({ draft }) => draft))
+  const isShown = (draft: FindingDraft) => draft.shows === undefined || standing.has(draft)
   return judged.map(({ planned: { check, required, advisory, severity }, judgements, durationMs }) => ({
     check,
     required,
@@ -100,9 +109,9 @@ export const confirmedChecks = ({ judged, findings }: Confirming): readonly Judg
     // The others are not copied, because a large cluster has millions of them.
     judgements: judgements.map((judgement) => {
       const { target, outcome } = judgement
-      return outcome.kind === 'finding'
-        ? { target, outcome: { kind: 'finding', drafts: outcome.drafts.map(confirmed) } }
-        : (judgement as JudgedCheck['judgements'][number])
+      if (outcome.kind !== 'finding') return judgement as JudgedCheck['judgements'][number]
+      const drafts = outcome.drafts.filter(isShown).map(confirmed)
+      return { target, outcome: drafts.length === 0 ? { kind: 'pass' } : { kind: 'finding', drafts } }
     }),
     ...(severity === undefined ? {} : { severity }),
   }))

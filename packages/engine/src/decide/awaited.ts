@@ -1,12 +1,12 @@
-import { type ErrorRecord, nodeNames } from '@restate-preflight/core'
-import { errorKind, overdueViews } from '@restate-preflight/core/host'
+import { type ErrorRecord, type Lifecycle, nodeNames } from '@restate-preflight/core'
+import { errorKind, isAboutServices, overdueViews } from '@restate-preflight/core/host'
 import type { JudgedPlan } from '../judge/judge.ts'
 import { severityOf } from '../report/judged-check.ts'
 import type { Situation } from './situation.ts'
 
 /**
- * What a run waits for: starting nodes, missing leaders, checks that cannot pass or run until then, and admin nodes that may be about to
- * notice a broken connection.
+ * What a run waits for: starting nodes, missing leaders, checks that cannot pass or run until then, admin nodes that may be about to
+ * notice a broken connection, and handlers that have just begun to fail.
  */
 export const awaitedIn = ({
   snapshot,
@@ -18,7 +18,8 @@ export const awaitedIn = ({
   const late = overdueViews(snapshot, roundsStartedMs.at(-1) ?? read.startedMs, 'read').map(
     (key) => `${nodeNames(snapshot.nodes)(key)} to refresh its view of the nodes`,
   )
-  if (!lifecycle.settling) return late
+  const young = youngOutages(lifecycle, checks)
+  if (!lifecycle.settling) return [...late, ...young]
   const pending = checks.filter(isPending).map(({ planned }) => `${planned.check.id} to pass`)
   return [
     ...new Set([
@@ -26,9 +27,20 @@ export const awaitedIn = ({
       ...(pending.length > 0 ? lifecycle.waitsFor : []),
       ...pending,
       ...late,
+      ...young,
     ]),
   ]
 }
+
+/** If findings about services do not count, the result does not depend on how these outages end. */
+const youngOutages = ({ outages }: Lifecycle, checks: readonly JudgedPlan[]): readonly string[] =>
+  checks.some(({ planned }) => planned.advisory !== true && isAboutServices(planned.check))
+    ? outages.flatMap((outage) =>
+        outage.kind === 'handler' && !outage.hasLasted
+          ? `calls to ${outage.service}/${outage.handler} to succeed again`
+          : [],
+      )
+    : []
 
 const isPending = ({ planned, judgements }: JudgedPlan): boolean =>
   judgements.some(({ outcome }) =>

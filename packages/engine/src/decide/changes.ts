@@ -38,6 +38,7 @@ const troublesIn = (snapshot: Snapshot): ReadonlySet<string> => {
 /** A partition that stays out for another reason is no change. Other outages change the state, or a re-check does not read them. */
 const keysOf = (outage: Outage): readonly string[] => {
   if (outage.because === 'no-answer') return [`broken ${outage.path.part} ${outage.nodes.join(' ')}`]
+  if (outage.because === 'refused') return [outage.problem]
   const hasNoLeader = outage.because === 'no-leader' || outage.because === 'leader-silent'
   return hasNoLeader ? outage.partitions.map((id) => `partition ${id}`) : []
 }

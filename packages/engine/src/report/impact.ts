@@ -1,5 +1,5 @@
-import type { Lifecycle } from '@restate-preflight/core'
 import { isWithoutNodes, partitionsOut, type Tolerance } from '@restate-preflight/core/host'
+import { firstHandlersWording } from './outages/services.ts'
 import { allOf } from './outages/stalled.ts'
 import type { Cluster, OutageReport } from './outages/outage-report.ts'
 import type { Impact } from './report.ts'
@@ -8,12 +8,13 @@ import type { Examinations } from './scope/scope.ts'
 
 /** The first outage, or else what was seen to work. */
 export const impactOf = (
-  { snapshot, lifecycle }: Observations,
+  observations: Observations,
   cluster: Cluster,
   [first]: readonly OutageReport[],
   examined: Examinations,
 ): Impact => {
-  const stoppedPartitions = stoppedIn(lifecycle)
+  const { snapshot, lifecycle } = observations
+  const stoppedPartitions = first === undefined ? 0 : partitionsOut(lifecycle.outages).size
   if (lifecycle.state === 'no-contact')
     return {
       problem: isWithoutNodes(snapshot) ? 'the Admin API could not be read' : 'no node answers',
@@ -21,8 +22,10 @@ export const impactOf = (
       stoppedPartitions,
       nodes: [],
     }
-  if (first !== undefined)
-    return { problem: first.problem, effect: first.effect, stoppedPartitions, nodes: first.nodes }
+  if (first !== undefined) {
+    const { problem, effect, nodes } = first.kind === 'handler' ? firstHandlersWording(observations) : first
+    return { problem, effect, stoppedPartitions, nodes }
+  }
   return {
     problem: null,
     effect: isWithoutNodes(snapshot) ? (examined.services.summary ?? '') : working(cluster, examined),
@@ -30,9 +33,6 @@ export const impactOf = (
     nodes: cluster.metadata?.missing ?? [],
   }
 }
-
-const stoppedIn = ({ outages }: Lifecycle): number =>
-  partitionsOut(outages.filter(({ because }) => because !== 'no-answer')).size
 
 const working = ({ partitions, tolerance, nodes }: Cluster, { calls, services }: Examinations): string =>
   [

@@ -124,8 +124,8 @@ export interface Impact {
   /** The impact on callers, in sentences. */
   readonly effect: string
   /**
-   * Number of partitions that do not execute calls because they have no leader that makes progress, or their log cannot be written
-   * to.
+   * Number of partitions that do not execute calls because they have no leader that makes progress, their log cannot be written to, or
+   * they answer through no ingress.
    */
   readonly stoppedPartitions: number
   /** IDs of the nodes that cause it. */

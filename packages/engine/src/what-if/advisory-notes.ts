@@ -1,6 +1,7 @@
 import { counted, nodeNames, type Snapshot } from '@restate-preflight/core'
 import { compareFindings, lifecycleOf, neededFacts } from '@restate-preflight/core/host'
-import { judgeSnapshot } from '../judge/judge.ts'
+import { withoutExplained } from '../judge/explained.ts'
+import { draftsIn, judgeSnapshot } from '../judge/judge.ts'
 import { findingsOf } from '../report/findings.ts'
 import type { PlannedCheck } from '../select/plan.ts'
 import type { SnapshotSource } from '../source.ts'
@@ -29,17 +30,19 @@ export const withAdvisoryNotes = (
 }
 
 const notesIn = (snapshot: Snapshot, advisory: readonly PlannedCheck[]): readonly string[] => {
-  const judged = judgeSnapshot(advisory, snapshot, lifecycleOf(snapshot)).map(
-    ({ planned, judgements, durationMs }) => ({
-      ...planned,
-      durationMs,
-      judgements: judgements.flatMap(({ target, outcome }) => {
-        if (outcome.kind !== 'finding') return []
-        const drafts = outcome.drafts.map((draft) => ({ draft, confirmation: 'unconfirmed' as const }))
-        return [{ target, outcome: { kind: outcome.kind, drafts } }]
-      }),
+  const results = judgeSnapshot(advisory, snapshot, lifecycleOf(snapshot))
+  const shown = new Set(withoutExplained(draftsIn(results)).map(({ draft }) => draft))
+  const judged = results.map(({ planned, judgements, durationMs }) => ({
+    ...planned,
+    durationMs,
+    judgements: judgements.flatMap(({ target, outcome }) => {
+      if (outcome.kind !== 'finding') return []
+      const drafts = outcome.drafts
+        .filter((draft) => shown.has(draft))
+        .map((draft) => ({ draft, confirmation: 'unconfirmed' as const }))
+      return [{ target, outcome: { kind: outcome.kind, drafts } }]
     }),
-  )
+  }))
   const findings = findingsOf(judged, [], nodeNames(snapshot.nodes))
     .graded.map(({ finding }) => finding)
     .filter(({ severity }) => severity !== 'info')

@@ -1,10 +1,11 @@
 import { factOf, facts, type Lifecycle, nodeKey, type Outage } from '@restate-preflight/core'
+import { isProbed } from '@restate-preflight/core/host'
 import type { Blocker } from './can-i-report.ts'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
 import { askAgain, findOutWhy } from './ways-out.ts'
 
-/** Probes get no answer on a path that does not lead through the nodes. If it does, stopping them may be the cure. */
+/** Probes are refused or get no answer on a path that does not lead through the nodes. If it does, stopping them may be the cure. */
 export const callsHang = (situation: Modelled): Judged | null => {
   const { lifecycle, earlier } = situation
   const blockers = probed(lifecycle)
@@ -28,7 +29,7 @@ export const callsHang = (situation: Modelled): Judged | null => {
 export const mayStopInOutage = ({ areDown, question, hasWaited }: Modelled): boolean =>
   areDown || (hasWaited && question.downtimeMs !== undefined)
 
-/** The paths on which probes get no answer. */
+/** The paths on which probes are refused or get no answer. */
 export const hangingCalls = (situation: Modelled): readonly Blocker[] =>
   probed(situation.lifecycle).map(blockerFor)
 
@@ -53,8 +54,7 @@ const isAsked = (node: string | null, { question }: Modelled): boolean =>
 
 const maxExamples = 10
 
-const probed = ({ outages }: Lifecycle): readonly Outage[] =>
-  outages.filter(({ because }) => because === 'no-answer')
+const probed = ({ outages }: Lifecycle): readonly Outage[] => outages.filter(isProbed)
 
 const blockerFor = ({ kind, problem, partitions }: Outage): Blocker => ({
   subsystem: kind === 'partitions' ? 'partitions' : 'ingress',

@@ -13,7 +13,7 @@ export const degraded: ClusterStateDefinition = {
   state: 'degraded',
   meaning: 'The cluster works, but a node, a log or a partition does not.',
   holds:
-    'a node is not serving, the metadata store could not be read, logs, replica sets or partition leaders are missing, a log cannot be written to, a probe is not answered, or no admin node reports the leaders reliably',
+    'a node is not serving, the metadata store could not be read, logs, replica sets or partition leaders are missing, a log cannot be written to, a leader makes no progress, no ingress runs, a probe is refused or not answered, or no admin node reports the leaders reliably',
   usualSeconds: null,
   ends: 'from-outside',
   stage: 2,
@@ -23,10 +23,9 @@ export const degraded: ClusterStateDefinition = {
       .filter((node) => !wasNotAsked(view, node) && nodes.get(node.key)?.state !== 'serving')
       .map(({ key }) => key)
     const wasRead = [...view.reads.values()].some(({ status }) => status === 'collected')
+    // States describe the cluster. A handler that fails does not change them, because a deployment may be its cure.
     const outages = outagesIn(view.snapshot, { state: 'degraded', nodes }).filter(
-      ({ because }, index, all) =>
-        ['no-leader', 'leader-silent', 'log-closed'].includes(because) ||
-        index === all.findIndex((other) => other.because === 'no-answer'),
+      ({ kind }) => kind !== 'handler',
     )
     const missing = missingParts(view)
     const unknown = unknownLeaders(view, nodes)
@@ -34,7 +33,7 @@ export const degraded: ClusterStateDefinition = {
       ...(wasRead ? [] : ['the metadata store was not read']),
       ...missing.map(({ because }) => because),
       ...impaired.map((key) => `${view.nameOf(key)} is ${nodes.get(key)?.state ?? 'unknown'}`),
-      ...outages.map(({ problem }) => problem),
+      ...outages.filter(isNamed).map(({ problem }) => problem),
       ...(unknown === null ? [] : [unknown.because]),
     ]
     if (reasons.length === 0) return null
@@ -67,11 +66,16 @@ export const degraded: ClusterStateDefinition = {
   },
 }
 
+/** A split network breaks many paths, so only the first one is named. */
+const isNamed = ({ because }: Outage, index: number, all: readonly Outage[]): boolean =>
+  because !== 'no-answer' || index === all.findIndex((other) => other.because === because)
+
 /** What ends an outage. A silent leader is already awaited as a node. */
 const endOf = ({ because, partitions }: Outage): readonly string[] => {
   if (because === 'leader-silent') return []
   if (because === 'no-leader') return [`a leader for ${counted(partitions.length, 'partition')}`]
   if (because === 'log-closed') return [`${counted(partitions.length, 'log')} to accept writes`]
+  if (because === 'no-progress' || because === 'log-unreached') return ['records to be stored and applied']
   return ['calls to get through']
 }
 

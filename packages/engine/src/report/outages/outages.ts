@@ -1,16 +1,19 @@
 import { type ClusterOutage, facts, hasExternalMetadataStore, type Outage } from '@restate-preflight/core'
+import { isProbed } from '@restate-preflight/core/host'
 import type { JudgedCheck } from '../judged-check.ts'
 import type { Observations } from '../scope/examination.ts'
 import type { Cluster, OutageReport, Wording } from './outage-report.ts'
-import { brokenPathsWording } from './paths.ts'
-import { reportedOutages } from './services.ts'
+import { brokenPathsWording, refusalWording } from './paths.ts'
+import { serviceOutages } from './services.ts'
 import { reasonOf } from './silent-nodes.ts'
 import { stalledWording, unreachedLogsWording } from './stalled.ts'
 
 /** The outages of a run in words, in their order. */
 export const outagesOf = (observations: Observations, cluster: Cluster): readonly OutageReport[] => {
   const { lifecycle, checks } = observations
-  const current = lifecycle.outages.filter(({ because }) => because !== 'no-answer' || !areGone(checks))
+  const current = lifecycle.outages
+    .filter((outage) => outage.kind !== 'handler')
+    .filter((outage) => !isProbed(outage) || !areGone(checks))
   const groups = [...Map.groupBy(current, groupOf).values()]
   return [
     ...groups.flatMap((group) =>
@@ -20,7 +23,7 @@ export const outagesOf = (observations: Observations, cluster: Cluster): readonl
         since: null,
       })),
     ),
-    ...reportedOutages(observations),
+    ...serviceOutages(observations),
   ]
 }
 
@@ -29,7 +32,7 @@ const groupOf = ({ kind, because }: Outage): string =>
   kind === 'partitions' && because !== 'no-answer' && because !== 'log-unreached' ? 'stalled' : because
 
 const wordingOf = (
-  first: Outage,
+  first: Exclude<Outage, { readonly kind: 'handler' }>,
   group: readonly Outage[],
   { snapshot }: Observations,
   cluster: Cluster,
@@ -49,6 +52,8 @@ const wordingOf = (
       return unreachedLogsWording(first, group, cluster)
     case 'no-answer':
       return brokenPathsWording(first, group, snapshot)
+    case 'refused':
+      return refusalWording(first, group, snapshot)
     case 'no-role':
       return { problem, effect: 'All calls over HTTP are refused.', nodes }
     case 'down':

@@ -21,6 +21,26 @@ export const brokenPathsWording = (
   }
 }
 
+/** The ingresses that refuse calls, and those that work. */
+export const refusalWording = (
+  { problem }: Outage,
+  outages: readonly Outage[],
+  snapshot: Snapshot,
+): Wording => {
+  const working =
+    valueOf(snapshot, facts.probes)?.ingresses.filter(({ answered }) => answered.length > 0) ?? []
+  return {
+    problem,
+    effect: [
+      ...outages.slice(1, 3).map((other) => `Also, ${other.problem}.`),
+      working.length === 0
+        ? 'No ingress that was tried accepts calls.'
+        : `Calls through ${ingressNames(working, snapshot)} are accepted.`,
+    ].join(' '),
+    nodes: outages.flatMap(({ nodes }) => nodes),
+  }
+}
+
 const effectOf = (path: BrokenPath, snapshot: Snapshot): string => {
   const { length } = path.partitions
   const { ingresses = [], partitions = [] } = valueOf(snapshot, facts.probes) ?? {}

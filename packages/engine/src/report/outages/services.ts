@@ -1,22 +1,120 @@
-import { nodeNames } from '@restate-preflight/core'
-import { compareSeverity, isAboutServices, renderMessage } from '@restate-preflight/core/host'
+import { counted, type FindingDraft, type HandlerOutage, list, nodeNames } from '@restate-preflight/core'
+import {
+  compareSeverity,
+  elapsed,
+  explainsOutage,
+  handlerProblem,
+  isAboutServices,
+  listNodes,
+  renderMessage,
+} from '@restate-preflight/core/host'
 import type { Observations } from '../scope/examination.ts'
 import { draftsOf } from '../scope/services.ts'
-import type { OutageReport } from './outage-report.ts'
+import type { OutageReport, Wording } from './outage-report.ts'
+
+const maxListed = 100
+
+/** One entry for each handler, and those that only a check knows, such as calls that Restate rejects before it stores them. */
+export const serviceOutages = (observations: Observations): readonly OutageReport[] => {
+  const drafts = observations.checks.flatMap(draftsOf)
+  const handlers = handlersIn(observations).slice(0, maxListed)
+  return [
+    ...reportedOutages(observations),
+    ...handlers.map((outage) => ({
+      kind: outage.kind,
+      ...handlersWording([outage], drafts, observations),
+      since: Number.isFinite(outage.seconds)
+        ? new Date(Date.parse(observations.snapshot.endedAt) - outage.seconds * 1_000).toISOString()
+        : null,
+      service: outage.service,
+      handler: outage.handler,
+      deployment: outage.deployment,
+    })),
+  ]
+}
+
+/** The first outage of a handler together with those of the same kind, for the headline. */
+export const firstHandlersWording = (observations: Observations): Wording => {
+  const all = handlersIn(observations)
+  const kindOf = ({ because, hasLasted }: HandlerOutage) => `${handlerProblem(because, '')} ${hasLasted}`
+  const [alike = []] = Map.groupBy(all, kindOf).values()
+  const wording = handlersWording(alike, observations.checks.flatMap(draftsOf), observations)
+  const other = all.find((outage) => !alike.includes(outage))
+  return other === undefined ? wording : { ...wording, effect: `${wording.effect} Also, ${other.problem}.` }
+}
+
+const handlersIn = ({ lifecycle }: Observations): readonly HandlerOutage[] =>
+  lifecycle.outages.filter((outage) => outage.kind === 'handler')
+
+const handlersWording = (
+  outages: readonly HandlerOutage[],
+  drafts: readonly FindingDraft[],
+  observations: Observations,
+): Wording => {
+  const nameOf = nodeNames(observations.snapshot.nodes)
+  const names = outages.map(({ service, handler }) => `${service}/${handler}`)
+  const cause = drafts.find((draft) => outages.some((outage) => explainsOutage(draft, outage)))
+  const nodes = [...new Set(outages.flatMap((outage) => outage.nodes))]
+  const isUnexplained =
+    cause === undefined && outages.every(({ because, hasLasted }) => because === 'unmoved' && hasLasted)
+  return {
+    problem: handlerProblem(
+      outages[0]?.because ?? 'retried',
+      list(names.length > 3 ? [...names.slice(0, 2), `${names.length - 2} more handlers`] : names),
+    ),
+    effect: [
+      beginningOf(outages),
+      callsOf(outages),
+      ...(nodes.length === 0 ? [] : [`They run on ${listNodes(nodes, nameOf)}.`]),
+      ...(cause === undefined
+        ? []
+        : [`${renderMessage({ summary: cause.texts.summary }, [cause.data], nameOf).summary}.`]),
+      ...(isUnexplained ? ['The cause is not known.'] : []),
+      ...(nodes.length === 0 ? aboutNodes(observations) : []),
+    ].join(' '),
+    nodes,
+  }
+}
+
+/** `Since revision 8 was registered 12 m ago.` */
+const beginningOf = (outages: readonly HandlerOutage[]): string => {
+  const [{ release, deployment } = { release: null, deployment: null }] = outages
+  if (
+    release !== null &&
+    outages.every((outage) => outage.release !== null && outage.deployment === deployment)
+  )
+    return `Since revision ${release.revision} was registered ${elapsed(release.ageSeconds * 1_000)} ago.`
+  const age = elapsed(Math.max(...outages.map(({ seconds }) => seconds)) * 1_000)
+  return outages.some(({ hasLasted }) => hasLasted) ? `For ${age}.` : `Only for ${age} so far.`
+}
+
+const callsOf = (outages: readonly HandlerOutage[]): string => {
+  const total = (hasEnded: boolean) =>
+    outages.reduce((sum, { because, calls }) => sum + ((because === 'failed') === hasEnded ? calls : 0), 0)
+  const [waiting, failed] = [total(false), total(true)]
+  const clauses = [
+    ...(waiting === 0 ? [] : [`${counted(waiting, 'call')} ${waiting === 1 ? 'waits' : 'wait'}`]),
+    ...(failed === 0 ? [] : [`${counted(failed, 'call')} ended with an error`]),
+  ]
+  return `${clauses.join(', and ')}.`
+}
+
+const aboutNodes = ({ lifecycle }: Observations): readonly string[] =>
+  lifecycle.state === 'serving' ? ['The nodes are healthy.'] : []
 
 /** The outages that severe findings about services name, largest first. */
-export const reportedOutages = ({ snapshot, lifecycle, checks }: Observations): readonly OutageReport[] =>
-  checks
+const reportedOutages = (observations: Observations): readonly OutageReport[] =>
+  observations.checks
     .filter(({ check }) => isAboutServices(check))
     .flatMap(draftsOf)
     .filter(({ texts, severity }) => texts.outage !== undefined && compareSeverity(severity, 'high') >= 0)
     .sort((a, b) => b.magnitude - a.magnitude)
     .map(({ texts: { outage = '', impact = '' }, data }) => {
-      const text = renderMessage({ summary: outage, impact }, [data], nodeNames(snapshot.nodes))
+      const text = renderMessage({ summary: outage, impact }, [data], nodeNames(observations.snapshot.nodes))
       return {
         kind: 'service',
         problem: text.summary,
-        effect: `${lifecycle.state === 'serving' ? 'The nodes are healthy. ' : ''}${text.impact}`,
+        effect: [text.impact, ...aboutNodes(observations)].join(' ').trim(),
         nodes: [],
         since: null,
       }

@@ -1,11 +1,19 @@
 import { compareText, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import type { Deployment, Instant, InvocationStatus, Service } from '@restate-preflight/core/model'
+import type {
+  Deployment,
+  HandlerOutcomes,
+  Instant,
+  InvocationStatus,
+  Service,
+} from '@restate-preflight/core/model'
 
 /** The registered services and their open calls. */
 export interface ServicesReport {
   readonly count: number
   /** The calls of all services together, also of those that were removed. */
   readonly calls: CallCounts
+  /** The calls that have ended in the last `windowSeconds`. Missing if they were not read. */
+  readonly ended?: EndedReport
   /** At most 100 services. Those with the most waiting calls come first. */
   readonly listed: readonly ServiceReport[]
   /** The 10 latest deployments, the newest first. Missing if deployments were not read, and in reports of earlier versions. */
@@ -21,6 +29,14 @@ export interface RegistrationReport {
   readonly count: number
   /** Its first 20 services. The revision is null if the service has a later one. */
   readonly services: readonly { readonly name: string; readonly revision: number | null }[]
+}
+
+/** Calls that have ended recently. */
+export interface EndedReport {
+  readonly windowSeconds: number
+  readonly succeeded: number
+  /** With a terminal error, or killed by their retry policy. */
+  readonly failed: number
 }
 
 /** A service with its latest deployment and its open calls. */
@@ -71,10 +87,12 @@ export const servicesOf = (snapshot: Snapshot): ServicesReport | undefined => {
     }
   }
   const deployments = valueOf(snapshot, facts.deployments)
+  const outcomes = valueOf(snapshot, facts.outcomes)
   const byService = Map.groupBy(open, ({ service }) => service)
   return {
     count: services.length,
     calls: countsOf(open),
+    ...(outcomes && { ended: { windowSeconds: outcomes.windowSeconds, ...endedIn(outcomes.handlers) } }),
     listed: services
       .map(({ name, kind, deployment }) => ({
         name,
@@ -104,3 +122,9 @@ const registrationsOf = (
         revision: services.find((one) => one.name === name && one.deployment === id)?.revision ?? null,
       })),
     }))
+
+/** The calls of these handlers that have ended within the window. */
+export const endedIn = (handlers: readonly HandlerOutcomes[]): Omit<EndedReport, 'windowSeconds'> => ({
+  succeeded: handlers.reduce((sum, { recent }) => sum + recent.succeeded, 0),
+  failed: handlers.reduce((sum, { recent }) => sum + recent.failed, 0),
+})

@@ -1,12 +1,12 @@
 import { counted, factOf, facts, list, nodeNames, valueOf, type Snapshot } from '@restate-preflight/core'
-import { hasResults, listNodes } from '@restate-preflight/core/host'
+import { hasResults, listNodes, wasExamined } from '@restate-preflight/core/host'
 import type { CallProbes, IngressProbes } from '@restate-preflight/core/model'
 import { type Examination, notExamined, type Observations } from './examination.ts'
 
 /** Which paths of calls the probes have tried. */
 export const examineCalls = ({ snapshot, lifecycle: { outages } }: Observations): Examination => {
   const fact = factOf(snapshot, facts.probes)
-  const tried = fact.status === 'collected' ? fact.value.ingresses.filter(hasResults) : []
+  const tried = fact.status === 'collected' ? fact.value.ingresses.filter(wasExamined) : []
   if (fact.status === 'unavailable' || tried.length === 0) {
     const missing = outages.find(({ kind }) => kind === 'ingress')
     if (missing !== undefined) return notExamined(missing.problem)
@@ -18,7 +18,7 @@ export const examineCalls = ({ snapshot, lifecycle: { outages } }: Observations)
   const leftOut = leftOutOf(fact.value, snapshot)
   return {
     scope: { status: 'examined', ...(leftOut !== '' && { leftOut }) },
-    summary: summaryOf(tried, total),
+    summary: summaryOf(tried.filter(hasResults), total),
   }
 }
 
@@ -45,7 +45,8 @@ const leftOutOf = ({ ingresses, leftOut }: CallProbes, snapshot: Snapshot): stri
   ].join(' ')
 }
 
-const summaryOf = (tried: readonly IngressProbes[], total: number): string => {
+const summaryOf = (tried: readonly IngressProbes[], total: number): string | undefined => {
+  if (tried.length === 0) return undefined
   const count = new Set(tried.flatMap(({ answered, unanswered }) => [...answered, ...unanswered])).size
   const who =
     count < total

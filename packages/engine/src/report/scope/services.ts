@@ -1,5 +1,7 @@
 import { counted, factOf, facts, type FindingDraft, valueOf } from '@restate-preflight/core'
 import { isAboutServices, whyServicesAreLeftOut } from '@restate-preflight/core/host'
+import type { CallOutcomes } from '@restate-preflight/core/model'
+import { endedIn } from '../overview/services.ts'
 import { applicableCount, judgedCount, type JudgedCheck, severityOf } from '../judged-check.ts'
 import { type Examination, notExamined, type Observations } from './examination.ts'
 
@@ -34,17 +36,35 @@ export const draftsOf = (judged: JudgedCheck): readonly FindingDraft[] =>
     .map(({ draft }) => ({ ...draft, severity: severityOf(judged, draft) }))
     .filter(({ severity }) => severity !== 'info')
 
+/** What was seen of the calls. The absence of findings alone does not show that services work. */
 const summaryOf = (
   found: readonly FindingDraft[],
   { snapshot }: Observations,
   isComplete: boolean,
 ): string | undefined => {
-  if (found.length > 0) return `Services have ${counted(found.length, 'problem')}.`
   const count = valueOf(snapshot, facts.services)?.length
-  if (count === 0) return 'No service is registered.'
+  const outcomes = valueOf(snapshot, facts.outcomes)
+  const problems = found.length === 0 ? [] : [`Services have ${counted(found.length, 'problem')}.`]
+  if (count === 0) return problems[0] ?? 'No service is registered.'
+  if (count !== undefined && outcomes !== undefined)
+    return [endedText(outcomes, count), ...problems].join(' ')
   const stuck = [facts.failingCalls, facts.callsWithoutSlot, facts.deadlockedCalls]
   // A run with only some checks does not read all of these.
   if (count === undefined || !isComplete || stuck.some((fact) => valueOf(snapshot, fact) === undefined))
-    return undefined
-  return `${counted(count, 'service')} ${count === 1 ? 'has' : 'have'} no stuck calls.`
+    return problems[0]
+  return problems[0] ?? `${counted(count, 'service')} ${count === 1 ? 'has' : 'have'} no stuck calls.`
 }
+
+const endedText = ({ handlers, windowSeconds }: CallOutcomes, services: number): string => {
+  const { succeeded, failed } = endedIn(handlers)
+  const window = `in the last ${Math.round(windowSeconds / 60)} min`
+  const calls = (count: number) => `${withSeparators(count)} ${count === 1 ? 'call' : 'calls'}`
+  if (succeeded > 0)
+    return `${calls(succeeded)} succeeded ${window}${failed === 0 ? '' : `, and ${withSeparators(failed)} ended with an error`}.`
+  if (failed > 0) return `No call has succeeded ${window}, and ${withSeparators(failed)} ended with an error.`
+  const who = services === 1 ? 'the service was' : `the ${services} services were`
+  return `No call has ended ${window}, so ${who} not seen at work.`
+}
+
+/** `1,204`. Intl takes too long to load. */
+const withSeparators = (count: number): string => String(count).replaceAll(/\B(?=(?:\d{3})+$)/g, ',')

@@ -40,6 +40,11 @@ testCheck({ describe, it }, callsAnswered, {
       findings: [{ message: 'link-broken', targets: ['cluster', 'N1', 'N2'], follows: [] }],
     },
     {
+      name: 'an ingress that refuses calls, also if it is the only one',
+      snapshot: closed('N1', 'N3').refusing('N2', 429),
+      findings: [{ message: 'refused', targets: ['cluster', 'N2'], data: { ingress: 'N2', status: 429 } }],
+    },
+    {
       name: 'each direction of a broken link',
       snapshot: cluster().unanswered('N2', [2, 5]).unanswered('N3', [1, 4]),
       findings: [

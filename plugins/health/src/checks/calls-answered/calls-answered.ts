@@ -1,10 +1,15 @@
 import { defineCheck, facts, type Cause, type Lifecycle, type Target } from '@restate-preflight/core'
-import { brokenPaths, hasResults, wrongClocks } from '@restate-preflight/core/host'
-import type { NodeClock } from '@restate-preflight/core/model'
+import { brokenPaths, wasExamined, wrongClocks } from '@restate-preflight/core/host'
+import type { IngressProbes, NodeClock } from '@restate-preflight/core/model'
 import { clockIsWrong, nodeIsDown } from '../../causes.ts'
 
 /** A split network can break thousands of links. The first ones show the problem. */
 const maxFindings = 50
+
+const whenFull =
+  'Callers that wait for slow or stuck calls use up the limit of the ingress. Fix or cancel those calls, or increase `ingress.concurrent-api-requests-limit`.'
+const whenBroken =
+  'Read the log of the node, and of any proxy in front of it. Until it is fixed, send calls to another ingress.'
 
 export const callsAnswered = defineCheck({
   id: 'health/calls-answered',
@@ -44,6 +49,12 @@ export const callsAnswered = defineCheck({
         },
       ],
     },
+    refused: {
+      summary: '{ingress} refuses calls with HTTP {status}',
+      details: 'It has refused all probes, as it does with calls.',
+      impact: 'Calls that arrive there fail.',
+      fix: [whenFull, whenBroken],
+    },
     'partition-silent': {
       summary: '{partition|Partition|Partitions} {partition} {partition|does|do} not answer',
       details:
@@ -72,10 +83,19 @@ export const callsAnswered = defineCheck({
         : notApplicable(`calls were not examined: ${error.message}`)
     }
     const { ingresses } = probes.value
-    if (!ingresses.some(hasResults))
+    if (!ingresses.some(wasExamined))
       return notApplicable(
         `calls were not examined: ${ingresses[0]?.error?.message ?? 'nothing could be tried'}`,
       )
+    for (const { node, refusedWith: status } of ingresses.filter(isRefusing).slice(0, maxFindings)) {
+      const targets = [target, ...(node === null ? [] : [{ kind: 'node', id: node } as const])]
+      const data = { ingress: node ?? 'The configured ingress', status }
+      report('refused', data, {
+        targets,
+        key: node ?? 'configured',
+        fix: status === 429 ? whenFull : whenBroken,
+      })
+    }
     for (const path of brokenPaths(probes.value).slice(0, maxFindings)) {
       const partition = path.partitions.map(String)
       const down = downAmong(path.nodes, lifecycle)
@@ -97,6 +117,9 @@ export const callsAnswered = defineCheck({
     }
   },
 })
+
+const isRefusing = (ingress: IngressProbes): ingress is IngressProbes & { readonly refusedWith: number } =>
+  ingress.refusedWith !== undefined
 
 /** The run timed out or was interrupted. */
 const isCutShort = (code: string): boolean => code === 'RP6001' || code === 'RP6002'

@@ -3,11 +3,13 @@ import { elapsed } from '@restate-preflight/core/host'
 import {
   callsThat,
   countOf,
+  explaining,
   oldestOf,
   secondsOption,
   serviceNamed,
   servicesOf,
   restate,
+  standstillsOf,
 } from '../../calls.ts'
 
 const texts = {
@@ -53,7 +55,10 @@ export const callsStart = defineCheck({
       summary: 'Some calls do not start, because calls of {holders} hang in their slots',
     },
   },
-  run({ facts: { withoutSlot, invocations, services }, options: { maxSeconds }, report }) {
+  run({ facts: { withoutSlot, invocations, services }, lifecycle, options, report }) {
+    const causes = standstillsOf(lifecycle, servicesOf(withoutSlot))
+    // An outage does not wait for this limit.
+    const maxSeconds = Math.min(options.maxSeconds, ...causes.map(({ seconds }) => seconds))
     const running = invocations.open.filter(({ status }) => status === 'running')
     const hanging = running
       .filter(({ maxIdleSeconds }) => maxIdleSeconds >= maxSeconds)
@@ -77,7 +82,11 @@ export const callsStart = defineCheck({
         waiting: callsThat(countOf(withoutSlot), 'waits', 'wait'),
         age: oldestOf(withoutSlot),
       },
-      { magnitude: countOf(withoutSlot), severity: isStandstill ? 'high' : 'medium' },
+      {
+        magnitude: countOf(withoutSlot),
+        ...explaining(standstillsOf(lifecycle, servicesOf([...withoutSlot, ...hanging]))),
+        ...(isStandstill && { severity: 'high' }),
+      },
     )
   },
 })

@@ -1,7 +1,14 @@
 import { facts } from '@restate-preflight/core'
-import { failingCalls, invocations, openCalls, service } from '@restate-preflight/testkit'
+import {
+  failedInARow,
+  failingCalls,
+  invocations,
+  openCalls,
+  service,
+  unmovedCalls,
+} from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
-import { succeededAgo, withCart, withFailing } from '../../../test/with-services.ts'
+import { succeededAgo, withCart, withFailing, withOutcomes } from '../../../test/with-services.ts'
 import { callsSucceed } from './calls-succeed.ts'
 
 const three = failingCalls({ count: 3 })
@@ -9,10 +16,7 @@ const three = failingCalls({ count: 3 })
 checkTester(callsSucceed, {
   passes: [
     { name: 'no failing calls', snapshot: withCart() },
-    {
-      name: 'many calls that are retried for a short time',
-      snapshot: withFailing([failingCalls({ count: 500, oldestSeconds: 20 })], succeededAgo(700)),
-    },
+    { name: 'calls that poll', snapshot: withFailing([{ ...three, oldestSeconds: 500, isPolling: true }]) },
     {
       name: 'failures that other checks report',
       snapshot: withFailing([
@@ -22,7 +26,64 @@ checkTester(callsSucceed, {
       ]),
     },
   ],
+  unknown: [
+    {
+      name: 'calls that have just begun to fail',
+      snapshot: withFailing([failingCalls({ count: 500, oldestSeconds: 5 })], succeededAgo(700)),
+      targets: ['cluster'],
+    },
+    {
+      name: 'outcomes that could not be read',
+      snapshot: withCart().lose(facts.outcomes, 'cluster', 'RP2423'),
+      targets: ['cluster'],
+    },
+  ],
   finds: [
+    {
+      name: 'a release that ends each call with an error',
+      snapshot: withOutcomes(
+        { deployment: 'dp_0', lastSuccessSeconds: 50_000 },
+        { retained: { succeeded: 0, failed: 20, cancelled: 0 }, failedInARow: failedInARow() },
+      ),
+      findings: [
+        {
+          message: 'all-end-in-error',
+          targets: ['cluster'],
+          severity: 'high',
+          magnitude: 20,
+          data: {
+            handlers: ['Cart/add'],
+            seen: '[500] out of stock',
+            beginning: 'It began with revision 1, which was registered 12 h ago. ',
+          },
+        },
+      ],
+    },
+    {
+      name: 'attempts that never end',
+      snapshot: withOutcomes({ lastSuccessSeconds: 61, unmoved: [unmovedCalls()] }),
+      findings: [
+        {
+          message: 'all-stuck',
+          targets: ['cluster'],
+          severity: 'high',
+          magnitude: 5,
+          data: { beginning: '' },
+        },
+      ],
+    },
+    {
+      name: 'a large share of calls that keep failing',
+      snapshot: withOutcomes({ lately: { succeeded: 4, retried: 20 } }).set(facts.failingCalls, [
+        failingCalls({ count: 20, newestSeconds: [3] }),
+      ]),
+      findings: [{ message: 'many-fail', targets: ['cluster'], severity: 'high', magnitude: 20 }],
+    },
+    {
+      name: 'an outage in a snapshot of an older version',
+      snapshot: withFailing([three], succeededAgo(700)).forget(facts.outcomes),
+      findings: [{ message: 'all-fail', targets: ['cluster'], severity: 'high' }],
+    },
     {
       name: 'a paused call at once, with the calls behind it',
       snapshot: withFailing(

@@ -16,6 +16,11 @@ checkTester(deploymentsAnswer, {
   ],
   finds: [
     {
+      name: 'an outage before the limit',
+      snapshot: withFailing([failingCalls({ code: 'RT0010', oldestSeconds: 10 })], succeededAgo(11)),
+      findings: [{ message: 'silent', targets: ['cluster'], severity: 'high' }],
+    },
+    {
       name: 'the latest deployment, with the calls that wait for keys',
       snapshot: withFailing([{ ...refused, count: 3, queued: 200 }], succeededAgo(700)),
       findings: [

@@ -1,13 +1,15 @@
 import { defineCheck, preflight } from '@restate-preflight/core'
-import { callsThat, findingsBy, oldestOf, secondsOption, servicesOf, restate } from '../../calls.ts'
 import {
-  causeOf,
-  deploymentOf,
-  errorOf,
-  failingCompletely,
-  failureFacts,
-  waitingCount,
-} from '../../failures.ts'
+  beginningOf,
+  callsThat,
+  explaining,
+  findingsBy,
+  oldestOf,
+  secondsOption,
+  servicesOf,
+  restate,
+} from '../../calls.ts'
+import { causeOf, deploymentOf, errorOf, failureFacts, outagesOf, waitingCount } from '../../failures.ts'
 
 export const deploymentsAnswer = defineCheck({
   id: 'services/deployments-answer',
@@ -16,12 +18,16 @@ export const deploymentsAnswer = defineCheck({
   severity: 'high',
   settleMs: 0,
   facts: failureFacts,
-  options: { maxSeconds: secondsOption('how long Restate may fail to reach a deployment, in seconds') },
+  absence: { spared: ['outcomes'] },
+  options: {
+    maxSeconds: secondsOption(
+      'how long Restate may fail to reach a deployment that other calls reach, in seconds',
+    ),
+  },
   messages: {
     silent: {
       summary: 'Restate cannot reach {services} at {uri}',
-      outage: 'all calls to {services} fail',
-      details: 'Deployment: {deployment}. Error: {error}.',
+      details: '{beginning}Deployment: {deployment}. Error: {error}.',
       impact: '{waiting}, the oldest for {age}.',
       fix: [
         'Start {services} at {uri} again, or restore the network path from the nodes. The calls continue with their next attempt.',
@@ -36,25 +42,35 @@ export const deploymentsAnswer = defineCheck({
       ],
     },
   },
-  run({ facts, options, report }) {
-    const { failing, deployments, services, invocations } = facts
+  run(context) {
+    const { facts, options, report } = context
+    const { failing, deployments, services } = facts
+    const outages = outagesOf(context)
     const unreachable = failing.filter((calls) => causeOf(calls, facts) === 'unreachable')
     for (const { key, all, first } of findingsBy(unreachable, (calls) => deploymentOf(calls, services))) {
-      if (all.every(({ oldestSeconds }) => oldestSeconds < options.maxSeconds)) continue
-      const down = failingCompletely(all, services, invocations, { seconds: options.maxSeconds, calls: 1 })
+      const causes = outages.filter(
+        ({ service, handler, deployment, because }) =>
+          deployment === key &&
+          all.some(
+            (calls) => calls.service === service && (calls.handler === handler || because === 'unmoved'),
+          ),
+      )
+      if (causes.length === 0 && all.every(({ oldestSeconds }) => oldestSeconds < options.maxSeconds))
+        continue
       const waiting = waitingCount(all, services)
       report(
         'silent',
         {
-          services: down.length > 0 ? down : servicesOf(all),
+          services: servicesOf(all),
           deployment: key,
           example: first.example,
           uri: deployments.find(({ id }) => id === key)?.address ?? key,
           error: errorOf(all),
+          beginning: beginningOf(causes),
           waiting: callsThat(waiting, 'waits', 'wait'),
           age: oldestOf(all),
         },
-        { key, magnitude: waiting, severity: down.length > 0 ? 'high' : 'medium' },
+        { key, magnitude: waiting, ...explaining(causes) },
       )
     }
   },

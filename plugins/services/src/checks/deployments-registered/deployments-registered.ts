@@ -1,5 +1,14 @@
 import { defineCheck, facts } from '@restate-preflight/core'
-import { callsThat, findingsBy, oldestOf, serviceNamed, servicesOf, restate } from '../../calls.ts'
+import {
+  callsThat,
+  explaining,
+  findingsBy,
+  oldestOf,
+  serviceNamed,
+  servicesOf,
+  restate,
+  standstillsOf,
+} from '../../calls.ts'
 
 const details = 'Deployment: {deployment}. Restate fails these calls with RT0011 when they continue.'
 const impact = '{waiting}, the oldest for {age}. Calls to the same keys wait behind them.'
@@ -46,7 +55,7 @@ export const deploymentsRegistered = defineCheck({
       ],
     },
   },
-  run({ facts, report }) {
+  run({ facts, lifecycle, report }) {
     const { invocations, deployments, services } = facts
     const registered = new Set(deployments.map(({ id }) => id))
     const stranded = invocations.open.filter(
@@ -66,7 +75,12 @@ export const deploymentsRegistered = defineCheck({
           waiting: callsThat(count, 'waits', 'wait'),
           age: oldestOf(all),
         },
-        { key: deployment, magnitude: count, severity: isGone(first.service) ? 'high' : 'medium' },
+        {
+          key: deployment,
+          magnitude: count,
+          ...explaining(standstillsOf(lifecycle, servicesOf(all))),
+          ...(isGone(first.service) && { severity: 'high' }),
+        },
       )
     }
   },

@@ -1,6 +1,6 @@
-import { defineCheck, facts } from '@restate-preflight/core'
+import { defineCheck, facts, lastingHandlerOutages } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
-import { callsThat, findingsBy, handlerOf, oldestOf, serviceNamed, restate } from '../../calls.ts'
+import { callsThat, explaining, findingsBy, handlerOf, oldestOf, serviceNamed, restate } from '../../calls.ts'
 
 const listThem = {
   text: 'List the calls:',
@@ -43,7 +43,7 @@ export const handlersExist = defineCheck({
       ],
     },
   },
-  run({ facts: { invocations, services }, report }) {
+  run({ facts: { invocations, services }, lifecycle, report }) {
     // A running call is on the deployment that was the latest when it started, even if it is not pinned yet.
     const orphans = invocations.open.filter(
       (calls) =>
@@ -71,7 +71,14 @@ export const handlersExist = defineCheck({
         )
       } else {
         const [calls, waiting] = [callsThat(count, 'needs', 'need'), callsThat(count, 'waits', 'wait')]
-        report('missing', { ...data, calls, waiting, age: oldestOf(all) }, { key, magnitude: count })
+        const causes = lastingHandlerOutages(lifecycle.outages).filter(
+          (outage) => outage.service === service && outage.handler === handler,
+        )
+        report(
+          'missing',
+          { ...data, calls, waiting, age: oldestOf(all) },
+          { key, magnitude: count, ...explaining(causes) },
+        )
       }
     }
   },

@@ -1,5 +1,13 @@
 import { counted, defineCheck, facts } from '@restate-preflight/core'
-import { callsThat, findingsBy, oldestOf, secondsOption, restate } from '../../calls.ts'
+import {
+  callsThat,
+  explaining,
+  findingsBy,
+  oldestOf,
+  secondsOption,
+  restate,
+  standstillsOf,
+} from '../../calls.ts'
 
 export const noDeadlocks = defineCheck({
   id: 'services/no-deadlocks',
@@ -27,8 +35,11 @@ export const noDeadlocks = defineCheck({
       ],
     },
   },
-  run({ facts, options, report }) {
-    const lasting = facts.deadlocked.filter(({ oldestSeconds }) => oldestSeconds >= options.maxSeconds)
+  run({ facts, lifecycle, options, report }) {
+    const lasting = facts.deadlocked.filter(
+      ({ service, oldestSeconds }) =>
+        oldestSeconds >= options.maxSeconds || standstillsOf(lifecycle, [service]).length > 0,
+    )
     for (const { key, all, first, count } of findingsBy(
       lasting,
       ({ service, handler }) => `${service}/${handler}`,
@@ -45,7 +56,7 @@ export const noDeadlocks = defineCheck({
           waiting: callsThat(waiting, 'waits', 'wait'),
           age: oldestOf(all),
         },
-        { key, magnitude: waiting },
+        { key, magnitude: waiting, ...explaining(standstillsOf(lifecycle, [first.service])) },
       )
     }
   },

@@ -1,0 +1,43 @@
+import { durationSteps, type HandlerOutcomes } from '../model/index.ts'
+
+/** How a handler did before, on all deployments, as far as Restate retains its calls. */
+export interface History {
+  readonly succeeded: number
+  /** The calls that failed for good and were followed by a success, so that their errors are probably intended. */
+  readonly failed: number
+  /** How many successes took at least each of `durationSteps`. */
+  readonly slow: readonly number[]
+  /** A time within which most successes ended, and one within which all did; 0 if there are none. */
+  readonly usualSeconds: number
+  readonly longestSeconds: number
+  /** Whether most successes took at most 10 s. */
+  readonly isUsuallyQuick: boolean
+}
+
+export const historyOf = (all: readonly HandlerOutcomes[]): History => {
+  const sum = (countIn: (outcomes: HandlerOutcomes) => number): number =>
+    all.reduce((total, outcomes) => total + countIn(outcomes), 0)
+  const succeeded = sum(({ retained }) => retained.succeeded)
+  const slow = durationSteps.map((_, step) => sum(({ slowSuccesses }) => slowSuccesses[step] ?? 0))
+  const firstStep = (holds: (count: number) => boolean): number =>
+    succeeded === 0 ? 0 : (durationSteps[slow.findIndex(holds)] ?? Infinity)
+  const usualSeconds = firstStep((count) => 2 * count < succeeded)
+  return {
+    succeeded,
+    failed: sum(({ retained, failedInARow }) => retained.failed - (failedInARow?.count ?? 0)),
+    slow,
+    usualSeconds,
+    longestSeconds: firstStep((count) => count === 0),
+    isUsuallyQuick: succeeded > 0 && usualSeconds <= 10,
+  }
+}
+
+/** How often a row of bad calls may be chance, and still count. */
+const chance = 1e-4
+
+/**
+ * Whether this many bad calls in a row are too many to be chance, if `bad` of `all` earlier calls were bad too. One good and one bad call are
+ * added to those (Laplace's rule), so that a short history proves little: without any, it takes 14 calls.
+ */
+export const isUnusual = (inARow: number, bad: number, all: number): boolean =>
+  ((bad + 1) / (all + 2)) ** inARow < chance
