@@ -20,11 +20,12 @@ import {
   renderMessage,
   type Stage,
   clusterStates,
-  waitingLeaders,
+  derivedFacts,
 } from '@restate-preflight/core/host'
 import { withDerivedFacts } from '../confirm/derived-facts.ts'
 import { judgeSnapshot } from '../judge/judge.ts'
 import type { PlannedCheck } from '../select/plan.ts'
+import { whyCallsWait } from './not-serving.ts'
 
 /** A condition of `wait`. */
 export type Condition =
@@ -70,7 +71,7 @@ const factsFor = (condition: Condition): readonly FactDefinition<unknown>[] => {
     case 'provisioned':
       return cheapFacts
     case 'state':
-      return lifecycleFacts
+      return condition.word === 'serving' ? [...lifecycleFacts, ...derivedFacts] : lifecycleFacts
     case 'check':
       return [...cheapFacts, ...neededFacts([condition.planned.check])]
   }
@@ -144,11 +145,10 @@ const judgeState = (wanted: ClusterState, observation: Observation): ConditionOu
     )
     if (wanted === 'serving' && silent !== undefined && observation.before === undefined)
       return { met: false, because: `${state}, but ${silent} did not answer`, hopeless: null }
-    const idle = wanted === 'serving' ? withoutProgress(observation) : []
-    if (idle.length === 0) return { met: true, because, hopeless: null }
+    const obstacle = wanted === 'serving' ? whyCallsWait(snapshot, lifecycle, observation.before) : null
     return {
-      met: false,
-      because: `${state}, but no progress yet in ${idle.length === 1 ? 'partition' : 'partitions'} ${idle.join(', ')}`,
+      met: obstacle === null,
+      because: obstacle === null ? because : `${state}, but ${obstacle}`,
       hopeless: null,
     }
   }
@@ -158,14 +158,6 @@ const judgeState = (wanted: ClusterState, observation: Observation): ConditionOu
       : null
     : `a provisioned cluster cannot become ${wanted} again`
   return { met: false, because: `${state}: ${because}`, hopeless }
-}
-
-/** Partitions whose leader has records to apply, but has applied none since the previous snapshot. */
-const withoutProgress = ({ snapshot, before }: Observation): readonly number[] => {
-  const unmoved = waitingLeaders(snapshot, before).filter(
-    ({ progress }) => progress === 'stuck' || progress === 'unproven',
-  )
-  return [...new Set(unmoved.map(({ partition }) => partition))]
 }
 
 /** Why the cluster cannot serve until an operator fixes it. */

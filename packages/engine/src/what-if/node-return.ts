@@ -4,6 +4,7 @@ import type { RegisteredNode } from '@restate-preflight/core/model'
 import { type Decide, done } from '../drive/decide.ts'
 import type { ReadRequest } from '../drive/timeline.ts'
 import { pauseMs } from '../wait/backoff.ts'
+import { whyCallsWait } from '../wait/not-serving.ts'
 import type { PlannedNode } from './rolling-plan.ts'
 
 /** What a wait during a rolling restart has found. */
@@ -15,19 +16,23 @@ export interface Awaited {
 
 export interface Wait {
   readonly request: ReadRequest
-  readonly missingIn: (snapshot: Snapshot) => string | null
+  readonly missingIn: (snapshot: Snapshot, before: Snapshot | undefined) => string | null
   readonly startedMs: number
   readonly maxMs: number
 }
 
 /** Reads until nothing is missing, or the time is over. */
 export const untilNothingMissing =
-  (wait: Wait, attempts = 0): Decide<Awaited, { readonly because: string; readonly leftMs: number }> =>
+  (
+    wait: Wait,
+    attempts = 0,
+    before?: Snapshot,
+  ): Decide<Awaited, { readonly because: string; readonly leftMs: number }> =>
   ({ reads: [read] }, { nowMs, isAborted, random }) => {
     const { request, missingIn, startedMs, maxMs } = wait
     if (read === undefined) return { kind: 'read', request }
     const { snapshot } = read
-    const missing = missingIn(snapshot)
+    const missing = missingIn(snapshot, before)
     const leftMs = startedMs + maxMs - nowMs
     if (missing === null) return done({ snapshot, missing })
     if (isAborted || leftMs <= 0)
@@ -37,7 +42,7 @@ export const untilNothingMissing =
       request,
       atMs: nowMs + Math.min(pauseMs(attempts, random), leftMs),
       progress: { because: missing, leftMs },
-      handOver: untilNothingMissing(wait, attempts + 1),
+      handOver: untilNothingMissing(wait, attempts + 1, snapshot),
     }
   }
 
@@ -59,7 +64,11 @@ export const whyNotBack = (
  * Why these nodes are not ready to serve; null if they are. A node reports that it is alive before it has joined the metadata store and its
  * replicas have caught up. Between two restarts, `can-i` waits for that.
  */
-export const whyNotReady = (snapshot: Snapshot, nodes: readonly PlannedNode[]): string | null => {
+export const whyNotReady = (
+  snapshot: Snapshot,
+  nodes: readonly PlannedNode[],
+  before?: Snapshot,
+): string | null => {
   const lifecycle = lifecycleOf(snapshot)
   const parts = partsOf(snapshot, lifecycle)
   if ('unread' in parts) return `the metadata could not be read: ${parts.unread.message}`
@@ -69,8 +78,7 @@ export const whyNotReady = (snapshot: Snapshot, nodes: readonly PlannedNode[]): 
   )
   if (late.length > 0)
     return `${list(late.map(nodeName))} ${late.length === 1 ? 'is' : 'are'} not ready to serve`
-  const reasons = ['no-answer', 'no-leader', 'leader-silent']
-  return lifecycle.outages.find(({ because }) => reasons.includes(because))?.problem ?? null
+  return whyCallsWait(snapshot, lifecycle, before)
 }
 
 /** From the node itself, or from nodes_config if this machine cannot reach it. */

@@ -3,8 +3,8 @@
  * @packageDocumentation
  */
 
-import { derived, facts, nodeKey, type Snapshot, valueOf } from '@restate-preflight/core'
-import { listNodes, stuckPartitions } from '@restate-preflight/core/host'
+import { derived, facts, nodeKey, type Outage, type Snapshot, valueOf } from '@restate-preflight/core'
+import { listNodes, outagesIn } from '@restate-preflight/core/host'
 import { comparedWithEarlier, factsInDoubt } from '../confirm/derived-facts.ts'
 import { mayStopInOutage } from './calls.ts'
 import type { Blocker } from './can-i-report.ts'
@@ -42,6 +42,11 @@ export const recordsStuck = (situation: Modelled): Judged | null => {
 export const stuckRecords = (situation: Modelled): readonly Blocker[] =>
   standstills(situation).map(({ blocker }) => blocker)
 
+/** The outages of the latest read, with those that only the reads before it show. */
+export const outagesSoFar = derived((situation: Modelled): readonly Outage[] =>
+  outagesIn(compared(situation), situation.lifecycle),
+)
+
 interface Standstill {
   readonly nodes: readonly string[]
   readonly blocker: Blocker
@@ -67,16 +72,9 @@ const standstills = (situation: Modelled): readonly Standstill[] => {
       logs,
     ),
   }))
-  const leaders = [...Map.groupBy(stuckPartitions(snapshot), ({ node }) => node ?? '')].map(
-    ([node, own]) => ({
-      nodes: [node],
-      blocker: blocker(
-        'partitions',
-        `a leader on ${nameOf(node)} applies no records`,
-        own.map(({ partition }) => partition),
-      ),
-    }),
-  )
+  const leaders = outagesSoFar(situation)
+    .filter(({ because }) => because === 'no-progress')
+    .map(({ nodes, problem, partitions }) => ({ nodes, blocker: blocker('partitions', problem, partitions) }))
   return [...links, ...leaders]
 }
 

@@ -1,10 +1,17 @@
-import { facts, nodeName, type Snapshot } from '@restate-preflight/core'
-import { lifecycleOf, partsOf } from '@restate-preflight/core/host'
+import { nodeName, type Snapshot } from '@restate-preflight/core'
+import { derivedFacts, lifecycleOf, partsOf } from '@restate-preflight/core/host'
 import { fullRequest } from '../decide/requests.ts'
 import { drive } from '../drive/drive.ts'
 import { everyRunReads } from '../source.ts'
 import { type Asked, askCluster, type AskInput } from './ask.ts'
-import { type Awaited, generationOf, untilNothingMissing, whyNotBack, whyNotReady } from './node-return.ts'
+import {
+  type Awaited,
+  generationOf,
+  untilNothingMissing,
+  type Wait,
+  whyNotBack,
+  whyNotReady,
+} from './node-return.ts'
 import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
 
 /** What happens during a rolling restart, for people who watch it. */
@@ -61,7 +68,9 @@ export const rollThrough = async (input: RollInput): Promise<Rolled> => {
     })
   for (;;) {
     const { done } = progress
-    const turn = await waitUntil(input, waitMs, (snapshot) => whyNotNext(snapshot, done, input))
+    const turn = await waitUntil(input, waitMs, (snapshot, before) =>
+      whyNotNext(snapshot, before, done, input),
+    )
     // After an interruption, the snapshot is incomplete.
     if (signal.aborted) return end('it was interrupted')
     const found = progressIn(turn.snapshot, done, input)
@@ -119,22 +128,23 @@ const progressIn = (
 }
 
 /** Why the plan can neither go on to the next node nor end; null if it can. */
-const whyNotNext = (snapshot: Snapshot, done: readonly string[], input: RollInput): string | null => {
+const whyNotNext = (
+  snapshot: Snapshot,
+  before: Snapshot | undefined,
+  done: readonly string[],
+  input: RollInput,
+): string | null => {
   const progress = progressIn(snapshot, done, input)
   if (progress === null) return whyNotReady(snapshot, [])
   const { left, mustServe } = progress
   const [away] = mustServe.flatMap((node) => whyNotBack(snapshot, node, { before: -1, to: input.to }) ?? [])
-  return away ?? (left.length === 0 && mustServe.length > 0 ? whyNotReady(snapshot, mustServe) : null)
+  return away ?? (left.length === 0 && mustServe.length > 0 ? whyNotReady(snapshot, mustServe, before) : null)
 }
 
-const waitUntil = (
-  input: RollInput,
-  maxMs: number,
-  missingIn: (snapshot: Snapshot) => string | null,
-): Promise<Awaited> =>
+const waitUntil = (input: RollInput, maxMs: number, missingIn: Wait['missingIn']): Promise<Awaited> =>
   drive(
     untilNothingMissing({
-      request: fullRequest([...everyRunReads, facts.probes]),
+      request: fullRequest([...everyRunReads, ...derivedFacts]),
       missingIn,
       startedMs: input.clock.now(),
       maxMs,

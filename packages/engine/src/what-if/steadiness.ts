@@ -1,6 +1,7 @@
 import { type ClusterParts, counted, facts, leadersOf, valueOf, valuesOf } from '@restate-preflight/core'
 import { overdueViews } from '@restate-preflight/core/host'
-import { hangingCalls, mayStopInOutage } from './calls.ts'
+import { mayStopInOutage } from './calls.ts'
+import { outagesSoFar } from './progress.ts'
 import type { ClusterReading } from './danger.ts'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
@@ -32,9 +33,9 @@ export const leadersChanging = (situation: Modelled): Judged | null => {
   }
 }
 
-/** Whether some calls wait already. */
+/** Whether some calls wait already. A handler that fails does not depend on the nodes. */
 export const isInOutage = (situation: Modelled): boolean =>
-  hangingCalls(situation).length > 0 || changingPartitions(situation).length > 0
+  outagesSoFar(situation).some(({ kind }) => kind !== 'handler') || changingPartitions(situation).length > 0
 
 /** The facts of one read are from different moments, so a yes needs a second read that agrees. */
 export const readOnce = (situation: Modelled): Judged | null =>

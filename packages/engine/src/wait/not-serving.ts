@@ -1,0 +1,28 @@
+import type { Lifecycle, Snapshot } from '@restate-preflight/core'
+import { outagesIn, waitingLeaders } from '@restate-preflight/core/host'
+import { factsInDoubt, withDerivedFacts } from '../confirm/derived-facts.ts'
+
+/**
+ * Why calls may not get through the cluster; null if they do. A wait is stricter than a check: it goes on until records have been seen to
+ * move since the previous snapshot, however recent that is. The snapshots must be read with `derivedFacts`.
+ */
+export const whyCallsWait = (
+  snapshot: Snapshot,
+  lifecycle: Lifecycle,
+  before: Snapshot | undefined,
+): string | null => {
+  const idle = new Set(
+    waitingLeaders(snapshot, before)
+      .filter(({ progress }) => progress === 'stuck' || progress === 'unproven')
+      .map(({ partition }) => partition),
+  )
+  if (idle.size > 0)
+    return `no progress yet in ${idle.size === 1 ? 'partition' : 'partitions'} ${[...idle].join(', ')}`
+  const compared = withDerivedFacts(
+    snapshot,
+    before === undefined ? [] : [{ snapshot: before, isConclusive: true }],
+  )
+  const outage = outagesIn(compared, lifecycle).find(({ kind }) => kind !== 'handler')
+  if (outage !== undefined) return outage.problem
+  return factsInDoubt(compared).length > 0 ? 'records are waiting, and have not been seen to move yet' : null
+}
