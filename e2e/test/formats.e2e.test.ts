@@ -168,6 +168,6 @@ describe('GitHub annotations', () => {
     )
     expect(exitCode).toBe(1)
     expect(stdout).toMatch(/^::error title=high health\/node-alive \(node \w+ \(N3\)\)::/mu)
-    expect(readFileSync(summary, 'utf8')).toMatch(/^## ✗ .* needs attention$/mu)
+    expect(readFileSync(summary, 'utf8')).toMatch(/^## ✗ \S+: .* does not answer$/mu)
   })
 })

@@ -32,7 +32,7 @@ const endedMs = (report: Report): number => Date.parse(report.run.endedAt)
 describe('the output of the gate', () => {
   it('has three lines if the gate fails', () => {
     expect(refusalLines(killed, ['./deploy.sh', '--password=hunter2'])).toEqual([
-      '✗ shop needs attention: n3 (N3) does not answer',
+      '✗ shop: n3 (N3) does not answer',
       '  Failed: 1 high finding · grade D · exit 1',
       '  Not run: ./deploy.sh. To see what to do, run: restate-preflight check',
     ])
@@ -49,8 +49,11 @@ describe('the output of the gate', () => {
     )
   })
 
-  it('has one line if the gate passes without findings', () => {
-    expect(passLines(healthy)).toEqual(['✓ gate passed: shop: the nodes are healthy'])
+  it('says what was not examined if the gate passes without findings', () => {
+    expect(passLines(healthy)).toEqual([
+      '✓ gate passed: shop: the nodes are healthy',
+      '  Not examined: calls, because no ingress was tried; services, because the Admin API was not read.',
+    ])
   })
 
   it('contains no control characters from cluster names', () => {

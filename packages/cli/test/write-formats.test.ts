@@ -64,7 +64,7 @@ describe('writeFormats', () => {
     await writeFormats([{ format: 'github', file: folder.file('a') }], report, { ...context, env })
     await writeFormats([{ format: 'nagios', file: folder.file('b') }], report, { ...context, env })
     const summary = readFileSync(folder.file('summary.md'), 'utf8')
-    expect(summary).toMatch(/^before\n## ✗ \S+ needs attention\n/u)
+    expect(summary).toMatch(/^before\n## ✗ shop: n3 \(N3\) does not answer\n/u)
     expect(summary.match(/^## /gmu)).toHaveLength(1)
   })
 })

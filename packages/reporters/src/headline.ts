@@ -1,5 +1,6 @@
 import { list } from '@restate-preflight/core'
-import type { Report, Scope, StatusReport } from '@restate-preflight/engine'
+import { isCounted } from '@restate-preflight/core/host'
+import type { Report, Scope } from '@restate-preflight/engine'
 import { clusterTitle } from './phrases.ts'
 
 /** The first lines of every report format. They claim no more than the run has examined. */
@@ -17,16 +18,24 @@ export const headlineOf = (report: Report): Headline => {
       clause === null
         ? `${clusterTitle(report)} ${predicateOf(report)}`
         : `${clusterTitle(report)}: ${clause}`,
-    effect: `${report.cluster.impact.effect} ${notExaminedText(report)}`.trim(),
+    effect: `${report.cluster.impact.effect} ${caveatsOf(report)}`.trim(),
   }
 }
 
 /** The answer without the name of the cluster. */
 export const answerOf = (report: Report): string => clauseOf(report) ?? predicateOf(report)
 
-/** What a good result does not cover, in sentences. Empty if it covers everything, or if the report opens with a problem. */
-export const notExaminedText = ({ scope, cluster }: StatusReport): string => {
-  if (scope === undefined || cluster.impact.problem !== null) return ''
+/** What a result does not cover, in sentences: an outage that does not count, and the parts that were not examined. */
+export const caveatsOf = (report: Report): string => {
+  const { gate, cluster, findings, run } = report
+  if (cluster.impact.problem === null) return notExaminedText(report)
+  if (!gate.passed) return ''
+  const where = findings.some(({ waiver }) => waiver !== null) ? '' : ` in the profile ${run.profile}`
+  return `This outage does not count${where}. ${notExaminedText(report)}`.trim()
+}
+
+const notExaminedText = ({ scope }: Report): string => {
+  if (scope === undefined) return ''
   const parts = (['nodes', 'calls', 'services'] as const).map((name) => ({ name, ...scope[name] }))
   const byReason = Map.groupBy(
     parts.filter((part) => part.status === 'not-examined'),
@@ -42,17 +51,29 @@ export const notExaminedText = ({ scope, cluster }: StatusReport): string => {
 }
 
 /** An answer with its own subject; null if the cluster is the subject. */
-const clauseOf = ({ cluster, verdict, scope }: Report): string | null => {
+const clauseOf = ({ cluster, verdict, scope, findings }: Report): string | null => {
   if (cluster.impact.problem !== null) return cluster.impact.problem
-  if (verdict !== 'ok' || wasExamined('calls', scope)) return null
-  return wasExamined('nodes', scope) ? 'the nodes are healthy' : 'the services are healthy'
+  const cause = verdict === 'failing' ? findings.find(isCounted) : undefined
+  if (cause !== undefined) return asClause(cause.summary)
+  if (verdict !== 'ok') return null
+  const { succeeded = 0, failed = 0 } = cluster.services?.ended ?? {}
+  if (succeeded === 0 && failed > 0) return 'nothing is stuck'
+  if (wasExamined('calls', scope)) return null
+  if (wasExamined('nodes', scope)) return 'the nodes are healthy'
+  return succeeded > 0 ? 'the services work' : 'nothing is stuck'
 }
+
+/** A title can begin with a name, such as that of a service, which keeps its capital. */
+const asClause = (title: string): string => title.replace(commonWord, (word) => word.toLowerCase())
+
+const commonWord =
+  /^(?:The|There|An?|Another|Other|No|New|All|Some|Many|Provisioning|Placement|(?:Partition|Log|Node|Call|Server|Member|Leader|Admin|Append|Outage)s?) /
 
 const predicateOf = ({ verdict, scope }: Report): string =>
   ({
     ok: 'works',
     degraded: wasExamined('calls', scope) ? 'works, with findings' : 'has findings',
-    failing: 'needs attention',
+    failing: 'does not pass the gate',
     inconclusive: 'could not be checked completely',
   })[verdict]
 

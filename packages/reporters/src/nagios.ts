@@ -1,3 +1,4 @@
+import { isCounted } from '@restate-preflight/core/host'
 import { counted, severities } from '@restate-preflight/core'
 import type { Report, Verdict } from '@restate-preflight/engine'
 import { headlineOf } from './headline.ts'
@@ -49,9 +50,11 @@ const plain = (text: string): string => {
 
 /** The impact on callers, or else the most severe finding. */
 const summaryOf = (report: Report): string => {
-  const { cluster, findings, gate } = report
+  const { cluster, findings, gate, verdict } = report
   const { answer, effect } = headlineOf(report)
   if (cluster.impact.problem !== null) return `${answer}. ${effect}`
+  // A failing run already names its most severe finding.
+  if (verdict === 'failing' && findings.some(isCounted)) return answer
   const worst = findings.find((finding) => standingOf(finding) === 'counted')
   return [answer, worst?.summary ?? gate.reasons[0]?.text].filter((part) => part !== undefined).join(': ')
 }

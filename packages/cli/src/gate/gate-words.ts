@@ -1,7 +1,7 @@
 import { preflight } from '@restate-preflight/core'
-import { commandText, isCounted } from '@restate-preflight/core/host'
+import { commandText } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
-import { headlineOf, resultText } from '@restate-preflight/reporters'
+import { caveatsOf, headlineOf, resultText } from '@restate-preflight/reporters'
 import { type ClusterFlags, preflightFlags } from '../cluster-flags.ts'
 import { printable } from '@restate-preflight/reporters/formats'
 
@@ -11,25 +11,25 @@ export const refusalLines = (
   command: readonly string[],
   flags: ClusterFlags = {},
 ): readonly string[] => {
-  const { cluster, findings, run, verdict } = report
+  const { run } = report
   const args = run.profile === 'default' ? ['check'] : ['check', run.profile]
   const check = commandText(preflight(...args, ...preflightFlags(args, flags)))
-  const isShown = cluster.impact.problem !== null || verdict !== 'failing'
   // The shell has already replaced variables in its arguments, which may be secrets.
   const [program] = command
-  const worst = isShown ? undefined : findings.find(isCounted)
   return [
-    `✗ ${headlineOf(report).answer}${worst === undefined ? '' : `: ${worst.summary}`}`,
+    `✗ ${headlineOf(report).answer}`,
     `  ${resultText(report)}`,
     `  ${program === undefined ? '' : `Not run: ${program}. `}To see what to do, run: ${check}`,
   ].map(printable)
 }
 
-/** The message for a passed gate, with its remarks. */
-export const passLines = (report: Report): readonly string[] =>
-  [`✓ gate passed: ${headlineOf(report).answer}`, ...report.gate.reasons.map(({ text }) => `  ${text}`)].map(
-    printable,
-  )
+/** The message for a passed gate, with what it does not cover, and its remarks. */
+export const passLines = (report: Report): readonly string[] => {
+  const { answer, effect } = headlineOf(report)
+  const [glyph, caveats] = report.cluster.impact.problem === null ? ['✓', caveatsOf(report)] : ['▲', effect]
+  const remarks = [caveats, ...report.gate.reasons.map(({ text }) => text)].filter((text) => text !== '')
+  return [`${glyph} gate passed: ${answer}`, ...remarks.map((text) => `  ${text}`)].map(printable)
+}
 
 /** All rules of the gate, with a mark at the one that decided. */
 export const ruleLines = ({ gate }: Report): readonly string[] => {

@@ -2,7 +2,7 @@ import { counted } from '@restate-preflight/core'
 import type { Grade, Report, Verdict } from '@restate-preflight/engine'
 import { actionText, secondOf } from '@restate-preflight/core/host'
 import { headlineOf } from '../headline.ts'
-import { gradeText, percent, verdictGlyphs } from '../phrases.ts'
+import { gradeText, percent, shownVerdict, verdictGlyphs } from '../phrases.ts'
 import { stateMarks } from '../pretty/header.ts'
 import { glyph, html, prose, type Markup } from './markup.ts'
 
@@ -22,9 +22,9 @@ export const header = (report: Report): Markup => {
   return html`<header>
     <p class="faint">Restate cluster</p>
     <h1><bdi>${answer}</bdi></h1>
-    <div class="hero ${tones[verdict]}">
+    <div class="hero ${tones[shownVerdict(report)]}">
       <div>
-        <p class="verdict">${glyph(verdictGlyphs[verdict])} ${verdict.toUpperCase()}</p>
+        <p class="verdict">${glyph(verdictGlyphs[shownVerdict(report)])} ${verdict.toUpperCase()}</p>
         <p>${effect}</p>
         <p><span class="chip ${mark.tone}">${glyph(mark.glyph)} ${state}</span> ${prose(because)}</p>
       </div>

@@ -2,7 +2,7 @@ import { isIncomplete, type Report } from '@restate-preflight/engine'
 import { counted, type Finding } from '@restate-preflight/core'
 import { actionText } from '@restate-preflight/core/host'
 import { headlineOf } from '../headline.ts'
-import { capitalized, targetText, verdictGlyphs } from '../phrases.ts'
+import { capitalized, shownVerdict, targetText, verdictGlyphs } from '../phrases.ts'
 import { printable } from '../pretty/printable.ts'
 import type { Reporter } from '../reporter.ts'
 import { findingTexts } from '../finding-text.ts'
@@ -52,11 +52,11 @@ const clipped = (text: string): string => (text.length > maxText ? `${text.slice
 const safe = (text: string): string => inline(clipped(text))
 
 const heading = (report: Report): readonly string[] => {
-  const { verdict, cluster, gate } = report
+  const { cluster, gate } = report
   const { nextSteps } = cluster.lifecycle
   const { answer, effect } = headlineOf(report)
   return [
-    `## ${verdictGlyphs[verdict]} ${safe(answer)}`,
+    `## ${verdictGlyphs[shownVerdict(report)]} ${safe(answer)}`,
     safe(effect),
     `**${safe(resultText(report))}**`,
     ...(gate.reasons.length === 0 ? [] : [`Gate: ${safe(gate.reasons.map(({ text }) => text).join('; '))}.`]),

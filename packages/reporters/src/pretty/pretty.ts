@@ -1,7 +1,7 @@
 import { counted } from '@restate-preflight/core'
 import type { Report, Verdict } from '@restate-preflight/engine'
-import { headlineOf, notExaminedText } from '../headline.ts'
-import { gradeText, percent } from '../phrases.ts'
+import { headlineOf, caveatsOf } from '../headline.ts'
+import { gradeText, percent, shownVerdict } from '../phrases.ts'
 import type { Reporter } from '../reporter.ts'
 import { resultText } from '../result.ts'
 import { checkLines } from './checks.ts'
@@ -47,7 +47,7 @@ export const pretty: Reporter = (original, options = {}) => {
 }
 
 const scopeLines = (page: Page, report: Report): Block => {
-  const text = notExaminedText(report)
+  const text = caveatsOf(report)
   return text === '' ? [] : wrap(text, textWidth(page) - 2).map((line) => `  ${line}`)
 }
 
@@ -59,8 +59,7 @@ const gateLines = (page: Page, { grade, coverage, gate }: Report): Block =>
   ].flatMap((text) => hanging('• ', wrap(text, page.width - 2)))
 
 /** The symbol of a verdict. */
-export const markOf = ({ verdict, cluster }: Report): Pick<Mark, 'glyph' | 'tone'> =>
-  verdict === 'ok' && cluster.impact.problem !== null ? marks.degraded : marks[verdict]
+export const markOf = (report: Report): Pick<Mark, 'glyph' | 'tone'> => marks[shownVerdict(report)]
 
 const marks: Readonly<Record<Verdict, Pick<Mark, 'glyph' | 'tone'>>> = {
   ok: { glyph: '✓', tone: 'good' },
