@@ -43,6 +43,7 @@ const proofs = files(
   'full-metadata-store',
   'growth',
   'impossible-replication',
+  'more-outages',
   'outdated-server',
   'single-node',
   'starved-nodes',
