@@ -57,8 +57,7 @@ const likenesses: Readonly<Record<ScenarioName, Likeness>> = {
   'quorum-lost': { differs: ['summary/coverage'] },
   'metadata-leader-stopped': { sinceStep: 2, patienceMs: 1_000 },
   orphan: {},
-  // The recording has no trim points, so a partition with one replica left counts as lost.
-  'wrong-advertised-address': { differs: ['summary/others'] },
+  'wrong-advertised-address': {},
   'wrong-cluster-name': {
     differs: [
       'snapshot/node.metadata-server/n1/leader',

@@ -1,6 +1,6 @@
 import { openCluster, parseAddresses, parseAddressMap } from '@restate-preflight/cluster'
-import { facts, type Snapshot, valuesOf } from '@restate-preflight/core'
-import type { Recording } from '@restate-preflight/core/host'
+import { facts, type Snapshot } from '@restate-preflight/core'
+import { capturableFacts, type Recording, withoutFacts } from '@restate-preflight/core/host'
 import {
   comparedWith,
   planChecks,
@@ -23,7 +23,7 @@ export interface SimulatedCheckOptions {
   readonly alone?: boolean
   /** Whether checks that read costly facts run, as in the profile `audit`. */
   readonly costly?: boolean
-  /** Leave out the checks that this older recording cannot be judged by. */
+  /** Leave out the facts that this older recording lacks, and the checks that it cannot be judged by. */
   readonly as?: Snapshot
   /** How long a cluster that has just changed may take to settle, in milliseconds of the model. Default 0: it is judged as it is. */
   readonly settleMs?: number
@@ -69,15 +69,19 @@ export const checkSimulated = async (
     now: () => cluster.now(),
     sleep: (ms) => cluster.advance(ms),
   })
+  const unrecorded = new Set(
+    capturableFacts.map(({ id }) => id).filter((id) => as !== undefined && !(id in as.facts)),
+  )
   const source: SnapshotSource = {
     live: true,
-    collect: ({ needs, silent, signal }) => live.collect({ needs, skip: silent, signal }),
+    collect: async ({ needs, silent, signal }) =>
+      withoutFacts(await live.collect({ needs, skip: silent, signal }), unrecorded),
   }
   return await runChecks({
     source: since === undefined ? source : comparedWith(source, since),
     plan: planChecks(plugins, {
       select: [],
-      skip: as === undefined ? [] : [...checksAfter(as, plugins), ...skippedIn(as)],
+      skip: as === undefined ? [] : checksAfter(as, plugins),
       settings: {},
       costly,
     }),
@@ -91,9 +95,3 @@ export const checkSimulated = async (
     clock: { ...systemClock, now: () => cluster.now().getTime(), sleep: (ms) => cluster.advance(ms) },
   })
 }
-
-/** These checks skip a recording that lacks their fact. */
-const skippedIn = (recording: Snapshot): readonly string[] => [
-  ...(facts.logletTails.id in recording.facts ? [] : ['health/log-servers-reached']),
-  ...(valuesOf(recording, facts.clock).size > 0 ? [] : ['health/clocks-agree']),
-]
