@@ -53,27 +53,27 @@ export const outcomesQuery = `-- restate-preflight: outcomes
     FROM compared GROUP BY 1, 2, 3, 4, 5, 6, 7, 8, 9 LIMIT ${maxRows + 1}`
 
 /**
- * The open calls that have not moved, in groups whose ages differ by a fifth. A call in a queue moves when the call that holds its key does,
- * or when one ends that has waited too; between two calls, none holds the key. Since Restate 1.7, SDKs report that a running call only waits, for example for a sleep.
+ * The open calls that have not moved, in groups whose ages differ by a fifth. A queue moves when a call at its head starts, and when one
+ * ends that has waited in it; between two calls, none holds the key. Since Restate 1.7, SDKs report that a running call only waits, for example for a sleep.
  */
 export const unmovedQuery = (showsWaits: boolean): string => `-- restate-preflight: unmoved
     WITH open AS (
-      SELECT id, target_service_name AS service, target_handler_name AS handler, status, target_service_key AS key,
+      SELECT id, target_service_name AS service, target_handler_name AS handler, status,
         coalesce(pinned_deployment_id, CASE WHEN status = 'running' THEN last_attempt_deployment_id END) AS deployment,
         ${showsWaits ? 'last_awaiting_on_future_json IS NOT NULL' : 'false'} AS waits,
         greatest(${msOf('modified_at')}, ${msOf('CASE WHEN scheduled_at IS NOT NULL THEN scheduled_start_at END')}) AS changed,
-        bool_or(status NOT IN ('pending', 'completed')) OVER queue AS has_head,
-        max(CASE WHEN status <> 'pending' AND (target_service_key IS NOT NULL OR status = 'completed')
-          THEN ${msOf('modified_at')} END) OVER queue AS queue_changed,
+        min(CASE WHEN target_service_key IS NULL OR status IN ('pending', 'completed') THEN NULL
+          WHEN status IN ('running', 'suspended') THEN ${msOf('running_at')} ELSE ${msOf('modified_at')} END) OVER queue AS head_since,
+        max(${msOf('completed_at')}) OVER queue AS last_end,
         bool_or(status IN ('running', 'suspended')) OVER queue AS head_works
       FROM sys_invocation WHERE status <> 'scheduled' AND (completed_at IS NULL
         OR (completed_at > now() - INTERVAL '30 seconds' AND ${msOf('running_at')} - ${msOf('created_at')} > 1000))
       WINDOW queue AS (PARTITION BY target_service_name, target_service_key)
     ), states AS (
       SELECT *, CASE WHEN status = 'running' THEN 'running'
-        WHEN status = 'ready' OR key IS NULL OR NOT has_head THEN 'unstarted'
+        WHEN status = 'ready' OR head_since IS NULL THEN 'unstarted'
         WHEN head_works THEN 'behind-call' ELSE 'behind-failure' END AS state,
-        CASE WHEN status = 'running' THEN changed ELSE greatest(changed, queue_changed) END AS since
+        CASE WHEN status = 'running' THEN changed ELSE greatest(changed, head_since, last_end) END AS since
       FROM open WHERE status IN ('pending', 'ready') OR (status = 'running' AND NOT waits)
     )
     SELECT service, handler, deployment, state, status = 'ready' AS is_ready,
