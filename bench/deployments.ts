@@ -93,11 +93,11 @@ const measure = async (args: readonly string[], exitCode: number, text: RegExp):
   assert.ok(connections.most <= 4)
 }
 
-await measure(['check'], 0, /500 services have no stuck calls/)
+await measure(['check'], 0, /the 500 services were not seen at work/)
 await measure(
   ['check', 'audit', '-s', node.address, '--fail-on', 'never'],
   0,
-  /500 services have no stuck calls/,
+  /the 500 services were not seen at work/,
 )
 await measure(['can-i', 'register', next.uri], 0, /Yes/)
 await measure(['can-i', 'register', first.uri], 5, /No/)

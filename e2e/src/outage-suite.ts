@@ -163,10 +163,14 @@ export const describeOutages = (version: ServerVersion): void => {
 
     it('finds an ingress that refuses calls, because waiting callers use up its limit', async () => {
       const { address, ingressUrl } = cluster.node('n1')
-      const waiting = Array.from({ length: ingressLimit + 2 }, () =>
-        fetch(`${ingressUrl}/Office/remind`, { method: 'POST' }).catch(() => undefined),
+      const waiting: Promise<Response>[] = []
+      await vi.waitFor(
+        async () => {
+          waiting.push(fetch(`${ingressUrl}/Office/remind`, { method: 'POST' }))
+          expect((await Promise.race([waiting.at(-1), delay(300)]))?.status).toBe(429)
+        },
+        { ...eventually, interval: 10 },
       )
-      await vi.waitFor(() => expect(developer.call('Shop/view')).rejects.toThrow(' 429 '), eventually)
       const [report, waited] = await Promise.all([
         check(address, { args: ['health', '--settle', '0'] }),
         preflight(['wait', '--for', 'serving', '-s', address, '--timeout', '3s']),

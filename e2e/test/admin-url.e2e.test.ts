@@ -41,9 +41,9 @@ describe('an Admin API that requires a token', () => {
       preflight(['status', '-o', 'json'], { env: { ...env, RESTATE_ADMIN_URL: url } }),
     ])
     expect(words(check.stdout)).toContain(
-      '1 service has no stuck calls. 7 checks passed. Not examined: nodes and calls, because no fabric address was given.',
+      'No call has ended in the last 15 min, so the service was not seen at work. 7 checks passed. Not examined: nodes and calls, because no fabric address was given.',
     )
-    expect(check.stdout).toContain(`✓ Restate at ${url}: the services are healthy`)
+    expect(check.stdout).toContain(`✓ Restate at ${url}: nothing is stuck`)
     expect(JSON.parse(status.stdout)).toMatchObject({
       scope: { nodes: { status: 'not-examined' }, services: { status: 'examined' } },
       cluster: { lifecycle: { state: 'not-examined' }, services: { count: 1 } },
@@ -104,12 +104,12 @@ describe('an Admin API that requires a token', () => {
       preflight(['can-i', 'stop', 'n1', ...both], { env }),
     ])
     expect(words(check.stdout)).toContain(
-      '✗ simulated: all calls to Cart fail 3 nodes · Restate 1.8.1 The nodes are healthy. 203 calls wait, the oldest for 12 m.',
+      '✗ simulated: all calls to Cart/add fail 3 nodes · Restate 1.8.1 For 12 m. 203 calls wait. The nodes are healthy.',
     )
     expect(check.stdout).toContain(`RESTATE_ADMIN_URL=${url} restate invocations resume Cart`)
-    expect(preDeploy.stdout).toContain('ADVISORY  All calls to Cart fail')
+    expect(preDeploy.stdout).toContain('ADVISORY  All calls to Cart/add fail')
     expect(words(canI.stdout)).toContain(
-      'All calls to Cart fail (services/calls-succeed). This does not change the answer.',
+      'All calls to Cart/add fail (services/calls-succeed). This does not change the answer.',
     )
     expect([check, preDeploy, canI].map(({ exitCode }) => exitCode)).toEqual([1, 0, 0])
   })

@@ -120,7 +120,7 @@ describe('services on a real server', () => {
     await Promise.all(load)
 
     expect(report).toMatchObject({ verdict: 'ok', findings: [] })
-    expect(screen.stdout).toContain('3 services have no stuck calls.')
+    expect(screen.stdout).toMatch(/: the services work[^]*\d+ calls succeeded in the last 15 min\./)
     await followAdvice({
       actions: [{ text: '', command: `RESTATE_ADMIN_URL=${adminUrl()} restate invocations kill Cart` }],
     })
@@ -133,14 +133,14 @@ describe('services on a real server', () => {
     await developer.send('Cart/self/callSelf')
     await send(200, (index) => `Cart/${index % 2 === 0 ? 'paused' : 'self'}/add`)
     const report = await untilFound('calls-succeed paused', 'no-deadlocks deadlock')
-    expect(report.gate.exitCode).toBe(0)
+    expect(report.cluster.impact.problem).toBe('all calls to Cart/add are stuck')
     expect(findingOf(report, 'services/calls-succeed')).toMatchObject({
-      severity: 'medium',
+      severity: 'high',
       summary: '1 call is paused in Cart',
       details: `Handler: charge. Deployment: ${latestCart}. Error: RT0007, the bank is closed.`,
       impact: expect.stringMatching(/^101 calls wait, the oldest for \d+ [sm]\.$/),
     })
-    expect(findingOf(report, 'services/no-deadlocks')).toMatchObject({ severity: 'medium', magnitude: 102 })
+    expect(findingOf(report, 'services/no-deadlocks')).toMatchObject({ severity: 'high', magnitude: 102 })
 
     switches.isBroken = false
     await solved(
@@ -268,12 +268,14 @@ describe('services on a real server', () => {
       alone('wait', '--for', 'services/calls-succeed', '--timeout', '3s'),
       alone('capture', '-o', fixture('services.capture.json')),
     ])
-    expect(withNodes.stdout).toMatch(/^✗ \S+: all calls to Billing fail[^]*3 calls wait, the oldest for/)
-    expect(status.stdout).toContain('All calls to Billing fail.')
+    expect(withNodes.stdout).toMatch(
+      /^✗ \S+: all calls to Billing\/charge fail[^]*3 calls wait, the oldest for/,
+    )
+    expect(status.stdout).toContain('All calls to Billing/charge fail.')
     expect(gate).toMatchObject({
       exitCode: 0,
       stdout: 'deployed',
-      stderr: expect.stringContaining('All calls to Billing fail'),
+      stderr: expect.stringContaining('All calls to Billing/charge fail'),
     })
     expect(waited.exitCode).toBe(4)
     expect(await readFile(fixture('services.capture.json'), 'utf8')).not.toMatch(

@@ -15,6 +15,10 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     findings: ['health/pods-spread shared-node', 'health/pods-spread shared-zone'],
   },
   {
+    reason: 'The finding is for causes that no check knows, so its advice is only where to look',
+    findings: ['health/outages-explained unexplained'],
+  },
+  {
     reason: 'The tests have no Kafka broker',
     findings: ['services/subscriptions-deliver idle'],
   },

@@ -54,7 +54,8 @@ export const outcomesQuery = `-- restate-preflight: outcomes
 
 /**
  * The open calls that have not moved, in groups whose ages differ by a fifth. A queue moves when a call at its head starts, and when one
- * ends that has waited in it; between two calls, none holds the key. Since Restate 1.7, SDKs report that a running call only waits, for example for a sleep.
+ * ends that has waited in it; between two calls, none holds the key. Since Restate 1.7, SDKs report that a running call only waits, for
+ * example for a sleep.
  */
 export const unmovedQuery = (showsWaits: boolean): string => `-- restate-preflight: unmoved
     WITH open AS (

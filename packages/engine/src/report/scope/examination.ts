@@ -27,7 +27,7 @@ export type ScopePart =
 /** What a run has seen of one part of the scope. */
 export interface Examination {
   readonly scope: ScopePart
-  /** What works, as a sentence: `12 services have no stuck calls.` */
+  /** What works, as a sentence: `1,204 calls succeeded in the last 15 min.` */
   readonly summary?: string | undefined
 }
 
