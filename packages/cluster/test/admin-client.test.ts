@@ -155,3 +155,13 @@ it('keeps no secrets of deployments and subscriptions', () => {
   ])
   expect(JSON.stringify([deployments, subscriptions])).not.toContain(token)
 })
+
+it('keeps which subscriptions share a consumer group, but not its name', () => {
+  const subscriptions = ['billing', 'other', 'billing'].map((group, index) => ({
+    id: `sub_${index}`,
+    source: 'kafka://a/b',
+    sink: 'service://Cart/add',
+    options: { 'group.id': group },
+  }))
+  expect(subscriptionsIn({ subscriptions }).map(({ group }) => group)).toEqual(['sub_0', 'sub_1', 'sub_0'])
+})

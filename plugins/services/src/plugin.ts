@@ -7,6 +7,7 @@ import { handlersExist } from './checks/handlers-exist/handlers-exist.ts'
 import { noDeadlocks } from './checks/no-deadlocks/no-deadlocks.ts'
 import { protocolSupported } from './checks/protocol-supported/protocol-supported.ts'
 import { subscriptionsDeliver } from './checks/subscriptions-deliver/subscriptions-deliver.ts'
+import { subscriptionsUnique } from './checks/subscriptions-unique/subscriptions-unique.ts'
 
 /** Whether calls to the registered services complete, according to Restate itself. */
 export default definePlugin(
@@ -20,6 +21,7 @@ export default definePlugin(
     callsStart,
     noDeadlocks,
     subscriptionsDeliver,
+    subscriptionsUnique,
   ],
   { name: '@restate-preflight/plugin-services', version: '0.1.0' },
 )

@@ -1,5 +1,6 @@
 import { compareText } from '@restate-preflight/core'
 import type { Deployment, Handler, Service, Subscription } from '@restate-preflight/core/model'
+import { base62Digits } from '../probes/invocation-id.ts'
 
 /** The used fields of a deployment in `GET /deployments`. */
 interface RawDeployment {
@@ -32,6 +33,7 @@ interface RawSubscription {
   readonly id: string
   readonly source: string
   readonly sink: string
+  readonly options?: { readonly [name: string]: string }
 }
 
 /** The deployments in the body of `GET /deployments`, oldest first. Throws a TypeError for another body. */
@@ -87,10 +89,28 @@ const byName = (a: { readonly name: string }, b: { readonly name: string }): num
   compareText(a.name, b.name)
 
 /** The subscriptions in the body of `GET /subscriptions`, by ID. Throws a TypeError for another body. */
-export const subscriptionsIn = (body: unknown): readonly Subscription[] =>
-  (body as { readonly subscriptions: readonly RawSubscription[] }).subscriptions
-    .map(({ id, source, sink }): Subscription => {
-      const [service = '', handler = ''] = sink.replace(/^service:\/\//, '').split('/')
-      return { id, source, service, handler }
-    })
-    .sort((a, b) => compareText(a.id, b.id))
+export const subscriptionsIn = (body: unknown): readonly Subscription[] => {
+  const all = (body as { readonly subscriptions: readonly RawSubscription[] }).subscriptions.toSorted(
+    (a, b) => compareText(a.id, b.id),
+  )
+  const groups = Map.groupBy(all, ({ options }) => options?.['group.id'])
+  return all.map(({ id, source, sink, options }): Subscription => {
+    const [service = '', handler = ''] = sink.replace(/^service:\/\//, '').split('/')
+    const name = options?.['group.id']
+    const group = name === undefined ? undefined : groups.get(name)?.[0]?.id
+    const createdAt = createdAtOf(id)
+    return { id, source, service, handler, ...(group && { group }), ...(createdAt && { createdAt }) }
+  })
+}
+
+/** The ID contains a ULID in base 62, with its bytes reversed. The first six bytes of a ULID are its time. */
+const createdAtOf = (id: string): string | undefined => {
+  const [, text] = /^sub_1([0-9a-zA-Z]{22})$/.exec(id) ?? []
+  if (text === undefined) return undefined
+  const value = text.split('').reduce((sum, digit) => sum * 62n + BigInt(base62Digits.indexOf(digit)), 0n)
+  const ms = [0n, 8n, 16n, 24n, 32n, 40n].reduce(
+    (sum, shift) => sum * 256 + Number((value >> shift) & 255n),
+    0,
+  )
+  return new Date(ms).toISOString()
+}

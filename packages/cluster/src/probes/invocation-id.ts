@@ -7,12 +7,13 @@ export const invocationIdFor = (partitionKey: bigint, unique: Uint8Array = rando
   return `inv_1${base62(key, 11)}${base62(unique, 22)}`
 }
 
-const digits = '0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ'
+/** The digits in the IDs of Restate. */
+export const base62Digits = '0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ'
 
 /** Restate reverses the bytes of a number before it encodes them (`crates/types/src/base62_util.rs`). */
 const base62 = (bytes: Uint8Array, length: number): string => {
   let text = ''
   for (let rest = BigInt(`0x${Buffer.from(bytes).reverse().toString('hex')}`); rest > 0n; rest /= 62n)
-    text = digits.charAt(Number(rest % 62n)) + text
+    text = base62Digits.charAt(Number(rest % 62n)) + text
   return text.padStart(length, '0')
 }

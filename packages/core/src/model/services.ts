@@ -1,4 +1,4 @@
-import type { U64 } from './scalar.ts'
+import type { Instant, U64 } from './scalar.ts'
 
 /** The Admin API that the facts about services were read from. */
 export interface AdminApi {
@@ -57,6 +57,10 @@ export interface Subscription {
   /** The service and the handler that receive the events. */
   readonly service: string
   readonly handler: string
+  /** The ID of the first subscription with the same consumer group, which may be this one. Missing if the group is not known. */
+  readonly group?: string
+  /** Missing in snapshots of older versions. */
+  readonly createdAt?: Instant
 }
 
 /** The status of an invocation that has not completed, as in the table `sys_invocation`. */

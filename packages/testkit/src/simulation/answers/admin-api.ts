@@ -37,11 +37,11 @@ export const adminBody = (path: string, version: string, shown: SimulatedService
       return { services: services.map(rawService) }
     case '/subscriptions':
       return {
-        subscriptions: subscriptions.map(({ id, source, service, handler }) => ({
+        subscriptions: subscriptions.map(({ id, source, service, handler, group = id }) => ({
           id,
           source,
           sink: `service://${service}/${handler}`,
-          options: {},
+          options: { 'group.id': group },
         })),
       }
     default:
