@@ -2,6 +2,7 @@ import { definePlugin } from '@restate-preflight/core'
 import { addressesAnswer } from './checks/addresses-answer/addresses-answer.ts'
 import { autoProvisionLimited } from './checks/auto-provision-limited/auto-provision-limited.ts'
 import { clusterProvisioned } from './checks/cluster-provisioned/cluster-provisioned.ts'
+import { listedNodesJoined } from './checks/listed-nodes-joined/listed-nodes-joined.ts'
 import { logProviderReplicated } from './checks/log-provider-replicated/log-provider-replicated.ts'
 import { nodesFindTheirCluster } from './checks/nodes-find-their-cluster/nodes-find-their-cluster.ts'
 import { oneCluster } from './checks/one-cluster/one-cluster.ts'
@@ -15,6 +16,7 @@ export default definePlugin(
     addressesAnswer,
     autoProvisionLimited,
     clusterProvisioned,
+    listedNodesJoined,
     logProviderReplicated,
     nodesFindTheirCluster,
     oneCluster,
