@@ -37,6 +37,7 @@ const commands = files(
 /** Long, and not part of `npm test`: `npm run proof:advice`. */
 const proofs = files(
   'advice',
+  'causes',
   'disputed-node',
   'faulty-disk',
   'faulty-network',

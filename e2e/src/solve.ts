@@ -24,7 +24,7 @@ export interface Round {
   readonly faults: readonly Fault[]
   /** The nodes whose addresses are given to the check. Default: those that run. */
   readonly ask?: readonly string[]
-  /** The arguments of the check. Default: an audit. It never waits or re-checks. */
+  /** The arguments of the check. Default: an audit. It never waits, and re-checks only to get dangerous steps. */
   readonly args?: readonly string[]
   /**
    * Whether each fault is provoked after the finding of the previous one was reported, because it would hide that finding. Default: all faults
@@ -48,11 +48,14 @@ export const solve = async (
   cluster: LocalCluster,
   { faults, ask, args = ['audit'], inSequence }: Round,
 ): Promise<void> => {
-  const look = (): Promise<Report> => {
+  const look = async (): Promise<Report> => {
     const asked = cluster.nodes.filter(({ name, running }) => ask?.includes(name) ?? running)
-    return check(asked.map(({ address }) => address).join(','), {
-      args: [...args, '--settle', '0', '--confirm', 'off'],
-    })
+    const addresses = asked.map(({ address }) => address).join(',')
+    const run = (confirm: string) =>
+      check(addresses, { args: [...args, '--settle', '0', '--confirm', confirm] })
+    const report = await run('off')
+    // Dangerous steps are only given for confirmed findings.
+    return faults.some(({ finds }) => isWithheld(findingIn(report, finds[0]))) ? run('all') : report
   }
   const sightings = new Map<string, Sighting>()
   for (const together of inSequence === true ? faults.map((fault) => [fault]) : [faults])
@@ -95,6 +98,7 @@ const provoke = async (
   faults: readonly Fault[],
   look: () => Promise<Report>,
 ): Promise<ReadonlyMap<string, Sighting>> => {
+  const followed = new Set(faults.map(({ finds }) => finds[0]))
   const brokenAt = new Map<string, number>()
   for (const fault of faults) {
     await fault.provoke?.()
@@ -105,7 +109,8 @@ const provoke = async (
     const report = await look()
     for (const [name, sinceMs] of brokenAt) {
       const finding = findingIn(report, name)
-      if (sightings.has(name) || finding === undefined) continue
+      if (sightings.has(name) || finding === undefined || (followed.has(name) && isWithheld(finding)))
+        continue
       const seconds = Math.round((Date.now() - sinceMs) / 1_000)
       sightings.set(name, { state: report.cluster.lifecycle.state, seconds, finding })
     }
@@ -133,6 +138,9 @@ type Finding = Report['findings'][number]
 
 const findingIn = (report: Report, name: string): Finding | undefined =>
   report.findings.find(({ check: id, message }) => `${id} ${message}` === name)
+
+const isWithheld = (finding: Finding | undefined): boolean =>
+  finding?.actions.some(({ text }) => text.startsWith('Change nothing for this yet')) === true
 
 /** Repeats a step until it returns null. */
 const until = async (step: () => Promise<string | null>): Promise<void> => {

@@ -19,6 +19,11 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     findings: ['health/outages-explained unexplained'],
   },
   {
+    reason:
+      'The finding is tested on a real cluster, but its cure depends on the cause or on which data to keep',
+    findings: ['health/no-restart-loop loop', 'provisioning/log-provider-replicated data-split'],
+  },
+  {
     reason: 'The tests have no Kafka broker',
     findings: ['services/subscriptions-deliver idle'],
   },

@@ -63,7 +63,7 @@ describe('the texts of checks', async () => {
     .flatMap(({ checks }) => checks)
     .flatMap(({ id, messages }) =>
       Object.values<Message>(messages)
-        .flatMap(({ fix = [], keepNodesRunning: _, ...parts }) => [
+        .flatMap(({ fix = [], keepNodesRunning: _, unsettles: __, ...parts }) => [
           ...Object.entries(parts),
           ...fix.map((step) => ['fix', step] as const),
         ])

@@ -19,6 +19,11 @@ export interface ActionDraft {
   readonly tasks?: readonly ServerTask[]
   /** The nodes of `tasks`: a placeholder such as `{node}`, or a node key. Default: the operator chooses. */
   readonly on?: string
+  /**
+   * Whether the step can destroy data or prevent a repair if the finding is wrong, or makes sense only after such a step. It is then given
+   * only for a confirmed finding, while no node has just started and the replicas agree about the data.
+   */
+  readonly dangerous?: boolean
 }
 
 /** `inspect`: check the disk, the volumes or the limits. `configure`: change a setting, and restart. */

@@ -280,6 +280,7 @@ const partsOfMessage: readonly string[] = [
   'outage',
   'fix',
   'keepNodesRunning',
+  'unsettles',
 ]
 
 /**

@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 
+import { briefMetrics } from './brief-metrics.ts'
 import { builtInFact, rarely, read, sized } from './fact-origin.ts'
 import {
   formatNodeId,
@@ -30,6 +31,7 @@ import {
   type WritesOfNode,
 } from './model/index.ts'
 import { earlierRunFacts } from './earlier-run-facts.ts'
+import { restarts } from './restarts-fact.ts'
 import { serviceFacts } from './service-facts.ts'
 
 /** The node that answered on a given address. */
@@ -98,18 +100,6 @@ const briefDigest = (value: MetadataDigest) => ({
   version: value.version,
   bytes: value.bytes,
   ...(value.failure === null ? {} : { failure: `${value.failure.path}: ${value.failure.reason}` }),
-})
-
-/** Only unusual values, because a node has about a dozen databases and two dozen memory pools. */
-const briefMetrics = ({ bytes, databases, failureDetector, blockedPartitions, absent }: NodeMetrics) => ({
-  bytes,
-  stalled: (databases ?? []).filter(({ isWriteStopped }) => isWriteStopped === true).map(({ name }) => name),
-  backgroundErrors: (databases ?? []).reduce((sum, { backgroundErrors }) => sum + (backgroundErrors ?? 0), 0),
-  lonely: failureDetector?.lonely ?? null,
-  blockedPartitions: (blockedPartitions ?? [])
-    .slice(0, 5)
-    .map(({ partition, reason }) => `${partition}: ${reason}`),
-  absent: absent.length,
 })
 
 const getIdent = 'NodeCtlSvc.GetIdent'
@@ -388,6 +378,7 @@ export const facts = {
     summary: 'whether an external metadata store accepts writes; derived from the re-checks of the run',
     compares: [readFacts.writeCounts],
   }),
+  restarts,
   ...serviceFacts,
   outageLimits: builtInFact<readonly OutageLimit[], 'cluster'>({
     id: 'run.outage-limits',

@@ -9,6 +9,9 @@ export { capturableFacts, completeCapture, withoutFacts } from './capture.ts'
 export { docsOf, neededFacts, pluginOf } from './check.ts'
 export { waitingLeaders } from './cluster/leader-progress.ts'
 export { viewWithRaftLeader } from './cluster/raft.ts'
+export { type SplitPartition, splitPartitions, startsOnOneNode } from './cluster/split-logs.ts'
+export { loopingNodes, loopRestarts } from './cluster/restart-loop.ts'
+export { cautionFor, withoutDanger } from './dangerous-steps.ts'
 export { type Collector, collectorOf, type PluginFact } from './collector.ts'
 export {
   type AlertConfig,

@@ -120,3 +120,4 @@ export type {
   PartitionsOutage,
 } from './outages/outage.ts'
 export { lastingHandlerOutages } from './outages/explained.ts'
+export type { Restarts } from './restarts-fact.ts'

@@ -25,8 +25,13 @@ export interface Message {
   readonly outage?: string
   /** How to fix it, in steps. */
   readonly fix?: readonly ActionText[]
-  /** Whether a node that stops now may not start again, or lose data that only it has. `can-i` then answers no. */
+  /** Whether a node that stops now may not start again, or lose data that only it has. `can-i` then answers no, or not now while dangerous steps are withheld. */
   readonly keepNodesRunning?: true
+  /**
+   * Whether the cluster cannot settle while this lasts. The findings of `transitional` checks then follow from it, and so do findings about
+   * its nodes that can be transient.
+   */
+  readonly unsettles?: true
 }
 
 /** The texts of a finding, with all values. */

@@ -149,9 +149,9 @@ const covers = (whole: FindingDraft, part: FindingDraft): boolean =>
     whole.targets.some((target) => target.kind === kind && target.id === id),
   )
 
-/** Whether the fact depends on user input. Without it, the check may be skipped. */
+/** Whether the fact depends on user input, or exists only if something has happened. Without it, the check may be skipped. */
 const isGiven = (fact: string | undefined): boolean =>
-  fact === facts.earlierSnapshot.id || fact === facts.history.id || fact === facts.pods.id
+  [facts.earlierSnapshot, facts.history, facts.pods, facts.restarts].some(({ id }) => id === fact)
 
 /**
  * Whether the target was already skipped, or the fact was not requested or is unreachable from this machine only. Runs convert these

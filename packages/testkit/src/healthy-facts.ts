@@ -92,5 +92,6 @@ export const healthyFacts = ({
     history: [],
     outageLimits: [],
     stuckLeaders: [],
+    restarts: [],
   }
 }

@@ -4,4 +4,5 @@ import { restatectl } from '@restate-preflight/core'
 export const correctSegments = {
   text: 'bifrost_config was probably edited by hand. Correct only the wrong segments: an older copy lacks the newer ones. For <PATCH>, use a JSON patch in quotes. The command applies the change immediately, even with --dry-run:',
   command: restatectl('metadata', 'patch', '--key', 'bifrost_config', '--patch', '<PATCH>'),
+  dangerous: true,
 } as const

@@ -30,6 +30,8 @@ const blocked = clusterBuilder().change(
   'N1',
 )
 
+const restarted = clusterBuilder().set(facts.restarts, { count: 1, seconds: 20 }, 'N1')
+
 const untrimmed = withOldSegment(daysAgo, '40')
 
 const notStarting = [1, 2].reduce(
@@ -51,8 +53,8 @@ pluginTester(plugin, {
   snapshots: [
     withTls,
     clockBehind.build(),
-    ...[withSchedule, trimmed, untrimmed, blocked, notStarting, recordedCluster({})].map((builder) =>
-      builder.build(),
+    ...[withSchedule, trimmed, untrimmed, blocked, notStarting, restarted, recordedCluster({})].map(
+      (builder) => builder.build(),
     ),
   ],
 })

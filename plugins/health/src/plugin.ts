@@ -26,6 +26,7 @@ import { metadataValuesFit } from './checks/metadata-values-fit/metadata-values-
 import { metadataWritesAccepted } from './checks/metadata-writes-accepted/metadata-writes-accepted.ts'
 import { nodeAlive } from './checks/node-alive/node-alive.ts'
 import { nodesHaveWork } from './checks/nodes-have-work/nodes-have-work.ts'
+import { noRestartLoop } from './checks/no-restart-loop/no-restart-loop.ts'
 import { nodesStayUp } from './checks/nodes-stay-up/nodes-stay-up.ts'
 import { oldSegmentsRemoved } from './checks/old-segments-removed/old-segments-removed.ts'
 import { oneMetadataLeader } from './checks/one-metadata-leader/one-metadata-leader.ts'
@@ -86,6 +87,7 @@ export default definePlugin(
     memoryPoolsHaveRoom,
     databaseMemoryFits,
     nodesStayUp,
+    noRestartLoop,
     leadersStay,
     limitsAreDistant,
   ],

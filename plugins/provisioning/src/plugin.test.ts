@@ -1,5 +1,5 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder } from '@restate-preflight/testkit'
+import { clusterBuilder, withLocalLogs } from '@restate-preflight/testkit'
 import { pluginTester } from '@restate-preflight/testkit/vitest'
 import plugin from './plugin.ts'
 
@@ -7,6 +7,7 @@ const withoutTable = () => clusterBuilder().set(facts.stored, null, 'partition_t
 
 pluginTester(plugin, {
   snapshots: [
+    withLocalLogs(clusterBuilder(), { moved: [1] }).build(),
     withoutTable().build(),
     withoutTable()
       .change(facts.logs, (logs) => ({ ...logs, logs: [] }))

@@ -124,6 +124,12 @@ export const errorCatalogue = define({
       'Run the check again when the cluster is stable.',
     ],
   },
+  RP6009: {
+    title: 'not known yet after a start',
+    meaning:
+      'A node that has just started does not know yet what a check needs. It finds out within a minute.',
+    fix: ['Run the check again in a minute.'],
+  },
   RP7001: {
     title: 'check threw an exception',
     meaning: 'This is a bug in the check, not a problem of the cluster.',

@@ -60,7 +60,8 @@ const isStep = (value: unknown): boolean =>
     isText(value['text']) &&
     isCommand(value['command']) &&
     listOf(isTask)(value['tasks'] ?? []) &&
-    isText(value['on'] ?? ''))
+    isText(value['on'] ?? '') &&
+    typeof (value['dangerous'] ?? false) === 'boolean')
 const listOf =
   (accepts: (value: unknown) => boolean) =>
   (value: unknown): boolean =>

@@ -1,4 +1,5 @@
 import { draftOf, toAction } from '../action.ts'
+import { cautionFor, withoutDanger } from '../dangerous-steps.ts'
 import { outagesIn } from '../outages/outages-in.ts'
 import { podsIn, stepsInPods } from '../pod-steps.ts'
 import type { Snapshot } from '../snapshot.ts'
@@ -15,7 +16,7 @@ export const lifecycleOf = (snapshot: Snapshot): Lifecycle => {
   for (const { state, judge, nextSteps } of clusterStateTable) {
     const judgement = judge(view, nodes)
     if (judgement === null) continue
-    const steps = nextSteps(view, nodes)
+    const steps = withoutDanger(nextSteps(view, nodes), cautionFor(snapshot))
       .map(draftOf)
       .map((step) => ({
         action: toAction(step),

@@ -11,7 +11,7 @@ const recentSeconds = 60
  * A node serves immediately after its start, but the others notice it up to 6 s later. Until then, its log server does not accept
  * records, and partitions whose leader has not moved make no progress (seen on 1.8.1 after a restart of two of three nodes).
  */
-const rejoiningSeconds = 10
+export const rejoiningSeconds = 10
 
 /** Whether the cluster changed within the last minute. */
 export const isSettling = (state: ClusterState, view: ClusterView): boolean =>

@@ -103,7 +103,8 @@ export const confirmedChecks = ({ judged, findings }: Confirming): readonly Judg
   const isShown = (draft: FindingDraft) => draft.shows === undefined || standing.has(draft)
   return judged.map(({ planned: { check, required, advisory, severity }, judgements, durationMs }) => ({
     check,
-    required,
+    // A pass must not depend on whether the run came a minute too early.
+    required: required || (advisory !== true && judgements.some(isNotKnownYet)),
     advisory,
     durationMs,
     // The others are not copied, because a large cluster has millions of them.
@@ -116,6 +117,10 @@ export const confirmedChecks = ({ judged, findings }: Confirming): readonly Judg
     ...(severity === undefined ? {} : { severity }),
   }))
 }
+
+/** Whether an outcome is unknown only because a node has just started. */
+export const isNotKnownYet = ({ outcome }: { readonly outcome: Outcome }): boolean =>
+  outcome.kind === 'unknown' && outcome.error.code === 'RP6009'
 
 const track = (found: FoundDraft, ageMs: number): TrackedFinding => {
   const { settleMs } = found.planned.check

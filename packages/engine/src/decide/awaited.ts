@@ -1,5 +1,6 @@
 import { type ErrorRecord, type Lifecycle, nodeNames } from '@restate-preflight/core'
 import { errorKind, isAboutServices, overdueViews } from '@restate-preflight/core/host'
+import { isNotKnownYet } from '../confirm/rechecks.ts'
 import type { JudgedPlan } from '../judge/judge.ts'
 import { severityOf } from '../report/judged-check.ts'
 import type { Situation } from './situation.ts'
@@ -31,6 +32,12 @@ export const awaitedIn = ({
     ]),
   ]
 }
+
+/** The checks that need what a node finds out by itself soon after its start. */
+export const notKnownYet = ({ judged }: Situation): readonly string[] =>
+  judged
+    .filter(({ judgements }) => judgements.some(isNotKnownYet))
+    .map(({ planned }) => `${planned.check.id} to have a result`)
 
 /** If findings about services do not count, the result does not depend on how these outages end. */
 const youngOutages = ({ outages }: Lifecycle, checks: readonly JudgedPlan[]): readonly string[] =>

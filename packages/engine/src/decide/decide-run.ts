@@ -44,7 +44,7 @@ const carryOut = (step: Step, input: RuleInput): Next<Observed, Pause> => {
   const { snapshot } = situation
   switch (step.kind) {
     case 'poll': {
-      const leftMs = settleLeftMs(input)
+      const { leftMs = settleLeftMs(input) } = step
       return {
         kind: 'read',
         request: pollRequest(plan.needs, snapshot),

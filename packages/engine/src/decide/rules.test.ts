@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { type Check, facts } from '@restate-preflight/core'
+import { type Check, errorRecord, facts } from '@restate-preflight/core'
 import { neededFacts } from '@restate-preflight/core/host'
 import { type ClusterBuilder, clusterBuilder, seeingDead, testTime } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
@@ -55,6 +55,18 @@ const flapping = (rounds: number): readonly Row[] =>
     recheck(round * 2 + 2, down('N3')),
   ]).flat()
 
+const started = (generation: number, ageSeconds = 1) =>
+  clusterBuilder().change(
+    facts.ident,
+    (ident) => ({ ...ident, ageSeconds, nodeId: { id: 1, generation } }),
+    'N1',
+  )
+const tooEarly: Check = {
+  ...certain,
+  id: 'test/too-early',
+  run: ({ unknown }) => unknown(errorRecord('RP6009')),
+}
+
 const report: Step = { kind: 'report' }
 const startOver: Step = { kind: 'start-over' }
 const unknown: Step = { kind: 'report-passes-as-unknown' }
@@ -65,6 +77,13 @@ const noSettling = { settleMs: 0 }
 // prettier-ignore
 const cases: readonly Case[] = [
   { rule: 'interrupted', when: 'a finding is pending', reads: [[0, down('N3')]], now: { isAborted: true }, step: report },
+
+  { rule: 'restart-in-doubt', when: 'a node that had just started is down', reads: [[0, started(7)], [1, down('N1')]], checks: [{ ...alive, settleMs: 0 }], step: { kind: 'poll', awaited: ['n1 (N1) to keep running'], leftMs: 59_000 } },
+  { rule: 'restart-in-doubt', when: 'a young node has started often', reads: [[0, started(5, 20)]], step: { kind: 'poll', awaited: ['n1 (N1) to keep running'], leftMs: 60_000 } },
+  { rule: 'pass-stands', when: 'a young node has started four times', reads: [[0, started(4, 20)]], step: report },
+  { rule: 'restart-loop', when: 'a re-check shows two more generations', reads: [[0, started(7, 90)], recheck(2, started(9))], checks: [certain], step: startOver },
+  { rule: 'not-known-yet', when: 'the time to settle is over', reads: [[0, healthy], [40, healthy]], checks: [tooEarly], step: { kind: 'poll', awaited: ['test/too-early to have a result'], leftMs: 20_000 } },
+  { rule: 'pass-stands', when: 'twice the time to settle is over', reads: [[0, healthy], [60, healthy]], checks: [tooEarly], step: report },
 
   { rule: 'cluster-settling', when: 'a node has just started', reads: [[0, justStarted]], step: poll('the other nodes to notice that n1 (N1) is back') },
   { rule: 'cluster-settling', when: 'a view is overdue', reads: [[0, overdue]], step: poll('n1 (N1) to refresh its view of the nodes') },

@@ -1,13 +1,14 @@
-import type { Snapshot } from '@restate-preflight/core'
-import { isSilent, overdueViews } from '@restate-preflight/core/host'
+import { facts, type Snapshot, valuesOf } from '@restate-preflight/core'
+import { isSilent, loopingNodes, overdueViews } from '@restate-preflight/core/host'
 import { failingIn, quickRecheck, recheckForFindings, recheckForLeaders } from '../confirm/next-recheck.ts'
 import type { Moment } from '../drive/decide.ts'
-import { awaitedIn } from './awaited.ts'
+import { awaitedIn, notKnownYet } from './awaited.ts'
+import { awaitedRestarts, showsLoop } from './restarts.ts'
 import type { RunPlan, Situation } from './situation.ts'
 
 /** What a run does next. */
 export type Step =
-  | { readonly kind: 'poll'; readonly awaited: readonly string[] }
+  | { readonly kind: 'poll'; readonly awaited: readonly string[]; readonly leftMs?: number }
   /** Without `asksSilentNodes`, the nodes that did not answer are not waited for again. */
   | { readonly kind: 'read-all'; readonly asksSilentNodes: boolean }
   | { readonly kind: 'recheck'; readonly afterMs: number }
@@ -43,6 +44,21 @@ export const rules = [
     step: ({ isAborted }) => (isAborted ? report : null),
   },
   {
+    // Also if the gate has failed, because a loop is the cause of most other findings.
+    name: 'restart-in-doubt',
+    step: (input) => waitLonger(input, awaitedRestarts(input.situation.glimpses, input.situation.snapshot)),
+  },
+  {
+    // Only a re-check has shown the loop.
+    name: 'restart-loop',
+    step: (input) => {
+      const { glimpses, snapshot, rechecks } = input.situation
+      if (!input.isLive || rechecks.length === 0 || lateRounds(input) >= maxLateRounds) return null
+      const isKnown = loopingNodes(valuesOf(snapshot, facts.restarts)).length > 0
+      return showsLoop(glimpses) && !isKnown ? startOver : null
+    },
+  },
+  {
     name: 'cluster-settling',
     step: (input) => {
       const { situation, isLive } = input
@@ -50,6 +66,13 @@ export const rules = [
       const awaited = awaitedIn(situation)
       return awaited.length === 0 || failsHoweverItSettles(input) ? null : { kind: 'poll', awaited }
     },
+  },
+  {
+    name: 'not-known-yet',
+    step: (input) =>
+      input.situation.rechecks.length > 0 || failsHoweverItSettles(input)
+        ? null
+        : waitLonger(input, notKnownYet(input.situation)),
   },
   {
     // Polls leave out costly facts and silent nodes. The nodes may have recovered since.
@@ -138,6 +161,12 @@ export const firstRule = (input: RuleInput): { readonly rule: RuleName; readonly
 /** How long the run may still wait for the cluster to settle, in milliseconds. */
 export const settleLeftMs = ({ startedMs, plan, nowMs }: RuleInput): number =>
   startedMs + plan.settleMs - nowMs
+
+/** Waits for what can take a minute, which is twice the default time to settle. */
+const waitLonger = (input: RuleInput, awaited: readonly string[]): Step | null => {
+  const leftMs = settleLeftMs(input) + input.plan.settleMs
+  return input.isLive && leftMs > 0 && awaited.length > 0 ? { kind: 'poll', awaited, leftMs } : null
+}
 
 const recheck = (afterMs: number | null): Step | null =>
   afterMs === null ? null : { kind: 'recheck', afterMs }

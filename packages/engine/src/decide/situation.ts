@@ -8,6 +8,7 @@ import { judgeSnapshot } from '../judge/judge.ts'
 import { checksFor, type PlannedCheck } from '../select/plan.ts'
 import { ageMs, type Sightings, sightingsAfter } from '../settle/sightings.ts'
 import { type Changes, changesBetween, noChanges } from './changes.ts'
+import { type Glimpses, glimpsesAfter, withRestarts } from './restarts.ts'
 
 /** What a run is asked to do. */
 export interface RunPlan extends ConfirmPolicy {
@@ -23,6 +24,8 @@ export interface Situation extends Confirming {
   readonly read: Read
   readonly lifecycle: Lifecycle
   readonly sightings: Sightings
+  /** The processes of the nodes in all reads, also in earlier rounds. */
+  readonly glimpses: Glimpses
   /** What differs in the last re-check. */
   readonly changes: Changes
   /** When each round started, the current one last. */
@@ -32,18 +35,21 @@ export interface Situation extends Confirming {
 }
 
 /** Adds a read to the situation. */
-export const situationAfter = (before: Situation | undefined, read: Read, plan: RunPlan): Situation => {
-  const { recheckAfterMs } = read.request
+export const situationAfter = (before: Situation | undefined, given: Read, plan: RunPlan): Situation => {
+  const glimpses = glimpsesAfter(before?.glimpses, given.snapshot)
+  const { recheckAfterMs } = given.request
   if (before !== undefined && recheckAfterMs !== undefined) {
-    const after = afterRecheck(before, { snapshot: read.snapshot, afterMs: recheckAfterMs })
+    const after = afterRecheck(before, { snapshot: given.snapshot, afterMs: recheckAfterMs })
     return {
       ...before,
       ...after,
+      glimpses,
       // The facts that are derived from re-checks can show an outage.
       lifecycle: after.snapshot === before.snapshot ? before.lifecycle : lifecycleOf(after.snapshot),
-      changes: changesBetween(before.read.snapshot, read.snapshot),
+      changes: changesBetween(before.read.snapshot, given.snapshot),
     }
   }
+  const read = { ...given, snapshot: withRestarts(given.snapshot, glimpses) }
   const sameRound = before?.rechecks.length === 0 ? before : undefined
   // Earlier reads are not compared, because only the re-checks are recorded, and a recording must give the same result.
   const snapshot = withDerivedFacts(read.snapshot, [], plan.needs)
@@ -55,6 +61,7 @@ export const situationAfter = (before: Situation | undefined, read: Read, plan: 
     read,
     lifecycle,
     sightings,
+    glimpses,
     changes: noChanges,
     roundsStartedMs: sameRound?.roundsStartedMs ?? [...(before?.roundsStartedMs ?? []), read.startedMs],
     wasBehind: before !== undefined && (before.wasBehind || before.changes.isLeaderBehind),

@@ -7,7 +7,6 @@ import {
   facts,
   type Finding,
   type Lifecycle,
-  nodeNames,
   type Snapshot,
   type Target,
   valueOf,
@@ -101,10 +100,9 @@ export const buildStatus = (
 export const buildReport = (input: ReportInput): Report => {
   const { snapshot, lifecycle, policy } = input
   const advise = adviceIn(snapshot, lifecycle)
-  const nameOf = nodeNames(snapshot.nodes)
   const judged = input.checks.toSorted((a, b) => compareText(a.check.id, b.check.id))
   const pods = podsIn(snapshot)
-  const { graded } = findingsOf(judged, holdingIn(input.waivers?.waivers ?? [], snapshot), nameOf, pods)
+  const { graded } = findingsOf(judged, snapshot, holdingIn(input.waivers?.waivers ?? [], snapshot))
   const ofNodes = new Set(judged.flatMap(({ check }) => (check.per === 'node' ? check.id : [])))
   const findings = graded
     .map(({ finding }) => (ofNodes.has(finding.check) ? withPods(finding, pods) : finding))

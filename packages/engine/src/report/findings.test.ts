@@ -44,7 +44,7 @@ const findingsFor = (reports: readonly Reported[], waivers: readonly Waiver[] = 
           : outcome,
     }),
   )
-  return findingsOf([{ check, judgements, required: true, durationMs: 0 }], waivers).graded.map(
+  return findingsOf([{ check, judgements, required: true, durationMs: 0 }], snapshot, waivers).graded.map(
     ({ finding }) => finding,
   )
 }

@@ -4,21 +4,22 @@ import {
   compareText,
   type Finding,
   type FindingDraft,
-  type Message,
-  type NameOf,
   nodeNames,
   type Severity,
+  type Snapshot,
   type Target,
 } from '@restate-preflight/core'
 import {
+  cautionFor,
   type Confirmation,
   type FindingText,
   fingerprintHash,
   isCounted,
+  podsIn,
   renderMessage,
+  withoutDanger,
   worstSeverity,
 } from '@restate-preflight/core/host'
-import type { PodView } from '@restate-preflight/core/model'
 import type { GradedFinding } from './grade.ts'
 import { coverOf, waivedBy, type Cover } from '../waive/cover.ts'
 import type { Waiver } from '../waive/waiver.ts'
@@ -37,13 +38,13 @@ export interface FoundFindings {
 
 /**
  * The findings of all checks, grouped by message, severity, confirmation, waiver and cause, with all their targets. Consequences are
- * folded under their cause, which gets the highest severity among them. They stay there if the cause is waived.
+ * folded under their cause, which gets the highest severity among them. They stay there if the cause is waived. Dangerous steps are
+ * withheld as `cautionFor` decides.
  */
 export const findingsOf = (
   judged: readonly JudgedCheck[],
+  snapshot: Snapshot,
   waivers: readonly Waiver[] = [],
-  nameOf: NameOf = nodeNames([]),
-  pods: readonly PodView[] = [],
 ): FoundFindings => {
   const entries = judged.flatMap(entriesOf)
   const findRoots = rootsIn(entries, kindOf)
@@ -56,7 +57,12 @@ export const findingsOf = (
   const groups = Map.groupBy(entries, (entry) =>
     [entry, root(entry)].map((one) => one && `${kindOf(one)} ${cover.waiverOf(one)?.id ?? ''}`).join(' < '),
   )
-  const render: Render = (message, data) => renderMessage(message, data, nameOf, pods)
+  const [nameOf, pods] = [nodeNames(snapshot.nodes), podsIn(snapshot)]
+  const render: Render = (entry, drafts) => {
+    const fix = withoutDanger(stepsOf(drafts), cautionFor(snapshot, entry))
+    const values = drafts.map(({ data }) => data)
+    return renderMessage({ ...entry.draft.texts, fix }, values, nameOf, pods)
+  }
   const made = [...groups.values()].map((group) => ({ group, ...gradedFinding(group, cover, render) }))
   const idOf = new Map(made.flatMap(({ group, finding }) => group.map((entry) => [entry, finding.id])))
   const linked = made.map(({ group: [first], finding, spread }) => {
@@ -70,7 +76,7 @@ export const findingsOf = (
   return { graded, cover }
 }
 
-type Render = (message: Message, data: readonly FindingDraft['data'][]) => FindingText
+type Render = (first: Entry, drafts: readonly FindingDraft[]) => FindingText
 
 interface OwnEntry extends Entry {
   readonly judged: JudgedCheck
@@ -87,6 +93,7 @@ const entriesOf = (judged: JudgedCheck): readonly OwnEntry[] =>
           check: judged.check.id,
           draft,
           confirmation,
+          isTransitional: judged.check.transitional,
           usualSeverity: judged.severity ?? judged.check.severity,
           severity: severityOf(judged, draft),
         })),
@@ -111,12 +118,8 @@ const gradedFinding = (group: readonly OwnEntry[], cover: Cover<OwnEntry>, rende
   return { finding, spread: Math.min(affected / Math.max(applicableCount(first.judged), 1), 1) }
 }
 
-const merged = (
-  check: Check,
-  { draft, severity, confirmation }: OwnEntry,
-  drafts: readonly FindingDraft[],
-  render: Render,
-): Finding => {
+const merged = (check: Check, first: OwnEntry, drafts: readonly FindingDraft[], render: Render): Finding => {
+  const { draft, severity, confirmation } = first
   const targets = uniqueTargets(drafts.flatMap((member) => member.targets))
   const about = targets.map(({ kind, id }) => `${kind}=${id}`).join(',')
   const fingerprint = `${check.id}:${draft.message}:${about}${draft.key === null ? '' : `#${draft.key}`}`
@@ -127,10 +130,7 @@ const merged = (
     message: draft.message,
     key: draft.key,
     severity,
-    ...render(
-      { ...draft.texts, fix: stepsOf(drafts) },
-      drafts.map(({ data }) => data),
-    ),
+    ...render(first, drafts),
     targets,
     magnitude: drafts.reduce((sum, { magnitude }) => sum + magnitude, 0),
     evidence: uniqueEvidence(drafts).slice(0, maxEvidence),

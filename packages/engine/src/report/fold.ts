@@ -1,4 +1,4 @@
-import type { Cause, FindingDraft, Severity } from '@restate-preflight/core'
+import type { Cause, FindingDraft, Severity, Target } from '@restate-preflight/core'
 import { compareSeverity, type Confirmation } from '@restate-preflight/core/host'
 
 /** A finding of one target, before findings are grouped. */
@@ -7,6 +7,8 @@ export interface Entry {
   readonly draft: FindingDraft
   readonly severity: Severity
   readonly confirmation: Confirmation
+  /** Whether its check is `transitional`. */
+  readonly isTransitional?: boolean
 }
 
 /**
@@ -24,9 +26,19 @@ export const rootsIn = <E extends Entry>(
         entry.draft.targets.map((target) => [keyOf({ check: entry.check, target }), entry]),
       ),
   )
+  const unsettlers = entries.filter((entry) => entry.draft.texts.unsettles === true && counts(entry))
+  const unsettled = new Set(unsettlers.flatMap(({ draft }) => draft.targets.map(targetKey)))
+  /** What passes once a cluster has settled is a symptom of whatever keeps it from settling. */
+  const unsettlersOf = ({ draft, isTransitional, confirmation }: E): readonly E[] => {
+    if (unsettlers.length === 0 || draft.texts.unsettles === true) return []
+    const isAboutThem = draft.targets.every(
+      (target) => target.kind === 'node' && unsettled.has(targetKey(target)),
+    )
+    return isTransitional === true || (isAboutThem && confirmation !== 'not-needed') ? unsettlers : []
+  }
   const causesOf = (entry: E): readonly E[] => {
     const causes = entry.draft.follows.map((cause) => byCause.get(keyOf(cause)))
-    return causes.every((cause) => cause !== undefined) ? causes : []
+    return causes.length > 0 && causes.every((cause) => cause !== undefined) ? causes : unsettlersOf(entry)
   }
   /** The entry itself if it has no cause; empty if its causes form a cycle. */
   const endsOf = (entry: E, path: readonly E[]): readonly E[] => {
@@ -44,7 +56,9 @@ export const rootsIn = <E extends Entry>(
 const counts = ({ severity, confirmation }: Entry): boolean =>
   severity !== 'info' && confirmation !== 'transient'
 
-const keyOf = ({ check, target }: Cause): string => `${check} ${target.kind} ${target.id}`
+const keyOf = ({ check, target }: Cause): string => `${check} ${targetKey(target)}`
+
+const targetKey = ({ kind, id }: Target): string => `${kind} ${id}`
 
 /** Highest severity first. */
 export const byGravity = (a: { readonly severity: Severity }, b: { readonly severity: Severity }): number =>

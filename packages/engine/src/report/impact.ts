@@ -1,4 +1,5 @@
-import { isWithoutNodes, partitionsOut, type Tolerance } from '@restate-preflight/core/host'
+import { compareText, facts, list, nodeNames, type Snapshot, valuesOf } from '@restate-preflight/core'
+import { isWithoutNodes, loopingNodes, partitionsOut, type Tolerance } from '@restate-preflight/core/host'
 import { firstHandlersWording } from './outages/services.ts'
 import { allOf } from './outages/stalled.ts'
 import type { Cluster, OutageReport } from './outages/outage-report.ts'
@@ -15,16 +16,17 @@ export const impactOf = (
 ): Impact => {
   const { snapshot, lifecycle } = observations
   const stoppedPartitions = first === undefined ? 0 : partitionsOut(lifecycle.outages).size
+  const loop = loopIn(snapshot)
   if (lifecycle.state === 'no-contact')
     return {
-      problem: isWithoutNodes(snapshot) ? 'the Admin API could not be read' : 'no node answers',
+      problem: isWithoutNodes(snapshot) ? 'the Admin API could not be read' : (loop ?? 'no node answers'),
       effect: 'Nothing is known about the cluster.',
       stoppedPartitions,
       nodes: [],
     }
   if (first !== undefined) {
     const { problem, effect, nodes } = first.kind === 'handler' ? firstHandlersWording(observations) : first
-    return { problem, effect, stoppedPartitions, nodes }
+    return { problem: loop ?? problem, effect, stoppedPartitions, nodes }
   }
   return {
     problem: null,
@@ -32,6 +34,16 @@ export const impactOf = (
     stoppedPartitions,
     nodes: cluster.metadata?.missing ?? [],
   }
+}
+
+/** In a loop, which nodes are down and which partitions have a leader changes from one read to the next. */
+const loopIn = (snapshot: Snapshot): string | undefined => {
+  const names = loopingNodes(valuesOf(snapshot, facts.restarts))
+    .map(nodeNames(snapshot.nodes))
+    .sort(compareText)
+  return names.length === 0
+    ? undefined
+    : `${list(names)} ${names.length === 1 ? 'restarts' : 'restart'} in a loop`
 }
 
 const working = ({ partitions, tolerance, nodes }: Cluster, { calls, services }: Examinations): string =>

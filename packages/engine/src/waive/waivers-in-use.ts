@@ -17,7 +17,7 @@ export const waiversInUse = (
   { waivers }: WaiverSet,
   { snapshot, checks }: Evidence,
 ): readonly WaiverUse[] => {
-  const { cover } = findingsOf(checks, holdingIn(waivers, snapshot))
+  const { cover } = findingsOf(checks, snapshot, holdingIn(waivers, snapshot))
   return waivers.map((waiver) => useOf(waiver, cover, checks, snapshot))
 }
 

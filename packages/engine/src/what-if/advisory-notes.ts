@@ -1,4 +1,4 @@
-import { counted, nodeNames, type Snapshot } from '@restate-preflight/core'
+import { counted, type Snapshot } from '@restate-preflight/core'
 import { compareFindings, lifecycleOf, neededFacts } from '@restate-preflight/core/host'
 import { withoutExplained } from '../judge/explained.ts'
 import { draftsIn, judgeSnapshot } from '../judge/judge.ts'
@@ -43,7 +43,7 @@ const notesIn = (snapshot: Snapshot, advisory: readonly PlannedCheck[]): readonl
       return [{ target, outcome: { kind: outcome.kind, drafts } }]
     }),
   }))
-  const findings = findingsOf(judged, [], nodeNames(snapshot.nodes))
+  const findings = findingsOf(judged, snapshot)
     .graded.map(({ finding }) => finding)
     .filter(({ severity }) => severity !== 'info')
     .sort(compareFindings)

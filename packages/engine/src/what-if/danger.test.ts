@@ -3,6 +3,7 @@ import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { answerFor } from '../../test/answers.ts'
 import { fiveNodes } from '../../test/five-nodes.ts'
+import { aged } from '../../test/runs.ts'
 import { systemClock } from '../clock.ts'
 import { askCluster } from './ask.ts'
 import { noDetails } from './question.ts'
@@ -33,14 +34,14 @@ const certain = defineCheck({
 })
 
 /** Asks a cluster whose nodes refuse a value in the first snapshots. */
-const askedWhile = async (refusals: number, checks = [check]) => {
+const askedWhile = async (refusals: number, checks = [check], ageSeconds = 3_600) => {
   let [nowMs, reads] = [Date.parse(clusterBuilder().build().endedAt), 0]
   const pauses: number[] = []
   const { answer, because } = await askCluster({
     source: {
       live: true,
       collect: async () =>
-        clusterBuilder()
+        aged(ageSeconds)
           .change(facts.nodesConfiguration, (configuration) => ({
             ...configuration,
             clusterName: reads++ < refusals ? 'refused' : 'shop',
@@ -64,6 +65,13 @@ const askedWhile = async (refusals: number, checks = [check]) => {
 }
 
 describe('a finding that forbids restarts', () => {
+  it('only delays them while a node has just started', async () => {
+    expect(await askedWhile(0, [certain], 3)).toMatchObject({
+      answer: 'not-now',
+      because: 'n1 (N1) has just started, and this finding may forbid every stop: The value is wrong',
+    })
+  })
+
   it('is not needed from a check that compares with an earlier snapshot if there is none', async () => {
     const compared = defineCheck({
       id: 'test/compared',

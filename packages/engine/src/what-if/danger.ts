@@ -3,17 +3,16 @@ import {
   type Finding,
   type Lifecycle,
   type Message,
-  nodeNames,
   preflight,
   type Snapshot,
   type Target,
 } from '@restate-preflight/core'
 import {
+  cautionFor,
   compareFindings,
   isSilent,
   lifecycleOf,
   neededFacts,
-  podsIn,
   toAction,
 } from '@restate-preflight/core/host'
 import { confirming, type RecheckProgress } from '../confirm/confirm.ts'
@@ -65,13 +64,21 @@ export const guarding = (
 }
 
 const dangerIn = (checks: readonly JudgedCheck[], snapshot: Snapshot): Judged | null => {
-  const found = findingsOf(checks, [], nodeNames(snapshot.nodes), podsIn(snapshot))
+  const found = findingsOf(checks, snapshot)
     .graded.map(({ finding }) => finding)
     .filter(({ confirmation }) => confirmation !== 'transient')
     .toSorted((a, b) => Number(isUncertain(a)) - Number(isUncertain(b)) || compareFindings(a, b))
   const worst = found.find(({ causedBy }) => causedBy === null) ?? found[0]
   if (worst === undefined) return null
   const { summary, actions, targets } = worst
+  const caution = cautionFor(snapshot, worst)
+  if (caution !== null)
+    return {
+      ...noDetails,
+      answer: 'not-now',
+      because: `${caution.because}, and this finding may forbid every stop: ${summary}`,
+      nextSteps: [toAction(caution.instead)],
+    }
   return {
     ...noDetails,
     answer: 'no',

@@ -1,5 +1,5 @@
 import {
-  type Action,
+  type ActionDraft,
   type Command,
   type ClusterParts,
   counted,
@@ -8,7 +8,7 @@ import {
   preflight,
   restatectl,
 } from '@restate-preflight/core'
-import { isActiveWorker, toAction } from '@restate-preflight/core/host'
+import { isActiveWorker } from '@restate-preflight/core/host'
 import {
   freezeReason,
   isMetadataMember,
@@ -24,7 +24,7 @@ interface Remains {
   readonly unread: number
   /** Whether records have to be deleted, which requires snapshots. */
   readonly hasRecords: boolean
-  readonly nextSteps: readonly Action[]
+  readonly nextSteps: readonly ActionDraft[]
 }
 
 const maxExamples = 10
@@ -62,6 +62,7 @@ export const remainsOn = (
   const has = own.length === 1 ? 'has' : 'have'
   const active = own.filter(isActiveWorker)
   const writable = own.filter(({ storageState }) => storageState === 'read-write')
+  const needsForce = writable.some(({ roles }) => !roles.includes('log-server'))
   const frozen = partitions.filter((id) => freezeReason(epochs.get(id)?.placementPolicy ?? null) !== null)
   const hasRecords = written.length + older.length + onOneNode.length > 0
   return {
@@ -104,8 +105,9 @@ export const remainsOn = (
           idsOf(writable),
           '--storage-state',
           'read-only',
-          ...(writable.every(({ roles }) => roles.includes('log-server')) ? [] : ['--force']),
+          ...(needsForce ? ['--force'] : []),
         ),
+        { dangerous: needsForce },
       ],
       // Restate does not do this on its own if the new segment would have fewer log servers.
       [
@@ -137,15 +139,21 @@ export const remainsOn = (
         hasRecords,
         'Create snapshots of all partitions, and delete the older records. This requires a snapshot repository (`worker.snapshots.destination`):',
         restatectl('snapshots', 'create', '--trim-log'),
+        { dangerous: true },
       ],
     ]),
   }
 }
 
 const neededSteps = (
-  steps: readonly (readonly [isNeeded: boolean, text: string, command: Command])[],
-): readonly Action[] =>
-  steps.flatMap(([isNeeded, text, command]) => (isNeeded ? [toAction({ text, command })] : []))
+  steps: readonly (readonly [
+    isNeeded: boolean,
+    text: string,
+    command: Command,
+    marks?: { dangerous: boolean },
+  ])[],
+): readonly ActionDraft[] =>
+  steps.flatMap(([isNeeded, text, command, marks]) => (isNeeded ? [{ text, command, ...marks }] : []))
 
 /** `0-3`. restatectl accepts an ID or a range, not a list. */
 const rangeOf = (ids: readonly string[]): string => {

@@ -9,10 +9,12 @@ import {
 } from '@restate-preflight/core'
 import {
   canPlaceReplicas,
+  cautionFor,
   destinationOf,
   isActiveWorker,
   spareLogServer,
   toAction,
+  withoutDanger,
 } from '@restate-preflight/core/host'
 import { formatReplication } from '@restate-preflight/core/model'
 import { type Judged, noDetails, sameQuestion } from './question.ts'
@@ -60,7 +62,7 @@ export const snapshotsMissing = ({ parts, question }: Modelled): Judged | null =
 }
 
 /** The nodes still have replicas, records or a vote, or can get them. */
-export const nodeStillUsed = ({ parts, question: { step, nodes } }: Modelled): Judged | null => {
+export const nodeStillUsed = ({ parts, snapshot, question: { step, nodes } }: Modelled): Judged | null => {
   if (step !== 'remove') return null
   const { blockers, nextSteps } = remainsOn(parts, nodes)
   const [first] = blockers
@@ -72,7 +74,7 @@ export const nodeStillUsed = ({ parts, question: { step, nodes } }: Modelled): J
     blockers,
     notes: [...fewNodesLeft(parts, nodes), ...noSpareLogServer(parts, nodes)],
     nextSteps: [
-      ...nextSteps,
+      ...withoutDanger(nextSteps, cautionFor(snapshot)).map(toAction),
       toAction({
         text: 'Then ask again. If something is left, this shows the next step:',
         command: preflight('can-i', 'remove', ...[...nodes].map(nodeKey), '--wait', '1m'),

@@ -60,8 +60,11 @@ export const metadataUnavailable: ClusterStateDefinition = {
   nextSteps: (view, nodes) => [
     ...(hasLostData(view)
       ? [
-          'Do not restart any node.',
-          'Check `metadata-client` in the configuration of the nodes. If it still leads to the original metadata store, restore the data of this store from its disks or a backup.',
+          { text: 'Do not restart any node.', dangerous: true },
+          {
+            text: 'Check `metadata-client` in the configuration of the nodes. If it still leads to the original metadata store, restore the data of this store from its disks or a backup.',
+            dangerous: true,
+          },
         ]
       : []),
     ...stepsForMoved(view),

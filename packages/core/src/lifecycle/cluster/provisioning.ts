@@ -30,8 +30,14 @@ export const provisioning: ClusterStateDefinition = {
     return lost.length === 0
       ? stepsFor(view)
       : [
-          `Do not provision, and do not restart any node: the metadata store has lost ${list(lost)}, and the running nodes may have the last copies.`,
-          'Check `metadata-client` in the configuration of the nodes. If it still leads to the original metadata store, restore the data of this store from its disks or a backup.',
+          {
+            text: `Do not provision, and do not restart any node: the metadata store has lost ${list(lost)}, and the running nodes may have the last copies.`,
+            dangerous: true,
+          },
+          {
+            text: 'Check `metadata-client` in the configuration of the nodes. If it still leads to the original metadata store, restore the data of this store from its disks or a backup.',
+            dangerous: true,
+          },
         ]
   },
 }

@@ -39,7 +39,7 @@ export const cacheMatchesStore = defineCheck({
       impact:
         'The nodes keep working with the old value. A node that restarts cannot load its metadata and does not start.',
       fix: [
-        'Do not restart any node.',
+        { text: 'Do not restart any node.', dangerous: true },
         {
           text: 'Check the logs of the nodes for the reason. To show the stored value:',
           tasks: ['read-log'],
@@ -48,6 +48,7 @@ export const cacheMatchesStore = defineCheck({
         {
           text: 'If the value can be decoded, correct it. Otherwise, ask the Restate team for help. For <PATCH>, use a JSON patch in quotes. The command applies the change immediately, even with --dry-run:',
           command: restatectl('metadata', 'patch', '--key', '{key}', '--patch', '<PATCH>'),
+          dangerous: true,
         },
       ],
     },

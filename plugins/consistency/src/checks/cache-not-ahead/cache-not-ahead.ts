@@ -19,7 +19,7 @@ export const cacheNotAhead = defineCheck({
       impact:
         'The metadata store has lost changes, or the nodes use a different store than before. The lost changes exist only in the memory of the nodes. Nodes ignore the store until its versions are higher than theirs.',
       fix: [
-        'Do not restart any node, and do not provision anything.',
+        { text: 'Do not restart any node, and do not provision anything.', dangerous: true },
         {
           text: 'Find out whether the metadata store was restored from a backup, overwritten or replaced. To show its members:',
           command: restatectl('metadata-server', 'list-servers'),

@@ -16,7 +16,10 @@ export const envelopeVersionMatchesBody = defineCheck({
       impact:
         'Nodes cannot read or change {key}. They still report ALIVE, but a node that is restarted does not come back up.',
       fix: [
-        'Do not restart any node. Stop whatever writes to the metadata store directly.',
+        {
+          text: 'Do not restart any node. Stop whatever writes to the metadata store directly.',
+          dangerous: true,
+        },
         {
           text: 'Ask the Restate team for help to restore {key}. It cannot be patched, because the versions differ. To show the value:',
           command: preflight('metadata', 'get', '{key}'),

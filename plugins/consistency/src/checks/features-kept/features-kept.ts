@@ -21,12 +21,18 @@ export const featuresKept = defineCheck({
         {
           text: 'Upgrade the servers that are older than 1.7, and do not restart any other server. To show the versions:',
           command: preflight('status', '-v'),
+          dangerous: true,
         },
         {
           text: 'Then restore the features in nodes_config. The command applies the change immediately, even with --dry-run:',
           command: restatectl('metadata', 'patch', '--key', 'nodes_config', '--patch', '{patch}'),
+          dangerous: true,
         },
-        { text: 'Restart the nodes that have started since {earlierAt}, one at a time.', tasks: ['restart'] },
+        {
+          text: 'Restart the nodes that have started since {earlierAt}, one at a time.',
+          tasks: ['restart'],
+          dangerous: true,
+        },
       ],
     },
     'features-at-risk': {

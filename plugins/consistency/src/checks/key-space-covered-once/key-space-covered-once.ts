@@ -34,6 +34,7 @@ export const keySpaceCoveredOnce = defineCheck({
         {
           text: 'Then extend the partition below or above the gap. The command applies the change immediately, even with --dry-run:',
           command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', '<PATCH>'),
+          dangerous: true,
         },
       ],
     },
@@ -44,11 +45,12 @@ export const keySpaceCoveredOnce = defineCheck({
       impact:
         'Nodes reject this partition table and keep the previous one. A node that restarts cannot load the table and does not start.',
       fix: [
-        'Do not restart any node.',
+        { text: 'Do not restart any node.', dangerous: true },
         patchFormat,
         {
           text: 'Then restore the old ranges. The command applies the change immediately, even with --dry-run:',
           command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', '<PATCH>'),
+          dangerous: true,
         },
       ],
     },
@@ -58,11 +60,12 @@ export const keySpaceCoveredOnce = defineCheck({
       details: 'Start and end of the range: {ranges}.',
       impact: 'The partition has no keys, and nodes may reject the partition table.',
       fix: [
-        'Do not restart any node.',
+        { text: 'Do not restart any node.', dangerous: true },
         patchFormat,
         {
           text: 'Then correct the range. The command applies the change immediately, even with --dry-run:',
           command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', '<PATCH>'),
+          dangerous: true,
         },
       ],
     },
@@ -83,10 +86,11 @@ export const keySpaceCoveredOnce = defineCheck({
 })
 
 const restoring = (patch: string, { kind }: Fault): readonly ActionText[] => [
-  ...(kind === 'gap' ? [] : ['Do not restart any node.']),
+  ...(kind === 'gap' ? [] : [{ text: 'Do not restart any node.', dangerous: true }]),
   {
     text: 'Restore the original ranges. The command applies the change immediately, even with --dry-run:',
     command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', patch),
+    dangerous: true,
   },
 ]
 

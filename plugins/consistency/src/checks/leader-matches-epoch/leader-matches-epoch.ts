@@ -36,7 +36,10 @@ export const leaderMatchesEpoch = defineCheck({
       impact:
         'The next leader may use the same epoch again. A leader stores its epoch before it starts to lead, so the metadata store has lost changes.',
       fix: [
-        'Do not restart the nodes of {partition|this partition|these partitions} yet.',
+        {
+          text: 'Do not restart the nodes of {partition|this partition|these partitions} yet.',
+          dangerous: true,
+        },
         {
           text: 'Find out who wrote {key}, or whether the metadata store was restored from a backup. To show the stored epoch:',
           command: restatectl('metadata', 'get', '--key', '{key}'),

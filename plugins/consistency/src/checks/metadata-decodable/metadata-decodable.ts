@@ -17,7 +17,7 @@ export const metadataDecodable = defineCheck({
       impact:
         'Nodes keep the value that they have in memory. A node that restarts, or a leader election that needs {key}, fails.',
       fix: [
-        'Do not restart any node.',
+        { text: 'Do not restart any node.', dangerous: true },
         {
           text: 'Check whether Restate can read the value:',
           command: restatectl('metadata', 'get', '--key', '{key}'),

@@ -16,10 +16,11 @@ export const namesLeadToNodes = defineCheck({
       impact:
         'A node finds its own entry by its name when it starts. With a wrong entry, it registers as a different node, or as a new one.',
       fix: [
-        'Do not restart any node.',
+        { text: 'Do not restart any node.', dangerous: true },
         {
           text: 'Correct name_lookup in nodes_config, which was probably edited by hand. The command applies the change immediately, even with --dry-run:',
           command: restatectl('metadata', 'patch', '--key', 'nodes_config', '--patch', '{patch}'),
+          dangerous: true,
         },
       ],
     },

@@ -21,6 +21,7 @@ export const partitionCountMatches = defineCheck({
         {
           text: 'If no partition is missing, correct num_partitions. The command applies the change immediately, even with --dry-run:',
           command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', '{patch}'),
+          dangerous: true,
         },
       ],
     },
@@ -30,10 +31,11 @@ export const partitionCountMatches = defineCheck({
       details: 'The table has {found} entries. IDs with several entries: {ids}.',
       impact: 'Nodes use only one of the entries. The keys of the other entries belong to no partition.',
       fix: [
-        'Do not restart any node.',
+        { text: 'Do not restart any node.', dangerous: true },
         {
           text: 'Correct the table. For <PATCH>, use a JSON patch in quotes. The command applies the change immediately, even with --dry-run:',
           command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', '<PATCH>'),
+          dangerous: true,
         },
       ],
     },

@@ -52,6 +52,7 @@ export const partitionHasLog = defineCheck({
         {
           text: 'Correct the wrong log_id. For <PATCH>, use a JSON patch in quotes. The command applies the change immediately, even with --dry-run:',
           command: restatectl('metadata', 'patch', '--key', 'partition_table', '--patch', '<PATCH>'),
+          dangerous: true,
         },
       ],
     },

@@ -58,6 +58,7 @@ export const removedNodesUnused = defineCheck({
         {
           text: 'Then take snapshots, and trim the old segments. Repeat this until none of them is left. It needs a snapshot repository (`worker.snapshots.destination`):',
           command: restatectl('snapshots', 'create', '{places}', '--trim-log'),
+          dangerous: true,
         },
       ],
     },

@@ -49,6 +49,7 @@ export const sameVersionSameBody = defineCheck({
         {
           text: 'Write the right content again. It gets a new version, which all nodes load. For <PATCH>, use a JSON patch in quotes. The command applies the change immediately, even with --dry-run:',
           command: restatectl('metadata', 'patch', '--key', '{key}', '--patch', '<PATCH>'),
+          dangerous: true,
         },
       ],
     },

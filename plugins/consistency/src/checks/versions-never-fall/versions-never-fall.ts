@@ -20,7 +20,10 @@ export const versionsNeverFall = defineCheck({
       impact:
         'Changes are lost: the metadata store was overwritten, or restored from a backup. Nodes ignore the store until its versions are higher than theirs.',
       fix: [
-        'Do not restart any node, because the nodes may have the only copy in memory. To see what they still have, check consistency/cache-not-ahead.',
+        {
+          text: 'Do not restart any node, because the nodes may have the only copy in memory. To see what they still have, check consistency/cache-not-ahead.',
+          dangerous: true,
+        },
         {
           text: 'Find out who wrote {key}. To show the stored value:',
           command: restatectl('metadata', 'get', '--key', '{key}'),
@@ -37,8 +40,11 @@ export const versionsNeverFall = defineCheck({
       details: '{key} could not be found through {node}. At {earlierAt}, {key|it|they} had version {before}.',
       impact: 'Restate starts over without {key}, and contradicts earlier decisions.',
       fix: [
-        'Do not restart any node, and do not provision anything.',
-        'Find out who deleted {key}, and restore {key|it|them} from a backup of the metadata store.',
+        { text: 'Do not restart any node, and do not provision anything.', dangerous: true },
+        {
+          text: 'Find out who deleted {key}, and restore {key|it|them} from a backup of the metadata store.',
+          dangerous: true,
+        },
       ],
     },
   },

@@ -51,6 +51,7 @@ export const archivedRecordsTrimmed = defineCheck({
         {
           text: 'Take snapshots and trim the logs. Run it again after a minute, because the first time may not trim all segments:',
           command: restatectl('snapshots', 'create', '--trim-log'),
+          dangerous: true,
         },
       ],
     },

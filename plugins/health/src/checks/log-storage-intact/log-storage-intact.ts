@@ -33,8 +33,9 @@ export const logStorageIntact = defineCheck({
             'read-write',
             '--force',
           ),
+          dangerous: true,
         },
-        { text: 'Then start restate-server on {node}.', tasks: ['restart'], on: '{node}' },
+        { text: 'Then start restate-server on {node}.', tasks: ['restart'], on: '{node}', dangerous: true },
         {
           text: 'If the data is gone for good, keep all other log servers running. To replace {node}, see:',
           command: preflight('explain', 'health/log-storage-intact'),

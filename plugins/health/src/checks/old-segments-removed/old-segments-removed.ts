@@ -32,6 +32,7 @@ export const oldSegmentsRemoved = defineCheck({
         {
           text: 'Take snapshots and trim the logs. Run it again after a minute, because the first time may not remove all segments:',
           command: restatectl('snapshots', 'create', '--trim-log'),
+          dangerous: true,
         },
       ],
     },

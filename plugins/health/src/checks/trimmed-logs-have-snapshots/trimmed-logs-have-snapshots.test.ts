@@ -1,6 +1,7 @@
 import { facts } from '@restate-preflight/core'
+import { evaluateCheck, lifecycleOf } from '@restate-preflight/core/host'
 import { clusterBuilder, testCheck, type ClusterBuilder } from '@restate-preflight/testkit'
-import { describe, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { withSnapshots } from '../../../test/snapshots.ts'
 import { trimmedLogsHaveSnapshots } from './trimmed-logs-have-snapshots.ts'
 
@@ -111,3 +112,16 @@ testCheck({ describe, it }, trimmedLogsHaveSnapshots, {
     },
   ],
 })
+
+it.each([
+  ['is about to read', hourly, 20, 'RP6009'],
+  ['should have read', hourly, 90, 'RP6004'],
+  ['never reads', {}, 20, 'RP6004'],
+])(
+  'lets the run wait only for a result that is near, if the leader %s the repository',
+  (_, settings, uptimeSeconds, code) => {
+    const snapshot = withSnapshots(trimmed(), settings, { uptimeSeconds }).build()
+    const input = { snapshot, lifecycle: lifecycleOf(snapshot), options: { maxAgeMs: 10_000 } }
+    expect(evaluateCheck(trimmedLogsHaveSnapshots, input)[0]?.outcome).toMatchObject({ error: { code } })
+  },
+)

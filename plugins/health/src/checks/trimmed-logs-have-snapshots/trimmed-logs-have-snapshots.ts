@@ -1,13 +1,15 @@
 import {
   defineCheck,
+  errorRecord,
   facts,
   freshness,
   newestView,
   nodeKey,
+  type ReplicaOnNode,
   replicasIn,
   restatectl,
 } from '@restate-preflight/core'
-import type { ClusterStateView } from '@restate-preflight/core/model'
+import type { ClusterStateView, NodeSettings } from '@restate-preflight/core/model'
 
 export const trimmedLogsHaveSnapshots = defineCheck({
   id: 'health/trimmed-logs-have-snapshots',
@@ -42,7 +44,7 @@ export const trimmedLogsHaveSnapshots = defineCheck({
       ],
     },
   },
-  run({ target, options, facts, available, report, unknown }) {
+  run({ target, options, facts, available, nameOf, report, unknown }) {
     const trimPoint = BigInt(facts.trimPoint)
     const workers = facts.register.nodes.filter(({ roles }) => roles.includes('worker'))
     // A single worker does not need snapshots, and Restate trims its logs without them.
@@ -61,6 +63,10 @@ export const trimmedLogsHaveSnapshots = defineCheck({
     const leader = replicas.find(({ replica }) => replica.effectiveMode === 'leader')
     if ((leader?.replica.archivedLsn ?? null) === null) {
       if (settings.length === 0) return unknown('no worker reports whether it has a snapshot destination')
+      if (leader !== undefined && willRead(leader, available('settings').get(nodeKey(leader.node.id)))) {
+        const message = `${nameOf(leader.node.id)} has just started, and has not read the snapshot repository yet`
+        return unknown(errorRecord('RP6009', { target: nodeKey(leader.node.id), message }))
+      }
       if (hasDestination) return unknown('its leader has not read the latest snapshot')
     }
     // Usually, records are trimmed only once a snapshot contains them. After a failover, the leader may know an older one.
@@ -81,6 +87,14 @@ export const trimmedLogsHaveSnapshots = defineCheck({
     )
   },
 })
+
+/** A worker with a schedule reads its latest snapshots for the first time 30 to 60 s after it has started. */
+const willRead = ({ node }: ReplicaOnNode, settings: NodeSettings = {}): boolean =>
+  node.uptimeSeconds < 75 &&
+  (settings['worker.snapshots.destination'] ?? null) !== null &&
+  (settings['worker.snapshots.snapshot-interval'] ??
+    settings['worker.snapshots.snapshot-interval-num-records'] ??
+    null) !== null
 
 /** A worker forgets the snapshots that it has taken when it stops. The next leader usually takes a new one within a day. */
 const hasRunForOneDay = (view: ClusterStateView, worker: number): boolean =>

@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
 import type { LogProvider } from '@restate-preflight/core/model'
-import { clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
+import { clusterBuilder, testCheck, unprovisionedBuilder, withLocalLogs } from '@restate-preflight/testkit'
 import { describe, it } from 'vitest'
 import { logProviderReplicated } from './log-provider-replicated.ts'
 
@@ -8,8 +8,37 @@ const withProvider = (defaultProvider: LogProvider, nodes = 3) =>
   clusterBuilder({ nodes }).change(facts.logs, (logs) => ({ ...logs, defaultProvider }))
 
 testCheck({ describe, it }, logProviderReplicated, {
-  passes: [{ name: 'a cluster with the replicated provider', snapshot: clusterBuilder() }],
+  passes: [
+    { name: 'a cluster with the replicated provider', snapshot: clusterBuilder() },
+    {
+      name: 'local logs that the first node replicated before partitions moved',
+      snapshot: withLocalLogs(clusterBuilder(), { moved: [0, 1], sequencer: 1 }),
+    },
+  ],
   finds: [
+    {
+      name: 'local logs whose partitions have not moved, as a risk',
+      snapshot: withLocalLogs(clusterBuilder()),
+      findings: [{ message: 'not-replicated', targets: ['cluster'] }],
+    },
+    {
+      name: 'a partition that has moved away from its local log',
+      snapshot: withLocalLogs(clusterBuilder(), { moved: [0, 1] }),
+      findings: [
+        {
+          message: 'data-split',
+          targets: ['cluster'],
+          data: { partitions: ['1'], origin: ['N1'], movedTo: ['N2'] },
+        },
+      ],
+    },
+    {
+      name: 'a partition that moved before the provider was changed',
+      snapshot: withLocalLogs(clusterBuilder(), { moved: [0], sequencer: 3 }),
+      findings: [
+        { message: 'data-split', targets: ['cluster'], data: { partitions: ['0'], movedTo: ['N3'] } },
+      ],
+    },
     {
       name: 'the local provider on three nodes',
       snapshot: withProvider({ kind: 'local' }),
@@ -35,6 +64,11 @@ testCheck({ describe, it }, logProviderReplicated, {
     },
   ],
   unknown: [
+    {
+      name: 'a local log whose partition could not be read',
+      snapshot: withLocalLogs(clusterBuilder(), { sequencer: 2 }).lose(facts.epoch, '1', 'RP3001'),
+      targets: ['cluster'],
+    },
     {
       name: 'an unknown provider',
       snapshot: withProvider({ kind: 'unknown', name: 'remote' }),

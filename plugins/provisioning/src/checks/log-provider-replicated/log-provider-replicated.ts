@@ -1,13 +1,44 @@
-import { canStoreLogs, defineCheck, facts, restatectl } from '@restate-preflight/core'
+import {
+  canStoreLogs,
+  clusterSubject,
+  defineCheck,
+  facts,
+  nodeKey,
+  preflight,
+  restatectl,
+} from '@restate-preflight/core'
+import { type SplitPartition, splitPartitions, startsOnOneNode } from '@restate-preflight/core/host'
 
 export const logProviderReplicated = defineCheck({
   id: 'provisioning/log-provider-replicated',
   should: 'a cluster with several nodes uses the replicated log provider',
   tags: ['durability', 'gate'],
   severity: 'critical',
-  facts: { logs: facts.logs, register: facts.nodesConfiguration },
+  facts: {
+    logs: facts.logs,
+    register: facts.nodesConfiguration,
+    table: facts.partitionTable,
+    epochs: facts.epoch,
+  },
+  absence: { handled: ['table', 'epochs'] },
   settleMs: 0,
   messages: {
+    'data-split': {
+      summary: 'The data of {partitions|partition|partitions} {partitions} is split between nodes',
+      details:
+        '{partitions|Its log is|Their logs are} not replicated from the start: the oldest records are only on {origin}. {movedTo} took over without them.',
+      impact:
+        'Objects and workflows there have lost their earlier state, and calls that were open do not continue. New calls succeed, and build on the wrong state.',
+      fix: [
+        'Stop sending calls to the cluster.',
+        'Copy the data directory of {origin} to a safe place. It has the only copy of the earlier records.',
+        'Do not take snapshots or trim logs, because that makes the loss final. Changing the log provider does not bring the data back.',
+        {
+          text: 'To decide which data to keep, see:',
+          command: preflight('explain', 'provisioning/log-provider-replicated'),
+        },
+      ],
+    },
     'not-replicated': {
       summary: 'New logs are stored on only one of the {nodes} nodes',
       details: 'The default log provider is {provider}.',
@@ -21,19 +52,32 @@ export const logProviderReplicated = defineCheck({
         {
           text: 'Keep all nodes running until the old segments are trimmed, because each is on a single node. This needs a snapshot repository (`worker.snapshots.destination`):',
           command: restatectl('snapshots', 'create', '--trim-log'),
+          dangerous: true,
         },
       ],
     },
   },
-  run({ facts, report, unknown, notApplicable }) {
+  run({ facts, read, report, unknown, notApplicable }) {
     const nodes = facts.register.nodes.length
     const provider = facts.logs.defaultProvider
     if (nodes < 2) return notApplicable('the cluster has only one node')
+    if (facts.logs.logs.some(startsOnOneNode)) {
+      const table = read('table', clusterSubject)
+      const epochs = new Map(table.partitions.map(({ id }) => [String(id), read('epochs', String(id))]))
+      const split = splitPartitions({ configuration: facts.register, table, logs: facts.logs, epochs })
+      if (split.length > 0) return report('data-split', dataOf(split), { magnitude: split.length })
+    }
     if (provider.kind === 'replicated') return
     if (provider.kind === 'unknown') return unknown(`unknown log provider "${provider.name}"`)
     const isPossible = canStoreLogs(facts.register, { node: 2 })
     report('not-replicated', { nodes, provider: provider.kind }, isPossible ? {} : { fix: addServers })
   },
+})
+
+const dataOf = (split: readonly SplitPartition[]) => ({
+  partitions: split.map(({ partition }) => String(partition)),
+  origin: [...new Set(split.map(({ origin }) => nodeKey(origin)))],
+  movedTo: [...new Set(split.map(({ movedTo }) => nodeKey(movedTo)))],
 })
 
 /** Without a second log server, Restate could not write to any log after the change. */

@@ -30,12 +30,18 @@ export const provisioningComplete = defineCheck({
       impact:
         'The store has lost its data, or the nodes use a different store than before. Nodes that restart cannot join, or lose their list of logs and partitions.',
       fix: [
-        'Do not provision, because that writes new, empty values. Do not stop any node, because the nodes have the last copies in memory.',
+        {
+          text: 'Do not provision, because that writes new, empty values. Do not stop any node, because the nodes have the last copies in memory.',
+          dangerous: true,
+        },
         {
           text: 'Check whether the nodes use the right metadata store: `metadata-client.addresses` must contain the addresses of these servers:',
           command: restatectl('metadata-server', 'list-servers'),
         },
-        'If it does, the store has lost its data. Restore it from its disks or a backup.',
+        {
+          text: 'If it does, the store has lost its data. Restore it from its disks or a backup.',
+          dangerous: true,
+        },
       ],
     },
   },
