@@ -46,6 +46,7 @@ const proofs = files(
   'impossible-replication',
   'more-outages',
   'outdated-server',
+  'serve-services',
   'single-node',
   'starved-nodes',
 )
