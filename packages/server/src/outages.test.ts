@@ -233,6 +233,11 @@ describe('an incident', () => {
     expect(changesIn([broken(await shop(), ['add', 'view']), failed]).changes).toBe('opened worse')
   })
 
+  it('about a handler is not resolved by a single check that does not examine services', async () => {
+    const [out, blind] = [broken(await shop(), ['add']), await reportOf('shop')]
+    expect(changesIn([out, blind, out, blind, blind]).changes).toBe('opened - - - resolved')
+  })
+
   it('that an earlier version has stored is not reported again, until a second handler breaks', async () => {
     const [one, two] = [broken(await shop(), ['add']), broken(await shop(), ['add', 'view'])]
     const stored = JSON.stringify(changesIn([one]).state, (key, value: unknown) =>

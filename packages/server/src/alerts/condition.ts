@@ -96,6 +96,10 @@ const outagesBefore = ({ outages, affectsCalls }: Condition, now: Condition): re
   return same.length > 0 ? same : ['cluster']
 }
 
+/** Whether a run could not have seen an outage of the condition, because it has not examined the services. */
+export const overlooks = ({ scope }: Report, { outages = [] }: Condition): boolean =>
+  scope?.services.status === 'not-examined' && outages.some(isServiceOutage)
+
 const wasChecked = (problem: string, { checks, scope }: Report): boolean =>
   (!isServiceOutage(problem) || scope?.services.status !== 'not-examined') &&
   !checks.some(

@@ -9,6 +9,7 @@ import {
   type Condition,
   conditionOf,
   failsByChange,
+  overlooks,
   waivedProblems,
 } from './condition.ts'
 import { contentOf, contentWithoutRun } from './content.ts'
@@ -85,11 +86,16 @@ export const afterRun = (before: AlertState, watched: Watched, report: Report): 
   const change = changeOf(incident, condition, waived, report)
   if (change === null) return { state, alerts: [] }
   const since = suspicion?.since ?? report.run.endedAt
+  const suspected = (kept: Condition): Transition => ({
+    state: { ...state, suspicions: [...state.suspicions, { profile, since, condition: kept }] },
+    alerts: [],
+  })
   if (condition !== null && needsSecondCheck({ change, condition, incident, suspicion, report, isFirst }))
-    return {
-      state: { ...state, suspicions: [...state.suspicions, { profile, since, condition }] },
-      alerts: [],
-    }
+    return suspected(condition)
+  // One failed read of the Admin API does not end an outage. A second one does, because services may no longer be checked at all.
+  const open = incident?.condition ?? null
+  if (change === 'resolved' && suspicion === undefined && open !== null && overlooks(report, open))
+    return suspected(open)
   const content = contentOf(watched.cluster, report, waived)
   return reported(state, watched, { change, condition, waived, content, since })
 }
