@@ -181,6 +181,23 @@ describe('a release that breaks a handler', () => {
     ])
   })
 
+  it('has no second event for a finding that only names its outages', async () => {
+    const [finding = expect.unreachable()] = (await reportOf('shop', failing())).findings
+    const [one, two] = [broken(await shop(), ['add']), broken(await shop(), ['add', 'pay'])]
+    const found = (report: Report, names: string): Report => ({
+      ...report,
+      cluster: {
+        ...report.cluster,
+        impact: { ...report.cluster.impact, problem: `all calls to ${names} fail` },
+      },
+      findings: [{ ...finding, targets: [], summary: `All calls to ${names} fail` }],
+    })
+    expect((await shownAfter(found(one, 'Cart/add'), found(two, 'Cart/add and Cart/pay'))).events).toEqual([
+      '12:00:00 run-0 all calls to Cart/add fail (until now)',
+      '12:01:00 run-1 all calls to Cart/pay fail (until now)',
+    ])
+  })
+
   it('is no later than the run that saw it, if the clock of the server is ahead', async () => {
     expect((await shownAfter(await shop(), await shop(30))).events).toEqual([
       '12:01:00 run-1 revision 2 of Cart was registered (dp_2)',

@@ -1,6 +1,11 @@
 import { type Finding, isSkipped } from '@restate-preflight/core'
 import { isCounted } from '@restate-preflight/core/host'
-import type { HistoryEventKind, NodeReport, Report } from '@restate-preflight/engine'
+import {
+  type HistoryEventKind,
+  type NodeReport,
+  outagesInReport,
+  type Report,
+} from '@restate-preflight/engine'
 import { callObservationsOf, wouldShowOutage } from './call-observations.ts'
 
 /** What periods are about. `services`: the runs of a profile have examined the services. That is not an event. */
@@ -26,7 +31,7 @@ export interface Observation {
   /** The node ID; empty for the cluster. For a finding, `CHECK/MESSAGE#KEY NODE`. For others, see `call-observations.ts`. */
   readonly subject: string
   readonly value: string
-  /** The name of the cluster or node, or the title of an outage or of a finding that counts. Empty if there is none. */
+  /** The name of the cluster or node, or the title of an outage or of a finding that counts and adds to the outages. Empty if there is none. */
   readonly label: string
 }
 
@@ -61,7 +66,7 @@ export const observationsOf = (report: Report): readonly Observation[] => {
               kind: 'finding',
               subject,
               value: '',
-              label: isCounted(finding) ? finding.summary : '',
+              label: isCounted(finding) && !namesOutage(finding, report) ? finding.summary : '',
             }) as const,
         ),
       ),
@@ -77,6 +82,12 @@ export const subjectsOf = ({ check, message, key, targets }: Finding): readonly 
   const nodes = targets.filter(({ kind }) => kind === 'node').slice(0, maxNodes)
   return nodes.length === 0 ? [about] : nodes.map(({ id }) => `${about} ${id}`)
 }
+
+/** Whether the title of a finding only repeats what does not work. Its outages are events of their own, each with its own start. */
+const namesOutage = ({ summary }: Finding, report: Report): boolean =>
+  [report.cluster.impact, ...outagesInReport(report)].some(
+    ({ problem }) => problem?.toLowerCase() === summary.toLowerCase(),
+  )
 
 const maxNodes = 100
 /** PostgreSQL limits the size of index entries. */

@@ -8,7 +8,7 @@ export type Change = Omit<HistoryEvent, 'run'> & { readonly runAt: number }
 /**
  * The events in the given periods, in the order in which they began: states other than `serving`, outages, findings, deployments that were
  * registered after `from`, and changes of everything else. What only repeats an event of the same run is left out: a finding about a node
- * whose state has changed, a finding with the words of an outage, and an outage that the state of the cluster names.
+ * whose state has changed, and an outage that the state of the cluster names.
  */
 export const eventsOf = (periods: readonly Period[], from: number): readonly Change[] => {
   const latest = new Map<string, Period>()
@@ -24,12 +24,10 @@ export const eventsOf = (periods: readonly Period[], from: number): readonly Cha
       troubled.add(`${nodeOf(period) ?? outageOfState[value]} ${since}`)
       events.push(eventOf(kind, period, value))
     } else if (kind === 'outage') {
-      troubled.add(`${period.label.toLowerCase()} ${since}`)
       if (!troubled.has(`${subject} ${since}`)) events.push(eventOf(kind, period, period.label))
     } else if (kind === 'finding') {
-      const isKnown = [nodeOf(period), period.label.toLowerCase()].some((one) =>
-        troubled.has(`${one} ${since}`),
-      )
+      const node = nodeOf(period)
+      const isKnown = node !== null && troubled.has(`${node} ${since}`)
       if (period.label !== '' && !isKnown) events.push(eventOf(kind, period, period.label))
     } else if (before !== undefined && before.value !== value) {
       events.push({ ...eventOf(kind, period, value), before: before.value })
