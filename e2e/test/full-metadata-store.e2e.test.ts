@@ -71,7 +71,7 @@ describe.skipIf(etcd.skip !== undefined)('a cluster whose etcd reaches its quota
     expect(await shown('wait', '--for', 'serving', '--timeout', '2m')).toMatch(/^0 /)
   })
 
-  it('allows no restart if writes fail while all nodes run', async () => {
+  it('allows no restart and is not serving if writes fail while all nodes run', async () => {
     await cluster.waitUntilServing()
     await store.fill()
     const registering = new AbortController()
@@ -89,6 +89,9 @@ describe.skipIf(etcd.skip !== undefined)('a cluster whose etcd reaches its quota
       }, eventually)
       expect(await shown('can-i', 'restart', 'n2', '--downtime', '2m')).toMatch(
         /^5 ✗ No: .* the metadata store refuses writes/,
+      )
+      expect(await shown('wait', '--for', 'serving', '--timeout', '20s')).toMatch(
+        /^4 .*the metadata store refuses writes/,
       )
     } finally {
       registering.abort()

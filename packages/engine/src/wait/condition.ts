@@ -178,7 +178,9 @@ const judgeCheck = (
   const { check } = planned
   // `wait` is stricter than `check`: a leader must have made progress since the previous snapshot.
   const others = before === undefined ? [] : [{ snapshot: before, isConclusive: true }]
-  const judged = judgeSnapshot([planned], withDerivedFacts(snapshot, others, neededFacts([check])), lifecycle)
+  // The snapshot has the metadata writes already, from a longer time.
+  const needs = neededFacts([check]).filter(({ id }) => id !== facts.metadataWrites.id)
+  const judged = judgeSnapshot([planned], withDerivedFacts(snapshot, others, needs), lifecycle)
   const nameOf = nodeNames(snapshot.nodes)
   const outcomes = judged.flatMap(({ judgements }) => judgements)
   const reasons = outcomes.flatMap(({ target, outcome }) => {

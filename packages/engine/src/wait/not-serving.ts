@@ -1,6 +1,7 @@
 import type { Lifecycle, Snapshot } from '@restate-preflight/core'
 import { outagesIn, waitingLeaders } from '@restate-preflight/core/host'
 import { factsInDoubt, withDerivedFacts } from '../confirm/derived-facts.ts'
+import { doubtAboutWrites } from './recent-writes.ts'
 
 /**
  * Why calls may not get through the cluster; null if they do. A wait is stricter than a check: it goes on until records have been seen to
@@ -11,6 +12,8 @@ export const whyCallsWait = (
   lifecycle: Lifecycle,
   before: Snapshot | undefined,
 ): string | null => {
+  const doubt = doubtAboutWrites(snapshot)
+  if (doubt !== null) return doubt
   const idle = new Set(
     waitingLeaders(snapshot, before)
       .filter(({ progress }) => progress === 'stuck' || progress === 'unproven')

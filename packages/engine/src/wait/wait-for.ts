@@ -14,6 +14,7 @@ import type { WaitReport, WaitState, WaitStep } from '../report/wait-report.ts'
 import type { SnapshotSource } from '../source.ts'
 import { pauseMs, type Streak, streakAfter } from './backoff.ts'
 import { judgeCondition, needsOf, type Condition, type ConditionOutcome } from './condition.ts'
+import { recentWrites, withMetadataWrites } from './recent-writes.ts'
 
 export interface WaitInput {
   readonly source: SnapshotSource
@@ -63,6 +64,8 @@ type WaitPlan = Pick<WaitInput, 'conditions' | 'holdMs'>
 interface Watched {
   readonly startedMs: number
   readonly seen: Seen
+  /** The write counts of the last seconds. */
+  readonly writes: readonly Snapshot[]
   readonly step: WaitStep
   readonly timeline: readonly WaitStep[]
   readonly streak: Streak
@@ -117,8 +120,13 @@ const watchedAfter = (before: Watched | undefined, read: Read, conditions: reado
   const rpcs = (before?.rpcs ?? 0) + snapshot.cost.rpcs
   // A snapshot that was cut short is incomplete, so the previous one is more useful.
   if (read.isCutShort && before !== undefined) return { ...before, polls, rpcs }
-  const { startedMs = read.startedMs, timeline = [], changedMs = endedMs } = before ?? {}
-  const seen = see({ snapshot, before: before?.seen.snapshot, conditions, timeline })
+  const { startedMs = read.startedMs, timeline = [], writes = [], changedMs = endedMs } = before ?? {}
+  const seen = see({
+    snapshot: withMetadataWrites(snapshot, writes),
+    before: before?.seen.snapshot,
+    conditions,
+    timeline,
+  })
   const step = stepOf(seen, conditions, timeline, endedMs - startedMs)
   const streak = streakAfter(before?.streak, [
     step.state,
@@ -132,6 +140,7 @@ const watchedAfter = (before: Watched | undefined, read: Read, conditions: reado
   return {
     startedMs,
     seen,
+    writes: recentWrites(writes, snapshot),
     step,
     timeline: hasChanged && timeline.length < maxTimeline ? [...timeline, step] : timeline,
     streak,

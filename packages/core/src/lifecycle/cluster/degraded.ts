@@ -13,7 +13,7 @@ export const degraded: ClusterStateDefinition = {
   state: 'degraded',
   meaning: 'The cluster works, but a node, a log or a partition does not.',
   holds:
-    'a node is not serving, the metadata store could not be read, logs, replica sets or partition leaders are missing, a log cannot be written to, a leader makes no progress, no ingress runs, a probe is refused or not answered, or no admin node reports the leaders reliably',
+    'a node is not serving, the metadata store could not be read or refuses writes, logs, replica sets or partition leaders are missing, a log cannot be written to, a leader makes no progress, no ingress runs, a probe is refused or not answered, or no admin node reports the leaders reliably',
   usualSeconds: null,
   ends: 'from-outside',
   stage: 2,
@@ -76,6 +76,7 @@ const endOf = ({ because, partitions }: Outage): readonly string[] => {
   if (because === 'no-leader') return [`a leader for ${counted(partitions.length, 'partition')}`]
   if (because === 'log-closed') return [`${counted(partitions.length, 'log')} to accept writes`]
   if (because === 'no-progress' || because === 'log-unreached') return ['records to be stored and applied']
+  if (because === 'unwritable') return ['the metadata store to accept writes']
   return ['calls to get through']
 }
 

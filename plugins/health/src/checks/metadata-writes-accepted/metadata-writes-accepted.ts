@@ -27,7 +27,7 @@ export const metadataWritesAccepted = defineCheck({
       ],
     },
   },
-  run({ facts, look, report, unknown, notApplicable }) {
+  run({ facts, lifecycle, look, report, unknown, notApplicable }) {
     const writes = look('writes')
     if (!hasExternalMetadataStore(facts.configuration))
       return notApplicable('the nodes store the metadata themselves')
@@ -37,6 +37,7 @@ export const metadataWritesAccepted = defineCheck({
         : unknown(writes.error)
     if (writes.value.state !== 'refused') return
     const { nodes, failed } = writes.value
-    report('writes-refused', { nodes, failed })
+    const causes = lifecycle.outages.filter(({ because }) => because === 'unwritable')
+    report('writes-refused', { nodes, failed }, { causes })
   },
 })
