@@ -1,14 +1,13 @@
 /**
- * Proves that a pass and a failure are correct: a service is called on keys of all partitions while faults are injected and removed,
+ * Proves that a pass and a failure are correct: services are called while faults of services and of nodes are injected and removed,
  * and the results of the tool are compared with those of the callers. Clusters have all roles on each node, one admin node, or
- * separate roles.
+ * separate roles. Healthy workloads that resemble faults run all the time.
  *
  *   npm run proof:truth [-- --seeds 1,2,3 --minutes 20 --cli PATH --out DIR]
+ *   npm run proof:truth -- --seeds 1 --only endpoint-stops,blip     only these faults of services, or `services` for all of them
  *
- * The exit code is 1 if a result was wrong, and 2 if one of them was a false pass.
- *
- * False pass: exit code 0 while a partition answers neither calls from before the check nor calls from after it through the same node.
- * False alarm: exit code 1 although all nodes were running and all calls were answered for 40 s. See truth-proof/verdicts.ts.
+ * The exit code is 1 if a result was wrong, and 2 if one of them was a false pass. The rules are in truth-proof/judgement.ts, and
+ * described in docs/reference/figures.md.
  */
 import { mkdir, mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -17,11 +16,21 @@ import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { mountDisk } from '@restate-preflight/local-cluster'
 import { serveCounter } from './truth-proof/counter-service.ts'
+import { layoutOf } from './truth-proof/layouts.ts'
 import { enterOwnNetwork } from './truth-proof/network.ts'
 import { randomOf } from './truth-proof/random.ts'
 import { play, type Played, type Setting } from './truth-proof/round.ts'
 import { scheduleOf } from './truth-proof/schedule.ts'
-import { closingLine, isProven, tableOf, type Tally } from './truth-proof/summary.ts'
+import { serviceFaultsNamed } from './truth-proof/service-faults.ts'
+import {
+  closingLine,
+  falsePassesOf,
+  isProven,
+  partsTableOf,
+  partTallyOf,
+  tableOf,
+  type Tally,
+} from './truth-proof/summary.ts'
 
 const partitions = 8
 
@@ -34,8 +43,10 @@ const { values: options } = parseArgs({
       default: fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url)),
     },
     out: { type: 'string' },
+    only: { type: 'string' },
   },
 })
+const only = options.only === undefined ? undefined : serviceFaultsNamed(options.only)
 
 const startedMs = performance.now()
 const say = (kind: string, text: string): void => {
@@ -72,7 +83,9 @@ const proveSeed = async (
   const beganMs = performance.now()
   const random = randomOf(seed)
   const played: Played[] = []
-  const rounds = scheduleOf({ seed, minutes, partitions, canFillDisk, canCut: setting.canCut })
+  const rounds = only
+    ? [{ layout: layoutOf(seed, 0), serviceFaults: only, steps: [] }]
+    : scheduleOf({ seed, minutes, partitions, canFillDisk, canCut: setting.canCut })
   for (const [index, round] of rounds.entries()) {
     say('round', `${index + 1} of ${rounds.length}, seed ${seed}, ${round.layout.name}`)
     played.push(await play(round, `seed-${seed}-round-${index + 1}`, { ...setting, random }))
@@ -84,16 +97,15 @@ const proveSeed = async (
     seed,
     minutes: (performance.now() - beganMs) / 60_000,
     checks: judged.length,
-    whileCalm: judged.filter(({ wasCalm }) => wasCalm).length,
-    whileHanging: judged.filter(({ callsHung }) => callsHung).length,
-    falsePasses: countOf('false pass'),
-    falseAlarms: countOf('false alarm'),
+    nodes: partTallyOf('nodes', judged),
+    services: partTallyOf('services', judged),
     inconclusive: countOf('inconclusive'),
     crashes: countOf('crash'),
     hangs: countOf('hang'),
     longestMs: Math.max(0, ...judged.map(({ run }) => run.endedMs - run.beganMs)),
     calls: calls.length,
     givenUp: calls.filter(({ givenUpMs }) => givenUpMs !== null).length,
+    gaps: played.flatMap((each) => each.gaps),
   }
 }
 
@@ -126,8 +138,9 @@ const main = async (): Promise<number> => {
     console.log(`interrupted by ${String(interruption.signal.reason)}`)
     return 130
   }
-  console.log(`\n${tableOf(tallies)}\n\n${closingLine(tallies)}`)
-  if (tallies.some(({ falsePasses }) => falsePasses > 0)) return 2
+  for (const { seed, gaps } of tallies) for (const gap of gaps) say('GAP', `seed ${seed}, ${gap}`)
+  console.log(`\n${tableOf(tallies)}\n\n${partsTableOf(tallies)}\n\n${closingLine(tallies)}`)
+  if (tallies.some((tally) => falsePassesOf(tally) > 0)) return 2
   return isProven(tallies) ? 0 : 1
 }
 

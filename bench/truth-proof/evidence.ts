@@ -2,20 +2,20 @@ import { rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LocalCluster } from '@restate-preflight/local-cluster'
 import type { Callers } from './calls.ts'
+import type { Judgement, Seen } from './judgement.ts'
 import type { ToolRun } from './tool.ts'
-import type { Intervention, Verdict } from './verdicts.ts'
 
 export interface Wrong {
   readonly run: ToolRun
-  readonly verdict: Verdict
-  readonly interventions: readonly Intervention[]
+  readonly verdict: Judgement['verdict']
+  readonly seen: Seen
   readonly callers: Callers
   readonly cluster: LocalCluster
 }
 
 /** Saves the actual state of the cluster next to the report and snapshot of a run, and renames the folder accordingly. */
 export const keepEvidence = async (folder: string, name: string, wrong: Wrong): Promise<string> => {
-  const { run, verdict, interventions, callers, cluster } = wrong
+  const { run, verdict, seen, callers, cluster } = wrong
   const seconds = (ms: number): string => `${((ms - run.beganMs) / 1_000).toFixed(1)} s`
   const tables = [
     ['partitions', 'list'],
@@ -39,11 +39,22 @@ export const keepEvidence = async (folder: string, name: string, wrong: Wrong): 
       up: node.running && !node.paused,
     })),
     // Times are relative to the start of the run.
-    interventions: interventions.map(({ text, beganMs, endedMs }) => ({
+    interventions: seen.interventions.map(({ text, beganMs, endedMs }) => ({
       text,
       began: seconds(beganMs),
       ended: endedMs === null ? null : seconds(endedMs),
     })),
+    breakages: seen.breakages.map(({ text, beganMs, repairedMs }) => ({
+      text,
+      began: seconds(beganMs),
+      repaired: repairedMs === null ? null : seconds(repairedMs),
+    })),
+    serviceCalls: seen.serviceCalls
+      .filter(({ endedMs }) => endedMs === null || endedMs > run.beganMs - 60_000)
+      .map(({ handler, beganMs, endedMs, error }) => {
+        const end = endedMs === null ? 'is open' : `ended at ${seconds(endedMs)}: ${error ?? 'as expected'}`
+        return `${handler} began at ${seconds(beganMs)}, ${end}`
+      }),
     unanswered: unanswered.map(({ partition, key, beganMs, givenUpMs, attempts }) => ({
       partition,
       key,

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { scheduleOf, type Plan } from './schedule.ts'
+import { plannedMs, scheduleOf, type Plan } from './schedule.ts'
+import { serviceFaultsNamed } from './service-faults.ts'
 
 const plan: Plan = {
   seed: 1,
@@ -34,8 +35,9 @@ describe('the schedule of faults', () => {
     const lengthMs = rounds
       .flatMap(({ steps }) => steps)
       .reduce((sum, { restMs, lastsMs }) => sum + restMs + lastsMs, 0)
+    const servicesMs = rounds.reduce((sum, { serviceFaults }) => sum + plannedMs(serviceFaults), 0)
     // Each round also needs 20 s to start its cluster.
-    expect(lengthMs + rounds.length * 20_000).toBe(minutes * 60_000)
+    expect(lengthMs + servicesMs + rounds.length * 20_000).toBe(minutes * 60_000)
     for (const { steps } of rounds)
       expect(steps.map(({ fault }) => fault.kind).indexOf('sealed log')).toBe(steps.length - 1)
   })
@@ -46,6 +48,18 @@ describe('the schedule of faults', () => {
     expect(cut.map(({ layout }) => layout.name)).toEqual(
       expect.arrayContaining(['one admin node', 'separate roles']),
     )
+  })
+
+  it.each([1, 7, 11])('has every fault of services in three seeds of 10 minutes from seed %i', (first) => {
+    const rounds = [0, 1, 2].flatMap((index) => scheduleOf({ ...plan, seed: first + index, minutes: 10 }))
+    const faults = new Set(rounds.flatMap(({ serviceFaults }) => serviceFaults))
+    expect(faults).toEqual(new Set(serviceFaultsNamed('services')))
+  })
+
+  it('has faults of services and of nodes in the short form for CI', () => {
+    const [round] = scheduleOf({ ...plan, seed: 10, minutes: 4 })
+    expect(round?.serviceFaults).toEqual(['dependency-fails', 'blip'])
+    expect(round?.steps.length).toBeGreaterThan(2)
   })
 
   it('does not fill a disk if none can be mounted', () => {

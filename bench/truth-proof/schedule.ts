@@ -1,5 +1,7 @@
 import { layoutOf, uniform, type Layout } from './layouts.ts'
 import { between, randomOf, shuffled, type Random } from './random.ts'
+import { lastingFaults, type ServiceFault } from './service-faults.ts'
+import { blipMs } from './service-verdicts.ts'
 
 export type Fault =
   | { readonly kind: 'kill' | 'hang' | 'stop' | 'restart'; readonly nodes: readonly string[] }
@@ -17,9 +19,10 @@ export interface Step {
   readonly lastsMs: number
 }
 
-/** The faults of one cluster. */
+/** The faults of one cluster. Those of services come first, while the nodes have time to become calm. */
 export interface Round {
   readonly layout: Layout
+  readonly serviceFaults: readonly ServiceFault[]
   readonly steps: readonly Step[]
 }
 
@@ -41,6 +44,13 @@ const cutMs = 60_000
 /** Long enough that a false alarm can be detected afterwards: see `calmMs` in verdicts.ts. */
 const calmRest = { fromMs: 70_000, toMs: 85_000 }
 const shortRest = { fromMs: 3_000, toMs: 20_000 }
+/** How long services work before their first fault. */
+export const warmUpMs = 25_000
+/** Estimates, because a fault of services lasts until a check had to fail, and the rest after it until a check had to pass. */
+const serviceFaultMs = 25_000
+const serviceRestMs = 15_000
+/** A round has one lasting fault of services for each of these periods. */
+const serviceEveryMs = 150_000
 
 /** Creates the same rounds for the same plan. */
 export const scheduleOf = (plan: Plan): readonly Round[] => {
@@ -48,14 +58,35 @@ export const scheduleOf = (plan: Plan): readonly Round[] => {
   const totalMs = plan.minutes * 60_000
   const count = Math.max(1, Math.round(totalMs / roundMs))
   const faults: Fault[] = []
+  const perRound = Math.max(1, Math.floor(totalMs / count / serviceEveryMs))
+  const lasting = lastingFaultsOf(plan.seed, count * perRound)
   return Array.from({ length: count }, (_, index) => {
     const layout = layoutOf(plan.seed, index)
     // Where nodes differ, few of them notice a broken connection.
     if (layout !== uniform && plan.canCut) faults.unshift({ kind: 'cut', nodes: ['n2', 'n3'] })
-    const steps = stepsOf(random, plan, faults, totalMs / count - startMs)
-    return { layout, steps: steps.map((step) => ({ ...step, fault: placed(step.fault, layout, random) })) }
+    const serviceFaults = lasting.slice(index * perRound, (index + 1) * perRound)
+    if (index % 2 === 0) serviceFaults.push('blip')
+    const steps = stepsOf(random, plan, faults, totalMs / count - startMs - plannedMs(serviceFaults))
+    return {
+      layout,
+      serviceFaults,
+      steps: steps.map((step) => ({ ...step, fault: placed(step.fault, layout, random) })),
+    }
   })
 }
+
+/** The time for the faults of services of a round. */
+export const plannedMs = (faults: readonly ServiceFault[]): number =>
+  faults.reduce((sum, fault) => sum + (fault === 'blip' ? blipMs : serviceFaultMs) + serviceRestMs, warmUpMs)
+
+/** Each seed continues the list where the previous one ended, so that consecutive seeds have all faults, in a random order. */
+const lastingFaultsOf = (seed: number, count: number): readonly ServiceFault[] =>
+  shuffled(
+    randomOf(seed),
+    Array.from({ length: count }, (_, index) =>
+      lastingFaults.at(((seed - 1) * count + index) % lastingFaults.length),
+    ).flatMap((fault) => fault ?? []),
+  )
 
 /** Faults are drawn for three nodes. In a larger layout, they hit any of its nodes. */
 const placed = (fault: Fault, { roles }: Layout, random: Random): Fault => {
@@ -77,7 +108,9 @@ const stepsOf = (
     if (faults.length === 0) faults.push(...faultsOf(random, plan))
     const [fault] = faults
     if (fault === undefined) break
-    const restMs = restOf(random, steps.length % 3 === 0 ? calmRest : shortRest)
+    const drawnMs = restOf(random, steps.length % 3 === 0 ? calmRest : shortRest)
+    // The faults of services take the place of the first rest.
+    const restMs = steps.length === 0 ? 0 : drawnMs
     const lastsMs = durationOf(random, fault)
     if (leftMs < restMs + lastsMs && steps.length > 0) break
     faults.shift()

@@ -3,13 +3,13 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LocalCluster } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
+import type { JudgedRun } from './judgement.ts'
 import { between, type Random } from './random.ts'
-import type { Run } from './verdicts.ts'
 
 /** 30 s to settle, 15 s for re-checks, 13 s for an RPC, and the same again for a busy machine. */
 const deadlineMs = (30 + 15 + 13 + 32) * 1_000
 
-export interface ToolRun extends Run {
+export interface ToolRun extends JudgedRun {
   /** The command without the folder of its files. */
   readonly command: string
   /** The value of the flag -s. */
@@ -39,22 +39,26 @@ export const runTool = async (
   const asksGate = random() < 0.2
   const args = [
     ...[asksGate ? 'gate' : 'check', '-s', addresses],
-    ...['-o', `json=${join(folder, 'report.json')}`],
+    ...['-o', `json=${join(folder, 'report.json')}`, '-o', `pretty=${join(folder, 'report.txt')}`],
     ...(asksGate ? ['--', 'true'] : ['--save-snapshot', join(folder, 'snapshot.json')]),
   ]
   const beganMs = performance.now()
   const result = await execute(cli, args, signal)
+  const endedMs = performance.now()
+  const report = await reportIn(folder).catch(() => undefined)
   return {
     beganMs,
-    endedMs: performance.now(),
+    endedMs,
     exitCode: result.exitCode ?? null,
     timedOut: result.timedOut,
     allUp: nodes.every((node) => node.running && !node.paused),
     addresses,
     command: `${asksGate ? 'gate' : 'check'} -s ${through.map(({ name }) => name).join(',')}`,
-    summary: (await summaryOf(folder)) ?? result.stderr.trim().split('\n').at(-1) ?? '',
+    summary: report ? summaryOf(report) : (result.stderr.trim().split('\n').at(-1) ?? ''),
+    blamesServices: report !== undefined && blamesServices(report),
   }
 }
+
 /** `gate` does not save a snapshot, so `check` takes one directly afterwards. */
 export const saveSnapshot = async (
   cli: string,
@@ -83,26 +87,34 @@ interface FoundFinding {
   readonly confirmation: string
 }
 
-/** The counted findings of the report in the folder. */
-export const findingsIn = async (folder: string): Promise<readonly FoundFinding[]> => {
-  const { findings } = JSON.parse(await readFile(join(folder, 'report.json'), 'utf8')) as {
-    readonly findings: readonly FoundFinding[]
-  }
-  return findings.filter(({ confirmation }) => confirmation !== 'transient')
+/** Only `outages` is missing in the reports of some versions. */
+interface FoundReport {
+  readonly verdict: string
+  readonly findings: readonly FoundFinding[]
+  readonly cluster: { readonly outages?: readonly { readonly kind: string }[] }
 }
 
-/** The verdict and the most severe findings of the report. Only uses fields that exist in all versions. */
-const summaryOf = async (folder: string): Promise<string | undefined> => {
-  try {
-    const { verdict, findings } = JSON.parse(await readFile(join(folder, 'report.json'), 'utf8')) as {
-      readonly verdict: string
-      readonly findings: readonly { readonly check: string; readonly severity: string }[]
-    }
-    const worst = ['critical', 'high'].flatMap((severity) =>
-      findings.filter((one) => one.severity === severity),
-    )
-    return [verdict, ...new Set(worst.map(({ check }) => check))].slice(0, 4).join(' ')
-  } catch {
-    return undefined
-  }
+const reportIn = async (folder: string): Promise<FoundReport> =>
+  JSON.parse(await readFile(join(folder, 'report.json'), 'utf8')) as FoundReport
+
+/** The counted findings of the report in the folder. */
+export const findingsIn = async (folder: string): Promise<readonly FoundFinding[]> =>
+  countedIn(await reportIn(folder))
+
+const countedIn = ({ findings }: FoundReport): readonly FoundFinding[] =>
+  findings.filter(({ confirmation }) => confirmation !== 'transient')
+
+/** The checks whose findings fail the run, the most severe first. */
+const failedChecks = (report: FoundReport): readonly string[] =>
+  ['critical', 'high'].flatMap((severity) =>
+    countedIn(report).flatMap((one) => (one.severity === severity ? [one.check] : [])),
+  )
+
+const summaryOf = (report: FoundReport): string => {
+  const outages = (report.cluster.outages ?? []).map(({ kind }) => `outage:${kind}`)
+  return [report.verdict, ...new Set([...outages, ...failedChecks(report)])].slice(0, 5).join(' ')
 }
+
+const blamesServices = (report: FoundReport): boolean =>
+  failedChecks(report).some((check) => check.startsWith('services/')) ||
+  (report.cluster.outages ?? []).some(({ kind }) => kind === 'handler')

@@ -52,7 +52,7 @@ const calmMs = 40_000
  */
 const unseenMs = 2_000
 /** Calls that take longer are not considered healthy. */
-const slowMs = 5_000
+export const slowMs = 5_000
 
 /**
  * Compares the result of a run with the results of the callers. Call it at least `answerMs` after the start of the last call that
