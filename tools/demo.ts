@@ -78,7 +78,7 @@ const story = async (cluster: LocalCluster): Promise<void> => {
   await cluster.waitUntilServing({ settled: true })
   expectExit(0, await preflight('check', '-s', address))
 
-  await refusedDeployment(cluster)
+  await releases(cluster)
 
   const victim = cluster.node('n3')
   showStep('One node is killed with kill -9.', 'The report shows the problem, its impact, and what to do.')
@@ -92,24 +92,38 @@ const story = async (cluster: LocalCluster): Promise<void> => {
   expectExit(0, await preflight('check', '-s', address, '-q'))
 }
 
-/** Afterwards, the deployment is removed again, because its endpoint stops. */
-const refusedDeployment = async (cluster: LocalCluster): Promise<void> => {
+const works = async (): Promise<void> => undefined
+const serveCart = (handlers: Readonly<Record<string, typeof works>>) =>
+  serveServices([service({ name: 'Cart', handlers })])
+
+/** Afterwards, the calls and deployments are removed again, because their endpoints stop. */
+const releases = async (cluster: LocalCluster): Promise<void> => {
   showStep(
     'The service Cart has scheduled calls, and its next version removes their handler.',
     'Restate would accept this version. `can-i register` needs only the Admin API to refuse it.',
   )
   const node = cluster.node('n1')
   const developer = developerAt(node)
-  const handler = async () => undefined
-  await using current = await serveServices([
-    service({ name: 'Cart', handlers: { add: handler, expire: handler } }),
-  ])
-  await using next = await serveServices([service({ name: 'Cart', handlers: { add: handler } })])
-  const deployment = await developer.register(current)
+  await using current = await serveCart({ add: works, expire: works })
+  await using incomplete = await serveCart({ add: works })
+  const deployments = [await developer.register(current)]
   const calls = await Promise.all(['2d', '4d', '6d'].map((delay) => developer.send('Cart/expire', { delay })))
-  expectExit(5, await preflight('can-i', 'register', next.uri, '--admin-url', node.adminUrl))
+  for (let count = 0; count < 20; count++) await developer.call('Cart/add')
+  expectExit(5, await preflight('can-i', 'register', incomplete.uri, '--admin-url', node.adminUrl))
+
+  showStep(
+    'Another version keeps the handler and is registered, but it has a bug in Cart/add.',
+    'All nodes are healthy. `check` sees how the calls end, and fails.',
+  )
+  const bug = () => Promise.reject(new TypeError("Cannot read properties of undefined (reading 'price')"))
+  await using broken = await serveCart({ add: bug, expire: works })
+  deployments.push(await developer.register(broken))
+  for (let count = 0; count < 20; count++) calls.push(await developer.send('Cart/add'))
+  await setTimeout(2_000, undefined, { signal: interruption.signal })
+  expectExit(1, await preflight('check', '-s', node.address))
+
   for (const call of calls) await developer.admin('PATCH', `/invocations/${call}/kill`)
-  await developer.remove(deployment)
+  for (const deployment of deployments) await developer.remove(deployment)
 }
 
 const main = async (): Promise<void> => {
