@@ -120,4 +120,3 @@ export type {
   PartitionsOutage,
 } from './outages/outage.ts'
 export { lastingHandlerOutages } from './outages/explained.ts'
-export type { Restarts } from './restarts-fact.ts'
