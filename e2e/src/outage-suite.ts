@@ -163,14 +163,19 @@ export const describeOutages = (version: ServerVersion): void => {
 
     it('finds an ingress that refuses calls, because waiting callers use up its limit', async () => {
       const { address, ingressUrl } = cluster.node('n1')
+      const reminders = () =>
+        developer.sql<{ readonly id: string }>(
+          "SELECT id FROM sys_invocation WHERE target_handler_name = 'remind' AND status <> 'completed'",
+        )
+      const before = (await reminders()).length
+      const stop = new AbortController()
       const waiting: Promise<Response>[] = []
-      await vi.waitFor(
-        async () => {
+      // Idle connections hold places too, and free them when they close, so callers keep arriving.
+      const arriving = (async () => {
+        for (; !stop.signal.aborted; await delay(50))
           waiting.push(fetch(`${ingressUrl}/Office/remind`, { method: 'POST' }))
-          expect((await Promise.race([waiting.at(-1), delay(300)]))?.status).toBe(429)
-        },
-        { ...eventually, interval: 10 },
-      )
+      })()
+      await vi.waitFor(async () => expect(await reminders()).toHaveLength(before + ingressLimit), eventually)
       const [report, waited] = await Promise.all([
         check(address, { args: ['health', '--settle', '0'] }),
         preflight(['wait', '--for', 'serving', '-s', address, '--timeout', '3s']),
@@ -180,10 +185,9 @@ export const describeOutages = (version: ServerVersion): void => {
       expect(findingOf(report, 'health/calls-answered').confirmation).toBe('confirmed')
 
       const cancel = async () => {
-        const open = await developer.sql<{ readonly id: string }>(
-          "SELECT id FROM sys_invocation WHERE target_handler_name = 'remind' AND status <> 'completed'",
-        )
-        for (const { id } of open) await developer.admin('PATCH', `/invocations/${id}/cancel`)
+        stop.abort()
+        await arriving
+        for (const { id } of await reminders()) await developer.admin('PATCH', `/invocations/${id}/cancel`)
         await Promise.all(waiting)
       }
       await solve(cluster, {

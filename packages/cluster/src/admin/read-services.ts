@@ -63,7 +63,7 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
         (status === 'paused' || secondsSince(since, now) >= freshSeconds),
     )
   const isBefore17 = api.version.startsWith('1.6.')
-  const ended = once(() => query<OutcomeRow>(outcomesQuery))
+  const ended = once(async () => ((await services()).length === 0 ? [] : query<OutcomeRow>(outcomesQuery)))
   /** Ages are compared with that of the last success, so those of later queries are measured from the time of its query too. */
   const asOfOutcomes = async <Row extends { readonly now: string }>(sql: string): Promise<readonly Row[]> => {
     const [rows, [outcome]] = await Promise.all([query<Row>(sql), ended()])
