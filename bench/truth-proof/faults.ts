@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import type { Disk, LocalCluster, LocalNode } from '@restate-preflight/local-cluster'
 import type { Callers } from './calls.ts'
 import { cut, reconnect } from './network.ts'
@@ -66,12 +67,22 @@ const stop = (node: LocalNode): Promise<void> =>
   node.stopGracefully({ timeoutMs: 15_000 }).catch(() => node.kill())
 
 /** The servers then create a new segment that starts at the end of the sealed one. */
-const seal = async (partition: number, { cluster }: Stage): Promise<void> => {
+const seal = async (partition: number, stage: Stage): Promise<void> => {
   const log = String(partition)
-  const { stdout } = await cluster.restatectl(['logs', 'find-tail', log])
-  const tail = Number(/(\d+)\s*$/u.exec(stdout)?.[1])
-  if (!Number.isInteger(tail)) throw new Error(`could not find the tail of log ${log}: ${stdout}`)
-  const sealed = await cluster.restatectl(['logs', 'forced-seal', log, String(tail + beyond), '--yes'])
+  const tail = await tailOf(log, stage)
+  const sealed = await stage.cluster.restatectl(['logs', 'forced-seal', log, String(tail + beyond), '--yes'])
   if (!sealed.stdout.includes('has been sealed'))
     throw new Error(`could not seal log ${log}: ${sealed.stdout}${sealed.stderr}`)
+}
+
+/** After the previous fault, the log servers may still be starting. */
+const tailOf = async (log: string, { cluster, signal }: Stage): Promise<number> => {
+  const lastMs = performance.now() + 30_000
+  for (;;) {
+    const { stdout } = await cluster.restatectl(['logs', 'find-tail', log])
+    const tail = Number(/(\d+)\s*$/u.exec(stdout)?.[1])
+    if (Number.isInteger(tail)) return tail
+    if (performance.now() > lastMs) throw new Error(`could not find the tail of log ${log}: ${stdout}`)
+    await delay(1_000, undefined, { signal })
+  }
 }
