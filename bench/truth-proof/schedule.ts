@@ -108,6 +108,11 @@ const stepsOf = (
     if (faults.length === 0) faults.push(...faultsOf(random, plan))
     const [fault] = faults
     if (fault === undefined) break
+    // A second cut would take the time of several other faults.
+    if (fault.kind === 'cut' && steps.some((step) => step.fault.kind === 'cut')) {
+      faults.shift()
+      continue
+    }
     const drawnMs = restOf(random, steps.length % 3 === 0 ? calmRest : shortRest)
     // The faults of services take the place of the first rest.
     const restMs = steps.length === 0 ? 0 : drawnMs
