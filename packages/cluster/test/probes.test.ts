@@ -76,11 +76,23 @@ describe('probes', () => {
   it.each([
     [401, [], 'RP2403'],
     [404, [], 'RP2402'],
-    [429, [], 'RP2402'],
     [504, [0, 1], undefined],
   ])('do not count the status %i as an answer', async (status, unanswered, code) => {
     using proxy = await serve(answering(status))
     expect(await through(proxy.url)).toEqual({ answered: [], unanswered, code })
+  })
+
+  it.each<[number, Parameters<typeof serve>[0]]>([
+    [429, answering(429)],
+    [503, (_, response) => response.writeHead(503).end()],
+  ])('take the status %i for a refusal, if no request gets through', async (refusedWith, respond) => {
+    using proxy = await serve(respond)
+    const snapshot = await collect({ ingress: { url: new URL(proxy.url) } })
+    expect(valueOf(snapshot, facts.probes)?.ingresses[0]).toMatchObject({
+      answered: [],
+      refusedWith,
+      error: null,
+    })
   })
 
   it('show nothing about the cluster if the port is closed', async () => {

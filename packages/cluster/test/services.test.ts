@@ -1,7 +1,15 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { facts, valueOf } from '@restate-preflight/core'
 import { serviceFacts } from '@restate-preflight/core/host'
 import { developerAt, serverVersions, serveServices, startCluster } from '@restate-preflight/local-cluster'
-import { handlers, object, service, type ObjectContext } from '@restatedev/restate-sdk'
+import {
+  type Context,
+  handlers,
+  object,
+  service,
+  type ObjectContext,
+  TerminalError,
+} from '@restatedev/restate-sdk'
 import { expect, it, vi } from 'vitest'
 import { openCluster, parseAddresses } from '../src/index.ts'
 
@@ -14,6 +22,14 @@ const fail = async (): Promise<void> => {
   throw new Error('out of "stock"\nsecond line')
 }
 
+const ping = async (): Promise<void> => undefined
+
+/** Failures are counted by the tenth of a second. */
+const check = async (_: Context, isValid: boolean): Promise<void> => {
+  await delay(120)
+  if (!isValid) throw new TerminalError('invalid address\nsecond line', { errorCode: 400 })
+}
+
 const definitions = [
   object({
     name: 'Cart',
@@ -21,6 +37,8 @@ const definitions = [
       add: async () => undefined,
       view: handlers.object.shared(async () => undefined),
       fail,
+      notify: async (context: ObjectContext) =>
+        context.serviceClient<{ ping: typeof ping }>({ name: 'Mail' }).ping(),
       callSelf: async (context: ObjectContext) => context.objectClient<Cart>(ownKey, context.key).add(),
       sendSelf: async (context: ObjectContext) => {
         context.objectSendClient<Cart>(ownKey, context.key).add()
@@ -32,7 +50,7 @@ const definitions = [
       retryPolicy: { maxAttempts: 2, initialInterval: 50, onMaxAttempts: 'pause' },
     },
   }),
-  service({ name: 'Mail', handlers: { fail, hang: () => new Promise<void>(() => undefined) } }),
+  service({ name: 'Mail', handlers: { fail, check, ping, hang: () => new Promise<void>(() => undefined) } }),
 ]
 
 const needs = new Set(Object.values(serviceFacts).map(({ id }) => id))
@@ -55,6 +73,9 @@ it.each(serverVersions)(
       await developer.send(`Cart/${target}`)
     await developer.send('Cart/a/add', { delay: '1h' })
     await developer.send('Mail/fail')
+    for (const isValid of [false, true, false, false])
+      await developer.call('Mail/check', isValid).catch(() => undefined)
+    await developer.call('Cart/a/notify')
 
     const snapshot = await vi.waitFor(async () => {
       const read = await cluster.collect({ needs })
@@ -83,7 +104,19 @@ it.each(serverVersions)(
       { name: 'view', kind: 'shared', isPublic: true },
     ])
     const { open = [], succeeded } = valueOf(snapshot, facts.invocations) ?? {}
-    expect(succeeded).toMatchObject([{ service: 'Cart' }])
+    expect(succeeded).toMatchObject([{ service: 'Cart' }, { service: 'Mail' }])
+    const outcomesOf = (name: string) =>
+      valueOf(snapshot, facts.outcomes)?.handlers.filter(({ handler }) => handler === name)
+    expect(outcomesOf('check')).toMatchObject([
+      {
+        deployment: id,
+        recent: { succeeded: 1, failed: 3, cancelled: 0 },
+        failedInARow: { count: 2, reason: '[400] invalid address' },
+        callers: [{ kind: 'ingress', name: null, count: 4 }],
+      },
+    ])
+    expect(outcomesOf('ping')).toMatchObject([{ callers: [{ kind: 'service', name: 'Cart', count: 1 }] }])
+    expect(outcomesOf('fail')).toMatchObject([{ retried: 1 }, { retried: 1 }])
     expect(open.filter(({ status }) => status === 'scheduled')).toMatchObject([
       { count: 1, deployment: null, lastDueInSeconds: expect.closeTo(3_550, -2.5) },
     ])
@@ -92,8 +125,16 @@ it.each(serverVersions)(
 
     for (const target of ['Mail/hang', 'Mail/hang', 'Cart/late/add']) await developer.send(target)
     await vi.waitFor(async () => {
-      const waiting = valueOf(await cluster.collect({ needs }), facts.callsWithoutSlot)
-      expect(waiting).toContainEqual(expect.objectContaining({ service: 'Cart', count: 1 }))
+      const read = await cluster.collect({ needs })
+      expect(valueOf(read, facts.callsWithoutSlot)).toContainEqual(
+        expect.objectContaining({ service: 'Cart', count: 1 }),
+      )
+      const unmoved = valueOf(read, facts.outcomes)?.handlers.flatMap(({ handler, unmoved }) =>
+        unmoved.map(({ state }) => `${handler} ${state}`),
+      )
+      expect(unmoved).toEqual(
+        expect.arrayContaining(['hang running', 'add behind-failure', 'add behind-call', 'add unstarted']),
+      )
     }, eventually)
   },
 )

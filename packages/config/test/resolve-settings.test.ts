@@ -48,6 +48,7 @@ describe('resolveSettings', () => {
       namespace: null,
       kubeContext: null,
       addressMap: {},
+      outageLimits: [],
       singleAddress: false,
       tls: {},
       tlsAnyHost: false,

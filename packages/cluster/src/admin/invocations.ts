@@ -70,7 +70,7 @@ export const failingIn = (row: FailingRow, isUsual: boolean): FailingCalls => {
     newestSeconds: row.newest.map(ageOf),
     queued: row.queued ?? 0,
     ...(isThrown(row) && (row.is_requested || isUsual) && { isPolling: true }),
-    partitionKeys: row.partition_keys.filter((key) => key !== null),
+    partitionKeys: row.partition_keys.flatMap((key) => (key === null ? [] : roughly(key))),
   }
 }
 
@@ -90,6 +90,9 @@ const callsIn = ({ service, handler, deployment, count, example }: CallsRow) => 
   count,
   example,
 })
+
+/** A partition key is a hash of the key of the user. Its first 16 bits show the partition, but not that key. */
+const roughly = (partitionKey: string): string => String((BigInt(partitionKey) >> 48n) << 48n)
 
 /** The server shortens the text, possibly in the middle of an escape sequence. */
 const unescaped = (text: string): string =>

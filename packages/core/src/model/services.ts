@@ -115,7 +115,7 @@ export interface FailingCalls extends Calls {
   readonly queued: number
   /** Set if the retries look intended: the handler has asked for them, or most of its successful calls were retried too. */
   readonly isPolling?: true
-  /** The partition keys of the calls in `newestSeconds`. Missing in snapshots of older versions. */
+  /** The partition keys of the calls in `newestSeconds`, rounded down to 16 bits. Missing in snapshots of older versions. */
   readonly partitionKeys?: readonly U64[]
 }
 
