@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
 import { planChecks, runChecks } from '@restate-preflight/engine'
-import { headlineOf, markdown, pretty } from '@restate-preflight/reporters'
+import { headlineOf, pretty, stepSummary } from '@restate-preflight/reporters'
 import {
   type ClusterBuilder,
   clusterBuilder,
@@ -132,5 +132,5 @@ it('never puts a check mark in front of an outage that does not count', async ()
   expect(effect).toMatch(
     /This outage does not count in the profile pre-deploy\. Not examined: calls, because /,
   )
-  expect([pretty(report).slice(0, 1), markdown(report).slice(0, 4)]).toEqual(['▲', '## ▲'])
+  expect([pretty(report).slice(0, 1), stepSummary(report).slice(0, 4)]).toEqual(['▲', '## ▲'])
 })

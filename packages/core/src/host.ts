@@ -174,7 +174,18 @@ export { errorKind, isDown, isGatewayFailure } from './error/silence.ts'
 export { outagesIn, partitionsOut } from './outages/outages-in.ts'
 export { offsetText, wrongClocks } from './cluster/clocks.ts'
 export { type Dispute, disputesIn } from './cluster/disputes.ts'
-export { explainsOutage } from './outages/explained.ts'
+export { explainsOutage, lastingHandlerOutages } from './outages/explained.ts'
 export { defaultOutageLimit, handlerProblem } from './outages/handlers.ts'
+export { historyOf, isExpected } from './outages/history.ts'
 export { isProbed } from './outages/ingress.ts'
 export type { Restarts } from './restarts-fact.ts'
+export { type LeaderPosition, leaderPositions } from './cluster/leader-progress.ts'
+export { newestView } from './cluster/newest-view.ts'
+export {
+  newestRaftConfiguration,
+  type RaftConfiguration,
+  raftConfigurations,
+  raftMembers,
+} from './cluster/raft.ts'
+export { logServerReadiness } from './cluster/role-readiness.ts'
+export type { ClusterOutage, HandlerOutage } from './outages/outage.ts'

@@ -19,15 +19,7 @@ export {
   type ReportFunction,
   type TextDetails,
 } from './check.ts'
-export { backlogOf, type LeaderPosition, leaderPositions } from './cluster/leader-progress.ts'
-export { newestView } from './cluster/newest-view.ts'
-export {
-  newestRaftConfiguration,
-  type RaftConfiguration,
-  raftConfigurations,
-  raftMembers,
-} from './cluster/raft.ts'
-export { logServerReadiness } from './cluster/role-readiness.ts'
+export { backlogOf } from './cluster/leader-progress.ts'
 export {
   type AbortSignalLike,
   type CollectorContext,
@@ -110,13 +102,4 @@ export {
   workWithout,
 } from './what-if/index.ts'
 export { counted, list } from './words.ts'
-export type {
-  ClusterOutage,
-  HandlerOutage,
-  IngressOutage,
-  MetadataOutage,
-  Outage,
-  OutageParts,
-  PartitionsOutage,
-} from './outages/outage.ts'
-export { lastingHandlerOutages } from './outages/explained.ts'
+export type { Outage } from './outages/outage.ts'

@@ -1,5 +1,11 @@
-import { componentsOf, factOf, facts, logServerReadiness, type Snapshot } from '@restate-preflight/core'
-import { closedLogs, lifecycleOf, partsOf, waitingLeaders } from '@restate-preflight/core/host'
+import { componentsOf, factOf, facts, type Snapshot } from '@restate-preflight/core'
+import {
+  closedLogs,
+  lifecycleOf,
+  logServerReadiness,
+  partsOf,
+  waitingLeaders,
+} from '@restate-preflight/core/host'
 import type { Ident } from '@restate-preflight/core/model'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'

@@ -1,4 +1,5 @@
-import { newestView, nodeKey, type Target } from '@restate-preflight/core'
+import { nodeKey, type Target } from '@restate-preflight/core'
+import { newestView } from '@restate-preflight/core/host'
 import type { ClusterStateView, ReplicaView } from '@restate-preflight/core/model'
 import type { Endings } from './silence.ts'
 

@@ -1,7 +1,6 @@
 import {
   counted,
   derived,
-  logServerReadiness,
   logWithId,
   nodeKey,
   type Cause,
@@ -12,6 +11,7 @@ import {
   type Target,
   type NameOf,
 } from '@restate-preflight/core'
+import { listNodes, logServerReadiness } from '@restate-preflight/core/host'
 import type {
   Ident,
   Log,
@@ -23,7 +23,6 @@ import type {
 } from '@restate-preflight/core/model'
 import { nodeIsDown, nodeWasRemoved, roleIsNotReady, storageIsLost } from './causes.ts'
 import type { Endings } from './silence.ts'
-import { listNodes } from '@restate-preflight/core/host'
 
 type ReplicatedLoglet = Extract<Loglet, { kind: 'replicated' }>
 

@@ -1,12 +1,5 @@
-import {
-  type Command,
-  counted,
-  type HandlerOutage,
-  lastingHandlerOutages,
-  type Lifecycle,
-  type Severity,
-} from '@restate-preflight/core'
-import { elapsed } from '@restate-preflight/core/host'
+import { type Command, counted, type Lifecycle, type Severity } from '@restate-preflight/core'
+import { elapsed, type HandlerOutage, lastingHandlerOutages } from '@restate-preflight/core/host'
 import type { Calls, Handler, Service } from '@restate-preflight/core/model'
 
 /** A check may report 100 findings. */

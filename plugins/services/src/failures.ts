@@ -1,10 +1,5 @@
-import {
-  type CheckContext,
-  clusterSubject,
-  facts,
-  type HandlerOutage,
-  lastingHandlerOutages,
-} from '@restate-preflight/core'
+import { type CheckContext, clusterSubject, facts } from '@restate-preflight/core'
+import { type HandlerOutage, lastingHandlerOutages } from '@restate-preflight/core/host'
 import type { Deployment, FailingCalls, Service } from '@restate-preflight/core/model'
 import { countOf, handlerOf, serviceNamed } from './calls.ts'
 

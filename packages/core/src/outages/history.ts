@@ -1,4 +1,4 @@
-import { durationSteps, type HandlerOutcomes } from '../model/index.ts'
+import { durationSteps, type FailingCalls, type HandlerOutcomes } from '../model/index.ts'
 
 /** How a handler did before, on all deployments, as far as Restate retains its calls. */
 export interface History {
@@ -14,6 +14,7 @@ export interface History {
   readonly isUsuallyQuick: boolean
 }
 
+/** The history of one handler, from its outcomes. */
 export const historyOf = (all: readonly HandlerOutcomes[]): History => {
   const sum = (countIn: (outcomes: HandlerOutcomes) => number): number =>
     all.reduce((total, outcomes) => total + countIn(outcomes), 0)
@@ -31,6 +32,15 @@ export const historyOf = (all: readonly HandlerOutcomes[]): History => {
     isUsuallyQuick: succeeded > 0 && usualSeconds <= 10,
   }
 }
+
+/** How long the first calls of a handler may wait or poll. */
+export const firstCallSeconds = 600
+
+/** Whether calls poll by retries, and have not done so for more than twice as long as any success took. */
+export const isExpected = (
+  { isPolling, oldestSeconds }: FailingCalls,
+  { succeeded, longestSeconds }: History,
+): boolean => isPolling === true && oldestSeconds < (succeeded === 0 ? firstCallSeconds : 2 * longestSeconds)
 
 /** How often a row of bad calls may be chance, and still count. */
 const chance = 1e-4

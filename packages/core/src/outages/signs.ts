@@ -5,7 +5,7 @@
 
 import { durationSteps, type FailingCalls, type UnmovedCalls } from '../model/index.ts'
 import type { HandlerRecord } from './handler-record.ts'
-import { isUnusual } from './history.ts'
+import { firstCallSeconds, isExpected, isUnusual } from './history.ts'
 import type { HandlerOutage } from './outage.ts'
 
 /** What one sign shows. */
@@ -103,7 +103,7 @@ const unmoved: Reader = (record, surroundings) => {
 
 /** While other calls succeed, at least a fifth has kept failing for more than 10 s, and further ones begin to. */
 const partlyRetried: Reader = (record, { minCalls }) => {
-  const failing = record.failing.filter((calls) => !isExpected(calls, record))
+  const failing = record.failing.filter((calls) => !isExpected(calls, record.history))
   const [oldest] = failing.toSorted((a, b) => b.oldestSeconds - a.oldestSeconds)
   const stuck = record.current.reduce((sum, { lately }) => sum + lately.retried, 0)
   const succeeded = record.current.reduce((sum, { lately }) => sum + lately.succeeded, 0)
@@ -124,16 +124,8 @@ const whereStuck: Readonly<Record<UnmovedCalls['state'], string>> = {
   unstarted: 'Restate has accepted calls, but does not start them',
 }
 
-/** How long the first calls of a handler may wait or poll. */
-const firstCallSeconds = 600
-
 /** Calls that had started before a fault can succeed a moment after it. */
 const overlapSeconds = 2
-
-/** Whether calls poll by retries, and have not done so for more than twice as long as any success took. */
-export const isExpected = (calls: FailingCalls, { history }: Pick<HandlerRecord, 'history'>): boolean =>
-  calls.isPolling === true &&
-  calls.oldestSeconds < (history.succeeded === 0 ? firstCallSeconds : 2 * history.longestSeconds)
 
 /** The longest pause of Restate's default retry policy, with its jitter. */
 const nextAttemptSeconds = 90
@@ -144,7 +136,7 @@ const failuresSince = (
   quietSeconds: number,
 ): readonly { readonly calls: FailingCalls; readonly seconds: number }[] =>
   record.failing
-    .filter((calls) => !isExpected(calls, record))
+    .filter((calls) => !isExpected(calls, record.history))
     .flatMap((calls) => {
       const { newestSeconds, oldestSeconds, count, status } = calls
       // A call without a pin moves to a new deployment with its next attempt, so its error may be that of the old one.
@@ -174,7 +166,7 @@ const failureSign = (
 
 /** Whether nothing is at work that these calls could wait for. */
 const cannotMove = ({ state }: UnmovedCalls, { siblings, isAnyCallRunning }: Surroundings): boolean => {
-  if (siblings.some((one) => one.failing.some((calls) => isExpected(calls, one)))) return false
+  if (siblings.some((one) => one.failing.some((calls) => isExpected(calls, one.history)))) return false
   return state === 'behind-failure' || (state === 'unstarted' && !isAnyCallRunning)
 }
 

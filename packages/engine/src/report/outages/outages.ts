@@ -1,5 +1,5 @@
-import { type ClusterOutage, facts, hasExternalMetadataStore, type Outage } from '@restate-preflight/core'
-import { isProbed } from '@restate-preflight/core/host'
+import { facts, hasExternalMetadataStore, type Outage } from '@restate-preflight/core'
+import { type ClusterOutage, isProbed } from '@restate-preflight/core/host'
 import type { JudgedCheck } from '../judged-check.ts'
 import type { Observations } from '../scope/examination.ts'
 import type { Cluster, OutageReport, Wording } from './outage-report.ts'

@@ -1,8 +1,9 @@
-import { counted, type FindingDraft, type HandlerOutage, list, nodeNames } from '@restate-preflight/core'
+import { counted, type FindingDraft, list, nodeNames } from '@restate-preflight/core'
 import {
   compareSeverity,
   elapsed,
   explainsOutage,
+  type HandlerOutage,
   handlerProblem,
   isAboutServices,
   listNodes,

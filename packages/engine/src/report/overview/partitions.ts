@@ -2,13 +2,12 @@ import {
   facts,
   leadersOf,
   type Lifecycle,
-  newestView,
   nodeKey,
   type Snapshot,
   valueOf,
   valuesOf,
 } from '@restate-preflight/core'
-import { type StoppedPartition, stoppedPartitions } from '@restate-preflight/core/host'
+import { newestView, type StoppedPartition, stoppedPartitions } from '@restate-preflight/core/host'
 import { formatReplication } from '@restate-preflight/core/model'
 
 /** Statistics of the partitions. Lists have at most 100 items. */

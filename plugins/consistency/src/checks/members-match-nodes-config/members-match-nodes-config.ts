@@ -3,12 +3,12 @@ import {
   externalMetadataStore,
   facts,
   hasExternalMetadataStore,
-  newestRaftConfiguration,
   nodeKey,
   restatectl,
   whyNotAsked,
   type Target,
 } from '@restate-preflight/core'
+import { newestRaftConfiguration } from '@restate-preflight/core/host'
 import { isMetadataMember } from '@restate-preflight/core/model'
 
 export const membersMatchNodesConfig = defineCheck({

@@ -5,13 +5,12 @@ import {
   facts,
   hasExternalMetadataStore,
   list,
-  newestRaftConfiguration,
   preflight,
-  raftConfigurations,
   restatectl,
   whyNotAsked,
   type NameOf,
 } from '@restate-preflight/core'
+import { newestRaftConfiguration, raftConfigurations } from '@restate-preflight/core/host'
 import { causesOfDifference } from '../../split-clusters.ts'
 
 export const raftMembersAgree = defineCheck({

@@ -3,10 +3,10 @@ import {
   facts,
   hasExternalMetadataStore,
   leadersOf,
-  newestRaftConfiguration,
   restatectl,
   type Target,
 } from '@restate-preflight/core'
+import { newestRaftConfiguration } from '@restate-preflight/core/host'
 import { strangersIn, usesOfNodes } from './uses.ts'
 
 export const removedNodesUnused = defineCheck({

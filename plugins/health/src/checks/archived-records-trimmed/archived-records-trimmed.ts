@@ -4,10 +4,10 @@ import {
   facts,
   freshness,
   logWithId,
-  newestView,
   replicasIn,
   restatectl,
 } from '@restate-preflight/core'
+import { newestView } from '@restate-preflight/core/host'
 import type { PartitionTable } from '@restate-preflight/core/model'
 
 export const archivedRecordsTrimmed = defineCheck({

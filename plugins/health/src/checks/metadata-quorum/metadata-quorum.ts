@@ -6,10 +6,9 @@ import {
   majority,
   isSilence,
   nodeKey,
-  raftMembers,
 } from '@restate-preflight/core'
+import { movedNodes, raftMembers } from '@restate-preflight/core/host'
 import type { MetadataServerView } from '@restate-preflight/core/model'
-import { movedNodes } from '@restate-preflight/core/host'
 import { doNotProvision } from '../../metadata-members.ts'
 import { nodeIsDown } from '../../causes.ts'
 

@@ -5,13 +5,13 @@ import {
   hasExternalMetadataStore,
   majority,
   nodeKey,
-  raftMembers,
   restatectl,
   whyNotAsked,
   type Lifecycle,
   isSilence,
   type NameOf,
 } from '@restate-preflight/core'
+import { raftMembers } from '@restate-preflight/core/host'
 import type { MetadataServerView } from '@restate-preflight/core/model'
 import { doNotProvision } from '../../metadata-members.ts'
 import { metadataHasNoQuorum, nodeIsDown } from '../../causes.ts'

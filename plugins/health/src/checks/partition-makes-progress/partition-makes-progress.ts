@@ -1,11 +1,5 @@
-import {
-  defineCheck,
-  facts,
-  freshness,
-  leaderPositions,
-  newestView,
-  restatectl,
-} from '@restate-preflight/core'
+import { defineCheck, facts, freshness, restatectl } from '@restate-preflight/core'
+import { leaderPositions, newestView } from '@restate-preflight/core/host'
 
 export const partitionMakesProgress = defineCheck({
   id: 'health/partition-makes-progress',

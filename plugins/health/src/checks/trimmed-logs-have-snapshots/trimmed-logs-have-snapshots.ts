@@ -3,12 +3,12 @@ import {
   errorRecord,
   facts,
   freshness,
-  newestView,
   nodeKey,
   type ReplicaOnNode,
   replicasIn,
   restatectl,
 } from '@restate-preflight/core'
+import { newestView } from '@restate-preflight/core/host'
 import type { ClusterStateView, NodeSettings } from '@restate-preflight/core/model'
 
 export const trimmedLogsHaveSnapshots = defineCheck({

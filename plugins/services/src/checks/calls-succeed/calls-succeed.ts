@@ -1,5 +1,11 @@
-import { type CheckContext, defineCheck, type HandlerOutage } from '@restate-preflight/core'
-import { defaultOutageLimit, elapsed } from '@restate-preflight/core/host'
+import { type CheckContext, defineCheck } from '@restate-preflight/core'
+import {
+  defaultOutageLimit,
+  elapsed,
+  type HandlerOutage,
+  historyOf,
+  isExpected,
+} from '@restate-preflight/core/host'
 import type { FailingCalls } from '@restate-preflight/core/model'
 import { beginningOf, callsThat, explaining, findingsBy, oldestOf, secondsOption } from '../../calls.ts'
 import { causeOf, deploymentOf, errorOf, failureFacts, outagesOf, waitingCount } from '../../failures.ts'
@@ -48,9 +54,6 @@ type Context = CheckContext<typeof failureFacts, typeof messages, typeof options
 /** A check may report 100 findings. */
 const maxOfEach = 50
 
-/** Polling by retries is not reported as a failing call before this time. */
-const pollingSeconds = 600
-
 /** One finding for the handlers of a service that fail in the same way. */
 const reportOutages = (shows: readonly HandlerOutage[], { facts, report }: Context): void => {
   const [first] = shows
@@ -84,11 +87,18 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, report }: Conte
 }
 
 /** The calls that are paused or keep failing while their handler works. */
-const reportSingleCalls = (outages: readonly HandlerOutage[], { facts, options, report }: Context): void => {
+const reportSingleCalls = (
+  outages: readonly HandlerOutage[],
+  { facts, options, look, report }: Context,
+): void => {
   const { failing, services } = facts
   const retried = Map.groupBy(outages.filter(isRetried), ({ deployment }) => deployment)
-  const hasLasted = ({ status, oldestSeconds, isPolling }: FailingCalls): boolean =>
-    status === 'paused' || oldestSeconds >= Math.max(options.maxSeconds, isPolling ? pollingSeconds : 0)
+  const outcomes = look('outcomes')
+  const known = outcomes.status === 'collected' ? outcomes.value.handlers : []
+  const historyFor = (calls: FailingCalls) => historyOf(known.filter((one) => isAmong(calls, [one])))
+  const hasLasted = (calls: FailingCalls): boolean =>
+    calls.status === 'paused' ||
+    (calls.oldestSeconds >= options.maxSeconds && !isExpected(calls, historyFor(calls)))
   const stuck = failing
     .filter((calls) => causeOf(calls, facts) === 'other' && hasLasted(calls))
     .filter((calls) => !isAmong(calls, retried.get(deploymentOf(calls, services)) ?? []))
@@ -127,5 +137,7 @@ const reportSingleCalls = (outages: readonly HandlerOutage[], { facts, options, 
 const isRetried = ({ because }: HandlerOutage): boolean =>
   because === 'retried' || because === 'partly-retried'
 
-const isAmong = ({ service, handler }: FailingCalls, outages: readonly HandlerOutage[]): boolean =>
-  outages.some((outage) => outage.service === service && outage.handler === handler)
+const isAmong = (
+  { service, handler }: FailingCalls,
+  all: readonly Pick<FailingCalls, 'service' | 'handler'>[],
+): boolean => all.some((one) => one.service === service && one.handler === handler)

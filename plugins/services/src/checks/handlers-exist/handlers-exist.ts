@@ -1,5 +1,5 @@
-import { defineCheck, facts, lastingHandlerOutages } from '@restate-preflight/core'
-import { elapsed } from '@restate-preflight/core/host'
+import { defineCheck, facts } from '@restate-preflight/core'
+import { elapsed, lastingHandlerOutages } from '@restate-preflight/core/host'
 import { callsThat, explaining, findingsBy, handlerOf, oldestOf, serviceNamed, restate } from '../../calls.ts'
 
 const listThem = {
