@@ -40,6 +40,11 @@ const node = local.node('n1')
 const developer = developerAt(node)
 await developer.register(endpoint)
 
+// An interrupted run leaves calls to its endpoint, which would be retried and cause further queries.
+const open = `SELECT id FROM sys_invocation_status WHERE status <> 'completed'`
+for (const { id } of await developer.sql<{ readonly id: string }>(open))
+  await developer.admin('PATCH', `/invocations/${id}/kill`).catch(() => undefined)
+
 const completed = async (): Promise<number> => {
   const query = `SELECT count(*) AS count FROM sys_invocation_status WHERE status = 'completed'`
   return (await developer.sql<{ readonly count: number }>(query))[0]?.count ?? 0
