@@ -22,8 +22,7 @@ import type {
 const reads = {
   version: read('run', 1, sized(600), 'GET /version'),
   subscriptions: read('run', 1, sized(20), 'GET /subscriptions'),
-  counts: read('run', 1, sized(2_000), 'POST /query'),
-  outcomes: read('run', 1, sized(3_000), 'POST /query'),
+  counts: read('run', 1, sized(5_000), 'POST /query'),
   /** Only if the counts show calls that may be stuck, or if there are subscriptions. */
   details: rarely(read('run', 7, sized(1_000), 'POST /query')),
 }
@@ -79,7 +78,7 @@ export const serviceFacts = {
     'admin.invocations',
     'the number and age of open invocations by handler, deployment and status (POST /query)',
     ({ open }) => callsIn(open),
-    [reads.subscriptions, reads.counts, reads.outcomes],
+    [reads.subscriptions, reads.counts],
   ),
   outcomes: adminFact<CallOutcomes>(
     'admin.outcomes',
@@ -88,7 +87,7 @@ export const serviceFacts = {
       succeeded: handlers.reduce((sum, { recent }) => sum + recent.succeeded, 0),
       failed: handlers.reduce((sum, { recent }) => sum + recent.failed, 0),
     }),
-    [reads.counts, reads.outcomes, reads.details],
+    [reads.counts, reads.details],
   ),
   failingCalls: adminFact<readonly FailingCalls[]>(
     'admin.failing-calls',

@@ -1,9 +1,4 @@
-import type {
-  CallsWithoutSlot,
-  FailingCalls,
-  InvocationStatus,
-  OpenCalls,
-} from '@restate-preflight/core/model'
+import type { CallsWithoutSlot, FailingCalls } from '@restate-preflight/core/model'
 import { firstLine } from './admin-client.ts'
 import { secondsSince } from './queries.ts'
 
@@ -15,16 +10,6 @@ interface CallsRow {
   readonly count: number
   readonly example: string
   readonly now: string
-}
-
-/** A row of `queries.counts`. */
-export interface CountRow extends CallsRow {
-  readonly status: InvocationStatus
-  readonly created: string
-  readonly first_change: string
-  readonly last_change: string
-  readonly last_due?: string
-  readonly from_services: number
 }
 
 /** A row of `queries.failing`. */
@@ -46,16 +31,6 @@ export interface FailingRow extends CallsRow {
 export interface SlotRow extends Pick<CallsRow, 'service' | 'count' | 'now'> {
   readonly since: string
 }
-
-export const openIn = (row: CountRow): OpenCalls => ({
-  ...callsIn(row),
-  status: row.status,
-  oldestSeconds: secondsSince(row.created, row.now),
-  maxIdleSeconds: secondsSince(row.first_change, row.now),
-  minIdleSeconds: secondsSince(row.last_change, row.now),
-  lastDueInSeconds:
-    row.status === 'scheduled' && row.last_due !== undefined ? 0 - secondsSince(row.last_due, row.now) : null,
-})
 
 /** `isUsual`: whether most successful calls of the handler were retried too. */
 export const failingIn = (row: FailingRow, isUsual: boolean): FailingCalls => {

@@ -8,38 +8,40 @@ export const windowSeconds = 900
 export const freshSeconds = 2
 
 /** The values of the columns `result` and `period`. Numbers are cheaper to group by than texts. `lately` is a part of the window. */
-export const results = { succeeded: 0, failed: 1, cancelled: 2 } as const
+export const results = { succeeded: 0, failed: 1, cancelled: 2, open: 3 } as const
 export const periods = { recent: 0, lately: 1, earlier: 2 } as const
 
 const msOf = (time: string): string => `CAST(${time} AS BIGINT)`
 const nowMs = `${msOf('now()')} / 1000000`
 
 /**
- * How calls have ended, in one scan. It keeps only counts: of successes by period and duration, and of failures by the tenth of a second,
- * or by the minute outside of the window. That is enough to count the failures since the last success. Calls that were not pinned are
- * compared with the last success on any deployment.
+ * Counts all calls in one scan, which is most of the cost. Open calls are grouped by status. Successes are grouped by period and duration,
+ * and failures by the tenth of a second, or by the minute outside of the window. That is enough to count the failures since the last
+ * success. Calls that were not pinned are compared with the last success on any deployment. Restate fills `scheduled_start_at` only if a
+ * query also reads `scheduled_at`.
  */
-export const outcomesQuery = `-- restate-preflight: outcomes
-    WITH ended AS (
-      SELECT target_service_name AS service, target_handler_name AS handler, pinned_deployment_id AS deployment,
+export const countsQuery = `-- restate-preflight: counts
+    WITH calls AS (
+      SELECT target_service_name AS service, target_handler_name AS handler, pinned_deployment_id AS deployment, status,
         invoked_by, coalesce(invoked_by_service_name, invoked_by_subscription_id) AS caller,
-        CASE WHEN completion_failure IS NULL THEN ${results.succeeded}
+        CASE WHEN completed_at IS NULL THEN ${results.open} WHEN completion_failure IS NULL THEN ${results.succeeded}
           WHEN completion_failure IN ('[409] Cancelled', '[409] cancelled', '[409] canceled', '[409] killed')
           THEN ${results.cancelled} ELSE ${results.failed} END AS result,
-        ${nowMs} - ${msOf('completed_at')} AS age,
+        ${nowMs} - ${msOf('coalesce(completed_at, modified_at)')} AS age,
         ${msOf('completed_at')} - ${msOf('CASE WHEN scheduled_at IS NULL THEN created_at ELSE running_at END')} AS took,
-        completion_failure AS failure, id
-      FROM sys_invocation_status WHERE completed_at IS NOT NULL
+        completion_failure AS failure, id, created_at, scheduled_start_at
+      FROM sys_invocation
     ), bins AS (
-      SELECT service, handler, deployment, invoked_by, caller, result,
-        CASE WHEN age >= ${windowSeconds * 1_000} THEN ${periods.earlier}
+      SELECT service, handler, deployment, status, invoked_by, caller, result,
+        CASE WHEN result = ${results.open} THEN ${periods.recent} WHEN age >= ${windowSeconds * 1_000} THEN ${periods.earlier}
           WHEN age BETWEEN 10000 AND 30000 THEN ${periods.lately} ELSE ${periods.recent} END AS period,
         CASE WHEN result <> ${results.failed} THEN 0 WHEN age < ${windowSeconds * 1_000} THEN age / 100 ELSE age / 60000 END AS bin,
         CASE ${durationSteps.map((seconds, step) => `WHEN took < ${seconds * 1_000} THEN ${step}`).join(' ')}
           ELSE ${durationSteps.length} END AS steps,
         count(*) AS count, min(age) AS last, max(age) AS first, min(left(failure, 300)) AS reason,
-        min(CASE WHEN result = ${results.failed} THEN id END) AS example
-      FROM ended GROUP BY 1, 2, 3, 4, 5, 6, 7, 8, 9
+        min(CASE WHEN result <> ${results.succeeded} THEN id END) AS example,
+        min(created_at) AS created, max(scheduled_start_at) AS last_due
+      FROM calls GROUP BY 1, 2, 3, 4, 5, 6, 7, 8, 9, 10
     ), compared AS (
       SELECT *, result = ${results.failed} AND first < coalesce(CASE WHEN deployment IS NULL
         THEN min(CASE WHEN result = ${results.succeeded} THEN last END) OVER (PARTITION BY service, handler)
@@ -47,10 +49,10 @@ export const outcomesQuery = `-- restate-preflight: outcomes
         END, first + 1) AS in_a_row
       FROM bins
     )
-    SELECT service, handler, deployment, invoked_by, caller, result, period, steps, in_a_row, sum(count) AS count,
+    SELECT service, handler, deployment, status, invoked_by, caller, result, period, steps, in_a_row, sum(count) AS count,
       min(last) AS last_ms, max(first) AS first_ms, min(CASE WHEN in_a_row THEN reason END) AS reason,
-      min(CASE WHEN in_a_row THEN example END) AS example, now() AS now
-    FROM compared GROUP BY 1, 2, 3, 4, 5, 6, 7, 8, 9 LIMIT ${maxRows + 1}`
+      min(example) AS example, min(created) AS created, max(last_due) AS last_due, now() AS now
+    FROM compared GROUP BY 1, 2, 3, 4, 5, 6, 7, 8, 9, 10 LIMIT ${maxRows + 1}`
 
 /**
  * The open calls that have not moved, in groups whose ages differ by a fifth. A queue moves when a call at its head starts, and when one

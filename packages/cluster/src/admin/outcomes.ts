@@ -8,33 +8,18 @@ import {
   type UnmovedCalls,
 } from '@restate-preflight/core/model'
 import { firstLine } from './admin-client.ts'
+import {
+  countOf,
+  type CountRow,
+  handlerKey,
+  type HandlerRow,
+  isSuccess,
+  lastOf,
+  secondsOf,
+} from './counts.ts'
 import type { FailingRow } from './invocations.ts'
 import { periods, results } from './outcome-queries.ts'
 import { utcMs } from './queries.ts'
-
-/** The columns that name a handler and its deployment. */
-export interface HandlerRow {
-  readonly service: string
-  readonly handler: string
-  readonly deployment?: string
-}
-
-/** A row of `outcomesQuery`. */
-export interface OutcomeRow extends HandlerRow {
-  readonly invoked_by: string
-  readonly caller?: string
-  readonly result: number
-  readonly period: number
-  /** How many of `durationSteps` the calls have reached. */
-  readonly steps: number
-  readonly in_a_row: boolean
-  readonly count: number
-  readonly last_ms: number
-  readonly first_ms: number
-  readonly reason?: string
-  readonly example?: string
-  readonly now: string
-}
 
 /** A row of `unmovedQuery`. */
 export interface UnmovedRow extends HandlerRow {
@@ -50,10 +35,11 @@ export interface UnmovedRow extends HandlerRow {
 
 /** One entry for each handler and deployment that occurs in any of the rows. */
 export const outcomesIn = (
-  ended: readonly OutcomeRow[],
+  counts: readonly CountRow[],
   failing: readonly FailingRow[],
   unmoved: readonly UnmovedRow[],
 ): readonly HandlerOutcomes[] => {
+  const ended = counts.filter(({ result }) => result !== results.open)
   const keyOf = (row: HandlerRow): string => `${handlerKey(row)} ${row.deployment ?? ''}`
   const [endedBy, failingBy, unmovedBy] = [
     Map.groupBy(ended, keyOf),
@@ -90,25 +76,7 @@ export const outcomesIn = (
     })
 }
 
-/** `Cart/add`. */
-export const handlerKey = ({ service, handler }: HandlerRow): string => `${service}/${handler}`
-
-/** The rows of successful calls, by their key. */
-export const successesBy = (
-  rows: readonly OutcomeRow[],
-  keyOf: (row: HandlerRow) => string,
-): ReadonlyMap<string, readonly OutcomeRow[]> => Map.groupBy(rows.filter(isSuccess), keyOf)
-
-/** The time since the last of these calls ended, in seconds; infinite if there are none. */
-export const lastOf = (rows: readonly OutcomeRow[] = []): number =>
-  secondsOf(rows.reduce((last, { last_ms: ms }) => Math.min(last, ms), Infinity))
-
-export const countOf = (rows: readonly { readonly count: number }[] = []): number =>
-  rows.reduce((sum, { count }) => sum + count, 0)
-
-const isSuccess = ({ result }: OutcomeRow): boolean => result === results.succeeded
-
-const endedIn = (rows: readonly OutcomeRow[]): EndedCalls => {
+const endedIn = (rows: readonly CountRow[]): EndedCalls => {
   const having = (wanted: number) => countOf(rows.filter(({ result }) => result === wanted))
   return {
     succeeded: having(results.succeeded),
@@ -117,7 +85,7 @@ const endedIn = (rows: readonly OutcomeRow[]): EndedCalls => {
   }
 }
 
-const failuresIn = (rows: readonly OutcomeRow[]): FailedInARow | null => {
+const failuresIn = (rows: readonly CountRow[]): FailedInARow | null => {
   const [last] = rows.toSorted((a, b) => a.last_ms - b.last_ms)
   if (last === undefined) return null
   return {
@@ -138,7 +106,7 @@ const unmovedIn = ({ state, count, first_ms, last_ms, example, now }: UnmovedRow
 })
 
 /** The most frequent caller comes first. */
-const callersIn = (rows: readonly OutcomeRow[]): readonly Caller[] =>
+const callersIn = (rows: readonly CountRow[]): readonly Caller[] =>
   [...Map.groupBy(rows, (row) => `${row.invoked_by} ${row.caller}`).values()]
     .flatMap((own) =>
       own.slice(0, 1).map(({ invoked_by: kind, caller = null }): Caller => ({
@@ -149,6 +117,3 @@ const callersIn = (rows: readonly OutcomeRow[]): readonly Caller[] =>
       })),
     )
     .sort((a, b) => b.count - a.count)
-
-/** Calls can end while the query runs. */
-const secondsOf = (ms: number): number => Math.max(Math.round(ms / 100) / 10, 0)

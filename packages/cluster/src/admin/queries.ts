@@ -6,19 +6,10 @@ const maxWaits = 5_000
 export const maxSuspects = 200
 
 /**
- * The SQL for open calls; `outcome-queries.ts` has the rest. The server aggregates, and no query selects keys, state or payloads. Each query returns the clock of
+ * The SQL that looks for causes; `outcome-queries.ts` has the counts. The server aggregates, and no query selects keys, state or payloads. Each query returns the clock of
  * the server, so that ages do not depend on the clock of this machine. Its first line identifies it in logs and for simulated clusters.
  */
 export const queries = {
-  /** The open calls. Restate fills `scheduled_start_at` only if a query also reads `scheduled_at`. */
-  counts: `-- restate-preflight: counts
-    SELECT target_service_name AS service, status, target_handler_name AS handler, pinned_deployment_id AS deployment,
-      count(*) AS count, min(id) AS example, min(created_at) AS created,
-      min(modified_at) AS first_change, max(modified_at) AS last_change, max(scheduled_start_at) AS last_due,
-      count(invoked_by_id) AS from_services, count(scheduled_at) AS delayed, now() AS now
-    FROM sys_invocation WHERE completed_at IS NULL
-    GROUP BY 1, 2, 3, 4 ORDER BY 1, 3, 4, 2 LIMIT ${maxRows + 1}`,
-
   /** Only sent if there are subscriptions. */
   delivering: `-- restate-preflight: delivering
     SELECT DISTINCT invoked_by_subscription_id AS id FROM sys_invocation_status

@@ -3,28 +3,20 @@ import { compareText, type facts, PreflightError, type FactValue } from '@restat
 import type { serviceFacts } from '@restate-preflight/core/host'
 import type { AdminApi, InvocationStatus } from '@restate-preflight/core/model'
 import type { AdminClient } from './admin-client.ts'
-import { deadlocksIn, inCycles, type WaitRow } from './deadlocks.ts'
-import {
-  failingIn,
-  isThrown,
-  openIn,
-  withoutSlotIn,
-  type CountRow,
-  type FailingRow,
-  type SlotRow,
-} from './invocations.ts'
-import { freshSeconds, outcomesQuery, unmovedQuery, windowSeconds } from './outcome-queries.ts'
 import {
   countOf,
+  type CountRow,
   handlerKey,
   type HandlerRow,
   lastOf,
-  type OutcomeRow,
-  outcomesIn,
+  openCallsIn,
   successesBy,
-  type UnmovedRow,
-} from './outcomes.ts'
-import { maxRows, maxSuspects, queries, secondsSince, utcMs } from './queries.ts'
+} from './counts.ts'
+import { deadlocksIn, inCycles, type WaitRow } from './deadlocks.ts'
+import { failingIn, isThrown, withoutSlotIn, type FailingRow, type SlotRow } from './invocations.ts'
+import { countsQuery, freshSeconds, unmovedQuery, windowSeconds } from './outcome-queries.ts'
+import { outcomesIn, type UnmovedRow } from './outcomes.ts'
+import { maxRows, maxSuspects, queries, utcMs } from './queries.ts'
 import { deploymentsIn, servicesIn, subscriptionsIn } from './registry.ts'
 
 /** A function for each fact about services. Requests that several of them need are sent once. */
@@ -55,36 +47,34 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
   const query = <Row>(sql: string) => rowsOf<Row>(client, sql, signal)
   const services = once(async () => servicesIn(await client.get('/services', signal)))
   const subscriptions = once(async () => subscriptionsIn(await client.get('/subscriptions', signal)))
-  const counts = once(() => query<CountRow>(queries.counts))
+  const counts = once(() => query<CountRow>(countsQuery))
   const idle = async (...statuses: readonly InvocationStatus[]) =>
     (await counts()).filter(
-      ({ status, first_change: since, now }) =>
-        statuses.some((one) => one === status) &&
-        (status === 'paused' || secondsSince(since, now) >= freshSeconds),
+      ({ status, first_ms: ms }) =>
+        statuses.some((one) => one === status) && (status === 'paused' || ms >= freshSeconds * 1_000),
     )
   const isBefore17 = api.version.startsWith('1.6.')
-  const ended = once(async () => ((await services()).length === 0 ? [] : query<OutcomeRow>(outcomesQuery)))
-  /** Ages are compared with that of the last success, so those of later queries are measured from the time of its query too. */
-  const asOfOutcomes = async <Row extends { readonly now: string }>(sql: string): Promise<readonly Row[]> => {
-    const [rows, [outcome]] = await Promise.all([query<Row>(sql), ended()])
-    return rows.map((row) => ({ ...row, now: outcome?.now ?? row.now }))
+  /** Ages are compared with that of the last success, so those of later queries are measured from the time of the counts too. */
+  const asOfCounts = async <Row extends { readonly now: string }>(sql: string): Promise<readonly Row[]> => {
+    const [[first], rows] = await Promise.all([counts(), query<Row>(sql)])
+    return rows.map((row) => ({ ...row, now: first?.now ?? row.now }))
   }
   const failing = once(async () =>
     (await idle('paused', 'ready', 'running', 'backing-off')).length === 0
       ? []
-      : asOfOutcomes<FailingRow>(queries.failing),
+      : asOfCounts<FailingRow>(queries.failing),
   )
   const unmoved = async () => {
-    const [waiting, rows] = await Promise.all([idle('pending', 'ready', 'running'), ended()])
+    const [waiting, rows] = await Promise.all([idle('pending', 'ready', 'running'), counts()])
     const successes = successesBy(rows, handlerKey)
     const isQuiet = (row: HandlerRow) => lastOf(successes.get(handlerKey(row))) >= freshSeconds
     return waiting.some(isQuiet)
-      ? (await asOfOutcomes<UnmovedRow>(unmovedQuery(!isBefore17))).filter(isQuiet)
+      ? (await asOfCounts<UnmovedRow>(unmovedQuery(!isBefore17))).filter(isQuiet)
       : []
   }
   /** The handlers whose calls mostly succeed after retries. Only sent if that could explain retries that last. */
   const usuallyRetried = async (rows: readonly FailingRow[]): Promise<ReadonlySet<string>> => {
-    const successes = successesBy(await ended(), handlerKey)
+    const successes = successesBy(await counts(), handlerKey)
     const isMost = (row: HandlerRow, count: number) => 2 * count > countOf(successes.get(handlerKey(row)))
     const isSlow = (row: HandlerRow) =>
       isMost(row, countOf(successes.get(handlerKey(row))?.filter(({ steps }) => steps > 0)))
@@ -98,21 +88,19 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
     services,
     subscriptions,
     invocations: async () => {
-      const [rows, outcomes, subscribed] = await Promise.all([counts(), ended(), subscriptions()])
+      const [rows, subscribed] = await Promise.all([counts(), subscriptions()])
       const delivering =
         subscribed.length === 0 ? [] : await query<{ readonly id: string }>(queries.delivering)
-      const successes = [...successesBy(outcomes, ({ service }) => service)].sort(([a], [b]) =>
-        compareText(a, b),
-      )
+      const successes = [...successesBy(rows, ({ service }) => service)].sort(([a], [b]) => compareText(a, b))
       return {
-        open: rows.map(openIn),
+        open: openCallsIn(rows),
         succeeded: successes.map(([service, own]) => ({ service, lastSeconds: lastOf(own) })),
         delivering: delivering.map(({ id }) => id),
       }
     },
     outcomes: async () => {
-      const [rows, open, retried, still] = await Promise.all([ended(), counts(), failing(), unmoved()])
-      const now = (rows[0] ?? open[0])?.now
+      const [rows, retried, still] = await Promise.all([counts(), failing(), unmoved()])
+      const now = rows[0]?.now
       return {
         now: now === undefined ? null : new Date(utcMs(now)).toISOString(),
         windowSeconds,
@@ -130,7 +118,7 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
         ? []
         : (await query<SlotRow>(isBefore17 ? queries.ready : queries.blocked)).map(withoutSlotIn),
     deadlockedCalls: async () => {
-      if (!(await idle('pending')).some((row) => row.from_services > 0)) return []
+      if (!(await idle('pending')).some((row) => row.invoked_by === 'service')) return []
       const registered = await services()
       const suspects = inCycles(await query<WaitRow>(queries.waits), registered)
       const callers = [...new Set(suspects.map(({ caller }) => caller))].slice(0, maxSuspects)

@@ -9,7 +9,7 @@ import type {
   Service,
   Subscription,
 } from '@restate-preflight/core/model'
-import { outcomeRows, unmovedRows } from './outcome-rows.ts'
+import { openResult, outcomeRows, unmovedRows } from './outcome-rows.ts'
 
 /** What the Admin API of a simulated cluster shows, as values of the facts with these names. Default: nothing is registered. */
 export interface SimulatedServices {
@@ -116,17 +116,19 @@ export const adminRows = (
   )
   switch (/^-- restate-preflight: (\w+)/.exec(sql)?.[1] ?? '') {
     case 'counts':
-      return open.map((calls) => ({
-        ...columnsOf(calls),
-        status: calls.status,
-        created: ago(calls.oldestSeconds),
-        first_change: ago(calls.maxIdleSeconds),
-        last_change: ago(calls.minIdleSeconds),
-        last_due: calls.lastDueInSeconds === null ? undefined : ago(-calls.lastDueInSeconds),
-        from_services: waits.length,
-      }))
-    case 'outcomes':
-      return outcomeRows(shown, now)
+      return [
+        ...open.map((calls) => ({
+          ...columnsOf(calls),
+          status: calls.status,
+          invoked_by: waits.length > 0 ? 'service' : 'ingress',
+          result: openResult,
+          created: ago(calls.oldestSeconds),
+          first_ms: calls.maxIdleSeconds * 1_000,
+          last_ms: calls.minIdleSeconds * 1_000,
+          last_due: calls.lastDueInSeconds === null ? undefined : ago(-calls.lastDueInSeconds),
+        })),
+        ...outcomeRows(shown, now),
+      ]
     case 'unmoved':
       return unmovedRows(shown, now)
     case 'recovered':

@@ -7,10 +7,12 @@ interface Shown {
   readonly services?: readonly Service[]
 }
 
+/** The values of the column `result`. */
+export const openResult = 3
 const [succeeded, failed, cancelled] = [0, 1, 2]
 const [inWindow, ofLate, earlier] = [0, 1, 2]
 
-/** The rows of the query `outcomes`. All calls of a handler come from its first caller, and slow successes are recent ones. */
+/** The rows for ended calls in the query `counts`. All calls of a handler come from its first caller, and slow successes are recent ones. */
 export const outcomeRows = (shown: Shown, now: string): readonly object[] =>
   handlersIn(shown).flatMap((outcomes) => {
     const { recent, retained, slowSuccesses, lately, failedInARow, lastSuccessSeconds, callers } = outcomes
@@ -19,6 +21,7 @@ export const outcomeRows = (shown: Shown, now: string): readonly object[] =>
       ...placeOf(outcomes),
       invoked_by: callers[0]?.kind ?? 'ingress',
       caller: callers[0]?.name ?? undefined,
+      status: 'completed',
       result,
       period,
       steps: 0,

@@ -1,0 +1,80 @@
+import { compareText } from '@restate-preflight/core'
+import type { InvocationStatus, OpenCalls } from '@restate-preflight/core/model'
+import { results } from './outcome-queries.ts'
+import { secondsSince } from './queries.ts'
+
+/** The columns that name a handler and its deployment. */
+export interface HandlerRow {
+  readonly service: string
+  readonly handler: string
+  readonly deployment?: string
+}
+
+/** A row of `countsQuery`. */
+export interface CountRow extends HandlerRow {
+  readonly status: InvocationStatus | 'completed'
+  readonly invoked_by: string
+  readonly caller?: string
+  readonly result: number
+  readonly period: number
+  /** How many of `durationSteps` the calls have reached. */
+  readonly steps: number
+  readonly in_a_row: boolean
+  readonly count: number
+  /** The shortest and the longest time since one of the calls ended or made progress. */
+  readonly last_ms: number
+  readonly first_ms: number
+  readonly reason?: string
+  readonly example?: string
+  readonly created: string
+  readonly last_due?: string
+  readonly now: string
+}
+
+/** The open calls by handler, deployment and status, from all callers. */
+export const openCallsIn = (rows: readonly CountRow[]): readonly OpenCalls[] =>
+  [...Map.groupBy(rows, (row) => `${handlerKey(row)} ${row.deployment ?? ''} ${row.status}`)]
+    .sort(([a], [b]) => compareText(a, b))
+    .flatMap(([, same]): readonly OpenCalls[] => {
+      const [first] = same.toSorted((a, b) => compareText(a.example ?? '', b.example ?? ''))
+      if (first === undefined || first.status === 'completed') return []
+      const { service, handler, deployment = null, status, example = '', now } = first
+      const due = same.flatMap(({ last_due: time }) =>
+        time === undefined ? [] : 0 - secondsSince(time, now),
+      )
+      return [
+        {
+          service,
+          handler,
+          deployment,
+          count: countOf(same),
+          example,
+          status,
+          oldestSeconds: Math.max(...same.map(({ created }) => secondsSince(created, now))),
+          maxIdleSeconds: secondsOf(Math.max(...same.map(({ first_ms: ms }) => ms))),
+          minIdleSeconds: lastOf(same),
+          lastDueInSeconds: status === 'scheduled' && due.length > 0 ? Math.max(...due) : null,
+        },
+      ]
+    })
+
+/** `Cart/add`. */
+export const handlerKey = ({ service, handler }: HandlerRow): string => `${service}/${handler}`
+
+/** The rows of successful calls, by their key. */
+export const successesBy = (
+  rows: readonly CountRow[],
+  keyOf: (row: HandlerRow) => string,
+): ReadonlyMap<string, readonly CountRow[]> => Map.groupBy(rows.filter(isSuccess), keyOf)
+
+/** The time since the last of these calls ended, in seconds; infinite if there are none. */
+export const lastOf = (rows: readonly CountRow[] = []): number =>
+  secondsOf(rows.reduce((last, { last_ms: ms }) => Math.min(last, ms), Infinity))
+
+export const countOf = (rows: readonly { readonly count: number }[] = []): number =>
+  rows.reduce((sum, { count }) => sum + count, 0)
+
+export const isSuccess = ({ result }: CountRow): boolean => result === results.succeeded
+
+/** Calls can change while the query runs. */
+export const secondsOf = (ms: number): number => Math.max(Math.round(ms / 100) / 10, 0)
