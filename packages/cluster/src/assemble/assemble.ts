@@ -1,13 +1,13 @@
 import { facts, type Fact, type FactDefinition, type Snapshot } from '@restate-preflight/core'
 import { snapshotFormat, snapshotSchemaVersion } from '@restate-preflight/core/host'
-import type { Collected } from '../collect/collected.ts'
+import type { AllCollected } from '../collect/admin-readers.ts'
 import { putClusterFacts } from './cluster-facts.ts'
 import { factOfReply, unavailable } from './fact-of-reply.ts'
 import { membersOf } from './members.ts'
 import { factsOfRoles, putNodeFacts, unlessOutOfReach } from './node-facts.ts'
 
 /** Builds the snapshot from the collected data. Pure. */
-export const assemble = (collected: Collected): Snapshot => {
+export const assemble = (collected: AllCollected): Snapshot => {
   const membership = membersOf(collected)
   const table: Record<string, Record<string, Fact<unknown>>> = {}
   const put = (fact: FactDefinition<unknown>, subject: string, value: Fact<unknown>) => {

@@ -11,6 +11,7 @@ import {
   type MetadataKey,
   type MetadataValue,
 } from '@restate-preflight/core/model'
+import type { AllCollected } from '../collect/admin-readers.ts'
 import type { Collected } from '../collect/collected.ts'
 import type { NodeReplies, Route } from '../collect/contact.ts'
 import { bodyOf } from '../collect/decoding.ts'
@@ -23,7 +24,7 @@ import { writeCountsFact } from './write-counts.ts'
 type Put = (fact: FactDefinition<unknown>, subject: string, value: Fact<unknown>) => void
 
 /** The facts about the cluster, its metadata keys and its partitions, and those that an admin node has queried. */
-export const putClusterFacts = (collected: Collected, membership: Membership, put: Put): void => {
+export const putClusterFacts = (collected: AllCollected, membership: Membership, put: Put): void => {
   const wanted: Put = (fact, subject, value) => {
     if (collected.plan.wants(fact)) put(fact, subject, value)
   }

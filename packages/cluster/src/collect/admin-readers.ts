@@ -14,8 +14,14 @@ import { toLogletTails } from './loglet-tails.ts'
 import { readSettings } from './settings.ts'
 import { readTrimPoints } from './trim-points.ts'
 
+/** All results of a collection. */
+export interface AllCollected extends Collected {
+  /** The wanted facts that one admin node has queried from all others. */
+  readonly throughAdmin: readonly (readonly [FactDefinition<unknown>, AdminRead])[]
+}
+
 /** Turns a read into a fact for each subject. That must wait for the end, when it is known which nodes belong to the cluster. */
-export type AdminRead = (assembly: Assembly) => readonly (readonly [subject: string, fact: Fact<unknown>])[]
+type AdminRead = (assembly: Assembly) => readonly (readonly [subject: string, fact: Fact<unknown>])[]
 
 interface Assembly {
   readonly collected: Collected
@@ -27,7 +33,7 @@ interface Assembly {
 }
 
 /** Reads the wanted facts that one admin node queries from all others, at the same time. Never rejects. */
-export const readThroughAdmin = (collection: Collection): Promise<Collected['throughAdmin']> =>
+export const readThroughAdmin = (collection: Collection): Promise<AllCollected['throughAdmin']> =>
   Promise.all(
     readers
       .filter(([fact]) => collection.context.plan.wants(fact))

@@ -3,8 +3,8 @@ import type { LaterKey } from '@restate-preflight/core/model'
 import { membersOf } from '../assemble/members.ts'
 import { createLimiter } from '../transport/limiter.ts'
 import { createMeter } from '../transport/meter.ts'
-import type { Collected, Versioned } from './collected.ts'
-import { readThroughAdmin } from './admin-readers.ts'
+import type { Versioned } from './collected.ts'
+import { type AllCollected, readThroughAdmin } from './admin-readers.ts'
 import { answeringAdmins } from './admins.ts'
 import {
   bodyOfReply,
@@ -30,7 +30,7 @@ import { readVersionsAfter } from './versions-after.ts'
  * query from all others. Round C starts when all nodes have answered: it reads the versions in the store again, and whether
  * unreachable nodes are alive. Never rejects.
  */
-export const collect = async (context: CollectContext): Promise<Collected> => {
+export const collect = async (context: CollectContext): Promise<AllCollected> => {
   const { plan, signal, now } = context
   const startedAt = performance.now()
   const startedInstant = now().toISOString()

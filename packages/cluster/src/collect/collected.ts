@@ -1,4 +1,4 @@
-import type { ErrorRecord, FactDefinition, StoredVersions } from '@restate-preflight/core'
+import type { ErrorRecord, StoredVersions } from '@restate-preflight/core'
 import type {
   EpochMetadata,
   LaterKey,
@@ -9,7 +9,6 @@ import type {
 } from '@restate-preflight/core/model'
 import type { SnapshotCost } from '@restate-preflight/core/host'
 import type { Address } from '../address.ts'
-import type { AdminRead } from './admin-readers.ts'
 import type { Contact } from './contact.ts'
 import type { Plan } from './plan.ts'
 import type { StoreRead } from './read-through-any.ts'
@@ -34,8 +33,6 @@ export interface Collected {
   readonly later: ReadonlyMap<LaterKey, StoreRead<MetadataValue<Versioned> | null>>
   readonly epochs: ReadonlyMap<number, StoreRead<MetadataValue<EpochMetadata> | null>>
   readonly versionsAfter: StoreRead<StoredVersions> | undefined
-  /** The wanted facts that one admin node has queried from all others. */
-  readonly throughAdmin: readonly (readonly [FactDefinition<unknown>, AdminRead])[]
   readonly cost: SnapshotCost
 }
 

@@ -14,7 +14,7 @@ import {
 import { rpcs, toIdent, type VersionedValue } from '@restate-preflight/wire'
 import { assemble } from '../assemble/assemble.ts'
 import { membersOf, type Member } from '../assemble/members.ts'
-import type { Collected } from '../collect/collected.ts'
+import type { AllCollected } from '../collect/admin-readers.ts'
 import type { Contact, Route } from '../collect/contact.ts'
 import { mostTelling, readThroughAny } from '../collect/read-through-any.ts'
 import { readStored, readVersion, routesAmong } from '../collect/routes.ts'
@@ -64,7 +64,7 @@ export interface MetadataReader {
 }
 
 export const readerOf = (
-  collected: Collected,
+  collected: AllCollected,
   { signal, now }: { readonly signal: AbortSignal; readonly now: () => Date },
 ): MetadataReader => {
   const { members, own, keyOf } = membersOf(collected)
@@ -217,7 +217,7 @@ const firstAnswering = (nodes: readonly ReaderNode[]): string | null =>
   nodes.find(({ error }) => error === null)?.key ?? null
 
 /** Why no node answers; null if at least one does. */
-const silenceOf = ({ contacts }: Collected): ErrorRecord | null => {
+const silenceOf = ({ contacts }: AllCollected): ErrorRecord | null => {
   const idents = contacts.flatMap(({ replies }) => replies.ident ?? [])
   if (idents.some(({ ok }) => ok)) return null
   return (

@@ -1,4 +1,4 @@
-import type { BrokenPath } from '../broken-paths.ts'
+import type { BrokenPath } from './broken-path.ts'
 
 /** Something that does not work for callers. It is derived from what was seen, and does not need a known cause. */
 export type Outage = ClusterOutage | PartitionsOutage | IngressOutage | MetadataOutage | HandlerOutage

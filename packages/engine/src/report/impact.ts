@@ -2,8 +2,8 @@ import { compareText, facts, list, nodeNames, type Snapshot, valuesOf } from '@r
 import { isWithoutNodes, loopingNodes, partitionsOut, type Tolerance } from '@restate-preflight/core/host'
 import { firstHandlersWording } from './outages/services.ts'
 import { allOf } from './outages/stalled.ts'
-import type { Cluster, OutageReport } from './outages/outage-report.ts'
-import type { Impact } from './report.ts'
+import type { OutageReport } from './outages/outage-report.ts'
+import type { Cluster, Impact } from './report.ts'
 import type { Observations } from './scope/examination.ts'
 import type { Examinations } from './scope/scope.ts'
 

@@ -166,6 +166,9 @@ export interface ClusterReport {
   readonly provisioning: ProvisionReview | null
 }
 
+/** What the impact and the outages are put into words with. */
+export type Cluster = Omit<ClusterReport, 'impact' | 'outages'>
+
 /** A node in a report. */
 export interface NodeReport extends NodeDetail {
   /** `N1`, or the address if the node has no ID. */

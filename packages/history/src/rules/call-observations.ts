@@ -11,7 +11,7 @@ import {
   type RegistrationReport,
   type Report,
 } from '@restate-preflight/engine'
-import type { Observation } from './observations.ts'
+import type { Observation } from './period.ts'
 import { parsed } from './pack.ts'
 
 export const callObservationsOf = (report: Report): readonly Observation[] => [

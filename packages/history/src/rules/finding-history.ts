@@ -1,7 +1,8 @@
 import type { Finding } from '@restate-preflight/core'
 import { dayMs } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
-import { type Period, subjectsOf } from './observations.ts'
+import { subjectsOf } from './observations.ts'
+import type { Period } from './period.ts'
 
 export const weekMs = 7 * dayMs
 

@@ -1,5 +1,6 @@
 import type { Report } from '@restate-preflight/engine'
-import { isOver, type Observation, observationsOf, type Period } from './observations.ts'
+import { isOver, observationsOf } from './observations.ts'
+import type { Observation, Period } from './period.ts'
 
 /** The times of the recorded runs next to a new one; null if there is none. Usually, there is no later one. */
 export interface Neighbors {

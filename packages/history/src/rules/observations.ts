@@ -1,39 +1,8 @@
 import { type Finding, isSkipped } from '@restate-preflight/core'
 import { isCounted } from '@restate-preflight/core/host'
-import {
-  type HistoryEventKind,
-  type NodeReport,
-  outagesInReport,
-  type Report,
-} from '@restate-preflight/engine'
+import { type NodeReport, outagesInReport, type Report } from '@restate-preflight/engine'
 import { callObservationsOf, wouldShowOutage } from './call-observations.ts'
-
-/** What periods are about. `services`: the runs of a profile have examined the services. That is not an event. */
-export type PeriodKind = HistoryEventKind | 'services'
-
-/** The time during which a subject had the same value in all runs. */
-export interface Period {
-  readonly kind: PeriodKind
-  readonly subject: string
-  readonly value: string
-  readonly label: string
-  /** The first run that showed the value. */
-  readonly since: number
-  /** The last run that showed it. */
-  readonly until: number
-  /** The first run that showed something else; null if there is none. */
-  readonly ended: number | null
-}
-
-/** What one run shows about a subject. */
-export interface Observation {
-  readonly kind: PeriodKind
-  /** The node ID; empty for the cluster. For a finding, `CHECK/MESSAGE#KEY NODE`. For others, see `call-observations.ts`. */
-  readonly subject: string
-  readonly value: string
-  /** The name of the cluster or node, or the title of an outage or of a finding that counts and adds to the outages. Empty if there is none. */
-  readonly label: string
-}
+import type { Observation, PeriodKind } from './period.ts'
 
 /** All observations of a run. */
 export const observationsOf = (report: Report): readonly Observation[] => {

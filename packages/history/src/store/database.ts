@@ -1,6 +1,6 @@
 import type { PreflightError } from '@restate-preflight/core'
 import type { Generated, Kysely } from 'kysely'
-import type { PeriodKind } from '../rules/observations.ts'
+import type { PeriodKind } from '../rules/period.ts'
 import type { RecordedRun } from './history.ts'
 
 /** What differs between SQLite and PostgreSQL. */

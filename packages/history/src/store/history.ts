@@ -3,7 +3,7 @@ import type { Recording } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import type { MetricId } from '../metrics/metrics.ts'
 import type { Identity } from '../rules/identity.ts'
-import type { Period, PeriodKind } from '../rules/observations.ts'
+import type { Period, PeriodKind } from '../rules/period.ts'
 import type { Watch, WatchedRun } from './watch.ts'
 
 /**

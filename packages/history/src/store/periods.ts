@@ -1,6 +1,6 @@
 import type { Report } from '@restate-preflight/engine'
 import { follow, knownAt } from '../rules/follow.ts'
-import type { Period } from '../rules/observations.ts'
+import type { Period } from '../rules/period.ts'
 import type { Queries } from './database.ts'
 import type { PeriodsQuery } from './history.ts'
 

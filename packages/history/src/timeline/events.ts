@@ -1,6 +1,6 @@
 import type { HistoryEvent, HistoryEventKind } from '@restate-preflight/engine'
 import { registrationIn } from '../rules/call-observations.ts'
-import type { Period, PeriodKind } from '../rules/observations.ts'
+import type { Period, PeriodKind } from '../rules/period.ts'
 
 /** An event with the time of the first run that showed it, instead of the ID. */
 export type Change = Omit<HistoryEvent, 'run'> & { readonly runAt: number }

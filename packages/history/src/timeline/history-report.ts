@@ -1,7 +1,7 @@
 import { compareText } from '@restate-preflight/core'
 import { type HistoryReport, reportSchemaVersion } from '@restate-preflight/engine'
 import type { History, RecordedCluster } from '../store/history.ts'
-import type { Period } from '../rules/observations.ts'
+import type { Period } from '../rules/period.ts'
 import { type Change, eventsOf, instant } from './events.ts'
 import { nameIn } from './names.ts'
 

@@ -1,5 +1,5 @@
 import type { History, RecordedCluster } from '../store/history.ts'
-import type { Period } from '../rules/observations.ts'
+import type { Period } from '../rules/period.ts'
 
 /** The last known name. */
 export const nameIn = (periods: readonly Period[]): string | null =>

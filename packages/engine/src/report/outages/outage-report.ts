@@ -1,5 +1,4 @@
 import type { Instant } from '@restate-preflight/core/model'
-import type { ClusterReport } from '../report.ts'
 
 /** Something that does not work for callers. Outages of partitions, and of paths to them, are combined. */
 export interface OutageReport {
@@ -21,6 +20,3 @@ export interface OutageReport {
 
 /** The words for one or more outages. */
 export type Wording = Pick<OutageReport, 'problem' | 'effect' | 'nodes'>
-
-/** What the words are made from, next to the outages. */
-export type Cluster = Omit<ClusterReport, 'impact' | 'outages'>

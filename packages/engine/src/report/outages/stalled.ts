@@ -1,6 +1,7 @@
 import type { Outage } from '@restate-preflight/core'
 import { partitionsOut } from '@restate-preflight/core/host'
-import type { Cluster, Wording } from './outage-report.ts'
+import type { Cluster } from '../report.ts'
+import type { Wording } from './outage-report.ts'
 import { reasonOf } from './silent-nodes.ts'
 
 /** `5 of 8 partitions are stalled because n1 (N2) hangs`. */
