@@ -90,7 +90,7 @@ describe('a cluster that is still changing', () => {
   let address = ''
   const partitions = 4
   beforeAll(async () => {
-    cluster = await startCluster({ driver: 'processes', nodes: 3 })
+    cluster = await startCluster({ driver: 'processes', nodes: 3, clusterName: 'shop' })
     address = cluster.addresses[0] ?? ''
   })
   afterAll(async () => {
