@@ -67,7 +67,7 @@ const clauseOf = ({ cluster, verdict, scope, findings }: Report): string | null 
 const asClause = (title: string): string => title.replace(commonWord, (word) => word.toLowerCase())
 
 const commonWord =
-  /^(?:The|There|An?|Another|Other|No|New|All|Some|Many|Provisioning|Placement|(?:Partition|Log|Node|Call|Server|Member|Leader|Admin|Append|Outage)s?) /
+  /^(?:The|There|Only|Not|An?|Another|Other|No|New|All|Some|Many|Provisioning|Placement|(?:Partition|Log|Node|Call|Server|Member|Leader|Admin|Append|Outage)s?) /
 
 const predicateOf = ({ verdict, scope }: Report): string =>
   ({
