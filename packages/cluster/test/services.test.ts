@@ -35,7 +35,7 @@ const definitions = [
     name: 'Cart',
     handlers: {
       add: async () => undefined,
-      view: handlers.object.shared(async () => undefined),
+      view: handlers.object.shared({ journalRetention: 0 }, async () => undefined),
       fail,
       notify: async (context: ObjectContext) =>
         context.serviceClient<{ ping: typeof ping }>({ name: 'Mail' }).ping(),
@@ -101,7 +101,7 @@ it.each(serverVersions)(
       journalRetention: '1d',
     })
     expect(cart?.handlers.filter(({ kind }) => kind !== 'exclusive')).toEqual([
-      { name: 'view', kind: 'shared', isPublic: true },
+      { name: 'view', kind: 'shared', isPublic: true, journalRetention: '0s' },
     ])
     const { open = [], succeeded } = valueOf(snapshot, facts.invocations) ?? {}
     expect(succeeded).toMatchObject([{ service: 'Cart' }, { service: 'Mail' }])

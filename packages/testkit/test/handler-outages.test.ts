@@ -1,12 +1,19 @@
 import { facts } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
-import type { FailingCalls, HandlerOutcomes, OpenCalls, OutageLimit } from '@restate-preflight/core/model'
+import type {
+  FailingCalls,
+  Handler,
+  HandlerOutcomes,
+  OpenCalls,
+  OutageLimit,
+} from '@restate-preflight/core/model'
 import { describe, expect, it } from 'vitest'
 import {
   clusterBuilder,
   deployment,
   failedInARow,
   failingCalls,
+  handler,
   handlerOutcomes,
   invocations,
   openCalls,
@@ -24,6 +31,7 @@ interface Seen {
   /** The age of `dp_1`, which is revision 8 of Cart. Default: a day. */
   readonly deployedSeconds?: number
   readonly retention?: string
+  readonly ofHandler?: Partial<Handler>
 }
 
 const outagesOf = ({
@@ -33,6 +41,7 @@ const outagesOf = ({
   limits = [],
   deployedSeconds = 86_400,
   retention = '1d',
+  ofHandler = {},
 }: Seen) => {
   const handlers = ended.map((fields) => handlerOutcomes(fields))
   const successes = handlers.flatMap(({ lastSuccessSeconds }) => lastSuccessSeconds ?? [])
@@ -40,7 +49,9 @@ const outagesOf = ({
   const createdAt = new Date(Date.parse(testTime) - deployedSeconds * 1_000).toISOString()
   const snapshot = clusterBuilder()
     .set(facts.deployments, [deployment({ id: 'dp_0' }), deployment({ createdAt })])
-    .set(facts.services, [service({ revision: 8, journalRetention: retention })])
+    .set(facts.services, [
+      service({ revision: 8, journalRetention: retention, handlers: [handler(ofHandler)] }),
+    ])
     .set(
       facts.invocations,
       invocations(
@@ -61,8 +72,8 @@ const outagesOf = ({
 /** `add retried 12 s`, with `young` if it has not lasted. */
 const brief = (seen: Seen): readonly string[] =>
   outagesOf(seen).map(
-    ({ handler, because, seconds, hasLasted }) =>
-      `${handler} ${because} ${seconds} s${hasLasted ? '' : ' young'}`,
+    ({ handler: name, because, seconds, hasLasted }) =>
+      `${name} ${because} ${seconds} s${hasLasted ? '' : ' young'}`,
   )
 
 const none = { succeeded: 0, failed: 0, cancelled: 0 }
@@ -81,6 +92,11 @@ const stuck = (fields: Parameters<typeof unmovedCalls>[0]) => ({ unmoved: [unmov
 describe('an outage of a handler', () => {
   it.each<[string, Seen, string]>([
     ['retries since the last success', { ended: [quiet], failing: [retried] }, 'add retried 60 s'],
+    [
+      'a handler with its own retention',
+      { ended: [quiet], failing: [retried], retention: '0s', ofHandler: { journalRetention: '1h' } },
+      'add retried 60 s',
+    ],
     ['paused calls', { ended: [quiet], failing: [{ ...retried, status: 'paused' }] }, 'add retried 60 s'],
     [
       'one handler, while another one works',
@@ -212,6 +228,7 @@ describe('an outage of a handler', () => {
       },
     ],
     ['a service that retains no successes', { failing: [retried], retention: '0s' }],
+    ['a handler that retains no successes', { failing: [retried], ofHandler: { journalRetention: '0s' } }],
     ['first calls that poll', { failing: [{ ...retried, isPolling: true }] }],
     [
       'polling as long as before',

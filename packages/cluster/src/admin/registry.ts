@@ -21,7 +21,12 @@ interface RawService {
   readonly deployment_id: string
   readonly revision: number
   readonly public: boolean
-  readonly handlers: readonly { readonly name: string; readonly ty?: string; readonly public?: boolean }[]
+  readonly handlers: readonly {
+    readonly name: string
+    readonly ty?: string
+    readonly public?: boolean
+    readonly journal_retention?: string | null
+  }[]
   readonly idempotency_retention?: string | null
   readonly journal_retention?: string | null
   readonly workflow_completion_retention?: string | null
@@ -61,10 +66,11 @@ export const servicesIn = (body: unknown): readonly Service[] =>
       revision: raw.revision,
       isPublic: raw.public,
       handlers: raw.handlers
-        .map(({ name, ty = '', public: isPublic = raw.public }) => ({
+        .map(({ name, ty = '', public: isPublic = raw.public, journal_retention: journalRetention }) => ({
           name,
           kind: handlerKinds.get(ty) ?? 'shared',
           isPublic,
+          ...(typeof journalRetention === 'string' && { journalRetention }),
         }))
         .sort(byName),
       idempotencyRetention: raw.idempotency_retention ?? null,

@@ -47,6 +47,8 @@ export interface Handler {
   /** An `exclusive` handler locks its key. Handlers of plain services are `shared`. */
   readonly kind: 'exclusive' | 'shared' | 'workflow'
   readonly isPublic: boolean
+  /** Missing if that of the service applies. */
+  readonly journalRetention?: string
 }
 
 /** A Kafka subscription. Its options can contain secrets, so they are not kept. */

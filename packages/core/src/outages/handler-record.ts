@@ -47,6 +47,9 @@ export const troubledHandlers = (snapshot: Snapshot): readonly HandlerRecord[] =
   const places = new Map([...failing, ...troubled].map((calls) => [keyOf(calls), calls]))
   return [...places].map(([key, { service, handler }]) => {
     const registered = byName(services).get(service)
+    const retention =
+      registered?.handlers.find(({ name }) => name === handler)?.journalRetention ??
+      registered?.journalRetention
     const createdAt = created.get(registered?.deployment ?? '')
     const deployedSeconds = createdAt === undefined ? Infinity : (nowMs - Date.parse(createdAt)) / 1_000
     const isCurrent = ({ deployment }: { readonly deployment: string | null }) =>
@@ -73,7 +76,7 @@ export const troubledHandlers = (snapshot: Snapshot): readonly HandlerRecord[] =
       open,
       quietSeconds: Math.min(sinceSuccess, ...waits.map(({ minIdleSeconds }) => minIdleSeconds)),
       isUnproven: own === Infinity && any < Infinity,
-      showsSuccesses: registered?.journalRetention?.startsWith('0') === false,
+      showsSuccesses: retention?.startsWith('0') === false,
       history,
     }
   })

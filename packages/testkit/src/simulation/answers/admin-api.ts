@@ -73,7 +73,12 @@ const rawService = (service: Service) => ({
   deployment_id: service.deployment,
   revision: service.revision,
   public: service.isPublic,
-  handlers: service.handlers.map(({ name, kind, isPublic }) => ({ name, ty: types[kind], public: isPublic })),
+  handlers: service.handlers.map(({ name, kind, isPublic, journalRetention }) => ({
+    name,
+    ty: types[kind],
+    public: isPublic,
+    journal_retention: journalRetention,
+  })),
   idempotency_retention: service.idempotencyRetention,
   journal_retention: service.journalRetention,
   workflow_completion_retention: service.workflowRetention,
