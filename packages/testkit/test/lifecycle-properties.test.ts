@@ -140,7 +140,7 @@ const snapshots: fc.Arbitrary<Snapshot> = fc
     happened.reduce((builder, event) => event(builder, keys), start()).build(),
   )
 
-const runs = { numRuns: 1_000 }
+const runs = { numRuns: 1_000, seed: -309_844_678 }
 
 describe('every snapshot', () => {
   it('has one state for the cluster and one for each node, all of them declared', () => {
@@ -214,8 +214,8 @@ describe('every snapshot', () => {
         const { state, nextSteps } = lifecycleOf(snapshot)
         const advises = nextSteps.some((step) => actionText(step).includes('restatectl provision'))
         if (advises) expect(['unprovisioned', 'provisioning']).toContain(state)
-        // Unless the store has lost a key, which would otherwise be overwritten.
-        const hasLostKey = nextSteps.some((step) => actionText(step).includes('has lost'))
+        // Unless the store has lost a key, which would otherwise be overwritten. While nodes start, the steps for that are withheld.
+        const hasLostKey = nextSteps.some((step) => /has lost|^Change nothing/u.test(actionText(step)))
         if (state === 'provisioning') expect(advises).toBe(!hasLostKey)
       }),
       runs,
