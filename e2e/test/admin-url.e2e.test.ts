@@ -21,7 +21,7 @@ const broken = {
     openCalls({ status: 'paused', count: 3 }),
     openCalls({ status: 'pending', count: 200 }),
   ]),
-  failingCalls: [failingCalls({ status: 'paused', count: 3, queued: 200, oldestSeconds: 720 })],
+  failingCalls: [failingCalls({ status: 'paused', count: 3, queued: 200, oldestSeconds: 750 })],
 }
 const words = (text: string): string => text.replaceAll(/\s+/g, ' ')
 
