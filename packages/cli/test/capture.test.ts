@@ -94,10 +94,10 @@ describe.each(scenarios)('a capture of %s', (scenario) => {
     expect(names.filter((name) => isNamed(text, name))).toEqual([])
   })
 
-  it('has a rule for each text, except for reasons, paths and the names of services and deployments', () => {
+  it('has a rule for each text, except for reasons, paths and the names of services, handlers and deployments', () => {
     const { text } = captured(recording)
     const fields = [...text.matchAll(/"(\w+)":"x-[0-9a-f]+"/g)].map(([, field]) => field)
-    const opaque = ['reason', 'socketPath', 'id', 'name', 'deployment']
+    const opaque = ['reason', 'socketPath', 'id', 'name', 'deployment', 'service', 'handler']
     expect(fields.filter((field = '') => !opaque.includes(field))).toEqual([])
   })
 })

@@ -18,7 +18,7 @@ export const clocksAgree = defineCheck({
         'The other nodes count {node} as dead, so it cannot take over from a node that fails. Calls through it can hang, and its timers fire at the wrong time.',
       fix: [
         'Synchronize the clock of the host of {node}, for example with NTP. To see its state, run `timedatectl` there.',
-        'Until then, send calls to another ingress, and stop no other node.',
+        'Until then, send calls to another ingress, and do not stop another node.',
       ],
     },
   },
