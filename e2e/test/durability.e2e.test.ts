@@ -124,7 +124,7 @@ describe('the partition snapshots of a cluster', () => {
     const maintenance = await gate('maintenance')
     expect([maintenance.exitCode, maintenance.stderr]).toEqual([
       1,
-      expect.stringContaining('Partition 0 is not up to date on '),
+      expect.stringContaining(': partition 0 is not up to date on '),
     ])
 
     store.resume()

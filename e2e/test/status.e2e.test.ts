@@ -115,7 +115,7 @@ describe('a cluster of three nodes and 24 partitions', () => {
     })
     const { run, verdict, checks } = report
     const notRun = checks.filter(({ outcome }) => !['pass', 'finding'].includes(outcome)).map(({ id }) => id)
-    // This cluster uses neither TLS nor Kubernetes, has no memory limit, no history and no subscriptions, and is younger than an hour. The machine may be slow.
+    // This cluster uses neither TLS nor Kubernetes, has no memory limit, no history, no restarts and no subscriptions, and is younger than an hour. The machine may be slow.
     expect({ verdict, found: problems(report), notRun }).toEqual({
       verdict: 'ok',
       found: [],
@@ -126,10 +126,12 @@ describe('a cluster of three nodes and 24 partitions', () => {
         'health/limits-are-distant',
         'health/metadata-reads-are-quick',
         'health/metadata-writes-accepted',
+        'health/no-restart-loop',
         'health/nodes-have-work',
         'health/nodes-stay-up',
         'health/pods-spread',
         'services/subscriptions-deliver',
+        'services/subscriptions-unique',
       ],
     })
     expect(checks.map(({ id }) => id)).toEqual(expect.arrayContaining(costlyChecks))

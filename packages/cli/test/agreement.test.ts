@@ -13,7 +13,6 @@ import {
 } from '@restate-preflight/engine'
 import { openHistory } from '@restate-preflight/history'
 import { headlineOf, pretty, statusPretty } from '@restate-preflight/reporters'
-import { conditionOf, timelineOf } from '@restate-preflight/server'
 import {
   clusterBuilder,
   deployment,
@@ -31,6 +30,8 @@ import { temporaryFolder } from './folder.ts'
 import { judge, statusOf } from './judge.ts'
 import { recordingOf, scenarios } from './scenarios.ts'
 import { checkSimulated } from './simulated.ts'
+
+const { conditionOf, timelineOf } = await import('@restate-preflight/server')
 
 const everywhere = (
   change: (builder: ReturnType<typeof clusterBuilder>, node: string) => unknown,
