@@ -27,6 +27,7 @@ export interface ServiceContract extends Pick<Service, 'name' | 'kind' | 'isPubl
   readonly handlers: readonly HandlerContract[]
 }
 
+/** What a handler of a deployment declares. */
 export interface HandlerContract extends Pick<Handler, 'name' | 'kind' | 'isPublic'> {
   readonly times: Times
   /** JSON schemas; null if the handler has none. */
