@@ -11,7 +11,7 @@ import { parseArgs } from 'node:util'
 import { facts } from '@restate-preflight/core'
 import { developerAt, startCluster } from '@restate-preflight/local-cluster'
 import { batch, complete, serveLoad } from './outcomes/load.ts'
-import { check, medianMs, printRead, withAndWithout } from './services/measure.ts'
+import { check, printRead, withAndWithout } from './services/measure.ts'
 
 const budgetMs = 2_000
 
@@ -58,16 +58,9 @@ console.log(`${await completed()} completed calls`)
 
 await printRead(node, facts.outcomes)
 const [all, nodesOnly] = await withAndWithout(node, Number(options.rounds))
-// One scan counts open and ended calls. Restate has no index on the status, so the open ones alone need that scan too.
-const openOnly = await medianMs(Number(options.rounds), () =>
-  developer.sql(`SELECT target_service_name, target_handler_name, pinned_deployment_id, status, count(*), min(id)
-    FROM sys_invocation WHERE completed_at IS NULL GROUP BY 1, 2, 3, 4`),
-)
-const outcomesMs = all - nodesOnly - openOnly
-console.log(
-  `  all reads of services: ${(all - nodesOnly).toFixed(0)} ms, of which ${openOnly.toFixed(0)} ms are needed for the open calls`,
-)
-console.log(`  outcomes: ${outcomesMs.toFixed(0)} ms, budget ${budgetMs} ms\n`)
+// One scan counts open and ended calls, so the budget applies to all reads of services.
+const outcomesMs = all - nodesOnly
+console.log(`  all reads of services: ${outcomesMs.toFixed(0)} ms, budget ${budgetMs} ms\n`)
 console.log(await check(node))
 // The difference would hide the cost if both runs read the outcomes.
 if (/calls succeeded/u.test(await check(node, '--skip', 'services')))

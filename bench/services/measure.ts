@@ -44,13 +44,6 @@ export const check = async ({ address }: LocalNode, ...args: readonly string[]):
   return stdout
 }
 
-/** The median time of some work. */
-export const medianMs = async (rounds: number, work: () => Promise<unknown>): Promise<number> => {
-  const times: number[] = []
-  for (let round = 0; round < rounds; round++) times.push(await timed(work))
-  return median(times)
-}
-
 const median = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN
 
