@@ -25,7 +25,7 @@ const levels: Readonly<Record<Severity, Level>> = {
   info: 'notice',
 }
 
-interface Annotation {
+export interface Annotation {
   readonly level: Level
   readonly title: string
   readonly message: string
@@ -111,7 +111,7 @@ const unknownAnnotations = (report: Report): readonly Annotation[] => {
 }
 
 /** `::error title=…::message`. Line breaks would end the message, `:` and `,` would end the title. */
-const commandOf = ({ level, title, message }: Annotation): string =>
+export const commandOf = ({ level, title, message }: Annotation): string =>
   `::${level} title=${escapeProperty(title)}::${escapeData(clipped(message))}`
 
 const clipped = (text: string): string => (text.length > maxMessage ? `${text.slice(0, maxMessage)}…` : text)
