@@ -8,6 +8,11 @@ export interface KubectlTarget {
   readonly statefulSet: string | null
 }
 
+/** Where the input of a command comes from. */
+export type Stdin = keyof typeof stdinFlags
+
+const stdinFlags = { terminal: ['-it'], pipe: ['-i'], none: [] } as const
+
 /** The flags with which kubectl uses the namespace and the context of the cluster. */
 export const kubectlFlags = ({ namespace, context }: KubectlTarget): readonly string[] => [
   ...(namespace === null ? [] : ['-n', namespace]),
@@ -18,9 +23,9 @@ export const kubectlFlags = ({ namespace, context }: KubectlTarget): readonly st
  * Runs the command that follows it in the pod at a fabric address, or else in one that kubectl selects. The image of Restate contains
  * `restatectl` and `restate`, which use the node in that pod. The terminal is for commands that ask for a confirmation.
  */
-export const inPod = (target: KubectlTarget, address = ''): Command => {
+export const inPod = (target: KubectlTarget, address = '', stdin: Stdin = 'terminal'): Command => {
   const statefulSet = target.statefulSet ?? 'restate'
   const [, pod, owner] = /^https?:\/\/(([a-z0-9-]+)-\d+)[.:]/.exec(address) ?? []
   const where = pod !== undefined && owner === statefulSet ? pod : `statefulset/${statefulSet}`
-  return kubectl('exec', '-it', ...kubectlFlags(target), where, '--')
+  return kubectl('exec', ...stdinFlags[stdin], ...kubectlFlags(target), where, '--')
 }

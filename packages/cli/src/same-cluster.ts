@@ -3,7 +3,7 @@ import type { Action, Command, ErrorRecord, NodeState, Target } from '@restate-p
 import { actionsFor, commandOf, commandText, shellWord } from '@restate-preflight/core/host'
 import type { StatusReport } from '@restate-preflight/engine'
 import { type ClusterFlags, preflightFlags, restatectlFlags } from './cluster-flags.ts'
-import { inPod, kubectlFlags, type KubectlTarget } from './kubectl-command.ts'
+import { inPod, kubectlFlags, type KubectlTarget, type Stdin } from './kubectl-command.ts'
 import { restatectlCommand } from './restatectl-command.ts'
 
 /** Where restatectl finds the cluster. It does not read our configuration. */
@@ -82,15 +82,31 @@ export const completeSteps = (actions: readonly Action[], to: Destination): read
  * custom check or a file, and keeps its own quotes.
  */
 export const completeCommand = (given: Command | string, to: Destination): string | null => {
+  if (typeof given === 'string' || given.input === undefined) return completeStage(given, to, 'terminal')
+  const stages = stagesOf(given).map((stage, index) =>
+    completeStage(stage, to, index === 0 ? 'none' : 'pipe'),
+  )
+  return stages.includes(null) ? null : stages.join(' | ')
+}
+
+const stagesOf = ({ input, ...last }: Command): readonly Command[] => [
+  ...(input === undefined ? [] : stagesOf(input)),
+  last,
+]
+
+/** Each part of a pipeline must reach the cluster, also one that `xargs` starts. */
+const completeStage = (given: Command | string, to: Destination, stdin: Stdin): string | null => {
   const command = typeof given === 'string' ? wordsOf(given) : given
   const existing = command.program === 'restatectl' ? restatectlCommand(command, to.versions ?? []) : command
   if (existing === null) return null
   const text =
     typeof given === 'string' ? [existing.program, ...existing.args].join(' ') : commandText(existing)
-  if (to.kubernetes !== undefined && ['restatectl', 'restate'].includes(existing.program))
-    return `${commandText(inPod(to.kubernetes, to.serving))} ${text}`
+  const program =
+    existing.program === 'xargs' && existing.args.includes('restate') ? 'restate' : existing.program
+  if (to.kubernetes !== undefined && ['restatectl', 'restate'].includes(program))
+    return `${commandText(inPod(to.kubernetes, to.serving, stdin))} ${text}`
   const variables =
-    existing.program === 'restate' && to.adminUrl ? [`RESTATE_ADMIN_URL=${shellWord(to.adminUrl)}`] : []
+    program === 'restate' && to.adminUrl ? [`RESTATE_ADMIN_URL=${shellWord(to.adminUrl)}`] : []
   return [...variables, text, ...flagsFor(existing, to).map(shellWord)].join(' ')
 }
 

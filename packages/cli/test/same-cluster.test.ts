@@ -1,5 +1,5 @@
 import { errorRecord, restatectl } from '@restate-preflight/core'
-import { toAction } from '@restate-preflight/core/host'
+import { changeCalls, toAction } from '@restate-preflight/core/host'
 import { describe, expect, it } from 'vitest'
 import type { ClusterFlags } from '../src/cluster-flags.ts'
 import { commands } from '../src/commands.ts'
@@ -173,6 +173,18 @@ describe('a report', () => {
   })
 })
 
+const killAll = changeCalls('kill', { places: [{ deployment: 'dp_1' }] })
+const listAll = String.raw`restate sql --jsonl "SELECT id FROM sys_invocation WHERE pinned_deployment_id = 'dp_1' AND status <> 'completed'" | grep -o 'inv_\w*'`
+
+describe('a pipeline', () => {
+  it('lists and changes the calls of the same cluster', () => {
+    const url = 'RESTATE_ADMIN_URL=http://shop:9070'
+    expect(completeCommand(killAll, { flags: {}, adminUrl: 'http://shop:9070' })).toBe(
+      `${url} ${listAll} | ${url} xargs -rn1 -P4 restate -y invocations kill`,
+    )
+  })
+})
+
 describe('a command for a cluster in Kubernetes', () => {
   const kubernetes = { namespace: 'shop', context: 'production', statefulSet: 'restate' }
   const exec = 'kubectl exec -it -n shop --context production'
@@ -189,6 +201,13 @@ describe('a command for a cluster in Kubernetes', () => {
     ],
   ])('%s reaches it', (command, expected) => {
     expect(completeCommand(command, { flags: { cluster: 'shop' }, kubernetes })).toBe(expected)
+  })
+
+  it('runs each part of a pipeline that needs the cluster in a pod, without a terminal', () => {
+    const pod = '-n shop --context production statefulset/restate --'
+    expect(completeCommand(killAll, { flags: {}, kubernetes })).toBe(
+      `kubectl exec ${pod} ${listAll} | kubectl exec -i ${pod} xargs -rn1 -P4 restate -y invocations kill`,
+    )
   })
 
   it('runs in the pod of a node that works', () => {

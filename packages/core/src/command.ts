@@ -9,7 +9,15 @@ import { shellWord } from './shell-word.ts'
 export interface Command<Args extends readonly string[] = readonly string[]> {
   readonly program: string
   readonly args: Args
+  /** The command whose output is piped into this one. Its arguments have no placeholders. */
+  readonly input?: Command
 }
+
+/** A command of Restate's CLI. Reports add the URL of the Admin API. */
+export const restate = <const Args extends readonly string[]>(...args: Args): Command<Args> => ({
+  program: 'restate',
+  args,
+})
 
 /** A `restatectl` command. Reports add the address of the cluster, and adapt the command to its version. */
 export const restatectl = <const Args extends readonly string[]>(...args: Args): Command<Args> => ({
@@ -30,8 +38,8 @@ export const kubectl = <const Args extends readonly string[]>(...args: Args): Co
 })
 
 /** A command as it is typed into a shell. */
-export const commandText = ({ program, args }: Command): string =>
-  [program, ...args].map(argumentText).join(' ')
+export const commandText = ({ program, args, input }: Command): string =>
+  `${input === undefined ? '' : `${commandText(input)} | `}${[program, ...args].map(argumentText).join(' ')}`
 
 /** Placeholders are not quoted, and neither is `=`. Double quotes keep SQL readable. */
 const argumentText = (argument: string): string => {

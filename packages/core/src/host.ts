@@ -4,7 +4,15 @@
  */
 export type { AbortCause } from './abort-cause.ts'
 export { actionText, commandOf, toAction } from './action.ts'
-export { commandText, kubectl } from './command.ts'
+export { type CallChange, changeCalls, stepsToMove } from './calls/call-commands.ts'
+export {
+  type CallPlace,
+  type CallQuery,
+  type CallSelection,
+  invokedStatuses,
+  sqlText,
+} from './calls/selection.ts'
+export { commandText, kubectl, restate } from './command.ts'
 export { capturableFacts, completeCapture, withoutFacts } from './capture.ts'
 export { docsOf, neededFacts, pluginOf } from './check.ts'
 export { waitingLeaders } from './cluster/leader-progress.ts'

@@ -152,8 +152,8 @@ const wordsFor = (name: string, values: readonly string[], flag: string | undefi
 }
 
 /** An argument that is only a placeholder can become several arguments. */
-const fillArguments = ({ program, args }: Command, valuesOf: Values): Command => ({
-  program,
+const fillArguments = ({ args, ...rest }: Command, valuesOf: Values): Command => ({
+  ...rest,
   args: args.flatMap((argument, index) => {
     const flag = [argument.split('=')[0], args[index - 1]].find((word) => word?.startsWith('--'))
     const words = (found: string, name: string): readonly string[] => {

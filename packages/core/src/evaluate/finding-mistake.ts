@@ -52,7 +52,7 @@ const isOutage = (value: unknown): boolean =>
 const isCommand = (value: unknown): boolean =>
   value === undefined ||
   isText(value) ||
-  (isRecord(value) && isText(value['program']) && listOf(isText)(value['args']))
+  (isRecord(value) && isText(value['program']) && listOf(isText)(value['args']) && isCommand(value['input']))
 const isTask = (value: unknown): boolean => serverTasks.some((task) => task === value)
 const isStep = (value: unknown): boolean =>
   isText(value) ||

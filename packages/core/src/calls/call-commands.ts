@@ -1,0 +1,66 @@
+/**
+ * The only source of commands that change calls. Each passes Restate's CLI one ID at a time, so it has no limit and touches no other call.
+ * @packageDocumentation
+ */
+
+import type { ActionDraft } from '../action.ts'
+import { type Command, restate } from '../command.ts'
+import type { InvocationStatus } from '../model/index.ts'
+import { type CallQuery, type CallSelection, invokedStatuses, selectionSql } from './selection.ts'
+
+/** What a command does to calls. `resume` also retries them at once. `resumeOn` is the ID of a deployment, or `latest`. */
+export type CallChange = 'pause' | 'resume' | 'cancel' | 'kill' | { readonly resumeOn: string }
+
+/** The command that changes exactly these calls. */
+export const changeCalls = (change: CallChange, calls: CallSelection): Command => {
+  const words = typeof change === 'string' ? [change] : ['resume', '--deployment', change.resumeOn]
+  const [only, ...others] = 'ids' in calls ? calls.ids : []
+  if (only !== undefined && others.length === 0) return restate('invocations', ...words, only)
+  return {
+    program: 'xargs',
+    args: ['-rn1', '-P4', 'restate', '-y', 'invocations', ...words],
+    input:
+      'ids' in calls
+        ? { program: 'echo', args: calls.ids }
+        : {
+            program: 'grep',
+            args: ['-o', String.raw`inv_\w*`],
+            input: restate('sql', '--jsonl', selectionSql(calls)),
+          },
+  }
+}
+
+/**
+ * The steps that move pinned calls to another deployment. `purpose` is the sentence of the first step without its end, such as `Move the 31
+ * calls to the latest deployment`. Restate only moves calls that are paused or suspended, so the others are paused first.
+ */
+export const stepsToMove = (purpose: string, calls: CallSelection, to = 'latest'): readonly ActionDraft[] => {
+  const isFailing = !('ids' in calls) && calls.failing === true
+  const statuses = calls.statuses ?? [...invokedStatuses, 'paused', ...(isFailing ? [] : resting)]
+  const invoked = statuses.filter((status) => invokedStatuses.includes(status))
+  const resume = (selection: CallSelection) => changeCalls({ resumeOn: to }, selection)
+  if (invoked.length === 0) return [{ text: `${purpose}:`, command: resume(calls) }]
+  const isOne = 'ids' in calls && calls.ids.length === 1
+  return [
+    {
+      text: `${purpose}. First pause ${isOne ? 'it' : invoked.length < statuses.length ? 'those that are running or being retried' : 'them'}:`,
+      command: changeCalls('pause', { ...calls, statuses: invoked }),
+    },
+    {
+      text: `Then resume ${isOne ? 'it' : 'them'} there:`,
+      command: resume('ids' in calls ? calls : afterPause(calls, statuses)),
+    },
+  ]
+}
+
+const resting: readonly InvocationStatus[] = ['suspended']
+
+/** A pause changes a call and hides its error, so the conditions about these no longer hold. */
+const afterPause = ({ places, asOf }: CallQuery, statuses: readonly InvocationStatus[]): CallQuery => ({
+  places,
+  asOf,
+  statuses: statuses.includes('suspended') ? ['paused', 'suspended'] : ['paused'],
+  changedSince: statuses.every((status) => invokedStatuses.includes(status))
+    ? (asOf ?? undefined)
+    : undefined,
+})
