@@ -27,6 +27,7 @@ export interface CountRow extends HandlerRow {
   readonly reason?: string
   readonly example?: string
   readonly created: string
+  readonly last_created?: string
   readonly last_due?: string
   readonly now: string
 }

@@ -40,7 +40,7 @@ export const countsQuery = `-- restate-preflight: counts
           ELSE ${durationSteps.length} END AS steps,
         count(*) AS count, min(age) AS last, max(age) AS first, min(left(failure, 300)) AS reason,
         min(CASE WHEN result <> ${results.succeeded} THEN id END) AS example,
-        min(created_at) AS created, max(scheduled_start_at) AS last_due
+        min(created_at) AS created, max(created_at) AS last_created, max(scheduled_start_at) AS last_due
       FROM calls GROUP BY 1, 2, 3, 4, 5, 6, 7, 8, 9, 10
     ), compared AS (
       SELECT *, result = ${results.failed} AND first < coalesce(CASE WHEN deployment IS NULL
@@ -51,7 +51,8 @@ export const countsQuery = `-- restate-preflight: counts
     )
     SELECT service, handler, deployment, status, invoked_by, caller, result, period, steps, in_a_row, sum(count) AS count,
       min(last) AS last_ms, max(first) AS first_ms, min(CASE WHEN in_a_row THEN reason END) AS reason,
-      min(example) AS example, min(created) AS created, max(last_due) AS last_due, now() AS now
+      min(example) AS example, min(created) AS created, max(last_created) AS last_created,
+      max(last_due) AS last_due, now() AS now
     FROM compared GROUP BY 1, 2, 3, 4, 5, 6, 7, 8, 9, 10 LIMIT ${maxRows + 1}`
 
 /**

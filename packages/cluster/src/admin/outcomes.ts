@@ -1,6 +1,7 @@
 import { compareText } from '@restate-preflight/core'
 import {
   type Caller,
+  type CallOutcomes,
   durationSteps,
   type EndedCalls,
   type FailedInARow,
@@ -19,7 +20,7 @@ import {
 } from './counts.ts'
 import type { FailingRow } from './invocations.ts'
 import { periods, results } from './outcome-queries.ts'
-import { utcMs } from './queries.ts'
+import { secondsSince, utcMs } from './queries.ts'
 
 /** A row of `unmovedQuery`. */
 export interface UnmovedRow extends HandlerRow {
@@ -74,6 +75,19 @@ export const outcomesIn = (
         callers: callersIn(rows),
       }
     })
+}
+
+/** Who made the open calls. Empty if there are none. */
+export const openCallersIn = (counts: readonly CountRow[]): Pick<CallOutcomes, 'openCallers'> => {
+  const open = counts
+    .filter(({ result }) => result === results.open)
+    .map((row) => ({ ...row, last_ms: secondsSince(row.last_created ?? row.created, row.now) * 1_000 }))
+  const openCallers = [...Map.groupBy(open, handlerKey)]
+    .sort(([a], [b]) => compareText(a, b))
+    .flatMap(([, rows]) =>
+      rows.slice(0, 1).map(({ service, handler }) => ({ service, handler, callers: callersIn(rows) })),
+    )
+  return openCallers.length === 0 ? {} : { openCallers }
 }
 
 const endedIn = (rows: readonly CountRow[]): EndedCalls => {

@@ -15,7 +15,7 @@ import {
 import { deadlocksIn, inCycles, type WaitRow } from './deadlocks.ts'
 import { failingIn, isThrown, withoutSlotIn, type FailingRow, type SlotRow } from './invocations.ts'
 import { countsQuery, freshSeconds, unmovedQuery, windowSeconds } from './outcome-queries.ts'
-import { outcomesIn, type UnmovedRow } from './outcomes.ts'
+import { openCallersIn, outcomesIn, type UnmovedRow } from './outcomes.ts'
 import { maxRows, maxSuspects, queries, utcMs } from './queries.ts'
 import { deploymentsIn, servicesIn, subscriptionsIn } from './registry.ts'
 
@@ -105,6 +105,7 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
         now: now === undefined ? null : new Date(utcMs(now)).toISOString(),
         windowSeconds,
         handlers: outcomesIn(rows, retried, still),
+        ...openCallersIn(rows),
       }
     },
     failingCalls: async () => {

@@ -8,6 +8,8 @@ export interface CallOutcomes {
   readonly windowSeconds: number
   /** The handlers with calls that have ended, are retried or have not moved. */
   readonly handlers: readonly HandlerOutcomes[]
+  /** Who made the open calls of each handler. Missing if there are none, and in snapshots of older versions. */
+  readonly openCallers?: readonly Pick<HandlerOutcomes, 'service' | 'handler' | 'callers'>[]
 }
 
 /** The calls of one handler on one deployment. */
@@ -88,7 +90,7 @@ export interface Caller {
   /** The name of the service or the ID of the subscription; otherwise null. */
   readonly name: string | null
   readonly count: number
-  /** The time since its last call ended. */
+  /** The time since its last call ended; in `openCallers`, since it made its last call. */
   readonly lastSeconds: number
 }
 
