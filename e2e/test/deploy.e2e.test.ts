@@ -104,7 +104,13 @@ describe('can-i register', () => {
     const next = await version({ add: nothing })
 
     const refused = await canI('register', next.uri)
-    const consequences = ['stuck-calls:Cart/expire', 'stuck-calls:Mail/expire', 'subscription:Cart/expire']
+    const removed = ['removed:Cart/expire', 'removed:Mail/expire']
+    const consequences = [
+      'stuck-calls:Cart/expire',
+      'stuck-calls:Mail/expire',
+      'subscription:Cart/expire',
+      ...removed,
+    ]
     expect(refused).toMatchObject({
       exitCode: 5,
       because: '2 scheduled calls need the handler Cart/expire, which this version removes',
@@ -130,7 +136,7 @@ describe('can-i register', () => {
     })
 
     expect(await followAdvice({ actions: refused.nextSteps })).toHaveLength(3)
-    expect(await canI('register', next.uri, '--wait', '1m')).toMatchObject({
+    expect(await canI('register', next.uri, '--wait', '1m', '--used-within', '1s')).toMatchObject({
       exitCode: 0,
       rule: 'nothing-breaks',
     })

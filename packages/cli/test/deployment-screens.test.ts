@@ -6,8 +6,10 @@ import {
   type ClusterBuilder,
   clusterBuilder,
   deployment,
+  handlerOutcomes,
   invocations,
   openCalls,
+  outcomes,
   service,
 } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
@@ -31,7 +33,11 @@ const shop = (): ClusterBuilder =>
         deployment({ id, address: `http://cart-v${5 + index}:9080/` }),
       ),
     )
-    .set(facts.services, [service({ deployment: 'dp_17cW' })])
+    .set(facts.services, [
+      service({ deployment: 'dp_17cW' }),
+      service({ name: 'Checkout', deployment: 'dp_17cW' }),
+    ])
+    .set(facts.outcomes, outcomes([handlerOutcomes()]))
     .set(facts.subscriptions, [])
     .set(deploymentFacts.attempts, {})
     .set(
@@ -60,7 +66,14 @@ const scheduled = openCalls({
   count: 41,
   lastDueInSeconds: 518_400,
 })
-const [v8, v9] = ['http://cart-v8:9080', 'http://cart-v9:9080']
+const expired = handlerOutcomes({
+  handler: 'expire',
+  callers: [
+    { kind: 'service', name: 'Checkout', count: 940, lastSeconds: 1 },
+    { kind: 'ingress', name: null, count: 3, lastSeconds: 7_200 },
+  ],
+})
+const [v8, v9, v10] = ['http://cart-v8:9080', 'http://cart-v9:9080', 'http://cart-v10:9080']
 
 const screens: Readonly<Record<string, readonly [ClusterBuilder, DeploymentQuestion]>> = {
   [`register ${v8}`]: [registering(['add']).set(facts.invocations, invocations([scheduled])), register(v8)],
@@ -71,6 +84,11 @@ const screens: Readonly<Record<string, readonly [ClusterBuilder, DeploymentQuest
   [`register ${v9}`]: [
     registering(['add'], true).lose(facts.subscriptions, undefined, 'RP2423'),
     register(v9),
+  ],
+  [`register ${v10}`]: [registering(['add']).set(facts.outcomes, outcomes([expired])), register(v10)],
+  [`register ${v10} --used-within 1h`]: [
+    registering(['add']).set(facts.outcomes, outcomes()).set(facts.invocations, invocations()),
+    { step: 'register', address: v10, accept: [], usedWithinMs: 3_600_000 },
   ],
   'remove deployment dp_14Ls': [shop(), { step: 'remove-deployment', deployment: 'dp_14Ls' }],
   'remove deployment dp_11aQ': [shop(), { step: 'remove-deployment', deployment: 'dp_11aQ' }],

@@ -21,15 +21,27 @@ export type TimeSetting = (typeof timeSettings)[number]
 /** In milliseconds. A setting is missing if it does not apply, or if a manifest or a handler does not set it. */
 export type Times = { readonly [Setting in TimeSetting]?: number | undefined }
 
+/** When Restate gives up on a call that keeps failing. A property is missing if a manifest or a handler does not set it. */
+export interface Retries {
+  /** Infinite if there is no limit. */
+  readonly maxAttempts?: number | undefined
+  readonly onMaxAttempts?: 'pause' | 'kill' | undefined
+}
+
 /** What callers rely on in one revision of a service. */
 export interface ServiceContract extends Pick<Service, 'name' | 'kind' | 'isPublic'> {
   readonly times: Times
+  readonly retries: Retries
   readonly handlers: readonly HandlerContract[]
 }
 
 /** What a handler of a deployment declares. */
 export interface HandlerContract extends Pick<Handler, 'name' | 'kind' | 'isPublic'> {
   readonly times: Times
+  readonly retries: Retries
+  /** Content types; null if there is no body. The Admin API shows every schema with a type or a title as JSON. */
+  readonly inputType: string | null
+  readonly outputType: string | null
   /** JSON schemas; null if the handler has none. */
   readonly input: Json
   readonly output: Json

@@ -48,6 +48,7 @@ export {
   type Manifest,
   type Registration,
   type RegistrationOutcome,
+  type Retries,
   type ServiceContract,
   type Times,
   type TimeSetting,

@@ -8,13 +8,16 @@ import {
   type ServiceContract,
 } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
-import { type ClusterBuilder, clusterBuilder, invocations } from '@restate-preflight/testkit'
+import { type ClusterBuilder, clusterBuilder, invocations, outcomes } from '@restate-preflight/testkit'
 
 export const handlerOf = (name: string, fields: Partial<HandlerContract> = {}): HandlerContract => ({
   name,
   kind: 'exclusive',
   isPublic: true,
   times: {},
+  retries: {},
+  inputType: 'application/json',
+  outputType: 'application/json',
   input: null,
   output: null,
   ...fields,
@@ -26,6 +29,7 @@ export const cart = (fields: Partial<ServiceContract> = {}): ServiceContract => 
   kind: 'virtual-object',
   isPublic: true,
   times: { 'idempotency-retention': dayMs },
+  retries: { maxAttempts: 70, onMaxAttempts: 'pause' },
   handlers: [handlerOf('add'), handlerOf('expire')],
   ...fields,
 })
@@ -48,6 +52,7 @@ export const registering = (
   clusterBuilder()
     .set(facts.adminApi, { address: 'http://restate:9070', version: '1.8.1' })
     .set(facts.subscriptions, [])
+    .set(facts.outcomes, outcomes())
     .set(facts.invocations, invocations(open))
     .set(deploymentFacts.registration, {
       outcome,

@@ -16,6 +16,11 @@ export const registerFlags = {
     helpValue: 'NAME',
     helpGroup,
   }),
+  'used-within': Flags.string({
+    description: 'for register: protect the callers that have called within this time (default: 1d)',
+    helpValue: 'TIME',
+    helpGroup,
+  }),
   'extra-header': Flags.string({
     ...repeatable,
     description: 'for register: a header that Restate sends to the endpoint; may be repeated',
@@ -44,6 +49,7 @@ export const removalFlags = {
 export interface DeploymentFlags {
   readonly manifest?: string | undefined
   readonly accept?: readonly string[] | undefined
+  readonly 'used-within'?: string | undefined
   readonly 'extra-header'?: readonly string[] | undefined
   readonly 'use-http1.1'?: boolean | undefined
   readonly 'assume-role-arn'?: string | undefined

@@ -9,6 +9,7 @@ import { encodingOf, mebibyte, readAtMost } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { fileProblem, type Manifest } from '@restate-preflight/core/host'
 import { consequenceKinds, type DeploymentQuestion } from '@restate-preflight/engine'
+import { durationOf } from '../flag-values.ts'
 import type { DeploymentFlags } from './deployment-flags.ts'
 import type { Subject } from './subject.ts'
 
@@ -44,7 +45,8 @@ const registration = (name: string | undefined, flags: DeploymentFlags): Asking 
   const accept = acceptedIn(flags.accept ?? [])
   const candidate = name === undefined ? undefined : candidateOf(name, flags)
   const manifest = flags.manifest === undefined ? undefined : readManifest(flags.manifest)
-  const question = { step: 'register', address: candidate?.shown ?? null, accept } as const
+  const usedWithinMs = durationOf('used-within', flags['used-within'], '1h')
+  const question = { step: 'register', address: candidate?.shown ?? null, accept, usedWithinMs } as const
   if (candidate !== undefined) return { question, reads: { fact: 'registration', candidate, manifest } }
   if (manifest !== undefined) return { question, reads: { fact: 'registration', manifest } }
   throw usage('Name the deployment: can-i register URL|ARN, or use --manifest FILE.')

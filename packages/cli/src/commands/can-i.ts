@@ -15,7 +15,7 @@ import { withNodes } from '../with-nodes.ts'
 
 export default class CanI extends PreflightCommand {
   static override summary = 'Check whether a deployment can be registered or removed, or a node can go down.'
-  static override description = `register URL|ARN checks whether Restate accepts a service deployment, and whether it would break waiting calls or reset settings. remove deployment ID|URL checks whether calls still need a deployment. Both need only the Admin API.
+  static override description = `register URL|ARN checks whether Restate accepts a service deployment, and whether it would break recent callers or waiting calls, or reset settings. remove deployment ID|URL checks whether calls still need a deployment. Both need only the Admin API.
 
 stop, restart, remove and upgrade NODE… compute what would stop working without the nodes: the metadata store, logs, partitions, the admin API and the ingress.
 

@@ -1,8 +1,9 @@
 import { compareText } from '@restate-preflight/core'
-import type { Manifest, Registration, ServiceContract, Times } from '@restate-preflight/core/host'
+import type { Manifest, Registration, Retries, ServiceContract, Times } from '@restate-preflight/core/host'
 import type { Handler, Json, Service } from '@restate-preflight/core/model'
 
-interface RawTimes {
+interface RawOptions {
+  readonly retry_policy?: { readonly max_attempts?: number | null; readonly on_max_attempts?: string | null }
   readonly idempotency_retention?: string | null
   readonly journal_retention?: string | null
   readonly workflow_completion_retention?: string | null
@@ -10,15 +11,17 @@ interface RawTimes {
   readonly abort_timeout?: string | null
 }
 
-interface RawService extends RawTimes {
+interface RawService extends RawOptions {
   readonly name: string
   readonly ty: string
   readonly deployment_id: string
   readonly public: boolean
-  readonly handlers: readonly (RawTimes & {
+  readonly handlers: readonly (RawOptions & {
     readonly name: string
     readonly ty?: string | null
     readonly public: boolean
+    readonly input_description: string
+    readonly output_description: string
     readonly input_json_schema?: Json
     readonly output_json_schema?: Json
   })[]
@@ -53,12 +56,16 @@ const contractOf = (raw: RawService): ServiceContract => ({
   isPublic: raw.public,
   // Restate leaves out the retention if it keeps no journals.
   times: timesOf({ ...raw, journal_retention: raw.journal_retention ?? '0s' }),
+  retries: retriesOf(raw.retry_policy?.max_attempts ?? Infinity, raw.retry_policy?.on_max_attempts),
   handlers: raw.handlers
     .map((handler) => ({
       name: handler.name,
       kind: handlerKindOf(handler.ty),
       isPublic: handler.public,
       times: timesOf(handler),
+      retries: retriesOf(handler.retry_policy?.max_attempts, handler.retry_policy?.on_max_attempts),
+      inputType: contentTypeIn(handler.input_description),
+      outputType: contentTypeIn(handler.output_description),
       input: schemaOf(handler.input_json_schema),
       output: schemaOf(handler.output_json_schema),
     }))
@@ -72,6 +79,19 @@ export const serviceKindOf = (ty: string): Service['kind'] =>
 export const handlerKindOf = (ty: string | null | undefined): Handler['kind'] =>
   (['exclusive', 'workflow'] as const).find((kind) => kind === ty?.toLowerCase()) ?? 'shared'
 
+/** The Admin API writes `Kill`, and manifests write `KILL`. Restate makes at least one attempt. */
+export const retriesOf = (attempts: number | null | undefined, then: string | null | undefined): Retries => ({
+  maxAttempts: typeof attempts === 'number' ? Math.max(attempts, 1) : undefined,
+  onMaxAttempts: (['pause', 'kill'] as const).find((one) => one === then?.toLowerCase()),
+})
+
+/** Restate describes a body as `none`, `JSON object`, `image/png` or `optional image/png`. If it accepts no request, the rules are `<invalid rules>`. */
+const contentTypeIn = (description: string): string | null => {
+  if (description === 'none' || description === '<invalid rules>') return null
+  const type = description.replace(/^optional /, '')
+  return type.startsWith('JSON ') ? 'application/json' : type
+}
+
 /** A schema that allows everything is the same as none. */
 export const schemaOf = (schema: Json | undefined): Json =>
   Object.keys(schema ?? {}).length === 0 ? null : (schema ?? null)
@@ -79,7 +99,7 @@ export const schemaOf = (schema: Json | undefined): Json =>
 export const byName = (a: { readonly name: string }, b: { readonly name: string }): number =>
   compareText(a.name, b.name)
 
-const timesOf = (raw: RawTimes): Times => ({
+const timesOf = (raw: RawOptions): Times => ({
   'idempotency-retention': msOf(raw.idempotency_retention),
   'journal-retention': msOf(raw.journal_retention),
   'workflow-completion-retention': msOf(raw.workflow_completion_retention),

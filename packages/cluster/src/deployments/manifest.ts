@@ -2,7 +2,7 @@ import { PreflightError } from '@restate-preflight/core'
 import type { Manifest, ServiceContract, Times } from '@restate-preflight/core/host'
 import type { Json } from '@restate-preflight/core/model'
 import * as z from 'zod/mini'
-import { byName, handlerKindOf, schemaOf, serviceKindOf } from './contracts.ts'
+import { byName, handlerKindOf, retriesOf, schemaOf, serviceKindOf } from './contracts.ts'
 
 /**
  * Parses the response of an endpoint to `GET /discover`. `origin` names where the text is from, for errors.
@@ -44,8 +44,12 @@ const options = z.object({
   workflowCompletionRetention: ms,
   inactivityTimeout: ms,
   abortTimeout: ms,
+  retryPolicyMaxAttempts: z.nullish(z.number()),
+  retryPolicyOnMaxAttempts: z.nullish(z.enum(['PAUSE', 'KILL'])),
 })
-const payload = z.nullish(z.object({ jsonSchema: z.optional(z.custom<Json>()) }))
+const payload = z.nullish(
+  z.object({ contentType: z.nullish(z.string()), jsonSchema: z.optional(z.custom<Json>()) }),
+)
 const handlerSchema = z.extend(options, {
   ty: z.nullish(z.enum(['EXCLUSIVE', 'SHARED', 'WORKFLOW'])),
   input: payload,
@@ -70,18 +74,35 @@ const contractOf = (service: z.infer<typeof serviceSchema>): ServiceContract => 
     kind,
     isPublic: service.ingressPrivate !== true,
     times: timesOf({ ...service, workflowCompletionRetention: run?.workflowCompletionRetention }),
+    retries: retriesOf(service.retryPolicyMaxAttempts, service.retryPolicyOnMaxAttempts),
     handlers: service.handlers
       .map((handler) => ({
         name: handler.name,
         kind: handlerKindOf(handler.ty ?? (kind === 'virtual-object' ? 'EXCLUSIVE' : 'SHARED')),
         isPublic: (handler.ingressPrivate ?? service.ingressPrivate) !== true,
         times: timesOf({ ...handler, workflowCompletionRetention: null }),
-        input: schemaOf(handler.input?.jsonSchema),
-        output: schemaOf(handler.output?.jsonSchema),
+        retries: retriesOf(handler.retryPolicyMaxAttempts, handler.retryPolicyOnMaxAttempts),
+        inputType: contentTypeOf(handler.input, '*/*'),
+        outputType: contentTypeOf(handler.output, 'application/json'),
+        input: bodySchemaOf(handler.input),
+        output: bodySchemaOf(handler.output),
       }))
       .sort(byName),
   }
 }
+
+/** The content type as the Admin API would show it. */
+const contentTypeOf = (body: z.infer<typeof payload>, byDefault: string): string | null => {
+  if (body === undefined || body === null) return byDefault
+  const { title, type } = Object(bodySchemaOf(body)) as Record<string, unknown>
+  return typeof title === 'string' || typeof type === 'string'
+    ? 'application/json'
+    : (body.contentType?.trim() ?? null)
+}
+
+/** Restate drops a schema that has no content type. */
+const bodySchemaOf = (body: z.infer<typeof payload>): Json =>
+  typeof body?.contentType === 'string' ? schemaOf(body.jsonSchema) : null
 
 const timesOf = (own: z.infer<typeof options>): Times => ({
   'idempotency-retention': own.idempotencyRetention ?? undefined,

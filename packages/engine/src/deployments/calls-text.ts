@@ -2,7 +2,7 @@ import { counted, list } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
 
-export const countOf = (calls: readonly OpenCalls[]): number =>
+export const countOf = (calls: readonly Pick<OpenCalls, 'count'>[]): number =>
   calls.reduce((sum, { count }) => sum + count, 0)
 
 /** `1 call needs`, `41 scheduled calls need`. `verb` is in the plural. */

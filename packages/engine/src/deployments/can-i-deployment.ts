@@ -9,9 +9,10 @@ import { everyRunReads } from '../source.ts'
 import { pauseMs } from '../wait/backoff.ts'
 import { exitCodeOf } from '../what-if/build-can-i-report.ts'
 import type { CanIDeploymentReport } from './deployment-report.ts'
-import { judgeRegister, type RegisterQuestion } from './judge-register.ts'
+import { judgeRegister } from './judge-register.ts'
 import { judgeRemoval, type RemovalQuestion } from './judge-removal.ts'
 import type { Judged } from './judged.ts'
+import type { RegisterQuestion } from './register-situation.ts'
 
 export type DeploymentQuestion = RegisterQuestion | RemovalQuestion
 
@@ -72,14 +73,16 @@ interface Kept {
   readonly last?: Asked
 }
 
-const request = fullRequest([
-  ...everyRunReads,
-  facts.adminApi,
-  facts.deployments,
-  facts.services,
-  facts.subscriptions,
-  facts.invocations,
-])
+const requestFor = (question: DeploymentQuestion) =>
+  fullRequest([
+    ...everyRunReads,
+    facts.adminApi,
+    facts.deployments,
+    facts.services,
+    facts.subscriptions,
+    facts.invocations,
+    ...(question.step === 'register' ? [facts.outcomes] : []),
+  ])
 
 /** Counting calls is expensive for the server, so a wait pauses for this multiple of the time that a read took. */
 const restFactor = 4
@@ -88,6 +91,7 @@ const restFactor = 4
 const asking =
   (question: DeploymentQuestion, kept: Kept): Decide<Asked, Blocked> =>
   ({ reads }, now) => {
+    const request = requestFor(question)
     const read = reads.at(-1)
     if (read === undefined) return { kind: 'read', request }
     if (kept.last !== undefined && read.isCutShort) return done(kept.last)

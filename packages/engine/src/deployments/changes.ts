@@ -6,7 +6,7 @@ import {
   timeSettings,
 } from '@restate-preflight/core/host'
 import { shortList } from './calls-text.ts'
-import { rejectedInputs } from './input-schema.ts'
+import { rejectedInputs, unexpectedOutputs } from './schemas.ts'
 import { settingNotes, timeText, wordsOf } from './settings.ts'
 
 /** Two revisions of a service or a handler. One of them is missing if it is added or removed. */
@@ -62,16 +62,16 @@ const signOfHandler = ({ name, before, after }: Pair<HandlerContract>): readonly
   if (before === undefined || after === undefined)
     return [`${name} is ${after === undefined ? 'gone' : 'new'}`]
   if (before.kind !== after.kind) return [`${name} has another type`]
+  if (!isDeepStrictEqual(before.retries, after.retries)) return [`${name} has another retry policy`]
+  if (before.inputType !== after.inputType || before.outputType !== after.outputType)
+    return [`${name} has another content type`]
   return isDeepStrictEqual([before.input, before.output], [after.input, after.output])
     ? []
     : [`${name} has another schema`]
 }
 
-/** Sentences about what changes for the callers of a service. `waiting` counts the calls of a handler that will start on the new code. */
-export const changeNotes = (
-  service: Pair<ServiceContract>,
-  waiting: (target: string) => number,
-): readonly string[] => {
+/** Sentences about what changes for the callers of a service. */
+export const changeNotes = (service: Pair<ServiceContract>): readonly string[] => {
   const { name, before, after } = service
   if (before === undefined || after === undefined)
     return [`${after === undefined ? 'Removes' : 'Adds'} the service ${name}.`]
@@ -82,7 +82,7 @@ export const changeNotes = (
       if (pair.before === undefined) return []
       if (pair.after === undefined) return `Removes ${pair.name}: new calls to it will fail.`
       return [
-        ...schemaNotes(pair.name, pair.before, pair.after, waiting(pair.name)),
+        ...schemaNotes(pair.name, pair.before, pair.after),
         ...optionNotes(pair.name, pair.before, pair.after, before.isPublic === after.isPublic),
       ]
     }),
@@ -91,23 +91,14 @@ export const changeNotes = (
   ]
 }
 
-const schemaNotes = (
-  target: string,
-  before: HandlerContract,
-  after: HandlerContract,
-  waiting: number,
-): readonly string[] => {
-  const rejected = rejectedInputs(before.input, after.input)
-  const stored = waiting === 0 ? '' : ` Waiting calls with the old input: ${waiting}.`
-  const input =
-    rejected.length > 0
-      ? `The input schema of ${target} is incompatible: ${shortList(rejected)}.${stored}`
-      : `The input schema of ${target} changes.`
-  return [
-    ...(isDeepStrictEqual(before.input, after.input) ? [] : [input]),
-    ...(isDeepStrictEqual(before.output, after.output) ? [] : [`The output schema of ${target} changes.`]),
-  ]
-}
+const schemaNotes = (target: string, before: HandlerContract, after: HandlerContract): readonly string[] =>
+  (['input', 'output'] as const).flatMap((side) => {
+    const [from, to] = [before[`${side}Type`], after[`${side}Type`]]
+    if (from !== to) return `The ${side} of ${target} changes from ${from ?? 'none'} to ${to ?? 'none'}.`
+    if (isDeepStrictEqual(before[side], after[side])) return []
+    const differences = (side === 'input' ? rejectedInputs : unexpectedOutputs)(before[side], after[side])
+    return `The ${side} schema of ${target} ${differences.length === 0 ? 'changes' : `is incompatible: ${shortList(differences)}`}.`
+  })
 
 /** Only code can set the options of a handler, so a change is not a reset. */
 const optionNotes = (

@@ -1,6 +1,7 @@
 import type { Action, Answer, ErrorRecord } from '@restate-preflight/core'
 import type { Deployment, Instant } from '@restate-preflight/core/model'
 import type { ReportSchemaVersion } from '../report/report.ts'
+import type { Use } from './uses.ts'
 
 /** Whether a deployment can be registered or removed. */
 export interface CanIDeploymentReport {
@@ -39,6 +40,8 @@ export interface DeploymentBlocker {
   readonly reason: string
   /** Further sentences. */
   readonly details: readonly string[]
+  /** The recent callers whose calls would break, the most recent one first. */
+  readonly callers: readonly Use[]
   /** Why something could not be read; null for other blockers. */
   readonly error: ErrorRecord | null
 }

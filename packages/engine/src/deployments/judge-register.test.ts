@@ -194,19 +194,20 @@ it('notes what changes for callers', () => {
       handlerOf('view'),
     ],
   })
-  const state = { latest: [before, cart({ name: 'Mail' })], open: [scheduled, pinned] }
+  const state = { latest: [before, cart({ name: 'Mail' })], open: [pinned] }
   expect(judge(registering(fresh(after, cart({ name: 'Tax' })), state))).toMatchObject({
     answer: 'yes',
     notes: [
       'Cart/add changes from exclusive to shared.',
       'Cart/add becomes private.',
       'The abort timeout of Cart/add changes from that of its service to 5 s.',
-      'The input schema of Cart/expire is incompatible: the input must be number instead of string. Waiting calls with the old input: 1.',
+      'The input schema of Cart/expire is incompatible: the input must be number instead of string.',
       'The output schema of Cart/expire changes.',
       'Removes Cart/old: new calls to it will fail.',
       'Adds Cart/view.',
       'The idempotency retention of Cart will change from 1 d to 2 d.',
       'Adds the service Tax.',
+      'No call of Cart was seen in the last 1 d.',
       '1 call continues on older code, which may call Cart/old.',
       'dp_1 must keep running for Mail, which this version lacks.',
     ],

@@ -1,26 +1,23 @@
-import type { Snapshot } from '@restate-preflight/core'
-import { isLambdaVersion } from '@restate-preflight/core/host'
+import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { elapsed, isLambdaVersion } from '@restate-preflight/core/host'
 import { callsThat, countOf, shortList } from './calls-text.ts'
 import { changeNotes, pairsOf } from './changes.ts'
 import type { Judged } from './judged.ts'
 import { registerRules } from './register-rules.ts'
-import { type Known, type RegisterSituation, registerSituation } from './register-situation.ts'
+import {
+  type Known,
+  type RegisterQuestion,
+  type RegisterSituation,
+  registerSituation,
+} from './register-situation.ts'
 import { applyRules, type Consent } from './ruling.ts'
 import { lostSettings } from './settings.ts'
 
-export interface RegisterQuestion {
-  readonly step: 'register'
-  /** The URL or ARN without secrets; null for a manifest alone. */
-  readonly address: string | null
-  /** The names of the consequences that do not prevent a yes. */
-  readonly accept: readonly string[]
-}
-
 /** Whether a deployment can be registered. */
-export const judgeRegister = (snapshot: Snapshot, { address, accept }: RegisterQuestion): Judged => {
-  const situation = registerSituation(snapshot, address)
+export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): Judged => {
+  const { address, accept } = question
+  const situation = registerSituation(snapshot, question)
   const ruling = applyRules(registerRules, situation, consentOf(situation), accept)
-  const waiting = (target: string) => countOf(situation.waiting.get(target) ?? [])
   const needless = accept.filter((name) => !ruling.accepted.some(({ consequence }) => consequence === name))
   const isCompared = situation.outcome !== undefined && situation.outcome.kind !== 'refused'
   return {
@@ -29,7 +26,8 @@ export const judgeRegister = (snapshot: Snapshot, { address, accept }: RegisterQ
     notes: [
       ...(isCompared ? needless.map((name) => `--accept ${name} matches no consequence.`) : []),
       ...limitNotes(situation, address),
-      ...situation.services.flatMap((service) => changeNotes(service, waiting)),
+      ...situation.services.flatMap(changeNotes),
+      ...(ruling.answer === 'yes' ? useNotes(situation) : []),
       ...callerNotes(situation),
       ...leftBehindNotes(situation),
     ],
@@ -37,7 +35,8 @@ export const judgeRegister = (snapshot: Snapshot, { address, accept }: RegisterQ
   }
 }
 
-const consentOf = ({ known, outcome, services }: RegisterSituation): Consent => {
+const consentOf = (situation: RegisterSituation): Consent => {
+  const { known, outcome, services, usedWithinMs } = situation
   if (known?.signsOfOtherCode.length === 0)
     return {
       rule: 'already-registered',
@@ -45,10 +44,49 @@ const consentOf = ({ known, outcome, services }: RegisterSituation): Consent => 
     }
   const names = shortList(services.flatMap(({ after }) => after?.name ?? []))
   const subject = `this ${outcome?.kind === 'not-tried' ? 'manifest' : 'version'}${names === '' ? '' : ` of ${names}`}`
-  return {
-    rule: 'nothing-breaks',
-    because: `${subject} removes no handler that is needed, and resets no setting`,
-  }
+  const replaced = services.filter(({ before }) => before !== undefined)
+  const window = `in the last ${elapsed(usedWithinMs)}`
+  const rule = 'nothing-breaks'
+  if (replaced.length === 0) return { rule, because: `${subject} replaces no registered service` }
+  if (valueOf(situation.snapshot, facts.outcomes) === undefined)
+    return { rule, because: `${subject} changes nothing that callers rely on, and resets no setting` }
+  return unusedIn(situation).length === replaced.length
+    ? {
+        rule,
+        because: `${subject} breaks no waiting call and resets no setting, but there was no use to check ${window}`,
+      }
+    : { rule, because: `${subject} breaks no use that Restate has seen ${window}, and resets no setting` }
+}
+
+/** The replaced services without a recent call. */
+const unusedIn = ({ services, uses }: RegisterSituation): readonly string[] =>
+  services.flatMap(({ name, before }) =>
+    before?.handlers.every((one) => countOf(uses.get(`${name}/${one.name}`) ?? []) === 0) === true
+      ? name
+      : [],
+  )
+
+/** Where a yes rests on few calls, or on none. */
+const useNotes = (situation: RegisterSituation): readonly string[] => {
+  const { services, breaking, usedWithinMs, snapshot } = situation
+  if (valueOf(snapshot, facts.outcomes) === undefined) return []
+  const unused = unusedIn(situation)
+  const affected = new Set(breaking.flatMap(({ targets }) => targets))
+  const forgotten = services.flatMap(({ name, before }) =>
+    (before?.handlers ?? []).flatMap(({ name: handler, times }) => {
+      const ms = times['journal-retention'] ?? before?.times['journal-retention'] ?? usedWithinMs
+      if (ms >= usedWithinMs || !affected.has(`${name}/${handler}`)) return []
+      return ms === 0
+        ? `Restate does not retain the ended calls of ${name}/${handler}, so it may have callers that were not seen.`
+        : `Restate retains the ended calls of ${name}/${handler} for ${elapsed(ms)}, so earlier callers were not seen.`
+    }),
+  )
+  return [
+    ...(unused.length === 0
+      ? []
+      : [`No call of ${shortList(unused)} was seen in the last ${elapsed(usedWithinMs)}.`]),
+    ...forgotten,
+  ]
 }
 
 /** What the answer does not cover. */

@@ -1,5 +1,6 @@
 import { facts, valueOf } from '@restate-preflight/core'
 import { acceptedProtocols } from '@restate-preflight/core/host'
+import { typeChangeText } from './breaking-changes.ts'
 import type { RegisterSituation } from './register-situation.ts'
 import type { Objection } from './ruling.ts'
 
@@ -62,10 +63,7 @@ const expectedRefusals = ({ outcome, services, snapshot }: RegisterSituation): r
       if (/^(?:restate|openapi$)/i.test(name))
         return [{ reason: `Restate reserves the name ${name}`, steps: ['Give the service another name.'] }]
       if (before === undefined || before.kind === after.kind) return []
-      const reason = `${name} would change from a ${before.kind} to a ${after.kind}`.replaceAll(
-        '-object',
-        ' object',
-      )
+      const reason = typeChangeText(before, after, 'would change')
       return [
         { reason, details: ['Restate refuses this with META0006, unless it is forced.'], steps: [keepType] },
       ]

@@ -1,11 +1,13 @@
-import { type ActionText, facts, valueOf } from '@restate-preflight/core'
+import { type ActionText, counted, facts, valueOf } from '@restate-preflight/core'
 import { deploymentFacts, elapsed } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
 import { callsThat, countOf, oldestOf, shortList, targetsOf } from './calls-text.ts'
 import { endpointUnreachable, restateRefuses } from './refusals.ts'
 import { errorsOf, type RegisterSituation } from './register-situation.ts'
+import { killedCalls } from './retries.ts'
 import { type Objection, restate, type Rule, unread } from './ruling.ts'
 import { lostSettings } from './settings.ts'
+import { callerName, callersText, together } from './uses.ts'
 
 type Objections = Rule<RegisterSituation>['objections']
 
@@ -105,6 +107,27 @@ const subscriptionNeedsHandler: Objections = ({ removed, snapshot }) =>
     },
   )
 
+const breaksCallers: Objections = ({ breaking, uses, waiting }) =>
+  breaking.flatMap(
+    ({ consequence, targets, change, details, step, affects, affectsWaiting }): readonly Objection[] => {
+      const callers = together(targets.flatMap((target) => uses.get(target) ?? []).filter(affects))
+      const count = affectsWaiting ? countOf(targets.flatMap((target) => waiting.get(target) ?? [])) : 0
+      const victims = [...callers.map(callerName), ...(count === 0 ? [] : [counted(count, 'waiting call')])]
+      if (victims.length === 0) return []
+      return [
+        {
+          reason: `${change}, which would break ${shortList(victims)}`,
+          details: [...(callers.length === 0 ? [] : [callersText(callers)]), ...details],
+          consequence,
+          callers,
+          steps: [step],
+        },
+      ]
+    },
+  )
+
+const callsKilled: Objections = ({ services }) => services.flatMap(killedCalls)
+
 const settingReset: Objections = ({ services }) => services.flatMap(lostSettings)
 
 const manifestUnread: Objections = ({ known }) =>
@@ -113,14 +136,19 @@ const manifestUnread: Objections = ({ known }) =>
     : [unread(`this address is already registered as ${known.id}, and its manifest`, known.unread)]
 
 /** Calls and subscriptions only matter if the new code can break them. */
-const usersUnread: Objections = ({ snapshot, removed, known }) => [
-  ...(removed.size > 0 || (known?.signsOfOtherCode.length ?? 0) > 0
-    ? errorsOf(snapshot, facts.invocations).map((error) => unread('the open calls', error))
-    : []),
-  ...(removed.size > 0
-    ? errorsOf(snapshot, facts.subscriptions).map((error) => unread('the subscriptions', error))
-    : []),
-]
+const usersUnread: Objections = ({ snapshot, breaking, known }) => {
+  const canBreak = breaking.length > 0
+  const [ofOpen] =
+    canBreak || (known?.signsOfOtherCode.length ?? 0) > 0 ? errorsOf(snapshot, facts.invocations) : []
+  const [ofRecent] = canBreak && ofOpen === undefined ? errorsOf(snapshot, facts.outcomes) : []
+  return [
+    ...(ofOpen === undefined ? [] : [unread('the open calls', ofOpen)]),
+    ...(ofRecent === undefined ? [] : [unread('the recent calls', ofRecent)]),
+    ...(canBreak
+      ? errorsOf(snapshot, facts.subscriptions).map((error) => unread('the subscriptions', error))
+      : []),
+  ]
+}
 
 /** In the order in which they give the answer. What is known to be harmful comes before what is not known. */
 export const registerRules: readonly Rule<RegisterSituation>[] = [
@@ -131,6 +159,8 @@ export const registerRules: readonly Rule<RegisterSituation>[] = [
   { name: 'code-changed', answer: 'no', objections: codeChanged },
   { name: 'handler-still-needed', answer: 'no', objections: handlerStillNeeded },
   { name: 'subscription-needs-handler', answer: 'no', objections: subscriptionNeedsHandler },
+  { name: 'breaks-callers', answer: 'no', objections: breaksCallers },
+  { name: 'calls-killed', answer: 'no', objections: callsKilled },
   { name: 'setting-reset', answer: 'no', objections: settingReset },
   { name: 'manifest-unread', answer: 'unknown', objections: manifestUnread },
   { name: 'calls-unread', answer: 'unknown', objections: usersUnread },

@@ -1,5 +1,6 @@
 import { type ErrorRecord, factOf, facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import {
+  dayMs,
   deploymentFacts,
   isLambdaVersion,
   type Manifest,
@@ -8,7 +9,19 @@ import {
   type ServiceContract,
 } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
+import { type BreakingChange, breakingChanges } from './breaking-changes.ts'
 import { handlerPairs, type Pair, pairsOf, signsOfOtherCode } from './changes.ts'
+import { type Use, usesIn } from './uses.ts'
+
+export interface RegisterQuestion {
+  readonly step: 'register'
+  /** The URL or ARN without secrets; null for a manifest alone. */
+  readonly address: string | null
+  /** The names of the consequences that do not prevent a yes. */
+  readonly accept: readonly string[]
+  /** How long ago a call can have been made to count as use, in milliseconds. Default: one day, for which Restate retains calls. */
+  readonly usedWithinMs?: number | undefined
+}
 
 /** What the rules of `can-i register` judge. Lists are empty if what they are derived from could not be read. */
 export interface RegisterSituation {
@@ -25,6 +38,10 @@ export interface RegisterSituation {
   /** The calls that are not pinned, and so will run on the new code, by handler. */
   readonly waiting: ReadonlyMap<string, readonly OpenCalls[]>
   readonly open: readonly OpenCalls[]
+  readonly breaking: readonly BreakingChange[]
+  /** The recent callers by handler. */
+  readonly uses: ReadonlyMap<string, readonly Use[]>
+  readonly usedWithinMs: number
 }
 
 export interface Known {
@@ -37,7 +54,8 @@ export interface Known {
   readonly pinned: readonly OpenCalls[]
 }
 
-export const registerSituation = (snapshot: Snapshot, address: string | null): RegisterSituation => {
+export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion): RegisterSituation => {
+  const { address, usedWithinMs = dayMs } = question
   const { outcome, latest = [] } = valueOf(snapshot, deploymentFacts.registration) ?? {}
   const open = valueOf(snapshot, facts.invocations)?.open ?? []
   const known = outcome?.kind === 'known' ? knownOf(outcome, latest, open, address) : undefined
@@ -48,6 +66,8 @@ export const registerSituation = (snapshot: Snapshot, address: string | null): R
     isUnchanged ? [] : latest,
     isUnchanged ? [] : manifest.services,
   ).filter(({ before, after }) => after !== undefined || before?.deployment === known?.id)
+  const openBy = Map.groupBy(open, ({ service }) => service)
+  const endedBy = Map.groupBy(valueOf(snapshot, facts.outcomes)?.handlers ?? [], ({ service }) => service)
   return {
     snapshot,
     outcome,
@@ -62,6 +82,11 @@ export const registerSituation = (snapshot: Snapshot, address: string | null): R
       ({ service, handler }) => `${service}/${handler}`,
     ),
     open,
+    breaking: services.flatMap((pair) =>
+      breakingChanges(pair, { open: openBy.get(pair.name) ?? [], ended: endedBy.get(pair.name) ?? [] }),
+    ),
+    uses: usesIn(snapshot, usedWithinMs),
+    usedWithinMs,
   }
 }
 

@@ -6,17 +6,27 @@ import type { CanIDeploymentReport, DeploymentBlocker } from './deployment-repor
 export const consequenceKinds = [
   'stuck-calls',
   'subscription',
+  'removed',
+  'input',
+  'output',
+  'type',
+  'private',
+  'kill',
   'public',
   ...timeSettings,
   'changed-code',
   'no-effect',
 ] as const
 
+/** A value for `--accept`. */
+export type Consequence = `${(typeof consequenceKinds)[number]}:${string}`
+
 /** What a rule has against a step. */
 export interface Objection {
   readonly reason: string
   readonly details?: readonly string[]
-  readonly consequence?: `${(typeof consequenceKinds)[number]}:${string}`
+  readonly consequence?: Consequence
+  readonly callers?: DeploymentBlocker['callers']
   readonly error?: ErrorRecord
   readonly steps?: readonly ActionText[]
 }
@@ -73,6 +83,7 @@ const blockerOf = (
   consequence: objection.consequence ?? null,
   reason: objection.reason,
   details: objection.details ?? [],
+  callers: objection.callers ?? [],
   error: objection.error ?? null,
 })
 

@@ -8,7 +8,7 @@ import {
 import type { Objection } from './ruling.ts'
 
 /** The defaults of a server whose configuration does not change them. The Admin API does not show the defaults. */
-const builtInMs: Readonly<Record<TimeSetting, number>> = {
+export const builtInMs: Readonly<Record<TimeSetting, number>> = {
   'idempotency-retention': dayMs,
   'journal-retention': dayMs,
   'workflow-completion-retention': dayMs,
