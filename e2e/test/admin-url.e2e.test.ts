@@ -1,6 +1,15 @@
 import { spawn } from 'node:child_process'
-import { copyFile, writeFile } from 'node:fs/promises'
-import { deployment, failingCalls, invocations, openCalls, service } from '@restate-preflight/testkit'
+import { copyFile, readFile, writeFile } from 'node:fs/promises'
+import {
+  deployment,
+  failedInARow,
+  failingCalls,
+  handlerOutcomes,
+  invocations,
+  openCalls,
+  outcomes,
+  service,
+} from '@restate-preflight/testkit'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
 import { findFreePorts } from '@restate-preflight/local-cluster'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -112,6 +121,34 @@ describe('an Admin API that requires a token', () => {
       'All calls to Cart/add fail (services/calls-succeed). This does not change the answer.',
     )
     expect([check, preDeploy, canI].map(({ exitCode }) => exitCode)).toEqual([1, 0, 0])
+  })
+
+  it('shows no password of an error, and with `callErrors: code` no payload, also from a saved snapshot', async () => {
+    const reason = "card 4242 was refused by 'https://ann:hunter2@bank/pay?key=hunter2'"
+    cluster.setServices({
+      ...broken,
+      failingCalls: [failingCalls({ status: 'paused', count: 3, reason })],
+      outcomes: outcomes([handlerOutcomes({ failedInARow: failedInARow({ reason: `[402] ${reason}` }) })]),
+    })
+    await writeFile(fixture('codes.config.json'), JSON.stringify({ callErrors: 'code' }))
+    const codes = ['--config', fixture('codes.config.json')]
+    const shown = async (name: string, ...args: readonly string[]) => {
+      const saving = ['-o', 'json', '--save-snapshot', fixture(name)]
+      const { stdout } = await preflight(['check', ...args, ...saving], { env })
+      return `${stdout}${await readFile(fixture(name), 'utf8')}`
+    }
+
+    const texts = await shown('texts.json', '--admin-url', url)
+    expect(texts).toContain("card 4242 was refused by 'https://***@bank/pay'")
+    expect(texts).not.toContain('hunter2')
+    for (const text of await Promise.all([
+      shown('codes.json', '--admin-url', url, ...codes),
+      shown('again.json', '--from', fixture('texts.json'), ...codes),
+    ])) {
+      expect(text).toContain('Error: RT0007, text hidden.')
+      expect(text).toContain('[402] text hidden')
+      expect(text).not.toContain('card 4242')
+    }
   })
 
   it('selects its runs in the history, where the variable of Restate hides no others', async () => {

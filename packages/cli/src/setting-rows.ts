@@ -51,6 +51,7 @@ export const settingRows = (settings: Settings, { config, file }: LoadedConfig):
     ),
     row('checks', config.checks ?? {}, origins.checks),
     row('outages', config.outages ?? {}, origins.outageLimits),
+    row('callErrors', settings.callErrors, origins.callErrors),
     row('collectors', settings.collectors, origins.collectors),
     ...Object.entries(shownServe(config)).map(([name, value]) =>
       row(`serve.${name}`, value, originOf(config.serve?.[name as keyof ServeConfig])),

@@ -6,6 +6,7 @@ import {
   parseRecording,
   type Recording,
   withFacts,
+  withOnlyErrorCodes,
 } from '@restate-preflight/core/host'
 import {
   type PlannedCollector,
@@ -31,14 +32,21 @@ export const openSource = async (
   file: string | undefined,
   progress: Progress,
   collectors: readonly PlannedCollector[],
-): Promise<OpenSource> => {
-  const source = file === undefined ? await openCluster(settings, progress, collectors) : await openFile(file)
-  const { outageLimits } = settings
-  if (outageLimits.length === 0) return source
+): Promise<OpenSource> =>
+  withSettings(
+    file === undefined ? await openCluster(settings, progress, collectors) : await openFile(file),
+    settings,
+  )
+
+/** A source whose snapshots follow the settings `outages` and `callErrors`. */
+export const withSettings = <Source extends SnapshotSource>(source: Source, settings: Settings): Source => {
+  const { outageLimits, callErrors } = settings
   return {
     ...source,
     collect: async (request) => {
-      const snapshot = await source.collect(request)
+      const read = await source.collect(request)
+      const snapshot = callErrors === 'code' ? withOnlyErrorCodes(read) : read
+      if (outageLimits.length === 0) return snapshot
       return withFacts(snapshot, ofCluster(facts.outageLimits, collectedAt(outageLimits, snapshot.endedAt)))
     },
   }

@@ -199,6 +199,7 @@ export const resolveSettings = (input: SettingsInput): Settings => {
       value: outageLimitsOf(config),
       origin: config.outages === undefined ? 'default' : inFile,
     },
+    callErrors: firstOf([said(config.callErrors, inFile)], defaultSettings.callErrors),
     collectors: {
       value: collectorSettings(config, loaded.directory),
       origin: config.collectors === undefined ? 'default' : inFile,

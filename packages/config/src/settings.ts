@@ -1,5 +1,11 @@
 import type { Plugin, PreflightError, Severity } from '@restate-preflight/core'
-import type { ClusterConfig, CollectorConfig, FailOn, FailOnUnknown } from '@restate-preflight/core/host'
+import type {
+  CallErrorMode,
+  ClusterConfig,
+  CollectorConfig,
+  FailOn,
+  FailOnUnknown,
+} from '@restate-preflight/core/host'
 import type { OutageLimit } from '@restate-preflight/core/model'
 import type { ConfirmMode, PolicyRules } from '@restate-preflight/engine'
 
@@ -69,6 +75,8 @@ export interface Settings {
   readonly checks: { readonly [checkId: string]: CheckSetting }
   /** When the calls of a handler are an outage. */
   readonly outageLimits: readonly OutageLimit[]
+  /** What is kept of the errors of calls. */
+  readonly callErrors: CallErrorMode
   /** Settings of collectors, by fact ID; their paths are absolute. */
   readonly collectors: { readonly [factId: string]: CollectorConfig }
   /** Where each setting comes from, as shown to the user: `flag`, `env NAME`, `profile NAME`, `cluster NAME`, `file PATH`, `default`. */
@@ -146,6 +154,7 @@ export const defaultSettings = {
   waivers: null,
   history: null,
   diskCapacityBytes: null,
+  callErrors: 'text',
   policy: {},
   output: [],
 } as const satisfies Partial<Settings>

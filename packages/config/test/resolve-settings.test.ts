@@ -82,6 +82,7 @@ describe('resolveSettings', () => {
       pluginDirectory: '/etc/acme',
       clusterNames: [],
       clusterError: null,
+      callErrors: 'text',
       checks: {},
       collectors: {},
     })

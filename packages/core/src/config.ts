@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 
+import type { CallErrorMode } from './calls/error-codes.ts'
 import type { Severity } from './finding.ts'
 import type { Json } from './model/index.ts'
 import type { Plugin } from './plugin.ts'
@@ -41,6 +42,8 @@ export interface ConfigFile {
   readonly checks?: { readonly [checkId: string]: 'off' | Severity | CheckConfig }
   /** When calls count as an outage, by `Service/handler`, by `Service`, or `*` for all. With `off`, they never do. */
   readonly outages?: { readonly [handler: string]: 'off' | OutageConfig }
+  /** What is kept of the errors of calls, which can contain payload: `text` for the first line, or `code` for only the code. */
+  readonly callErrors?: CallErrorMode
   /** Settings of collectors by the ID of the fact that they collect. */
   readonly collectors?: { readonly [factId: string]: CollectorConfig }
   /** Connection timeout. */

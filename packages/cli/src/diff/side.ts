@@ -13,7 +13,7 @@ import type { Settings } from '@restate-preflight/config'
 import { parseAnyReport } from '../compat/files.ts'
 import type { Judging } from '../judging.ts'
 import type { Progress } from '../progress.ts'
-import { openSource, readText, recordingIn } from '../source.ts'
+import { openSource, readText, recordingIn, withSettings } from '../source.ts'
 
 export interface SideContext {
   /** The settings for these addresses, or for the cluster that the user selected. */
@@ -47,7 +47,7 @@ export const readSide = async (word: string, context: SideContext): Promise<Comp
   return {
     name: `the snapshot ${word} from ${secondOf(recording.takenAt)}`,
     kind: 'snapshot',
-    ...(await judged(recordedSource(recording), context)),
+    ...(await judged(withSettings(recordedSource(recording), context.settingsOf(undefined)), context)),
   }
 }
 

@@ -1,4 +1,5 @@
 import { PreflightError, type ErrorCode } from '@restate-preflight/core'
+import { errorText } from './error-text.ts'
 import { openExchange, type AdminEndpoint, type AdminReply } from './exchange.ts'
 
 /** Reads from one Admin API. Each request has a deadline, and rejects with a PreflightError that does not contain the token. */
@@ -63,7 +64,7 @@ export const jsonOf = (
     return body
   }
   const { message } = Object(body) as { readonly message?: unknown }
-  const reason = typeof message === 'string' ? `: ${firstLine(hidden(message))}` : ''
+  const reason = typeof message === 'string' ? `: ${errorText(hidden(message))}` : ''
   throw failure(status >= 500 || status === 429 ? 'RP4021' : 'RP2422', `HTTP ${status}${reason}`)
 }
 
@@ -74,6 +75,3 @@ const parsed = (text: string): unknown => {
     return undefined
   }
 }
-
-/** The first line of a text of the server, with at most 300 characters. */
-export const firstLine = (text: string): string => text.trim().replace(/\n.*/s, '').slice(0, 300)

@@ -1,5 +1,5 @@
 import type { CallsWithoutSlot, FailingCalls } from '@restate-preflight/core/model'
-import { firstLine } from './admin-client.ts'
+import { errorText } from './error-text.ts'
 import { secondsSince } from './queries.ts'
 
 /** The columns that rows about calls share. */
@@ -40,7 +40,7 @@ export const failingIn = (row: FailingRow, isUsual: boolean): FailingCalls => {
     ...callsIn(row),
     status: row.is_paused ? 'paused' : 'retrying',
     code: row.code ?? null,
-    reason: message === undefined ? null : firstLine(message),
+    reason: message === undefined ? null : errorText(message),
     oldestSeconds: ageOf(row.since),
     newestSeconds: row.newest.map(ageOf),
     queued: row.queued ?? 0,

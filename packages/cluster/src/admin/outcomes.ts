@@ -8,7 +8,6 @@ import {
   type HandlerOutcomes,
   type UnmovedCalls,
 } from '@restate-preflight/core/model'
-import { firstLine } from './admin-client.ts'
 import {
   countOf,
   type CountRow,
@@ -18,6 +17,7 @@ import {
   lastOf,
   secondsOf,
 } from './counts.ts'
+import { errorText } from './error-text.ts'
 import type { FailingRow } from './invocations.ts'
 import { periods, results } from './outcome-queries.ts'
 import { secondsSince, utcMs } from './queries.ts'
@@ -106,7 +106,7 @@ const failuresIn = (rows: readonly CountRow[]): FailedInARow | null => {
     count: countOf(rows),
     firstSeconds: secondsOf(rows.reduce((first, { first_ms: ms }) => Math.max(first, ms), 0)),
     lastSeconds: lastOf(rows),
-    reason: firstLine(last.reason ?? ''),
+    reason: errorText(last.reason ?? ''),
     example: last.example ?? '',
   }
 }
