@@ -1,5 +1,6 @@
 /**
- * Measures what it costs `check` to read how calls have ended, on a real server with many completed calls.
+ * Measures what it costs `check` to read how calls have ended, on a real server with many completed calls, and what calls that
+ * are retried add to it.
  *
  *   npm run bench:outcomes [-- --calls 1000000 --rounds 5 --data DIR]
  *
@@ -7,6 +8,7 @@
  * The exit code is 1 if the budget is exceeded.
  */
 import { resolve } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { facts } from '@restate-preflight/core'
 import { developerAt, startCluster } from '@restate-preflight/local-cluster'
@@ -14,6 +16,9 @@ import { batch, complete, serveLoad } from './outcomes/load.ts'
 import { check, printRead, withAndWithout } from './services/measure.ts'
 
 const budgetMs = 2_000
+const failingCalls = 200
+/** Calls that have just started to fail cause no further query. */
+const failingForMs = 5_000
 
 const { values: options } = parseArgs({
   options: {
@@ -40,10 +45,14 @@ const node = local.node('n1')
 const developer = developerAt(node)
 await developer.register(endpoint)
 
+const killOpenCalls = async (): Promise<void> => {
+  const open = `SELECT id FROM sys_invocation_status WHERE status <> 'completed'`
+  for (const { id } of await developer.sql<{ readonly id: string }>(open))
+    await developer.admin('PATCH', `/invocations/${id}/kill`).catch(() => undefined)
+}
+
 // An interrupted run leaves calls to its endpoint, which would be retried and cause further queries.
-const open = `SELECT id FROM sys_invocation_status WHERE status <> 'completed'`
-for (const { id } of await developer.sql<{ readonly id: string }>(open))
-  await developer.admin('PATCH', `/invocations/${id}/kill`).catch(() => undefined)
+await killOpenCalls()
 
 const completed = async (): Promise<number> => {
   const query = `SELECT count(*) AS count FROM sys_invocation_status WHERE status = 'completed'`
@@ -66,5 +75,11 @@ console.log(await check(node))
 if (/calls succeeded/u.test(await check(node, '--skip', 'services')))
   throw new Error('`check --skip services` has read how calls have ended')
 if (outcomesMs > budgetMs) process.exitCode = 1
+
+console.log(`\nwith ${failingCalls} calls that are retried`)
+for (let sent = 0; sent < failingCalls; sent++) await developer.send('Load/fail')
+await delay(failingForMs)
+await printRead(node, facts.outcomes)
+await killOpenCalls()
 // A killed server would have to repeat its last writes at the next start.
 await node.stopGracefully()

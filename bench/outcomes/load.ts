@@ -18,6 +18,9 @@ const orders = service({
 const load = service({
   name: 'Load',
   handlers: {
+    fail: async () => {
+      throw new Error('the database is gone')
+    },
     fill: async (context: Context) => {
       for (let index = 0; index < batch; index++)
         context.genericSend({
