@@ -98,6 +98,7 @@ const hostIsForOthers = {
   message: 'It re-exports core and testkit for authors of checks. In this repository, import those.',
 }
 
+/** The rules that need types are in .oxlintrc.json. */
 export default defineConfig(
   globalIgnores([
     '**/dist',
@@ -111,32 +112,13 @@ export default defineConfig(
   { linterOptions: { reportUnusedDisableDirectives: 'error' } },
   {
     files: ['**/*.ts'],
-    extends: [tseslint.configs.recommendedTypeChecked],
+    extends: [tseslint.configs.recommended],
     plugins: { '@nx': nx },
-    languageOptions: {
-      parserOptions: {
-        projectService: { allowDefaultProject: ['vitest.base.ts'] },
-        tsconfigRootDir: import.meta.dirname,
-      },
-    },
     rules: {
       '@nx/enforce-module-boundaries': boundaries(mayImport),
       '@typescript-eslint/consistent-type-imports': ['error', { fixStyle: 'inline-type-imports' }],
       '@typescript-eslint/no-import-type-side-effects': 'error',
-      '@typescript-eslint/switch-exhaustiveness-check': [
-        'error',
-        { considerDefaultExhaustiveForUnions: true },
-      ],
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
-      '@typescript-eslint/return-await': ['error', 'in-try-catch'],
-      '@typescript-eslint/restrict-template-expressions': [
-        'error',
-        { allowNumber: true, allowBoolean: true },
-      ],
-      // An async function without await still turns what it throws into a rejection, which its interface promises.
-      '@typescript-eslint/require-await': 'off',
-      // Our interfaces are records of functions, made to be taken apart: `evaluate({ facts, find })`.
-      '@typescript-eslint/unbound-method': 'off',
       '@typescript-eslint/ban-ts-comment': [
         'error',
         { minimumDescriptionLength: 0, 'ts-expect-error': false },
@@ -154,11 +136,6 @@ export default defineConfig(
       'no-constant-binary-expression': 'error',
       'prefer-const': 'error',
     },
-  },
-  {
-    // Its own tsconfig.json is that of a user, who has the packages built; here they are sources.
-    files: ['docs/examples/a-plugin-of-your-own/**/*.ts'],
-    languageOptions: { parserOptions: { projectService: false, project: 'docs/tsconfig.json' } },
   },
   {
     files: ['packages/*/src/**/*.ts'],
@@ -179,14 +156,7 @@ export default defineConfig(
   },
   {
     files: tests,
-    rules: {
-      '@nx/enforce-module-boundaries': boundaries(testsMayImport),
-      // Vitest's asymmetric matchers and parsed JSON are typed `any`, and their values are what a test asserts.
-      '@typescript-eslint/no-unsafe-assignment': 'off',
-      '@typescript-eslint/no-unsafe-argument': 'off',
-      '@typescript-eslint/no-unsafe-return': 'off',
-      '@typescript-eslint/no-base-to-string': 'off',
-    },
+    rules: { '@nx/enforce-module-boundaries': boundaries(testsMayImport) },
   },
   {
     files: pureRooms,

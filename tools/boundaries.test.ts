@@ -1,6 +1,5 @@
 import { ESLint } from 'eslint'
 import { fileURLToPath } from 'node:url'
-import tseslint from 'typescript-eslint'
 import { beforeAll, describe, expect, it } from 'vitest'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -16,11 +15,7 @@ let eslint: ESLint
 beforeAll(() => {
   eslint = new ESLint({
     cwd: root,
-    // The tested rules need no types, which take most of the time.
-    overrideConfig: [
-      tseslint.configs.disableTypeChecked,
-      { rules: { '@typescript-eslint/no-unused-vars': 'off' } },
-    ],
+    overrideConfig: { rules: { '@typescript-eslint/no-unused-vars': 'off' } },
   })
 })
 

@@ -55,6 +55,5 @@ const special = {
 }
 
 const compile = {
-  command: 'tsc -b tsconfig.lib.json',
-  options: { cwd: '{projectRoot}' },
+  command: 'node node_modules/typescript-native/bin/tsc -b {projectRoot}/tsconfig.lib.json',
 }
