@@ -59,9 +59,10 @@ describe('a cluster of three nodes and 24 partitions', () => {
       expectRest(ours.cluster)
     }, eventually)
 
-  /** Despite re-checks, an audit stays within these limits, unless it waits for the cluster to settle. */
-  const affordable = async (what: string, ...args: readonly string[]): Promise<Report> => {
-    const report = await check(address, { args: ['audit', '--settle', '0', ...args] })
+  const audit = (...args: readonly string[]) => check(address, { args: ['audit', '--settle', '0', ...args] })
+
+  /** Despite re-checks, an audit stays within these limits, unless the cluster changes and it starts over. */
+  const affordable = (what: string, report: Report): Report => {
     const { rpcs, bytesReceived } = report.run
     console.log(`an audit ${what}: ${rpcs} RPCs, ${Math.round(bytesReceived / 1_000)} kB`)
     // A read and its re-check each probe 24 partitions through 3 ingresses, and the nodes count these probes in their metrics.
@@ -110,9 +111,10 @@ describe('a cluster of three nodes and 24 partitions', () => {
   })
 
   it('is audited with at most 170 RPCs besides the probes, all of them reads', async () => {
-    const report = await cluster.whileNothingMoves(() => affordable('of a healthy cluster'), {
-      settled: false,
-    })
+    const report = affordable(
+      'of a healthy cluster',
+      await cluster.whileNothingMoves(audit, { settled: false }),
+    )
     const { run, verdict, checks } = report
     const notRun = checks.filter(({ outcome }) => !['pass', 'finding'].includes(outcome)).map(({ id }) => id)
     // This cluster uses neither TLS nor Kubernetes, has no memory limit, no history, no restarts and no subscriptions, and is younger than an hour. The machine may be slow.
@@ -189,7 +191,7 @@ describe('a cluster of three nodes and 24 partitions', () => {
   })
 
   it('has the dead node as the cause of what the other nodes report about it', async () => {
-    const report = await affordable('with a node stopped')
+    const report = affordable('with a node stopped', await audit())
     expect(stateOf(report, 'n3')).toBe('unreachable')
     const seen = report.findings.filter(({ check: id }) => id === 'health/failure-detector-sees-peers')
     const dead = (await cluster.nodeIds()).get('n3')
@@ -209,11 +211,11 @@ describe('a cluster of three nodes and 24 partitions', () => {
       'partition_table',
       '[{"op":"replace","path":"/partitions/1/1/key_range/end","value":900000000000000000}]',
     )
-    const { findings } = await affordable('with a gap in the partition table')
+    const { findings } = affordable('with a gap in the partition table', await audit())
     expect(findings.map(({ check: id }) => id)).toContain('consistency/key-space-covered-once')
     await cluster.node('n2').pause()
     await vi.waitFor(async () => {
-      const hung = await affordable('with one node stopped and one hung', '--rpc-timeout', '3s')
+      const hung = affordable('with one node stopped and one hung', await audit('--rpc-timeout', '3s'))
       expect(stateOf(hung, 'n2')).toBe('hung')
     }, eventually)
   })
