@@ -36,8 +36,11 @@ const callsTo = (handler: string, end: End): readonly ServiceCall[] =>
 
 const partitionCalls = (end: End): readonly Call[] =>
   callsTo('', end).map(({ beganMs, endedMs }) => ({
-    ...{ partition: 3, node: 'n1', givenUpMs: null },
-    ...{ beganMs, answeredMs: endedMs },
+    partition: 3,
+    node: 'n1',
+    givenUpMs: null,
+    beganMs,
+    answeredMs: endedMs,
   }))
 
 const breakage = (began: number, repaired: number | null, text = 'release-throws'): Breakage => ({

@@ -63,7 +63,12 @@ export const play = async (round: Round, name: string, setting: Setting): Promis
   await using serviceCallers = callServices(ingresses, developer, setting.random)
   const ending = new AbortController()
   const stage = {
-    ...{ cluster, callers, disk, shop, developer, ingresses },
+    cluster,
+    callers,
+    disk,
+    shop,
+    developer,
+    ingresses,
     signal: AbortSignal.any([signal, ending.signal]),
   }
   const breakages: Breakage[] = []
