@@ -49,6 +49,7 @@ const proofs = files(
   'serve-services',
   'single-node',
   'starved-nodes',
+  'verify',
 )
 
 /** They start first, so that none of them runs alone at the end. See the durations that `npm test` prints. */

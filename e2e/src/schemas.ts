@@ -32,6 +32,7 @@ const schemas: ReadonlyMap<string, string> = new Map([
   ['history show', 'report'],
   ['status', 'status'],
   ['trend', 'trend'],
+  ['verify', 'verify'],
   ['wait', 'wait'],
 ])
 

@@ -10,6 +10,7 @@ const types = {
   'status-all': 'AllClustersStatus',
   'can-i': 'CanIReport',
   'can-i-deployment': 'CanIDeploymentReport',
+  verify: 'VerifyReport',
   diff: 'DiffReport',
   history: 'HistoryReport',
   trend: 'TrendReport',

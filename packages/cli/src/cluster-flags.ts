@@ -22,7 +22,7 @@ const ofClusters = [...ofNodes, ...adminFlags] as const
 
 /** The flags of the commands that reports and errors mention, by their first two words or their first one. Other commands need none. */
 const flagsOfCommands: ReadonlyMap<string, readonly FlagName[]> = new Map<string, readonly FlagName[]>([
-  ...['can-i', 'capture', 'check', 'gate', 'plan', 'status', 'wait'].map(
+  ...['can-i', 'capture', 'check', 'gate', 'plan', 'status', 'verify', 'wait'].map(
     (name) => [name, ofClusters] as const,
   ),
   ['metadata', ofNodes],

@@ -30,6 +30,7 @@ export const commandNames = [
   'plugin new',
   'serve',
   'trend',
+  'verify',
   'version',
   'wait',
   'waiver add',

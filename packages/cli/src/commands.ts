@@ -28,6 +28,7 @@ import PluginNew from './commands/plugin-new.ts'
 import Serve from './commands/serve.ts'
 import Status from './commands/status.ts'
 import Trend from './commands/trend.ts'
+import Verify from './commands/verify.ts'
 import Version from './commands/version.ts'
 import WaiverAdd from './commands/waiver-add.ts'
 import WaiverList from './commands/waiver-list.ts'
@@ -66,6 +67,7 @@ export const commands = {
   serve: Serve,
   status: Status,
   trend: Trend,
+  verify: Verify,
   version: Version,
   'waiver:add': WaiverAdd,
   'waiver:list': WaiverList,

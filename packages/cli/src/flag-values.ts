@@ -33,6 +33,19 @@ export const durationOf = (flag: string, text: string | undefined, example: stri
 }
 
 /**
+ * Parses a whole number above 0. Undefined if the flag is not set.
+ * @throws PreflightError RP1007
+ */
+export const countOf = (flag: string, text: string | undefined): number | undefined => {
+  if (text === undefined) return undefined
+  if (/^0*[1-9]\d{0,8}$/.test(text.trim())) return Number(text)
+  throw new PreflightError(
+    'RP1007',
+    `Invalid number for --${flag}: "${text}". Use a whole number from 1 to 999999999.`,
+  )
+}
+
+/**
  * Parses a version such as `1.8.1` or `v1.8.1`, without the `v`.
  * @throws PreflightError RP1007
  */

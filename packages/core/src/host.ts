@@ -43,6 +43,12 @@ export {
 export { checkCostText, costOf, requestsOf, typicalSize } from './cost.ts'
 export { deepFreeze } from './deep-freeze.ts'
 export {
+  deploymentCalls,
+  type DeploymentCalls,
+  type DeploymentCallsRequest,
+  type EndedInPeriod,
+} from './deployment-calls.ts'
+export {
   deploymentFacts,
   type HandlerContract,
   isLambdaVersion,
@@ -185,7 +191,7 @@ export { outagesIn, partitionsOut } from './outages/outages-in.ts'
 export { offsetText, wrongClocks } from './cluster/clocks.ts'
 export { type Dispute, disputesIn } from './cluster/disputes.ts'
 export { explainsOutage, lastingHandlerOutages } from './outages/explained.ts'
-export { defaultOutageLimit, handlerProblem } from './outages/handlers.ts'
+export { defaultOutageLimit, handlerOutages, handlerProblem, outageLimitFor } from './outages/handlers.ts'
 export { historyOf, isExpected } from './outages/history.ts'
 export { isProbed } from './outages/ingress.ts'
 export type { Restarts } from './restarts-fact.ts'

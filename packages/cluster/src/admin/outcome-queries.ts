@@ -11,6 +11,9 @@ export const freshSeconds = 2
 export const results = { succeeded: 0, failed: 1, cancelled: 2, open: 3 } as const
 export const periods = { recent: 0, lately: 1, earlier: 2 } as const
 
+/** The failures of calls that an operator or a caller has ended, as a list in SQL. */
+export const cancellations = "'[409] Cancelled', '[409] cancelled', '[409] canceled', '[409] killed'"
+
 const msOf = (time: string): string => `CAST(${time} AS BIGINT)`
 const nowMs = `${msOf('now()')} / 1000000`
 
@@ -25,7 +28,7 @@ export const countsQuery = `-- restate-preflight: counts
       SELECT target_service_name AS service, target_handler_name AS handler, pinned_deployment_id AS deployment, status,
         invoked_by, coalesce(invoked_by_service_name, invoked_by_subscription_id) AS caller,
         CASE WHEN completed_at IS NULL THEN ${results.open} WHEN completion_failure IS NULL THEN ${results.succeeded}
-          WHEN completion_failure IN ('[409] Cancelled', '[409] cancelled', '[409] canceled', '[409] killed')
+          WHEN completion_failure IN (${cancellations})
           THEN ${results.cancelled} ELSE ${results.failed} END AS result,
         ${nowMs} - ${msOf('coalesce(completed_at, modified_at)')} AS age,
         ${msOf('completed_at')} - ${msOf('CASE WHEN scheduled_at IS NULL THEN created_at ELSE running_at END')} AS took,

@@ -7,6 +7,8 @@ import {
   PreflightError,
 } from '@restate-preflight/core'
 import {
+  deploymentCalls,
+  type DeploymentCallsRequest,
   deploymentFacts,
   type Manifest,
   type Registration,
@@ -23,12 +25,14 @@ import { listenerAddress, openListener } from '../listener-address.ts'
 import type { ClusterOptions } from '../options.ts'
 import type { Candidate } from './candidate.ts'
 import { latestIn } from './contracts.ts'
+import { readDeploymentCalls } from './deployment-calls.ts'
 import { dryRun } from './dry-run.ts'
 import { isBlocked } from '../passage.ts'
 
 /** What to read for a question. A manifest with a candidate is only used if Restate already knows the address. */
 export type DeploymentReads =
   | { readonly fact: 'attempts' }
+  | { readonly fact: 'calls'; readonly request: DeploymentCallsRequest }
   | { readonly fact: 'registration'; readonly candidate: Candidate; readonly manifest?: Manifest | undefined }
   | { readonly fact: 'registration'; readonly candidate?: undefined; readonly manifest: Manifest }
 
@@ -44,7 +48,7 @@ export const withDeploymentFacts = async (
   options: AdminOptions,
   signal: AbortSignal,
 ): Promise<Snapshot> => {
-  const { id } = deploymentFacts[wanted.fact]
+  const { id } = wanted.fact === 'calls' ? deploymentCalls : deploymentFacts[wanted.fact]
   const withFact = (fact: Fact<unknown>): Snapshot =>
     withFacts(snapshot, { [id]: { [clusterSubject]: fact } })
   const api = factOf(snapshot, facts.adminApi)
@@ -57,7 +61,9 @@ export const withDeploymentFacts = async (
     const value =
       wanted.fact === 'attempts'
         ? await readAttempts(client, signal)
-        : await readRegistration({ client, endpoint, signal }, wanted)
+        : wanted.fact === 'calls'
+          ? await readDeploymentCalls(client, wanted.request, signal)
+          : await readRegistration({ client, endpoint, signal }, wanted)
     return withFact({ status: 'collected', value, node: null, readAt: new Date().toISOString() })
   } catch (error) {
     const gaveUpAt = new Date().toISOString()

@@ -1,6 +1,5 @@
 import { facts } from '../facts.ts'
 import { leadersOf } from '../leaders.ts'
-import type { OutageLimit } from '../model/index.ts'
 import { nodeKey, type Snapshot, valueOf, valuesOf } from '../snapshot.ts'
 import { type HandlerRecord, troubledHandlers } from './handler-record.ts'
 import type { HandlerOutage } from './outage.ts'
@@ -11,7 +10,6 @@ export const defaultOutageLimit = { seconds: 10, calls: 3 } as const
 
 /** The handlers whose calls fail or stand still. Those that have lasted come first, and among them the one with the most calls. */
 export const handlerOutages = (snapshot: Snapshot): readonly HandlerOutage[] => {
-  const limits = valueOf(snapshot, facts.outageLimits) ?? []
   const { open = [], succeeded = [] } = valueOf(snapshot, facts.invocations) ?? {}
   const windowSeconds = valueOf(snapshot, facts.outcomes)?.windowSeconds ?? 0
   const isAnyCallRunning = open.some(({ status }) => status === 'running')
@@ -19,7 +17,7 @@ export const handlerOutages = (snapshot: Snapshot): readonly HandlerOutage[] => 
   const outages = [...services].flatMap(([name, siblings]) => {
     const serviceQuietSeconds = succeeded.find(({ service }) => service === name)?.lastSeconds ?? Infinity
     return siblings.flatMap((record) => {
-      const { isOff, seconds, calls: minCalls } = limitFor(record, limits)
+      const { isOff, seconds, calls: minCalls } = outageLimitFor(snapshot, record)
       const surroundings = { minCalls, windowSeconds, siblings, serviceQuietSeconds, isAnyCallRunning }
       const found = isOff ? [] : signs.flatMap((read) => read(record, surroundings) ?? [])
       const lasting = found.find((sign) => sign.seconds >= seconds)
@@ -35,8 +33,12 @@ export const handlerOutages = (snapshot: Snapshot): readonly HandlerOutage[] => 
 export const handlerProblem = (because: HandlerOutage['because'], handlers: string): string =>
   `${because === 'partly-retried' ? 'many' : 'all'} calls to ${handlers} ${because === 'unmoved' ? 'are stuck' : 'fail'}`
 
-/** The entry of a handler has priority over that of its service, and that over the one for all. */
-const limitFor = ({ service, handler }: HandlerRecord, limits: readonly OutageLimit[]) => {
+/** The setting `outages` for a handler. Its own entry has priority over that of its service, and that over the one for all. */
+export const outageLimitFor = (
+  snapshot: Snapshot,
+  { service, handler }: Pick<HandlerRecord, 'service' | 'handler'>,
+): { readonly isOff: boolean; readonly seconds: number; readonly calls: number } => {
+  const limits = valueOf(snapshot, facts.outageLimits) ?? []
   const own = [
     ...limits.filter((limit) => limit.service === service && limit.handler === handler),
     ...limits.filter((limit) => limit.service === service && limit.handler === null),

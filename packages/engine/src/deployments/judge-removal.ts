@@ -45,7 +45,8 @@ const recheckMs = 1_000
  */
 export const judgeRemoval = (snapshot: Snapshot, question: RemovalQuestion, earlier?: Snapshot): Judged => {
   const all = valueOf(snapshot, facts.deployments)
-  const named = question.deployment === null || all === undefined ? undefined : find(all, question.deployment)
+  const named =
+    question.deployment === null || all === undefined ? undefined : findDeployment(all, question.deployment)
   const useOf = usesIn(snapshot)
   const uses = earlier === undefined ? [useOf] : [useOf, usesIn(earlier)]
   const unused = (all ?? []).filter(({ id }) => uses.every((of) => isUnused(of(id))))
@@ -81,8 +82,11 @@ const removeStep = (text: string, id: string): ActionText => ({
   command: restate('deployments', 'remove', id),
 })
 
-/** Restate ignores the scheme when it compares addresses, and adds a slash to a URL without a path. */
-const find = (all: readonly Deployment[], word: string): Deployment => {
+/**
+ * The deployment with an ID or an address. Restate ignores the scheme when it compares addresses, and adds a slash to a URL without a path.
+ * @throws PreflightError RP1052
+ */
+export const findDeployment = (all: readonly Deployment[], word: string): Deployment => {
   const plain = (address: string) => address.replace(/^https?:\/\//i, '').replace(/\/$/, '')
   const exact = all.filter(({ id, address }) => id === word || address === word)
   const found =

@@ -1,0 +1,64 @@
+import * as Args from '@oclif/core/args'
+import * as Flags from '@oclif/core/flags'
+import { PreflightCommand } from '../base-command.ts'
+import { ciFormatNames, finishForCi } from '../ci-outputs.ts'
+import { startRun } from '../command-run.ts'
+import { countOf, durationOf } from '../flag-values.ts'
+import { configFlags, connectionFlags, formatFlag, outputFlags } from '../flags.ts'
+import { parseOutputs } from '../outputs.ts'
+
+const defaultForMs = 120_000
+const defaultMinCalls = 20
+
+export default class Verify extends PreflightCommand {
+  static override summary = 'Watch the calls of a new deployment, and compare them with the one before.'
+  static override description = `Run it after restate deployments register. It compares how often each handler fails with the previous revision of its service, and ends as soon as the result is clear. It sends no calls, changes nothing, and needs only the Admin API.
+
+Exit codes: 0 it does no worse, 1 it does worse or does not work, 3 too few calls, or they could not be read.`
+  static override examples = [
+    '<%= config.bin %> verify',
+    '<%= config.bin %> verify http://cart-v8:9080 --admin-url http://localhost:9070',
+    '<%= config.bin %> verify dp_17cW --for 10m --min-calls 500 -o pretty -o junit=verify.xml',
+  ]
+  static override args = {
+    deployment: Args.string({
+      ignoreStdin: true,
+      description: 'ID, URL or ARN of the deployment (default: the newest)',
+    }),
+  }
+  static override flags = {
+    ...configFlags,
+    ...connectionFlags,
+    timeout: Flags.string({
+      description: 'time that the run may take beyond --for (default: 2m)',
+      helpValue: 'TIME',
+      helpGroup: connectionFlags.timeout.helpGroup ?? '',
+    }),
+    for: Flags.string({ description: 'watch for at most this time (default: 2m)', helpValue: 'TIME' }),
+    'min-calls': Flags.string({
+      description: `number of calls that must have ended (default: ${defaultMinCalls})`,
+      helpValue: 'N',
+    }),
+    output: formatFlag(ciFormatNames),
+    verbose: Flags.boolean({ char: 'v', description: 'show all handlers', helpGroup: 'OUTPUT' }),
+    'no-color': outputFlags['no-color'],
+  }
+
+  override async run(): Promise<void> {
+    const { flags, args } = await this.parse(Verify)
+    const settings = this.settingsFrom(await this.readConfig(flags), flags)
+    const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
+    const forMs = durationOf('for', flags.for, '5m') ?? defaultForMs
+    const minCalls = countOf('min-calls', flags['min-calls']) ?? defaultMinCalls
+    const { verifyDeployment } = await import('../verify-deployment.ts')
+    const { verifyForCi, verifyPretty } = await import('@restate-preflight/reporters')
+    using run = startRun(flags, settings, { prepared: null, timeoutMs: settings.timeoutMs + forMs })
+    const report = await verifyDeployment(run, settings, args.deployment, { tool: this.tool, forMs, minCalls })
+    await finishForCi(run, report, {
+      outputs,
+      exitCode: report.exitCode,
+      pretty: (shown, style) => verifyPretty(shown, { ...style, verbose: flags.verbose }),
+      ci: verifyForCi,
+    })
+  }
+}

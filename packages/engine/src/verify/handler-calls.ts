@@ -1,0 +1,111 @@
+import { compareText, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { deploymentCalls, outageLimitFor } from '@restate-preflight/core/host'
+import type { Share } from './comparison.ts'
+import { endedCallsIn } from './ended-calls.ts'
+import { openCallsIn, type OpenInRelease } from './open-calls.ts'
+import type { Release } from './release.ts'
+
+/** The calls of one handler, divided between a release and the revision before it. */
+export interface HandlerCalls extends Pick<OpenInRelease, 'retried' | 'retriedWith' | 'stalled'> {
+  readonly service: string
+  readonly handler: string
+  readonly revision: number
+  readonly before: Share
+  /** Open calls count as calls that do not fail. Otherwise, a slow handler would seem to have only its quick refusals. */
+  readonly after: Share
+  readonly succeeded: number
+  readonly endedWithError: number
+  /** The error that describes the failures of the release best. */
+  readonly error: string | null
+  /** Whether it was called in the minute before the registration. */
+  readonly wasInUse: boolean
+  /** Whether Restate retains its ended calls. */
+  readonly isRetained: boolean
+  /** How many calls must fail, from the setting `outages`. */
+  readonly minFailures: number
+}
+
+/** The handlers of a release with calls before or after it. */
+export const handlerCallsOf = (snapshot: Snapshot, release: Release): readonly HandlerCalls[] => {
+  const byHandler = <T extends Place>(all: readonly T[] = []) => Map.groupBy(all, keyOf)
+  const endedBy = byHandler(valueOf(snapshot, deploymentCalls)?.ended)
+  const openBy = byHandler(valueOf(snapshot, facts.invocations)?.open)
+  const failingBy = byHandler(valueOf(snapshot, facts.failingCalls))
+  const outcomesBy = byHandler(valueOf(snapshot, facts.outcomes)?.handlers)
+  const called = [...endedBy.values(), ...openBy.values(), ...failingBy.values()].flatMap(
+    ([first]) => first ?? [],
+  )
+  const { id } = release.deployment
+  const ageSeconds = ageSecondsOf(snapshot, release)
+  return release.services.flatMap((own) => {
+    const { name: service, earlier, later } = own
+    const revision = revisionOf(snapshot, id, service)
+    const previous = revisionOf(snapshot, earlier?.id, service) === revision - 1 ? earlier?.id : undefined
+    const whereabouts = { pins: later === undefined ? [id, null] : [id], previous, ageSeconds }
+    const handlers = new Set(called.filter((one) => one.service === service).map(({ handler }) => handler))
+    return [...handlers].sort(compareText).flatMap((handler) => {
+      const place = { service, handler }
+      const of = <T>(all: ReadonlyMap<string, readonly T[]>) => all.get(keyOf(place)) ?? []
+      const limit = outageLimitFor(snapshot, place)
+      const ended = endedCallsIn(of(endedBy), release, own, previous)
+      const open = openCallsIn(
+        { open: of(openBy), failing: of(failingBy), outcomes: of(outcomesBy), limit },
+        whereabouts,
+      )
+      const { retried, retriedWith, retriedBefore, stalled } = open
+      const isRetained = retains(snapshot, place)
+      const before = {
+        calls: ended.before.calls + retriedBefore,
+        failed: ended.before.failed + retriedBefore,
+      }
+      // Without a retention, only the calls that fail can be seen.
+      const after = {
+        calls: ended.after.calls + open.count,
+        failed: ended.after.failed + (isRetained ? open.lasting : 0),
+      }
+      const [error = null] = open.lasting > 0 ? open.errors : [...ended.errors, ...open.errors]
+      if (before.calls + after.calls === 0) return []
+      return {
+        ...place,
+        revision,
+        before,
+        after,
+        succeeded: ended.after.calls - ended.after.failed,
+        endedWithError: ended.after.failed,
+        retried,
+        retriedWith,
+        stalled,
+        error,
+        wasInUse: ended.wasInUse,
+        isRetained,
+        minFailures: limit.calls,
+      }
+    })
+  })
+}
+
+/** The time since the registration, by the clock of the server. */
+export const ageSecondsOf = (snapshot: Snapshot, { deployment }: Release): number => {
+  const now = valueOf(snapshot, facts.outcomes)?.now ?? snapshot.endedAt
+  return Math.max(Date.parse(now) - Date.parse(deployment.createdAt), 0) / 1_000
+}
+
+/** The revision of a service in a deployment; NaN if it was not read. */
+export const revisionOf = (snapshot: Snapshot, id: string | undefined, name: string): number =>
+  valueOf(snapshot, deploymentCalls)?.revisions.find(
+    ({ deployment, service }) => deployment === id && service === name,
+  )?.revision ?? NaN
+
+/** Whether Restate retains the ended calls of a service, or of one of its handlers. */
+export const retains = (
+  snapshot: Snapshot,
+  { service, handler }: { readonly service: string; readonly handler?: string },
+): boolean => {
+  const registered = valueOf(snapshot, facts.services)?.find(({ name }) => name === service)
+  const own = registered?.handlers.find(({ name }) => name === handler)
+  return (own?.journalRetention ?? registered?.journalRetention)?.startsWith('0') === false
+}
+
+type Place = Pick<HandlerCalls, 'service' | 'handler'>
+
+const keyOf = ({ service, handler }: Place): string => `${service}/${handler}`

@@ -1,0 +1,50 @@
+import { PreflightError } from '@restate-preflight/core'
+import type { DeploymentCallsRequest } from '@restate-preflight/core/host'
+import type { Deployment, Instant } from '@restate-preflight/core/model'
+import { findDeployment } from '../deployments/judge-removal.ts'
+
+/** A deployment, with those around it. */
+export interface Release {
+  readonly deployment: Deployment
+  /** From this time until the registration, calls show best what is usual now. */
+  readonly recentSince: Instant
+  readonly services: readonly ServiceOfRelease[]
+}
+
+/** A service, with the registered deployments that have it before and after the release. */
+export interface ServiceOfRelease {
+  readonly name: string
+  readonly earlier: Deployment | undefined
+  readonly later: Deployment | undefined
+}
+
+const recentMs = 15 * 60_000
+
+/**
+ * The deployment with this ID or address, or else the newest. `all` is sorted by age.
+ * @throws PreflightError RP1052
+ */
+export const releaseIn = (all: readonly Deployment[], word: string | null): Release => {
+  const deployment = word === null ? all.at(-1) : findDeployment(all, word)
+  if (deployment === undefined) throw new PreflightError('RP1052', 'No deployment is registered.')
+  const index = all.indexOf(deployment)
+  return {
+    deployment,
+    recentSince: new Date(Date.parse(deployment.createdAt) - recentMs).toISOString(),
+    services: deployment.services.map((name) => ({
+      name,
+      earlier: all.findLast(({ services }, at) => at < index && services.includes(name)),
+      later: all.find(({ services }, at) => at > index && services.includes(name)),
+    })),
+  }
+}
+
+/** What has to be read to tell the calls of a release from those of its neighbors. */
+export const requestFor = ({ deployment, recentSince, services }: Release): DeploymentCallsRequest => {
+  const neighbors = services.flatMap(({ earlier, later }) => [earlier ?? [], later ?? []].flat())
+  return {
+    services: deployment.services,
+    deployments: [...new Set([deployment.id, ...services.flatMap(({ earlier }) => earlier?.id ?? [])])],
+    times: [...new Set([recentSince, ...[deployment, ...neighbors].map(({ createdAt }) => createdAt)])],
+  }
+}

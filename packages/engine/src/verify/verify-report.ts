@@ -1,0 +1,66 @@
+import type { Action, ErrorRecord } from '@restate-preflight/core'
+import type { Deployment, Instant } from '@restate-preflight/core/model'
+import type { ReportSchemaVersion } from '../report/report.ts'
+
+/** Whether a deployment does as well as the one before it. */
+export interface VerifyReport {
+  readonly schemaVersion: ReportSchemaVersion
+  readonly tool: { readonly name: string; readonly version: string }
+  readonly run: {
+    /** Null if no Admin API answered. */
+    readonly adminUrl: string | null
+    readonly startedAt: Instant
+    readonly durationMs: number
+    /** The values of `--for` and `--min-calls`. */
+    readonly forMs: number
+    readonly minCalls: number
+  }
+  /** The version of Restate behind the Admin API; empty if none answered. */
+  readonly cluster: { readonly versions: readonly string[] }
+  /** Null if the deployments could not be read. */
+  readonly deployment: Pick<Deployment, 'id' | 'address' | 'createdAt'> | null
+  readonly result: 'passed' | 'failed' | 'inconclusive'
+  /** The name of the rule that gave the result, for example `does-worse`. */
+  readonly rule: string
+  /** 0 passed, 1 failed, 3 inconclusive, 130 or 143 interrupted. */
+  readonly exitCode: number
+  /** The result in a sentence. */
+  readonly because: string
+  /** The number of calls that have succeeded or failed on the deployment. */
+  readonly calls: number
+  /** The handlers that were called before or after the registration. */
+  readonly handlers: readonly VerifiedHandler[]
+  /** What was not seen, and why. */
+  readonly notes: readonly string[]
+  readonly nextSteps: readonly Action[]
+  /** Why something could not be read; null otherwise. */
+  readonly error: ErrorRecord | null
+}
+
+/** One handler, before and after the registration. */
+export interface VerifiedHandler {
+  readonly service: string
+  readonly handler: string
+  /**
+   * - `worse`: it clearly fails more often than before.
+   * - `failing`: it does not work, and did not before or has no earlier calls.
+   * - `undecided`: it may be worse, or its open calls could make it so.
+   */
+  readonly result: 'no-worse' | 'worse' | 'failing' | 'undecided' | 'not-called'
+  /** The calls of the previous revision; null for the first revision of a service. */
+  readonly before: RevisionCalls | null
+  readonly after: RevisionCalls
+  /** The result of Fisher's exact test; null without calls on both sides. */
+  readonly pValue: number | null
+  /** One of the errors, if possible one that is new. It can contain payload. Null unless the result is worse, failing or undecided. */
+  readonly error: string | null
+}
+
+/** The calls of a handler in one revision of its service. */
+export interface RevisionCalls {
+  readonly revision: number
+  /** The calls that have ended or fail. After the registration, also those that are still running. */
+  readonly calls: number
+  /** Those that have ended with an error, are paused, keep being retried, or are stuck. */
+  readonly failed: number
+}
