@@ -1,7 +1,7 @@
 import { parseAddressMap } from '@restate-preflight/cluster'
 import { parseDeploymentAddress, withDeploymentFacts } from '@restate-preflight/cluster/deployments'
 import type { Settings } from '@restate-preflight/config'
-import { elapsed } from '@restate-preflight/core/host'
+import { elapsed, withOnlyErrorCodes } from '@restate-preflight/core/host'
 import { systemClock, verify, type VerifyInput, type VerifyReport } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
 import { adminEndpointOf } from './admin-endpoint.ts'
@@ -33,8 +33,10 @@ export const verifyDeployment = async (
     ...input,
     deployment: deployment ?? null,
     source,
-    withCalls: (snapshot, request, signal) =>
-      withDeploymentFacts(snapshot, { fact: 'calls', request }, options, signal),
+    withCalls: async (snapshot, request, signal) => {
+      const read = await withDeploymentFacts(snapshot, { fact: 'calls', request }, options, signal)
+      return settings.callErrors === 'code' ? withOnlyErrorCodes(read) : read
+    },
     signal: run.signal,
     clock: systemClock,
     onProgress: progressOf(run),

@@ -1,5 +1,6 @@
 import { type DeploymentCalls, type DeploymentCallsRequest, sqlText } from '@restate-preflight/core/host'
-import { type AdminClient, firstLine } from '../admin/admin-client.ts'
+import type { AdminClient } from '../admin/admin-client.ts'
+import { errorText } from '../admin/error-text.ts'
 import { cancellations } from '../admin/outcome-queries.ts'
 import { maxRows } from '../admin/queries.ts'
 import { rowsOf } from '../admin/read-services.ts'
@@ -33,7 +34,7 @@ export const readDeploymentCalls = async (
         lastAt: new Date(lastMs).toISOString(),
         succeeded,
         failed,
-        errors: errors.flatMap((error) => (error === null ? [] : firstLine(error))),
+        errors: errors.flatMap((error) => (error === null ? [] : errorText(error))),
       }),
     ),
   }

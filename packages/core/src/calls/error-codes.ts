@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 
+import { deploymentCalls } from '../deployment-calls.ts'
 import type { FactDefinition } from '../fact.ts'
 import { facts } from '../facts.ts'
 import { factOf, type Snapshot } from '../snapshot.ts'
@@ -24,6 +25,10 @@ export const withOnlyErrorCodes = (snapshot: Snapshot): Snapshot => {
     ...changed(facts.failingCalls, (all) =>
       all.map((calls) => ({ ...calls, reason: calls.reason === null ? null : onlyErrorCode(calls.reason) })),
     ),
+    ...changed(deploymentCalls, (calls) => ({
+      ...calls,
+      ended: calls.ended.map((ended) => ({ ...ended, errors: ended.errors.map(onlyErrorCode) })),
+    })),
     ...changed(facts.outcomes, (outcomes) => ({
       ...outcomes,
       handlers: outcomes.handlers.map(({ failedInARow: row, ...rest }) => ({
