@@ -28,6 +28,8 @@ export default defineConfig({
     passWithNoTests: false,
     reporters: ['default', durations],
     restoreMocks: true,
+    // The environments of Restate's CLI on this machine must not select a cluster or a token.
+    env: { RESTATE_CLI_CONFIG_HOME: '/dev/null' },
     // Most of our code consists of pure functions, and loading it again for each file would take most of the time. Packages whose
     // tests start processes or servers, or change global state, set it to true.
     isolate: false,

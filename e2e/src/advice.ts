@@ -16,7 +16,7 @@ export const followAdvice = async (
   const commands = finding.actions
     .map(({ command = '' }) => command.replaceAll(/<([A-Z]+)>/g, (all, name: string) => choices[name] ?? all))
     .filter(
-      (command) => /^(RESTATE_ADMIN_URL=\S+ )?restate(ctl)? /.test(command) && !/<[A-Z]+>/.test(command),
+      (command) => /^(RESTATE_\w+=("[^"]*"|\S*) )*restate(ctl)? /.test(command) && !/<[A-Z]+>/.test(command),
     )
   for (const command of commands) await run(command)
   return commands.filter((command) => !/ (describe|get|list|list-servers|show|sql) /.test(`${command} `))

@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { readFile } from 'node:fs/promises'
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { dirname, join } from 'node:path'
@@ -8,6 +8,7 @@ import {
   type Developer,
   developerAt,
   type LocalNode,
+  restateBinary,
   serveEndpoint,
   serveServices,
   startCluster,
@@ -207,6 +208,46 @@ describe('behind a proxy that requires a token', () => {
     await developer.admin('PATCH', '/services/Ledger', { public: false })
     harmful = (await ledger()).uri
     harmless = (await ledger(true)).uri
+  })
+
+  it('asks the cluster of the selected environment, and prints commands that keep its token there', async () => {
+    const seen = new Set<string | undefined>()
+    const other = tokenProxy(node.adminUrl, 'key_0ther')
+    const otherUrl = await listen((request, response) => {
+      seen.add(request.headers.authorization)
+      other(request, response)
+    })
+    const folder = fixture('restate-cli')
+    await mkdir(folder, { recursive: true })
+    await writeFile(
+      join(folder, 'config.toml'),
+      `[prod]\nadmin_base_url = "${proxyUrl}"\nbearer_token = "${token}"\n`,
+    )
+    await writeFile(join(folder, 'environment'), 'prod')
+    await writeFile(join(folder, 'other.token'), 'key_0ther\n')
+    const env = { RESTATE_CLI_CONFIG_HOME: folder }
+    const listed = async (...flags: readonly string[]) => {
+      const { stdout } = await preflight(['can-i', 'remove', 'deployment', '--unused', ...flags], { env })
+      const command = /RESTATE_.* restate deployments /.exec(stdout)?.[0] ?? 'false'
+      const PATH = `${dirname(restateBinary())}:${process.env['PATH']}`
+      return {
+        stdout,
+        listing: (await execa('sh', ['-c', `${command} list`], { env: { ...env, PATH } })).stdout,
+      }
+    }
+    await developer.register(await serve(service({ name: 'Spare', handlers: { nothing } })))
+    await developer.register(await serve(service({ name: 'Spare', handlers: { nothing } })))
+
+    const selected = await listed()
+    expect(selected.stdout).toContain(`Cluster: ${proxyUrl} · Restate `)
+    expect(selected.stdout).not.toContain(token)
+    expect(selected.listing).toContain('Spare')
+    expect(
+      (await listed('--admin-url', otherUrl, '--admin-token-file', join(folder, 'other.token'))).listing,
+    ).toContain('Spare')
+    expect((await listed('--admin-url', node.adminUrl)).listing).toContain('Spare')
+    expect(await preflight(['verify', '--admin-url', otherUrl], { env })).toMatchObject({ exitCode: 3 })
+    expect(seen).toEqual(new Set(['Bearer key_0ther', undefined]))
   })
 
   it('the action gates a service deployment', async () => {

@@ -20,7 +20,14 @@ const ofSettings: { readonly [name: string]: string } = {
 const others: { readonly [name: string]: string } = {
   RESTATE_PREFLIGHT_CONFIG: 'configuration file, like `--config`',
   RESTATE_PREFLIGHT_TOKEN: 'token that requests to [`serve`](../how-to/serve.md) need',
-  RESTATE_AUTH_TOKEN: 'bearer token for the Admin API; sent only to a URL that you gave',
+  RESTATE_AUTH_TOKEN:
+    'bearer token for the Admin API; see [where tokens go](../how-to/check-your-services.md#set-the-url-and-the-token)',
+  RESTATE_HOST: "host of the Admin API for commands about deployments, as for Restate's CLI",
+  RESTATE_HOST_SCHEME: '`http` (default) or `https`, for RESTATE_HOST',
+  RESTATE_ENVIRONMENT: "environment of Restate's CLI, whose cluster commands about deployments use",
+  RESTATE_CLI_CONFIG_HOME: "folder with the files of Restate's CLI (default: `~/.config/restate`)",
+  RESTATE_CLI_CONFIG: "configuration of Restate's CLI (default: `config.toml` in that folder)",
+  LOCALAPPDATA: "contains the folder of Restate's CLI on Windows",
   NO_COLOR: 'any non-empty value disables colors',
   FORCE_COLOR: '`0` or `false` disables colors; any other value enables them, even in pipes',
   TERM: '`dumb` disables colors',

@@ -6,6 +6,7 @@ import {
   readTokenFile,
 } from '@restate-preflight/cluster'
 import type { Settings } from '@restate-preflight/config'
+import { ownShell, tokenSourceOf } from './admin-token.ts'
 
 /**
  * How to reach the Admin API at a URL of the settings. The token is read here, so that it is never part of the settings.
@@ -14,7 +15,7 @@ import type { Settings } from '@restate-preflight/config'
 export const adminEndpointOf = async (settings: Settings, url: string): Promise<AdminEndpoint> => {
   const address = parseAdminUrl(url)
   // The URL has been chosen together with its own credentials.
-  const token = address.basicAuth === undefined ? await tokenOf(settings) : undefined
+  const token = address.basicAuth === undefined ? await tokenOf({ ...settings, adminUrl: url }) : undefined
   return {
     ...address,
     token,
@@ -24,8 +25,12 @@ export const adminEndpointOf = async (settings: Settings, url: string): Promise<
   }
 }
 
-const tokenOf = async ({ adminTokenFile }: Settings): Promise<string | undefined> => {
-  if (adminTokenFile !== null) return readTokenFile(adminTokenFile)
-  const text = process.env['RESTATE_AUTH_TOKEN'] ?? ''
-  return text === '' ? undefined : parseToken(text, 'RESTATE_AUTH_TOKEN')
+const tokenOf = async (settings: Settings): Promise<string | undefined> => {
+  const source = tokenSourceOf(settings, ownShell())
+  if (source.from === 'none') return undefined
+  if (source.from === 'file') return readTokenFile(source.file)
+  return parseToken(
+    source.token,
+    source.from === 'cli' ? "the configuration of Restate's CLI" : 'RESTATE_AUTH_TOKEN',
+  )
 }

@@ -2,13 +2,17 @@ import type { Settings } from '@restate-preflight/config'
 import type { Action, Command, ErrorRecord, NodeState, Target } from '@restate-preflight/core'
 import { actionsFor, commandOf, commandText, shellWord } from '@restate-preflight/core/host'
 import type { StatusReport } from '@restate-preflight/engine'
+import { ownShell, tokenSourceOf, tokenVariables } from './admin-token.ts'
 import { type ClusterFlags, preflightFlags, restatectlFlags } from './cluster-flags.ts'
+import { ofRestateCli } from './for-deployments.ts'
 import { inPod, kubectlFlags, type KubectlTarget, type Stdin } from './kubectl-command.ts'
 import { restatectlCommand } from './restatectl-command.ts'
 
 /** Where restatectl finds the cluster. It does not read our configuration. */
 type ClusterSettings = Pick<Settings, 'addresses' | 'addressMap' | 'tls'> &
-  Partial<Pick<Settings, 'usesKubernetes' | 'namespace' | 'kubeContext'>>
+  Partial<
+    Pick<Settings, 'usesKubernetes' | 'namespace' | 'kubeContext' | 'adminUrl' | 'adminTokenFile' | 'origins'>
+  >
 
 /** The cluster that commands should reach. */
 interface Destination {
@@ -17,6 +21,8 @@ interface Destination {
   readonly restatectl?: ClusterFlags
   /** For `restate`, which would otherwise act on the cluster in its own configuration. */
   readonly adminUrl?: string | undefined
+  /** For `restate`, which would otherwise send the token of its own configuration to `adminUrl`. */
+  readonly tokenVariables?: () => readonly string[]
   /** Set if the cluster is reached through Kubernetes. Restate's own tools then run in a pod. */
   readonly kubernetes?: KubectlTarget | undefined
   /** The advertised address of a node that works. */
@@ -44,8 +50,14 @@ export const onSameCluster = <Report extends object>(
     serving === undefined
       ? ((report as Clustered).run?.addresses ?? settings.addresses)
       : [settings.addressMap[serving] ?? serving]
+  let variables: readonly string[] | undefined
   return completed(report, {
-    flags,
+    // Commands that are not about deployments would use the local node.
+    flags:
+      settings.origins?.adminUrl === ofRestateCli
+        ? { ...flags, 'admin-url': settings.adminUrl ?? '' }
+        : flags,
+    tokenVariables: () => (variables ??= tokenVariables(tokenSourceOf(settings, ownShell()))),
     restatectl: { address, 'tls-ca': ca, 'tls-cert': cert, 'tls-key': key },
     adminUrl: (report as Clustered).run?.adminUrl,
     kubernetes: place ?? (usesKubernetes === true ? { namespace, context, statefulSet: null } : undefined),
@@ -106,7 +118,9 @@ const completeStage = (given: Command | string, to: Destination, stdin: Stdin): 
   if (to.kubernetes !== undefined && ['restatectl', 'restate'].includes(program))
     return `${commandText(inPod(to.kubernetes, to.serving, stdin))} ${text}`
   const variables =
-    program === 'restate' && to.adminUrl ? [`RESTATE_ADMIN_URL=${shellWord(to.adminUrl)}`] : []
+    program === 'restate' && to.adminUrl
+      ? [...(to.tokenVariables?.() ?? []), `RESTATE_ADMIN_URL=${shellWord(to.adminUrl)}`]
+      : []
   return [...variables, text, ...flagsFor(existing, to).map(shellWord)].join(' ')
 }
 

@@ -1,6 +1,7 @@
 import { counted } from '@restate-preflight/core'
 import type { CanIDeploymentReport } from '@restate-preflight/engine'
 import { answers } from './can-i.ts'
+import { clusterLine } from './cluster-line.ts'
 import { hanging, wrap } from './pretty/layout.ts'
 import { joinBlocks, pageOf, steps, textWidth, title, type Block } from './pretty/page.ts'
 import { printable } from './pretty/printable.ts'
@@ -38,5 +39,6 @@ export const canIDeploymentPretty = (
       ...some(nextSteps, 'step', (step) => steps(page, [step], 2)),
     ],
     some(notes, 'note', bullet),
+    clusterLine(printable(original)).flatMap(sentence).map(page.style.faint),
   ])
 }

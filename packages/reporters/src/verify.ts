@@ -2,6 +2,7 @@ import { counted } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
 import type { VerifyReport } from '@restate-preflight/engine'
 import type { CiResult } from './ci.ts'
+import { clusterLine } from './cluster-line.ts'
 import { padEnd, visibleWidth, wrap } from './pretty/layout.ts'
 import { beside, type Block, joinBlocks, type Page, pageOf, steps, textWidth, title } from './pretty/page.ts'
 import { printable } from './pretty/printable.ts'
@@ -41,7 +42,9 @@ export const verifyForCi = (report: VerifyReport): CiResult => ({
     handler,
     result: caseResults[result],
     message: [
-      ...[after, before].flatMap((calls) => (calls === null ? [] : `Revision ${calls.revision}: ${shareText(calls)}.`)),
+      ...[after, before].flatMap((calls) =>
+        calls === null ? [] : `Revision ${calls.revision}: ${shareText(calls)}.`,
+      ),
       ...(error === null ? [] : [error]),
     ].join(' '),
   })),
@@ -72,15 +75,23 @@ const caseResults = {
 const extentOf = ({ deployment, run, calls }: VerifyReport): string =>
   deployment === null ? '' : `after ${elapsed(run.durationMs)} and ${grouped(counted(calls, 'call'))}`
 
-const subjectOf = ({ deployment, run }: VerifyReport): readonly string[] => {
-  if (deployment === null) return run.adminUrl === null ? [] : [`Cluster: ${run.adminUrl}`]
+const subjectOf = (report: VerifyReport): readonly string[] => {
+  const { deployment, run } = report
+  if (deployment === null) return clusterLine(report)
   const ageMs = Date.parse(run.startedAt) + run.durationMs - Date.parse(deployment.createdAt)
-  return [`${deployment.id} (${deployment.address}) was registered ${elapsed(ageMs)} ago with ${run.adminUrl ?? 'the cluster'}.`]
+  return [
+    `Deployment: ${deployment.id} · ${deployment.address} · registered ${elapsed(ageMs)} ago`,
+    ...clusterLine(report),
+  ]
 }
 
 /** The handlers of one service. The columns are as wide as `all` needs. An error follows its row if it does not fit next to it. */
 const table = (page: Page, handlers: readonly Handler[], all: readonly Handler[]): Block => {
-  const headOf = ({ before, after }: Handler) => ['', before === null ? '' : `revision ${before.revision}`, `revision ${after.revision}`]
+  const headOf = ({ before, after }: Handler) => [
+    '',
+    before === null ? '' : `revision ${before.revision}`,
+    `revision ${after.revision}`,
+  ]
   const cellsOf = ({ service, handler, before, after }: Handler) => [
     `${service}/${handler}`,
     before === null ? '' : shareText(before),

@@ -2,12 +2,14 @@ import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
 import { canI, systemClock } from '@restate-preflight/engine'
+import { ownShell } from '../admin-token.ts'
 import { PreflightCommand } from '../base-command.ts'
 import { startRun } from '../command-run.ts'
 import { registerFlags, removalFlags } from '../can-i/deployment-flags.ts'
 import { subjectOf } from '../can-i/subject.ts'
 import { configFlags, connectionFlags, outputFlags } from '../flags.ts'
 import { durationOf, versionOf } from '../flag-values.ts'
+import { forDeployments } from '../for-deployments.ts'
 import { kubernetesOf } from '../gateway.ts'
 import { parseOutputs } from '../outputs.ts'
 import { prepareForRestart } from '../prepare.ts'
@@ -90,7 +92,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     )
     if (subject.about === 'deployment') {
       const { answerAboutDeployment } = await import('../can-i/answer-about-deployment.ts')
-      return answerAboutDeployment(subject, flags, given, this.tool)
+      return answerAboutDeployment(subject, flags, forDeployments(given, ownShell()), this.tool)
     }
     const { step, names } = subject
     const kubeNode = flags['kube-node']

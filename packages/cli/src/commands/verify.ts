@@ -1,10 +1,12 @@
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
+import { ownShell } from '../admin-token.ts'
 import { PreflightCommand } from '../base-command.ts'
 import { ciFormatNames, finishForCi } from '../ci-outputs.ts'
 import { startRun } from '../command-run.ts'
 import { countOf, durationOf } from '../flag-values.ts'
 import { configFlags, connectionFlags, formatFlag, outputFlags } from '../flags.ts'
+import { forDeployments } from '../for-deployments.ts'
 import { parseOutputs } from '../outputs.ts'
 
 const defaultForMs = 120_000
@@ -46,14 +48,18 @@ Exit codes: 0 it does no worse, 1 it does worse or does not work, 3 too few call
 
   override async run(): Promise<void> {
     const { flags, args } = await this.parse(Verify)
-    const settings = this.settingsFrom(await this.readConfig(flags), flags)
+    const settings = forDeployments(this.settingsFrom(await this.readConfig(flags), flags), ownShell())
     const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
     const forMs = durationOf('for', flags.for, '5m') ?? defaultForMs
     const minCalls = countOf('min-calls', flags['min-calls']) ?? defaultMinCalls
     const { verifyDeployment } = await import('../verify-deployment.ts')
     const { verifyForCi, verifyPretty } = await import('@restate-preflight/reporters')
     using run = startRun(flags, settings, { prepared: null, timeoutMs: settings.timeoutMs + forMs })
-    const report = await verifyDeployment(run, settings, args.deployment, { tool: this.tool, forMs, minCalls })
+    const report = await verifyDeployment(run, settings, args.deployment, {
+      tool: this.tool,
+      forMs,
+      minCalls,
+    })
     await finishForCi(run, report, {
       outputs,
       exitCode: report.exitCode,

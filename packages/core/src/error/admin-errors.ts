@@ -17,6 +17,11 @@ export const adminErrors = {
     meaning: 'Only the Admin API was given, and it shows nothing about the nodes.',
     fix: ['Pass the fabric address of a node with --address (default port: 5122).'],
   },
+  RP1048: {
+    title: "unusable configuration of Restate's CLI",
+    meaning: "Nothing names a cluster, and it is not known which one Restate's CLI would use.",
+    fix: ['Correct its configuration, which `restate whoami` shows, or name the cluster with --admin-url.'],
+  },
   RP2420: {
     title: 'Admin API not reachable',
     meaning: 'This machine cannot connect to the Admin API, so services are not examined.',

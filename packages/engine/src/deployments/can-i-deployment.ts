@@ -46,7 +46,7 @@ export const canIDeployment = async (input: CanIDeploymentInput): Promise<CanIDe
     tool,
     step: question.step,
     deployment: judged.deployment,
-    run: { adminUrl: api?.address ?? null },
+    run: { adminUrl: api?.address ?? snapshot.adminUrl ?? null },
     cluster: { versions: api === undefined ? [] : [api.version] },
     takenAt: snapshot.endedAt,
     answer: judged.answer,

@@ -10,7 +10,7 @@ export interface CanIDeploymentReport {
   readonly step: 'register' | 'remove-deployment'
   /** The deployment in the question. The ID is null if it is not registered. Both are null for a manifest alone, and for `--unused`. */
   readonly deployment: { readonly id: string | null; readonly address: string | null }
-  /** The URL of the Admin API, and the version of Restate behind it. Null and empty if no Admin API answered. */
+  /** The URL of the Admin API, and the version of Restate behind it. Null if none was given or found, and empty if it did not answer. */
   readonly run: { readonly adminUrl: string | null }
   readonly cluster: { readonly versions: readonly string[] }
   readonly takenAt: Instant

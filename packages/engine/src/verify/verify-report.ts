@@ -7,7 +7,7 @@ export interface VerifyReport {
   readonly schemaVersion: ReportSchemaVersion
   readonly tool: { readonly name: string; readonly version: string }
   readonly run: {
-    /** Null if no Admin API answered. */
+    /** Null if no Admin API was given or found. */
     readonly adminUrl: string | null
     readonly startedAt: Instant
     readonly durationMs: number

@@ -1,0 +1,69 @@
+/**
+ * Which token belongs to an Admin API, for our requests and for the commands that we print.
+ * @packageDocumentation
+ */
+
+import { resolve } from 'node:path'
+import type { Settings } from '@restate-preflight/config'
+import { shellWord } from '@restate-preflight/core/host'
+import { adminUrlIn, type RestateCli, restateCliIn, type Shell } from './restate-cli.ts'
+
+/** Where the token for a URL is. `isAtRisk`: Restate's CLI would send the token of another URL. */
+export type TokenSource =
+  | { readonly from: 'file'; readonly file: string }
+  | { readonly from: 'variable'; readonly token: string }
+  | { readonly from: 'cli'; readonly token: string; readonly environment: string }
+  | { readonly from: 'none'; readonly isAtRisk: boolean }
+
+/** The variables and the working directory of this process. */
+export const ownShell = (): Shell => ({ env: process.env, cwd: process.cwd() })
+
+/**
+ * The token for the Admin API in the settings. One that was found from the nodes gets none. `RESTATE_AUTH_TOKEN` belongs to the URL in
+ * `RESTATE_ADMIN_URL` or `RESTATE_HOST`; without these, to any URL that the user has given.
+ */
+export const tokenSourceOf = (
+  { adminUrl = null, adminTokenFile = null }: Partial<Pick<Settings, 'adminUrl' | 'adminTokenFile'>>,
+  shell: Shell,
+): TokenSource => {
+  if (adminUrl !== null && adminTokenFile !== null) return { from: 'file', file: adminTokenFile }
+  const isMeant = (url: string | undefined): boolean => adminUrl !== null && url !== undefined && plain(url) === plain(adminUrl)
+  const token = shell.env['RESTATE_AUTH_TOKEN'] ?? ''
+  if (token !== '')
+    return isMeant(adminUrlIn(shell.env) ?? adminUrl ?? undefined) ? { from: 'variable', token } : { from: 'none', isAtRisk: true }
+  const { stored, environment = '' } = readable(shell) ?? {}
+  if (stored === undefined) return { from: 'none', isAtRisk: false }
+  return isMeant(stored.url) ? { from: 'cli', token: stored.token, environment } : { from: 'none', isAtRisk: true }
+}
+
+/** The variables with which `restate` sends this token and no other, also in another shell. They never contain the token. */
+export const tokenVariables = (source: TokenSource): readonly string[] => {
+  switch (source.from) {
+    case 'file':
+      // Like `parseToken`, it ignores white space and the word Bearer.
+      return [`RESTATE_AUTH_TOKEN="$(grep -o '[[:graph:]]*' ${shellWord(resolve(source.file))} | tail -1)"`]
+    case 'variable':
+      // If the variable is not set there, it becomes empty, and the CLI does not fall back on its selected environment.
+      return ['RESTATE_AUTH_TOKEN="$RESTATE_AUTH_TOKEN"']
+    case 'cli':
+      return [`RESTATE_ENVIRONMENT=${shellWord(source.environment)}`]
+    case 'none':
+      return source.isAtRisk ? ['RESTATE_AUTH_TOKEN='] : []
+  }
+}
+
+/** A cluster that the user has named does not depend on the files of another program. */
+const readable = (shell: Shell): RestateCli | undefined => {
+  try {
+    return restateCliIn(shell)
+  } catch {
+    return undefined
+  }
+}
+
+/** The same for all spellings of a URL. A host alone has the port of the Admin API. */
+const plain = (text: string): string => {
+  const written = text.trim()
+  const url = URL.parse(written.includes('://') ? written : `http://${written.replace(/^[^/:]*(?=\/|$)/, '$&:9070')}`)
+  return url === null ? written : `${url.origin}${url.pathname.replace(/^\/ui(?:\/.*)?$|\/+$/, '')}`
+}

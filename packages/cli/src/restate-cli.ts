@@ -1,0 +1,119 @@
+/**
+ * What Restate's CLI would use on this machine. Source: `cli/src/cli_env.rs` of restatedev/restate.
+ * @packageDocumentation
+ */
+
+import { readFileSync, statSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { dirname, join, resolve } from 'node:path'
+import { parseEnv } from 'node:util'
+import { PreflightError } from '@restate-preflight/core'
+import { fileProblem } from '@restate-preflight/core/host'
+import { parse, TomlError } from 'smol-toml'
+
+/** The Admin API and the token that `restate` uses without further arguments. */
+export interface RestateCli {
+  /** The name of the selected environment. */
+  readonly environment: string
+  /** Undefined if the environment has none. */
+  readonly adminUrl: string | undefined
+  /** The token in its files, and the URL that it was stored for. The variable `RESTATE_AUTH_TOKEN` of the process has priority. */
+  readonly stored: { readonly token: string; readonly url: string | undefined } | undefined
+}
+
+/** The variables and the working directory of a process. */
+export interface Shell {
+  readonly env: Readonly<Record<string, string | undefined>>
+  readonly cwd: string
+}
+
+/**
+ * Reads the variables of the CLI, the nearest `.env` file, and its configuration.
+ * @throws PreflightError RP1048
+ */
+export const restateCliIn = (shell: Shell): RestateCli => {
+  const env = variablesIn(shell)
+  const folder = resolve(shell.cwd, env['RESTATE_CLI_CONFIG_HOME'] ?? defaultFolder(env))
+  const environment = env['RESTATE_ENVIRONMENT'] ?? textOf(join(folder, 'environment'))?.trim() ?? 'local'
+  const tables = tablesOf(resolve(shell.cwd, env['RESTATE_CLI_CONFIG'] ?? join(folder, 'config.toml')))
+  const table = (name: string): unknown =>
+    Object.entries(tables).find(([own]) => own.toLowerCase() === name.toLowerCase())?.[1]
+  const builtIn = environment.toLowerCase() === 'local' ? { admin_base_url: localUrl } : {}
+  const setting = (...path: readonly string[]): string | undefined =>
+    [table('global'), table(environment), builtIn, table('default')]
+      .map((part) => path.reduce<unknown>((value, key) => (Object(value) as Record<string, unknown>)[key], part))
+      .find((value) => typeof value === 'string')
+  const ownUrl = setting('admin_base_url')
+  const adminUrl = adminUrlIn(env) ?? ownUrl
+  const ofDotenv = env['RESTATE_AUTH_TOKEN']
+  const token =
+    ofDotenv ??
+    setting('bearer_token') ??
+    (setting('environment_type') === 'cloud' ? setting('cloud', 'access_token') : undefined)
+  const url = ofDotenv === undefined ? (ownUrl ?? adminUrl) : adminUrl
+  return { environment, adminUrl, stored: token === undefined ? undefined : { token, url } }
+}
+
+/** The Admin API that the variables of the CLI name. */
+export const adminUrlIn = (env: Shell['env']): string | undefined => {
+  const host = env['RESTATE_HOST'] ?? ''
+  return env['RESTATE_ADMIN_URL'] || (host === '' ? undefined : `${env['RESTATE_HOST_SCHEME'] || 'http'}://${host}:9070`)
+}
+
+const localUrl = 'http://127.0.0.1:9070'
+
+/** Variables of the process have priority over those in `.env`. Empty ones are left out. */
+const variablesIn = ({ env, cwd }: Shell): Shell['env'] => {
+  const ofFile = parseEnv(nearestDotenv(cwd) ?? '')
+  const expanded = Object.entries(ofFile).map(([name, value = '']) => [
+    name,
+    value.replaceAll(/\$\{(\w+)\}|\$(\w+)/g, (_, braced?: string, plain?: string) => {
+      const other = braced ?? plain ?? ''
+      return env[other] ?? ofFile[other] ?? ''
+    }),
+  ])
+  return Object.fromEntries([...expanded, ...Object.entries(env)].filter(([, value]) => (value ?? '') !== '')) as Shell['env']
+}
+
+/** The CLI ignores a `.env` file that it cannot read. */
+const nearestDotenv = (folder: string): string | undefined => {
+  try {
+    return textOf(join(folder, '.env')) ?? (dirname(folder) === folder ? undefined : nearestDotenv(dirname(folder)))
+  } catch {
+    return undefined
+  }
+}
+
+const defaultFolder = (env: Shell['env']): string =>
+  process.platform === 'win32'
+    ? join(env['LOCALAPPDATA'] ?? homedir(), 'Restate')
+    : join(env['HOME'] ?? homedir(), '.config', 'restate')
+
+/** Errors of the parser quote the file, which has tokens. So only the line is reported. */
+const tablesOf = (file: string): Readonly<Record<string, unknown>> => {
+  try {
+    return parse(textOf(file) ?? '')
+  } catch (error) {
+    throw error instanceof TomlError ? unusable(file, `invalid TOML in line ${error.line}`) : error
+  }
+}
+
+const maxBytes = 1_048_576
+
+/** Undefined if there is no such file. */
+const textOf = (file: string): string | undefined => {
+  try {
+    const status = statSync(file)
+    if (!status.isFile()) return undefined
+    if (status.size <= maxBytes) return readFileSync(file, 'utf8').replace(/^\ufeff/, '')
+  } catch (error) {
+    if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined
+    throw unusable(file, fileProblem(error))
+  }
+  throw unusable(file, 'it is larger than 1 MiB')
+}
+
+const unusable = (file: string, reason: string): PreflightError =>
+  new PreflightError('RP1048', `Cannot read ${file}, which selects the cluster for Restate's CLI: ${reason}.`, {
+    target: file,
+  })

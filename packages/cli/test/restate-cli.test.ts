@@ -1,0 +1,128 @@
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { resolveSettings, type SettingFlags } from '@restate-preflight/config'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { tokenSourceOf, tokenVariables } from '../src/admin-token.ts'
+import { forDeployments } from '../src/for-deployments.ts'
+import type { Shell } from '../src/restate-cli.ts'
+
+type Texts = Readonly<Record<string, string>>
+
+const config = `
+[global.cloud]
+access_token = "of-login"
+
+[prod]
+admin_base_url = "https://prod.example.com:9070/"
+bearer_token = "of-prod"
+
+[cloud]
+environment_type = "cloud"
+admin_base_url = "https://cloud.example.com:9070"
+
+[staging]
+admin_base_url = "http://staging:9070"
+`
+
+/** A home directory with the configuration of the CLI and these further files, and a shell in a folder of it. */
+const shellWith = (env: Texts, files: Texts = {}): Shell => {
+  const home = mkdtempSync(join(tmpdir(), 'preflight-cli-'))
+  onTestFinished(() => rmSync(home, { recursive: true }))
+  for (const [name, text] of Object.entries({ '.config/restate/config.toml': config, '.env': '', ...files })) {
+    mkdirSync(dirname(join(home, name)), { recursive: true })
+    writeFileSync(join(home, name), text)
+  }
+  return { env: { HOME: home, ...env }, cwd: join(home, '.config') }
+}
+
+const settingsIn = (shell: Shell, flags: SettingFlags = {}) =>
+  forDeployments(
+    resolveSettings({
+      flags,
+      env: shell.env,
+      config: { config: {}, file: null, directory: shell.cwd, origin: 'none', source: null },
+    }),
+    shell,
+  )
+
+const prod = { '.config/restate/environment': 'prod\n' }
+const prodUrl = 'https://prod.example.com:9070/'
+
+describe('a command about deployments', () => {
+  it.each<readonly [string, Texts, Texts, string, string | undefined]>([
+    ['nothing', {}, {}, 'http://127.0.0.1:9070', undefined],
+    ['a selected environment', {}, prod, prodUrl, 'of-prod'],
+    ['RESTATE_ENVIRONMENT', { RESTATE_ENVIRONMENT: 'Staging' }, prod, 'http://staging:9070', undefined],
+    ['a login', { RESTATE_ENVIRONMENT: 'cloud' }, {}, 'https://cloud.example.com:9070', 'of-login'],
+    ['RESTATE_HOST', { RESTATE_HOST: 'h', RESTATE_HOST_SCHEME: 'https' }, prod, 'https://h:9070', undefined],
+    ['RESTATE_ADMIN_URL', { RESTATE_HOST: 'h', RESTATE_ADMIN_URL: 'http://u' }, prod, 'http://u', undefined],
+    ['a token in the shell', { RESTATE_AUTH_TOKEN: 'of-shell' }, prod, prodUrl, 'of-shell'],
+    ['empty variables', { RESTATE_HOST: '', RESTATE_ENVIRONMENT: '' }, prod, prodUrl, 'of-prod'],
+    [
+      'a .env file',
+      { STAGE: 'qa' },
+      { ...prod, '.env': 'export RESTATE_HOST=restate-${STAGE}\r\nRESTATE_AUTH_TOKEN="of-dotenv" # ours\r\n' },
+      'http://restate-qa:9070',
+      'of-dotenv',
+    ],
+    [
+      'another file',
+      { RESTATE_CLI_CONFIG: 'own.toml' },
+      { '.config/own.toml': '\ufeff[local]\nadmin_base_url = "http://own:1"' },
+      'http://own:1',
+      undefined,
+    ],
+  ])('asks the cluster of Restate’s CLI with %s', (_, env, files, adminUrl, token) => {
+    const shell = shellWith(env, files)
+    const settings = settingsIn(shell)
+    expect(settings).toMatchObject({ addresses: [], adminUrl })
+    const source = tokenSourceOf(settings, shell)
+    expect('token' in source ? source.token : undefined).toBe(token)
+  })
+
+  it.each([{ address: ['n1'] }, { namespace: 'shop' }, { 'admin-url': 'http://a' }])(
+    'does not read the CLI with %j',
+    (flags) => {
+      const shell = shellWith({ RESTATE_HOST: 'h' }, { '.config/restate/config.toml': '[' })
+      expect(settingsIn(shell, flags).adminUrl).toBe(flags['admin-url'] ?? null)
+    },
+  )
+
+  it('refuses an environment without a URL', () => {
+    expect(() => settingsIn(shellWith({ RESTATE_ENVIRONMENT: 'prd' }))).toThrow('"prd" selected, but no admin_base_url')
+  })
+
+  it('refuses an invalid configuration without quoting it', () => {
+    const shell = shellWith({}, { '.config/restate/config.toml': '[prod]\nbearer_token = s3cret' })
+    expect(() => settingsIn(shell)).toThrow(/^Cannot read \S+, which .*: invalid TOML in line 2\.$/)
+  })
+})
+
+describe('the token', () => {
+  const ofShell = { RESTATE_AUTH_TOKEN: 'of-shell' }
+  const kept = 'RESTATE_AUTH_TOKEN="$RESTATE_AUTH_TOKEN"'
+
+  it.each<readonly [string, Texts, string | null, string, readonly string[]]>([
+    ['of an environment goes to its URL', {}, 'HTTPS://prod.example.com:9070', 'cli', ['RESTATE_ENVIRONMENT=prod']],
+    ['of an environment goes to no other port', {}, 'https://prod.example.com', 'none', ['RESTATE_AUTH_TOKEN=']],
+    ['of an environment does not go without TLS', {}, 'prod.example.com', 'none', ['RESTATE_AUTH_TOKEN=']],
+    ['of an environment does not go to a node', {}, null, 'none', ['RESTATE_AUTH_TOKEN=']],
+    ['of the shell goes to a given URL', ofShell, 'http://a', 'variable', [kept]],
+    ['of the shell goes to its host', { ...ofShell, RESTATE_HOST: 'a' }, 'a', 'variable', [kept]],
+    ['of the shell goes to no other host', { ...ofShell, RESTATE_HOST: 'b' }, 'a', 'none', ['RESTATE_AUTH_TOKEN=']],
+    ['of the shell does not go to a node', ofShell, null, 'none', ['RESTATE_AUTH_TOKEN=']],
+    ['is not mentioned if there is none', { RESTATE_ENVIRONMENT: 'staging' }, 'http://a', 'none', []],
+  ])('%s', (_, env, adminUrl, from, variables) => {
+    const source = tokenSourceOf({ adminUrl }, shellWith(env, prod))
+    expect([source.from, tokenVariables(source)]).toEqual([from, variables])
+  })
+
+  it('of a file is read by the printed command as by us', () => {
+    const shell = shellWith({}, { "it's $a.token": 'Bearer of-file\r\n\r\n' })
+    const adminTokenFile = join(shell.cwd, "../it's $a.token")
+    const [variable] = tokenVariables(tokenSourceOf({ adminUrl: 'http://a', adminTokenFile }, shell))
+    expect(execFileSync('sh', ['-c', `${variable} printenv RESTATE_AUTH_TOKEN`], { encoding: 'utf8' })).toBe('of-file\n')
+  })
+})
