@@ -1,10 +1,9 @@
-import { parseAddressMap } from '@restate-preflight/cluster'
 import { parseDeploymentAddress, withDeploymentFacts } from '@restate-preflight/cluster/deployments'
 import type { Settings } from '@restate-preflight/config'
 import { elapsed, withOnlyErrorCodes } from '@restate-preflight/core/host'
 import { systemClock, verify, type VerifyInput, type VerifyReport } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
-import { adminEndpointOf } from './admin-endpoint.ts'
+import { adminOptionsOf } from './admin-options.ts'
 import type { CommandRun } from './command-run.ts'
 import { gatewayOf } from './gateway.ts'
 
@@ -21,14 +20,7 @@ export const verifyDeployment = async (
   const deployment = name === undefined || name.startsWith('dp_') ? name : parseDeploymentAddress(name).shown
   await using source = await run.open()
   await using gateway = await gatewayOf(settings)
-  const { adminUrl, connectTimeoutMs, rpcTimeoutMs } = settings
-  const options = {
-    admin: adminUrl === null ? undefined : () => adminEndpointOf(settings, adminUrl),
-    addressMap: parseAddressMap(settings.addressMap),
-    gateway,
-    connectTimeoutMs,
-    rpcTimeoutMs,
-  }
+  const options = adminOptionsOf(settings, gateway)
   return await verify({
     ...input,
     deployment: deployment ?? null,

@@ -1,4 +1,3 @@
-import { parseAddressMap } from '@restate-preflight/cluster'
 import { type DeploymentReads, withDeploymentFacts } from '@restate-preflight/cluster/deployments'
 import type { Settings } from '@restate-preflight/config'
 import type { Gateway } from '@restate-preflight/core/host'
@@ -9,7 +8,7 @@ import {
   systemClock,
 } from '@restate-preflight/engine'
 import { canIDeploymentPretty } from '@restate-preflight/reporters'
-import { adminEndpointOf } from '../admin-endpoint.ts'
+import { adminOptionsOf } from '../admin-options.ts'
 import type { ClusterFlags } from '../cluster-flags.ts'
 import { startRun } from '../command-run.ts'
 import { durationOf } from '../flag-values.ts'
@@ -58,14 +57,7 @@ const alsoReading = (
   settings: Settings,
   gateway: Gateway<AbortSignal> | undefined,
 ): SnapshotSource => {
-  const { adminUrl, connectTimeoutMs, rpcTimeoutMs } = settings
-  const options = {
-    admin: adminUrl === null ? undefined : () => adminEndpointOf(settings, adminUrl),
-    addressMap: parseAddressMap(settings.addressMap),
-    gateway,
-    connectTimeoutMs,
-    rpcTimeoutMs,
-  }
+  const options = adminOptionsOf(settings, gateway)
   return {
     live: true,
     collect: async (request) =>

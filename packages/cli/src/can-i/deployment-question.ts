@@ -29,14 +29,27 @@ export const deploymentQuestion = ({ step, names }: Subject, flags: DeploymentFl
   return step === 'register' ? registration(name, flags) : removal(name, flags)
 }
 
+/**
+ * An ID, or an address without secrets.
+ * @throws PreflightError RP1050
+ */
+export const deploymentNamed = (name: string | undefined): string | undefined =>
+  name === undefined || name.startsWith('dp_') ? name : parseDeploymentAddress(name).shown
+
+/**
+ * The values of `--extra-header`.
+ * @throws PreflightError RP1007
+ */
+export const headersIn = (values: readonly string[] | undefined): Candidate['headers'] =>
+  values && Object.fromEntries(values.map(headerIn))
+
 const usage = (message: string): PreflightError => new PreflightError('RP1007', message)
 
 const removal = (name: string | undefined, { unused = false }: DeploymentFlags): Asking => {
   if (unused === (name !== undefined))
     throw usage('Name the deployment with can-i remove deployment ID|URL, or use --unused, but not both.')
-  const deployment = name === undefined || name.startsWith('dp_') ? name : parseDeploymentAddress(name).shown
   return {
-    question: { step: 'remove-deployment', deployment: deployment ?? null },
+    question: { step: 'remove-deployment', deployment: deploymentNamed(name) ?? null },
     reads: { fact: 'attempts' },
   }
 }
@@ -71,7 +84,7 @@ const candidateOf = (name: string, flags: DeploymentFlags): Candidate => {
   if (isLambda && useHttp1 === true) throw usage('--use-http1.1 is only for a URL, not for an ARN.')
   if (!isLambda && assumeRoleArn !== undefined)
     throw usage('--assume-role-arn is only for an ARN, not for a URL.')
-  return { ...parsed, useHttp1, assumeRoleArn, headers: headers && Object.fromEntries(headers.map(headerIn)) }
+  return { ...parsed, useHttp1, assumeRoleArn, headers: headersIn(headers) }
 }
 
 /** The error does not repeat the header, because it can be a secret. */

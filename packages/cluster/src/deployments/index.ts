@@ -4,4 +4,4 @@
  */
 export { type Candidate, parseDeploymentAddress } from './candidate.ts'
 export { parseManifest } from './manifest.ts'
-export { type DeploymentReads, withDeploymentFacts } from './with-deployment-facts.ts'
+export { type AdminOptions, type DeploymentReads, withDeploymentFacts } from './with-deployment-facts.ts'

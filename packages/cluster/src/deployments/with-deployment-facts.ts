@@ -36,7 +36,8 @@ export type DeploymentReads =
   | { readonly fact: 'registration'; readonly candidate: Candidate; readonly manifest?: Manifest | undefined }
   | { readonly fact: 'registration'; readonly candidate?: undefined; readonly manifest: Manifest }
 
-type AdminOptions = Pick<
+/** How to reach the Admin API of a snapshot again. */
+export type AdminOptions = Pick<
   ClusterOptions,
   'admin' | 'addressMap' | 'gateway' | 'connectTimeoutMs' | 'rpcTimeoutMs'
 >
@@ -55,8 +56,7 @@ export const withDeploymentFacts = async (
   if (api.status === 'unavailable') return withFact(api)
   const askedAt = new Date().toISOString()
   try {
-    const endpoint =
-      (await options.admin?.()) ?? (await foundEndpoint(snapshot, api.value.address, options, signal))
+    const endpoint = await adminEndpointIn(snapshot, api.value.address, options, signal)
     using client = await openAdminClient(endpoint)
     const value =
       wanted.fact === 'attempts'
@@ -71,13 +71,14 @@ export const withDeploymentFacts = async (
   }
 }
 
-/** The Admin API of a node. If it was reached through a Unix socket, its URL does not name the socket. */
-const foundEndpoint = async (
+/** The Admin API in the options, or that of a node. If that was reached through a Unix socket, its URL does not name the socket. */
+export const adminEndpointIn = async (
   snapshot: Snapshot,
   url: string,
   options: AdminOptions,
   signal: AbortSignal,
 ): Promise<AdminEndpoint> => {
+  if (options.admin !== undefined) return options.admin()
   const addressOf = (key: string) => listenerAddress(snapshot, key, 'admin', options.addressMap)
   const keys = snapshot.nodes.map(({ key }) => key)
   const node =
