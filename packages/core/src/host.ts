@@ -123,6 +123,16 @@ export {
   type VersionCell,
 } from './metadata/reading.ts'
 export { mayHoldSecrets } from './metadata/secret-keys.ts'
+export type {
+  Journal,
+  JournalRead,
+  PinnedCall,
+  ReplayAnswer,
+  Replayer,
+  ReplaySelection,
+  Step,
+  StepKind,
+} from './replay.ts'
 export { resolveOptions } from './option.ts'
 export { composeCheckPage, confirmationOf } from './page/check-page.ts'
 export { composeErrorPage } from './page/error-page.ts'

@@ -36,3 +36,5 @@ export { toCachedValue, toMetadataValue } from './metadata/metadata-value.ts'
 export type { VersionedValue } from './gen/restate/metadata.ts'
 export { redactSchemaRegistry } from './metadata/secrets.ts'
 export { envelopeFields } from './metadata/inspect.ts'
+
+export { serviceMessages } from './service-messages.ts'

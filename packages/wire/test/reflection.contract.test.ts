@@ -16,7 +16,10 @@ const newerThan162: Readonly<Record<string, string>> = {
   'restate.cluster_ctrl.QueryWarning': '1.7.0',
 }
 
-const ownFiles = [...definitions.files].filter(({ name }) => !name.startsWith('google/'))
+/** The service protocol is not gRPC, so servers do not announce it. */
+const ownFiles = [...definitions.files].filter(
+  ({ name }) => !name.startsWith('google/') && name !== 'restate/service_protocol',
+)
 
 const announced = new Map<ServerVersion, Announced>()
 

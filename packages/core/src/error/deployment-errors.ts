@@ -18,6 +18,21 @@ export const deploymentErrors = {
     meaning: 'No registered deployment has this ID or address, or several have.',
     fix: ['Use the full ID of a registered deployment.'],
   },
+  RP1055: {
+    title: 'replay at a registered address',
+    meaning: 'Restate sends real calls to this address, so it is not a copy of the service.',
+    fix: ['Start a copy of the service on another port, and use its address.'],
+  },
+  RP4035: {
+    title: 'copy of the service not readable',
+    meaning: 'This machine could not read the manifest of the copy that calls should be replayed on.',
+    fix: ['Start the copy without identity keys, wait until it listens, and run the command again.'],
+  },
+  RP4036: {
+    title: 'SDK not tested for replays',
+    meaning: 'It is not known whether this SDK executes steps during a replay, so no journal was sent to it.',
+    fix: ['Use a tested SDK. Or cut the copy off from all real systems, and add --risk-executing-steps.'],
+  },
   RP4030: {
     title: 'manifest not readable',
     meaning:

@@ -1,0 +1,107 @@
+import { PreflightError } from '@restate-preflight/core'
+import {
+  formatDuration,
+  type Manifest,
+  type PinnedCall,
+  type ReplayAnswer,
+} from '@restate-preflight/core/host'
+import { Client, Pool } from 'undici'
+import { type Candidate, withoutSecrets } from '../deployments/candidate.ts'
+import { discover } from '../deployments/discover.ts'
+import { answerIn } from './answer.ts'
+
+/** The copy of a service. It gets neither the token nor the certificates for the cluster. Redirects are not followed. */
+export interface Copy extends AsyncDisposable {
+  /** @throws PreflightError RP4035 */
+  discover(): Promise<Manifest>
+  /** Only after `discover`, which finds out the version of HTTP. Never rejects. */
+  invoke(
+    call: Pick<PinnedCall, 'id' | 'service' | 'handler' | 'protocol'>,
+    body: Buffer,
+  ): Promise<ReplayAnswer>
+}
+
+/** The text of a mismatch can quote a payload of the largest journal and its replacement. */
+const maxMiB = 32
+
+export const openCopy = (candidate: Candidate, timeoutMs: number, signal: AbortSignal): Copy => {
+  const { origin, pathname, protocol: scheme } = new URL(candidate.address)
+  let pool: Pool | undefined
+  // The signal of a request does not end an attempt to connect.
+  const end = () => void pool?.destroy()
+  signal.addEventListener('abort', end)
+  return {
+    discover: async () => {
+      const { manifest, useHttp1 } = await discoverWithEitherHttp(candidate, timeoutMs, signal)
+      const options = {
+        allowH2: !useHttp1,
+        h2Options: { useH2c: !useHttp1 && scheme === 'http:' },
+        connectTimeout: timeoutMs,
+      }
+      // A pool ignores `h2Options` when it connects.
+      pool = new Pool(origin, { factory: () => new Client(origin, options) })
+      return manifest
+    },
+    invoke: async ({ id, service, handler, protocol }, body) => {
+      if (pool === undefined) return { kind: 'unusable', reason: 'the copy was not discovered' }
+      const type = `application/vnd.restate.invocation.v${protocol}`
+      const timeout = AbortSignal.timeout(timeoutMs)
+      try {
+        const response = await pool.request({
+          method: 'POST',
+          path: `${pathname.replace(/\/$/, '')}/invoke/${encodeURIComponent(service)}/${encodeURIComponent(handler)}`,
+          headers: {
+            ...candidate.headers,
+            'content-type': type,
+            accept: type,
+            'x-restate-invocation-id': id,
+          },
+          body,
+          signal: AbortSignal.any([signal, timeout]),
+        })
+        const bytes = await bytesOf(response.body)
+        if (response.statusCode !== 200) return unusable(`the copy responds with HTTP ${response.statusCode}`)
+        return bytes === null ? unusable(`the response is larger than ${maxMiB} MiB`) : answerIn(bytes)
+      } catch (error) {
+        const { name, code = name } = error as NodeJS.ErrnoException
+        return unusable(
+          timeout.aborted
+            ? `the copy did not finish within ${formatDuration(timeoutMs)}`
+            : `the connection to the copy failed (${code})`,
+        )
+      }
+    },
+    [Symbol.asyncDispose]: async () => {
+      signal.removeEventListener('abort', end)
+      await pool?.destroy()
+    },
+  }
+}
+
+const unusable = (reason: string): ReplayAnswer => ({ kind: 'unusable', reason })
+
+/** The copy of a Lambda function, or one in a web framework, often supports only HTTP/1.1. */
+const discoverWithEitherHttp = async (candidate: Candidate, timeoutMs: number, signal: AbortSignal) => {
+  const reasons: string[] = []
+  for (const useHttp1 of [false, true]) {
+    try {
+      return { manifest: await discover({ ...candidate, useHttp1 }, timeoutMs, signal), useHttp1 }
+    } catch (error) {
+      reasons.push(withoutSecrets((error as Error).message, candidate))
+    }
+  }
+  const reason = reasons.find((text) => /HTTP \d{3}|manifest/.test(text)) ?? reasons[0] ?? ''
+  throw new PreflightError('RP4035', reason, { target: candidate.shown })
+}
+
+/** Null if the body is too large. Leaving the loop closes the stream. */
+const bytesOf = async (body: AsyncIterable<Buffer>): Promise<Buffer | null> => {
+  const chunks: Buffer[] = []
+  let size = 0
+  for await (const chunk of body) {
+    size += chunk.length
+    if (size > maxMiB * 2 ** 20) return null
+    chunks.push(chunk)
+  }
+  return Buffer.concat(chunks)
+}

@@ -1,0 +1,56 @@
+import type { Journal, JournalRead, Step } from '@restate-preflight/core/host'
+import { serviceMessages } from '@restate-preflight/wire'
+import { entryTypes, type Frame, stepKinds } from './frames.ts'
+
+/** A row of `sys_journal`. `raw` is the body of the frame, in hex. */
+export interface EntryRow {
+  readonly id: string
+  readonly index: number
+  readonly entry_type: string
+  readonly raw?: string
+}
+
+/** The frames of a journal with what can be shown of them, or why they cannot be sent as Restate would. */
+export type Entries =
+  | ({ readonly kind: 'read'; readonly frames: readonly Frame[] } & Pick<Journal, 'steps' | 'hasFailure'>)
+  | Exclude<JournalRead, { readonly kind: 'read' }>
+
+export const withoutJournals = 'Restate shows journals only since 1.7'
+
+export const entriesIn = (rows: readonly EntryRow[]): Entries => {
+  const sorted = rows.toSorted((a, b) => a.index - b.index)
+  if (sorted.length === 0 || sorted.some(({ entry_type }) => entry_type === 'Command: Output'))
+    return { kind: 'ended' }
+  const frames: Frame[] = []
+  for (const { index, entry_type: name, raw } of sorted) {
+    const type = entryTypes.get(name)
+    if (type === undefined) return unreadable(`the journal has an entry of the unknown type "${name}"`)
+    if (raw === undefined) return unreadable(withoutJournals)
+    if (index !== frames.length) return unreadable('the journal was not read completely')
+    frames.push({ type, body: Buffer.from(raw, 'hex') })
+  }
+  try {
+    return { kind: 'read', frames, steps: frames.flatMap(stepOf), hasFailure: frames.slice(-1).some(isFailure) }
+  } catch {
+    return unreadable('the journal has an entry that is not valid protobuf')
+  }
+}
+
+const unreadable = (reason: string): Entries => ({ kind: 'unreadable', reason })
+
+const stepOf = ({ type, body }: Frame): readonly Step[] => {
+  const kind = stepKinds.get(type)
+  if (kind === undefined) return []
+  if (kind !== 'call' && kind !== 'send')
+    return [{ kind, name: serviceMessages.namedCommand.decode(body).name || null }]
+  const { serviceName, handlerName } = serviceMessages.callCommand.decode(body)
+  return [{ kind, name: `${serviceName}/${handlerName}` }]
+}
+
+const cancelSignal = 1
+
+const isFailure = ({ type, body }: Frame): boolean => {
+  if (stepKinds.has(type)) return false
+  const { signalId, failure } = serviceMessages.notification.decode(body)
+  return signalId === cancelSignal || failure !== undefined
+}
