@@ -30,6 +30,7 @@ const schemas: ReadonlyMap<string, string> = new Map([
   ['history', 'history'],
   ['history diff', 'diff'],
   ['history show', 'report'],
+  ['replay', 'replay'],
   ['status', 'status'],
   ['trend', 'trend'],
   ['verify', 'verify'],

@@ -15,6 +15,7 @@ const types = {
   history: 'HistoryReport',
   trend: 'TrendReport',
   forecast: 'ForecastReport',
+  replay: 'ReplayReport',
   wait: 'WaitReport',
   plan: 'PlanReport',
   'waiver-list': 'WaiversReport',

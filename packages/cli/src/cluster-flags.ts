@@ -25,6 +25,7 @@ const flagsOfCommands: ReadonlyMap<string, readonly FlagName[]> = new Map<string
   ...['can-i', 'capture', 'check', 'gate', 'plan', 'status', 'verify', 'wait'].map(
     (name) => [name, ofClusters] as const,
   ),
+  ['replay', ofClusters],
   ['metadata', ofNodes],
   ...['forecast', 'history', 'trend'].map((name) => [name, ofRecords] as const),
   ...['checks', 'config validate', 'history diff', 'history show', 'plugin list', 'waiver'].map(

@@ -28,6 +28,7 @@ export const commandNames = [
   'plan upgrade',
   'plugin list',
   'plugin new',
+  'replay',
   'serve',
   'trend',
   'verify',

@@ -25,6 +25,7 @@ import PlanRollingRestart from './commands/plan-rolling-restart.ts'
 import PlanUpgrade from './commands/plan-upgrade.ts'
 import PluginList from './commands/plugin-list.ts'
 import PluginNew from './commands/plugin-new.ts'
+import Replay from './commands/replay.ts'
 import Serve from './commands/serve.ts'
 import Status from './commands/status.ts'
 import Trend from './commands/trend.ts'
@@ -64,6 +65,7 @@ export const commands = {
   'plan:upgrade': PlanUpgrade,
   'plugin:list': PluginList,
   'plugin:new': PluginNew,
+  replay: Replay,
   serve: Serve,
   status: Status,
   trend: Trend,

@@ -14,6 +14,8 @@ export interface Progress extends Disposable {
   reading(): void
   /** Shows how many of several clusters have been read. */
   clusters(done: number, all: number): void
+  /** Shows how many calls have been replayed. */
+  replayed(done: number, all: number): void
   done(): void
 }
 
@@ -27,6 +29,9 @@ export const showProgress = (
 ): Progress => {
   let timer: NodeJS.Timeout | undefined
   let until = 0
+  let shown: (() => string) | undefined
+  let calls = ''
+  const replayText = () => `replaying the open calls (${calls} done)`
   // A wrapped line could not be cleared.
   const write = (text: string) => writeRaw(`\r\u001b[2K${printable(text).slice(0, width - 1)}`)
   const done = () => {
@@ -38,6 +43,7 @@ export const showProgress = (
   const secondsLeft = () => secondsText(Math.max(until - performance.now(), 0))
   const start = (text: () => string) => {
     if (!isTerminal) return
+    shown = text
     clearInterval(timer)
     timer = setInterval(() => write(text()), 100)
     timer.unref()
@@ -51,6 +57,11 @@ export const showProgress = (
       })
     },
     clusters: (count, all) => start(() => `reading the clusters (${count} of ${all} done)`),
+    replayed: (count, all) => {
+      calls = `${count} of ${all}`
+      // Restarting the timer for each call would keep it from firing.
+      if (shown !== replayText) start(replayText)
+    },
     settling: ([first = '', ...others], ms) => {
       until = performance.now() + ms
       const more = others.length === 0 ? '' : ` (and ${others.length} more)`

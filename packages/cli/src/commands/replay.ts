@@ -1,0 +1,89 @@
+import * as Args from '@oclif/core/args'
+import * as Flags from '@oclif/core/flags'
+import { PreflightError } from '@restate-preflight/core'
+import { defaultReplayLimit, replay } from '@restate-preflight/engine'
+import { PreflightCommand } from '../base-command.ts'
+import { ciFormatNames, finishForCi } from '../ci-outputs.ts'
+import { startRun } from '../command-run.ts'
+import { countOf } from '../flag-values.ts'
+import { configFlags, connectionFlags, formatFlag, outputFlags, repeatable } from '../flags.ts'
+import { gatewayOf } from '../gateway.ts'
+import { parseOutputs } from '../outputs.ts'
+
+export default class Replay extends PreflightCommand {
+  static override summary = 'Check whether new code can continue the open calls.'
+  static override description = `Code outside ctx.run does run, as in each retry, and it gets the payloads of real calls. No step is executed, and Restate only gets queries.
+
+It reads the journals of open calls through the Admin API, and replays them on a copy of the service at URL. A registered address is refused. It needs Restate 1.7 or later, and a tested version of the TypeScript SDK.
+
+Exit codes: 0 all calls can continue, 1 some cannot, 3 unknown.`
+  static override examples = [
+    '<%= config.bin %> replay http://localhost:9081',
+    '<%= config.bin %> replay http://localhost:9081 --deployment dp_14Ls --admin-url http://restate:9070',
+    '<%= config.bin %> replay http://localhost:9081 --service Order -o pretty -o junit=replay.xml',
+  ]
+  static override args = {
+    url: Args.string({ ignoreStdin: true, required: true, description: 'URL of a copy of the service, with the new code' }),
+  }
+  static override flags = {
+    ...configFlags,
+    ...connectionFlags,
+    deployment: Flags.string({
+      description: 'only the calls that are pinned to this deployment; shows how to move those that fit',
+      helpValue: 'ID|URL',
+    }),
+    service: Flags.string({
+      ...repeatable,
+      description: 'only the calls of this service; may be repeated (default: the services of the copy)',
+      helpValue: 'NAME',
+    }),
+    limit: Flags.string({
+      description: `number of calls to replay, unless there are more distinct sequences of steps (default: ${defaultReplayLimit})`,
+      helpValue: 'N',
+    }),
+    'extra-header': Flags.string({
+      ...repeatable,
+      description: 'a header to send to the copy; may be repeated',
+      helpValue: 'NAME=VALUE',
+    }),
+    'risk-executing-steps': Flags.boolean({
+      description: 'also replay on an SDK that is not tested, which may execute steps',
+    }),
+    output: formatFlag(ciFormatNames),
+    verbose: Flags.boolean({ char: 'v', description: 'show all groups of calls, with their IDs', helpGroup: 'OUTPUT' }),
+    'no-color': outputFlags['no-color'],
+  }
+
+  override async run(): Promise<void> {
+    const { flags, args } = await this.parse(Replay)
+    const settings = this.settingsFrom(await this.readConfig(flags), flags)
+    const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
+    const limit = countOf('limit', flags.limit)
+    const services = flags.service?.flatMap((value) => value.split(',').map((name) => name.trim()))
+    // An empty variable in a script must not select all calls.
+    if (flags.deployment?.trim() === '') throw new PreflightError('RP1007', 'Missing value for --deployment. Use an ID or a URL.')
+    const { copyAt, replayConnections } = await import('../replay-input.ts')
+    const { deploymentNamed, headersIn } = await import('../can-i/deployment-question.ts')
+    const { adminOptionsOf } = await import('../admin-options.ts')
+    const { replayForCi, replayPretty } = await import('@restate-preflight/reporters')
+    const copy = { ...copyAt(args.url), headers: headersIn(flags['extra-header']) }
+    const deployment = deploymentNamed(flags.deployment)
+    using run = startRun(flags, settings, { prepared: null })
+    await using source = await run.open()
+    await using gateway = await gatewayOf(settings)
+    const report = await replay(source, {
+      ...replayConnections(run, copy, adminOptionsOf(settings, gateway)),
+      tool: this.tool,
+      deployment,
+      services,
+      limit,
+      allowsUntestedSdk: flags['risk-executing-steps'],
+    })
+    await finishForCi(run, report, {
+      outputs,
+      exitCode: report.exitCode,
+      pretty: (shown, style) => replayPretty(shown, { ...style, verbose: flags.verbose }),
+      ci: replayForCi,
+    })
+  }
+}

@@ -1,0 +1,30 @@
+import { type AdminOptions, type Candidate, parseDeploymentAddress } from '@restate-preflight/cluster/deployments'
+import { PreflightError } from '@restate-preflight/core'
+import { type ReplayInput, systemClock } from '@restate-preflight/engine'
+import type { CommandRun } from './command-run.ts'
+
+/**
+ * The address of the copy of a service.
+ * @throws PreflightError RP1007 or RP1050.
+ */
+export const copyAt = (text: string): Candidate => {
+  if (!text.trim().startsWith('arn:')) return parseDeploymentAddress(text)
+  throw new PreflightError('RP1007', 'Calls cannot be replayed on a Lambda function. Run its code as a local server, and use that URL.')
+}
+
+/** The parts of a replay that connect it to the copy, the cluster and the terminal. */
+export const replayConnections = (
+  { signal, progress }: CommandRun,
+  copy: Candidate,
+  options: AdminOptions,
+): Pick<ReplayInput, 'address' | 'open' | 'signal' | 'clock' | 'onProgress'> => ({
+  address: copy.shown,
+  open: async (snapshot) => {
+    // Its HTTP client takes long to load.
+    const { openReplayer } = await import('@restate-preflight/cluster/replay')
+    return openReplayer(snapshot, copy, options, signal)
+  },
+  signal,
+  clock: systemClock,
+  onProgress: (done, all) => progress.replayed(done, all),
+})

@@ -1,0 +1,72 @@
+import type { Journal, ReplayAnswer } from '@restate-preflight/core/host'
+import { doesNotFit, fits, leftReplay, type Outcome, unknown } from './outcome.ts'
+import { differenceText, stepText } from './step-text.ts'
+
+/** Whether the code can continue a journal. A result that depends on a guess of the random seed is unknown. */
+export const judgeJournal = async (journal: Journal): Promise<Outcome> => {
+  const { likely, unlikely, isComplete } = journal.seeds
+  const misfits: Outcome[] = []
+  for (const seed of [...likely, ...unlikely]) {
+    const outcome = await judgeWithSeed(journal, seed)
+    if (outcome.verdict === 'unknown') return outcome
+    if (outcome.verdict === 'does-not-fit') misfits.push(outcome)
+    else return likely.includes(seed) ? fits : unknown('the call only fits with a random seed that it is unlikely to have')
+  }
+  // A wrong seed makes the code differ earlier.
+  const [furthest] = misfits.slice(0, likely.length).sort((a, b) => (b.step ?? 0) - (a.step ?? 0))
+  return isComplete && furthest !== undefined
+    ? furthest
+    : unknown('the call does not fit, but its random seed may come from a call that is no longer stored')
+}
+
+const judgeWithSeed = async (journal: Journal, seed: bigint): Promise<Outcome> => {
+  const { steps, hasFailure } = journal
+  const answer = await journal.replay(steps.length, seed)
+  if (isUnknown(answer)) return unknownOutcome(answer)
+  if (answer.kind === 'differs') {
+    const recorded = steps[answer.index]
+    if (recorded !== undefined)
+      return doesNotFit('differs', differenceText(recorded, answer), answer.index)
+    // A call that has just been canceled, or whose step has just failed, is expected to end with an error.
+    return answer.isFailure && !hasFailure
+      ? doesNotFit('fails', `the code ends the call with a terminal error ${after(journal, steps.length)}`, steps.length)
+      : fits
+  }
+  const step = await firstUnreached(journal, seed)
+  if (typeof step !== 'number') return step
+  const unreached = steps[step]
+  if (answer.kind === 'waits')
+    return unreached === undefined
+      ? fits
+      : doesNotFit('waits', `step ${step} was ${stepText(unreached)}, and now the code waits for something else first`, step)
+  if (unreached === undefined && answer.asksForRetry) return fits
+  return doesNotFit('throws', `the code throws ${answer.errorName ?? 'an error'} ${after(journal, step)}`, step)
+}
+
+const after = ({ steps }: Journal, next: number): string => {
+  const last = steps[next - 1]
+  return next === 1 || last === undefined ? 'before step 1' : `after step ${next - 1}, ${stepText(last)}`
+}
+
+/**
+ * The SDK does not say where the code waits or throws. If the journal is cut before a step that the code reaches, it differs there. Most
+ * calls wait after their last step, so that one is tried first.
+ */
+const firstUnreached = async (journal: Journal, seed: bigint): Promise<number | Outcome> => {
+  let [reached, unreached] = [0, journal.steps.length]
+  for (let step = unreached - 1; step > reached; step = Math.floor((reached + unreached) / 2)) {
+    const answer = await journal.replay(step, seed)
+    if (isUnknown(answer)) return unknownOutcome(answer)
+    if (answer.kind === 'differs' && answer.index >= step) reached = step
+    else unreached = step
+  }
+  return unreached
+}
+
+type UnknownAnswer = Extract<ReplayAnswer, { readonly kind: 'unusable' | 'left-replay' }>
+
+const isUnknown = (answer: ReplayAnswer): answer is UnknownAnswer =>
+  answer.kind === 'unusable' || answer.kind === 'left-replay'
+
+const unknownOutcome = (answer: UnknownAnswer): Outcome =>
+  answer.kind === 'unusable' ? unknown(answer.reason) : leftReplay

@@ -1,0 +1,33 @@
+import { type ActionText, counted, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { invokedStatuses, type PinnedCall, stepsToMove } from '@restate-preflight/core/host'
+
+/** Above this number, a query is shorter than the IDs. */
+const maxIds = 10
+
+/**
+ * The commands that move exactly the calls that fit from a deployment to the latest one of their service. Only the user knows whether that
+ * one runs the code of the copy. `open` is the number of selected calls.
+ */
+export const moveSteps = (
+  snapshot: Snapshot,
+  deployment: string,
+  fitting: readonly PinnedCall[],
+  open: number,
+): readonly ActionText[] => {
+  const latest = new Map(valueOf(snapshot, facts.services)?.map((one) => [one.name, one.deployment]))
+  const byTarget = Map.groupBy(fitting, ({ service }) => latest.get(service) ?? deployment)
+  byTarget.delete(deployment)
+  return [...byTarget].flatMap(([target, calls]) => {
+    const purpose = (what: string) => `If ${target} runs this code, move the ${what} there`
+    if (fitting.length === open && calls.length > maxIds) {
+      const places = [...new Set(calls.map(({ service }) => service))].map((service) => ({ service, deployment }))
+      return stepsToMove(purpose(counted(calls.length, 'call')), { places }, target)
+    }
+    return [false, true].flatMap((isInvoked) => {
+      const ids = calls.filter((call) => call.isInvoked === isInvoked).map(({ id }) => id)
+      const what = `${counted(ids.length, isInvoked ? 'running call' : 'suspended or paused call')} that ${ids.length === 1 ? 'fits' : 'fit'}`
+      const statuses = isInvoked ? invokedStatuses : (['suspended', 'paused'] as const)
+      return ids.length === 0 ? [] : stepsToMove(purpose(what), { ids, statuses }, target)
+    })
+  })
+}

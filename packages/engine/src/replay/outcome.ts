@@ -1,0 +1,25 @@
+import type { PinnedCall } from '@restate-preflight/core/host'
+import type { ReplayGroup } from './replay-report.ts'
+
+/** The result for one call. */
+export type Outcome = Pick<ReplayGroup, 'verdict' | 'cause' | 'step' | 'reason'>
+
+/** A call with its result. */
+export interface Replayed {
+  readonly call: PinnedCall
+  readonly outcome: Outcome
+}
+
+export const fits: Outcome = { verdict: 'fits', cause: null, step: null, reason: null }
+
+export const doesNotFit = (cause: Outcome['cause'], reason: string, step: number | null = null): Outcome => ({
+  verdict: 'does-not-fit',
+  cause,
+  step,
+  reason,
+})
+
+export const unknown = (reason: string): Outcome => ({ verdict: 'unknown', cause: null, step: null, reason })
+
+/** It ends the replay, and is compared by identity. */
+export const leftReplay = unknown('the SDK went on after the journal, and may have executed a step')

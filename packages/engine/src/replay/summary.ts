@@ -1,0 +1,110 @@
+import { type ActionText, compareText, counted, type Snapshot } from '@restate-preflight/core'
+import { actionsFor, toAction } from '@restate-preflight/core/host'
+import { shortList } from '../deployments/calls-text.ts'
+import { moveSteps } from './move-steps.ts'
+import { leftReplay, type Replayed } from './outcome.ts'
+import type { ReplayResults } from './replay-calls.ts'
+import type { ReplayGroup, ReplayReport, ReplayVerdict } from './replay-report.ts'
+import { isTestedSdk } from './sdks.ts'
+
+type Summary = Pick<
+  ReplayReport,
+  'verdict' | 'because' | 'calls' | 'noStepExecuted' | 'groups' | 'error' | 'notes' | 'nextSteps'
+>
+
+interface Asked {
+  readonly snapshot: Snapshot
+  readonly deployment: string | undefined
+  readonly hasServices: boolean
+}
+
+/** The verdict, the groups of calls, and what to do. */
+export const summarize = (results: ReplayResults, asked: Asked): Summary => {
+  const { open, replayed, error } = results
+  const having = (wanted: ReplayVerdict) => replayed.filter(({ outcome }) => outcome.verdict === wanted)
+  const calls = {
+    open,
+    fit: having('fits').length,
+    doNotFit: having('does-not-fit').length,
+    unknown: having('unknown').length,
+    leftOut: open - replayed.length,
+  }
+  const isUnknown = calls.unknown > 0 || error !== null
+  const verdict = calls.doNotFit > 0 ? 'does-not-fit' : isUnknown ? 'unknown' : 'fits'
+  const groups = groupsOf(replayed)
+  const moves =
+    asked.deployment === undefined
+      ? []
+      : moveSteps(asked.snapshot, asked.deployment, having('fits').map(({ call }) => call), open)
+  return {
+    verdict,
+    because: headline(verdict, calls, subjectOf(results, asked)),
+    calls,
+    noStepExecuted: replayed.some(({ outcome }) => outcome === leftReplay) ? false : isUntested(results) ? null : true,
+    groups,
+    error,
+    notes: notesOf(results),
+    nextSteps: [...(error === null ? [] : actionsFor(error)), ...[...adviceFor(groups), ...moves].map(toAction)],
+  }
+}
+
+const order: readonly ReplayVerdict[] = ['does-not-fit', 'unknown', 'fits']
+
+const groupsOf = (replayed: readonly Replayed[]): readonly ReplayGroup[] =>
+  [...Map.groupBy(replayed, ({ call, outcome }) => `${call.service}/${call.handler}/${outcome.reason}`).values()]
+    .flatMap((alike) =>
+      alike.slice(0, 1).map(({ call: { service, handler }, outcome }) => ({
+        service,
+        handler,
+        ...outcome,
+        calls: alike.map(({ call }) => call.id).sort(compareText),
+      })),
+    )
+    .sort(
+      (a, b) =>
+        order.indexOf(a.verdict) - order.indexOf(b.verdict) ||
+        b.calls.length - a.calls.length ||
+        compareText(`${a.service}/${a.handler}`, `${b.service}/${b.handler}`) ||
+        (a.step ?? 0) - (b.step ?? 0),
+    )
+
+/** Whose calls were looked for. A pass without calls names it, because the copy may be of another service. */
+const subjectOf = ({ manifest }: ReplayResults, { deployment, hasServices }: Asked): string => {
+  if (hasServices) return 'the selected services'
+  const offered = manifest?.services.map(({ name }) => name) ?? []
+  return deployment ?? (offered.length === 0 ? 'this code' : shortList(offered))
+}
+
+const headline = (verdict: ReplayVerdict, calls: Summary['calls'], subject: string): string => {
+  const { open, fit, doNotFit, unknown, leftOut } = calls
+  const all = leftOut === 0 ? counted(open, 'open call') : `${counted(open - leftOut, 'call')} in a sample of ${open} open calls`
+  if (verdict === 'does-not-fit') return `${doNotFit} of ${all} cannot continue on this code`
+  if (verdict === 'unknown')
+    return `It is not known whether ${unknown === 0 ? 'the open calls' : `${unknown} of ${all}`} can continue on this code`
+  if (open === 0) return `There are no open calls of ${subject} to replay`
+  return `${fit === 1 ? 'The' : 'All'} ${all} can continue on this code`
+}
+
+const isUntested = ({ manifest, replayed, error }: ReplayResults): boolean =>
+  manifest !== null && !isTestedSdk(manifest.sdk) && replayed.length > 0 && error?.code !== 'RP4036'
+
+const notesOf = (results: ReplayResults): readonly string[] => {
+  const { open, unlisted, replayed } = results
+  const sample =
+    unlisted > 0
+      ? `The steps of ${counted(unlisted, 'call')} were not compared with those in the sample. Use --service or --deployment to select fewer calls.`
+      : 'The sample has every distinct sequence of steps. Use --limit to replay more calls.'
+  return [
+    ...(open > replayed.length ? [sample] : []),
+    ...(isUntested(results) ? ['The SDK of the copy is not tested. It may have executed steps, and the results may be wrong.'] : []),
+  ]
+}
+
+const adviceFor = (groups: readonly ReplayGroup[]): readonly ActionText[] => [
+  ...(groups.some(({ cause }) => cause === 'throws' || cause === 'fails')
+    ? ['See the errors in the log of the copy. Their texts are not shown here, because they can contain payloads.']
+    : []),
+  ...(groups.some(({ verdict }) => verdict === 'does-not-fit')
+    ? ['Leave these calls on their deployment and register this code at a new address, or change it to repeat the recorded steps.']
+    : []),
+]
