@@ -1,6 +1,7 @@
 import { counted } from '@restate-preflight/core'
 import type { ReplayGroup, ReplayReport } from '@restate-preflight/engine'
 import type { CiResult } from './ci.ts'
+import { clusterLine } from './cluster-line.ts'
 import { wrap } from './pretty/layout.ts'
 import { type Block, joinBlocks, pageOf, steps, textWidth, title } from './pretty/page.ts'
 import { printable } from './pretty/printable.ts'
@@ -31,6 +32,9 @@ export const replayPretty = (original: ReplayReport, options: ReporterOptions = 
       ...report.notes.flatMap((note) => lines(note)),
       ...steps(page, report.nextSteps, 2),
     ],
+    clusterLine(report)
+      .flatMap((text) => lines(text))
+      .map(page.style.faint),
   ])
 }
 
@@ -39,7 +43,7 @@ export const replayForCi = (report: ReplayReport): CiResult => ({
   command: 'replay',
   result: verdicts[report.verdict].result,
   headline: headlineOf(report),
-  details: [...errorOf(report), ...report.notes],
+  details: [...errorOf(report), ...report.notes, ...clusterLine(report)],
   cases: [...Map.groupBy(report.groups, ({ service, handler }) => `${service}/${handler}`).values()].flatMap(
     (groups) =>
       // The first group of a handler is its worst.
@@ -63,7 +67,9 @@ const verdicts = {
 
 const headlineOf = ({ because, calls, noStepExecuted }: ReplayReport): string => {
   if (noStepExecuted === false) return `${because}. A step may have been executed`
-  return calls.fit + calls.doNotFit === 0 || noStepExecuted === null ? because : `${because}. No step was executed`
+  return calls.fit + calls.doNotFit === 0 || noStepExecuted === null
+    ? because
+    : `${because}. No step was executed`
 }
 
 const errorOf = ({ error }: ReplayReport): readonly string[] =>

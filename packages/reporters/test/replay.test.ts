@@ -44,6 +44,8 @@ it('shows the calls that do not fit or are unknown', () => {
   Order/run, 2 calls: step 2 was a sleep, and is now the run "scan".
   Order/import, 2 calls, unknown: the journal is larger than 8 MiB.
   → Change the code.
+
+  Cluster: http://restate:9070 · Restate 1.8.1
 `)
 })
 

@@ -2,11 +2,13 @@ import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
 import { defaultReplayLimit, replay } from '@restate-preflight/engine'
+import { ownShell } from '../admin-token.ts'
 import { PreflightCommand } from '../base-command.ts'
 import { ciFormatNames, finishForCi } from '../ci-outputs.ts'
 import { startRun } from '../command-run.ts'
 import { countOf } from '../flag-values.ts'
 import { configFlags, connectionFlags, formatFlag, outputFlags, repeatable } from '../flags.ts'
+import { forDeployments } from '../for-deployments.ts'
 import { gatewayOf } from '../gateway.ts'
 import { parseOutputs } from '../outputs.ts'
 
@@ -23,7 +25,11 @@ Exit codes: 0 all calls can continue, 1 some cannot, 3 unknown.`
     '<%= config.bin %> replay http://localhost:9081 --service Order -o pretty -o junit=replay.xml',
   ]
   static override args = {
-    url: Args.string({ ignoreStdin: true, required: true, description: 'URL of a copy of the service, with the new code' }),
+    url: Args.string({
+      ignoreStdin: true,
+      required: true,
+      description: 'URL of a copy of the service, with the new code',
+    }),
   }
   static override flags = {
     ...configFlags,
@@ -50,18 +56,23 @@ Exit codes: 0 all calls can continue, 1 some cannot, 3 unknown.`
       description: 'also replay on an SDK that is not tested, which may execute steps',
     }),
     output: formatFlag(ciFormatNames),
-    verbose: Flags.boolean({ char: 'v', description: 'show all groups of calls, with their IDs', helpGroup: 'OUTPUT' }),
+    verbose: Flags.boolean({
+      char: 'v',
+      description: 'show all groups of calls, with their IDs',
+      helpGroup: 'OUTPUT',
+    }),
     'no-color': outputFlags['no-color'],
   }
 
   override async run(): Promise<void> {
     const { flags, args } = await this.parse(Replay)
-    const settings = this.settingsFrom(await this.readConfig(flags), flags)
+    const settings = forDeployments(this.settingsFrom(await this.readConfig(flags), flags), ownShell())
     const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
     const limit = countOf('limit', flags.limit)
     const services = flags.service?.flatMap((value) => value.split(',').map((name) => name.trim()))
     // An empty variable in a script must not select all calls.
-    if (flags.deployment?.trim() === '') throw new PreflightError('RP1007', 'Missing value for --deployment. Use an ID or a URL.')
+    if (flags.deployment?.trim() === '')
+      throw new PreflightError('RP1007', 'Missing value for --deployment. Use an ID or a URL.')
     const { copyAt, replayConnections } = await import('../replay-input.ts')
     const { deploymentNamed, headersIn } = await import('../can-i/deployment-question.ts')
     const { adminOptionsOf } = await import('../admin-options.ts')

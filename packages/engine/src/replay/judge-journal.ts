@@ -10,13 +10,19 @@ export const judgeJournal = async (journal: Journal): Promise<Outcome> => {
     const outcome = await judgeWithSeed(journal, seed)
     if (outcome.verdict === 'unknown') return outcome
     if (outcome.verdict === 'does-not-fit') misfits.push(outcome)
-    else return likely.includes(seed) ? fits : unknown('the call only fits with a random seed that it is unlikely to have')
+    else
+      return likely.includes(seed)
+        ? fits
+        : unknown('seed', 'the call only fits with a random seed that it is unlikely to have')
   }
   // A wrong seed makes the code differ earlier.
   const [furthest] = misfits.slice(0, likely.length).sort((a, b) => (b.step ?? 0) - (a.step ?? 0))
   return isComplete && furthest !== undefined
     ? furthest
-    : unknown('the call does not fit, but its random seed may come from a call that is no longer stored')
+    : unknown(
+        'seed',
+        'the call does not fit, but its random seed may come from a call that is no longer stored',
+      )
 }
 
 const judgeWithSeed = async (journal: Journal, seed: bigint): Promise<Outcome> => {
@@ -25,11 +31,14 @@ const judgeWithSeed = async (journal: Journal, seed: bigint): Promise<Outcome> =
   if (isUnknown(answer)) return unknownOutcome(answer)
   if (answer.kind === 'differs') {
     const recorded = steps[answer.index]
-    if (recorded !== undefined)
-      return doesNotFit('differs', differenceText(recorded, answer), answer.index)
+    if (recorded !== undefined) return doesNotFit('differs', differenceText(recorded, answer), answer.index)
     // A call that has just been canceled, or whose step has just failed, is expected to end with an error.
     return answer.isFailure && !hasFailure
-      ? doesNotFit('fails', `the code ends the call with a terminal error ${after(journal, steps.length)}`, steps.length)
+      ? doesNotFit(
+          'fails',
+          `the code ends the call with a terminal error ${after(journal, steps.length)}`,
+          steps.length,
+        )
       : fits
   }
   const step = await firstUnreached(journal, seed)
@@ -38,9 +47,17 @@ const judgeWithSeed = async (journal: Journal, seed: bigint): Promise<Outcome> =
   if (answer.kind === 'waits')
     return unreached === undefined
       ? fits
-      : doesNotFit('waits', `step ${step} was ${stepText(unreached)}, and now the code waits for something else first`, step)
+      : doesNotFit(
+          'waits',
+          `step ${step} was ${stepText(unreached)}, and now the code waits for something else first`,
+          step,
+        )
   if (unreached === undefined && answer.asksForRetry) return fits
-  return doesNotFit('throws', `the code throws ${answer.errorName ?? 'an error'} ${after(journal, step)}`, step)
+  return doesNotFit(
+    'throws',
+    `the code throws ${answer.errorName ?? 'an error'} ${after(journal, step)}`,
+    step,
+  )
 }
 
 const after = ({ steps }: Journal, next: number): string => {
@@ -69,4 +86,4 @@ const isUnknown = (answer: ReplayAnswer): answer is UnknownAnswer =>
   answer.kind === 'unusable' || answer.kind === 'left-replay'
 
 const unknownOutcome = (answer: UnknownAnswer): Outcome =>
-  answer.kind === 'unusable' ? unknown(answer.reason) : leftReplay
+  answer.kind === 'unusable' ? unknown('no-answer', answer.reason) : leftReplay

@@ -16,11 +16,15 @@ export const moveSteps = (
 ): readonly ActionText[] => {
   const latest = new Map(valueOf(snapshot, facts.services)?.map((one) => [one.name, one.deployment]))
   const byTarget = Map.groupBy(fitting, ({ service }) => latest.get(service) ?? deployment)
-  byTarget.delete(deployment)
-  return [...byTarget].flatMap(([target, calls]) => {
+  const steps = [...byTarget].flatMap(([target, calls]): readonly ActionText[] => {
+    if (target === deployment)
+      return ['To move the calls that fit, register this code at a new address, and replay them again.']
     const purpose = (what: string) => `If ${target} runs this code, move the ${what} there`
     if (fitting.length === open && calls.length > maxIds) {
-      const places = [...new Set(calls.map(({ service }) => service))].map((service) => ({ service, deployment }))
+      const places = [...new Set(calls.map(({ service }) => service))].map((service) => ({
+        service,
+        deployment,
+      }))
       return stepsToMove(purpose(counted(calls.length, 'call')), { places }, target)
     }
     return [false, true].flatMap((isInvoked) => {
@@ -30,4 +34,13 @@ export const moveSteps = (
       return ids.length === 0 ? [] : stepsToMove(purpose(what), { ids, statuses }, target)
     })
   })
+  const pauses = [...byTarget].some(
+    ([target, calls]) => target !== deployment && calls.some(({ isInvoked }) => isInvoked),
+  )
+  return pauses
+    ? [
+        ...steps,
+        'A running call may only pause when its step has ended. Replay again to find calls that have not moved.',
+      ]
+    : steps
 }

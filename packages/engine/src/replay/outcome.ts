@@ -19,7 +19,15 @@ export const doesNotFit = (cause: Outcome['cause'], reason: string, step: number
   reason,
 })
 
-export const unknown = (reason: string): Outcome => ({ verdict: 'unknown', cause: null, step: null, reason })
+export const unknown = (cause: Outcome['cause'], reason: string): Outcome => ({
+  verdict: 'unknown',
+  cause,
+  step: null,
+  reason,
+})
 
 /** It ends the replay, and is compared by identity. */
-export const leftReplay = unknown('the SDK went on after the journal, and may have executed a step')
+export const leftReplay = unknown(
+  'no-answer',
+  'the SDK went on after the journal, and may have executed a step',
+)

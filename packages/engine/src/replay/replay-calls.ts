@@ -57,7 +57,7 @@ export const replayCalls = async (replayer: Replayer, options: ReplayOptions): P
     const sample = sampleOf(calls, options.limit)
     const { outcomes, error } = await judgeAll(replayer, manifest, sample, options)
     const replayed = sample.flatMap((call) => {
-      const outcome = outcomes.get(call.id) ?? unknown(whyNotReplayed(options.signal))
+      const outcome = outcomes.get(call.id) ?? notReplayed(options.signal)
       return outcome === 'ended' ? [] : [{ call, outcome }]
     })
     const open = count - (sample.length - replayed.length)
@@ -67,11 +67,10 @@ export const replayCalls = async (replayer: Replayer, options: ReplayOptions): P
   }
 }
 
-const whyNotReplayed = (signal: AbortSignal): string => {
-  const cause = abortCause(signal)
-  if (cause === null) return 'not replayed'
-  return cause === 'deadline' ? 'not replayed before the run timed out' : 'not replayed before the interruption'
-}
+const notReplayed = (signal: AbortSignal): Outcome =>
+  abortCause(signal) === 'deadline'
+    ? unknown('timed-out', 'not replayed before the run timed out')
+    : unknown('not-replayed', 'not replayed')
 
 const concurrency = 8
 
@@ -100,9 +99,11 @@ const judgeAll = async (
           if (isOver()) return
           if (read.kind === 'ended') outcomes.set(call.id, 'ended')
           else {
-            const outcome = read.kind === 'read' ? await judgeJournal(read.journal) : unknown(read.reason)
+            const outcome =
+              read.kind === 'read' ? await judgeJournal(read.journal) : unknown('journal-unread', read.reason)
             if (outcome === leftReplay) hasLeftReplay = true
-            if (outcome.verdict !== 'unknown' || outcome === leftReplay || !signal.aborted) outcomes.set(call.id, outcome)
+            if (outcome.verdict !== 'unknown' || outcome === leftReplay || !signal.aborted)
+              outcomes.set(call.id, outcome)
           }
           onProgress?.(outcomes.size, sample.length)
         }
@@ -121,7 +122,8 @@ const judgeAll = async (
   }
 }
 
-const isFailing = (outcome: Outcome | 'ended' | undefined): boolean => outcome !== 'ended' && outcome?.cause === 'fails'
+const isFailing = (outcome: Outcome | 'ended' | undefined): boolean =>
+  outcome !== 'ended' && outcome?.cause === 'fails'
 
 const judgeByManifest = (
   { service, handler, protocol }: PinnedCall,
@@ -129,7 +131,10 @@ const judgeByManifest = (
 ): Outcome | undefined => {
   const handlers = services.find(({ name }) => name === service)?.handlers
   if (handlers?.some(({ name }) => name === handler) !== true)
-    return doesNotFit('handler-gone', `the code does not have this ${handlers === undefined ? 'service' : 'handler'}`)
+    return doesNotFit(
+      'handler-gone',
+      `the code does not have this ${handlers === undefined ? 'service' : 'handler'}`,
+    )
   if (protocol >= minProtocol && protocol <= maxProtocol) return undefined
   return doesNotFit(
     'protocol',

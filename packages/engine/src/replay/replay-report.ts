@@ -45,8 +45,20 @@ export interface ReplayGroup {
   readonly service: string
   readonly handler: string
   readonly verdict: ReplayVerdict
-  /** Why the calls do not fit; null for other verdicts. */
-  readonly cause: 'differs' | 'waits' | 'throws' | 'fails' | 'handler-gone' | 'protocol' | null
+  /** Why the calls do not fit (the first six), or why that is unknown; null if they fit. */
+  readonly cause:
+    | 'differs'
+    | 'waits'
+    | 'throws'
+    | 'fails'
+    | 'handler-gone'
+    | 'protocol'
+    | 'journal-unread'
+    | 'no-answer'
+    | 'seed'
+    | 'timed-out'
+    | 'not-replayed'
+    | null
   /** The first step that the code does not repeat, counted from 1; null if the result is not about a step. */
   readonly step: number | null
   /** What was recorded, and what the code does now; null if the calls fit. */

@@ -35,23 +35,40 @@ export const summarize = (results: ReplayResults, asked: Asked): Summary => {
   const moves =
     asked.deployment === undefined
       ? []
-      : moveSteps(asked.snapshot, asked.deployment, having('fits').map(({ call }) => call), open)
+      : moveSteps(
+          asked.snapshot,
+          asked.deployment,
+          having('fits').map(({ call }) => call),
+          open,
+        )
   return {
     verdict,
     because: headline(verdict, calls, subjectOf(results, asked)),
     calls,
-    noStepExecuted: replayed.some(({ outcome }) => outcome === leftReplay) ? false : isUntested(results) ? null : true,
+    noStepExecuted: replayed.some(({ outcome }) => outcome === leftReplay)
+      ? false
+      : isUntested(results)
+        ? null
+        : true,
     groups,
     error,
     notes: notesOf(results),
-    nextSteps: [...(error === null ? [] : actionsFor(error)), ...[...adviceFor(groups), ...moves].map(toAction)],
+    nextSteps: [
+      ...(error === null ? [] : actionsFor(error)),
+      ...[...adviceFor(groups), ...moves].map(toAction),
+    ],
   }
 }
 
 const order: readonly ReplayVerdict[] = ['does-not-fit', 'unknown', 'fits']
 
 const groupsOf = (replayed: readonly Replayed[]): readonly ReplayGroup[] =>
-  [...Map.groupBy(replayed, ({ call, outcome }) => `${call.service}/${call.handler}/${outcome.reason}`).values()]
+  [
+    ...Map.groupBy(
+      replayed,
+      ({ call, outcome }) => `${call.service}/${call.handler}/${outcome.reason}`,
+    ).values(),
+  ]
     .flatMap((alike) =>
       alike.slice(0, 1).map(({ call: { service, handler }, outcome }) => ({
         service,
@@ -77,7 +94,10 @@ const subjectOf = ({ manifest }: ReplayResults, { deployment, hasServices }: Ask
 
 const headline = (verdict: ReplayVerdict, calls: Summary['calls'], subject: string): string => {
   const { open, fit, doNotFit, unknown, leftOut } = calls
-  const all = leftOut === 0 ? counted(open, 'open call') : `${counted(open - leftOut, 'call')} in a sample of ${open} open calls`
+  const all =
+    leftOut === 0
+      ? counted(open, 'open call')
+      : `${counted(open - leftOut, 'call')} in a sample of ${open} open calls`
   if (verdict === 'does-not-fit') return `${doNotFit} of ${all} cannot continue on this code`
   if (verdict === 'unknown')
     return `It is not known whether ${unknown === 0 ? 'the open calls' : `${unknown} of ${all}`} can continue on this code`
@@ -96,15 +116,27 @@ const notesOf = (results: ReplayResults): readonly string[] => {
       : 'The sample has every distinct sequence of steps. Use --limit to replay more calls.'
   return [
     ...(open > replayed.length ? [sample] : []),
-    ...(isUntested(results) ? ['The SDK of the copy is not tested. It may have executed steps, and the results may be wrong.'] : []),
+    ...(isUntested(results)
+      ? ['The SDK of the copy is not tested. It may have executed steps, and the results may be wrong.']
+      : []),
   ]
 }
 
-const adviceFor = (groups: readonly ReplayGroup[]): readonly ActionText[] => [
-  ...(groups.some(({ cause }) => cause === 'throws' || cause === 'fails')
-    ? ['See the errors in the log of the copy. Their texts are not shown here, because they can contain payloads.']
-    : []),
-  ...(groups.some(({ verdict }) => verdict === 'does-not-fit')
-    ? ['Leave these calls on their deployment and register this code at a new address, or change it to repeat the recorded steps.']
-    : []),
+const advice: readonly (readonly [causes: readonly ReplayGroup['cause'][], text: string])[] = [
+  [
+    ['throws', 'fails'],
+    'See the errors in the log of the copy. Their texts are not shown here, because they can contain payloads.',
+  ],
+  [
+    ['differs', 'waits', 'fails', 'handler-gone', 'protocol'],
+    'Change the code so that it repeats the recorded steps, or let these calls end on the code that they started on.',
+  ],
+  [
+    ['no-answer'],
+    'See in the log of the copy why it did not respond. If it is only slow, increase --rpc-timeout.',
+  ],
+  [['timed-out'], 'Increase --timeout, or select fewer calls.'],
 ]
+
+const adviceFor = (groups: readonly ReplayGroup[]): readonly ActionText[] =>
+  advice.flatMap(([causes, text]) => (groups.some(({ cause }) => causes.includes(cause)) ? text : []))
