@@ -11,6 +11,7 @@ const commands = files(
   'autocomplete',
   'chart',
   'collector-example',
+  'configure',
   'docs-site',
   'ends',
   'explain',
@@ -38,6 +39,7 @@ const commands = files(
 const proofs = files(
   'advice',
   'causes',
+  'configure-keys',
   'disputed-node',
   'faulty-disk',
   'faulty-network',

@@ -18,6 +18,7 @@ const schemaOf = (args: readonly string[]): string | null => {
   if (args.includes('--watch') || args[args.indexOf('-o') + 1] !== 'json') return null
   const [command = '', subcommand = ''] = args
   if (command === 'metadata') return `metadata-${subcommand}`
+  if (command === 'can-i' && subcommand === 'configure') return 'can-i-configure'
   if (/^can-i (?:register|remove deployment)\b/.test(args.join(' '))) return 'can-i-deployment'
   const name = schemas.get(`${command} ${subcommand}`) ?? schemas.get(command) ?? null
   return args.includes('--all') ? `${name}-all` : name

@@ -11,6 +11,7 @@ const types = {
   'can-i': 'CanIReport',
   'can-i-deployment': 'CanIDeploymentReport',
   verify: 'VerifyReport',
+  'can-i-configure': 'CanIConfigureReport',
   diff: 'DiffReport',
   history: 'HistoryReport',
   trend: 'TrendReport',

@@ -28,6 +28,7 @@ const others: { readonly [name: string]: string } = {
   RESTATE_CLI_CONFIG_HOME: "folder with the files of Restate's CLI (default: `~/.config/restate`)",
   RESTATE_CLI_CONFIG: "configuration of Restate's CLI (default: `config.toml` in that folder)",
   LOCALAPPDATA: "contains the folder of Restate's CLI on Windows",
+  PATH: 'where programs are found; the only variable that `can-i configure` passes on to `--server`',
   NO_COLOR: 'any non-empty value disables colors',
   FORCE_COLOR: '`0` or `false` disables colors; any other value enables them, even in pipes',
   TERM: '`dumb` disables colors',

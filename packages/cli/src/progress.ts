@@ -16,6 +16,8 @@ export interface Progress extends Disposable {
   clusters(done: number, all: number): void
   /** Shows how many calls have been replayed. */
   replayed(done: number, all: number): void
+  /** Shows a text that changes while a task runs. */
+  showing(text: () => string): void
   done(): void
 }
 
@@ -76,6 +78,7 @@ export const showProgress = (
       const what = findings === 1 ? 'a finding' : `${findings} findings`
       start(() => `checking ${what} again in ${secondsLeft()}`)
     },
+    showing: start,
     done,
     [Symbol.dispose]: done,
   }

@@ -1,6 +1,7 @@
 export { canIPretty } from './can-i.ts'
 export { ciFormats, type CiResult } from './ci.ts'
 export { replayForCi, replayPretty } from './replay.ts'
+export { canIConfigurePretty } from './can-i-configure.ts'
 export { canIDeploymentPretty } from './can-i-deployment.ts'
 export { diffPretty } from './diff.ts'
 export { forecastPretty } from './trend/forecast.ts'

@@ -12,7 +12,8 @@ export const registerFlags = {
   }),
   accept: Flags.string({
     ...repeatable,
-    description: 'for register: accept a consequence that the answer names, for example public:Cart',
+    description:
+      'for register: accept a consequence that the answer names, for example public:Cart; for configure: a key',
     helpValue: 'NAME',
     helpGroup,
   }),

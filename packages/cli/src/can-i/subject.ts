@@ -1,29 +1,34 @@
 import { nearestWord } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { type Step, steps } from '@restate-preflight/engine'
+import { configureFlags } from '../configure/configure-flags.ts'
 import { type DeploymentFlags, registerFlags, removalFlags } from './deployment-flags.ts'
 
 /** What the arguments of `can-i` ask about, and the words that name it. */
 export type Subject = { readonly names: readonly string[] } & (
   | { readonly about: 'nodes'; readonly step: Step }
   | { readonly about: 'deployment'; readonly step: 'register' | 'remove deployment' }
+  | { readonly about: 'configuration'; readonly step: 'configure' }
 )
 
 const nodeFlags = ['zone', 'kube-node', 'max', 'to', 'downtime', 'from']
+const alsoForConfigure = ['accept', 'from']
 
 /**
- * Decides whether the words are about nodes or a deployment.
+ * Decides whether the words are about nodes, a deployment or a configuration.
  * @throws PreflightError RP1007 for an unknown step, or a flag of another question.
  */
 export const subjectOf = (words: readonly string[], flags: DeploymentFlags, hasNodes: boolean): Subject => {
   const [word = '', ...names] = words
   const deployments = word === 'remove' ? deploymentsIn(names, flags, hasNodes) : null
   const subject: Subject =
-    word === 'register'
-      ? { about: 'deployment', step: word, names }
-      : deployments !== null
-        ? { about: 'deployment', step: 'remove deployment', names: deployments }
-        : { about: 'nodes', step: stepIn(word), names }
+    word === 'configure'
+      ? { about: 'configuration', step: word, names }
+      : word === 'register'
+        ? { about: 'deployment', step: word, names }
+        : deployments !== null
+          ? { about: 'deployment', step: 'remove deployment', names: deployments }
+          : { about: 'nodes', step: stepIn(word), names }
   const foreign = [
     ...(subject.about === 'nodes' ? [] : nodeFlags.map((name) => [name, 'nodes'])),
     ...(subject.step === 'register'
@@ -32,7 +37,12 @@ export const subjectOf = (words: readonly string[], flags: DeploymentFlags, hasN
     ...(subject.step === 'remove deployment'
       ? []
       : Object.keys(removalFlags).map((name) => [name, 'can-i remove deployment'])),
-  ].find(([name = '']) => Object.hasOwn(flags, name))
+    ...(subject.step === 'configure'
+      ? [['wait', 'nodes and deployments']]
+      : Object.keys(configureFlags).map((name) => [name, 'can-i configure'])),
+  ].find(
+    ([name = '']) => Object.hasOwn(flags, name) && !(word === 'configure' && alsoForConfigure.includes(name)),
+  )
   if (foreign === undefined) return subject
   throw new PreflightError(
     'RP1007',
@@ -59,7 +69,7 @@ const deploymentsIn = (
 const stepIn = (word: string): Step => {
   const step = steps.find((each) => each === word)
   if (step !== undefined) return step
-  const all = [...steps, 'register']
+  const all = [...steps, 'register', 'configure']
   const nearest = nearestWord(word, all)
   const hint = nearest === null ? `Use one of: ${all.join(', ')}.` : `Did you mean "${nearest}"?`
   throw new PreflightError('RP1007', `Unknown step for can-i: "${word}". ${hint}`)

@@ -7,6 +7,7 @@ import { PreflightCommand } from '../base-command.ts'
 import { startRun } from '../command-run.ts'
 import { registerFlags, removalFlags } from '../can-i/deployment-flags.ts'
 import { subjectOf } from '../can-i/subject.ts'
+import { configureFlags } from '../configure/configure-flags.ts'
 import { configFlags, connectionFlags, outputFlags } from '../flags.ts'
 import { durationOf, versionOf } from '../flag-values.ts'
 import { forDeployments } from '../for-deployments.ts'
@@ -16,10 +17,12 @@ import { prepareForRestart } from '../prepare.ts'
 import { withNodes } from '../with-nodes.ts'
 
 export default class CanI extends PreflightCommand {
-  static override summary = 'Check whether a deployment can be registered or removed, or a node can go down.'
+  static override summary = 'Check whether a deployment, a node or the settings can be changed safely.'
   static override description = `register URL|ARN checks whether Restate accepts a service deployment, and whether it would break recent callers or waiting calls, or reset settings. remove deployment ID|URL checks whether calls still need a deployment. Both need only the Admin API.
 
 stop, restart, remove and upgrade NODE… compute what would stop working without the nodes: the metadata store, logs, partitions, the admin API and the ingress.
+
+configure FILE checks whether the version of Restate in --server reads every setting of a TOML file and of --env-file. It needs no cluster. With one, it also compares the names of the node and the cluster.
 
 None of them changes the cluster.
 
@@ -32,18 +35,19 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     '<%= config.bin %> can-i stop --zone eu-west.a',
     '<%= config.bin %> can-i stop --kube-node worker-3 -n restate',
     '<%= config.bin %> can-i stop --max',
+    '<%= config.bin %> can-i configure restate.toml --server ./restate-server',
   ]
   static override strict = false
   static override args = {
     step: Args.string({
       ignoreStdin: true,
       required: true,
-      description: 'register, remove deployment, stop, restart, remove or upgrade',
+      description: 'register, remove deployment, stop, restart, remove, upgrade or configure',
     }),
     node: Args.string({
       ignoreStdin: true,
       name: 'NODE…',
-      description: 'nodes by name, ID or address, separated by spaces or commas; or one deployment',
+      description: 'nodes by name, ID or address, separated by spaces or commas; or one deployment or file',
     }),
   }
   static override flags = {
@@ -76,6 +80,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     }),
     ...registerFlags,
     ...removalFlags,
+    ...configureFlags,
     output: outputFlags.output,
     verbose: outputFlags.verbose,
     'no-color': outputFlags['no-color'],
@@ -93,6 +98,10 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     if (subject.about === 'deployment') {
       const { answerAboutDeployment } = await import('../can-i/answer-about-deployment.ts')
       return answerAboutDeployment(subject, flags, forDeployments(given, ownShell()), this.tool)
+    }
+    if (subject.about === 'configuration') {
+      const { answerAboutConfiguration } = await import('../configure/answer-about-configuration.ts')
+      return answerAboutConfiguration(subject.names, flags, given, this.tool)
     }
     const { step, names } = subject
     const kubeNode = flags['kube-node']

@@ -1,5 +1,6 @@
 import { preflight } from '../command.ts'
 import { adminErrors } from './admin-errors.ts'
+import { configureErrors } from './configure-errors.ts'
 import { deploymentErrors } from './deployment-errors.ts'
 import type { ErrorDefinition } from './error-definition.ts'
 import { fileErrors } from './file-errors.ts'
@@ -29,6 +30,7 @@ const define = <const Catalogue extends Readonly<Record<`RP${number}`, ErrorDefi
 /** All errors that restate-preflight reports. The texts about Restate are based on the answers of real servers (1.6.2 and 1.7.12). */
 export const errorCatalogue = define({
   ...usageErrors,
+  ...configureErrors,
   RP1101: {
     title: 'plugin not found',
     meaning: 'There is no package or file with this name from `plugins`.',

@@ -1,0 +1,93 @@
+import { hostname } from 'node:os'
+import type { Settings } from '@restate-preflight/config'
+import { PreflightError } from '@restate-preflight/core'
+import {
+  canIConfigure,
+  type CanIConfigureReport,
+  type Examination,
+  settingProblem,
+  systemClock,
+} from '@restate-preflight/engine'
+import { canIConfigurePretty } from '@restate-preflight/reporters'
+import { type CommandRun, type RunFlags, startRun } from '../command-run.ts'
+import { parseOutputs } from '../outputs.ts'
+import { examine } from './examine.ts'
+import { type Configuration, readConfiguration } from './read-configuration.ts'
+import { serverProgram } from './server-program.ts'
+import { isEmptyTable } from './setting.ts'
+
+interface Flags extends RunFlags {
+  readonly server?: string | undefined
+  readonly 'env-file'?: readonly string[] | undefined
+  readonly accept?: readonly string[] | undefined
+  readonly output?: readonly string[] | undefined
+}
+
+/** Runs `can-i configure`, and sets the exit code. */
+export const answerAboutConfiguration = async (
+  names: readonly string[],
+  flags: Flags,
+  settings: Settings,
+  tool: CanIConfigureReport['tool'],
+): Promise<void> => {
+  const { server = 'restate-server', 'env-file': envFiles = [], accept = [] } = flags
+  const files = [...names, ...envFiles]
+  if (files.length === 0) throw usage('Name the settings: can-i configure FILE, or use --env-file FILE.')
+  if (names.length > 1) throw usage(`can-i configure takes one TOML file, but ${names.length} were given.`)
+  if (server.trim() === '') throw usage('--server is empty. Name the program, for example ./restate-server.')
+  const hasCluster = namesNodes(flags, settings)
+  const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
+  const configuration = readConfiguration(names[0], envFiles)
+  const count = configuration.settings.filter((setting) => !isEmptyTable(setting)).length
+  using run = startRun(flags, settings, { prepared: null })
+  const examination = await examined(configuration, server, run, count)
+  await using source = hasCluster ? await run.open() : null
+  const report = await canIConfigure({
+    tool,
+    files,
+    settings: count,
+    examination,
+    accept: accept.flatMap((value) => value.split(',')).map((key) => key.trim()).filter((key) => key !== ''),
+    source,
+    hostName: hostname(),
+    signal: run.signal,
+    clock: systemClock,
+  })
+  run.finish(report, { outputs, exitCode: report.exitCode, pretty: canIConfigurePretty })
+}
+
+/**
+ * Whether the user has named nodes. The default address is never tried, because the file may be for any cluster.
+ * @throws PreflightError RP1047 if a flag selects a cluster without nodes.
+ */
+export const namesNodes = (flags: RunFlags, { addresses, origins, usesKubernetes }: Settings): boolean => {
+  if (flags.from !== undefined || usesKubernetes) return true
+  if (addresses.length > 0 && origins.addresses !== 'default') return true
+  if ((flags['admin-url'] ?? flags.cluster) === undefined) return false
+  throw new PreflightError('RP1047', 'Comparing the settings needs the nodes, but only the Admin API was given.')
+}
+
+const usage = (message: string): PreflightError => new PreflightError('RP1007', message)
+
+const examined = async (
+  configuration: Configuration,
+  command: string,
+  { signal, progress }: CommandRun,
+  count: number,
+): Promise<Examination> => {
+  let runs = 0
+  progress.showing(() => `asking the server about ${count} settings (${runs} runs done)`)
+  using server = serverProgram(command, signal, () => runs++)
+  try {
+    return await examine(configuration, server)
+  } catch (error) {
+    if (!signal.aborted) throw error
+    const problem =
+      signal.reason === 'deadline'
+        ? settingProblem('not-finished', 'the server program did not finish in time', {
+            details: ['If it has to be downloaded first, allow more time with --timeout.'],
+          })
+        : settingProblem('not-finished', 'the run was interrupted')
+    return { version: null, problems: [problem], notes: [], applied: null }
+  }
+}

@@ -1,0 +1,184 @@
+import { defaultSettings, type Settings } from '@restate-preflight/config'
+import { describe, expect, it } from 'vitest'
+import { subjectOf } from '../src/can-i/subject.ts'
+import { namesNodes } from '../src/configure/answer-about-configuration.ts'
+import { envSettings } from '../src/configure/env-settings.ts'
+import { examine } from '../src/configure/examine.ts'
+import { withoutValues } from '../src/configure/secrets.ts'
+import { commandWords, dumpCommand } from '../src/configure/server-command.ts'
+import { refusalIn } from '../src/configure/server-program.ts'
+import type { Server } from '../src/configure/server.ts'
+import { byId, type Setting } from '../src/configure/setting.ts'
+import { tomlSettings } from '../src/configure/toml-settings.ts'
+
+const defaults = tomlSettings(
+  `cluster-name = "localcluster"
+default-retry-policy = { max-attempts = 70, exponentiation-factor = 2.0 }
+bifrost.read-retry-policy = { max-attempts = 50, factor = 2.0 }
+worker = { abort-timeout = "10m", size-limit = "32.0 MiB" }
+client.type = "replicated"`,
+  '',
+)
+const optional = ['base-dir', 'worker.secret-key', 'tls.cert-file', 'tls.key-file']
+
+/** Like Restate, it has optional keys, an alias, a limit and a type with a fallback, and names no key in a refusal. */
+const server: Server = {
+  version: async () => '1.8.1',
+  dump: async (settings) => {
+    const given = byId(settings)
+    const known = settings.filter(
+      ({ id }) => byId(defaults).has(id) || optional.includes(id) || id === 'alias',
+    )
+    const read = known.filter(({ id }) => id !== 'client.type')
+    const invalid = read.find(({ text }) => /^\[|invalid/.test(text))
+    const hasTls = settings.some(({ path }) => path[0] === 'tls')
+    const missing = hasTls ? ['cert-file', 'key-file'].find((key) => !given.has(`tls.${key}`)) : undefined
+    const message =
+      invalid === undefined ? missing && `missing field \`${missing}\`` : `found ${invalid.text}`
+    if (message !== undefined) return { kind: 'refusal', message, id: null }
+    const dumped = read.filter(({ id }) => id !== 'alias' && id !== 'worker.size-limit')
+    return { kind: 'dump', settings: byId([...defaults, ...dumped]), warnings: [] }
+  },
+}
+
+const examined = (toml: string, env = '') => {
+  const settings = [...tomlSettings(toml, 'r.toml'), ...envSettings(env, 'r.env').settings]
+  return examine({ toml: null, settings, invalid: null, notes: [] }, server)
+}
+
+const problemsIn = async (toml: string, env?: string) =>
+  (await examined(toml, env)).problems.map(({ line, reason, details }) =>
+    [line, reason, ...details].join(' | '),
+  )
+
+describe('can-i configure', () => {
+  it('accepts keys that the dump lacks, and values that it prints differently', async () => {
+    expect(
+      await problemsIn('alias = 1\nworker.size-limit = "32MiB"\nclient.type = "embedded"\n[other]'),
+    ).toEqual([])
+  })
+
+  it.each([
+    ['clusterName = "a"', 'cluster-name', '"localcluster"'],
+    ['worker.abort-timout = "1m"', 'worker.abort-timeout', '"10m"'],
+    ['bifrost.abort-timeout = "1m"', 'worker.abort-timeout', '"10m"'],
+    ['invocation.default-retry-policy.max-attempts = 3', 'default-retry-policy.max-attempts', '70'],
+    ['worker.retry-policy.factor = 3', 'default-retry-policy.exponentiation-factor', '2.0'],
+    ['bsae-dir = "/data"', 'base-dir', null],
+    ['worker.base_dir = "/data"', 'base-dir', null],
+    ['worker.secret_key = "a"\nworker.secret-key = "secret"', 'worker.secret-key', null],
+    ['max-attempts = 3', null, null],
+    ['team = "shop"\nalias = 1', null, null],
+  ])('finds the ignored key in %j', async (toml, meant, applies) => {
+    const { problems } = await examined(toml)
+    expect(problems).toMatchObject([{ rule: 'key-ignored', line: 1, meant, applies }])
+    expect(JSON.stringify(problems)).not.toContain('\\"secret\\"')
+  })
+
+  it('suggests a variable for a variable', async () => {
+    expect(await problemsIn('', 'RESTATE_WORKER_SECRET_KEY=a')).toEqual([
+      '1 | RESTATE_WORKER_SECRET_KEY is ignored | Did you mean RESTATE_WORKER__SECRET_KEY? It is not set.',
+    ])
+  })
+
+  it('finds a value that is replaced, and one that is limited', async () => {
+    expect(await examined('client.type = "etdc"\nworker.size-limit = "1GB"')).toMatchObject({
+      problems: [{ rule: 'value-ignored', key: 'client.type', applies: '"replicated"' }],
+      notes: ['r.toml:2: Restate changes worker.size-limit from "1GB" to "32.0 MiB".'],
+    })
+  })
+
+  it('finds all refused values in one run, and hides those that can be secrets', async () => {
+    const toml = 'alias = 1\ncluster-name = "invalid"\nteam = 1\nworker.secret-key = "invalid-secret"'
+    expect(await problemsIn(toml)).toEqual([
+      '2 | cluster-name is refused | Restate reports: found "invalid".',
+      '4 | worker.secret-key is refused | Restate reports: found "…".',
+      '3 | team is ignored | No similar key was found.',
+    ])
+  })
+
+  it.each([
+    [
+      '[tls]\ncert-file = "a"\nkey_file = "b"',
+      '3 | tls.key_file is refused, because tls.key-file is missing | Did you mean tls.key-file?',
+    ],
+    ['[tls]', '1 | tls is refused, because tls.cert-file is missing'],
+    [
+      '[tls]\ncert-file = "a"\nkey-file = "invalid"',
+      '3 | tls.key-file is refused | Restate reports: found "…".',
+    ],
+  ])('blames one setting for the incomplete table %j', async (toml, problem) => {
+    expect(await problemsIn(toml)).toEqual([problem])
+  })
+
+  it.each([
+    ['pa"ss\nword', String.raw`found string "pa\"ss\nword", expected u16`, 'found string "…", expected u16'],
+    ['00123', 'found int `123`, expected a string', 'found int `…`, expected a string'],
+    ['5m hunter2', "unparsed input 'hunter2' remains", "unparsed input '…' remains"],
+    ['s3://a:b@c', 'invalid URL s3://a:b@c', 'invalid URL …'],
+  ])('removes %j from a message', (value, message, cleaned) => {
+    expect(withoutValues(message, [{ contents: [value] } as unknown as Setting])).toBe(cleaned)
+  })
+})
+
+describe('the server program', () => {
+  it.each([
+    [
+      '[RT0002] configuration loading error: invalid type for key "default.a.0.b" in ../1.toml TOML file\n\nSome(',
+      { message: 'invalid type', id: 'a[0].b' },
+    ],
+    [
+      '[RT0002] configuration loading error: invalid type for key "WORKER.A-B" in `RESTATE_` environment variable(s)\n',
+      { message: 'invalid type', id: 'worker.a-b' },
+    ],
+    ['npm warn old\n[RT0002] invalid configuration: not 0', { message: 'not 0', id: null }],
+    [
+      "error: invalid value 'x' for '--bind-port'\n\nFor more",
+      { message: "invalid value 'x' for '--bind-port'" },
+    ],
+    [
+      "\nthread 'main' (7) panicked at a.rs:1:2:\noverflow\nnote:",
+      { message: 'the server crashes: overflow' },
+    ],
+  ])('refuses a setting with %j', (stderr, refusal) => {
+    expect(refusalIn(stderr)).toMatchObject(refusal)
+  })
+
+  it('refuses nothing if its wrapper fails', () => {
+    expect(refusalIn('docker: Error response from daemon: no space left on device')).toBeNull()
+  })
+
+  it.each([
+    ['npx "my server" --production', 'npx|my server|--production|--dump-config|--config-file|/t/1.toml'],
+    [
+      'sudo /bin/docker run restate',
+      'sudo|/bin/docker|run|--rm|--volume|/t/1.toml:/restate-preflight.toml:ro,z|--env-file|/t/1.env|restate|--dump-config|--config-file|/restate-preflight.toml',
+    ],
+  ])('runs as %s', (text, command) => {
+    expect(dumpCommand(commandWords(text), { toml: '/t/1.toml', variables: '/t/1.env' }).join('|')).toBe(
+      command,
+    )
+  })
+})
+
+describe('the arguments of can-i configure', () => {
+  const settingsWith = (addresses: string, more: Partial<Settings> = {}) =>
+    ({ ...defaultSettings, usesKubernetes: false, origins: { addresses }, ...more }) as Settings
+
+  it('name no cluster by default', () => {
+    expect(namesNodes({}, settingsWith('default'))).toBe(false)
+    expect(namesNodes({}, settingsWith('default', { addresses: [], adminUrl: 'http://a' }))).toBe(false)
+    expect(namesNodes({}, settingsWith('cluster shop'))).toBe(true)
+    expect(namesNodes({ from: 'saved.json' }, settingsWith('default'))).toBe(true)
+    expect(() => namesNodes({ 'admin-url': 'http://a' }, settingsWith('default'))).toThrow('needs the nodes')
+  })
+
+  it.each<[string, object, string]>([
+    ['configur a', {}, 'Did you mean "configure"?'],
+    ['configure a', { wait: '1m' }, '--wait is only for nodes and deployments'],
+    ['configure a', { to: '1.8.1' }, '--to is only for nodes'],
+    ['upgrade n1', { server: 'a' }, '--server is only for can-i configure'],
+  ])('"%s" with %j are refused', (line, flags, message) => {
+    expect(() => subjectOf(line.split(' '), flags, true)).toThrow(message)
+  })
+})

@@ -1,0 +1,19 @@
+import { preflight } from '../command.ts'
+import type { ErrorDefinition } from './error-definition.ts'
+
+/** The errors of `can-i configure`. */
+export const configureErrors = {
+  RP1080: {
+    title: 'server program not usable',
+    meaning: 'The command in --server did not run, or did not answer like restate-server.',
+    fix: [
+      'Name the program with --server, for example --server ./restate-server.',
+      { text: 'To see how to use an image or npx, run', command: preflight('explain', 'RP1080') },
+    ],
+  },
+  RP1081: {
+    title: 'settings not readable',
+    meaning: 'A file with settings for Restate could not be read.',
+    fix: ['Check the path. Give the TOML file as the argument, and a file of NAME=VALUE lines with --env-file.'],
+  },
+} as const satisfies Readonly<Record<`RP${number}`, ErrorDefinition>>

@@ -1,0 +1,43 @@
+import { counted } from '@restate-preflight/core'
+import type { CanIConfigureReport, SettingProblem } from '@restate-preflight/engine'
+import { answers } from './can-i.ts'
+import { hanging, wrap } from './pretty/layout.ts'
+import { type Block, joinBlocks, pageOf, steps, textWidth, title } from './pretty/page.ts'
+import { printable } from './pretty/printable.ts'
+import type { ReporterOptions } from './reporter.ts'
+
+/** The length of each list without `-v`. */
+const maxShown = 20
+
+/** The answer about a configuration for people: the answer, each problem with its line, what to do, and what to consider. */
+export const canIConfigurePretty = (original: CanIConfigureReport, options: ReporterOptions = {}): string => {
+  const { answer, because, blockers, accepted, nextSteps, notes } = printable(original)
+  const page = pageOf(options)
+  const { glyph, word, tone } = answers[answer]
+  const indented = (head: string, text: string): Block =>
+    hanging(head, wrap(text, textWidth(page) - head.length))
+  const some = <T>(all: readonly T[], noun: string, linesOf: (one: T) => Block): Block => {
+    const left = page.verbose ? 0 : Math.max(all.length - maxShown, 0)
+    const more = left === 0 ? [] : [`  … and ${counted(left, `more ${noun}`)} (use -v to list them)`]
+    return [...all.slice(0, all.length - left).flatMap(linesOf), ...more]
+  }
+  const linesOf = (problem: SettingProblem): Block =>
+    problem.reason === because
+      ? problem.details.flatMap((detail) => indented('  ', detail))
+      : [...indented('  ', sentenceOf(problem)), ...problem.details.flatMap((text) => indented('    ', text))]
+  return joinBlocks([
+    [
+      ...title(page, `${page.style[tone](glyph)} `, `${word}: ${because}.`),
+      ...some(blockers, 'problem', linesOf),
+      ...some(accepted, 'accepted problem', (problem) => indented('  ', `Accepted: ${sentenceOf(problem)}`)),
+      ...steps(page, nextSteps, 2),
+    ],
+    some(notes, 'note', (note) => indented('  • ', note)),
+  ])
+}
+
+/** Starts with `FILE:LINE:`, which editors and terminals turn into a link. */
+const sentenceOf = ({ key, file, line, reason }: SettingProblem): string => {
+  if (file !== null) return `${file}${line === null ? '' : `:${line}`}: ${reason}.`
+  return key === null ? `Also, ${reason}.` : `${reason}.`
+}
