@@ -83,7 +83,6 @@ it('reports split data after a node with local logs got two more, also once the 
   }
   await vi.waitFor(expectSplit, eventually)
 
-  await cluster.restatectl(['config', 'set', '--log-provider', 'replicated', '--replication', '2', '--yes'])
   // Each object was called once. One that answers 1 again has lost its state.
   const keys = Array.from({ length: 24 }, (_, index) => `key-${index}`)
   const counts = await Promise.all(
@@ -98,11 +97,10 @@ it('reports split data after a node with local logs got two more, also once the 
     ),
   )
   expect(counts).toContain('1')
-  await vi.waitFor(async () => {
-    const tails = await cluster.sql("select 1 from logs_tail_segments where kind = 'local'")
-    expect(tails).toEqual([])
-  }, eventually)
-  await expectSplit()
+
+  // Restate may never complete this change, so the page advises against it.
+  await cluster.restatectl(['config', 'set', '--log-provider', 'replicated', '--replication', '2', '--yes'])
+  await vi.waitFor(expectSplit, eventually)
 })
 
 it('does not pass workers that have just restarted with an empty snapshot destination', async () => {

@@ -19,8 +19,7 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     findings: ['health/outages-explained unexplained'],
   },
   {
-    reason:
-      'The finding is tested on a real cluster, but its cure depends on the cause or on which data to keep',
+    reason: 'The finding is tested on a real cluster, but its cure depends on the cause, or is a new cluster',
     findings: ['health/no-restart-loop loop', 'provisioning/log-provider-replicated data-split'],
   },
   {

@@ -32,9 +32,9 @@ export const logProviderReplicated = defineCheck({
       fix: [
         'Stop sending calls to the cluster.',
         'Copy the data directory of {origin} to a safe place. It has the only copy of the earlier records.',
-        'Do not take snapshots or trim logs, because that makes the loss final. Changing the log provider does not bring the data back.',
+        'Do not take snapshots or trim logs, because that makes the loss final. Do not change the log provider, because that can stop more partitions.',
         {
-          text: 'To decide which data to keep, see:',
+          text: 'To move to a new cluster, see:',
           command: preflight('explain', 'provisioning/log-provider-replicated'),
         },
       ],
