@@ -38,6 +38,7 @@ const commands = files(
 /** Long, and not part of `npm test`: `npm run proof:advice`. */
 const proofs = files(
   'advice',
+  'call-advice',
   'causes',
   'configure-keys',
   'disputed-node',

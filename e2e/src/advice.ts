@@ -6,20 +6,27 @@ import type { Report } from './preflight.ts'
 
 /**
  * Runs the commands of Restate that a finding suggests in a shell, as an operator would, from top to bottom. For placeholders such as
- * `<NODES>`, an operator has to decide something: commands without such a choice are alternatives that are left out. Returns the
+ * `<NODES>`, an operator has to decide something: commands without such a choice are alternatives that are left out. So are
+ * those that kill calls, unless `kills` is set. Returns the
  * commands that can change something.
  */
 export const followAdvice = async (
   finding: Pick<Report['findings'][number], 'actions'>,
   choices: Readonly<Record<string, string>> = {},
+  { kills = false } = {},
 ): Promise<readonly string[]> => {
   const commands = finding.actions
     .map(({ command = '' }) => command.replaceAll(/<([A-Z]+)>/g, (all, name: string) => choices[name] ?? all))
     .filter(
-      (command) => /^(RESTATE_\w+=("[^"]*"|\S*) )*restate(ctl)? /.test(command) && !/<[A-Z]+>/.test(command),
+      (command) =>
+        /^(RESTATE_\w+=("[^"]*"|\S*) )*restate(ctl)? |^echo inv_/.test(command) && !/<[A-Z]+>/.test(command),
     )
+    .filter((command) => kills || !command.includes(' invocations kill'))
   for (const command of commands) await run(command)
-  return commands.filter((command) => !/ (describe|get|list|list-servers|show|sql) /.test(`${command} `))
+  return commands.filter(
+    (command) =>
+      command.includes(' xargs ') || !/ (describe|get|list|list-servers|show|sql) /.test(`${command} `),
+  )
 }
 
 /** Tries again, as an operator would, while nodes start, elect leaders or move partitions. Invalid commands fail immediately. */
@@ -31,7 +38,7 @@ const run = async (command: string, attempts = 30): Promise<void> => {
       CI: 'true',
     },
     reject: false,
-    timeout: 120_000,
+    timeout: 300_000,
   })
   // It also returns 0 after some failures.
   if (exitCode === 0 && !/^\s*(\[ERR\]|❌)|\bERROR\b/m.test(`${stdout}\n${stderr}`)) return

@@ -75,6 +75,8 @@ export interface Report {
     readonly key: string | null
     readonly summary: string
     readonly details: string
+    readonly impact: string
+    readonly magnitude: number
     readonly actions: readonly Action[]
     /** The id of the finding that it is folded under. */
     readonly causedBy: string | null

@@ -15,6 +15,8 @@ export interface Fault {
   readonly repeat?: true
   /** What an operator inserts for placeholders in commands, such as `<NODE>`. */
   readonly choices?: Readonly<Record<string, string>>
+  /** Whether the operator chooses the step that kills calls. */
+  readonly kills?: boolean
   /** What the text asks a person to do, before and after the commands. */
   readonly byHand?: { readonly before?: () => Promise<unknown>; readonly after?: () => Promise<unknown> }
 }
@@ -68,7 +70,7 @@ export const solve = async (
     for (const fault of faults) {
       const finding = findingIn(report, fault.finds[0])
       if (fault.repeat !== true || finding === undefined) continue
-      const further = await followAdvice(finding, fault.choices)
+      const further = await followAdvice(finding, fault.choices, fault)
       commands.set(fault, [...(commands.get(fault) ?? []), ...further])
     }
     return left.length === 0 ? null : `not solved: ${left.join(', ')}; all: ${problems(report).join('; ')}`
@@ -124,12 +126,12 @@ const provoke = async (
 
 /** Returns the commands that can change something. */
 const followAll = async (
-  { finds, byHand, choices }: Fault,
+  { finds, byHand, choices, kills = false }: Fault,
   sightings: ReadonlyMap<string, Sighting>,
 ): Promise<readonly string[]> => {
   const finding = sightings.get(finds[0])?.finding
   await byHand?.before?.()
-  const commands = finding === undefined ? [] : await followAdvice(finding, choices)
+  const commands = finding === undefined ? [] : await followAdvice(finding, choices, { kills })
   await byHand?.after?.()
   return commands
 }

@@ -186,7 +186,7 @@ it('follows a deployment from other code at its address to its removal', async (
   const paused = `SELECT id FROM sys_invocation WHERE id = '${call}' AND status = 'paused'`
   await developer.admin('PATCH', `/invocations/${call}/pause`)
   await vi.waitFor(async () => expect(await developer.sql(paused)).toHaveLength(1), 60_000)
-  await followAdvice({ actions: (await canI('remove', 'deployment', id)).nextSteps })
+  await followAdvice({ actions: (await canI('remove', 'deployment', id)).nextSteps.slice(0, 1) })
   await vi.waitFor(async () => expect(await developer.sql(paused)).toEqual([]), 60_000)
 
   const waiting = canI('remove', 'deployment', id.slice(0, -4), '--wait', '2m')

@@ -8,7 +8,7 @@ import {
   type ServiceEndpoint,
   startCluster,
 } from '@restate-preflight/local-cluster'
-import { type Context, service } from '@restatedev/restate-sdk'
+import { service } from '@restatedev/restate-sdk'
 import * as oldSdk from 'restate-sdk-1-4'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { followAdvice } from '../src/advice.ts'
@@ -121,9 +121,8 @@ describe('services on a real server', () => {
 
     expect(report).toMatchObject({ verdict: 'ok', findings: [] })
     expect(screen.stdout).toMatch(/: the services work[^]*\d+ calls succeeded in the last 15 min\./)
-    await followAdvice({
-      actions: [{ text: '', command: `RESTATE_ADMIN_URL=${adminUrl()} restate invocations kill Cart` }],
-    })
+    const command = `RESTATE_ADMIN_URL=${adminUrl()} restate invocations kill Cart`
+    await followAdvice({ actions: [{ text: '', command }] }, {}, { kills: true })
     await untilCount("status <> 'completed'", 0)
   })
 
@@ -189,23 +188,6 @@ describe('services on a real server', () => {
     )
     expect(finding).toMatchObject({ key: removed, severity: 'medium', magnitude: 24 })
 
-    // The advice moves one call, and is repeated for the others.
-    await followAdvice(finding)
-    await untilCount(`status <> 'completed' AND pinned_deployment_id = '${latestCart}'`, 1)
-    const pinned = await developer.sql<{ readonly id: string }>(
-      `SELECT id FROM sys_invocation WHERE status <> 'completed' AND pinned_deployment_id = '${removed}'`,
-    )
-    for (const { id } of pinned.slice(1))
-      await developer.admin('PATCH', `/invocations/${id}/resume?deployment=latest`)
-    // The last one wakes up, and fails.
-    await developer.admin('PATCH', `/invocations/${pinned[0]?.id}/resume`)
-    await vi.waitFor(
-      async () =>
-        expect(
-          await developer.sql("SELECT id FROM sys_journal_events WHERE event_json LIKE '%RT0011%'"),
-        ).not.toEqual([]),
-      eventually,
-    )
     await solved({
       fault: 'A deployment is removed while calls sleep on it',
       finds: ['services/deployments-registered removed'],
@@ -223,35 +205,8 @@ describe('services on a real server', () => {
     await solved({
       fault: 'The last deployment of a service is removed while calls sleep on it',
       finds: ['services/deployments-registered service-removed'],
+      kills: true,
     })
-  })
-
-  it('advises to pause and move a call that is retried on a removed deployment', async () => {
-    const mailer = service({
-      name: 'Mailer',
-      handlers: { remind: async (context: Context) => context.sleep(3_600_000) },
-      options: { inactivityTimeout: 200, retryPolicy: { maxAttempts: 1_000, initialInterval: 1_000 } },
-    })
-    const removed = await deploy(mailer)
-    const INVOCATION = await developer.send('Mailer/remind')
-    await untilCount("status = 'suspended'", 1)
-    const latest = await deploy(mailer)
-    await developer.remove(removed)
-    await developer.admin('PATCH', `/invocations/${INVOCATION}/resume`)
-    await untilCount("status IN ('ready', 'backing-off')", 1)
-    const { actions } = findingOf(await judged(), 'services/deployments-registered')
-    const follow = (verb: string) =>
-      followAdvice(
-        { actions: actions.filter(({ command }) => command?.includes(` ${verb} `)) },
-        { INVOCATION },
-      )
-
-    await follow('pause')
-    await untilCount("status = 'paused'", 1)
-    await follow('resume')
-    await untilCount(`status = 'suspended' AND pinned_deployment_id = '${latest}'`, 1)
-    await follow('kill')
-    await untilCount("status <> 'completed'", 0)
   })
 
   it('finds a service whose calls all fail, in every command, and lets the cure be deployed', async () => {
@@ -298,11 +253,11 @@ describe('services on a real server', () => {
       byHand: repair,
     })
     switches.isBroken = true
-    const INVOCATION = await developer.send('Billing/charge')
+    await developer.send('Billing/charge')
     await solved({
       fault: 'A handler throws in one call',
       finds: ['services/calls-succeed retried'],
-      choices: { INVOCATION },
+      kills: true,
     })
     switches.isBroken = false
   })
@@ -336,16 +291,16 @@ describe('services on a real server', () => {
   })
 
   it('finds calls that hang in all slots of the invoker', async () => {
-    await send(60, () => 'Billing/hang')
+    await send(8, () => 'Billing/hang')
     await untilCount("status = 'running'", 5)
     const hello = developer.call('Old/hello')
     const report = await untilFound('calls-start none-start')
-    expect(findingOf(report, 'services/calls-start')).toMatchObject({ severity: 'high', magnitude: 56 })
+    expect(findingOf(report, 'services/calls-start')).toMatchObject({ severity: 'high', magnitude: 4 })
 
     await solved({
       fault: 'Calls hang in all slots of the invoker',
       finds: ['services/calls-start none-start'],
-      choices: { SERVICE: 'Billing' },
+      repeat: true,
     })
     expect(await hello).toBe('hello')
   })

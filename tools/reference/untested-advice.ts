@@ -27,8 +27,14 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     findings: ['services/subscriptions-deliver idle'],
   },
   {
-    reason: 'The advice is that of another finding of the same check, which is tested',
-    findings: ['services/calls-start some-wait'],
+    reason: 'The advice is followed on real servers in `call-advice.e2e.test.ts`, which records no times',
+    findings: [
+      'services/calls-start some-wait',
+      'services/calls-succeed next-attempt',
+      'services/deployments-answer broken',
+      'services/deployments-answer denied',
+      'services/deployments-answer unavailable',
+    ],
   },
   {
     reason: 'None of the tested versions renames a setting that the check compares',

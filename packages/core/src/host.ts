@@ -11,6 +11,7 @@ export {
   type CallQuery,
   type CallSelection,
   invokedStatuses,
+  selectionOf,
   sqlText,
 } from './calls/selection.ts'
 export { commandText, kubectl, restate } from './command.ts'

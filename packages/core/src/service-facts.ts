@@ -15,6 +15,7 @@ import type {
   InvocationCounts,
   Json,
   Service,
+  StalledCalls,
   Subscription,
 } from './model/index.ts'
 
@@ -24,7 +25,7 @@ const reads = {
   subscriptions: read('run', 1, sized(20), 'GET /subscriptions'),
   counts: read('run', 1, sized(5_000), 'POST /query'),
   /** Only if the counts show calls that may be stuck, or if there are subscriptions. */
-  details: rarely(read('run', 7, sized(1_000), 'POST /query')),
+  details: rarely(read('run', 9, sized(1_000), 'POST /query')),
 }
 
 const adminFact = <T>(
@@ -98,6 +99,12 @@ export const serviceFacts = {
   callsWithoutSlot: adminFact<readonly CallsWithoutSlot[]>(
     'admin.calls-without-slot',
     'the invocations that wait for a free slot of the invoker (POST /query)',
+    callsIn,
+    [reads.counts, reads.details],
+  ),
+  stalledCalls: adminFact<readonly StalledCalls[]>(
+    'admin.stalled-calls',
+    'the running invocations without progress, if others wait for their slots (POST /query)',
     callsIn,
     [reads.counts, reads.details],
   ),

@@ -85,6 +85,7 @@ export const healthyFacts = ({
     outcomes: ofCluster(outcomes()),
     failingCalls: ofCluster([]),
     callsWithoutSlot: ofCluster([]),
+    stalledCalls: ofCluster([]),
     deadlockedCalls: ofCluster([]),
     probes: ofCluster(callProbes(ids, partitions)),
     pods: [],

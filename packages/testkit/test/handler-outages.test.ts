@@ -209,6 +209,18 @@ describe('an outage of a handler', () => {
       'a broken stream while the service answers',
       { ended: [quiet, { handler: 'view' }], failing: [refused] },
     ],
+    [
+      'calls without a pin whose error an old deployment has caused',
+      { failing: [{ ...refused, count: 3, oldestSeconds: 600, failedOn: 'dp_0' }], deployedSeconds: 120 },
+    ],
+    [
+      'a queue behind such a call, just after the fix',
+      {
+        ended: [{ ...quiet, ...stuck({ state: 'behind-failure' }) }],
+        failing: [{ ...refused, failedOn: 'dp_0' }],
+        deployedSeconds: 30,
+      },
+    ],
     ['failures on an old deployment', { failing: [{ ...retried, deployment: 'dp_0' }] }],
     [
       'errors of the old deployment just after the fix',

@@ -1,15 +1,9 @@
-import { type Command, counted, type Lifecycle, type Severity } from '@restate-preflight/core'
+import { counted, type Lifecycle, type Severity } from '@restate-preflight/core'
 import { elapsed, type HandlerOutage, lastingHandlerOutages } from '@restate-preflight/core/host'
 import type { Calls, Handler, Service } from '@restate-preflight/core/model'
 
 /** A check may report 100 findings. */
 const maxFindings = 100
-
-/** A command of Restate's CLI. Reports add the URL of the Admin API. */
-export const restate = <const Args extends readonly string[]>(...args: Args): Command<Args> => ({
-  program: 'restate',
-  args,
-})
 
 /** Calls that are reported together, with the first of them as an example. */
 export interface Group<C> {

@@ -1,6 +1,12 @@
 import { type CheckContext, clusterSubject, facts } from '@restate-preflight/core'
-import { type HandlerOutage, lastingHandlerOutages } from '@restate-preflight/core/host'
-import type { Deployment, FailingCalls, Service } from '@restate-preflight/core/model'
+import { defaultOutageLimit, type HandlerOutage, lastingHandlerOutages } from '@restate-preflight/core/host'
+import type {
+  Calls,
+  Deployment,
+  FailingCalls,
+  InvocationCounts,
+  Service,
+} from '@restate-preflight/core/model'
 import { countOf, handlerOf, serviceNamed } from './calls.ts'
 
 /** The facts of checks about failing calls. */
@@ -12,25 +18,50 @@ export const failureFacts = {
   outcomes: facts.outcomes,
 } as const
 
-interface Registry {
+/** Their values, without the outcomes. */
+export interface FailureFacts {
+  readonly failing: readonly FailingCalls[]
   readonly deployments: readonly Deployment[]
   readonly services: readonly Service[]
+  readonly invocations: InvocationCounts
 }
 
-/** Why calls fail. Each cause has its own check, so that no call is reported twice. */
-export type Cause = 'deployment-removed' | 'handler-removed' | 'unreachable' | 'other'
+/** Why calls fail. Each cause has one check, so that no call is reported twice. `over`: they only wait for their next attempt. */
+export type Cause = 'deployment-removed' | 'handler-removed' | 'over' | 'request' | 'other'
 
-export const causeOf = (calls: FailingCalls, { deployments, services }: Registry): Cause => {
+export const causeOf = (calls: FailingCalls, { deployments, services }: FailureFacts): Cause => {
   if (calls.deployment === null && handlerOf(services, calls) === undefined) return 'handler-removed'
   if (calls.deployment !== null && !deployments.some(({ id }) => id === calls.deployment))
     return 'deployment-removed'
   // Paused calls are not tried, so they do not show whether the deployment is back.
-  return calls.code === 'RT0010' && calls.status === 'retrying' ? 'unreachable' : 'other'
+  if (calls.status === 'paused') return 'other'
+  if (calls.failedOn !== undefined || calls.isRecovering === true) return 'over'
+  return calls.kind !== undefined || calls.code === 'RT0010' ? 'request' : 'other'
 }
 
-/** The ID of the deployment that Restate sends these calls to. */
+/** The ID of the deployment that caused the error of these calls. */
 export const deploymentOf = (calls: FailingCalls, services: readonly Service[]): string =>
-  calls.deployment ?? serviceNamed(services, calls.service)?.deployment ?? ''
+  calls.failedOn === null
+    ? 'one that was removed'
+    : (calls.deployment ?? calls.failedOn ?? serviceNamed(services, calls.service)?.deployment ?? '')
+
+/** Whether calls are pinned to another deployment than the latest one of their service. */
+export const isOnEarlierDeployment = (
+  { service, deployment }: Calls,
+  { services }: Pick<FailureFacts, 'services'>,
+): boolean =>
+  deployment !== null && deployment !== (serviceNamed(services, service)?.deployment ?? deployment)
+
+/** Whether calls were failing when a newer deployment was registered, which is probably their fix. They need not last any longer to count. */
+export const isLeftBehind = (calls: FailingCalls, facts: FailureFacts): boolean => {
+  const latest = serviceNamed(facts.services, calls.service)?.deployment
+  const { createdAt = '' } = facts.deployments.find(({ id }) => id === latest) ?? {}
+  const deployedSeconds = (Date.parse(facts.invocations.now ?? '') - Date.parse(createdAt)) / 1_000
+  return (
+    isOnEarlierDeployment(calls, facts) &&
+    calls.oldestSeconds >= Math.max(deployedSeconds, defaultOutageLimit.seconds)
+  )
+}
 
 /** These calls, and those that wait for their keys. */
 export const waitingCount = (all: readonly FailingCalls[], services: readonly Service[]): number =>

@@ -1,4 +1,5 @@
 import { facts } from '@restate-preflight/core'
+import { type CallChange, type CallSelection, changeCalls, commandText } from '@restate-preflight/core/host'
 import type { FailingCalls, HandlerOutcomes, InvocationCounts } from '@restate-preflight/core/model'
 import {
   type ClusterBuilder,
@@ -29,3 +30,15 @@ export const succeededAgo = (lastSeconds: number): InvocationCounts =>
 /** The same with these outcomes of `Cart/add`. */
 export const withOutcomes = (...handlers: readonly Partial<HandlerOutcomes>[]): ClusterBuilder =>
   withCart().set(facts.outcomes, outcomes(handlers.map((fields) => handlerOutcomes(fields))))
+
+/** The time of the server. `dp_1` was registered 20 s before it in `afterFix`. */
+export const now = '2026-01-01T00:00:20.000Z'
+
+/** Failing calls, a moment after `dp_1` was registered. */
+export const afterFix = (...failing: readonly FailingCalls[]): ClusterBuilder =>
+  withFailing(failing, { ...succeededAgo(1), now })
+
+export const changing = (change: CallChange, calls: CallSelection): string =>
+  commandText(changeCalls(change, calls))
+
+export const toLatest = { resumeOn: 'latest' } as const

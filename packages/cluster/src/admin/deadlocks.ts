@@ -49,6 +49,7 @@ export const deadlocksIn = (rows: readonly WaitRow[]): readonly DeadlockedCalls[
       example: holder,
       oldestSeconds: Math.max(...group.map(({ since, now }) => secondsSince(since, now))),
       queued: group.reduce((sum, { queued }) => sum + queued, 0),
+      ids: group.map((row) => row.holder),
     })),
   )
 }

@@ -18,7 +18,7 @@ import {
   secondsOf,
 } from './counts.ts'
 import { errorText } from './error-text.ts'
-import type { FailingRow } from './invocations.ts'
+import type { FailingRow } from './failures.ts'
 import { periods, results } from './outcome-queries.ts'
 import { secondsSince, utcMs } from './queries.ts'
 

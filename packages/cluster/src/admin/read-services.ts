@@ -13,11 +13,12 @@ import {
   successesBy,
 } from './counts.ts'
 import { deadlocksIn, inCycles, type WaitRow } from './deadlocks.ts'
-import { failingIn, isThrown, withoutSlotIn, type FailingRow, type SlotRow } from './invocations.ts'
+import { failingIn, type FailingRow, isThrown, spanBeforeSuccess } from './failures.ts'
 import { countsQuery, freshSeconds, unmovedQuery, windowSeconds } from './outcome-queries.ts'
 import { openCallersIn, outcomesIn, type UnmovedRow } from './outcomes.ts'
 import { maxRows, maxSuspects, queries, utcMs } from './queries.ts'
 import { deploymentsIn, servicesIn, subscriptionsIn } from './registry.ts'
+import { type SlotRow, stalledIn, type StalledRow, withoutSlotIn } from './slots.ts'
 
 /** A function for each fact about services. Requests that several of them need are sent once. */
 export type ServiceReads = {
@@ -45,6 +46,7 @@ export const readAdminApi = async (client: AdminClient, signal: AbortSignal): Pr
 /** The reads of one snapshot. The counts show which of the other queries can find something. */
 export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSignal): ServiceReads => {
   const query = <Row>(sql: string) => rowsOf<Row>(client, sql, signal)
+  const deployments = once(async () => deploymentsIn(await client.get('/deployments', signal)))
   const services = once(async () => servicesIn(await client.get('/services', signal)))
   const subscriptions = once(async () => subscriptionsIn(await client.get('/subscriptions', signal)))
   const counts = once(() => query<CountRow>(countsQuery))
@@ -82,9 +84,30 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
     const recovered = await query<HandlerRow & { readonly count: number }>(queries.recovered)
     return new Set(recovered.filter((row) => isMost(row, row.count)).map(handlerKey))
   }
+  /** The calls that wait for their next attempt after their handler was down. */
+  const recovering = async (rows: readonly FailingRow[]): Promise<ReadonlySet<FailingRow>> => {
+    const successes = successesBy(await counts(), handlerKey)
+    const suspects = rows
+      .flatMap((row) => {
+        const span = spanBeforeSuccess(row, successes.get(handlerKey(row)) ?? [])
+        return span === null ? [] : { row, span }
+      })
+      .slice(0, maxSuspects)
+    if (suspects.length === 0) return new Set()
+    const [found] = await query<{ readonly counts: readonly number[] }>(
+      queries.meanwhile(suspects.map(({ span }) => span)),
+    )
+    return new Set(suspects.flatMap(({ row }, index) => (found?.counts[index] === 0 ? row : [])))
+  }
+  const withoutSlot = once(async () =>
+    (await idle('ready', 'pending')).length === 0 ||
+    !(await counts()).some(({ status }) => status === 'running')
+      ? []
+      : (await query<SlotRow>(isBefore17 ? queries.ready : queries.blocked)).map(withoutSlotIn),
+  )
   return {
     adminApi: async () => api,
-    deployments: async () => deploymentsIn(await client.get('/deployments', signal)),
+    deployments,
     services,
     subscriptions,
     invocations: async () => {
@@ -96,6 +119,7 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
         open: openCallsIn(rows),
         succeeded: successes.map(([service, own]) => ({ service, lastSeconds: lastOf(own) })),
         delivering: delivering.map(({ id }) => id),
+        ...(rows[0] && { now: new Date(utcMs(rows[0].now)).toISOString() }),
       }
     },
     outcomes: async () => {
@@ -110,14 +134,18 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
     },
     failingCalls: async () => {
       const rows = await failing()
-      const usual = rows.some(isThrown) ? await usuallyRetried(rows) : new Set()
-      return rows.map((row) => failingIn(row, usual.has(handlerKey(row))))
+      return failingIn(rows, {
+        deployments: rows.some(({ deployment }) => deployment === undefined) ? await deployments() : [],
+        usuallyRetried: rows.some(isThrown) ? await usuallyRetried(rows) : new Set(),
+        recovering: await recovering(rows),
+        isBefore17,
+      })
     },
-    callsWithoutSlot: async () =>
-      (await idle('ready', 'pending')).length === 0 ||
-      !(await counts()).some(({ status }) => status === 'running')
+    callsWithoutSlot: withoutSlot,
+    stalledCalls: async () =>
+      (await withoutSlot()).length === 0
         ? []
-        : (await query<SlotRow>(isBefore17 ? queries.ready : queries.blocked)).map(withoutSlotIn),
+        : (await query<StalledRow>(queries.stalled(!isBefore17))).map(stalledIn),
     deadlockedCalls: async () => {
       if (!(await idle('pending')).some((row) => row.invoked_by === 'service')) return []
       const registered = await services()

@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import type { Instant, InvocationStatus } from '../model/index.ts'
+import type { Calls, Instant, InvocationStatus } from '../model/index.ts'
 
 /** The calls that a step is about. */
 export type CallSelection = CallList | CallQuery
@@ -29,6 +29,8 @@ export interface CallQuery {
   readonly asOf?: Instant | null | undefined
   /** Only calls that have made no progress since this time. */
   readonly idleSince?: Instant | undefined
+  /** Leaves out running calls that only wait, for example for a sleep. Needs Restate 1.7. */
+  readonly withoutWaiting?: boolean
   /** Only calls whose status has changed since this time. */
   readonly changedSince?: Instant | undefined
 }
@@ -44,6 +46,13 @@ export interface CallPlace {
 /** The statuses of calls that Restate is executing or retrying. They can be paused, and must be before they can move. */
 export const invokedStatuses: readonly InvocationStatus[] = ['ready', 'running', 'backing-off']
 
+/** The calls of these groups, which `query` must describe. A single call is selected by its ID. */
+export const selectionOf = (groups: readonly Calls[], query: CallQuery): CallSelection => {
+  const [first, ...others] = groups
+  if (first?.count !== 1 || others.length > 0) return query
+  return { ids: [first.example], ...(query.statuses && { statuses: query.statuses }) }
+}
+
 /** The query for the IDs of these calls. */
 export const selectionSql = (query: CallQuery): string => {
   const { places, failing = false, codes, asOf, idleSince, changedSince } = query
@@ -56,6 +65,7 @@ export const selectionSql = (query: CallQuery): string => {
     ...(needsErrors ? ["appended_at >= modified_at - INTERVAL '1 ms'"] : []),
     ...(asOf == null ? [] : [`${time} <= ${sqlText(asOf)}`]),
     ...(idleSince === undefined ? [] : [`modified_at <= ${sqlText(idleSince)}`]),
+    ...(query.withoutWaiting === true ? ['last_awaiting_on_future_json IS NULL'] : []),
     ...(changedSince === undefined ? [] : [`modified_at > ${sqlText(changedSince)}`]),
   ].join(' AND ')
   if (!needsErrors) return `SELECT id FROM sys_invocation WHERE ${where}`

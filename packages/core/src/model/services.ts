@@ -100,6 +100,8 @@ export interface InvocationCounts {
   readonly succeeded: readonly { readonly service: string; readonly lastSeconds: number }[]
   /** The IDs of the subscriptions that created a call that is open or still retained. */
   readonly delivering: readonly string[]
+  /** The time of the server when it counted. Missing if it has no calls, and in snapshots of older versions. */
+  readonly now?: Instant
 }
 
 /** Invocations that are paused, or that have failed with the same error code since they last made progress. */
@@ -107,7 +109,7 @@ export interface FailingCalls extends Calls {
   readonly status: 'paused' | 'retrying'
   /** The error code of Restate, for example `RT0010`; null if the error has none. */
   readonly code: string | null
-  /** The first line of one of the errors; null if an operator paused the calls. */
+  /** The first line of the last error, which can contain payload; null if an operator paused the calls. */
   readonly reason: string | null
   /** The longest time for which one of the calls has been failing or paused. */
   readonly oldestSeconds: number
@@ -117,8 +119,34 @@ export interface FailingCalls extends Calls {
   readonly queued: number
   /** Set if the retries look intended: the handler has asked for them, or most of its successful calls were retried too. */
   readonly isPolling?: true
+  /** Set if the request to the deployment has failed, and not the handler. Missing in snapshots of older versions. */
+  readonly kind?: DeploymentFailure
+  /**
+   * Set for calls without a pin that have not been tried on the latest deployment: the ID of the one that caused their error, or null if it
+   * was removed.
+   */
+  readonly failedOn?: string | null
+  /** Set if no call of the handler succeeded while these failed, but one has since their last attempt. */
+  readonly isRecovering?: true
   /** The partition keys of the calls in `newestSeconds`, rounded down to 16 bits. Missing in snapshots of older versions. */
   readonly partitionKeys?: readonly U64[]
+}
+
+/**
+ * - `unreachable`: there is no connection.
+ * - `denied`: the deployment, or a proxy in front of it, does not accept the credentials.
+ * - `unavailable`: a proxy answers that the deployment is not available.
+ * - `broken`: the request ends before its response is complete.
+ */
+export type DeploymentFailure = 'unreachable' | 'denied' | 'unavailable' | 'broken'
+
+/** Running invocations that made their last progress within the same second. */
+export interface StalledCalls extends Calls {
+  /** When the last of them made progress, and the time since then. */
+  readonly since: Instant
+  readonly idleSeconds: number
+  /** Whether they only wait, for example for a sleep. Before Restate 1.7 and with older SDKs, this is always false. */
+  readonly isWaiting: boolean
 }
 
 /** Invocations of a service that could run, but wait for a free slot of the invoker. */
@@ -135,4 +163,6 @@ export interface DeadlockedCalls extends Calls {
   readonly oldestSeconds: number
   /** The number of calls that wait for their keys. */
   readonly queued: number
+  /** The IDs of these calls. Missing in snapshots of older versions. */
+  readonly ids?: readonly string[]
 }

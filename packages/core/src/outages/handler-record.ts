@@ -16,6 +16,8 @@ export interface HandlerRecord {
   readonly current: readonly HandlerOutcomes[]
   /** The calls that fail there with an error. */
   readonly failing: readonly FailingCalls[]
+  /** Whether calls have failed on an earlier deployment, and wait for their first attempt on the latest. */
+  readonly awaitsAttempt: boolean
   /** The open calls on all deployments. */
   readonly open: readonly OpenCalls[]
   /** For how long there has been no sign that it works; infinite if there never was one. */
@@ -57,6 +59,7 @@ export const troubledHandlers = (snapshot: Snapshot): readonly HandlerRecord[] =
     const all = outcomesBy.get(key) ?? []
     const current = all.filter(isCurrent)
     const [own, any] = [lastSuccessIn(current), lastSuccessIn(all)]
+    const failures = (failingBy.get(key) ?? []).filter(isCurrent)
     const open = openBy.get(key) ?? []
     const history = historyOf(all)
     // Snapshots of older versions only have the last success of each service.
@@ -72,7 +75,8 @@ export const troubledHandlers = (snapshot: Snapshot): readonly HandlerRecord[] =
       registered,
       deployedSeconds,
       current,
-      failing: (failingBy.get(key) ?? []).filter(isCurrent),
+      failing: failures.filter(({ failedOn }) => failedOn === undefined),
+      awaitsAttempt: failures.some(({ failedOn, status }) => failedOn !== undefined && status === 'retrying'),
       open,
       quietSeconds: Math.min(sinceSuccess, ...waits.map(({ minIdleSeconds }) => minIdleSeconds)),
       isUnproven: own === Infinity && any < Infinity,

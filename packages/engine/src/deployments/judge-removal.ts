@@ -7,7 +7,13 @@ import {
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
-import { deploymentFacts } from '@restate-preflight/core/host'
+import {
+  changeCalls,
+  deploymentFacts,
+  invokedStatuses,
+  selectionOf,
+  stepsToMove,
+} from '@restate-preflight/core/host'
 import type { Deployment, OpenCalls } from '@restate-preflight/core/model'
 import { callsThat, countOf, oldestOf, shortList, targetsOf } from './calls-text.ts'
 import type { Judged } from './judged.ts'
@@ -164,17 +170,41 @@ const callsNeedIt: Objections = ({ use }) => {
           ? []
           : [`${callsThat(countOf(paused), 'are')} paused. Waiting does not end paused calls.`],
       steps: [
-        ...paused.slice(0, 1).map(({ example }) => ({
-          text: 'Fix the cause and resume each paused call, or cancel it:',
-          command: restate('invocations', 'resume', example),
-        })),
+        ...(paused.length === 0 ? [] : stepsForPaused(id, paused)),
         {
           text: 'Wait for the calls:',
           command: preflight('can-i', 'remove', 'deployment', id, '--wait', '1h'),
         },
+        ...(pinned.length === paused.length ? [] : moveSteps(id, pinned)),
       ],
     },
   ]
+}
+
+const stepsForPaused = (deployment: string, paused: readonly OpenCalls[]): readonly ActionText[] => {
+  const selection = selectionOf(paused, { places: [{ deployment }], statuses: ['paused'] })
+  const calls = countOf(paused) === 1 ? 'the paused call' : `the ${countOf(paused)} paused calls`
+  return [
+    {
+      text: `Fix the cause on this deployment, and resume ${calls}:`,
+      command: changeCalls('resume', selection),
+    },
+    ...stepsToMove(`If the fix is in the latest deployment, move ${calls} there instead`, selection),
+  ]
+}
+
+/** Restate does not show whether a call will end. */
+const moveSteps = (deployment: string, pinned: readonly OpenCalls[]): readonly ActionText[] => {
+  const isResting = pinned.every(({ status }) => !invokedStatuses.includes(status))
+  const calls =
+    countOf(pinned) === 1 ? 'the call, move it' : `the ${counted(countOf(pinned), 'call')}, move them`
+  return stepsToMove(
+    `Waiting does not end a call that loops or keeps failing. If the latest deployment can replay ${calls} there`,
+    selectionOf(pinned, {
+      places: [{ deployment }],
+      ...(isResting && { statuses: ['paused', 'suspended'] }),
+    }),
+  )
 }
 
 /** Registry, attempts and pins are not read at one instant. A call that was pinned between the queries of one read shows in the next. */

@@ -1,5 +1,5 @@
 import { type ActionText, counted, facts, valueOf } from '@restate-preflight/core'
-import { deploymentFacts, elapsed } from '@restate-preflight/core/host'
+import { changeCalls, deploymentFacts, elapsed, selectionOf } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
 import { callsThat, countOf, oldestOf, shortList, targetsOf } from './calls-text.ts'
 import { endpointUnreachable, restateRefuses } from './refusals.ts'
@@ -50,16 +50,14 @@ const codeChanged: Objections = ({ known }) => {
   ]
 }
 
-const handlerStillNeeded: Objections = ({ removed, waiting, latest }) =>
+const handlerStillNeeded: Objections = ({ removed, waiting, snapshot }) =>
   [...removed].flatMap((target): readonly Objection[] => {
     const calls = waiting.get(target) ?? []
-    const [first] = calls
-    if (first === undefined) return []
+    if (calls.length === 0) return []
     const count = countOf(calls)
     const dueSeconds = calls.flatMap(({ lastDueInSeconds }) => lastDueInSeconds ?? [])
     const noun = dueSeconds.length === calls.length ? 'scheduled call' : 'waiting call'
     const due = `${count === 1 ? 'It' : 'The last one'} is due in ${elapsed(Math.max(...dueSeconds) * 1_000)}. `
-    const isKeyed = latest.find(({ name }) => name === first.service)?.kind !== 'service'
     return [
       {
         reason: `${callsThat(count, 'need', noun)} the handler ${target}, which this version removes`,
@@ -67,22 +65,16 @@ const handlerStillNeeded: Objections = ({ removed, waiting, latest }) =>
           `${dueSeconds.length === 0 ? '' : due}${count === 1 ? 'It' : 'They'} would fail with RT0012.`,
         ],
         consequence: `stuck-calls:${target}`,
-        steps: [cancelStep(first, count, isKeyed)],
+        steps: [cancelStep(calls, valueOf(snapshot, facts.invocations)?.now)],
       },
     ]
   })
 
-/** The most calls that Restate's CLI cancels without `--limit`. */
-const cancelLimit = 500
-
-/** The calls of an object or a workflow have a key between service and handler. Restate's CLI matches all keys with `%`. */
-const cancelStep = ({ service, handler }: OpenCalls, count: number, isKeyed: boolean): ActionText => ({
-  text: `Keep the handler until ${count === 1 ? 'this call has ended, or cancel it' : 'these calls have ended, or cancel them'}:`,
-  command: restate(
-    'invocations',
+const cancelStep = (calls: readonly OpenCalls[], asOf: string | undefined): ActionText => ({
+  text: `Keep the handler until ${countOf(calls) === 1 ? 'this call has ended, or cancel it' : 'these calls have ended, or cancel them'}:`,
+  command: changeCalls(
     'cancel',
-    `${service}/${isKeyed ? '%/' : ''}${handler}`,
-    ...(count > cancelLimit ? ['--limit', String(count)] : []),
+    selectionOf(calls, { places: calls, statuses: calls.map(({ status }) => status), asOf }),
   ),
 })
 

@@ -7,6 +7,7 @@ import type {
   FailingCalls,
   InvocationCounts,
   Service,
+  StalledCalls,
   Subscription,
 } from '@restate-preflight/core/model'
 import { openResult, outcomeRows, unmovedRows } from './outcome-rows.ts'
@@ -22,6 +23,7 @@ export interface SimulatedServices {
   readonly outcomes?: CallOutcomes
   readonly failingCalls?: readonly FailingCalls[]
   readonly callsWithoutSlot?: readonly CallsWithoutSlot[]
+  readonly stalledCalls?: readonly StalledCalls[]
   readonly deadlockedCalls?: readonly DeadlockedCalls[]
 }
 
@@ -153,6 +155,7 @@ export const adminRows = (
         lately: calls.newestSeconds.filter((seconds) => seconds >= 10 && seconds <= 30).length,
         is_requested: calls.isPolling === true,
         queued: calls.queued,
+        ...(calls.failedOn !== undefined && { attempted: now, attempted_on: calls.failedOn ?? 'dp_removed' }),
       }))
     case 'ready':
     case 'blocked':
@@ -161,6 +164,12 @@ export const adminRows = (
         count,
         since: ago(oldestSeconds),
         now,
+      }))
+    case 'stalled':
+      return (shown.stalledCalls ?? []).map((calls) => ({
+        ...columnsOf(calls),
+        since: ago(calls.idleSeconds),
+        waits: calls.isWaiting,
       }))
     case 'waits':
     case 'callees':

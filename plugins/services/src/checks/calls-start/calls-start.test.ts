@@ -2,7 +2,7 @@ import { facts } from '@restate-preflight/core'
 import type { InvocationCounts } from '@restate-preflight/core/model'
 import { invocations, openCalls } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
-import { succeededAgo, withCart } from '../../../test/with-services.ts'
+import { changing, now, succeededAgo, withCart } from '../../../test/with-services.ts'
 import { callsStart } from './calls-start.ts'
 
 const hanging = openCalls({ status: 'running', count: 5, deployment: null })
@@ -10,6 +10,15 @@ const waitingFor = (oldestSeconds: number, counts: InvocationCounts) =>
   withCart()
     .set(facts.invocations, counts)
     .set(facts.callsWithoutSlot, [{ service: 'Mail', count: 55, oldestSeconds }])
+
+const idle = { ...hanging, count: 2, since: '2025-12-31T23:50:20.000Z', idleSeconds: 600, isWaiting: false }
+const stalled = {
+  places: [idle],
+  statuses: ['running'],
+  asOf: now,
+  idleSince: idle.since,
+  withoutWaiting: true,
+} as const
 
 checkTester(callsStart, {
   passes: [
@@ -24,6 +33,29 @@ checkTester(callsStart, {
     },
   ],
   finds: [
+    {
+      name: 'only the calls that hang, next to others of their handler that work or sleep',
+      snapshot: waitingFor(300, invocations([{ ...hanging, minIdleSeconds: 0 }], { now })).set(
+        facts.stalledCalls,
+        [
+          idle,
+          { ...idle, count: 1, isWaiting: true },
+          { ...idle, since: '2026-01-01T00:00:17.000Z', idleSeconds: 3 },
+        ],
+      ),
+      findings: [
+        {
+          message: 'some-wait',
+          targets: ['cluster'],
+          data: { running: '2 calls' },
+          commands: [
+            'restate invocations describe {example}',
+            changing('pause', stalled),
+            changing('kill', stalled),
+          ],
+        },
+      ],
+    },
     {
       name: 'calls that hang in all slots',
       snapshot: waitingFor(300, invocations([hanging])),

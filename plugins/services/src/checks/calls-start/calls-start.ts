@@ -1,5 +1,6 @@
 import { counted, defineCheck, facts } from '@restate-preflight/core'
-import { elapsed } from '@restate-preflight/core/host'
+import { changeCalls, elapsed, restate } from '@restate-preflight/core/host'
+import type { Calls, OpenCalls, StalledCalls } from '@restate-preflight/core/model'
 import {
   callsThat,
   countOf,
@@ -8,29 +9,23 @@ import {
   secondsOption,
   serviceNamed,
   servicesOf,
-  restate,
   standstillsOf,
 } from '../../calls.ts'
+import { isOnEarlierDeployment } from '../../failures.ts'
+import { type Chosen, chosen, stepsToLatest, stepToKill } from '../../steps.ts'
+
+const inspect = {
+  text: 'Find out why the calls hang:',
+  command: restate('invocations', 'describe', '{example}'),
+} as const
+const ifIntended =
+  'If these calls are meant to take this long, increase `worker.invoker.concurrent-invocations-limit`.'
 
 const texts = {
   details:
     '{holders} {holders|has|have} {running} running, without progress for up to {idle}. {deployments|Deployment|Deployments}: {deployments}. Waiting: {services}.',
   impact: '{waiting} for a free slot, the oldest for {age}.',
-  fix: [
-    {
-      text: 'Find out why the running calls hang:',
-      command: restate('invocations', 'list', '--service', '{service}', '--status', 'running'),
-    },
-    {
-      text: 'To free their slots, pause them. Repeat this while further calls hang, and resume them after the fix:',
-      command: restate('invocations', 'pause', '{service}'),
-    },
-    {
-      text: 'If no open call of the service is needed, end all of them instead. Use {service} for <SERVICE>:',
-      command: restate('invocations', 'kill', '<SERVICE>'),
-    },
-    'If these calls are meant to take this long, increase `worker.invoker.concurrent-invocations-limit`.',
-  ],
+  fix: [inspect, ifIntended],
 } as const
 
 export const callsStart = defineCheck({
@@ -38,7 +33,13 @@ export const callsStart = defineCheck({
   should: 'calls that hang do not use up the slots of the invoker',
   tags: ['services'],
   settleMs: 0,
-  facts: { withoutSlot: facts.callsWithoutSlot, invocations: facts.invocations, services: facts.services },
+  facts: {
+    withoutSlot: facts.callsWithoutSlot,
+    stalled: facts.stalledCalls,
+    invocations: facts.invocations,
+    services: facts.services,
+  },
+  absence: { spared: ['stalled'] },
   options: {
     maxSeconds: secondsOption(
       'how long a call may wait for a slot that a call without progress holds, in seconds',
@@ -55,28 +56,47 @@ export const callsStart = defineCheck({
       summary: 'Some calls do not start, because calls of {holders} hang in their slots',
     },
   },
-  run({ facts: { withoutSlot, invocations, services }, lifecycle, options, report }) {
+  run({ facts: { withoutSlot, invocations, services }, lifecycle, look, options, report }) {
     const causes = standstillsOf(lifecycle, servicesOf(withoutSlot))
     // An outage does not wait for this limit.
     const maxSeconds = Math.min(options.maxSeconds, ...causes.map(({ seconds }) => seconds))
     const running = invocations.open.filter(({ status }) => status === 'running')
-    const hanging = running
-      .filter(({ maxIdleSeconds }) => maxIdleSeconds >= maxSeconds)
-      .sort((a, b) => b.count - a.count)
+    const stalled = look('stalled')
+    const { groups, calls } = hangingIn(
+      stalled.status === 'collected' ? stalled.value : [],
+      running,
+      maxSeconds,
+      invocations.now,
+    )
+    const hanging = groups.toSorted((a, b) => b.count - a.count)
     const [largest] = hanging
     if (largest === undefined || withoutSlot.every(({ oldestSeconds }) => oldestSeconds < maxSeconds)) return
     const isStandstill =
       running.every(({ minIdleSeconds }) => minIdleSeconds >= maxSeconds) &&
       invocations.succeeded.every(({ lastSeconds }) => lastSeconds >= maxSeconds)
+    const steps =
+      calls === null
+        ? []
+        : [
+            ...(hanging.every((one) => isOnEarlierDeployment(one, { services }))
+              ? stepsToLatest(calls)
+              : [
+                  {
+                    text: `To free the slots, pause ${calls.named}. Repeat this while further calls hang. After the fix, \`check\` shows how to resume ${calls.them}:`,
+                    command: changeCalls('pause', calls.selection),
+                  },
+                ]),
+            stepToKill('If no fix is possible', calls),
+          ]
     report(
       isStandstill ? 'none-start' : 'some-wait',
       {
-        service: largest.service,
+        example: largest.example,
         holders: servicesOf(hanging),
         running: counted(countOf(hanging), 'call'),
-        idle: elapsed(Math.max(...hanging.map(({ maxIdleSeconds }) => maxIdleSeconds)) * 1_000),
+        idle: elapsed(Math.max(...running.map(({ maxIdleSeconds }) => maxIdleSeconds)) * 1_000),
         deployments: hanging.flatMap(
-          (calls) => calls.deployment ?? serviceNamed(services, calls.service)?.deployment ?? [],
+          (one) => one.deployment ?? serviceNamed(services, one.service)?.deployment ?? [],
         ),
         services: servicesOf(withoutSlot),
         waiting: callsThat(countOf(withoutSlot), 'waits', 'wait'),
@@ -84,9 +104,35 @@ export const callsStart = defineCheck({
       },
       {
         magnitude: countOf(withoutSlot),
+        fix: [inspect, ...steps, ifIntended],
         ...explaining(standstillsOf(lifecycle, servicesOf([...withoutSlot, ...hanging]))),
         ...(isStandstill && { severity: 'high' }),
       },
     )
   },
 })
+
+/**
+ * The running calls without progress. Those that only wait count if no others hang. Without `stalled`, as in snapshots of older versions, a
+ * group may also contain calls that work, so there is no command for it.
+ */
+const hangingIn = (
+  stalled: readonly StalledCalls[],
+  running: readonly OpenCalls[],
+  maxSeconds: number,
+  asOf: string | undefined,
+): { readonly groups: readonly Calls[]; readonly calls: Chosen | null } => {
+  if (stalled.length === 0)
+    return { groups: running.filter(({ maxIdleSeconds }) => maxIdleSeconds >= maxSeconds), calls: null }
+  const idle = stalled.filter(({ idleSeconds }) => idleSeconds >= maxSeconds)
+  const groups = idle.every(({ isWaiting }) => isWaiting) ? idle : idle.filter(({ isWaiting }) => !isWaiting)
+  const idleSince = groups
+    .map(({ since }) => since)
+    .toSorted()
+    .at(-1)
+  const withoutWaiting = groups.length < idle.length
+  return {
+    groups,
+    calls: chosen(groups, { places: groups, statuses: ['running'], asOf, idleSince, withoutWaiting }),
+  }
+}

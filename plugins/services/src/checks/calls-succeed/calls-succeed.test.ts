@@ -8,14 +8,36 @@ import {
   unmovedCalls,
 } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
-import { succeededAgo, withCart, withFailing, withOutcomes } from '../../../test/with-services.ts'
+import {
+  afterFix,
+  changing,
+  now,
+  succeededAgo,
+  toLatest,
+  withCart,
+  withFailing,
+  withOutcomes,
+} from '../../../test/with-services.ts'
 import { callsSucceed } from './calls-succeed.ts'
 
 const three = failingCalls({ count: 3 })
+const pinned = { ...three, deployment: 'dp_0', oldestSeconds: 25, newestSeconds: [25, 25, 25] }
+const paused = { ...three, status: 'paused' } as const
+const describe = 'restate invocations describe {example}'
+const retried = {
+  places: [three],
+  failing: true,
+  statuses: ['ready', 'running', 'backing-off'],
+  asOf: now,
+} as const
 
 checkTester(callsSucceed, {
   passes: [
     { name: 'no failing calls', snapshot: withCart() },
+    {
+      name: 'calls that began to fail after a newer deployment',
+      snapshot: afterFix({ ...pinned, oldestSeconds: 15 }),
+    },
     { name: 'calls that poll', snapshot: withFailing([{ ...three, oldestSeconds: 500, isPolling: true }]) },
     {
       name: 'failures that other checks report',
@@ -39,6 +61,82 @@ checkTester(callsSucceed, {
     },
   ],
   finds: [
+    {
+      name: 'calls that a fix has left on the earlier deployment, at once',
+      snapshot: afterFix(pinned),
+      findings: [
+        {
+          message: 'retried',
+          targets: ['cluster'],
+          severity: 'medium',
+          commands: [
+            describe,
+            changing('pause', { ...retried, places: [pinned] }),
+            changing(toLatest, { places: [pinned], statuses: ['paused'], asOf: now, changedSince: now }),
+            changing('kill', { ...retried, places: [pinned] }),
+          ],
+        },
+      ],
+    },
+    {
+      name: 'only the calls that have failed for long',
+      snapshot: afterFix({ ...three, newestSeconds: [1, 60, 600] }),
+      findings: [
+        {
+          message: 'retried',
+          targets: ['cluster'],
+          data: { calls: '2 calls keep' },
+          commands: [describe, changing('kill', { ...retried, asOf: '2025-12-31T23:59:20.050Z' })],
+        },
+      ],
+    },
+    {
+      name: 'an upper bound if the newest calls are all young',
+      snapshot: afterFix({ ...three, count: 30, newestSeconds: Array.from({ length: 20 }, () => 40) }),
+      findings: [{ message: 'retried', targets: ['cluster'], data: { calls: 'Up to 10 calls keep' } }],
+    },
+    {
+      name: 'an outage apart from the call that an operator has paused',
+      snapshot: withFailing([paused, failingCalls({ status: 'paused', code: null, reason: null })], {
+        ...succeededAgo(700),
+        now,
+      }),
+      findings: [
+        {
+          message: 'all-fail',
+          targets: ['cluster'],
+          severity: 'high',
+          commands: [describe, changing('resume', { ...retried, statuses: ['paused'], codes: ['RT0007'] })],
+        },
+        {
+          message: 'paused',
+          targets: ['cluster'],
+          commands: [describe, 'restate invocations resume inv_1', 'restate invocations kill inv_1'],
+        },
+      ],
+    },
+    {
+      name: 'the error of an earlier deployment, for information',
+      snapshot: withFailing(
+        [{ ...three, code: 'RT0010', deployment: null, failedOn: 'dp_0' }],
+        succeededAgo(700),
+      ),
+      findings: [
+        { message: 'next-attempt', targets: ['cluster'], severity: 'info', data: { deployments: ['dp_0'] } },
+      ],
+    },
+    {
+      name: 'calls whose handler has recovered, for information',
+      snapshot: afterFix({ ...three, isRecovering: true }),
+      findings: [
+        {
+          message: 'next-attempt',
+          targets: ['cluster'],
+          severity: 'info',
+          commands: [changing('resume', retried)],
+        },
+      ],
+    },
     {
       name: 'a release that ends each call with an error',
       snapshot: withOutcomes(

@@ -7,9 +7,27 @@ import {
   isExpected,
 } from '@restate-preflight/core/host'
 import type { FailingCalls } from '@restate-preflight/core/model'
-import { beginningOf, callsThat, explaining, findingsBy, oldestOf, secondsOption } from '../../calls.ts'
-import { causeOf, deploymentOf, errorOf, failureFacts, outagesOf, waitingCount } from '../../failures.ts'
-import { messages, rollBack, stepsForPaused, stepsForRetries } from './messages.ts'
+import {
+  beginningOf,
+  callsThat,
+  countOf,
+  explaining,
+  findingsBy,
+  oldestOf,
+  secondsOption,
+} from '../../calls.ts'
+import {
+  causeOf,
+  deploymentOf,
+  errorOf,
+  failureFacts,
+  isLeftBehind,
+  outagesOf,
+  waitingCount,
+} from '../../failures.ts'
+import { noteOnPins } from '../../steps.ts'
+import { messages, rollBack } from './messages.ts'
+import { pausedCalls, retriedCalls, stepToResume, waitingCalls } from './single-calls.ts'
 
 const messageFor = {
   retried: 'all-fail',
@@ -61,12 +79,22 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, report }: Conte
   const { service, example, because } = first
   const message = messageFor[because]
   const count = shows.reduce((sum, { calls }) => sum + calls, 0)
-  const hasPaused = facts.failing.some((calls) => calls.status === 'paused' && isAmong(calls, shows))
-  const steps = isRetried(first) && !hasPaused ? stepsForRetries : messages[message].fix
+  const failing = facts.failing.filter(
+    (calls) =>
+      isRetried(first) &&
+      isAmong(calls, shows) &&
+      calls.reason !== null &&
+      deploymentOf(calls, facts.services) === first.deployment,
+  )
+  const paused = failing.filter(({ status }) => status === 'paused')
+  const steps = [
+    ...messages[message].fix,
+    ...noteOnPins(failing),
+    ...stepToResume('Then resume', paused, facts),
+  ]
   report(
     message,
     {
-      service,
       example,
       handlers: shows.map(({ handler }) => `${service}/${handler}`),
       deployments: first.deployment ?? 'none',
@@ -98,41 +126,61 @@ const reportSingleCalls = (
   const historyFor = (calls: FailingCalls) => historyOf(known.filter((one) => isAmong(calls, [one])))
   const hasLasted = (calls: FailingCalls): boolean =>
     calls.status === 'paused' ||
-    (calls.oldestSeconds >= options.maxSeconds && !isExpected(calls, historyFor(calls)))
-  const stuck = failing
-    .filter((calls) => causeOf(calls, facts) === 'other' && hasLasted(calls))
-    .filter((calls) => !isAmong(calls, retried.get(deploymentOf(calls, services)) ?? []))
-  for (const { all, first, count } of findingsBy(
-    stuck,
-    ({ service, status }) => `${service} ${status}`,
-  ).slice(0, maxOfEach)) {
-    const { service, status, example } = first
-    const waiting = waitingCount(all, services)
+    ((calls.oldestSeconds >= options.maxSeconds || isLeftBehind(calls, facts)) &&
+      !isExpected(calls, historyFor(calls)))
+  const stuck = failing.filter((calls) => {
+    const cause = causeOf(calls, facts)
+    const isInOutage =
+      calls.reason !== null && isAmong(calls, retried.get(deploymentOf(calls, services)) ?? [])
+    return hasLasted(calls) && (cause === 'over' || (cause === 'other' && !isInOutage))
+  })
+  const messageOf = (calls: FailingCalls) =>
+    calls.status === 'paused' ? 'paused' : causeOf(calls, facts) === 'over' ? 'next-attempt' : 'retried'
+  const groups = findingsBy(stuck, (calls) => `${calls.service} ${messageOf(calls)}`)
+  for (const { all, first } of groups.slice(0, maxOfEach)) {
+    const { service, example } = first
+    const message = messageOf(first)
+    const { count, isUpperBound, fix } = callsFor[message](all, facts, options.maxSeconds)
+    const queued = waitingCount(all, services) - countOf(all)
     // The calls of the handler are stuck behind these.
     const causes = outages.filter(
-      (outage) => outage.service === service && outage.because === 'unmoved' && waiting > count,
+      (outage) => outage.service === service && outage.because === 'unmoved' && queued > 0,
     )
+    const [one, many] = verbs[message]
     report(
-      status === 'paused' ? 'paused' : 'retried',
+      message,
       {
         service,
         example,
-        calls: status === 'paused' ? callsThat(count, 'is', 'are') : callsThat(count, 'keeps', 'keep'),
+        calls: `${isUpperBound ? 'Up to ' : ''}${callsThat(count, one, many)}`,
         handlers: all.map(({ handler }) => handler),
         deployments: all.map((calls) => deploymentOf(calls, services)),
         error: errorOf(all),
-        waiting: callsThat(waiting, 'waits', 'wait'),
+        change:
+          first.failedOn === undefined
+            ? 'Other calls have succeeded since the last error.'
+            : 'A newer deployment was registered since the last error.',
+        waiting: callsThat(count + queued, 'waits', 'wait'),
         age: oldestOf(all),
       },
       {
         key: service,
-        magnitude: waiting,
-        fix: status === 'paused' ? stepsForPaused : stepsForRetries,
+        magnitude: count + queued,
+        fix,
         ...explaining(causes),
+        ...(message === 'next-attempt' && causes.length === 0 && { severity: 'info' }),
       },
     )
   }
 }
+
+const callsFor = { paused: pausedCalls, retried: retriedCalls, 'next-attempt': waitingCalls } as const
+
+const verbs = {
+  paused: ['is', 'are'],
+  retried: ['keeps', 'keep'],
+  'next-attempt': ['waits', 'wait'],
+} as const
 
 const isRetried = ({ because }: HandlerOutage): boolean =>
   because === 'retried' || because === 'partly-retried'

@@ -1,32 +1,18 @@
 import { preflight } from '@restate-preflight/core'
-import { restate } from '../../calls.ts'
+import { restate } from '@restate-preflight/core/host'
 
 const describe = restate('invocations', 'describe', '{example}')
-const inspect = {
-  text: 'Find and fix the cause of the error. Calls that are being retried then continue:',
-  command: describe,
-} as const
-/** The command fails unless a call is paused. */
-const resume = {
-  text: 'Then resume the paused calls:',
-  command: restate('invocations', 'resume', '{service}'),
-} as const
-const kill = {
-  text: 'If a call can never succeed, end it. Use its ID for <INVOCATION>:',
-  command: restate('invocations', 'kill', '<INVOCATION>'),
-} as const
+
+/** The first step for calls that are retried or paused. The others depend on where the calls are. */
+export const inspect = { text: 'Find and fix the cause of the error:', command: describe } as const
+
 const ifIntended = {
   text: 'If this is normal for the handler, set its limits under `outages` in the configuration. See:',
   command: preflight('explain', 'services/calls-succeed'),
 } as const
 
-/** The steps for calls that are retried, without and with paused ones. */
-export const stepsForRetries = [inspect, kill] as const
-export const stepsForPaused = [inspect, resume, kill] as const
-
 /** The first step if the failures began with a deployment. */
-export const rollBack =
-  'To roll back, run the previous code at a new address, and register that address. Calls that have started stay on this deployment.'
+export const rollBack = 'To roll back, run the previous code at a new address, and register that address.'
 
 const waiting = '{waiting}, the oldest for {age}.'
 
@@ -34,7 +20,7 @@ const calls = {
   details:
     '{handlers|Handler|Handlers}: {handlers}. {deployments|Deployment|Deployments}: {deployments}. Error: {error}.',
   impact: waiting,
-  fix: stepsForPaused,
+  fix: [inspect],
 } as const
 
 const outage = { ...calls, details: '{beginning}Deployment: {deployments}. Error: {seen}.' } as const
@@ -59,4 +45,10 @@ export const messages = {
   },
   paused: { ...calls, summary: '{calls} paused in {service}' },
   retried: { ...calls, summary: '{calls} failing in {service}' },
+  'next-attempt': {
+    summary: '{calls} for another attempt in {service}',
+    details: '{change} {handlers|Handler|Handlers}: {handlers}. Last error, on {deployments}: {error}.',
+    impact: waiting,
+    fix: ['The next attempt starts by itself, as the retry policy sets it.'],
+  },
 } as const

@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import { failingCalls } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
-import { succeededAgo, withCart, withFailing } from '../../../test/with-services.ts'
+import { afterFix, succeededAgo, withCart, withFailing } from '../../../test/with-services.ts'
 import { deploymentsAnswer } from './deployments-answer.ts'
 
 const refused = failingCalls({ code: 'RT0010', reason: 'connection refused', deployment: null })
@@ -10,11 +10,38 @@ checkTester(deploymentsAnswer, {
   passes: [
     { name: 'deployments without failing calls', snapshot: withCart() },
     { name: 'a deployment that restarts', snapshot: withFailing([{ ...refused, oldestSeconds: 59 }]) },
+    {
+      name: 'the error of an earlier deployment',
+      snapshot: withFailing([{ ...refused, failedOn: 'dp_0' }], succeededAgo(700)),
+    },
+    { name: 'a deployment that is back', snapshot: withFailing([{ ...refused, isRecovering: true }]) },
     { name: 'a handler that throws', snapshot: withFailing([failingCalls()]) },
     { name: 'paused calls, which are not tried', snapshot: withFailing([{ ...refused, status: 'paused' }]) },
     { name: 'an outage within the limit', snapshot: withFailing([refused]), options: { maxSeconds: 601 } },
   ],
   finds: [
+    ...(['denied', 'unavailable', 'broken'] as const).map((kind) => ({
+      name: `requests that are ${kind}`,
+      snapshot: withFailing([{ ...refused, kind }]),
+      findings: [{ message: kind, targets: ['cluster'], severity: 'medium' as const }],
+    })),
+    {
+      name: 'a call that a fix has left on the earlier deployment, at once',
+      snapshot: afterFix({ ...refused, deployment: 'dp_0', oldestSeconds: 25 }),
+      findings: [
+        {
+          message: 'silent',
+          targets: ['cluster'],
+          severity: 'medium',
+          commands: [
+            'restate invocations describe {example}',
+            'restate invocations pause inv_1',
+            'restate invocations resume --deployment latest inv_1',
+            'restate invocations kill inv_1',
+          ],
+        },
+      ],
+    },
     {
       name: 'an outage before the limit',
       snapshot: withFailing([failingCalls({ code: 'RT0010', oldestSeconds: 10 })], succeededAgo(11)),

@@ -1,15 +1,72 @@
-import { defineCheck, preflight } from '@restate-preflight/core'
+import { defineCheck } from '@restate-preflight/core'
+import { restate } from '@restate-preflight/core/host'
+import type { FailingCalls } from '@restate-preflight/core/model'
 import {
   beginningOf,
   callsThat,
+  countOf,
   explaining,
   findingsBy,
   oldestOf,
   secondsOption,
   servicesOf,
-  restate,
 } from '../../calls.ts'
-import { causeOf, deploymentOf, errorOf, failureFacts, outagesOf, waitingCount } from '../../failures.ts'
+import {
+  causeOf,
+  deploymentOf,
+  errorOf,
+  failureFacts,
+  isLeftBehind,
+  isOnEarlierDeployment,
+  outagesOf,
+  waitingCount,
+} from '../../failures.ts'
+import { chosenFailing, noteOnPins, stepsToLatest, stepToKill } from '../../steps.ts'
+
+const texts = {
+  details: '{beginning}Deployment: {deployment}. Error: {error}.',
+  impact: '{waiting}, the oldest for {age}.',
+} as const
+
+const describe = {
+  text: 'To see the whole error:',
+  command: restate('invocations', 'describe', '{example}'),
+} as const
+
+const messages = {
+  silent: {
+    ...texts,
+    summary: 'Restate cannot reach {services} at {uri}',
+    fix: [
+      'Start {services} at {uri} again, or restore the network path from the nodes. The calls continue with their next attempt.',
+      describe,
+    ],
+  },
+  denied: {
+    ...texts,
+    summary: 'Restate is denied access to {services} at {uri}',
+    fix: [
+      'Check the credentials that this endpoint requires: the headers of the deployment, the public key for request identity, or the role that Restate uses. The calls continue with their next attempt.',
+      describe,
+    ],
+  },
+  unavailable: {
+    ...texts,
+    summary: 'The endpoint of {services} at {uri} answers that it is unavailable',
+    fix: [
+      'Check the proxy or load balancer at {uri}, and the instances behind it. The calls continue with their next attempt.',
+      describe,
+    ],
+  },
+  broken: {
+    ...texts,
+    summary: 'Requests to {services} at {uri} are cut off',
+    fix: [
+      'Check whether {services} {services|crashes|crash} during calls, and whether a proxy in between resets streams, for example after a timeout.',
+      describe,
+    ],
+  },
+} as const
 
 export const deploymentsAnswer = defineCheck({
   id: 'services/deployments-answer',
@@ -24,42 +81,39 @@ export const deploymentsAnswer = defineCheck({
       'how long Restate may fail to reach a deployment that other calls reach, in seconds',
     ),
   },
-  messages: {
-    silent: {
-      summary: 'Restate cannot reach {services} at {uri}',
-      details: '{beginning}Deployment: {deployment}. Error: {error}.',
-      impact: '{waiting}, the oldest for {age}.',
-      fix: [
-        'Start {services} at {uri} again, or restore the network path from the nodes. The calls continue with their next attempt.',
-        {
-          text: 'To see the whole error:',
-          command: restate('invocations', 'describe', '{example}'),
-        },
-        {
-          text: 'If this deployment cannot be started again, move or kill its calls. For the steps, see:',
-          command: preflight('explain', 'services/deployments-answer'),
-        },
-      ],
-    },
-  },
+  messages,
   run(context) {
     const { facts, options, report } = context
     const { failing, deployments, services } = facts
     const outages = outagesOf(context)
-    const unreachable = failing.filter((calls) => causeOf(calls, facts) === 'unreachable')
-    for (const { key, all, first } of findingsBy(unreachable, (calls) => deploymentOf(calls, services))) {
-      const causes = outages.filter(
-        ({ service, handler, deployment, because }) =>
-          deployment === key &&
-          all.some(
-            (calls) => calls.service === service && (calls.handler === handler || because === 'unmoved'),
-          ),
-      )
-      if (causes.length === 0 && all.every(({ oldestSeconds }) => oldestSeconds < options.maxSeconds))
-        continue
+    const failed = failing.filter((calls) => causeOf(calls, facts) === 'request')
+    const keyOf = (calls: FailingCalls) => `${deploymentOf(calls, services)} ${messageOf(calls)}`
+    for (const { all, first } of findingsBy(failed, keyOf)) {
+      const [key, message] = [deploymentOf(first, services), messageOf(first)]
       const waiting = waitingCount(all, services)
+      const causes = outages.filter(({ service, handler, deployment, because }) =>
+        all.some(
+          (calls) =>
+            calls.service === service &&
+            (because === 'unmoved'
+              ? deployment === key || waiting > countOf(all)
+              : deployment === key && calls.handler === handler),
+        ),
+      )
+      const hasLasted = all.some(
+        (calls) => calls.oldestSeconds >= options.maxSeconds || isLeftBehind(calls, facts),
+      )
+      if (causes.length === 0 && !hasLasted) continue
+      const earlier = all.filter((calls) => isOnEarlierDeployment(calls, facts))
+      const left = chosenFailing(earlier, facts)
+      const fix = [
+        ...messages[message].fix,
+        ...(earlier.length === 0
+          ? noteOnPins(all)
+          : [...stepsToLatest(left), stepToKill('If neither is possible', left)]),
+      ]
       report(
-        'silent',
+        message,
         {
           services: servicesOf(all),
           deployment: key,
@@ -70,8 +124,12 @@ export const deploymentsAnswer = defineCheck({
           waiting: callsThat(waiting, 'waits', 'wait'),
           age: oldestOf(all),
         },
-        { key, magnitude: waiting, ...explaining(causes) },
+        { key, magnitude: waiting, fix, ...explaining(causes) },
       )
     }
   },
 })
+
+/** Snapshots of older versions do not show the kind. */
+const messageOf = ({ kind = 'unreachable' }: FailingCalls): keyof typeof messages =>
+  kind === 'unreachable' ? 'silent' : kind

@@ -1,4 +1,5 @@
 import { defineCheck, facts } from '@restate-preflight/core'
+import { invokedStatuses, restate, stepsToMove } from '@restate-preflight/core/host'
 import {
   callsThat,
   explaining,
@@ -6,15 +7,19 @@ import {
   oldestOf,
   serviceNamed,
   servicesOf,
-  restate,
   standstillsOf,
 } from '../../calls.ts'
+import { chosen, stepToKill } from '../../steps.ts'
 
 const details = 'Deployment: {deployment}. Restate fails these calls with RT0011 when they continue.'
 const impact = '{waiting}, the oldest for {age}. Calls to the same keys wait behind them.'
 const listThem = {
   text: 'List the calls:',
   command: restate('invocations', 'list', '--deployment', '{deployment}'),
+} as const
+const register = {
+  text: 'To keep them, register the service again and run this check for the next steps. Use its address for <URL>:',
+  command: restate('deployments', 'register', '<URL>'),
 } as const
 
 export const deploymentsRegistered = defineCheck({
@@ -27,32 +32,14 @@ export const deploymentsRegistered = defineCheck({
       summary: 'A deployment of {services} was removed, but {calls} it',
       details,
       impact,
-      fix: [
-        listThem,
-        {
-          text: 'If the latest code can replay them, pause each one that is being retried. Use its ID for <INVOCATION>:',
-          command: restate('invocations', 'pause', '<INVOCATION>'),
-        },
-        {
-          text: 'Then move each call to the latest deployment, for example:',
-          command: restate('invocations', 'resume', '{example}', '--deployment', 'latest'),
-        },
-        { text: 'Otherwise, end each one:', command: restate('invocations', 'kill', '<INVOCATION>') },
-      ],
+      fix: [listThem],
     },
     'service-removed': {
       summary: 'The last deployment of {services} was removed, but {calls} it',
       outage: 'all calls to {services} fail',
       details,
       impact,
-      fix: [
-        listThem,
-        {
-          text: 'To keep them, register the service again and run this check for the next steps. Use its address for <URL>:',
-          command: restate('deployments', 'register', '<URL>'),
-        },
-        { text: 'Otherwise, end them:', command: restate('invocations', 'kill', '{services}') },
-      ],
+      fix: [listThem, register],
     },
   },
   run({ facts, lifecycle, report }) {
@@ -65,12 +52,20 @@ export const deploymentsRegistered = defineCheck({
     const groups = findingsBy(stranded, ({ deployment, service }) => `${deployment} ${isGone(service)}`)
     for (const { all, first, count } of groups) {
       const deployment = first.deployment ?? ''
+      const isResting = all.every(({ status }) => !invokedStatuses.includes(status))
+      const places = servicesOf(all).map((service) => ({ service, deployment }))
+      const calls = chosen(all, { places, ...(isResting && { statuses: ['paused', 'suspended'] }) })
+      const toKeep = isGone(first.service)
+        ? [register]
+        : stepsToMove(
+            `If the latest code can replay ${calls.named}, move ${calls.them} there`,
+            calls.selection,
+          )
       report(
         isGone(first.service) ? 'service-removed' : 'removed',
         {
           services: servicesOf(all),
           deployment,
-          example: first.example,
           calls: callsThat(count, 'still needs', 'still need'),
           waiting: callsThat(count, 'waits', 'wait'),
           age: oldestOf(all),
@@ -78,6 +73,7 @@ export const deploymentsRegistered = defineCheck({
         {
           key: deployment,
           magnitude: count,
+          fix: [listThem, ...toKeep, stepToKill('Otherwise', chosen(all, { places }))],
           ...explaining(standstillsOf(lifecycle, servicesOf(all))),
           ...(isGone(first.service) && { severity: 'high' }),
         },

@@ -1,11 +1,13 @@
 import { defineCheck, facts } from '@restate-preflight/core'
-import { elapsed, lastingHandlerOutages } from '@restate-preflight/core/host'
-import { callsThat, explaining, findingsBy, handlerOf, oldestOf, serviceNamed, restate } from '../../calls.ts'
+import { changeCalls, elapsed, lastingHandlerOutages, restate } from '@restate-preflight/core/host'
+import { callsThat, explaining, findingsBy, handlerOf, oldestOf, serviceNamed } from '../../calls.ts'
+import { chosen, stepToKill } from '../../steps.ts'
 
 const listThem = {
   text: 'List the calls:',
   command: restate('invocations', 'list', '--service', '{service}', '--handler', '{handler}'),
 } as const
+const register = 'Register a version that has the handler.'
 
 export const handlersExist = defineCheck({
   id: 'services/handlers-exist',
@@ -18,29 +20,13 @@ export const handlersExist = defineCheck({
       details:
         'Latest deployment: {deployment}. Restate fails these calls with {code}, and then pauses them.',
       impact: '{waiting}, the oldest for {age}. Calls to the same keys wait behind them.',
-      fix: [
-        listThem,
-        {
-          text: 'Register a version that has the handler, then resume the calls:',
-          command: restate('invocations', 'resume', '{service}'),
-        },
-        {
-          text: 'If they are no longer needed, end each one. Use its ID for <INVOCATION>:',
-          command: restate('invocations', 'kill', '<INVOCATION>'),
-        },
-      ],
+      fix: [listThem, register],
     },
     scheduled: {
       summary: '{service}/{handler} no longer exists, but {calls} scheduled for it',
       details: 'Latest deployment: {deployment}. The last call is due in {due}.',
       impact: 'These calls will fail with {code} when they are due, and then block their keys.',
-      fix: [
-        listThem,
-        {
-          text: 'Register a version that has the handler, or cancel each call, for example:',
-          command: restate('invocations', 'cancel', '{example}'),
-        },
-      ],
+      fix: [listThem, register],
     },
   },
   run({ facts: { invocations, services }, lifecycle, report }) {
@@ -53,33 +39,46 @@ export const handlersExist = defineCheck({
       orphans,
       ({ service, handler }) => `${service}/${handler}`,
     )) {
-      const { service, handler, example, lastDueInSeconds } = first
+      const { service, handler, lastDueInSeconds } = first
       const deployment = serviceNamed(services, service)?.deployment
       const data = {
         service,
         handler,
-        example,
         deployment: deployment ?? 'none',
         code: deployment === undefined ? 'RT0011' : 'RT0012',
       }
+      const counted = { places: [first], asOf: invocations.now }
       if (all.every(({ status }) => status === 'scheduled')) {
         const due = elapsed((lastDueInSeconds ?? 0) * 1_000)
+        const { selection, named } = chosen(all, { ...counted, statuses: ['scheduled'] })
+        const cancel = { text: `Otherwise, cancel ${named}:`, command: changeCalls('cancel', selection) }
         report(
           'scheduled',
           { ...data, calls: callsThat(count, 'is', 'are'), due },
-          { key, magnitude: count, severity: 'low' },
+          { key, magnitude: count, severity: 'low', fix: [listThem, register, cancel] },
         )
       } else {
         const [calls, waiting] = [callsThat(count, 'needs', 'need'), callsThat(count, 'waits', 'wait')]
         const causes = lastingHandlerOutages(lifecycle.outages).filter(
           (outage) => outage.service === service && outage.handler === handler,
         )
+        const fix = [
+          listThem,
+          {
+            text: 'Register a version that has the handler, then resume the calls that have failed:',
+            command: changeCalls('resume', { ...counted, statuses: failed }),
+          },
+          stepToKill('Otherwise', chosen(all, { ...counted, statuses: [...failed, 'pending', 'scheduled'] })),
+        ]
         report(
           'missing',
           { ...data, calls, waiting, age: oldestOf(all) },
-          { key, magnitude: count, ...explaining(causes) },
+          { key, magnitude: count, fix, ...explaining(causes) },
         )
       }
     }
   },
 })
+
+/** A call moves between these while it fails. */
+const failed = ['ready', 'backing-off', 'paused'] as const

@@ -13,6 +13,7 @@ const deadlockedFor = (oldestSeconds: number) =>
       example: 'inv_1',
       oldestSeconds,
       queued: 102,
+      ids: ['inv_1', 'inv_2'],
     },
   ])
 
@@ -32,6 +33,7 @@ checkTester(noDeadlocks, {
           severity: 'medium',
           magnitude: 104,
           data: { keys: '2 keys' },
+          commands: ['echo inv_1 inv_2 | xargs -rn1 -P4 restate -y invocations cancel'],
         },
       ],
     },

@@ -1,13 +1,8 @@
 import { counted, defineCheck, facts } from '@restate-preflight/core'
-import {
-  callsThat,
-  explaining,
-  findingsBy,
-  oldestOf,
-  secondsOption,
-  restate,
-  standstillsOf,
-} from '../../calls.ts'
+import { changeCalls } from '@restate-preflight/core/host'
+import { callsThat, explaining, findingsBy, oldestOf, secondsOption, standstillsOf } from '../../calls.ts'
+
+const change = 'Change the handler, so that it sends a one-way message or calls a shared handler.'
 
 export const noDeadlocks = defineCheck({
   id: 'services/no-deadlocks',
@@ -26,13 +21,7 @@ export const noDeadlocks = defineCheck({
       details:
         'The handler locks its key and waits for a call that needs the same key. {deployments|Deployment|Deployments}: {deployments}.',
       impact: '{waiting}, the oldest for {age}.',
-      fix: [
-        {
-          text: 'Cancel the call that locks the key. Then run this check again for the next one:',
-          command: restate('invocations', 'cancel', '{example}'),
-        },
-        'Change the handler, so that it sends a one-way message or calls a shared handler.',
-      ],
+      fix: [change],
     },
   },
   run({ facts, lifecycle, options, report }) {
@@ -45,18 +34,27 @@ export const noDeadlocks = defineCheck({
       ({ service, handler }) => `${service}/${handler}`,
     )) {
       const waiting = all.reduce((sum, { queued }) => sum + queued, count)
+      const ids = all.flatMap(({ example, ids: own = [example] }) => own)
+      const cancel = {
+        text: `Cancel ${ids.length === 1 ? 'the call that locks its key' : `the ${ids.length} calls that lock their keys`}. Then run this check again, because the next call of a key can do the same:`,
+        command: changeCalls('cancel', { ids }),
+      }
       report(
         'deadlock',
         {
           service: first.service,
           handler: first.handler,
-          example: first.example,
           keys: counted(count, 'key'),
           deployments: all.map(({ deployment }) => deployment ?? 'the latest'),
           waiting: callsThat(waiting, 'waits', 'wait'),
           age: oldestOf(all),
         },
-        { key, magnitude: waiting, ...explaining(standstillsOf(lifecycle, [first.service])) },
+        {
+          key,
+          magnitude: waiting,
+          fix: [cancel, change],
+          ...explaining(standstillsOf(lifecycle, [first.service])),
+        },
       )
     }
   },

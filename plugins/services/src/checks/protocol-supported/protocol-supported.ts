@@ -1,6 +1,6 @@
 import { defineCheck, facts } from '@restate-preflight/core'
-import { rejectedDeployments } from '@restate-preflight/core/host'
-import { reportable, restate } from '../../calls.ts'
+import { rejectedDeployments, restate } from '@restate-preflight/core/host'
+import { reportable } from '../../calls.ts'
 
 export const protocolSupported = defineCheck({
   id: 'services/protocol-supported',

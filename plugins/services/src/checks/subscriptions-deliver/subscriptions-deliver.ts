@@ -1,5 +1,6 @@
 import { defineCheck, facts } from '@restate-preflight/core'
-import { handlerOf, reportable, restate } from '../../calls.ts'
+import { restate } from '@restate-preflight/core/host'
+import { handlerOf, reportable } from '../../calls.ts'
 
 export const subscriptionsDeliver = defineCheck({
   id: 'services/subscriptions-deliver',

@@ -1,6 +1,7 @@
 import { compareText, defineCheck, facts } from '@restate-preflight/core'
+import { restate } from '@restate-preflight/core/host'
 import type { Subscription } from '@restate-preflight/core/model'
-import { reportable, restate } from '../../calls.ts'
+import { reportable } from '../../calls.ts'
 
 export const subscriptionsUnique = defineCheck({
   id: 'services/subscriptions-unique',

@@ -1,0 +1,88 @@
+import type { ActionText } from '@restate-preflight/core'
+import { changeCalls } from '@restate-preflight/core/host'
+import type { FailingCalls } from '@restate-preflight/core/model'
+import { countOf } from '../../calls.ts'
+import { type FailureFacts, isOnEarlierDeployment } from '../../failures.ts'
+import { type Chosen, chosenFailing, noteOnPins, stepsToLatest, stepToKill } from '../../steps.ts'
+import { inspect } from './messages.ts'
+
+/** What a finding about calls that fail while their handler works counts, and what it advises. */
+export interface SingleCalls {
+  readonly count: number
+  /** Whether fewer calls may have failed for this long. */
+  readonly isUpperBound: boolean
+  readonly fix: readonly ActionText[]
+}
+
+/** For paused calls of one service. */
+export const pausedCalls = (all: readonly FailingCalls[], facts: FailureFacts): SingleCalls => {
+  const earlier = all.filter((calls) => isOnEarlierDeployment(calls, facts))
+  const current = all.filter((calls) => !earlier.includes(calls))
+  return {
+    count: countOf(all),
+    isUpperBound: false,
+    fix: [
+      inspect,
+      ...noteOnPins(current),
+      ...stepToResume('Then resume', current, facts),
+      ...(earlier.length === 0 ? [] : stepsToLatest(chosenFailing(earlier, facts))),
+      ...stepToResume('If you have fixed the earlier deployment instead, resume', earlier, facts),
+      stepToKill(hopeless, chosenFailing(all, facts)),
+    ],
+  }
+}
+
+/** For retried calls of one service. Those that began to fail within `maxSeconds` may still succeed, and are left out. */
+export const retriedCalls = (
+  all: readonly FailingCalls[],
+  facts: FailureFacts,
+  maxSeconds: number,
+): SingleCalls => {
+  const earlier = all.filter((calls) => isOnEarlierDeployment(calls, facts))
+  const current = all.filter((calls) => !earlier.includes(calls))
+  const youngOf = ({ newestSeconds }: FailingCalls) => newestSeconds.filter((age) => age < maxSeconds).length
+  const young = current.reduce((sum, calls) => sum + youngOf(calls), 0)
+  const left = chosenFailing(earlier, facts)
+  const lasting =
+    young === 0 ? chosenFailing(current, facts) : failingFor(maxSeconds, chosenFailing(current, facts))
+  return {
+    count: countOf(all) - young,
+    isUpperBound: current.some((calls) => youngOf(calls) === calls.newestSeconds.length),
+    fix: [
+      inspect,
+      ...(current.length === 0 ? [] : [...noteOnPins(current), stepToKill(hopeless, lasting)]),
+      ...(earlier.length === 0 ? [] : [...stepsToLatest(left), stepToKill('Otherwise', left)]),
+    ],
+  }
+}
+
+/** For calls of one service whose error is over. */
+export const waitingCalls = (all: readonly FailingCalls[], facts: FailureFacts): SingleCalls => ({
+  count: countOf(all),
+  isUpperBound: false,
+  fix: stepToResume('The next attempt starts by itself. To start it now, resume', all, facts),
+})
+
+/** The step that resumes these calls, or retries them at once; none if there are no calls. `verb` is the beginning of its sentence. */
+export const stepToResume = (
+  verb: string,
+  all: readonly FailingCalls[],
+  facts: FailureFacts,
+): readonly ActionText[] => {
+  if (all.length === 0) return []
+  const { selection, named } = chosenFailing(all, facts)
+  const calls = all[0]?.status === 'paused' ? named.replace(/calls?$/, 'paused $&') : named
+  return [{ text: `${verb} ${calls}:`, command: changeCalls('resume', selection) }]
+}
+
+const hopeless = 'If no fix is possible'
+
+/** Ages are rounded to a tenth of a second. */
+const failingFor = (seconds: number, { selection }: Chosen): Chosen => ({
+  selection:
+    'ids' in selection || selection.asOf == null
+      ? selection
+      : { ...selection, asOf: new Date(Date.parse(selection.asOf) - seconds * 1_000 + 50).toISOString() },
+  named: `the calls that have failed for ${seconds} s or more`,
+  them: 'them',
+})

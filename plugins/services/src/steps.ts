@@ -1,0 +1,66 @@
+import { type ActionDraft, type ActionText, counted } from '@restate-preflight/core'
+import { type CallQuery, type CallSelection, changeCalls, invokedStatuses, selectionOf, stepsToMove } from '@restate-preflight/core/host'
+import type { Calls, FailingCalls, InvocationCounts, InvocationStatus } from '@restate-preflight/core/model'
+import { countOf } from './calls.ts'
+
+/** Calls that a step changes, with the words for them. */
+export interface Chosen {
+  readonly selection: CallSelection
+  /** `the call`, `the 24 calls`. */
+  readonly named: string
+  readonly them: 'it' | 'them'
+}
+
+/** The calls of these groups, which `query` must describe. */
+export const chosen = (groups: readonly Calls[], query: CallQuery): Chosen => {
+  const [count, selection] = [countOf(groups), selectionOf(groups, query)]
+  return count === 1
+    ? { selection, named: 'the call', them: 'it' }
+    : { selection, named: `the ${counted(count, 'call')}`, them: 'them' }
+}
+
+/** The calls of some entries of `facts.failingCalls`. Other entries can have the same handler and deployment, but another error code. */
+export const chosenFailing = (
+  groups: readonly FailingCalls[],
+  facts: { readonly failing: readonly FailingCalls[]; readonly invocations: InvocationCounts },
+): Chosen => {
+  const keyOf = ({ service, handler, deployment }: Calls) => `${service}/${handler} ${deployment}`
+  const [own, places, kinds] = [
+    new Set(groups),
+    new Set(groups.map(keyOf)),
+    new Set(groups.map(({ status }) => status)),
+  ]
+  const isShared = facts.failing.some(
+    (one) => !own.has(one) && places.has(keyOf(one)) && kinds.has(one.status),
+  )
+  return chosen(groups, {
+    places: groups,
+    failing: true,
+    statuses: [...kinds].flatMap((kind): readonly InvocationStatus[] =>
+      kind === 'paused' ? [kind] : invokedStatuses,
+    ),
+    asOf: facts.invocations.now,
+    ...(isShared && { codes: groups.map(({ code }) => code) }),
+  })
+}
+
+/** The steps for calls that are pinned to a deployment that is no longer the latest. */
+export const stepsToLatest = ({ selection, named, them }: Chosen): readonly ActionText[] =>
+  stepsToMove(
+    `The latest deployment does not get calls that are pinned to an earlier one. If its code can replay ${named}, move ${them} there`,
+    selection,
+  )
+
+/** The last resort. `condition` is the beginning of its sentence. */
+export const stepToKill = (condition: string, { selection, named, them }: Chosen): ActionDraft => ({
+  text: `${condition}, kill ${named}. This does not undo what ${them === 'it' ? 'it has' : 'they have'} done:`,
+  command: changeCalls('kill', selection),
+})
+
+/** What to know about a fix while calls are pinned to the latest deployment; nothing if none is. */
+export const noteOnPins = (groups: readonly Calls[]): readonly ActionText[] =>
+  groups.some(({ deployment }) => deployment !== null)
+    ? [
+        'If the fix gets a new address, calls that have started stay pinned to this deployment. Register the fix, and run this check again for the commands that move them.',
+      ]
+    : []
