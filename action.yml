@@ -1,5 +1,5 @@
 name: restate-preflight
-description: Checks whether it is safe to deploy to a Restate cluster or to register a service, and fails the job if it is not.
+description: Checks a Restate cluster before a deployment and a service after it, and fails the job if something breaks.
 author: restate-preflight
 
 inputs:
@@ -33,8 +33,44 @@ inputs:
   assume-role-arn:
     description: Role with which Restate calls the Lambda function.
     default: ''
+  used-within:
+    description: Protect the callers that have called within this time, for example 1h.
+    default: ''
+  gcp-id-token:
+    description: Whether Restate sends a Google ID token to the endpoint.
+    default: 'false'
+  gcp-audience:
+    description: Audience of the Google ID token.
+    default: ''
+  gcp-impersonate-service-account:
+    description: Service account that the Google ID token is for.
+    default: ''
+  tunnel-name:
+    description: Tunnel through which Restate Cloud reaches the endpoint.
+    default: ''
+  metadata:
+    description: Metadata of the deployment, one NAME=VALUE on each line.
+    default: ''
+  breaking:
+    description: Whether the registration will use --breaking.
+    default: 'false'
+  force:
+    description: Whether the registration will use --force.
+    default: 'false'
+  verify:
+    description: Instead of running checks, watch the calls of the deployment with this ID, URL or ARN, and compare them with the one before.
+    default: ''
+  for:
+    description: How long to watch the calls at most, for example 5m.
+    default: ''
+  min-calls:
+    description: Number of calls that must have ended on the deployment.
+    default: ''
+  remove:
+    description: Instead of running checks, ask whether the deployment with this ID, URL or ARN can be removed.
+    default: ''
   wait:
-    description: How long to wait until the deployment can be registered, for example 5m.
+    description: How long to wait until the deployment can be registered or removed, for example 5m.
     default: ''
   profile:
     description: Built-in or configured profile, for example pre-deploy.
@@ -93,10 +129,16 @@ outputs:
     description: Share of the applicable checks that could run, from 0 to 1.
     value: ${{ steps.check.outputs.coverage }}
   answer:
-    description: With register or manifest, yes, no or unknown. Empty otherwise.
+    description: With register, manifest or remove, yes, no, not-now or unknown. Empty otherwise.
     value: ${{ steps.check.outputs.answer }}
+  result:
+    description: With verify, passed, failed or inconclusive. Empty otherwise.
+    value: ${{ steps.check.outputs.result }}
+  previous:
+    description: With verify, the ID of the deployment that was replaced. Empty if there is none, or more than one.
+    value: ${{ steps.check.outputs.previous }}
   exit-code:
-    description: 0 passed or yes, 1 findings, 2 invalid usage, 3 inconclusive or unknown, 5 no, 130 or 143 interrupted.
+    description: 0 passed or yes, 1 failed, 2 invalid usage, 3 inconclusive or unknown, 4 not now, 5 no, 130 or 143 interrupted.
     value: ${{ steps.check.outputs.exit-code }}
   report:
     description: Path of the JSON report. Empty if there is none.
@@ -127,6 +169,18 @@ runs:
         INPUT_EXTRA_HEADERS: ${{ inputs.extra-headers }}
         INPUT_USE_HTTP1: ${{ inputs.use-http1 }}
         INPUT_ASSUME_ROLE_ARN: ${{ inputs.assume-role-arn }}
+        INPUT_USED_WITHIN: ${{ inputs.used-within }}
+        INPUT_GCP_ID_TOKEN: ${{ inputs.gcp-id-token }}
+        INPUT_GCP_AUDIENCE: ${{ inputs.gcp-audience }}
+        INPUT_GCP_IMPERSONATE_SERVICE_ACCOUNT: ${{ inputs.gcp-impersonate-service-account }}
+        INPUT_TUNNEL_NAME: ${{ inputs.tunnel-name }}
+        INPUT_METADATA: ${{ inputs.metadata }}
+        INPUT_BREAKING: ${{ inputs.breaking }}
+        INPUT_FORCE: ${{ inputs.force }}
+        INPUT_VERIFY: ${{ inputs.verify }}
+        INPUT_FOR: ${{ inputs.for }}
+        INPUT_MIN_CALLS: ${{ inputs.min-calls }}
+        INPUT_REMOVE: ${{ inputs.remove }}
         INPUT_WAIT: ${{ inputs.wait }}
         INPUT_PROFILE: ${{ inputs.profile }}
         INPUT_SELECT: ${{ inputs.select }}

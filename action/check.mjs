@@ -1,8 +1,8 @@
 /**
- * Runs `restate-preflight check`, or `can-i register`: annotations, a summary on the page of the run, the page that people read in the log,
+ * Runs `restate-preflight check`, `can-i` or `verify`: annotations, a summary on the page of the run, the page that people read in the log,
  * and a report. Never fails by what was found: the last step of the action does.
  * Environment: RUNNER_TEMP, GITHUB_OUTPUT, GITHUB_STEP_SUMMARY, PREFLIGHT (the folder of the installation), INPUT_*. Outputs: verdict,
- * grade, coverage, answer, exit-code, report.
+ * grade, coverage, answer, result, previous, exit-code, report.
  */
 import { spawnSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
@@ -26,6 +26,12 @@ const flags = Object.entries({
   MANIFEST: 'manifest',
   ACCEPT: 'accept',
   ASSUME_ROLE_ARN: 'assume-role-arn',
+  USED_WITHIN: 'used-within',
+  GCP_AUDIENCE: 'gcp-audience',
+  GCP_IMPERSONATE_SERVICE_ACCOUNT: 'gcp-impersonate-service-account',
+  TUNNEL_NAME: 'tunnel-name',
+  FOR: 'for',
+  MIN_CALLS: 'min-calls',
   WAIT: 'wait',
   FROM: 'from',
   SELECT: 'select',
@@ -43,23 +49,42 @@ const flags = Object.entries({
   return value === '' ? [] : [`--${flag}=${value}`]
 })
 
+/** Inputs with a value on each line, and those that are true or false. */
+const lists = Object.entries({ EXTRA_HEADERS: 'extra-header', METADATA: 'metadata' }).flatMap(
+  ([name, flag]) =>
+    input(name)
+      .split(/\s*\n\s*/)
+      .filter((line) => line !== '')
+      .map((line) => `--${flag}=${line}`),
+)
+const switches = Object.entries({
+  USE_HTTP1: 'use-http1.1',
+  GCP_ID_TOKEN: 'gcp-id-token',
+  BREAKING: 'breaking',
+  FORCE: 'force',
+}).flatMap(([name, flag]) => (input(name) === 'true' ? [`--${flag}`] : []))
+
+/** The commands, with the inputs that select them. The first input is the operand. The last command is the default. */
+const commands = [
+  { words: ['can-i', 'register'], inputs: ['REGISTER', 'MANIFEST'] },
+  { words: ['verify', '--output=github'], inputs: ['VERIFY'] },
+  { words: ['can-i', 'remove', 'deployment'], inputs: ['REMOVE'] },
+  { words: ['check', '--output=github'], inputs: ['PROFILE'] },
+]
+const selected = commands.filter(({ inputs }) => inputs.some((name) => input(name) !== ''))
+const [command = commands.at(-1)] = selected
+
 const folder = mkdtempSync(join(env.RUNNER_TEMP, 'restate-preflight-report-'))
 const report = join(folder, 'report.json')
 const page = join(folder, 'page.txt')
-const profile = input('PROFILE')
 const sarif = input('SARIF')
-const address = input('REGISTER')
 const token = input('ADMIN_TOKEN')
-const isQuestion = address !== '' || input('MANIFEST') !== ''
-const headers = input('EXTRA_HEADERS')
-  .split(/\s*\n\s*/)
-  .filter((line) => line !== '')
-const operand = isQuestion ? address : profile
+const operand = input(command.inputs[0])
 const args = [
-  ...(isQuestion ? ['can-i', 'register'] : ['check', '--output=github']),
+  ...command.words,
   ...flags,
-  ...headers.map((header) => `--extra-header=${header}`),
-  ...(input('USE_HTTP1') === 'true' ? ['--use-http1.1'] : []),
+  ...lists,
+  ...switches,
   `--output=json=${report}`,
   `--output=pretty=${page}`,
   ...(sarif === '' ? [] : [`--output=sarif=${sarif}`]),
@@ -73,14 +98,17 @@ const check = () => {
     console.error('The inputs "addresses" and "address" have the same meaning. Use only one of them.')
     return usageError
   }
-  if (isQuestion && profile !== '') {
-    console.error('The input "profile" is for checks, not for a registration. Use a step for each.')
+  if (selected.length > 1) {
+    const names = selected.map(({ inputs }) => `"${inputs.find((name) => input(name) !== '').toLowerCase()}"`)
+    console.error(`The inputs ${names.join(' and ')} select different commands. Use a step for each.`)
     return usageError
   }
   const { status, error } = spawnSync(join(bin, 'restate-preflight'), args, {
     env: {
       ...env,
       ...(token === '' ? {} : { RESTATE_AUTH_TOKEN: token }),
+      // The token belongs to the input, whatever URL the job has in its environment.
+      ...(token === '' || input('ADMIN_URL') === '' ? {} : { RESTATE_ADMIN_URL: input('ADMIN_URL') }),
       PATH: `${bin}${delimiter}${env.PATH ?? ''}`,
     },
     stdio: ['ignore', 'inherit', 'inherit'],
@@ -97,7 +125,7 @@ if (existsSync(page)) {
   stdout.write(`::stop-commands::${mark}\n${readFileSync(page, 'utf8')}\n::${mark}::\n`)
 }
 
-/** `check` writes its annotations and its summary itself. The texts contain names from the cluster, which must stay text. */
+/** The other commands write their annotations and their summary themselves. The texts contain names from the cluster, which must stay text. */
 const showAnswer = () => {
   const lines = readFileSync(page, 'utf8').trimEnd().split('\n')
   appendFileSync(
@@ -108,13 +136,30 @@ const showAnswer = () => {
   if (exitCode !== 0) stdout.write(`::error title=restate-preflight::${message}\n`)
 }
 
-if (existsSync(report)) {
-  const { verdict = '', grade, coverage = '', answer = '' } = JSON.parse(readFileSync(report, 'utf8'))
-  if (isQuestion) showAnswer()
-  setOutputs({ verdict, grade: grade?.letter ?? '', coverage, answer, 'exit-code': exitCode, report })
-} else {
+const hasReport = existsSync(report)
+if (!hasReport) {
   const meaning = `nothing was checked (exit code ${exitCode}); see the log of this step`
   stdout.write(`::error title=restate-preflight::${meaning}\n`)
   appendFileSync(env.GITHUB_STEP_SUMMARY, `❌ restate-preflight: ${meaning}\n`)
-  setOutputs({ verdict: '', grade: '', coverage: '', answer: '', 'exit-code': exitCode, report: '' })
+} else if (command.words[0] === 'can-i') {
+  showAnswer()
 }
+
+const {
+  verdict = '',
+  grade,
+  coverage = '',
+  answer = '',
+  result = '',
+  previous = [],
+} = hasReport ? JSON.parse(readFileSync(report, 'utf8')) : {}
+setOutputs({
+  verdict,
+  grade: grade?.letter ?? '',
+  coverage,
+  answer,
+  result,
+  previous: previous.length === 1 ? previous[0] : '',
+  'exit-code': exitCode,
+  report: hasReport ? report : '',
+})

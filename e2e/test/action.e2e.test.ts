@@ -54,7 +54,16 @@ describe('the action', () => {
     })
     expect({ exitCode, outputs: { ...outputs, report: '' } }).toEqual({
       exitCode: 0,
-      outputs: { verdict: 'ok', grade: 'A', coverage: '1', answer: '', 'exit-code': '0', report: '' },
+      outputs: {
+        verdict: 'ok',
+        grade: 'A',
+        coverage: '1',
+        answer: '',
+        result: '',
+        previous: '',
+        'exit-code': '0',
+        report: '',
+      },
     })
     expect(JSON.parse(await readFile(outputs['report'] ?? '', 'utf8'))).toMatchObject({ verdict: 'ok' })
     expect(summary).toContain('restate-preflight')

@@ -13,7 +13,13 @@ import {
   serveServices,
   startCluster,
 } from '@restate-preflight/local-cluster'
-import { createEndpointHandler, object, type ObjectContext, service } from '@restatedev/restate-sdk'
+import {
+  createEndpointHandler,
+  object,
+  type ObjectContext,
+  service,
+  TerminalError,
+} from '@restatedev/restate-sdk'
 import { createEndpointHandler as lambdaHandler } from '@restatedev/restate-sdk/lambda'
 import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, inject, it, vi } from 'vitest'
@@ -250,15 +256,18 @@ describe('behind a proxy that requires a token', () => {
     expect(seen).toEqual(new Set(['Bearer key_0ther', undefined]))
   })
 
-  it('the action gates a service deployment', async () => {
-    const action = await readAction()
-    const done = new Map([['install', new Map([['folder', inject('installation')]])]])
-    const run = (inputs: Readonly<Record<string, string>>) =>
-      runAction(action, { 'admin-url': proxyUrl, 'admin-token': token, ...inputs }, inject('installation'), {
-        done,
-      })
+  const runWith = async (inputs: Readonly<Record<string, string>>) =>
+    runAction(
+      await readAction(),
+      { 'admin-url': proxyUrl, 'admin-token': token, ...inputs },
+      inject('installation'),
+      {
+        done: new Map([['install', new Map([['folder', inject('installation')]])]]),
+      },
+    )
 
-    const refused = await run({ register: harmful })
+  it('the action gates a service deployment', async () => {
+    const refused = await runWith({ register: harmful })
     expect(refused).toMatchObject({ exitCode: 5, outputs: { answer: 'no', verdict: '' } })
     expect(refused.logs['check']).toMatch(
       /^::error title=restate-preflight::✗ No: the private service Ledger .*%0A/m,
@@ -267,29 +276,64 @@ describe('behind a proxy that requires a token', () => {
     expect(JSON.stringify(refused) + (await readFile(refused.outputs['report'] ?? '', 'utf8'))).not.toContain(
       token,
     )
-    expect(await run({ register: harmless, 'extra-headers': 'a=1\nb=2\n' })).toMatchObject({
+    expect(await runWith({ register: harmless, 'extra-headers': 'a=1\nb=2\n' })).toMatchObject({
       exitCode: 0,
       outputs: { answer: 'yes' },
     })
-    const denied = await run({ register: harmless, 'admin-token': '' })
+    const denied = await runWith({ register: harmless, 'admin-token': '' })
     expect(denied).toMatchObject({ exitCode: 3, outputs: { answer: 'unknown' } })
     expect(denied.summary).toContain('RP4020')
   })
 
-  it('the GitLab recipe gates a service deployment', async () => {
+  /** The exit code of a job of the recipe. GitLab ends a job at the first command that fails. */
+  const gitlabJob = async (name: string, SERVICE_URL: string, RESTATE_AUTH_TOKEN = token) => {
     const recipe = await readFile(join(repository, 'docs/examples/recipes/gitlab-ci-service.yml'), 'utf8')
-    const { preflight: job } = parse(recipe) as { readonly preflight: { readonly script: readonly [string] } }
-    const script = job.script[0].replace(/^npx --yes --package \S+\.tgz /, '')
-    const exitCodeFor = async (SERVICE_URL: string, RESTATE_AUTH_TOKEN: string) => {
-      const PATH = `${dirname(binary())}:${process.env['PATH']}`
-      const env = { PATH, RESTATE_ADMIN_URL: proxyUrl, RESTATE_AUTH_TOKEN, SERVICE_URL }
-      return (await execa('sh', ['-c', script], { cwd: inject('installation'), env, reject: false })).exitCode
-    }
-    expect(await exitCodeFor(harmless, 'wrong')).toBe(3)
-    expect(await exitCodeFor(harmless, token)).toBe(0)
-    expect(await exitCodeFor(harmful, token)).toBe(5)
+    const jobs = parse(recipe) as Readonly<Record<string, { readonly script: readonly [string] }>>
+    const script = (jobs[name]?.script[0] ?? 'false').replaceAll(
+      /npx --yes (--package \S+\.tgz |@restatedev\/)/g,
+      '',
+    )
+    const PATH = `${dirname(binary())}:${dirname(restateBinary())}:${process.env['PATH']}`
+    const env = { PATH, RESTATE_ADMIN_URL: proxyUrl, RESTATE_AUTH_TOKEN, SERVICE_URL }
+    return (await execa('sh', ['-ec', script], { cwd: inject('installation'), env, reject: false })).exitCode
+  }
+
+  it('the GitLab recipe gates a service deployment', async () => {
+    expect(await gitlabJob('preflight', harmless, 'wrong')).toBe(3)
+    expect(await gitlabJob('preflight', harmless)).toBe(0)
+    expect(await gitlabJob('preflight', harmful)).toBe(5)
     expect(JSON.parse(await readFile(fixture('answer.json'), 'utf8'))).toMatchObject({
       rule: 'setting-reset',
     })
+  })
+
+  it('the GitLab recipe and the action cover the whole way', async () => {
+    const price = async (get: () => Promise<undefined>) =>
+      (await serve(service({ name: 'Price', handlers: { get } }))).uri
+    const calls = () => Promise.allSettled(Array.from({ length: 20 }, () => developer.call('Price/get')))
+    const first = await developer.register({ uri: await price(nothing) })
+    await send('Price/get')
+    await calls()
+
+    const good = await price(nothing)
+    expect([await gitlabJob('preflight', good), await gitlabJob('register', good)]).toEqual([0, 0])
+    await calls().then(calls)
+    expect(await gitlabJob('verify', good)).toBe(0)
+    expect(await runWith({ verify: good })).toMatchObject({ outputs: { result: 'passed', previous: first } })
+    expect(await runWith({ remove: first, wait: '1m' })).toMatchObject({
+      exitCode: 0,
+      outputs: { answer: 'yes' },
+    })
+    expect(await gitlabJob('remove', good)).toBe(0)
+    await expect(developer.admin('GET', `/deployments/${first}`)).rejects.toThrow('404')
+
+    const bad = await price(() => Promise.reject(new TerminalError('no price')))
+    await developer.register({ uri: bad })
+    await calls()
+    const failed = await runWith({ verify: bad, for: '1m', 'min-calls': '5' })
+    expect(failed).toMatchObject({ exitCode: 1, outputs: { result: 'failed' } })
+    expect(failed.logs['check']).toMatch(/^::error title=Price\/get::Revision 3: .*no price$/m)
+    expect(failed.summary).toContain('To roll back, run the code of revision 2')
+    expect(await runWith({ verify: bad, register: bad })).toMatchObject({ exitCode: 2 })
   })
 })

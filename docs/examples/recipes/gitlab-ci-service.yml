@@ -1,6 +1,6 @@
-# Registers a new version of a service only if that breaks no call and resets no setting. The runner needs only the Admin API.
+# Deploys a new version of a service: asks, registers, verifies, and removes the old deployment. The runner needs only the Admin API.
 # Set RESTATE_AUTH_TOKEN as a masked CI/CD variable. The package file of restate-preflight is committed to the repository.
-stages: [start, gate, register]
+stages: [start, gate, register, verify, remove]
 
 variables:
   RESTATE_ADMIN_URL: https://restate.example.com:9070
@@ -26,3 +26,26 @@ register:
   image: node:24
   script:
     - npx --yes @restatedev/restate deployments register --yes "$SERVICE_URL"
+
+# If it fails, its log has the steps to roll back, and the old deployment stays.
+verify:
+  stage: verify
+  image: node:24
+  script:
+    - npx --yes --package ./restate-preflight-0.1.0.tgz restate-preflight verify "$SERVICE_URL" -o pretty -o json=verify.json -o junit=verify.xml
+  artifacts:
+    when: always
+    paths: [verify.json]
+    reports:
+      junit: verify.xml
+
+# Afterwards, stop the endpoint of the old deployment.
+remove:
+  stage: remove
+  image: node:24
+  script:
+    - |
+      for id in $(node -p 'require("./verify.json").previous.join(" ")'); do
+        npx --yes --package ./restate-preflight-0.1.0.tgz restate-preflight can-i remove deployment "$id" --wait 50m
+        npx --yes @restatedev/restate deployments remove --yes "$id"
+      done

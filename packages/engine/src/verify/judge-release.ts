@@ -129,6 +129,12 @@ export const judgeRelease = (snapshot: Snapshot, release: Release, minCalls: num
     rule: hasBefore ? 'no-worse' : 'works',
     because: hasBefore ? `${subject} does no worse than ${earlier}` : `${subject} works`,
     notes,
+    nextSteps: release.previous.map((old) =>
+      toAction({
+        text: 'Before you remove the old deployment, wait for its calls:',
+        command: preflight('can-i', 'remove', 'deployment', old, '--wait', '1h'),
+      }),
+    ),
     waitsFor:
       rare.length > 0 && isOver !== true && ageSecondsOf(snapshot, release) < graceSeconds
         ? `${targetsOf(rare)} ${rare.length === 1 ? 'has' : 'have'} had few calls`

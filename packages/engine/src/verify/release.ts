@@ -6,6 +6,8 @@ import { findDeployment } from '../deployments/judge-removal.ts'
 /** A deployment, with those around it. */
 export interface Release {
   readonly deployment: Deployment
+  /** The deployments that it has replaced, if no service has one of them as its latest. */
+  readonly previous: readonly string[]
   /** From this time until the registration, calls show best what is usual now. */
   readonly recentSince: Instant
   readonly services: readonly ServiceOfRelease[]
@@ -28,14 +30,20 @@ export const releaseIn = (all: readonly Deployment[], word: string | null): Rele
   const deployment = word === null ? all.at(-1) : findDeployment(all, word)
   if (deployment === undefined) throw new PreflightError('RP1052', 'No deployment is registered.')
   const index = all.indexOf(deployment)
+  const services = deployment.services.map((name) => ({
+    name,
+    earlier: all.findLast((one, at) => at < index && one.services.includes(name)),
+    later: all.find((one, at) => at > index && one.services.includes(name)),
+  }))
+  const latest = new Map(all.flatMap((one) => one.services.map((name) => [name, one.id])))
+  const inUse = new Set(latest.values())
   return {
     deployment,
+    previous: [...new Set(services.flatMap(({ earlier }) => earlier?.id ?? []))].filter(
+      (id) => !inUse.has(id),
+    ),
     recentSince: new Date(Date.parse(deployment.createdAt) - recentMs).toISOString(),
-    services: deployment.services.map((name) => ({
-      name,
-      earlier: all.findLast(({ services }, at) => at < index && services.includes(name)),
-      later: all.find(({ services }, at) => at > index && services.includes(name)),
-    })),
+    services,
   }
 }
 

@@ -19,6 +19,8 @@ export interface VerifyReport {
   readonly cluster: { readonly versions: readonly string[] }
   /** Null if the deployments could not be read. */
   readonly deployment: Pick<Deployment, 'id' | 'address' | 'createdAt'> | null
+  /** The IDs of the deployments that it has replaced as the latest of all their services. They can be removed once their calls have ended. */
+  readonly previous: readonly string[]
   readonly result: 'passed' | 'failed' | 'inconclusive'
   /** The name of the rule that gave the result, for example `does-worse`. */
   readonly rule: string

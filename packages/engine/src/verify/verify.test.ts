@@ -266,6 +266,16 @@ describe('verify', () => {
     })
   })
 
+  it('offers the previous deployment for removal, unless another service still needs it', async () => {
+    const healthy = () => released({ ended: [old(900), fresh(20)] })
+    expect(await verified([healthy()])).toMatchObject({
+      previous: ['dp_1'],
+      nextSteps: [{ command: 'restate-preflight can-i remove deployment dp_1 --wait 1h' }],
+    })
+    const shared = healthy().set(facts.deployments, [{ ...first, services: ['Cart', 'Mail'] }, second])
+    expect(await verified([shared])).toMatchObject({ exitCode: 0, previous: [], nextSteps: [] })
+  })
+
   it('names a missing retention', async () => {
     expect((await verified([released({ journalRetention: '0s' })])).notes).toEqual([
       'Restate does not retain the ended calls of Cart. Set a journal retention.',

@@ -18,7 +18,11 @@ export interface VerifyInput extends DriveInput<VerifyProgress> {
   readonly forMs: number
   readonly minCalls: number
   /** Adds the fact `deploymentCalls` to a snapshot. */
-  readonly withCalls: (snapshot: Snapshot, request: DeploymentCallsRequest, signal: AbortSignal) => Promise<Snapshot>
+  readonly withCalls: (
+    snapshot: Snapshot,
+    request: DeploymentCallsRequest,
+    signal: AbortSignal,
+  ) => Promise<Snapshot>
 }
 
 /** Why the run goes on, as a clause after "because", and the milliseconds that are left. */
@@ -34,7 +38,10 @@ export interface VerifyProgress {
 export const verify = async (input: VerifyInput): Promise<VerifyReport> => {
   const { tool, source, signal, clock, forMs, minCalls } = input
   const startedMs = clock.now()
-  const first = await source.collect({ ...fullRequest([...everyRunReads, facts.adminApi, facts.deployments]), signal })
+  const first = await source.collect({
+    ...fullRequest([...everyRunReads, facts.adminApi, facts.deployments]),
+    signal,
+  })
   const registry = factOf(first, facts.deployments)
   const finish = ({ waitsFor: _, ...judgement }: Judgement, release?: Release): VerifyReport => {
     const api = valueOf(first, facts.adminApi)
@@ -51,6 +58,7 @@ export const verify = async (input: VerifyInput): Promise<VerifyReport> => {
       },
       cluster: { versions: api === undefined ? [] : [api.version] },
       deployment: release === undefined ? null : { id, address, createdAt },
+      previous: release?.previous ?? [],
       exitCode: signalExitCode(abortCause(signal)) ?? exitCodes[judgement.result],
       ...judgement,
     }
