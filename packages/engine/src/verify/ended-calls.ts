@@ -8,8 +8,8 @@ export interface EndedCalls {
   readonly after: Share
   /** The errors of the release. Those that the revision before did not have come first. */
   readonly errors: readonly string[]
-  /** Whether the handler was called in the minute before the registration. */
-  readonly wasInUse: boolean
+  /** The number of calls in the minute before the registration. */
+  readonly lastMinute: number
 }
 
 /** Fewer recent calls say too little about the usual share of failures. */
@@ -21,7 +21,7 @@ const minRecentCalls = 100
  */
 export const endedCallsIn = (
   all: readonly EndedInPeriod[],
-  { deployment: { id, createdAt }, recentSince }: Release,
+  { deployment: { id, createdAt }, recentSince, lastMinuteSince }: Release,
   { earlier, later }: ServiceOfRelease,
   previous: string | undefined,
 ): EndedCalls => {
@@ -44,7 +44,7 @@ export const endedCallsIn = (
       .toSorted((a, b) => b.failed - a.failed)
       .flatMap(({ errors }) => errors)
       .sort((a, b) => Number(known.has(kindOf(a))) - Number(known.has(kindOf(b)))),
-    wasInUse: before.some(({ lastAt }) => Date.parse(lastAt) > Date.parse(createdAt) - 60_000),
+    lastMinute: shareOf(all.filter(({ lastAt }) => lastAt >= lastMinuteSince && lastAt < createdAt)).calls,
   }
 }
 

@@ -17,8 +17,8 @@ export interface HandlerCalls extends Pick<OpenInRelease, 'retried' | 'retriedWi
   readonly endedWithError: number
   /** The error that describes the failures of the release best. */
   readonly error: string | null
-  /** Whether it was called in the minute before the registration. */
-  readonly wasInUse: boolean
+  /** The number of calls in the minute before the registration. */
+  readonly lastMinute: number
   /** Whether Restate retains its ended calls. */
   readonly isRetained: boolean
   /** How many calls must fail, from the setting `outages`. */
@@ -76,7 +76,7 @@ export const handlerCallsOf = (snapshot: Snapshot, release: Release): readonly H
         retriedWith,
         stalled,
         error,
-        wasInUse: ended.wasInUse,
+        lastMinute: ended.lastMinute,
         isRetained,
         minFailures: limit.calls,
       }

@@ -37,7 +37,7 @@ export const verifyFacts: readonly FactDefinition<unknown, 'cluster'>[] = [
   facts.failingCalls,
 ]
 
-/** A busy handler must not pass a release alone. For this time after the registration, each one in use may collect this many calls. */
+/** A busy handler must not pass a release alone. For this time after the registration, each one that can expect enough calls to fail may collect this many. */
 const graceSeconds = 20
 const callsOfEach = 10
 
@@ -117,10 +117,10 @@ export const judgeRelease = (snapshot: Snapshot, release: Release, minCalls: num
       `only ${calls} of ${counted(minCalls, 'call')} ${calls === 1 ? 'has' : 'have'} ended`,
     )
 
-  const rare = all.filter(
-    ({ wasInUse, succeeded, after }) =>
-      wasInUse && succeeded + after.failed < Math.min(callsOfEach, minCalls),
-  )
+  const rare = all.filter(({ lastMinute, succeeded, after, minFailures }) => {
+    const expected = Math.floor((lastMinute * graceSeconds) / 60)
+    return expected >= minFailures && succeeded + after.failed < Math.min(expected, callsOfEach, minCalls)
+  })
   const hasBefore = handlers.some(({ before, after }) => (before?.calls ?? 0) > 0 && after.calls > 0)
   const { subject, earlier } = namesOf(snapshot, release)
   return {

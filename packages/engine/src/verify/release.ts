@@ -10,6 +10,8 @@ export interface Release {
   readonly previous: readonly string[]
   /** From this time until the registration, calls show best what is usual now. */
   readonly recentSince: Instant
+  /** The minute from this time shows which handlers are in use. */
+  readonly lastMinuteSince: Instant
   readonly services: readonly ServiceOfRelease[]
 }
 
@@ -19,8 +21,6 @@ export interface ServiceOfRelease {
   readonly earlier: Deployment | undefined
   readonly later: Deployment | undefined
 }
-
-const recentMs = 15 * 60_000
 
 /**
  * The deployment with this ID or address, or else the newest. `all` is sorted by age.
@@ -35,6 +35,8 @@ export const releaseIn = (all: readonly Deployment[], word: string | null): Rele
     earlier: all.findLast((one, at) => at < index && one.services.includes(name)),
     later: all.find((one, at) => at > index && one.services.includes(name)),
   }))
+  const minutesBefore = (minutes: number): Instant =>
+    new Date(Date.parse(deployment.createdAt) - minutes * 60_000).toISOString()
   const latest = new Map(all.flatMap((one) => one.services.map((name) => [name, one.id])))
   const inUse = new Set(latest.values())
   return {
@@ -42,17 +44,29 @@ export const releaseIn = (all: readonly Deployment[], word: string | null): Rele
     previous: [...new Set(services.flatMap(({ earlier }) => earlier?.id ?? []))].filter(
       (id) => !inUse.has(id),
     ),
-    recentSince: new Date(Date.parse(deployment.createdAt) - recentMs).toISOString(),
+    recentSince: minutesBefore(15),
+    lastMinuteSince: minutesBefore(1),
     services,
   }
 }
 
 /** What has to be read to tell the calls of a release from those of its neighbors. */
-export const requestFor = ({ deployment, recentSince, services }: Release): DeploymentCallsRequest => {
+export const requestFor = ({
+  deployment,
+  recentSince,
+  lastMinuteSince,
+  services,
+}: Release): DeploymentCallsRequest => {
   const neighbors = services.flatMap(({ earlier, later }) => [earlier ?? [], later ?? []].flat())
   return {
     services: deployment.services,
     deployments: [...new Set([deployment.id, ...services.flatMap(({ earlier }) => earlier?.id ?? [])])],
-    times: [...new Set([recentSince, ...[deployment, ...neighbors].map(({ createdAt }) => createdAt)])],
+    times: [
+      ...new Set([
+        recentSince,
+        lastMinuteSince,
+        ...[deployment, ...neighbors].map(({ createdAt }) => createdAt),
+      ]),
+    ],
   }
 }
