@@ -53,6 +53,7 @@ const proofs = files(
   'single-node',
   'starved-nodes',
   'verify',
+  'whole-deployment',
 )
 
 /** They start first, so that none of them runs alone at the end. See the durations that `npm test` prints. */

@@ -1,32 +1,23 @@
 import { once } from 'node:events'
-import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { dirname, join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import {
   type Developer,
   developerAt,
   type LocalNode,
-  restateBinary,
   serveEndpoint,
   serveServices,
   startCluster,
 } from '@restate-preflight/local-cluster'
-import {
-  createEndpointHandler,
-  object,
-  type ObjectContext,
-  service,
-  TerminalError,
-} from '@restatedev/restate-sdk'
+import { createEndpointHandler, object, type ObjectContext, service } from '@restatedev/restate-sdk'
 import { createEndpointHandler as lambdaHandler } from '@restatedev/restate-sdk/lambda'
 import { execa } from 'execa'
-import { afterAll, beforeAll, describe, expect, inject, it, vi } from 'vitest'
-import { parse } from 'yaml'
-import { readAction, repository, runAction } from '../src/action-runner.ts'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { followAdvice } from '../src/advice.ts'
-import { binary, fixture, preflight } from '../src/preflight.ts'
+import { pipelinesFor } from '../src/pipelines.ts'
+import { fixture, preflight } from '../src/preflight.ts'
 import { tokenProxy } from '../src/token-proxy.ts'
 
 const token = 'key_t0k3n'
@@ -205,6 +196,7 @@ it('follows a deployment from other code at its address to its removal', async (
 })
 
 describe('behind a proxy that requires a token', () => {
+  const { runWith, gitlabJob } = pipelinesFor(() => proxyUrl, token)
   const ledger = (ingressPrivate = false) =>
     serve(service({ name: 'Ledger', handlers: { nothing }, options: { ingressPrivate } }))
   let harmful: string
@@ -215,56 +207,6 @@ describe('behind a proxy that requires a token', () => {
     harmful = (await ledger()).uri
     harmless = (await ledger(true)).uri
   })
-
-  it('asks the cluster of the selected environment, and prints commands that keep its token there', async () => {
-    const seen = new Set<string | undefined>()
-    const other = tokenProxy(node.adminUrl, 'key_0ther')
-    const otherUrl = await listen((request, response) => {
-      seen.add(request.headers.authorization)
-      other(request, response)
-    })
-    const folder = fixture('restate-cli')
-    await mkdir(folder, { recursive: true })
-    await writeFile(
-      join(folder, 'config.toml'),
-      `[prod]\nadmin_base_url = "${proxyUrl}"\nbearer_token = "${token}"\n`,
-    )
-    await writeFile(join(folder, 'environment'), 'prod')
-    await writeFile(join(folder, 'other.token'), 'key_0ther\n')
-    const env = { RESTATE_CLI_CONFIG_HOME: folder }
-    const listed = async (...flags: readonly string[]) => {
-      const { stdout } = await preflight(['can-i', 'remove', 'deployment', '--unused', ...flags], { env })
-      const command = /RESTATE_.* restate deployments /.exec(stdout)?.[0] ?? 'false'
-      const PATH = `${dirname(restateBinary())}:${process.env['PATH']}`
-      return {
-        stdout,
-        listing: (await execa('sh', ['-c', `${command} list`], { env: { ...env, PATH } })).stdout,
-      }
-    }
-    await developer.register(await serve(service({ name: 'Spare', handlers: { nothing } })))
-    await developer.register(await serve(service({ name: 'Spare', handlers: { nothing } })))
-
-    const selected = await listed()
-    expect(selected.stdout).toContain(`Cluster: ${proxyUrl} · Restate `)
-    expect(selected.stdout).not.toContain(token)
-    expect(selected.listing).toContain('Spare')
-    expect(
-      (await listed('--admin-url', otherUrl, '--admin-token-file', join(folder, 'other.token'))).listing,
-    ).toContain('Spare')
-    expect((await listed('--admin-url', node.adminUrl)).listing).toContain('Spare')
-    expect(await preflight(['verify', '--admin-url', otherUrl], { env })).toMatchObject({ exitCode: 3 })
-    expect(seen).toEqual(new Set(['Bearer key_0ther', undefined]))
-  })
-
-  const runWith = async (inputs: Readonly<Record<string, string>>) =>
-    runAction(
-      await readAction(),
-      { 'admin-url': proxyUrl, 'admin-token': token, ...inputs },
-      inject('installation'),
-      {
-        done: new Map([['install', new Map([['folder', inject('installation')]])]]),
-      },
-    )
 
   it('the action gates a service deployment', async () => {
     const refused = await runWith({ register: harmful })
@@ -285,19 +227,6 @@ describe('behind a proxy that requires a token', () => {
     expect(denied.summary).toContain('RP4020')
   })
 
-  /** The exit code of a job of the recipe. GitLab ends a job at the first command that fails. */
-  const gitlabJob = async (name: string, SERVICE_URL: string, RESTATE_AUTH_TOKEN = token) => {
-    const recipe = await readFile(join(repository, 'docs/examples/recipes/gitlab-ci-service.yml'), 'utf8')
-    const jobs = parse(recipe) as Readonly<Record<string, { readonly script: readonly [string] }>>
-    const script = (jobs[name]?.script[0] ?? 'false').replaceAll(
-      /npx --yes (--package \S+\.tgz |@restatedev\/)/g,
-      '',
-    )
-    const PATH = `${dirname(binary())}:${dirname(restateBinary())}:${process.env['PATH']}`
-    const env = { PATH, RESTATE_ADMIN_URL: proxyUrl, RESTATE_AUTH_TOKEN, SERVICE_URL }
-    return (await execa('sh', ['-ec', script], { cwd: inject('installation'), env, reject: false })).exitCode
-  }
-
   it('the GitLab recipe gates a service deployment', async () => {
     expect(await gitlabJob('preflight', harmless, 'wrong')).toBe(3)
     expect(await gitlabJob('preflight', harmless)).toBe(0)
@@ -305,35 +234,5 @@ describe('behind a proxy that requires a token', () => {
     expect(JSON.parse(await readFile(fixture('answer.json'), 'utf8'))).toMatchObject({
       rule: 'setting-reset',
     })
-  })
-
-  it('the GitLab recipe and the action cover the whole way', async () => {
-    const price = async (get: () => Promise<undefined>) =>
-      (await serve(service({ name: 'Price', handlers: { get } }))).uri
-    const calls = () => Promise.allSettled(Array.from({ length: 20 }, () => developer.call('Price/get')))
-    const first = await developer.register({ uri: await price(nothing) })
-    await send('Price/get')
-    await calls()
-
-    const good = await price(nothing)
-    expect([await gitlabJob('preflight', good), await gitlabJob('register', good)]).toEqual([0, 0])
-    await calls().then(calls)
-    expect(await gitlabJob('verify', good)).toBe(0)
-    expect(await runWith({ verify: good })).toMatchObject({ outputs: { result: 'passed', previous: first } })
-    expect(await runWith({ remove: first, wait: '1m' })).toMatchObject({
-      exitCode: 0,
-      outputs: { answer: 'yes' },
-    })
-    expect(await gitlabJob('remove', good)).toBe(0)
-    await expect(developer.admin('GET', `/deployments/${first}`)).rejects.toThrow('404')
-
-    const bad = await price(() => Promise.reject(new TerminalError('no price')))
-    await developer.register({ uri: bad })
-    await calls()
-    const failed = await runWith({ verify: bad, for: '1m', 'min-calls': '5' })
-    expect(failed).toMatchObject({ exitCode: 1, outputs: { result: 'failed' } })
-    expect(failed.logs['check']).toMatch(/^::error title=Price\/get::Revision 3: .*no price$/m)
-    expect(failed.summary).toContain('To roll back, run the code of revision 2')
-    expect(await runWith({ verify: bad, register: bad })).toMatchObject({ exitCode: 2 })
   })
 })
