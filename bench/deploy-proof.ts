@@ -1,21 +1,23 @@
 /**
- * Proves `can-i register` and `can-i remove deployment`: a real service under load goes through deployments in a seeded order. Each one is
- * asked about and then really done, whatever the answer was. Harm is observed on the server, without restate-preflight.
+ * Proves `can-i register`, `verify` and `can-i remove deployment`: a real service, which clients and another service keep calling, goes
+ * through deployments in a seeded order. Each one is asked about and then really done, whatever the answer was. `verify` follows each
+ * registration, also the one that restores the usual version. Harm is observed on the server and by the callers, without restate-preflight.
  *
  *   npm run proof:deploy [-- --steps 44 --seed 1 --cli PATH]
  *
- * Exit code 2 if a yes was followed by harm. Exit code 1 if more than one harmless step got another answer than yes, or if the run had no
- * harmful or no harmless step.
+ * Exit code 2 if a yes was followed by harm that could be seen before, or if `verify` passed a release with a bug. Exit code 1 if it did not
+ * fail such a release within 30 s, after more than one needless no or false alarm, or if the run lacked a kind of step.
  */
 import { createHash } from 'node:crypto'
-import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { type Developer, startCluster } from '@restate-preflight/local-cluster'
+import { startCluster } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
-import { mild, type Operation, risky } from './deploy-proof/changes.ts'
-import { cleanUp, harmOf } from './deploy-proof/harm.ts'
-import { openStage } from './deploy-proof/stage.ts'
+import { faulty, mild, type Operation, risky } from './deploy-proof/changes.ts'
+import { cleanUp, harmOf, refusalOf } from './deploy-proof/harm.ts'
+import { startLoad } from './deploy-proof/load.ts'
+import { type Deployed, openStage } from './deploy-proof/stage.ts'
+import { randomOf } from './truth-proof/random.ts'
 
 const { values: options } = parseArgs({
   options: {
@@ -28,44 +30,41 @@ const { values: options } = parseArgs({
   },
 })
 
-/** Each round has every change once. It starts with risky and mild ones in turn, so that a short run has both. */
+/** Each round has every change once. Risky and mild ones take turns, and each third turn has a faulty one, so that a short run has all kinds. */
 const schedule = (steps: number) =>
   Array.from({ length: steps }, (_, round) => {
     const rank = (name: string) =>
       createHash('sha256').update(`${options.seed} ${round} ${name}`).digest('hex')
-    return [risky, mild]
+    return [risky, mild, faulty]
       .flatMap((changes) =>
         Object.entries(changes)
           .sort(([a], [b]) => rank(a).localeCompare(rank(b)))
-          .map(([name, prepare], turn) => ({ name, prepare, turn })),
+          .map(([name, prepare], turn) => ({
+            name,
+            prepare,
+            turn: changes === faulty ? 3 * turn : turn,
+            hasBug: changes === faulty,
+          })),
       )
       .sort((a, b) => a.turn - b.turn)
   })
     .flat()
     .slice(0, steps)
 
-const ask = async (adminUrl: string, operation: Operation) => {
-  const words =
-    operation.step === 'register'
-      ? ['register', operation.version.uri]
-      : ['remove', 'deployment', operation.id, ...(operation.wait ? ['--wait', '1m'] : [])]
-  const args = [options.cli, 'can-i', ...words, '--admin-url', adminUrl, '-o', 'json']
-  const { stdout, stderr, exitCode, durationMs } = await execa(process.execPath, args, { reject: false })
-  if (stdout === '') throw new Error(`can-i ${words.join(' ')}: ${stderr}`)
-  return { ...(JSON.parse(stdout) as { answer: string; rule: string }), isYes: exitCode === 0, durationMs }
+/** Runs the command, and returns its report. */
+const preflight = async (adminUrl: string, ...words: readonly string[]) => {
+  const args = [options.cli, ...words, '--admin-url', adminUrl, '-o', 'json']
+  const { stdout, stderr, durationMs } = await execa(process.execPath, args, { reject: false })
+  if (stdout === '') throw new Error(`${words.join(' ')}: ${stderr}`)
+  return { ...(JSON.parse(stdout) as { exitCode: number; rule: string; because: string }), durationMs }
 }
 
-/** Four callers, each with a new key for every call, so that a stuck call blocks no other. */
-const startLoad = (developer: Developer) => {
-  const ending = new AbortController()
-  const load = { calls: 0, failed: 0, [Symbol.dispose]: () => ending.abort() }
-  const call = async () => {
-    for (; !ending.signal.aborted; await delay(200))
-      await developer.call(`Cart/load${++load.calls}/add`).catch(() => load.failed++)
-  }
-  for (let caller = 0; caller < 4; caller++) void call()
-  return load
-}
+const questionOf = (operation: Operation): readonly string[] =>
+  operation.step === 'register'
+    ? ['can-i', 'register', operation.version.uri]
+    : ['can-i', 'remove', 'deployment', operation.id, ...(operation.wait ? ['--wait', '1m'] : [])]
+
+const catchLimitMs = 30_000
 
 const env = { RESTATE_INGRESS__KAFKA_CLUSTERS: '[{name="main",brokers=["PLAINTEXT://127.0.0.1:1"]}]' }
 await using cluster = await startCluster({ driver: 'processes', nodes: 1, env })
@@ -73,39 +72,89 @@ await cluster.provision({ partitions: 4 })
 await cluster.waitUntilServing({ settled: false })
 const node = cluster.node('n1')
 await using stage = openStage(node)
-let current = await stage.deploy()
-using load = startLoad(stage.developer)
-let askMs = (await ask(node.adminUrl, { step: 'register', version: current.version })).durationMs
+const first = await stage.deploy()
+await using load = await startLoad(stage.developer, randomOf(Number(options.seed)))
+const verify = (uri: string, time = '1m') => preflight(node.adminUrl, 'verify', uri, '--for', time)
+let askMs = (await preflight(node.adminUrl, 'can-i', 'register', first.version.uri)).durationMs
 
-const results: { readonly isYes: boolean; readonly isHarmful: boolean }[] = []
-for (const { name, prepare } of schedule(Number(options.steps))) {
-  const afterwards = `${Math.ceil((2 * askMs) / 1_000) + 2}s`
-  const prepared = await prepare({ stage, current, afterwards })
-  const { answer, rule, isYes, durationMs } = await ask(node.adminUrl, prepared.operation)
-  if (prepared.operation.step === 'register') askMs = Math.max(askMs, durationMs)
-  const failedBefore = load.failed
-  const harm = [
-    ...(await harmOf(stage, prepared)),
-    ...(load.failed > failedBefore ? ['calls of the load fail'] : []),
-  ]
-  const isHarmful = harm.length > 0
-  results.push({ isYes, isHarmful })
-  const verdict = isYes !== isHarmful ? 'right' : isYes ? 'WRONG YES' : 'NEEDLESS'
-  console.log(`${verdict.padEnd(10)}${name}: ${answer} (${rule}); ${harm.join(', ') || 'no harm'}`)
-  current = await stage.deploy()
+const tally = {
+  refused: 0,
+  allowed: 0,
+  wrongYes: 0,
+  needless: 0,
+  bugs: 0,
+  passedBugs: 0,
+  verified: 0,
+  falseAlarms: 0,
+}
+const catchesMs: number[] = []
+const log = (verdict: string, text: string) => console.log(`${verdict.padEnd(12)}${text}`)
+
+/** Restores the usual version if necessary. `verify` must pass it, while the calls that the last step has broken are still there. */
+const restore = async (): Promise<Deployed> => {
+  const deployed = (await stage.deployed()) ?? (await stage.deploy())
+  const { exitCode, because } = await verify(deployed.version.uri)
+  tally.verified++
+  tally.falseAlarms += Number(exitCode !== 0)
+  if (exitCode !== 0) log('FALSE ALARM', `the usual version: ${because}`)
   await cleanUp(stage)
+  return deployed
 }
 
-const count = (isYes: boolean, isHarmful: boolean) =>
-  results.filter((result) => result.isYes === isYes && result.isHarmful === isHarmful).length
-const [wrongYes, needless, refused, allowed] = [
-  count(true, true),
-  count(false, false),
-  count(false, true),
-  count(true, false),
-]
+const steps = schedule(Number(options.steps))
+for (const { name, prepare, hasBug } of steps) {
+  const current = await restore()
+  const afterwards = `${Math.ceil((2 * askMs) / 1_000) + 2}s`
+  const { operation, settings } = await prepare({ stage, current, afterwards })
+  const answer = await preflight(node.adminUrl, ...questionOf(operation))
+  const isYes = answer.exitCode === 0
+  if (operation.step === 'register') askMs = Math.max(askMs, answer.durationMs)
+  const wanted = operation.step === 'register' ? operation.version.label : await stage.serving()
+  const refusal = await refusalOf(stage, operation)
+  const [harm, verified] = await Promise.all([
+    refusal === null ? harmOf(stage, load, wanted, settings) : { toCalls: [], other: [refusal] },
+    // A pipeline would have stopped after a no, so then only a false failure is of interest.
+    refusal === null && operation.step === 'register'
+      ? verify(operation.version.uri, isYes ? '1m' : '2s')
+      : null,
+  ])
+  const all = [...harm.toCalls, ...harm.other]
+  if (hasBug && harm.toCalls.length === 0) throw new Error(`${name}: no caller has noticed the bug`)
+
+  const isForeseeable = all.length > 0 && !hasBug
+  const outcome = isForeseeable ? (isYes ? 'wrongYes' : 'refused') : isYes ? 'allowed' : 'needless'
+  const isCaught = hasBug && verified?.exitCode === 1 && verified.durationMs <= catchLimitMs
+  const isFalseAlarm =
+    verified !== null &&
+    harm.toCalls.length === 0 &&
+    (isYes ? verified.exitCode !== 0 : verified.exitCode === 1)
+  tally[outcome]++
+  tally.bugs += Number(hasBug)
+  tally.passedBugs += Number(hasBug && verified?.exitCode === 0)
+  tally.verified += Number(verified !== null)
+  tally.falseAlarms += Number(isFalseAlarm)
+  if (isCaught) catchesMs.push(verified.durationMs)
+  const mistakes = Object.entries({
+    'WRONG YES': outcome === 'wrongYes',
+    'NOT CAUGHT': hasBug && !isCaught,
+    'NEEDLESS NO': outcome === 'needless',
+    'FALSE ALARM': isFalseAlarm,
+  })
+  const afterRegistration =
+    verified === null ? '' : `; verify: ${verified.rule} after ${(verified.durationMs / 1_000).toFixed(1)} s`
+  log(
+    mistakes.find(([, isMade]) => isMade)?.[0] ?? 'right',
+    `${name}: ${isYes ? 'yes' : 'no'} (${answer.rule}); ${all.join(', ') || 'no harm'}${afterRegistration}`,
+  )
+}
+
+const { refused, allowed, wrongYes, needless, bugs, passedBugs, verified, falseAlarms } = tally
 console.log(`
-${results.length} steps with seed ${options.seed}, under a load of ${load.calls} calls
-harmful:  ${refused} refused, ${wrongYes} allowed
-harmless: ${allowed} allowed, ${needless} refused`)
-process.exitCode = wrongYes > 0 ? 2 : needless > 1 || refused === 0 || allowed === 0 ? 1 : 0
+${steps.length} steps with seed ${options.seed}, under a load of ${load.calls} calls
+harm that can be seen before: ${refused} refused, ${wrongYes} allowed
+other steps:                  ${allowed} allowed, ${needless} refused
+releases with a bug:          ${catchesMs.length} of ${bugs} caught, the slowest in ${(Math.max(0, ...catchesMs) / 1_000).toFixed(1)} s
+false alarms:                 ${falseAlarms} in ${verified} runs of verify`)
+const isComplete = refused > 0 && allowed > bugs && bugs > 0
+const isGood = isComplete && catchesMs.length === bugs && needless <= 1 && falseAlarms <= 1
+process.exitCode = wrongYes + passedBugs > 0 ? 2 : isGood ? 0 : 1

@@ -1,31 +1,50 @@
 import type { Developer } from '@restate-preflight/local-cluster'
-import type { Prepared } from './changes.ts'
+import type { Operation, Settings } from './changes.ts'
+import type { Load } from './load.ts'
 import { type Stage, within } from './stage.ts'
 
-/** Really does an operation, and returns the harm that follows. This uses nothing of restate-preflight. */
-export const harmOf = async (
-  stage: Stage,
-  { operation, settings = {} }: Prepared,
-): Promise<readonly string[]> => {
-  const { developer } = stage
-  const wanted = operation.step === 'register' ? operation.version.label : await stage.serving()
+/** What has followed from an operation. */
+export interface Harm {
+  /** What has happened to calls, and what else. */
+  readonly toCalls: readonly string[]
+  readonly other: readonly string[]
+}
+
+/** Really does an operation, and returns why Restate has refused it, or null. */
+export const refusalOf = async ({ developer }: Stage, operation: Operation): Promise<string | null> => {
   try {
     if (operation.step === 'remove') await developer.remove(operation.id)
     else await developer.register(operation.version, { force: operation.force ?? false })
+    return null
   } catch (error) {
-    return [`Restate refused it (${/META\d+/.exec(String(error))?.[0] ?? String(error)})`]
+    return `Restate refused it (${/META\d+/.exec(String(error))?.[0] ?? String(error)})`
   }
-  await stage.release()
-  const serves = await within(3_000, async () => (await stage.serving()) === wanted)
-  return [
-    ...(serves ? [] : ['new calls do not run on the intended version']),
-    ...(await stuckCalls(developer)),
-    ...(await orphanedSubscriptions(developer)),
-    ...(await lostSettings(developer, settings)),
-  ]
 }
 
-/** Waits until the calls that are open now have ended, or until one of them is paused or has an error. */
+/** The harm after an operation, after which the version with the label `wanted` should serve. This uses nothing of restate-preflight. */
+export const harmOf = async (
+  stage: Stage,
+  load: Load,
+  wanted: unknown,
+  settings: Settings = {},
+): Promise<Harm> => {
+  const { developer } = stage
+  await stage.release()
+  const serves = await within(3_000, async () => (await stage.serving()) === wanted)
+  return {
+    toCalls: (await Promise.all([load.harm(), stuckCalls(developer)])).flat(),
+    other: [
+      ...(serves ? [] : ['new calls do not run on the intended version']),
+      ...(await orphanedSubscriptions(developer)),
+      ...(await lostSettings(developer, settings)),
+    ],
+  }
+}
+
+/** The handlers that the load does not call. */
+const isStaged = "target_handler_name IN ('hold', 'think', 'expire')"
+
+/** Waits until the staged calls that are open now have ended, or until one of them is paused or has an error. */
 const stuckCalls = async (developer: Developer): Promise<readonly string[]> => {
   const open = await openCalls(developer)
   if (open.length === 0) return []
@@ -43,7 +62,9 @@ const stuckCalls = async (developer: Developer): Promise<readonly string[]> => {
 
 const openCalls = async (developer: Developer): Promise<readonly string[]> =>
   (
-    await developer.sql<{ readonly id: string }>(`SELECT id FROM sys_invocation WHERE status <> 'completed'`)
+    await developer.sql<{ readonly id: string }>(
+      `SELECT id FROM sys_invocation WHERE status <> 'completed' AND ${isStaged}`,
+    )
   ).map(({ id }) => id)
 
 const subscriptionsOf = async (developer: Developer) =>
@@ -62,7 +83,7 @@ const orphanedSubscriptions = async (developer: Developer): Promise<readonly str
   return harm
 }
 
-const lostSettings = async (developer: Developer, settings: NonNullable<Prepared['settings']>) => {
+const lostSettings = async (developer: Developer, settings: Settings) => {
   const harm: string[] = []
   for (const [service, set] of Object.entries(settings)) {
     const now = (await developer.admin('GET', `/services/${service}`)) as Record<string, unknown>
@@ -72,12 +93,12 @@ const lostSettings = async (developer: Developer, settings: NonNullable<Prepared
   return harm
 }
 
-/** Removes the subscriptions, and kills the open calls except those of the load. */
+/** Removes the subscriptions, and kills the open calls except the youngest of the load. */
 export const cleanUp = async ({ developer }: Stage): Promise<void> => {
   for (const { id } of await subscriptionsOf(developer))
     await developer.admin('DELETE', `/subscriptions/${id}`)
   const calls = await developer.sql<{ readonly id: string }>(
-    `SELECT id FROM sys_invocation WHERE status <> 'completed' AND target_handler_name <> 'add'`,
+    `SELECT id FROM sys_invocation WHERE status <> 'completed' AND (${isStaged} OR status = 'paused' OR created_at < now() - INTERVAL '2 seconds')`,
   )
   // A call may have ended since the query.
   for (const { id } of calls) await developer.admin('PATCH', `/invocations/${id}/kill`).catch(() => undefined)

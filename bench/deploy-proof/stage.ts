@@ -6,6 +6,9 @@ import { type Code, type Latch, serveCart, type Version } from './cart.ts'
 export interface Deployed {
   readonly id: string
   readonly version: Version
+  /** The label of the version at its registration, and the time of that. */
+  readonly label: string
+  readonly atMs: number
 }
 
 /** A cluster with the service `Cart`, and the means to put it into a state. */
@@ -13,8 +16,10 @@ export interface Stage extends AsyncDisposable {
   readonly developer: Developer
   /** Starts a version without registering it. */
   serve(code?: Code): Promise<Version>
-  /** Starts and registers a version, and waits until new calls run on it. */
-  deploy(code?: Code): Promise<Deployed>
+  /** Starts and registers the usual version, and waits until new calls run on it. */
+  deploy(): Promise<Deployed>
+  /** The result of the last `deploy`, if new calls still run on it. */
+  deployed(): Promise<Deployed | undefined>
   /** Starts a call of `hold` or `think` on a new key, waits until it is suspended or runs, and returns the key. */
   start(handler: 'hold' | 'think'): Promise<string>
   /** Lets the calls of `hold` and `think` continue. */
@@ -28,15 +33,18 @@ export const openStage = (node: LocalNode): Stage => {
   const latch: Latch = { awakeables: new Set(), thinking: Promise.withResolvers() }
   const versions = new AsyncDisposableStack()
   let keys = 0
+  let last: Deployed | undefined
   const stage: Stage = {
     developer,
     serve: async (code = {}) => versions.use(await serveCart(code, latch)),
-    deploy: async (code) => {
-      const version = await stage.serve(code)
+    deploy: async () => {
+      const version = await stage.serve()
       const id = await developer.register(version)
       await until('the new version serves', async () => (await stage.serving()) === version.label)
-      return { id, version }
+      last = { id, version, label: version.label, atMs: performance.now() }
+      return last
     },
+    deployed: async () => ((await stage.serving()) === last?.label ? last : undefined),
     start: async (handler) => {
       const key = `held${++keys}`
       const id = await developer.send(`Cart/${key}/${handler}`)
