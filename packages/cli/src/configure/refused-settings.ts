@@ -69,7 +69,13 @@ const causeOf = async (
     return outcome.kind === 'refusal' && outcome.message === message
   }
   const named = settings.filter((setting) => `${setting.id}.`.startsWith(`${id}.`))
-  const suspects = named.length > 0 && (await isCause(named)) ? named : settings
+  if (!isAboutTable && named.length === 1 && named[0]?.id === id) return named
+  // A run through npx or a container takes about a second, so the likely settings are tried first.
+  const quoted = settings.filter(({ scalar }) =>
+    [`"${scalar}"`, `\`${scalar}\``].some((text) => message.includes(text)),
+  )
+  const likely = isAboutTable || quoted.length === 0 ? named : quoted
+  const suspects = likely.length > 0 && (await isCause(likely)) ? likely : settings
   const tables = Map.groupBy(suspects, ({ path }) => tableOf(path))
   const inTables = (await fewest([...tables.values()], (some) => isCause(some.flat()))).flat()
   return isAboutTable ? inTables : fewest(inTables, isCause)

@@ -1,0 +1,60 @@
+/**
+ * Measures `can-i configure` with files of 100 settings, and counts how often it runs the server.
+ * `npm run bench:configure`; exit code 1 if an answer is wrong, or takes more than 10 s.
+ */
+import assert from 'node:assert/strict'
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { defaultVersion, serverBinary } from '@restate-preflight/local-cluster'
+import { execa } from 'execa'
+
+const cli = fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url))
+const server = serverBinary(defaultVersion)
+const goalMs = 10_000
+
+await using cleanup = new AsyncDisposableStack()
+const folder = cleanup.adopt(await mkdtemp(join(tmpdir(), 'preflight-configure-')), (path) =>
+  rm(path, { recursive: true }),
+)
+const [file, counter, runs] = [join(folder, 'restate.toml'), join(folder, 'server'), join(folder, 'runs')]
+await writeFile(counter, `#!/bin/sh\necho >> '${runs}'\nexec '${server}' "$@"\n`, { mode: 0o755 })
+
+/** Every second duration, size, number and switch of the server's defaults, as `table.key = value`. */
+const { stdout: dump } = await execa(server, ['--dump-config'], { extendEnv: false, cwd: folder })
+const lines = dump
+  .split(/^(?=\[)/m)
+  .flatMap((section) => {
+    const table = /^\[(.+)\]/.exec(section)?.[1]
+    const pairs = section.match(/^[\w-]+ = (?:"?\d.*|true|false)$/gm) ?? []
+    return pairs.map((pair) => (table === undefined ? pair : `${table}.${pair}`))
+  })
+  .filter((_, index) => index % 2 === 0)
+  .slice(0, 100)
+assert.equal(lines.length, 100)
+
+const cases: readonly (readonly [title: string, mistakes: number, change: (line: string) => string])[] = [
+  ['all correct', 0, (line) => line],
+  ['10 misspelled', 10, (line) => line.replace(' = ', 'x = ')],
+  ['100 in a wrong table', 100, (line) => `server.${line}`],
+  ['1 refused', 1, (line) => line.replace(/ = .*/, ' = "soon"')],
+  ['10 refused', 10, (line) => line.replace(/ = .*/, ' = "soon"')],
+]
+
+for (const [title, mistakes, change] of cases) {
+  await writeFile(
+    file,
+    lines
+      .map((line, index) => (mistakes > 0 && index % (100 / mistakes) === 0 ? change(line) : line))
+      .join('\n'),
+  )
+  await writeFile(runs, '')
+  const args = [cli, 'can-i', 'configure', file, '--server', counter, '-o', 'json']
+  const { stdout, durationMs } = await execa(process.execPath, args, { reject: false, cwd: folder })
+  console.log(
+    `${title}: ${(durationMs / 1_000).toFixed(1)} s, ${(await readFile(runs)).length} runs of the server`,
+  )
+  assert.equal((JSON.parse(stdout) as { readonly blockers: readonly unknown[] }).blockers.length, mistakes)
+  if (durationMs > goalMs) process.exitCode = 1
+}
