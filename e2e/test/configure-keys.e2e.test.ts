@@ -16,7 +16,6 @@ interface Report {
   readonly settings: number
   readonly blockers: readonly { rule: string; key: string; line: number | null; meant: string | null }[]
   readonly notes: readonly string[]
-  
 }
 
 const idOf = ({ table, name }: Key): string => (table === '' ? name : `${table}.${name}`)
@@ -70,7 +69,8 @@ describe.each(serverVersions)('the keys of Restate %s', (version) => {
     // Some changes give a valid key: RocksDB options exist in several tables. Tables of headers take any key.
     const mistakeOf = async (key: Key, others: readonly Key[]): Promise<Key> => {
       const changed = change(key)
-      if (others.some((other) => `${idOf(other)}.`.startsWith(`${idOf(changed)}.`))) return mistakeOf(key, others)
+      if (others.some((other) => `${idOf(other)}.`.startsWith(`${idOf(changed)}.`)))
+        return mistakeOf(key, others)
       const file = await saved(textOf([{ ...changed, value: '[[[true]]]' }]))
       return (await run(server, ['--dump-config', '-c', file])).failed ? mistakeOf(key, others) : changed
     }
@@ -82,7 +82,9 @@ describe.each(serverVersions)('the keys of Restate %s', (version) => {
       for (const key of batch) mistakes.set(idOf(key), await mistakeOf(key, [...all, ...mistakes.values()]))
       const content = all.map((key) => mistakes.get(idOf(key)) ?? key)
       const { exitCode, blockers } = await ask(server, textOf(content))
-      const expected = [...mistakes.values()].map((key) => `${linesOf(content).indexOf(key) + 1} ${idOf(key)}`)
+      const expected = [...mistakes.values()].map(
+        (key) => `${linesOf(content).indexOf(key) + 1} ${idOf(key)}`,
+      )
       expect(blockers.map(({ line, key }) => `${line} ${key}`).toSorted()).toEqual(expected.toSorted())
       expect(exitCode).toBe(5)
       for (const [id, mistake] of mistakes)
@@ -125,7 +127,9 @@ describe.each(serverVersions)('the keys of Restate %s', (version) => {
     const tables = [...new Set(keys.map(({ table }) => table))]
     const suggested = await changeEach(keys, (key) => ({ ...key, table: tables[below(tables.length)] ?? '' }))
     const unique = keys.filter((key) => keys.filter(({ name }) => name === key.name).length === 1).map(idOf)
-    const wrong = suggested.filter(([id, meant]) => unique.includes(id) && !id.includes('headers.') && meant !== id)
+    const wrong = suggested.filter(
+      ([id, meant]) => unique.includes(id) && !id.includes('headers.') && meant !== id,
+    )
     expect(wrong).toEqual([])
   })
 
@@ -145,11 +149,11 @@ describe.each(serverVersions)('the keys of Restate %s', (version) => {
       notes: ['These are the settings of n1 (N1).'],
     })
     const changed = await compare(`${names}default-num-partitions = 48\ndefault-replication = 2`)
-    expect([changed.exitCode, ...changed.notes.slice(1).map((note) => note.split('. ').at(-1))]).toEqual([
+    expect([changed.exitCode, ...changed.notes.slice(1).map((note) => note.split('. ')[1])]).toEqual([
       0,
       'The number of partitions stays 2, not 48.',
-      'The replication of logs stays {node: 1}, not {node: 2}.',
-      'The replication of partitions stays {node: 1}, not {node: 2}.',
+      'The replication of logs stays {node: 1}, not {node: 2}',
+      'The replication of partitions stays {node: 1}, not {node: 2}',
     ])
     expect(await compare('cluster-name = "store"\nnode-name = "first"')).toMatchObject({
       exitCode: 5,

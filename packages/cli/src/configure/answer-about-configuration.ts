@@ -1,6 +1,6 @@
 import { hostname } from 'node:os'
 import type { Settings } from '@restate-preflight/config'
-import { PreflightError } from '@restate-preflight/core'
+import { counted, PreflightError } from '@restate-preflight/core'
 import {
   canIConfigure,
   type CanIConfigureReport,
@@ -41,13 +41,16 @@ export const answerAboutConfiguration = async (
   const count = configuration.settings.filter((setting) => !isEmptyTable(setting)).length
   using run = startRun(flags, settings, { prepared: null })
   const examination = await examined(configuration, server, run, count)
-  await using source = hasCluster ? await run.open() : null
+  await using source = hasCluster && !run.signal.aborted ? await run.open() : null
   const report = await canIConfigure({
     tool,
     files,
     settings: count,
     examination,
-    accept: accept.flatMap((value) => value.split(',')).map((key) => key.trim()).filter((key) => key !== ''),
+    accept: accept
+      .flatMap((value) => value.split(','))
+      .map((key) => key.trim())
+      .filter((key) => key !== ''),
     source,
     hostName: hostname(),
     signal: run.signal,
@@ -64,7 +67,10 @@ export const namesNodes = (flags: RunFlags, { addresses, origins, usesKubernetes
   if (flags.from !== undefined || usesKubernetes) return true
   if (addresses.length > 0 && origins.addresses !== 'default') return true
   if ((flags['admin-url'] ?? flags.cluster) === undefined) return false
-  throw new PreflightError('RP1047', 'Comparing the settings needs the nodes, but only the Admin API was given.')
+  throw new PreflightError(
+    'RP1047',
+    'Comparing the settings needs the nodes, but only the Admin API was given.',
+  )
 }
 
 const usage = (message: string): PreflightError => new PreflightError('RP1007', message)
@@ -76,7 +82,9 @@ const examined = async (
   count: number,
 ): Promise<Examination> => {
   let runs = 0
-  progress.showing(() => `asking the server about ${count} settings (${runs} runs done)`)
+  progress.showing(
+    () => `asking the server about ${counted(count, 'setting')} (${counted(runs, 'run')} done)`,
+  )
   using server = serverProgram(command, signal, () => runs++)
   try {
     return await examine(configuration, server)

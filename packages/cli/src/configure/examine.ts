@@ -20,18 +20,30 @@ export const examine = async (configuration: Configuration, server: Server): Pro
     applied: null,
   })
   if (invalid !== null) return refused([invalid])
-  const [plain, first] = await Promise.all([server.dump([]), server.dump(configuration.settings, toml?.source)])
+  const [plain, first] = await Promise.all([
+    server.dump([]),
+    server.dump(configuration.settings, toml?.source),
+  ])
   if (first.kind === 'refusal' && first.message.startsWith('TOML parse error'))
     return refused([syntaxProblem(first, toml?.file ?? null)])
   const defaults: SettingsById = plain.kind === 'dump' ? plain.settings : new Map()
   const { problems, rest } = await sortOutRefused(server, configuration.settings, first, defaults)
   if (rest === null)
-    return refused(problems, `Only the first ${maxRefusals} refused settings are listed. Correct them to see the rest.`)
+    return refused(
+      problems,
+      `Only the first ${maxRefusals} refused settings are listed. Correct them to see the rest.`,
+    )
   const { settings, dump } = rest
   const ignored = await ignoredAmong(server, settings, dump)
   const read = settings.filter((setting) => !ignored.includes(setting))
   const unknown = ignored.filter(({ id }) => !dump.settings.has(id))
-  const meant = await meantKeys(server, unknown, read, dump)
+  // An ignored `type` stays, because the key that it lacks may be the misspelled one.
+  const meant = await meantKeys(
+    server,
+    unknown,
+    settings.filter((setting) => !unknown.includes(setting)),
+    dump,
+  )
   const values: Values = { dump, defaults, given: byId(read) }
   const secret = read.filter(({ id }) => !isPublic(id, defaults))
   return {
@@ -39,12 +51,16 @@ export const examine = async (configuration: Configuration, server: Server): Pro
     problems: [
       ...problems,
       ...ignored.map((setting) =>
-        unknown.includes(setting) ? ignoredKey(setting, meant.get(setting) ?? [], values) : ignoredValue(setting, values),
+        unknown.includes(setting)
+          ? ignoredKey(setting, meant.get(setting) ?? [], values)
+          : ignoredValue(setting, values),
       ),
     ],
     notes: [
       ...read.flatMap((setting) => changedValue(setting, values)),
-      ...[...new Set(dump.warnings)].map((warning) => `Restate warns: ${withoutWholeValues(warning, secret)}`),
+      ...[...new Set(dump.warnings)].map(
+        (warning) => `Restate warns: ${withoutWholeValues(warning, secret)}`,
+      ),
       ...notes,
     ],
     applied: first.kind === 'refusal' ? null : appliedIn(values),
@@ -61,7 +77,10 @@ interface Values {
 /** The lines of the message that start with `|` or a number repeat the file. */
 const syntaxProblem = ({ message }: Refusal, file: string | null): SettingProblem => {
   const [, line = '1', column = '1'] = /line (\d+), column (\d+)/.exec(message) ?? []
-  const reasons = message.split('\n').slice(1).filter((text) => !/^[\s\d]*\|/.test(text))
+  const reasons = message
+    .split('\n')
+    .slice(1)
+    .filter((text) => !/^[\s\d]*\|/.test(text))
   const reason = [`invalid TOML in column ${column}`, ...reasons].join(': ')
   return settingProblem('file-refused', reason, { file, line: Number(line) })
 }
@@ -73,7 +92,8 @@ const ignoredKey = (setting: Setting, candidates: readonly Path[], values: Value
   if (path === undefined) return problem({ details: ['No similar key was found.'] })
   if (others.length > 0) {
     const keys = candidates.map((one) => keyFor(one, setting.form)).toSorted((a, b) => a.length - b.length)
-    const shown = keys.length > 3 ? [...keys.slice(0, 2), `the key in one of ${keys.length - 2} other tables`] : keys
+    const shown =
+      keys.length > 3 ? [...keys.slice(0, 2), `the key in one of ${keys.length - 2} other tables`] : keys
     return problem({ details: [`Did you mean ${list(shown, 'or')}?`] })
   }
   const meant = keyFor(path, setting.form)
@@ -90,14 +110,23 @@ const ignoredValue = (setting: Setting, values: Values): SettingProblem => {
   })
 }
 
-const instead = (id: string, { dump, defaults, given }: Values): { applies: string | null; sentence: string } => {
+const instead = (
+  id: string,
+  { dump, defaults, given }: Values,
+): { applies: string | null; sentence: string } => {
   const applied = dump.settings.get(id)
   if (applied === undefined) return { applies: null, sentence: 'It is not set.' }
-  const text = applied.text.replaceAll(/\s*\n\s*/g, ' ').replace('[ ', '[').replace(', ]', ']')
+  const text = applied.text
+    .replaceAll(/\s*\n\s*/g, ' ')
+    .replace('[ ', '[')
+    .replace(', ]', ']')
   const applies = isPublic(id, defaults) || applied.contents.length === 0 ? text : null
   const origin = given.get(id)
   const value = applies === null ? 'Another value' : `The value ${applies}`
-  return { applies, sentence: `${value}${origin === undefined ? '' : ` from ${placeOf(origin)}`} applies instead.` }
+  return {
+    applies,
+    sentence: `${value}${origin === undefined ? '' : ` from ${placeOf(origin)}`} applies instead.`,
+  }
 }
 
 /** Some sizes and numbers are limited by other settings. */
@@ -120,8 +149,12 @@ const amountOf = ({ scalar }: Setting): number | null => {
 }
 
 const appliedIn = ({ dump, given }: Values): Examination['applied'] => {
-  const originOf = (id: string) => given.get(id) ?? [...given.values()].find((one) => one.id.startsWith(`${id}.`))
+  const originOf = (id: string) =>
+    given.get(id) ?? [...given.values()].find((one) => one.id.startsWith(`${id}.`))
   return new Map(
-    [...dump.settings].map(([id, { scalar, text }]) => [id, { value: scalar ?? text, origin: originOf(id) ?? null }]),
+    [...dump.settings].map(([id, { scalar, text }]) => [
+      id,
+      { value: scalar ?? text, origin: originOf(id) ?? null },
+    ]),
   )
 }

@@ -104,7 +104,7 @@ describe('can-i configure', () => {
     expect(await notesFor({ 'default-replication': '{node: 3, zone: 2}' })).toEqual(
       ['logs', 'partitions'].map(
         (what) =>
-          `r.toml:1: default-replication has no effect after provisioning. The replication of ${what} stays {node: 2}, not {zone: 2, node: 3}.`,
+          `r.toml:1: default-replication has no effect after provisioning. The replication of ${what} stays {node: 2}, not {zone: 2, node: 3}. Only \`restatectl config set\` changes it.`,
       ),
     )
   })

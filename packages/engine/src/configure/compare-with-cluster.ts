@@ -1,12 +1,4 @@
-import {
-  type ActionText,
-  factOf,
-  facts,
-  list,
-  restatectl,
-  type Snapshot,
-  valueOf,
-} from '@restate-preflight/core'
+import { type ActionText, factOf, facts, list, type Snapshot, valueOf } from '@restate-preflight/core'
 import { actionsFor, lifecycleOf } from '@restate-preflight/core/host'
 import {
   formatReplication,
@@ -39,7 +31,7 @@ export const compareWithCluster = (applied: Applied, snapshot: Snapshot, hostNam
   }
   const cluster = fact.value
   const node = cluster.nodes.find(({ name }) => name === applied.get('node-name')?.value)
-  const unused = withoutEffect(applied, snapshot)
+
   return {
     problems: [
       ...otherClusterName(applied, cluster),
@@ -47,9 +39,9 @@ export const compareWithCluster = (applied: Applied, snapshot: Snapshot, hostNam
     ],
     notes: [
       ...(node === undefined ? [] : [`These are the settings of ${node.name} (N${node.id}).`]),
-      ...unused.map(({ note }) => note),
+      ...withoutEffect(applied, snapshot),
     ],
-    steps: unused.flatMap(({ step }) => step ?? []),
+    steps: [],
   }
 }
 
@@ -66,7 +58,11 @@ const otherClusterName = (applied: Applied, { clusterName }: NodesConfiguration)
   ]
 }
 
-const otherNodeName = (applied: Applied, { nodes }: NodesConfiguration, hostName: string): SettingProblem[] => {
+const otherNodeName = (
+  applied: Applied,
+  { nodes }: NodesConfiguration,
+  hostName: string,
+): SettingProblem[] => {
   const setting = applied.get('node-name')
   const names = nodes.map(({ name }) => name)
   const known = list(names.length > 8 ? [...names.slice(0, 7), `${names.length - 7} more`] : names)
@@ -105,43 +101,32 @@ const otherNodeId = (applied: Applied, { id, name }: RegisteredNode): SettingPro
   ]
 }
 
-interface Unused {
-  readonly note: string
-  readonly step?: ActionText
-}
-
 /** Defaults are left out, because a cluster that was provisioned with restatectl differs from them. */
-const withoutEffect = (applied: Applied, snapshot: Snapshot): readonly Unused[] => {
+const withoutEffect = (applied: Applied, snapshot: Snapshot): readonly string[] => {
   const table = valueOf(snapshot, facts.partitionTable)
   const provider = valueOf(snapshot, facts.logs)?.defaultProvider
   const replicated = provider?.kind === 'replicated' ? provider : undefined
   const copies = (replication: ReplicationProperty | null | undefined) =>
     replication === undefined || replication === null ? undefined : formatReplication(replication)
-  // The key, its subject, the value in the cluster, and the flag of `restatectl config set`.
+  // The key, its subject, and the value in the cluster.
   const inUse = [
-    ['default-num-partitions', 'number of partitions', table?.partitions.length, null],
-    ['default-replication', 'replication of logs', copies(replicated?.replication), '--log-replication'],
-    ['default-replication', 'replication of partitions', copies(table?.replication), '--partition-replication'],
-    ['bifrost.default-provider', 'log provider', provider?.kind, null],
-    [
-      'bifrost.replicated-loglet.default-nodeset-size',
-      'nodeset size',
-      replicated?.targetNodesetSize,
-      '--log-default-nodeset-size',
-    ],
+    ['default-num-partitions', 'number of partitions', table?.partitions.length],
+    ['default-replication', 'replication of logs', copies(replicated?.replication)],
+    ['default-replication', 'replication of partitions', copies(table?.replication)],
+    ['bifrost.default-provider', 'log provider', provider?.kind],
+    ['bifrost.replicated-loglet.default-nodeset-size', 'nodeset size', replicated?.targetNodesetSize],
   ] as const
-  return inUse.flatMap(([key, subject, used, flag]): Unused[] => {
+  return inUse.flatMap(([key, subject, used]) => {
     const { value = '', origin = null } = applied.get(key) ?? {}
     if (origin === null) return []
     const start = `${placeOf(origin)}: ${origin.key} has no effect after provisioning.`
-    const isRead = (key === 'default-num-partitions' ? table : provider) !== undefined
-    if (!isRead) return [{ note: `${start} The ${subject} of the cluster could not be read.` }]
+    const isRead = (subject.endsWith('partitions') ? table : provider) !== undefined
+    if (!isRead) return `${start} The ${subject} of the cluster could not be read.`
     const wanted = key === 'default-replication' ? formatReplication(replicationIn(value)) : value
     if (used === undefined || String(used) === wanted) return []
-    const note = `${start} The ${subject} stays ${used}, not ${wanted}.`
-    if (flag === null) return [{ note }]
-    const command = restatectl('config', 'set', flag, value)
-    return [{ note, step: { text: `To change the ${subject} in the cluster:`, command } }]
+    // No command, because it is not known here whether the cluster has enough nodes for the value.
+    const way = key === 'default-num-partitions' ? '' : ' Only `restatectl config set` changes it.'
+    return `${start} The ${subject} stays ${used}, not ${wanted}.${way}`
   })
 }
 
