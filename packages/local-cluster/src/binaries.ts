@@ -4,11 +4,12 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, r
 import { createRequire } from 'node:module'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { serverPackages, type ServerVersion } from './versions.ts'
+import { earlierPackages, type RunnableVersion, serverPackages } from './versions.ts'
 
 /** The path of the server binary for this platform. */
-export function serverBinary(version: ServerVersion): string {
-  return platformBinary(installBinaries(), serverPackages[version], 'restate-server')
+export function serverBinary(version: RunnableVersion): string {
+  const folder = version in earlierPackages ? install(earlier) : installBinaries()
+  return platformBinary(folder, { ...serverPackages, ...earlierPackages }[version], 'restate-server')
 }
 
 /** The path of the `restate` command for this platform. */
@@ -26,24 +27,38 @@ export function restatectlBinary(): string {
  * workspace: npm would download them for every installation from Git. Checkouts with the same lock file share the folder.
  */
 export function installBinaries(): string {
-  const lock = createHash('sha256').update(readFileSync(join(pinned, 'package-lock.json')))
-  const cache = process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache')
-  const name = `${process.platform}-${process.arch}-${lock.digest('hex').slice(0, 16)}`
-  const folder = join(cache, 'restate-preflight-binaries', name)
-  if (!existsSync(folder)) installInto(folder)
-  return folder
+  return install(tested)
+}
+
+/** A folder with a lock file, and the programs that it must provide. */
+interface Pinned {
+  readonly path: string
+  readonly servers: Readonly<Record<string, string>>
+  readonly tools: readonly string[]
 }
 
 const pinned = join(import.meta.dirname, '../binaries')
+const tested: Pinned = { path: pinned, servers: serverPackages, tools: ['restate', 'restatectl'] }
+const earlier: Pinned = { path: join(pinned, 'earlier'), servers: earlierPackages, tools: [] }
+
+function install(wanted: Pinned): string {
+  const lock = createHash('sha256').update(readFileSync(join(wanted.path, 'package-lock.json')))
+  const cache = process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache')
+  const name = `${process.platform}-${process.arch}-${lock.digest('hex').slice(0, 16)}`
+  const folder = join(cache, 'restate-preflight-binaries', name)
+  if (!existsSync(folder)) installInto(folder, wanted)
+  return folder
+}
+
 const installTimeoutMs = 600_000
 
 /** The folder appears only when it is complete, so concurrent and interrupted installations are safe. */
-function installInto(folder: string): void {
+function installInto(folder: string, { path, servers, tools }: Pinned): void {
   process.stderr.write(`Installing the Restate binaries into ${folder} …\n`)
   mkdirSync(dirname(folder), { recursive: true })
   const draft = mkdtempSync(`${folder}.draft-`)
   try {
-    cpSync(pinned, draft, { recursive: true })
+    for (const file of ['package.json', 'package-lock.json']) cpSync(join(path, file), join(draft, file))
     // Like `npm ci`, this installs what the lock file pins. It also accepts a release that lacks the build for another platform.
     execFileSync(
       'npm',
@@ -53,8 +68,8 @@ function installInto(folder: string): void {
         timeout: installTimeoutMs,
       },
     )
-    for (const owner of Object.values(serverPackages)) platformBinary(draft, owner, 'restate-server')
-    for (const program of ['restate', 'restatectl']) platformBinary(draft, `@restatedev/${program}`, program)
+    for (const owner of Object.values(servers)) platformBinary(draft, owner, 'restate-server')
+    for (const program of tools) platformBinary(draft, `@restatedev/${program}`, program)
     renameSync(draft, folder)
   } catch (error) {
     // Another process may have finished first.

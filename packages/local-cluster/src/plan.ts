@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto'
 import type { ClusterOptions, FabricTls, NodeOptions } from './types.ts'
-import { defaultVersion, type ServerVersion } from './versions.ts'
+import { defaultVersion, type RunnableVersion } from './versions.ts'
 
 export interface NodePlan extends NodeOptions {
   readonly name: string
-  readonly version: ServerVersion
+  readonly version: RunnableVersion
 }
 
 /** The options with all defaults filled in. */

@@ -1,4 +1,4 @@
-import type { ServerVersion } from './versions.ts'
+import type { RunnableVersion } from './versions.ts'
 
 /** How to run the servers: as child processes on 127.0.0.1, or as Docker containers in a separate network. */
 export type DriverName = 'processes' | 'containers'
@@ -8,7 +8,7 @@ export type NodeRole = 'admin' | 'worker' | 'log-server' | 'metadata-server' | '
 export interface NodeOptions {
   /** Unique in the cluster; default n1, n2, … by position. The ID of n2 can differ from N2: see `nodeIds()`. */
   readonly name?: string
-  readonly version?: ServerVersion
+  readonly version?: RunnableVersion
   /** Default: all roles. */
   readonly roles?: readonly NodeRole[]
   /** Additional RESTATE_* settings. They override the defaults. */
@@ -45,7 +45,7 @@ export interface ClusterOptions {
   /** The number of nodes, or the options of each one. Default 3. */
   readonly nodes?: number | readonly NodeOptions[]
   /** For nodes without a version. Default 1.8.1. */
-  readonly version?: ServerVersion
+  readonly version?: RunnableVersion
   /** Default: a random name, so that clusters on the same machine cannot be confused. */
   readonly clusterName?: string
   /** Settings for all nodes. The settings of a node override them. */
@@ -128,7 +128,7 @@ export interface StartOptions {
   /** Timeout until /health answers. Default: the one of the cluster. */
   readonly timeoutMs?: number
   /** The new version, for an upgrade or downgrade (processes driver only; the containers driver throws). */
-  readonly version?: ServerVersion
+  readonly version?: RunnableVersion
   /** RESTATE_* settings for this start only, for example a wrong address (processes driver only; the containers driver throws). */
   readonly env?: Readonly<Record<string, string>>
 }
@@ -136,7 +136,7 @@ export interface StartOptions {
 export interface LocalNode {
   readonly name: string
   /** The version of the last or next start. */
-  readonly version: ServerVersion
+  readonly version: RunnableVersion
   /** The actual fabric address, e.g. http://127.0.0.1:21234, without a trailing slash. */
   readonly address: string
   readonly adminUrl: string

@@ -10,6 +10,12 @@ export const serverPackages = {
 
 export type ServerVersion = keyof typeof serverPackages
 
+/** Versions from which a proof starts an upgrade. They are installed separately, so that `npm test` does not download them. */
+export const earlierPackages = { '1.7.2': 'restate-server-1-7-2' } as const
+
+/** A version that a local cluster can run. */
+export type RunnableVersion = ServerVersion | keyof typeof earlierPackages
+
 export const serverVersions = Object.keys(serverPackages) as readonly ServerVersion[]
 
 /** The version of clusters that do not set one. */

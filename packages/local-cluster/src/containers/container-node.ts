@@ -5,7 +5,7 @@ import { waitForHealth } from '../health.ts'
 import type { NodePlan } from '../plan.ts'
 import type { NodeSockets } from '../settings.ts'
 import type { StartOptions } from '../types.ts'
-import type { ServerVersion } from '../versions.ts'
+import type { RunnableVersion } from '../versions.ts'
 import { CLUSTER_LABEL, type Workspace } from '../workspace.ts'
 import { textOfFrames, type Container, type Docker } from './docker.ts'
 import { cutOffPeers, readmitPeers } from './isolation.ts'
@@ -30,7 +30,7 @@ const EXIT_TIMEOUT_MS = 60_000
 
 export class ContainerNode implements DriverNode {
   readonly name: string
-  readonly version: ServerVersion
+  readonly version: RunnableVersion
   readonly address: string
   readonly adminUrl: string
   readonly ingressUrl: string

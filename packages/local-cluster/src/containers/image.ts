@@ -3,7 +3,7 @@ import { copyFile, mkdir, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { rootCertificates } from 'node:tls'
 import { serverBinary } from '../binaries.ts'
-import type { ServerVersion } from '../versions.ts'
+import type { RunnableVersion } from '../versions.ts'
 import type { Docker } from './docker.ts'
 
 /** The server is a static binary. The image only needs CA certificates in addition, because the server panics without them. */
@@ -19,7 +19,7 @@ ENTRYPOINT ["/restate-server"]
  */
 export async function serverImage(
   docker: Docker,
-  version: ServerVersion,
+  version: RunnableVersion,
   scratchDir: string,
   signal: AbortSignal,
 ): Promise<string> {

@@ -9,7 +9,7 @@ import type { NodePlan } from '../plan.ts'
 import type { NodeSockets } from '../settings.ts'
 import { serverBinary } from '../binaries.ts'
 import type { FabricTls, StartOptions } from '../types.ts'
-import type { ServerVersion } from '../versions.ts'
+import type { RunnableVersion } from '../versions.ts'
 import { SERVER_WRAPPER, type Workspace } from '../workspace.ts'
 import { untilStopped } from './until-stopped.ts'
 
@@ -39,7 +39,7 @@ export class ProcessNode implements DriverNode {
   readonly #parts: ProcessNodeParts
   #child: ChildProcess | undefined
   #paused = false
-  #version: ServerVersion
+  #version: RunnableVersion
 
   constructor(parts: ProcessNodeParts) {
     this.#parts = parts
@@ -52,7 +52,7 @@ export class ProcessNode implements DriverNode {
     this.dataDir = parts.dataDir
   }
 
-  get version(): ServerVersion {
+  get version(): RunnableVersion {
     return this.#version
   }
 

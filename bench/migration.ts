@@ -1,0 +1,57 @@
+/**
+ * Measures how long a partition is unavailable while Restate 1.8 migrates its calls. The table of versions has the result.
+ *
+ *   npm run bench:migration [-- --calls 100000 --partitions 1]
+ *
+ * Making the calls takes most of the time. They are completed, like most calls that a cluster stores.
+ */
+import { readFile } from 'node:fs/promises'
+import { loadavg } from 'node:os'
+import { setTimeout as delay } from 'node:timers/promises'
+import { parseArgs } from 'node:util'
+import { developerAt, startCluster } from '@restate-preflight/local-cluster'
+import { complete, serveLoad } from './outcomes/load.ts'
+
+const { values: options } = parseArgs({
+  options: { calls: { type: 'string', default: '100000' }, partitions: { type: 'string', default: '1' } },
+})
+const partitions = Number(options.partitions)
+
+await using local = await startCluster({
+  driver: 'processes',
+  nodes: 1,
+  version: '1.7.12',
+  env: { RESTATE_ROCKSDB_TOTAL_MEMORY_SIZE: '1GB', RESTATE_LOG_SERVER__ROCKSDB_DISABLE_WAL_FSYNC: 'true' },
+})
+await local.provision({ partitions })
+await local.waitUntilServing({ settled: false })
+await using endpoint = await serveLoad()
+const node = local.node('n1')
+const developer = developerAt(node)
+await developer.register(endpoint)
+await complete(Number(options.calls), developer, endpoint)
+
+/** Linux counts in hundredths of a second. */
+const cpuSeconds = async (): Promise<number> => {
+  const fields = (await readFile(`/proc/${node.pid}/stat`, 'utf8')).split(') ')[1]?.split(' ') ?? []
+  return (Number(fields[11]) + Number(fields[12])) / 100
+}
+
+/** The time from the start of the process until it answers a call and all these migrations have ended. */
+const restart = async (version: '1.7.12' | '1.8.1', migrations: number): Promise<void> => {
+  await node.stopGracefully()
+  const startedMs = performance.now()
+  await node.start({ version })
+  const ended = async () => (await node.logs()).match(/\[VQueues Migration Completed\].*/g) ?? []
+  while ((await ended()).length < migrations) {
+    if (performance.now() - startedMs > 600_000) throw new Error('the migration has not ended')
+    await delay(100)
+  }
+  await developer.call('Orders/add')
+  const seconds = ((performance.now() - startedMs) / 1_000).toFixed(1)
+  console.log(`${version}: answers after ${seconds} s, with ${await cpuSeconds()} s of CPU time`)
+  console.log([...(await ended()), `load: ${loadavg()[0]?.toFixed(1)}`].map((line) => `  ${line}`).join('\n'))
+}
+
+await restart('1.7.12', 0)
+await restart('1.8.1', partitions)
