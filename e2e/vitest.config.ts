@@ -48,6 +48,7 @@ const proofs = files(
   'growth',
   'impossible-replication',
   'more-outages',
+  'old-calls',
   'outdated-server',
   'serve-services',
   'single-node',

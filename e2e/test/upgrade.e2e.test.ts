@@ -89,7 +89,7 @@ describe('a rolling upgrade from 1.7.12 to 1.8.1 under load', () => {
 describe.concurrent('versions of nodes', () => {
   it.each([
     ['1.7.12', 'finding', [['needs-newer', 'high']]],
-    ['1.8.1', 'pass', []],
+    ['1.8.1', 'finding', [['needs-settings', 'info']]],
   ] as const)('show whether a downgrade from %s is possible', async (version, outcome, expected) => {
     await using cluster = await startCluster({ driver: 'processes', nodes: 1, version })
     await cluster.provision({ partitions: 1 })

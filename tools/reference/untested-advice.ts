@@ -4,6 +4,7 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     reason: 'No action is needed, or the advice is only what to avoid',
     findings: [
       'consistency/downgrade-possible needs-newer',
+      'consistency/downgrade-possible needs-settings',
       'consistency/removed-nodes-unused is-sequencer',
       'consistency/sequencers-run sequencer-outdated',
       'consistency/sequencers-with-leaders sequencer-elsewhere',

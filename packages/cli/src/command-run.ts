@@ -60,7 +60,7 @@ export const startRun = (flags: RunFlags, settings: Settings, start: Start): Com
   const completed: CommandRun['completed'] = (report, snapshot) => {
     if (settingsOf !== undefined && hasReports(report)) return onSameClusters(report, flags, settingsOf)
     const addresses = snapshot?.addresses ?? settings.addresses
-    return onSameCluster(report, flags, { ...settings, addresses }, snapshot?.kubernetes)
+    return onSameCluster(report, flags, { ...settings, addresses }, snapshot)
   }
   return {
     streams,

@@ -1,5 +1,14 @@
 import type { Settings } from '@restate-preflight/config'
-import type { Action, Command, ErrorRecord, NodeState, Target } from '@restate-preflight/core'
+import {
+  type Action,
+  type Command,
+  type ErrorRecord,
+  facts,
+  type NodeState,
+  type Snapshot,
+  type Target,
+  valueOf,
+} from '@restate-preflight/core'
 import { actionsFor, commandOf, commandText, shellWord } from '@restate-preflight/core/host'
 import type { StatusReport } from '@restate-preflight/engine'
 import { ownShell, tokenSourceOf, tokenVariables } from './admin-token.ts'
@@ -35,21 +44,21 @@ interface Destination {
 
 /**
  * A copy of a report in which all commands can be copied: they reach the cluster of the report, in every format, and exist in its version.
- * Errors get the steps of the catalogue, if they have none.
+ * Errors get the steps of the catalogue, if they have none. A report that does not name its pods or its Admin API needs `snapshot`.
  */
 export const onSameCluster = <Report extends object>(
   report: Report,
   flags: ClusterFlags,
   settings: ClusterSettings,
-  place: KubectlTarget | undefined = (report as Clustered).run?.kubernetes,
+  snapshot?: Snapshot,
 ): Report => {
+  const { run } = report as Clustered
+  const place = snapshot?.kubernetes ?? run?.kubernetes
   const { usesKubernetes, namespace = null, kubeContext: context = null } = settings
   const { ca, cert, key } = settings.tls
   const serving = servingAddress(report)
   const address =
-    serving === undefined
-      ? ((report as Clustered).run?.addresses ?? settings.addresses)
-      : [settings.addressMap[serving] ?? serving]
+    serving === undefined ? (run?.addresses ?? settings.addresses) : [settings.addressMap[serving] ?? serving]
   let variables: readonly string[] | undefined
   return completed(report, {
     // Commands that are not about deployments would use the local node.
@@ -59,7 +68,7 @@ export const onSameCluster = <Report extends object>(
         : flags,
     tokenVariables: () => (variables ??= tokenVariables(tokenSourceOf(settings, ownShell()))),
     restatectl: { address, 'tls-ca': ca, 'tls-cert': cert, 'tls-key': key },
-    adminUrl: (report as Clustered).run?.adminUrl,
+    adminUrl: run?.adminUrl ?? (snapshot && valueOf(snapshot, facts.adminApi)?.address),
     kubernetes: place ?? (usesKubernetes === true ? { namespace, context, statefulSet: null } : undefined),
     serving,
     isImplied: usesKubernetes === true && (namespace ?? context) === null,

@@ -217,3 +217,15 @@ export {
 export { logServerReadiness } from './cluster/role-readiness.ts'
 export type { ClusterOutage, HandlerOutage } from './outages/outage.ts'
 export type { BrokenPath } from './outages/broken-path.ts'
+export {
+  firstWith,
+  hasAbility,
+  isBefore,
+  minorOf,
+  releasesBetween,
+  releasesOfMinor,
+  versionsWith,
+} from './versions/lookup.ts'
+export type { Ability, Migration, Release, SettingChange } from './versions/release.ts'
+export { releases } from './versions/releases.ts'
+export { type StoredCalls, storedCalls } from './versions/stored-calls.ts'

@@ -3,8 +3,8 @@
  * @packageDocumentation
  */
 
-import { compareText } from './finding.ts'
 import type { Deployment, Service } from './model/index.ts'
+import { releasesBetween, releasesOfMinor } from './versions/lookup.ts'
 
 /** A deployment whose SDK is too old for a version of Restate. */
 export interface RejectedDeployment {
@@ -15,23 +15,12 @@ export interface RejectedDeployment {
   readonly neededProtocol: number
 }
 
-/** Newest first. Calls that have already started continue with older protocols. */
-const oldestProtocols = [{ since: '1.6', protocol: 5 }] as const
-
-/** Newest first. It is not known what versions after these support. */
-const newestProtocols = [
-  { since: '1.9', protocol: Infinity },
-  { since: '1.7', protocol: 7 },
-  { since: '1.6', protocol: 6 },
-] as const
-
 /** The range of service protocols with which a version of Restate, such as `1.8.1`, starts new calls. */
 export const acceptedProtocols = (version: string): { readonly oldest: number; readonly newest: number } => {
-  const applies = ({ since }: { readonly since: string }) => compareText(version, since) >= 0
-  return {
-    oldest: oldestProtocols.find(applies)?.protocol ?? 1,
-    newest: newestProtocols.find(applies)?.protocol ?? Infinity,
-  }
+  const { oldest = 1, newest = Infinity } =
+    releasesBetween(null, version).findLast(({ protocols }) => protocols !== undefined)?.protocols ?? {}
+  // A minor version that is not in the table may support newer ones.
+  return { oldest, newest: releasesOfMinor(version).length === 0 ? Infinity : newest }
 }
 
 /** The deployments in use to which a version of Restate, such as `1.8.1`, sends no new calls (RT0020). */

@@ -11,7 +11,9 @@ export const planPretty = (original: PlanReport, options: ReporterOptions = {}):
   const page = pageOf(options)
   const { nodes, done, stoppedBy, notes, nextSteps, to } = report
   const verb = to === null ? 'restart' : 'upgrade'
-  const sentences = notes.flatMap((note) => wrap(note, textWidth(page)))
+  const sentences = notes.flatMap((note) =>
+    notes.length === 1 ? wrap(note, textWidth(page)) : hanging('• ', wrap(note, textWidth(page) - 2)),
+  )
   if (stoppedBy !== null)
     return joinBlocks([
       [

@@ -47,7 +47,7 @@ export const planCommand = async (
   const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
   const timeoutMs = flags.run === undefined ? settings.timeoutMs : maxRunMs
   using run = startRun(flags, settings, { prepared, timeoutMs })
-  const plan = await runPlan(run, {
+  const { report, snapshot } = await runPlan(run, {
     prepared,
     tool,
     to,
@@ -57,5 +57,5 @@ export const planCommand = async (
     stateFile: flags.state,
   })
   const { planPretty } = await import('@restate-preflight/reporters')
-  run.finish(plan, { outputs, exitCode: plan.exitCode, pretty: planPretty })
+  run.finish(report, { outputs, exitCode: report.exitCode, pretty: planPretty, snapshot })
 }

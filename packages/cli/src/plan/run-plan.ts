@@ -1,4 +1,12 @@
-import { facts, list, nodeName, nodeNames, PreflightError, valueOf } from '@restate-preflight/core'
+import {
+  facts,
+  list,
+  nodeName,
+  nodeNames,
+  PreflightError,
+  type Snapshot,
+  valueOf,
+} from '@restate-preflight/core'
 import { shellWord } from '@restate-preflight/core/host'
 import {
   abortCause,
@@ -32,10 +40,13 @@ export interface PlanInput {
 }
 
 /**
- * Shows the plan, or runs it.
+ * Shows the plan, or runs it. The snapshot is the one from before the first restart.
  * @throws PreflightError RP1007 if the command names no node or the state file belongs to another plan, or RP1205 if it cannot be written.
  */
-export const runPlan = async (run: CommandRun, input: PlanInput): Promise<PlanReport> => {
+export const runPlan = async (
+  run: CommandRun,
+  input: PlanInput,
+): Promise<{ readonly report: PlanReport; readonly snapshot: Snapshot }> => {
   const { prepared, tool, to, command, waitMs, downtimeMs, stateFile } = input
   if (command !== undefined) refuseWithoutNode(command)
   await using source = await run.open()
@@ -52,13 +63,14 @@ export const runPlan = async (run: CommandRun, input: PlanInput): Promise<PlanRe
     onWait: progress.waiting,
   })
   progress.done()
-  if (command === undefined || plan.stoppedBy !== null) return plan
+  if (command === undefined || plan.stoppedBy !== null) return { report: plan, snapshot }
   // Before the first restart, so that no name can stop the plan halfway.
   for (const node of plan.nodes) fill(command, node)
   const fingerprint = valueOf(snapshot, facts.nodesConfiguration)?.clusterFingerprint ?? null
   const state = openState(stateFile, { fingerprint, to: to ?? null })
   if (state.done.length > 0)
     process.stderr.write(`${printable(continuation(stateFile, state.done.map(nodeNames(snapshot.nodes))))}\n`)
+  if (to !== undefined) for (const note of plan.notes) process.stderr.write(`… ${printable(note)}\n`)
   // Before the first restart, because without this file, the next run would restart the same nodes again.
   saveState(stateFile, state)
   const rolled = await rollThrough({
@@ -87,7 +99,7 @@ export const runPlan = async (run: CommandRun, input: PlanInput): Promise<PlanRe
   const whereDone = rolled.done.length === 0 ? '' : ` ${stateFile} contains the nodes that are done.`
   // Waiting does not help the only node of a cluster.
   const canContinue = rolled.stoppedBy !== null && rolled.asked?.rule !== 'only-node'
-  return {
+  const report = {
     ...plan,
     nodes: rolled.left,
     done: rolled.done,
@@ -101,6 +113,7 @@ export const runPlan = async (run: CommandRun, input: PlanInput): Promise<PlanRe
       signalExitCode(abortCause(signal)) ??
       (rolled.stoppedBy === null ? exitCodes.passed : exitCodeOf(rolled.asked?.answer)),
   }
+  return { report, snapshot }
 }
 
 /** Shows which nodes are skipped, in case the file is left over from an earlier restart. */

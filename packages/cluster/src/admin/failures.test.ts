@@ -26,8 +26,8 @@ const deployments = [
   deployment({ createdAt: ago(30) }),
   deployment({ id: 'dp_mail', createdAt: ago(20), services: ['Mail'] }),
 ]
-const read = (rows: readonly FailingRow[], isBefore17 = false) =>
-  failingIn(rows, { deployments, usuallyRetried: new Set(), recovering: new Set(), isBefore17 })
+const read = (rows: readonly FailingRow[], hidesRefusals = false) =>
+  failingIn(rows, { deployments, usuallyRetried: new Set(), recovering: new Set(), hidesRefusals })
 
 describe('the kind of a failure', () => {
   const calling = "error when calling 'http://dns-tls:9080/': "

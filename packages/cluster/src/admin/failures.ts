@@ -35,11 +35,12 @@ export interface FailureContext {
   /** The keys of the handlers whose successful calls were mostly retried too. */
   readonly usuallyRetried: ReadonlySet<string>
   readonly recovering: ReadonlySet<FailingRow>
-  readonly isBefore17: boolean
+  /** Whether the server reports refused connections as closed streams. */
+  readonly hidesRefusals: boolean
 }
 
 export const failingIn = (rows: readonly FailingRow[], context: FailureContext): readonly FailingCalls[] => {
-  const kindOf = kindsIn(rows, context.isBefore17)
+  const kindOf = kindsIn(rows, context.hidesRefusals)
   return rows.map((row) => {
     const { service, handler, deployment = null, count, example } = row
     const ageOf = (time: string): number => Math.max(secondsSince(time, row.now), 0)
@@ -118,7 +119,7 @@ const kinds: readonly (readonly [code: string, text: RegExp, DeploymentFailure])
  * If a request fails while Restate still writes it, the error can be only that its stream was closed. Other calls then show the reason.
  * Restate 1.6 reports most refused connections in this way.
  */
-const kindsIn = (rows: readonly FailingRow[], isBefore17: boolean) => {
+const kindsIn = (rows: readonly FailingRow[], hidesRefusals: boolean) => {
   const isVague = (row: FailingRow) => messageOf(row)?.includes('closed request stream') === true
   const ownKind = (row: FailingRow) => {
     const text = messageOf(row)?.replace(/error when calling '\S*'/, '') ?? ''
@@ -131,7 +132,7 @@ const kindsIn = (rows: readonly FailingRow[], isBefore17: boolean) => {
   return (row: FailingRow): DeploymentFailure | undefined => {
     if (row.code !== 'RT0010' || !isVague(row)) return ownKind(row)
     const other = clear.get(row.service)?.find(({ deployment }) => deployment === row.deployment)
-    return other === undefined ? (isBefore17 ? 'unreachable' : 'broken') : ownKind(other)
+    return other === undefined ? (hidesRefusals ? 'unreachable' : 'broken') : ownKind(other)
   }
 }
 

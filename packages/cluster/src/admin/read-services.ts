@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { compareText, type facts, PreflightError, type FactValue } from '@restate-preflight/core'
-import type { serviceFacts } from '@restate-preflight/core/host'
+import { hasAbility, type serviceFacts } from '@restate-preflight/core/host'
 import type { AdminApi, InvocationStatus } from '@restate-preflight/core/model'
 import type { AdminClient } from './admin-client.ts'
 import {
@@ -55,7 +55,7 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
       ({ status, first_ms: ms }) =>
         statuses.some((one) => one === status) && (status === 'paused' || ms >= freshSeconds * 1_000),
     )
-  const isBefore17 = api.version.startsWith('1.6.')
+  const hasScheduler = hasAbility(api.version, 'scheduler')
   /** Ages are compared with that of the last success, so those of later queries are measured from the time of the counts too. */
   const asOfCounts = async <Row extends { readonly now: string }>(sql: string): Promise<readonly Row[]> => {
     const [[first], rows] = await Promise.all([counts(), query<Row>(sql)])
@@ -71,7 +71,7 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
     const successes = successesBy(rows, handlerKey)
     const isQuiet = (row: HandlerRow) => lastOf(successes.get(handlerKey(row))) >= freshSeconds
     return waiting.some(isQuiet)
-      ? (await asOfCounts<UnmovedRow>(unmovedQuery(!isBefore17))).filter(isQuiet)
+      ? (await asOfCounts<UnmovedRow>(unmovedQuery(hasScheduler))).filter(isQuiet)
       : []
   }
   /** The handlers whose calls mostly succeed after retries. Only sent if that could explain retries that last. */
@@ -103,7 +103,7 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
     (await idle('ready', 'pending')).length === 0 ||
     !(await counts()).some(({ status }) => status === 'running')
       ? []
-      : (await query<SlotRow>(isBefore17 ? queries.ready : queries.blocked)).map(withoutSlotIn),
+      : (await query<SlotRow>(hasScheduler ? queries.blocked : queries.ready)).map(withoutSlotIn),
   )
   return {
     adminApi: async () => api,
@@ -138,14 +138,14 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
         deployments: rows.some(({ deployment }) => deployment === undefined) ? await deployments() : [],
         usuallyRetried: rows.some(isThrown) ? await usuallyRetried(rows) : new Set(),
         recovering: await recovering(rows),
-        isBefore17,
+        hidesRefusals: !hasAbility(api.version, 'connection-errors'),
       })
     },
     callsWithoutSlot: withoutSlot,
     stalledCalls: async () =>
       (await withoutSlot()).length === 0
         ? []
-        : (await query<StalledRow>(queries.stalled(!isBefore17))).map(stalledIn),
+        : (await query<StalledRow>(queries.stalled(hasScheduler))).map(stalledIn),
     deadlockedCalls: async () => {
       if (!(await idle('pending')).some((row) => row.invoked_by === 'service')) return []
       const registered = await services()

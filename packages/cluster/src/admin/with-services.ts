@@ -12,6 +12,7 @@ import {
   lifecycleOf,
   serviceFacts,
   stoppedPartitions,
+  storedCalls,
   toErrorRecord,
   withFacts,
   withSources,
@@ -22,7 +23,8 @@ import type { ClusterOptions } from '../options.ts'
 import { isBlocked } from '../passage.ts'
 import { openAdminClient, type AdminClient } from './admin-client.ts'
 import type { AdminEndpoint } from './exchange.ts'
-import { readAdminApi, serviceReads, type ServiceReads } from './read-services.ts'
+import { readAdminApi, serviceReads } from './read-services.ts'
+import { readStoredCalls } from './stored-calls.ts'
 
 /** Adds the wanted facts about services to a snapshot. Never rejects because of the cluster. */
 export type WithServices = (
@@ -31,7 +33,9 @@ export type WithServices = (
   signal: AbortSignal,
 ) => Promise<Snapshot>
 
-type FactName = keyof ServiceReads
+const adminFacts = { ...serviceFacts, storedCalls }
+
+type FactName = keyof typeof adminFacts
 
 interface Opened {
   readonly client: AdminClient
@@ -81,9 +85,9 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
   return async (snapshot, needs, signal) => {
     const wanted = needs === undefined ? undefined : withSources(needs)
     // Without nodes, only the counts show whether the partitions answer.
-    const names = (Object.keys(serviceFacts) as FactName[]).filter(
+    const names = (Object.keys(adminFacts) as FactName[]).filter(
       (name) =>
-        (wanted?.has(facts[name].id) ?? options.admin !== undefined) ||
+        (wanted?.has(adminFacts[name].id) ?? (options.admin !== undefined && name in serviceFacts)) ||
         (name === 'invocations' && snapshot.addresses.length === 0),
     )
     if (names.length === 0) return snapshot
@@ -92,7 +96,10 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
     const given = options.admin?.()
     const adminUrl = (await given?.catch(() => undefined))?.url
     const opening = open(snapshot, given, signal)
-    const reads = opening.then(({ client, api }) => serviceReads(client, api, signal))
+    const reads = opening.then(({ client, api }) => ({
+      ...serviceReads(client, api, signal),
+      storedCalls: () => readStoredCalls(client, snapshot, signal),
+    }))
     const factOf = async (name: FactName): Promise<Fact<unknown>> => {
       try {
         return {
@@ -104,7 +111,7 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
       } catch (error) {
         return {
           status: 'unavailable',
-          error: recordOf(error, facts[name].id),
+          error: recordOf(error, adminFacts[name].id),
           askedAt,
           gaveUpAt: now().toISOString(),
         }
@@ -112,7 +119,7 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
     }
     const read = await Promise.all(
       [...new Set<FactName>(['adminApi', ...names])].map(
-        async (name) => [facts[name].id, { [clusterSubject]: await factOf(name) }] as const,
+        async (name) => [adminFacts[name].id, { [clusterSubject]: await factOf(name) }] as const,
       ),
     )
     using client = (await opening.catch(() => undefined))?.client

@@ -1,6 +1,6 @@
 /**
  * The settings that are read from each node, by their names in Restate's table `config`, and how they are stored. None of them should
- * contain a secret. A `place` is a URL, which can still contain one, so only its scheme and a digest are kept. Other settings are not
+ * contain a secret. A `place` is a URL or a path, which can still contain one, so only its scheme and a digest are kept. Other settings are not
  * read.
  */
 export const settingKinds = {
@@ -16,10 +16,12 @@ export const settingKinds = {
   // Exists in 1.7.6. In 1.7.12, there is a separate flag for each of the two kinds of tables.
   'experimental-enable-migrate-scoped-tables': 'plain',
   'experimental-enable-protocol-v7': 'plain',
+  'experimental-enable-schema-bilrost-encoding': 'plain',
   'experimental-enable-scoped-promise-table-migration': 'plain',
   'experimental-enable-scoped-state-table-migration': 'plain',
   'experimental-enable-scoped-virtual-objects': 'plain',
   'experimental-enable-unique-random-seeds': 'plain',
+  'experimental-enable-vqueue-obsolete-cleanup': 'plain',
   'experimental-enable-vqueues': 'plain',
   'experimental-enable-vqueues-migration-skip-completed': 'plain',
   'gossip-failure-threshold': 'plain',
@@ -50,7 +52,13 @@ export const settingKinds = {
   'process-total-memory-size': 'plain',
   'rocksdb-total-memory-size': 'plain',
   'tls.mode': 'plain',
+  'tracing-filter': 'plain',
+  'tracing-json-path': 'place',
+  'tracing-runtime-endpoint': 'place',
   'worker.durability-mode': 'plain',
+  'worker.invoker.concurrent-invocations-limit': 'plain',
+  'worker.invoker.in-memory-queue-length-limit': 'plain',
+  'worker.invoker.tmp-dir': 'place',
   'worker.snapshots.destination': 'place',
   'worker.snapshots.num-retained': 'plain',
   'worker.snapshots.snapshot-interval': 'plain',

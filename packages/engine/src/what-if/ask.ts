@@ -13,8 +13,11 @@ import { type ClusterReading, guarding, guardsAmong } from './danger.ts'
 import type { Judged, Question } from './question.ts'
 import { applyRules, type Ruling } from './rules.ts'
 import { type Situation, situationOf } from './situation.ts'
+import { withStoredCalls } from './upgrade/with-stored-calls.ts'
 
-export interface AskInput extends Pick<DriveInput, 'source' | 'signal' | 'clock'> {
+export interface AskInput extends Pick<DriveInput, 'source' | 'signal' | 'clock'>, Pick<Question, 'to'> {
+  /** The step that is asked about, if it is known before the first read. Default: an upgrade if `to` is set. */
+  readonly step?: Question['step']
   /** Only checks with a `keepNodesRunning` message run. One such finding forbids every stop. */
   readonly checks: readonly PlannedCheck[]
   /** Finds the nodes in the first snapshot with a nodes configuration. */
@@ -38,6 +41,10 @@ export const askCluster = (input: AskInput): Promise<Asked> => {
   const start = { untilMs: startedMs + input.waitMs, attempts: 0, startedMs, earlier: [] }
   return drive(asking(input, start), {
     ...input,
+    source:
+      input.to === undefined
+        ? input.source
+        : withStoredCalls(input.source, { step: input.step ?? 'upgrade', to: input.to }),
     onProgress: (progress) =>
       'judged' in progress
         ? input.onAnswer?.(progress.judged, progress.leftMs)

@@ -1,4 +1,4 @@
-import type { ClusterState, NodeState, Snapshot } from '@restate-preflight/core'
+import { type ClusterState, facts, type NodeState, type Snapshot, valueOf } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
 import { fullRequest } from '../decide/requests.ts'
 import { type Decide, done } from '../drive/decide.ts'
@@ -22,6 +22,8 @@ export interface Member {
   /** Whether the node is in nodes_config. */
   readonly isRegistered: boolean
   readonly state: NodeState
+  /** The version of Restate that it has registered; null if none. */
+  readonly version: string | null
 }
 
 /** Reads the nodes and their states once, without running a check. */
@@ -34,12 +36,14 @@ const afterOneRead: Decide<Membership> = ({ reads: [read] }) =>
 
 const membershipIn = (snapshot: Snapshot): Membership => {
   const { state, because, nodes: states } = lifecycleOf(snapshot)
-  const nodes = snapshot.nodes.map(({ key, name, address, registered }) => ({
+  const entries = valueOf(snapshot, facts.nodesConfiguration)?.nodes ?? []
+  const nodes = snapshot.nodes.map(({ id, key, name, address, registered }) => ({
     id: key,
     name,
     address,
     isRegistered: registered,
     state: states.get(key)?.state ?? 'unreachable',
+    version: entries.find((entry) => entry.id === id)?.binaryVersion ?? null,
   }))
   return { state, because, nodes }
 }

@@ -19,6 +19,7 @@ const planOf = async (builder: ClusterBuilder, input: Partial<PlanInput> = {}) =
 it('suggests commands for the version of an upgrade', async () => {
   const { nextSteps } = await planOf(clusterBuilder({ version: '1.7.12' }), { to: '1.8.1' })
   expect(nextSteps.map(({ command }) => command)).toEqual([
+    'restate-preflight can-i configure <FILE> --server <SERVER>',
     'restate-preflight can-i upgrade <NODE> --to 1.8.1 --wait 5m',
     "restate-preflight plan upgrade --to 1.8.1 --run 'ssh {name} …'",
   ])

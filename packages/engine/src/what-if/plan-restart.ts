@@ -6,7 +6,10 @@ import { type Asked, askCluster, type AskInput } from './ask.ts'
 import type { PlanReport } from './plan-report.ts'
 import type { Question } from './question.ts'
 import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
-import { irreversibleChange, rejectionProblem, upgradeProblem } from './upgrade.ts'
+import { migrationTooLong } from './upgrade/migration.ts'
+import { changeNotes, upgradeNotes } from './upgrade/notes.ts'
+import { isLeftFor } from './upgrade/path.ts'
+import { versionUnsupported } from './upgrade/refusals.ts'
 import { waysToRun } from './ways-to-run.ts'
 
 export interface PlanInput
@@ -45,13 +48,18 @@ const buildPlanReport = (asked: Asked, tool: PlanReport['tool']): PlanReport => 
   }
   if ('unread' in situation)
     return { ...base, stoppedBy: because, nextSteps, exitCode: exitCodes.inconclusive }
-  const { parts } = situation
-  const change = to === undefined ? null : irreversibleChange(parts.configuration, to)
-  const notes = change === null ? [] : [change]
-  const refused = to === undefined ? null : (upgradeProblem(parts, to) ?? rejectionProblem(snapshot, to))
-  if (refused !== null) return { ...base, notes, stoppedBy: refused, exitCode: exitCodes.unsafe }
+  const refusal = versionUnsupported(situation) ?? migrationTooLong(situation)
+  if (refusal !== null)
+    return {
+      ...base,
+      stoppedBy: refusal.because,
+      notes: refusal.blockers.slice(1).map(({ reason }) => `Also, ${reason}.`),
+      nextSteps: refusal.nextSteps,
+      exitCode: exitCodes.unsafe,
+    }
   const nodes = nodesLeft(snapshot, to)
-  if (nodes.length === 0) return { ...base, notes, stoppedBy: null, exitCode: exitCodes.passed }
+  if (nodes.length === 0) return { ...base, stoppedBy: null, exitCode: exitCodes.passed }
+  const notes = to === undefined ? [] : [...upgradeNotes(situation, to), ...changeNotes(situation, to)]
   return {
     ...base,
     nodes,
@@ -64,7 +72,5 @@ const buildPlanReport = (asked: Asked, tool: PlanReport['tool']): PlanReport => 
 
 const nodesLeft = (snapshot: Snapshot, to: string | undefined): readonly PlannedNode[] => {
   const parts = partsOf(snapshot, lifecycleOf(snapshot))
-  return 'unread' in parts
-    ? []
-    : restartOrder(parts).filter(({ version }) => to === undefined || version !== to)
+  return 'unread' in parts ? [] : restartOrder(parts).filter(({ version }) => isLeftFor(to, version))
 }

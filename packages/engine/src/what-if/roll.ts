@@ -13,6 +13,7 @@ import {
   whyNotReady,
 } from './node-return.ts'
 import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
+import { isLeftFor } from './upgrade/path.ts'
 
 /** What happens during a rolling restart, for people who watch it. */
 export type RollEvent =
@@ -20,7 +21,7 @@ export type RollEvent =
   | { readonly kind: 'restarting' | 'restarted'; readonly node: PlannedNode }
 
 export interface RollInput extends Pick<AskInput, 'source' | 'checks' | 'signal' | 'clock' | 'onWait'> {
-  /** The new version, for an upgrade. Nodes that run it already are skipped. */
+  /** The new version, for an upgrade. Nodes that run it or a newer one are skipped. */
   readonly to: string | undefined
   /** IDs of nodes that restarted in an earlier run. */
   readonly done: readonly string[]
@@ -118,7 +119,7 @@ const progressIn = (
   const done = earlier.filter(
     (id) => to === undefined || nodes.find((node) => node.id === id)?.version === to,
   )
-  const left = nodes.filter(({ id, version }) => !done.includes(id) && (to === undefined || version !== to))
+  const left = nodes.filter(({ id, version }) => !done.includes(id) && isLeftFor(to, version))
   // A node that fails after its restart may fail because of it, for example because of the new version. And an accepted pause is only for the
   // next node.
   const mustServe = nodes.filter((node) =>

@@ -9,6 +9,7 @@ import {
 } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { answerFor } from '../../test/answers.ts'
+import { beforeUpgrade, withVersions } from '../../test/upgrades.ts'
 import { type Judged, noDetails, type Question } from './question.ts'
 import { rules } from './rules.ts'
 import type { Asking } from './situation.ts'
@@ -167,6 +168,12 @@ const table: readonly Row[] = [
   ['node-may-not-start-again', 'no', clusterBuilder().lose(facts.logs), stop(1), { danger: objection('no') }],
   ['metadata-unread', 'unknown', clusterBuilder().lose(facts.logs), stop(1)],
   ['version-unsupported', 'no', clusterBuilder(), { ...pause(1), step: 'upgrade', to: '1.6.2' }],
+  [
+    'migration-too-long',
+    'no',
+    beforeUpgrade({ largest: 9e6 }),
+    { ...pause(1), step: 'upgrade', to: '1.8.1' },
+  ],
   ['no-node-left', 'no', clusterBuilder(), remove(1, 2, 3)],
   ['too-few-nodes-left', 'no', clusterBuilder(), remove(1, 2)],
   ['metadata-writes-refused', 'no', writing(9, 7), stop(1), after(writing(9, 3), 6_000)],
@@ -232,6 +239,12 @@ const table: readonly Row[] = [
     after(clusterBuilder()),
   ],
   ['placement-moving', 'not-now', clusterBuilder(), stop(1), after(onlyReplica())],
+  [
+    'calls-unread',
+    'unknown',
+    withVersions('1.7.12').lose(facts.deployments),
+    { ...stop(1), step: 'upgrade', to: '1.8.1' },
+  ],
   ['nothing-left-on-node', 'yes', withSpare(), remove(4)],
   ['pause-accepted', 'yes', clusterBuilder({ nodes: 1 }), pause(1)],
   ['others-take-over', 'yes', claimed('follower'), stop(1), after(claimed('follower'), 4_500)],

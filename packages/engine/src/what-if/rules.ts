@@ -8,7 +8,9 @@ import * as removal from './removal.ts'
 import type { Modelled, Situation } from './situation.ts'
 import * as steadiness from './steadiness.ts'
 import * as stopping from './stopping.ts'
-import { versionUnsupported } from './upgrade.ts'
+import { migrationTooLong } from './upgrade/migration.ts'
+import { withUpgradeNotes } from './upgrade/notes.ts'
+import { callsUnread, versionUnsupported } from './upgrade/refusals.ts'
 import { writesInDoubt, writesRefused } from './writes.ts'
 import { othersTakeOver } from './yes.ts'
 import { recordsStuck } from './progress.ts'
@@ -63,6 +65,7 @@ export const rules: readonly Rule<Situation>[] = [
   { name: 'metadata-unread', judge: metadataUnread },
   ...modelled([
     { name: 'version-unsupported', judge: versionUnsupported },
+    { name: 'migration-too-long', judge: migrationTooLong },
     { name: 'no-node-left', judge: removal.noNodeLeft },
     { name: 'too-few-nodes-left', judge: removal.tooFewNodesLeft },
     { name: 'metadata-writes-refused', judge: writesRefused },
@@ -93,8 +96,10 @@ export const rules: readonly Rule<Situation>[] = [
     { name: 'read-once', judge: steadiness.readOnce },
     { name: 'view-overdue', judge: steadiness.viewOverdue },
     { name: 'placement-moving', judge: steadiness.placementMoving },
+    // After the rules about leaders, because calls cannot be read while a partition has none.
+    { name: 'calls-unread', judge: callsUnread },
     { name: 'nothing-left-on-node', judge: removal.nothingLeftOnNode },
-    { name: 'pause-accepted', judge: pauseAccepted },
-    { name: 'others-take-over', judge: othersTakeOver },
+    { name: 'pause-accepted', judge: withUpgradeNotes(pauseAccepted) },
+    { name: 'others-take-over', judge: withUpgradeNotes(othersTakeOver) },
   ]),
 ]

@@ -10,17 +10,11 @@ import { answerFor } from '../../test/answers.ts'
 import type { Step } from './can-i-report.ts'
 import type { Judged } from './question.ts'
 
-const ask = (builder: ClusterBuilder, step: Step, nodes: readonly number[], to?: string): Judged =>
-  answerFor(builder, { step, nodes: new Set(nodes), to })
+const ask = (builder: ClusterBuilder, step: Step, nodes: readonly number[]): Judged =>
+  answerFor(builder, { step, nodes: new Set(nodes) })
 
 const restart = (builder: ClusterBuilder, downtimeMs?: number, node = 2): Judged =>
   answerFor(builder, { step: 'restart', nodes: new Set([node]), downtimeMs })
-
-const withVersion = (version: string | null): ClusterBuilder =>
-  clusterBuilder().change(facts.nodesConfiguration, (configuration) => ({
-    ...configuration,
-    nodes: configuration.nodes.map((node) => ({ ...node, binaryVersion: version })),
-  }))
 
 describe('can-i stop', () => {
   it('says yes, how many leaders move, and that no other node can stop', () => {
@@ -344,35 +338,5 @@ describe('can-i stop', () => {
     const { answer, nextSteps } = ask(builder, 'stop', nodes)
     expect(answer).toBe('no')
     expect(nextSteps.map(({ text, command = '' }) => `${text} ${command}`).join('\n')).toMatch(way)
-  })
-})
-
-describe('can-i upgrade', () => {
-  it('refuses to skip a minor version', () => {
-    expect(ask(withVersion('1.6.2'), 'upgrade', [1], '1.8.1')).toMatchObject({
-      answer: 'no',
-      because:
-        'n1 (N1), n2 (N2) and n3 (N3) run 1.6.2, and Restate cannot skip a minor version. Upgrade to 1.7 first',
-      blockers: [{ subsystem: 'versions' }],
-    })
-  })
-
-  it('refuses to skip a minor version from one that does not report itself', () => {
-    expect(ask(withVersion(null), 'upgrade', [1], '1.7.12')).toMatchObject({
-      answer: 'no',
-      because:
-        'n1 (N1), n2 (N2) and n3 (N3) run a version before 1.6, and Restate cannot skip a minor version. Upgrade to 1.6 first',
-    })
-    expect(ask(withVersion(null), 'upgrade', [1], '1.6.2').answer).toBe('yes')
-  })
-
-  it('refuses an older version', () => {
-    expect(ask(withVersion('1.8.1'), 'upgrade', [1], '1.7.12').because).toMatch(/newer than 1\.7\.12$/)
-  })
-
-  it('says what cannot be undone', () => {
-    const { answer, notes } = ask(withVersion('1.6.2'), 'upgrade', [1], '1.7.12')
-    expect(answer).toBe('yes')
-    expect(notes[0]).toMatch(/^After the upgrade, do not go back to 1\.6/)
   })
 })

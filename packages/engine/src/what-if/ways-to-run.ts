@@ -27,6 +27,7 @@ export const waysToRun = ({ step, to, downtimeMs }: Question, snapshot: Snapshot
         )
   }
   return [
+    ...(to === undefined ? [] : [configureFor(to)]),
     {
       text: 'Before you restart a node, wait until the answer is yes:',
       command: preflight('can-i', step, '<NODE>', ...flags, '--wait', '5m'),
@@ -34,6 +35,11 @@ export const waysToRun = ({ step, to, downtimeMs }: Question, snapshot: Snapshot
     automatic(),
   ].map(toAction)
 }
+
+const configureFor = (to: string): ActionDraft => ({
+  text: `First check that ${to} reads all your settings. <SERVER> is its restate-server:`,
+  command: preflight('can-i', 'configure', '<FILE>', '--server', '<SERVER>'),
+})
 
 const areNamedLikePods = (snapshot: Snapshot): boolean => {
   const pods = podsIn(snapshot)

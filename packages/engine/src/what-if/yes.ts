@@ -13,7 +13,7 @@ import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
 import { isInOutage } from './steadiness.ts'
 import { alreadyBrokenIn, recheckForReplicas } from './stopping.ts'
-import { irreversibleChange } from './upgrade.ts'
+import { slowMigration } from './upgrade/migration.ts'
 import { externalStoreNote } from './writes.ts'
 
 /** Yes, with what the step means for callers and for the next step. */
@@ -48,6 +48,8 @@ const claimFor = (situation: Modelled, isBroken: boolean): string => {
   if (isBroken) return 'something is broken already, but nothing else stops'
   const left = runningNodes(components).filter((id) => !nodes.has(id))
   const others = left.length > maxNamed ? `the other ${left.length} nodes` : listNodes(left, parts.nameOf)
+  if (slowMigration(situation) !== null)
+    return `${others} ${left.length === 1 ? 'takes' : 'take'} over, and partitions may pause to migrate their calls`
   return callsNotTried(situation) === null
     ? `everything keeps working on ${others}`
     : `logs and partitions stay available on ${others}`
@@ -55,17 +57,14 @@ const claimFor = (situation: Modelled, isBroken: boolean): string => {
 
 const consequences = (situation: Modelled): readonly string[] => {
   const { parts, withoutRepository } = situation
-  const { nodes, to } = situation.question
+  const { nodes } = situation.question
   const moving = [...(leadersOf(parts.views, parts.epochs)?.values() ?? [])].filter(
     (leader) => leader !== null && nodes.has(leader),
   ).length
   const after = toleranceOf(assuming(withoutRepository.components, nodes, 'down'), brokenConnections(parts))
   const away = listNodes(nodes, parts.nameOf)
   return [
-    to === undefined ? null : irreversibleChange(parts.configuration, to),
-    moving === 0
-      ? null
-      : `${counted(moving, 'partition')} ${moving === 1 ? 'moves' : 'move'} to another leader (about 5 s).`,
+    moving === 0 ? null : leadersMove(situation, moving),
     startedElsewhere(situation),
     situation.areDown || nodes.size === 0 ? null : callsNotTried(situation),
     externalStoreNote(situation),
@@ -73,6 +72,14 @@ const consequences = (situation: Modelled): readonly string[] => {
       ? null
       : `Until ${away} ${nodes.size === 1 ? 'is' : 'are'} back, no other node can stop safely.`,
   ].filter((note) => note !== null)
+}
+
+const leadersMove = (situation: Modelled, count: number): string => {
+  const moving = `${counted(count, 'partition')} ${count === 1 ? 'moves' : 'move'} to another leader`
+  const migration = slowMigration(situation)
+  return migration === null
+    ? `${moving} (about 5 s).`
+    : `${moving}. A first leader with ${migration.minor} only serves after the migration.`
 }
 
 /** Without trim points, only partitions with another replica count as safe. */

@@ -2,6 +2,7 @@ import { PreflightError } from '@restate-preflight/core'
 import { canI, readMembership } from '@restate-preflight/engine'
 import type { Change } from './change.ts'
 import type { Guard } from './guard.ts'
+import { upgradeBegunBy } from './image.ts'
 import type { Objects } from './objects.ts'
 import { fabricAddressesOf } from './pod-nodes.ts'
 import { questionFor } from './question.ts'
@@ -53,6 +54,7 @@ const askRestate = async (
     signal,
     step,
     nodes: { names },
+    to: upgradeBegunBy(seen),
     alreadyDown,
     downtimeMs,
   })

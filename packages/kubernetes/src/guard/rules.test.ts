@@ -1,5 +1,6 @@
 import type { V1PodDisruptionBudget } from '@kubernetes/client-node'
 import { facts } from '@restate-preflight/core'
+import { storedCalls } from '@restate-preflight/core/host'
 import {
   addressOf,
   clusterBuilder,
@@ -95,9 +96,83 @@ const drained = cluster()
     { key: 'N4', id: 4, name: 'restate-3', address: addressOf(4), registered: true },
   ])
 
+/** The nodes run these versions, restate-0 has the image `from`, and the StatefulSet has the image `to`. */
+const rollout = (versions: readonly string[], from: string, to: string, partition = 0): Scene => {
+  const specOf = (image: string) => ({ containers: [{ name: 'restate', image }] })
+  const { spec, ...others } = statefulSet()
+  return {
+    change: remove({ ...pod(0), object: { ...pod(0).object, spec: specOf(from) } }),
+    statefulSet: {
+      ...others,
+      spec: {
+        ...spec,
+        selector: {},
+        template: { spec: specOf(to) },
+        updateStrategy: { rollingUpdate: { partition } },
+      },
+    },
+    restate: cluster().change(facts.nodesConfiguration, (configuration) => ({
+      ...configuration,
+      nodes: configuration.nodes.map((node, index) => ({
+        ...node,
+        binaryVersion: versions[index] ?? versions[0] ?? null,
+      })),
+    })),
+  }
+}
+const official = (tag: string) => `docker.restate.dev/restatedev/restate:${tag}`
+const tooOld = (from: string, to: string, partition = 0) => rollout(['1.7.2'], from, to, partition)
+const forbidden = tooOld(official('1.7.2'), official('1.8.1'))
+const withOldCall = (scene: Scene): Scene => ({
+  ...scene,
+  restate: (scene.restate ?? cluster()).set(storedCalls, {
+    started: [{ protocol: 2, deployment: 'dp_1', count: 1, example: 'inv_1' }],
+    unmigrated: { total: 1, largest: 1 },
+  }),
+})
+const supported = () => rollout(['1.7.12'], official('1.7.12'), official('1.8.1'))
+
 const table: readonly (readonly [title: string, Scene, verdict: string])[] = [
   ['an eviction in a healthy cluster', {}, 'safe by can-i'],
   ['a deletion in a healthy cluster', { change: remove() }, 'safe by can-i'],
+  ['the first pod of an upgrade from a version that is too old', forbidden, 'denied by upgrade'],
+  [
+    'an upgrade that skips a minor version',
+    rollout(['1.6.2'], official('1.6'), official('1.8')),
+    'denied by upgrade',
+  ],
+  ['an upgrade from the tag latest', tooOld(official('latest'), official('1.8.1')), 'denied by upgrade'],
+  [
+    'an upgrade from a mirror, with a port, a suffix and a digest',
+    tooOld('hub:5000/restate:1.7.2', 'hub:5000/restate:v1.8.1-shop@sha256:ab12'),
+    'denied by upgrade',
+  ],
+  ['an upgrade that would end a call', withOldCall(supported()), 'denied by upgrade'],
+  ['a supported upgrade', supported(), 'safe by can-i'],
+  ['an upgrade to the version in between', tooOld(official('1.7.2'), official('1.7.12')), 'safe by can-i'],
+  [
+    'an upgrade to a version that is not in the table',
+    rollout(['1.8.1'], official('1.8.1'), official('1.9.0')),
+    'safe by can-i',
+  ],
+  [
+    'a pod that keeps its image because of the partition',
+    tooOld(official('1.7.2'), official('1.8.1'), 1),
+    'safe by can-i',
+  ],
+  ['a tag without a version', tooOld(official('1.7.2'), official('latest')), 'safe by can-i'],
+  ['an image with its own numbers', tooOld('shop/restate:3.0.0', 'shop/restate:5.0.0'), 'safe by can-i'],
+  [
+    'a later pod of a forbidden upgrade',
+    rollout(['1.7.2', '1.7.2', '1.8.1'], official('1.7.2'), official('1.8.1')),
+    'safe by can-i',
+  ],
+  ['a rollback', rollout(['1.8.1'], official('1.8.1'), official('1.6.2')), 'safe by can-i'],
+  [
+    'a rollback of the first pod',
+    withOldCall(rollout(['1.8.1', '1.7.2', '1.7.2'], official('1.8.1'), official('1.7.2'))),
+    'safe by can-i',
+  ],
   ['another node is down', { restate: degraded }, 'denied by can-i'],
   ['its own node is down', { change: evict(pod(2)), restate: degraded }, 'safe by can-i'],
   [
@@ -300,6 +375,11 @@ it.each<[string, Scene, string]>([
     'a node that is down',
     { restate: degraded },
     'No: the metadata store would lose its quorum (1 of 3 servers left, 2 needed). restate-2 (N3) is already down. To stop it anyway, annotate the pod with restate-preflight/allow-stop=true.',
+  ],
+  [
+    'an upgrade',
+    forbidden,
+    'No: restate-0 (N1), restate-1 (N2) and restate-2 (N3) run 1.7.2, and Restate 1.8.1 needs 1.7.3 or later on all nodes. Upgrade to 1.7.12 first. To end the rollout, set the previous image again. To stop it anyway, annotate the pod with restate-preflight/allow-stop=true.',
   ],
   [
     'the only node',

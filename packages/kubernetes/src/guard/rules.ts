@@ -131,6 +131,18 @@ export const nodeRules: readonly Rule<WithNodes>[] = [
 /** The rules that need the answer of `can-i`. If none of them objects, the change is safe. */
 export const answerRules: readonly Rule<WithAnswer>[] = [
   {
+    name: 'upgrade',
+    judge: ({ change, report }) =>
+      report.rule === 'version-unsupported'
+        ? denied(
+            'no',
+            report.because,
+            'To end the rollout, set the previous image again.',
+            wayOut(change.operation),
+          )
+        : null,
+  },
+  {
     name: 'single-node',
     judge: ({ change, question, report }) =>
       question.step === 'stop' && report.rule === 'only-node'

@@ -23,12 +23,19 @@ export const losesReplicas = (before: V1StatefulSet, after: V1StatefulSet): bool
 export const wantsToDelete = (statefulSet: V1StatefulSet, { metadata }: V1Pod): boolean => {
   const name = metadata?.name ?? ''
   if (!isReplica(name, statefulSet)) return true
-  const { type, rollingUpdate } = statefulSet.spec?.updateStrategy ?? {}
-  const ordinal = ordinalOf(name, statefulSet.metadata?.name ?? '') ?? 0
   return (
-    type !== 'OnDelete' &&
-    ordinal >= (rollingUpdate?.partition ?? 0) &&
+    statefulSet.spec?.updateStrategy?.type !== 'OnDelete' &&
+    getsTemplate(statefulSet, name) &&
     metadata?.labels?.['controller-revision-hash'] !== statefulSet.status?.updateRevision
+  )
+}
+
+/** Whether a pod with this name is created again from the current template. Pods below `partition` keep their revision. */
+export const getsTemplate = (statefulSet: V1StatefulSet, pod: string): boolean => {
+  const ordinal = ordinalOf(pod, statefulSet.metadata?.name ?? '') ?? 0
+  return (
+    isReplica(pod, statefulSet) &&
+    ordinal >= (statefulSet.spec?.updateStrategy?.rollingUpdate?.partition ?? 0)
   )
 }
 

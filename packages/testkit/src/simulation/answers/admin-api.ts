@@ -140,6 +140,8 @@ export const adminRows = (
       return unmovedRows(shown, now)
     case 'recovered':
     case 'attempts':
+    case 'protocols':
+    case 'unmigrated':
       return []
     case 'delivering':
       return delivering.map((id) => ({ id }))

@@ -41,7 +41,19 @@ export const settingsOf = (model: ClusterModel, node: NodeModel): readonly Setti
   ...(node.version === '1.7.12' ? ([['networking.http2-adaptive-window', 'true']] as const) : []),
   ['networking.http2-keep-alive-interval', '1s'],
   ['networking.http2-keep-alive-timeout', '3s'],
+  ...(node.version === '1.7.12'
+    ? before18
+    : [['worker.invoker.concurrent-invocations-limit', '24000'] as const]),
   ['worker.snapshots.destination', 'null'],
   ['worker.snapshots.num-retained', '1'],
   ['worker.snapshots.snapshot-interval-num-records', 'null'],
+]
+
+const before18: readonly Setting[] = [
+  ['tracing-filter', 'info'],
+  ['tracing-json-path', 'null'],
+  ['tracing-runtime-endpoint', 'null'],
+  ['worker.invoker.concurrent-invocations-limit', '1000'],
+  ['worker.invoker.in-memory-queue-length-limit', '66049'],
+  ['worker.invoker.tmp-dir', 'null'],
 ]

@@ -34,12 +34,39 @@ testCheck({ describe, it }, downgradePossible, {
       name: 'a cluster that was upgraded and has enabled nothing new',
       snapshot: registered(running('1.7.12', ['journal_v2']), { features: [] }),
     },
-    {
-      name: 'partitions whose features the previous version supports',
-      snapshot: running('1.8.1', ['journal_v2', 'vqueues', 'unique_random_seeds']),
-    },
   ],
   finds: [
+    {
+      name: 'partitions that the previous version only runs with a setting',
+      snapshot: running('1.8.1', ['journal_v2', 'vqueues', 'unique_random_seeds']),
+      findings: [
+        {
+          message: 'needs-settings',
+          severity: 'info',
+          targets: ['cluster'],
+          data: { previous: '1.7.3', minor: '1.8', settings: ['experimental-enable-vqueues'] },
+        },
+      ],
+    },
+    {
+      name: 'options of 1.8 that end the way back',
+      snapshot: running('1.8.1', ['vqueues', 'preflight_signal_recording']).change(
+        facts.settings,
+        (own) => ({ ...own, 'experimental-enable-schema-bilrost-encoding': 'true' }),
+        'N2',
+      ),
+      findings: [
+        {
+          message: 'needs-newer',
+          targets: ['cluster'],
+          data: {
+            previous: '1.7.3',
+            oldest: '1.8.1',
+            features: ['experimental-enable-schema-bilrost-encoding', 'preflight_signal_recording'],
+          },
+        },
+      ],
+    },
     {
       name: 'a setting that moves all state to tables that the previous version does not read',
       snapshot: registered(running('1.7.12', ['journal_v2']), { features: [] }).change(
@@ -66,7 +93,7 @@ testCheck({ describe, it }, downgradePossible, {
         {
           message: 'needs-newer',
           targets: ['cluster'],
-          data: { previous: '1.7.0', oldest: '1.7.5', features: ['vqueues_skip_completed'] },
+          data: { previous: '1.7.3', oldest: '1.7.5', features: ['vqueues_skip_completed'] },
         },
       ],
     },
@@ -104,6 +131,11 @@ testCheck({ describe, it }, downgradePossible, {
     {
       name: 'servers that do not report their features',
       snapshot: registered(running('1.6.2', []), { features: [] }),
+      targets: ['cluster'],
+    },
+    {
+      name: 'a version that is not in the table',
+      snapshot: running('1.9.0', ['vqueues']),
       targets: ['cluster'],
     },
     {

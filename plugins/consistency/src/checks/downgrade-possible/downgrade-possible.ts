@@ -1,5 +1,6 @@
 import { defineCheck, facts, freshness, freshViews, versionsInUse } from '@restate-preflight/core'
-import { isBefore, knowsFeatures, olderThan, type Release } from '../../older-servers.ts'
+import { hasAbility, isBefore, minorOf, releases, releasesOfMinor } from '@restate-preflight/core/host'
+import { nodesWithout } from '../../older-servers.ts'
 
 export const downgradePossible = defineCheck({
   id: 'consistency/downgrade-possible',
@@ -20,11 +21,23 @@ export const downgradePossible = defineCheck({
         'Features stay enabled after a downgrade. Older nodes do not run partitions with features that they do not know, and can delete the list of cluster features from nodes_config.',
       fix: ['Do not install a version that is older than {oldest}.'],
     },
+    'needs-settings': {
+      summary: 'A downgrade needs Restate {previous} or later, with {settings}',
+      details: 'Restate {minor} has migrated the partitions, and a downgrade does not undo this.',
+      impact: 'Older versions, and nodes without this setting, are not supported on the migrated data.',
+      fix: [
+        {
+          text: 'Before you downgrade a node, set {settings} to true in its configuration.',
+          tasks: ['configure'],
+        },
+      ],
+    },
   },
   run({ facts, options, available, report, unknown, notApplicable }) {
     const { register } = facts
-    const [, major, minor] = /^v?(\d+)\.(\d+)/.exec(versionsInUse(register)[0]?.version ?? '') ?? []
-    if (major === undefined || Number(minor) === 0) return notApplicable('there is no previous minor version')
+    const newest = versionsInUse(register)[0]?.version
+    if (newest === undefined || minorOf(newest).endsWith('.0'))
+      return notApplicable('there is no previous minor version')
     const views = freshViews(available('views'), options.maxAgeMs)
     if (views.size === 0) return unknown('no admin node has a fresh view of the partitions')
     const replicas = [...views.values()].flatMap(({ nodes }) =>
@@ -37,50 +50,41 @@ export const downgradePossible = defineCheck({
       ),
       ...(register.features ?? []),
     ])
-    const previous = `${major}.${Number(minor) - 1}.0`
-    const needsSettings = isBefore(previous, knowsFeatures)
-    const chosen = needsSettings
-      ? [...available('settings').values()].flatMap((own) =>
-          irreversible.filter((name) => own[name] === 'true'),
-        )
-      : []
-    const lacking = [...enabled, ...new Set(chosen)].toSorted().flatMap((feature) => {
-      const release = since.get(feature) ?? unknown(`it is unknown which versions support ${feature}`)
-      return isBefore(previous, release) ? [{ feature, release }] : []
+    const wayBack = releasesOfMinor(newest)[0]?.wayBack
+    const previous = wayBack?.version ?? `${minorOf(newest, -1)}.0`
+    const settings = [...available('settings').values()]
+    const chosen = oneWaySettings.filter((name) => settings.some((own) => own[name] === 'true'))
+    const lacking = [...enabled, ...chosen].toSorted().flatMap((feature) => {
+      const version = since.get(feature) ?? unknown(`it is unknown which versions support ${feature}`)
+      return isBefore(previous, version) ? [{ feature, version }] : []
     })
-    if (lacking.length === 0) {
-      if (olderThan(register, knowsFeatures).length > 0)
-        return unknown('servers older than 1.7 do not report their features')
-      if (needsSettings && available('settings').size < register.nodes.length)
-        return unknown('not all nodes report their settings')
-      // Only used when a node is created. Versions before 1.7 do not find partitions in this layout (`cluster_marker.rs`).
-      if (needsSettings && [...available('settings').values()].some((own) => own[separateStorage] === 'true'))
-        return unknown(`${separateStorage} is set, but nodes do not report whether they use this layout`)
-      return
+    if (lacking.length > 0) {
+      const oldest = lacking.reduce((a, { version }) => (isBefore(a, version) ? version : a), previous)
+      return report('needs-newer', { previous, oldest, features: lacking.map(({ feature }) => feature) })
     }
-    const [newest] = lacking.toSorted((a, b) => (isBefore(a.release.join('.'), b.release) ? 1 : -1))
-    const features = lacking.map(({ feature }) => feature)
-    report('needs-newer', { previous, oldest: newest?.release.join('.') ?? previous, features })
+    if (nodesWithout(register, 'cluster-features').length > 0)
+      return unknown('servers older than 1.7 do not report their features')
+    if (wayBack === undefined) return unknown(`it is unknown what a downgrade from ${newest} needs`)
+    if (settings.length < register.nodes.length) return unknown('not all nodes report their settings')
+    // Only used when a node is created. Versions before 1.7 do not find partitions in this layout (`cluster_marker.rs`).
+    if (
+      !hasAbility(previous, 'separate-databases') &&
+      settings.some((own) => own[separateStorage] === 'true')
+    )
+      return unknown(`${separateStorage} is set, but nodes do not report whether they use this layout`)
+    if (wayBack.settings.length === 0) return
+    const data = { previous, minor: minorOf(newest), settings: wayBack.settings }
+    report('needs-settings', data, { severity: 'info' })
   },
 })
 
-/** Settings that change what is stored, so that earlier releases cannot read it. Source: `crates/types/src/config/common.rs`. */
-const irreversible = [
-  'experimental-enable-invoker-yield',
-  'experimental-enable-migrate-scoped-tables',
-  'experimental-enable-protocol-v7',
-  'experimental-enable-scoped-promise-table-migration',
-  'experimental-enable-scoped-state-table-migration',
-] as const
-
 const separateStorage = 'worker.use-multi-db-layout'
 
-/** The first release that supports each feature of partitions, and of the cluster. Source: `crates/types/src/partitions/features.rs`. */
-const since: ReadonlyMap<string, Release> = new Map([
-  ['journal_v2', [1, 6, 0]],
-  ['vqueues', [1, 7, 0]],
-  ['unique_random_seeds', [1, 7, 0]],
-  ['vqueues_skip_completed', [1, 7, 5]],
-  ['controlled-idempotent-sharding', knowsFeatures],
-  ...irreversible.map((name) => [name, knowsFeatures] as const),
-])
+const oneWaySettings = releases.flatMap((release) => release.oneWaySettings ?? [])
+
+/** The first version that supports each feature, and each setting that changes what is stored. */
+const since: ReadonlyMap<string, string> = new Map(
+  releases.flatMap((release) =>
+    [...(release.features ?? []), ...(release.oneWaySettings ?? [])].map((name) => [name, release.version]),
+  ),
+)

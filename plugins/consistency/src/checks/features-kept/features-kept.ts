@@ -1,5 +1,5 @@
 import { clusterSubject, defineCheck, facts, preflight, restatectl } from '@restate-preflight/core'
-import { describeServers, knowsFeatures, nodeTargets, olderThan } from '../../older-servers.ts'
+import { describeServers, nodesWithout, nodeTargets } from '../../older-servers.ts'
 import { isOtherCluster } from '../../other-cluster.ts'
 
 /** Features are set when a cluster is provisioned. Servers older than 1.7 drop them when they write nodes_config. */
@@ -61,7 +61,7 @@ export const featuresKept = defineCheck({
     const { register } = facts
     // Not read with `look`, because without an earlier snapshot, nothing is missing from the evidence.
     const earlier = available('earlier').get(clusterSubject)
-    const older = olderThan(register, knowsFeatures)
+    const older = nodesWithout(register, 'cluster-features')
     const features = register.features ?? []
     const data = { version: register.version, after: features, servers: describeServers(older, nameOf) }
     const targets = [target, ...nodeTargets(older)]

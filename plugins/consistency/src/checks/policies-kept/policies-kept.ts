@@ -1,12 +1,6 @@
 import { defineCheck, facts, preflight, restatectl } from '@restate-preflight/core'
 import { freezeReason, epochKey } from '@restate-preflight/core/model'
-import {
-  describeServers,
-  knowsFeatures,
-  knowsPlacement,
-  nodeTargets,
-  olderThan,
-} from '../../older-servers.ts'
+import { describeServers, nodeTargets, nodesWithout } from '../../older-servers.ts'
 import { describePolicy } from '../../policies.ts'
 import { isOtherCluster } from '../../other-cluster.ts'
 
@@ -68,11 +62,11 @@ export const policiesKept = defineCheck({
     if (epoch === null) return notApplicable('its epoch metadata does not exist')
     const key = epochKey(Number(target.id))
     const policies = [
-      ['leadership', before.leadership, epoch.leadershipPolicy, knowsFeatures],
-      ['placement', before.placement, epoch.placementPolicy, knowsPlacement],
+      ['leadership', before.leadership, epoch.leadershipPolicy, 'leadership-policy'],
+      ['placement', before.placement, epoch.placementPolicy, 'placement-policy'],
     ] as const
-    for (const [kind, earlier, current, release] of policies) {
-      const older = olderThan(register, release)
+    for (const [kind, earlier, current, ability] of policies) {
+      const older = nodesWithout(register, ability)
       // If every server knows the policy, an operator has removed it.
       if (older.length === 0) continue
       const data = {

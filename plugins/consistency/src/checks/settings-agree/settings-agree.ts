@@ -14,7 +14,7 @@ import {
 } from '@restate-preflight/core/model'
 import { isSilent } from '../../causes.ts'
 import { severities } from './severities.ts'
-import { listNodes } from '@restate-preflight/core/host'
+import { listNodes, versionsWith } from '@restate-preflight/core/host'
 
 export const settingsAgree = defineCheck({
   id: 'consistency/settings-agree',
@@ -24,7 +24,7 @@ export const settingsAgree = defineCheck({
   facts: { settings: facts.settings, register: facts.nodesConfiguration, idents: facts.ident },
   absence: { spared: ['idents'], handled: ['settings'] },
   // Older versions do not report their settings.
-  applies: { restate: '>=1.7.1' },
+  applies: { restate: versionsWith('settings-table') },
   settleMs: 0,
   required: false,
   messages: {

@@ -8,6 +8,15 @@ export const severities: { readonly [Name in SettingName]: Severity | null } = {
   // Nodes may have different amounts of memory.
   'process-total-memory-size': null,
   'rocksdb-total-memory-size': null,
+  'worker.invoker.concurrent-invocations-limit': null,
+  'worker.invoker.in-memory-queue-length-limit': null,
+  // They only concern the files and traces of the node.
+  'tracing-filter': null,
+  'tracing-json-path': null,
+  'tracing-runtime-endpoint': null,
+  'worker.invoker.tmp-dir': null,
+  // Restate recommends enabling it on one node after the other.
+  'experimental-enable-vqueue-obsolete-cleanup': null,
   // Only sets how often an idle sequencer contacts its log servers.
   'bifrost.replicated-loglet.sequencer-inactivity-timeout': null,
   // Only used when a node is created.
@@ -16,6 +25,8 @@ export const severities: { readonly [Name in SettingName]: Severity | null } = {
   'bifrost.default-provider': 'low',
   'default-num-partitions': 'low',
   'default-replication': 'low',
+  // All nodes read both encodings.
+  'experimental-enable-schema-bilrost-encoding': 'low',
   // Nodes with a longer or a shorter list reach the same servers.
   'metadata-client.addresses': 'low',
   // The nodes understand each other, but some give up on others sooner, or move data more slowly.

@@ -1,4 +1,5 @@
 import { defineCheck, facts, nodeKey } from '@restate-preflight/core'
+import { versionsWith, releases } from '@restate-preflight/core/host'
 import {
   settingKinds,
   settingNames,
@@ -16,7 +17,7 @@ export const settingsKept = defineCheck({
   phase: 'compared',
   facts: { settings: facts.settings, register: facts.nodesConfiguration },
   // Older versions do not report their settings.
-  applies: { restate: '>=1.7.1' },
+  applies: { restate: versionsWith('settings-table') },
   settleMs: 0,
   required: false,
   messages: {
@@ -63,14 +64,11 @@ const shown = (settings: NodeSettings, name: SettingName): string => {
   return isRedacted && value !== 'not set' ? 'set' : value
 }
 
-/** Defaults that differ between versions, measured with the table `config` of 1.7.12 and 1.8.1. */
-const newDefaults: { readonly [Name in SettingName]?: readonly [before: string, after: string] } = {
-  'networking.data-stream-window-size': ['2.0 MiB', '4.0 MiB'],
-  'networking.http2-adaptive-window': ['true', 'not set'],
-}
+const changes = releases.flatMap(({ settings = [] }) => settings)
 
 /** Also the other way round, after a downgrade. */
-const isNewDefault = (setting: SettingName, before: string, after: string): boolean => {
-  const defaults = newDefaults[setting]
-  return defaults !== undefined && defaults.includes(before) && defaults.includes(after)
-}
+const isNewDefault = (setting: SettingName, before: string, after: string): boolean =>
+  changes.some((change) => {
+    const defaults = [change.before, change.kind === 'dropped' ? 'not set' : change.after]
+    return change.name === setting && defaults.includes(before) && defaults.includes(after)
+  })

@@ -1,4 +1,5 @@
 import { defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
+import { versionsWith } from '@restate-preflight/core/host'
 import { isSilent } from '../../causes.ts'
 
 export const tlsAdvertised = defineCheck({
@@ -8,7 +9,7 @@ export const tlsAdvertised = defineCheck({
   per: 'node',
   facts: { settings: facts.settings, register: facts.nodesConfiguration },
   // Older versions do not report their settings.
-  applies: { restate: '>=1.7.1' },
+  applies: { restate: versionsWith('settings-table') },
   settleMs: 0,
   required: false,
   messages: {

@@ -6,6 +6,7 @@ import {
   preflight,
   versionsInUse,
 } from '@restate-preflight/core'
+import { isBefore, minorOf } from '@restate-preflight/core/host'
 import { nodeTargets } from '../../older-servers.ts'
 
 export const versionsAgree = defineCheck({
@@ -51,7 +52,7 @@ export const versionsAgree = defineCheck({
     const remaining = older.flatMap(({ nodes }) => nodes)
     const versions = describeVersions([newest, ...older], nameOf)
     const details = { targets: [target, ...nodeTargets(remaining)], magnitude: remaining.length }
-    if (minorOf(newest.version) - minorOf(oldest.version) > 1) {
+    if (isBefore(oldest.version, minorOf(newest.version, -1))) {
       const data = { newest: newest.version, oldest: oldest.version, versions }
       return report('minor-skipped', data, { ...details, severity: 'medium' })
     }
@@ -64,5 +65,3 @@ export const versionsAgree = defineCheck({
 
 /** If no node has been restarted for this time, the upgrade does not continue. */
 const daySeconds = 86_400
-
-const minorOf = (version: string): number => Number(/^v?\d+\.(\d+)/.exec(version)?.[1])

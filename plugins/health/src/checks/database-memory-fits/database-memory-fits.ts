@@ -1,5 +1,5 @@
 import { defineCheck, facts } from '@restate-preflight/core'
-import { bytesText, parseByteSize } from '@restate-preflight/core/host'
+import { bytesText, parseByteSize, versionsWith } from '@restate-preflight/core/host'
 import { answerOf } from '../../silence.ts'
 
 export const databaseMemoryFits = defineCheck({
@@ -10,7 +10,7 @@ export const databaseMemoryFits = defineCheck({
   facts: { ident: facts.ident, settings: facts.settings },
   absence: { reported: ['ident'] },
   // Older versions do not report their settings.
-  applies: { restate: '>=1.7.1' },
+  applies: { restate: versionsWith('settings-table') },
   settleMs: 0,
   required: false,
   options: {

@@ -1,4 +1,5 @@
 import { defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
+import { versionsWith } from '@restate-preflight/core/host'
 import type { EpochMetadata, NodesConfiguration } from '@restate-preflight/core/model'
 import { allEpochs } from '../../all-epochs.ts'
 
@@ -8,7 +9,7 @@ export const leadersSpread = defineCheck({
   tags: ['partitions'],
   severity: 'info',
   // Before, leaders cannot be pinned.
-  applies: { restate: '>=1.7' },
+  applies: { restate: versionsWith('leadership-policy') },
   facts: { epochs: facts.epoch, table: facts.partitionTable, configuration: facts.nodesConfiguration },
   absence: { handled: ['epochs'] },
   // After a restart, leaders return to a node within seconds.

@@ -1,4 +1,5 @@
 import { compareText, defineCheck, facts, restatectl, type Target } from '@restate-preflight/core'
+import { versionsWith } from '@restate-preflight/core/host'
 
 const checkNetwork = 'Check the network from {sequencer} to the fabric port of {server}.'
 const checkAddress = {
@@ -12,7 +13,7 @@ export const logServersReached = defineCheck({
   tags: ['logs', 'calls', 'gate'],
   facts: { links: facts.brokenLogLinks },
   // Earlier versions do not have the table `loglet_workers`.
-  applies: { restate: '>=1.7.0' },
+  applies: { restate: versionsWith('loglet-table') },
   absence: { spared: ['links'] },
   // The fact only contains links that have been broken for at least 6 s.
   settleMs: 0,

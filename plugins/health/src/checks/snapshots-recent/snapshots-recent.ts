@@ -1,5 +1,5 @@
 import { defineCheck, facts, freshness, restatectl } from '@restate-preflight/core'
-import { periodText } from '@restate-preflight/core/host'
+import { periodText, versionsWith } from '@restate-preflight/core/host'
 import type { ReplicaView } from '@restate-preflight/core/model'
 import { isLed, partitionsOf } from '../../led-partitions.ts'
 import { answerOf } from '../../silence.ts'
@@ -18,7 +18,7 @@ export const snapshotsRecent = defineCheck({
     metrics: facts.metrics,
   },
   // Earlier versions do not export the age of all snapshots.
-  applies: { restate: '>=1.7.3' },
+  applies: { restate: versionsWith('snapshot-age') },
   absence: { reported: ['ident'], handled: ['views'] },
   settleMs: 10_000,
   required: false,

@@ -1,4 +1,5 @@
 import { defineCheck, facts, freshness, replicasIn, restatectl } from '@restate-preflight/core'
+import { versionsWith } from '@restate-preflight/core/host'
 import type { ClusterStateView, ReplicaView } from '@restate-preflight/core/model'
 import { partitionsOf } from '../../led-partitions.ts'
 import { answerOf } from '../../silence.ts'
@@ -15,7 +16,7 @@ export const snapshotsTaken = defineCheck({
     configuration: facts.nodesConfiguration,
   },
   // Older versions do not report their settings.
-  applies: { restate: '>=1.7.1' },
+  applies: { restate: versionsWith('settings-table') },
   absence: { reported: ['ident'], handled: ['views'] },
   // A new leader needs a few seconds to read its latest snapshot.
   settleMs: 10_000,

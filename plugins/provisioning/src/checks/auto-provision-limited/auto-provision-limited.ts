@@ -1,4 +1,5 @@
 import { defineCheck, facts, nodeKey } from '@restate-preflight/core'
+import { versionsWith } from '@restate-preflight/core/host'
 
 export const autoProvisionLimited = defineCheck({
   id: 'provisioning/auto-provision-limited',
@@ -7,7 +8,7 @@ export const autoProvisionLimited = defineCheck({
   severity: 'low',
   facts: { register: facts.nodesConfiguration, settings: facts.settings },
   // Older versions do not report their settings.
-  applies: { restate: '>=1.7.1' },
+  applies: { restate: versionsWith('settings-table') },
   settleMs: 0,
   required: false,
   messages: {

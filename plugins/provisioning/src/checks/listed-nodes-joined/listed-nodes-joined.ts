@@ -1,4 +1,5 @@
 import { clusterTarget, counted, defineCheck, facts, isSilence, preflight } from '@restate-preflight/core'
+import { versionsWith } from '@restate-preflight/core/host'
 
 export const listedNodesJoined = defineCheck({
   id: 'provisioning/listed-nodes-joined',
@@ -10,7 +11,7 @@ export const listedNodesJoined = defineCheck({
   facts: { register: facts.nodesConfiguration, settings: facts.settings, ident: facts.ident },
   absence: { reported: ['ident'] },
   // Older versions do not report their settings.
-  applies: { restate: '>=1.7.1' },
+  applies: { restate: versionsWith('settings-table') },
   settleMs: 6_000,
   transitional: true,
   required: false,

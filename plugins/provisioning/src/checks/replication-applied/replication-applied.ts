@@ -1,4 +1,5 @@
 import { canStoreLogs, defineCheck, facts, list, restatectl } from '@restate-preflight/core'
+import { versionsWith } from '@restate-preflight/core/host'
 import {
   formatReplication,
   locationScopes,
@@ -20,7 +21,7 @@ export const replicationApplied = defineCheck({
   },
   absence: { handled: ['settings'] },
   // Older versions do not report their settings.
-  applies: { restate: '>=1.7.1' },
+  applies: { restate: versionsWith('settings-table') },
   settleMs: 0,
   required: false,
   messages: {

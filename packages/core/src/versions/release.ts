@@ -1,0 +1,84 @@
+import type { SettingName } from '../model/index.ts'
+
+/** What is known about one version of Restate. Each field is what has changed since the row before. */
+export interface Release {
+  readonly version: string
+  /** Files of restatedev/restate, and what was seen on real servers. */
+  readonly source: string
+  /** Whether our tests run it. Advice names these versions. */
+  readonly isTested?: true
+  /** The oldest version that a node may run when the first one is upgraded. Default: any of the minor version before. */
+  readonly reachedFrom?: string
+  /** The service protocols with which new calls start. */
+  readonly protocols?: { readonly oldest: number; readonly newest: number }
+  /** Open calls with this service protocol or an older one fail for good, with RT0020. */
+  readonly endsProtocol?: number
+  readonly settings?: readonly SettingChange[]
+  readonly migration?: Migration
+  /** How to go back to the minor version before. */
+  readonly wayBack?: WayBack
+  /** Features of partitions or of the cluster. Once they are enabled, older versions cannot run them. */
+  readonly features?: readonly string[]
+  /** Settings that change what is stored, so that older versions cannot read it. */
+  readonly oneWaySettings?: readonly SettingName[]
+  /** What callers, scripts and dashboards may notice, in sentences. */
+  readonly changes?: readonly string[]
+  readonly adds?: readonly Ability[]
+}
+
+/** A setting that a version ignores or reads differently. Values are written as the table `config` shows them. */
+export type SettingChange = { readonly name: string } & (
+  | {
+      readonly kind: 'dropped'
+      /** The value of a node that does not set it, if it has one. */
+      readonly before?: string
+      /** The setting that replaces it. */
+      readonly instead?: string
+    }
+  /** `before` and `after` are the defaults. A `per-node` limit applied to each partition before. */
+  | { readonly kind: 'new-default' | 'per-node'; readonly before: string; readonly after: string }
+)
+
+/** A conversion of all stored calls, during which a partition is unavailable. It starts when a node with the version first leads it. */
+export interface Migration {
+  /** The feature of partitions that have migrated. */
+  readonly feature: string
+  /** For one partition. `npm run bench:migration` measures it. */
+  readonly msPer100000Calls: number
+  /** Above this number of calls in a partition, Restate recommends `shortcut`. */
+  readonly manyCalls: number
+  readonly shortcut: string
+}
+
+/** What a downgrade needs. */
+export interface WayBack {
+  /** The oldest version that can run the data. */
+  readonly version: string
+  /** Settings that the older nodes must enable. */
+  readonly settings: readonly SettingName[]
+  /** What to know before the upgrade, in sentences. */
+  readonly warning: string
+}
+
+/** What restate-preflight relies on, and older versions lack. */
+export type Ability =
+  /** `nodes_config` has features, and partitions report theirs. Older servers drop them. */
+  | 'cluster-features'
+  /** The errors of calls show that a deployment has refused the connection. */
+  | 'connection-errors'
+  /** Epoch metadata has a leadership policy, which `restatectl partitions leader` sets. Older servers drop it. */
+  | 'leadership-policy'
+  /** The table `loglet_workers`. */
+  | 'loglet-table'
+  /** Epoch metadata has a placement policy, which `restatectl partitions placement` sets. Older servers drop it. */
+  | 'placement-policy'
+  /** `restatectl` calls its group `partitions leadership`, and `storage compact` has options. */
+  | 'restatectl-groups'
+  /** The table `sys_scheduler`, and calls that report what they wait for. */
+  | 'scheduler'
+  /** Partitions can be in databases of their own (`worker.use-multi-db-layout`). */
+  | 'separate-databases'
+  /** The table `config`. */
+  | 'settings-table'
+  /** The age of snapshots is a metric of the node. */
+  | 'snapshot-age'

@@ -1,0 +1,156 @@
+import type { Release, SettingChange } from './release.ts'
+
+const notes = (version: string): string => `release-notes/v${version}.md`
+
+const dropped = (...names: readonly string[]): readonly SettingChange[] =>
+  names.map((name) => ({ kind: 'dropped', name }))
+
+const replaced = (names: Readonly<Record<string, string>>): readonly SettingChange[] =>
+  Object.entries(names).map(([name, instead]) => ({ kind: 'dropped', name, instead }))
+
+/** All that restate-preflight knows about the versions of Restate, oldest first. CONTRIBUTING.md explains how to add one. */
+export const releases: readonly Release[] = [
+  {
+    version: '1.6.0',
+    source: `${notes('1.6.0')}, crates/types/src/partitions/features.rs`,
+    protocols: { oldest: 5, newest: 6 },
+    features: ['journal_v2'],
+  },
+  { version: '1.6.2', source: notes('1.6.2'), isTested: true },
+  {
+    version: '1.7.0',
+    source: `${notes('1.7.0')}, crates/types/src/config/common.rs, downgrades of real servers`,
+    // Nodes report their version since 1.6, and do not start on data that is two minor versions older (`cluster_marker.rs`).
+    reachedFrom: '1.6.0',
+    protocols: { oldest: 5, newest: 7 },
+    settings: [
+      ...replaced({
+        'rocksdb-max-background-jobs': 'rocksdb-max-background-compactions',
+        'rocksdb-bg-threads': 'rocksdb-low-priority-threads',
+        'rocksdb-high-priority-bg-threads': 'rocksdb-high-priority-threads',
+        'worker.snapshots.experimental-num-retained': 'worker.snapshots.num-retained',
+        'bifrost.replicated-loglet.sequencer-retry-policy': 'bifrost.replicated-loglet.store-timeout',
+        'bifrost.replicated-loglet.log-server-retry-policy': 'bifrost.replicated-loglet.rpc-timeout',
+      }),
+      ...dropped(
+        'log-server.rocksdb-max-wal-size',
+        'experimental-kafka-batch-ingestion',
+        'experimental-shuffler-batch-ingestion',
+      ),
+    ],
+    wayBack: {
+      version: '1.6.0',
+      settings: [],
+      warning:
+        'After the upgrade, do not go back to 1.6: nodes with 1.6 delete the features of the cluster, and the policies for leaders and placement.',
+    },
+    features: ['controlled-idempotent-sharding', 'unique_random_seeds', 'vqueues'],
+    oneWaySettings: [
+      'experimental-enable-invoker-yield',
+      'experimental-enable-migrate-scoped-tables',
+      'experimental-enable-protocol-v7',
+      'experimental-enable-scoped-promise-table-migration',
+      'experimental-enable-scoped-state-table-migration',
+    ],
+    changes: [
+      'The ingress rejects requests above networking.message-size-limit (32 MiB by default) with status 413.',
+      'Restate keeps one snapshot of each partition and deletes the others, unless worker.snapshots.num-retained is higher.',
+      'The default of bind-ip is :: instead of 0.0.0.0.',
+      'The SQL table sys_idempotency is removed, and traces of calls have other spans.',
+    ],
+    adds: [
+      'cluster-features',
+      'connection-errors',
+      'leadership-policy',
+      'loglet-table',
+      'scheduler',
+      'separate-databases',
+    ],
+  },
+  {
+    version: '1.7.1',
+    source: `${notes('1.7.1')}, crates/storage-query-datafusion`,
+    adds: ['settings-table'],
+  },
+  { version: '1.7.2', source: notes('1.7.2') },
+  {
+    version: '1.7.3',
+    source: `${notes('1.7.3')}, tools/restatectl/src/commands`,
+    changes: ['Metrics of lag, leaders and the age of snapshots are per node, and have no label partition.'],
+    adds: ['placement-policy', 'restatectl-groups', 'snapshot-age'],
+  },
+  {
+    version: '1.7.4',
+    source: notes('1.7.4'),
+    changes: ['The ingress reports its internal failures with status 503 instead of 500.'],
+  },
+  { version: '1.7.5', source: notes('1.7.5'), features: ['vqueues_skip_completed'] },
+  { version: '1.7.6', source: notes('1.7.6') },
+  { version: '1.7.7', source: notes('1.7.7') },
+  { version: '1.7.8', source: notes('1.7.8'), features: ['preflight_invocation_termination_retention'] },
+  { version: '1.7.9', source: notes('1.7.9') },
+  {
+    version: '1.7.10',
+    source: notes('1.7.10'),
+    oneWaySettings: ['experimental-enable-vqueue-obsolete-cleanup'],
+  },
+  { version: '1.7.12', source: notes('1.7.12'), isTested: true },
+  { version: '1.7.13', source: notes('1.7.13') },
+  {
+    version: '1.8.0',
+    source: `${notes('1.8.0')}, the table config of 1.7.12 and 1.8.1`,
+    reachedFrom: '1.7.3',
+    endsProtocol: 3,
+    settings: [
+      {
+        kind: 'per-node',
+        name: 'worker.invoker.concurrent-invocations-limit',
+        before: '1000',
+        after: '24000',
+      },
+      {
+        kind: 'new-default',
+        name: 'networking.data-stream-window-size',
+        before: '2.0 MiB',
+        after: '4.0 MiB',
+      },
+      { kind: 'dropped', name: 'networking.http2-adaptive-window', before: 'true' },
+      { kind: 'dropped', name: 'tracing-filter', before: 'info' },
+      { kind: 'dropped', name: 'worker.invoker.in-memory-queue-length-limit', before: '66049' },
+      ...dropped(
+        'experimental-enable-invoker-yield',
+        'experimental-enable-protocol-v7',
+        'experimental-enable-scoped-virtual-objects',
+        'experimental-enable-unique-random-seeds',
+        'experimental-enable-vqueues',
+        'experimental-enable-vqueues-migration-skip-completed',
+        'tracing-json-path',
+        'tracing-runtime-endpoint',
+        'worker.invoker.tmp-dir',
+      ),
+    ],
+    migration: {
+      feature: 'vqueues',
+      msPer100000Calls: 3_000,
+      manyCalls: 10_000_000,
+      shortcut:
+        'To shorten the pause, first restart all nodes with 1.7.11 or later, experimental-enable-vqueues and experimental-enable-vqueues-migration-skip-completed. Upgrade when most completed calls have expired.',
+    },
+    wayBack: {
+      version: '1.7.3',
+      settings: ['experimental-enable-vqueues'],
+      warning:
+        'The migration cannot be undone. To go back, use 1.7.3 or later with experimental-enable-vqueues = true.',
+    },
+    features: ['inconsistent_state_mutation_cleanup'],
+    oneWaySettings: ['experimental-enable-schema-bilrost-encoding'],
+    changes: [
+      'The ingress drops the headers x-restate-* that clients send.',
+      'The Admin API has no /cluster-health. Probes can use /health.',
+      'The SQL table sys_locks replaces sys_keyed_service_status.',
+      'Pausing a call aborts its attempt, so a step that is running is executed again.',
+      'The migration drops changes of state from the Admin API that still wait for their key.',
+    ],
+  },
+  { version: '1.8.1', source: notes('1.8.1'), isTested: true, features: ['preflight_signal_recording'] },
+]

@@ -1,0 +1,13 @@
+import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { releasesAhead } from './path.ts'
+
+/** The newest service protocol whose open calls this upgrade ends; null if it ends none. */
+export const endedProtocol = (snapshot: Snapshot, to: string): number | null => {
+  const configuration = valueOf(snapshot, facts.nodesConfiguration)
+  const ahead = configuration === undefined ? [] : releasesAhead(configuration, to)
+  return ahead.findLast(({ endsProtocol }) => endsProtocol !== undefined)?.endsProtocol ?? null
+}
+
+/** False if the deployments were read, and none of them can run a call with this protocol or an older one. */
+export const mayHaveEndedCalls = (snapshot: Snapshot, protocol: number): boolean =>
+  valueOf(snapshot, facts.deployments)?.some(({ minProtocol }) => minProtocol <= protocol) ?? true

@@ -1,0 +1,106 @@
+import { type ClusterParts, describeVersions, list, preflight, versionsInUse } from '@restate-preflight/core'
+import {
+  isBefore,
+  minorOf,
+  type Release,
+  releasesBetween,
+  releasesOfMinor,
+  toAction,
+} from '@restate-preflight/core/host'
+import type { NodesConfiguration, RegisteredNode } from '@restate-preflight/core/model'
+import { parse } from 'semver'
+import type { Judged } from '../question.ts'
+
+/** Why an upgrade is refused, and the way out. */
+export type Refusal = Pick<Judged, 'because' | 'nextSteps'>
+
+/** Whether a text is a version such as `1.8.1`. */
+export const isVersion = (text: string): boolean => parse(text) !== null
+
+/** Whether a node with this version is part of an upgrade to `to`. All nodes are part of a restart. */
+export const isLeftFor = (to: string | undefined, version: string | null): boolean =>
+  to === undefined || (version !== to && !isNewer(version, to))
+
+/** The rows of the table of versions that the oldest node passes on its way to this version. */
+export const releasesAhead = (configuration: NodesConfiguration, to: string): readonly Release[] =>
+  releasesBetween(oldestOf(configuration.nodes), to)
+
+/** Why the versions of the nodes forbid the upgrade of `asked`; null if they allow it. */
+export const pathRefusal = (parts: ClusterParts, asked: ReadonlySet<number>, to: string): Refusal | null => {
+  if (!isVersion(to)) return { because: `"${to}" is not a version`, nextSteps: [] }
+  return downgradeRefusal(parts, asked, to) ?? gapRefusal(parts, to)
+}
+
+/** If an upgrade was begun from versions that are too old, the other nodes must be able to go to the version in between. */
+const downgradeRefusal = (
+  { configuration, nameOf }: ClusterParts,
+  asked: ReadonlySet<number>,
+  to: string,
+): Refusal | null => {
+  const newer = versionsInUse(configuration).filter(({ version }) => isNewer(version, to))
+  const [newest] = newer
+  if (newest === undefined) return null
+  const isCatchingUp = configuration.nodes.some(
+    ({ binaryVersion }) => isLeftFor(to, binaryVersion) && !canReach(binaryVersion, newest.version),
+  )
+  const nodes = newer.flatMap((own) => own.nodes).filter(({ id }) => !isCatchingUp || asked.has(id))
+  if (nodes.length === 0) return null
+  const names = list(nodes.map(({ id }) => nameOf(id)))
+  return {
+    because: `${names} already ${nodes.length === 1 ? 'runs' : 'run'} ${oldestOf(nodes)}, which is newer than ${to}`,
+    nextSteps: [],
+  }
+}
+
+const gapRefusal = ({ configuration, nameOf }: ClusterParts, to: string): Refusal | null => {
+  const nodes = configuration.nodes.filter(
+    ({ binaryVersion }) => isLeftFor(to, binaryVersion) && !canReach(binaryVersion, to),
+  )
+  if (nodes.length === 0) return null
+  const oldest = oldestOf(nodes)
+  const silent = nodes.filter(({ binaryVersion }) => binaryVersion === null).map(({ id }) => nameOf(id))
+  const who =
+    oldest === null
+      ? `${list(silent)} ${silent.length === 1 ? 'runs' : 'run'} a version before ${unreported}`
+      : describeVersions(versionsInUse({ ...configuration, nodes }), nameOf)
+  const why =
+    oldest !== null && minorOf(oldest, 1) === minorOf(to)
+      ? `Restate ${to} needs ${requiredFor(to)} or later on all nodes`
+      : 'Restate cannot skip a minor version'
+  const next = nextAfter(oldest)
+  return {
+    because: `${who}, and ${why}. Upgrade to ${next} first`,
+    nextSteps: [
+      toAction({
+        text: `Upgrade these nodes to ${next}:`,
+        command: preflight('plan', 'upgrade', '--to', next),
+      }),
+    ],
+  }
+}
+
+/** Nodes report their version since this one. */
+const unreported = '1.6'
+
+/** Restate does not start on data that is more than one minor version older. Source: `crates/types/src/cluster_marker.rs`. */
+const canReach = (from: string | null, to: string): boolean =>
+  from === null
+    ? isBefore(to, minorOf(unreported, 1))
+    : minorOf(from) === minorOf(to) || (minorOf(from, 1) === minorOf(to) && !isBefore(from, requiredFor(to)))
+
+const requiredFor = (to: string): string => releasesOfMinor(to)[0]?.reachedFrom ?? `${minorOf(to, -1)}.0`
+
+/** The version to install next: of the next minor version, or of the same one if that cannot be reached yet. */
+const nextAfter = (from: string | null): string => {
+  const minor = from === null ? unreported : minorOf(from, canReach(from, minorOf(from, 1)) ? 1 : 0)
+  const known = releasesOfMinor(minor)
+  return (known.findLast(({ isTested }) => isTested) ?? known.at(-1))?.version ?? `${minor}.0`
+}
+
+const isNewer = (version: string | null, other: string): boolean => parse(version)?.compare(other) === 1
+
+/** Null if a node does not report its version. */
+const oldestOf = (nodes: readonly RegisteredNode[]): string | null =>
+  nodes
+    .map(({ binaryVersion }) => binaryVersion)
+    .reduce((a, b) => (a !== null && isBefore(b, a) ? b : a), nodes[0]?.binaryVersion ?? null)

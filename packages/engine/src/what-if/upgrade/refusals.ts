@@ -1,0 +1,109 @@
+import { counted, factOf, facts, list, type Snapshot, valueOf } from '@restate-preflight/core'
+import {
+  changeCalls,
+  rejectedDeployments,
+  restate,
+  type StoredCalls,
+  storedCalls,
+  toAction,
+} from '@restate-preflight/core/host'
+import { type Judged, noDetails, sameQuestion } from '../question.ts'
+import type { Modelled } from '../situation.ts'
+import { endedProtocol, mayHaveEndedCalls } from './ended-calls.ts'
+import { pathRefusal, type Refusal } from './path.ts'
+
+/** Null if nothing that was read forbids the new version. */
+export const versionUnsupported = (situation: Modelled): Judged | null => {
+  const { parts, snapshot, question } = situation
+  const { to, nodes } = question
+  if (to === undefined) return null
+  const [first, ...others] = [
+    pathRefusal(parts, nodes, to),
+    rejectionRefusal(snapshot, to),
+    endedCallsRefusal(snapshot, to),
+  ].filter((refusal) => refusal !== null)
+  if (first === undefined) return null
+  const all = [first, ...others]
+  return {
+    ...noDetails,
+    answer: 'no',
+    because: first.because,
+    blockers: all.map(({ because }) => ({ subsystem: 'versions', reason: because, count: 1, examples: [] })),
+    nextSteps: all.flatMap(({ nextSteps }) => nextSteps),
+  }
+}
+
+/** The new version ends certain calls for good, and it could not be read whether there are any. */
+export const callsUnread = ({ parts, snapshot, question }: Modelled): Judged | null => {
+  const { step, to } = question
+  if (step !== 'upgrade' || to === undefined) return null
+  const protocol = endedProtocol(snapshot, to)
+  const calls = factOf(snapshot, storedCalls)
+  if (protocol === null || calls.status === 'collected' || !mayHaveEndedCalls(snapshot, protocol)) return null
+  return {
+    ...noDetails,
+    answer: 'unknown',
+    because: `Restate ${to} ends open calls with service protocol ${protocol} or older, and the calls could not be read: ${calls.error.message}`,
+    nextSteps: [
+      toAction({
+        text: 'Ask again with an address of the Admin API that this machine can reach:',
+        command: sameQuestion(parts.configuration, question, '--admin-url', '<URL>'),
+      }),
+      // Without the address, `restate sql` would ask the cluster in its own configuration.
+      {
+        text: `Or run \`${oldCallsSql(protocol)}\` in this cluster. If it has no rows, install the version with \`plan rolling-restart\` or \`can-i restart\`.`,
+      },
+    ],
+  }
+}
+
+/** Services that would stop working on this version. */
+const rejectionRefusal = (snapshot: Snapshot, to: string): Refusal | null => {
+  const deployments = valueOf(snapshot, facts.deployments) ?? []
+  const rejected = rejectedDeployments(to, deployments, valueOf(snapshot, facts.services) ?? [])
+  const [first] = rejected
+  if (first === undefined) return null
+  const { id, maxProtocol } = first.deployment
+  const others =
+    rejected.length === 1 ? '' : `, and to the services of ${counted(rejected.length - 1, 'more deployment')}`
+  return {
+    because: `Restate ${to} rejects all calls to ${list(first.services)}${others}. Deployment ${id} supports service protocols up to ${maxProtocol}, but ${first.neededProtocol} is needed. Register a version with a newer SDK first`,
+    nextSteps: [],
+  }
+}
+
+const endedCallsRefusal = (snapshot: Snapshot, to: string): Refusal | null => {
+  const protocol = endedProtocol(snapshot, to)
+  if (protocol === null) return null
+  const started = valueOf(snapshot, storedCalls)?.started ?? []
+  const ended = started.filter((calls) => calls.protocol <= protocol)
+  const [first] = ended
+  if (first === undefined) return null
+  const count = ended.reduce((sum, calls) => sum + calls.count, 0)
+  const cancel = cancelOnly(ended, started)
+  return {
+    because: `Restate ${to} would end ${counted(count, 'open call')} with service protocol ${protocol} or older (RT0020)${count === 1 ? ':' : ', for example'} ${first.example} on deployment ${first.deployment}`,
+    nextSteps: [
+      toAction({
+        text: 'Let these calls complete before you upgrade. To list them:',
+        command: restate('sql', oldCallsSql(protocol)),
+      }),
+      ...(cancel === null ? [] : [toAction({ text: 'Or cancel them:', command: cancel })]),
+    ],
+  }
+}
+
+type Started = StoredCalls['started']
+
+/** Null if the command would also cancel calls that can continue. */
+const cancelOnly = (ended: Started, all: Started) => {
+  if (ended.every(({ count }) => count === 1))
+    return changeCalls('cancel', { ids: ended.map(({ example }) => example) })
+  const deployments = new Set(ended.map(({ deployment }) => deployment))
+  return all.some((calls) => deployments.has(calls.deployment) && !ended.includes(calls))
+    ? null
+    : changeCalls('cancel', { places: [...deployments].map((deployment) => ({ deployment })) })
+}
+
+const oldCallsSql = (protocol: number): string =>
+  `SELECT id, target, status FROM sys_invocation_status WHERE pinned_service_protocol_version <= ${protocol} AND status <> 'completed'`
