@@ -1,24 +1,16 @@
 /**
- * Proves that `plan rolling-restart --run` interrupts no caller: a service is called on keys of all partitions while five nodes restart.
+ * Proves that plans interrupt no caller, and that an upgrade loses no call and no replica.
  *
- *   npm run proof:rolling [-- --cli PATH]      exit code 1 if a call failed, or the metadata store lost its quorum
- *
- * A call fails if it needs more than one retry, or has no answer after 10 s.
- *
- * Afterwards, the nodes restart in the reverse order, one second apart, without waiting for each other. Many calls must then fail, or the proof
- * shows nothing. One run in which each restart waited until the process before it was back had no failed call among 819.
+ *   npm run proof:rolling [-- --only restart|upgrade --cli PATH]      exit code 1 if a part fails
  */
-import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { type LocalCluster, serveRestarts, startCluster } from '@restate-preflight/local-cluster'
-import { execa } from 'execa'
-import { callAll, type Callers, type Pace } from './truth-proof/calls.ts'
-import { registerService, serveCounter } from './truth-proof/counter-service.ts'
+import { proveRestart } from './rolling-proof/restart.ts'
+import { proveUpgrade } from './rolling-proof/upgrade.ts'
 
-const partitions = 8
 const { values: options } = parseArgs({
   options: {
+    only: { type: 'string' },
     cli: {
       type: 'string',
       default: fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url)),
@@ -26,118 +18,12 @@ const { values: options } = parseArgs({
   },
 })
 
-interface Outcome {
-  readonly calls: number
-  /** Calls that needed more than one retry, or had no answer after `timeoutMs`, with the errors of their attempts. */
-  readonly failed: readonly string[]
-  /** How many of them had no answer in time. */
-  readonly late: number
-  readonly longestMs: number
-  /** The longest time without a linearizable read of the metadata store, which needs its quorum. */
-  readonly withoutMetadataMs: number
+const parts = Object.entries({ restart: proveRestart, upgrade: proveUpgrade }).filter(
+  ([name]) => (options.only ?? name) === name,
+)
+if (parts.length === 0) throw new Error(`Invalid --only: "${options.only}". Use restart or upgrade.`)
+for (const [name, prove] of parts) {
+  const hasPassed = await prove(options.cli)
+  console.log(`${name}: ${hasPassed ? 'passed' : 'FAILED'}`)
+  if (!hasPassed) process.exitCode = 1
 }
-
-/** After the last restart, calls may still wait for a leader. */
-const restMs = 15_000
-/** New calls do not wait for others, as with many callers. */
-const pace: Pace = { everyMs: 200, patienceMs: 200 }
-/** Many callers do not wait longer. */
-const timeoutMs = 10_000
-/** Without waiting, this is the time between two restarts. */
-const hurryMs = 1_000
-
-/** Calls the service, and reads the metadata store, while the nodes restart. */
-const observe = async (cluster: LocalCluster, restart: () => Promise<void>): Promise<Outcome> => {
-  const callers = callAll(cluster.nodes, partitions, pace)
-  const ending = new AbortController()
-  const reading = longestGap(cluster, ending.signal)
-  await restart()
-  const endedMs = performance.now()
-  await delay(restMs)
-  ending.abort()
-  await callers[Symbol.asyncDispose]()
-  const calls = callers.calls.filter(({ beganMs }) => beganMs < endedMs)
-  return {
-    calls: calls.length,
-    failed: calls
-      .filter((call) => isLate(call) || refusals(call.attempts) > 1)
-      .map(({ attempts, answeredMs }) =>
-        attempts
-          .map(({ node, broke = answeredMs === null ? 'no answer' : 'answered' }) => `${node}: ${broke}`)
-          .join(', '),
-      ),
-    late: calls.filter(isLate).length,
-    longestMs: Math.max(0, ...calls.map(durationOf)),
-    withoutMetadataMs: await reading,
-  }
-}
-
-type Timed = Pick<Callers['calls'][number], 'beganMs' | 'answeredMs'>
-
-const durationOf = ({ beganMs, answeredMs }: Timed): number => (answeredMs ?? Infinity) - beganMs
-
-const isLate = (call: Timed): boolean => durationOf(call) > timeoutMs
-
-/** Nodes that did not answer. A load balancer sends no second attempt to the node that is restarting, so it counts once. */
-const refusals = (attempts: readonly { readonly node: string; readonly broke?: string }[]): number =>
-  new Set(attempts.flatMap(({ node, broke }) => (broke === undefined ? [] : [node]))).size
-
-const longestGap = async (cluster: LocalCluster, signal: AbortSignal): Promise<number> => {
-  let [lastMs, longestMs] = [performance.now(), 0]
-  while (!signal.aborted) {
-    const wasRead = await cluster.getMetadata('nodes_config').then(
-      () => true,
-      () => false,
-    )
-    const nowMs = performance.now()
-    longestMs = Math.max(longestMs, nowMs - lastMs)
-    if (wasRead) lastMs = nowMs
-    await delay(100)
-  }
-  return longestMs
-}
-
-const secondsOf = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`
-
-const say = (what: string, { calls, failed, late, longestMs, withoutMetadataMs }: Outcome): void =>
-  console.log(
-    [
-      `${what}: ${calls} calls, ${failed.length} failed (${late} had no answer after ${secondsOf(timeoutMs)}, the others needed more than one retry), the longest took ${secondsOf(longestMs)}; at most ${secondsOf(withoutMetadataMs)} without the metadata store`,
-      ...failed.slice(0, 10).map((attempts) => `  ${attempts}`),
-    ].join('\n'),
-  )
-
-await using service = await serveCounter()
-await using cluster = await startCluster({ driver: 'processes', nodes: 5, startTimeoutMs: 60_000 })
-await cluster.provision({ partitions })
-await registerService(cluster.nodes[0]?.adminUrl ?? '', service)
-await cluster.waitUntilServing()
-await using restarts = await serveRestarts(cluster)
-
-const plan = [options.cli, 'plan', 'rolling-restart', '-s', cluster.addresses.join(',')]
-const { stdout } = await execa(process.execPath, [...plan, '-o', 'json'], { timeout: 60_000 })
-const { nodes: order } = JSON.parse(stdout) as { readonly nodes: readonly { readonly name: string }[] }
-
-const planned = await observe(cluster, async () => {
-  await execa(process.execPath, [...plan, '--run', restarts.command], {
-    stdio: 'inherit',
-    timeout: 15 * 60_000,
-  })
-})
-say('planned', planned)
-await cluster.waitUntilServing({ timeoutMs: 120_000 })
-const careless = await observe(cluster, async () => {
-  const restarting: Promise<unknown>[] = []
-  for (const { name } of order.toReversed()) {
-    restarting.push(execa('sh', ['-c', restarts.command.replace('{name}', name)], { timeout: 60_000 }))
-    await delay(hurryMs)
-  }
-  await Promise.all(restarting)
-})
-say('without waiting', careless)
-/** Fewer failures could be chance. */
-const leastFailed = 10
-process.exitCode =
-  planned.failed.length === 0 && planned.withoutMetadataMs < 5_000 && careless.failed.length >= leastFailed
-    ? 0
-    : 1
