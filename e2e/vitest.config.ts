@@ -50,6 +50,7 @@ const proofs = files(
   'more-outages',
   'old-calls',
   'outdated-server',
+  'register',
   'serve-services',
   'single-node',
   'starved-nodes',

@@ -3,8 +3,8 @@ import type { DeploymentFlags } from '../src/can-i/deployment-flags.ts'
 import { deploymentQuestion } from '../src/can-i/deployment-question.ts'
 import { subjectOf } from '../src/can-i/subject.ts'
 
-const questionIn = (line: string, flags: DeploymentFlags = {}) =>
-  deploymentQuestion(subjectOf(line.split(' '), flags, false), flags)
+const questionIn = (line: string, flags: DeploymentFlags = {}, adminUrl: string | null = null) =>
+  deploymentQuestion(subjectOf(line.split(' '), flags, false), flags, adminUrl)
 
 describe('the arguments of can-i', () => {
   it.each([
@@ -32,7 +32,34 @@ describe('the arguments of can-i', () => {
     })
   })
 
+  it('take the flags of restate deployments register', () => {
+    const flags = { 'gcp-audience': 'cart', metadata: ['commit=a=b'], force: true }
+    expect(questionIn('register https://cart', flags)).toMatchObject({
+      question: { force: true, sendsIdToken: true },
+      reads: { candidate: { idToken: { audience: 'cart' }, metadata: { commit: 'a=b' }, isBreaking: true } },
+    })
+  })
+
+  it.each([
+    ['cart:9080', 'http/cart/9080/'],
+    ['https://cart/v8?key=1', 'https/cart/443/v8'],
+  ])('lead to %s through a tunnel', (address, path) => {
+    const adminUrl = 'https://201k0.env.eu.restate.cloud:9070'
+    expect(questionIn(`register ${address}`, { 'tunnel-name': 'prod' }, adminUrl).question).toMatchObject({
+      address: `https://tunnel.eu.restate.cloud:9080/201k0/prod/${path}`,
+    })
+  })
+
   it.each<[string, object, string]>([
+    ['register cart', { 'tunnel-name': 'prod' }, 'about https://PROXY:9080/ID/prod/http/cart/80/'],
+    ['register cart', { 'tunnel-name': 'a/b' }, 'Invalid name for --tunnel-name'],
+    ['register cart', { metadata: ['commit'] }, 'Invalid value for --metadata'],
+    ['register cart', { 'used-within': '5' }, 'Invalid duration for --used-within'],
+    [
+      'register arn:aws:lambda:eu:0:function:f:1',
+      { 'gcp-id-token': true },
+      '--gcp-id-token is only for a URL',
+    ],
     ['registr cart', {}, 'Did you mean "register"?'],
     ['register', {}, 'Name the deployment'],
     ['register a b', {}, 'takes one deployment'],

@@ -54,6 +54,15 @@ export interface Manifest {
   /** Null if it is not known. */
   readonly sdk: string | null
   readonly services: readonly ServiceContract[]
+  /** Why Restate would refuse it, as clauses. Missing if there is no reason. */
+  readonly refusals?: readonly string[]
+}
+
+/** An option of a registration that differs from that of the deployment at the same address. `url` is the scheme or the query. */
+export interface IgnoredOption {
+  readonly kind: 'header' | 'url' | 'http1' | 'role' | 'id-token' | 'metadata'
+  /** The name of a header or of metadata; otherwise null. */
+  readonly name: string | null
 }
 
 /** What Restate would do with a request to register a deployment. */
@@ -67,6 +76,9 @@ export type RegistrationOutcome =
       readonly deployment: string
       readonly registered: Manifest
       readonly manifest: Manifest | { readonly unread: ErrorRecord }
+      /** Set if Restate has read `manifest`, in a dry run for another spelling of the address. */
+      readonly isReached?: true
+      readonly ignored: readonly IgnoredOption[]
     }
   /** There is only a file, and no address for a dry run. */
   | { readonly kind: 'not-tried'; readonly manifest: Manifest }

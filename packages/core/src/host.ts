@@ -52,6 +52,7 @@ export {
 export {
   deploymentFacts,
   type HandlerContract,
+  type IgnoredOption,
   isLambdaVersion,
   type Manifest,
   type Registration,

@@ -1,5 +1,5 @@
 import { type DeploymentReads, withDeploymentFacts } from '@restate-preflight/cluster/deployments'
-import type { Settings } from '@restate-preflight/config'
+import type { LoadedConfig, Settings } from '@restate-preflight/config'
 import type { Gateway } from '@restate-preflight/core/host'
 import {
   canIDeployment,
@@ -14,6 +14,7 @@ import { startRun } from '../command-run.ts'
 import { durationOf } from '../flag-values.ts'
 import { gatewayOf } from '../gateway.ts'
 import { parseOutputs } from '../outputs.ts'
+import { customChecksOf } from './custom-checks.ts'
 import type { DeploymentFlags } from './deployment-flags.ts'
 import { deploymentQuestion } from './deployment-question.ts'
 import type { Subject } from './subject.ts'
@@ -30,18 +31,20 @@ export const answerAboutDeployment = async (
   subject: Subject,
   flags: Flags,
   settings: Settings,
+  loaded: LoadedConfig,
   tool: CanIDeploymentReport['tool'],
 ): Promise<void> => {
-  const { question, reads } = deploymentQuestion(subject, flags)
+  const { question, reads } = deploymentQuestion(subject, flags, settings.adminUrl)
   const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
   const waitMs = durationOf('wait', flags.wait, '5m') ?? 0
-  using run = startRun(flags, settings, { prepared: null, timeoutMs: settings.timeoutMs + waitMs })
+  const custom = question.step === 'register' ? await customChecksOf(loaded, settings) : null
+  using run = startRun(flags, settings, { prepared: custom, timeoutMs: settings.timeoutMs + waitMs })
   await using cluster = await run.open()
   await using gateway = await gatewayOf(settings)
   const report = await canIDeployment({
     tool,
     source: alsoReading(cluster, reads, settings, gateway),
-    question,
+    question: { ...question, ...(custom && { checks: custom.checks, waivers: custom.waivers }) },
     waitMs,
     signal: run.signal,
     clock: systemClock,

@@ -37,6 +37,39 @@ export const registerFlags = {
     helpValue: 'ARN',
     helpGroup,
   }),
+  'gcp-id-token': Flags.boolean({
+    description: 'for register: Restate sends a Google ID token, for example to Cloud Run',
+    helpGroup,
+  }),
+  'gcp-audience': Flags.string({
+    description: 'for register: the audience of the ID token (default: the origin of the URL)',
+    helpValue: 'AUDIENCE',
+    helpGroup,
+  }),
+  'gcp-impersonate-service-account': Flags.string({
+    description: 'for register: the service account that the ID token is for',
+    helpValue: 'EMAIL',
+    helpGroup,
+  }),
+  'tunnel-name': Flags.string({
+    description: 'for register: the tunnel through which Restate Cloud reaches the URL',
+    helpValue: 'NAME',
+    helpGroup,
+  }),
+  metadata: Flags.string({
+    ...repeatable,
+    description: 'for register: metadata of the deployment; may be repeated',
+    helpValue: 'NAME=VALUE',
+    helpGroup,
+  }),
+  breaking: Flags.boolean({
+    description: 'for register: the registration may change the type of a service',
+    helpGroup,
+  }),
+  force: Flags.boolean({
+    description: 'for register: the registration will overwrite a deployment at the same address',
+    helpGroup,
+  }),
 }
 
 /** The flags of `can-i remove deployment`. */
@@ -54,5 +87,12 @@ export interface DeploymentFlags {
   readonly 'extra-header'?: readonly string[] | undefined
   readonly 'use-http1.1'?: boolean | undefined
   readonly 'assume-role-arn'?: string | undefined
+  readonly 'gcp-id-token'?: boolean | undefined
+  readonly 'gcp-audience'?: string | undefined
+  readonly 'gcp-impersonate-service-account'?: string | undefined
+  readonly 'tunnel-name'?: string | undefined
+  readonly metadata?: readonly string[] | undefined
+  readonly breaking?: boolean | undefined
+  readonly force?: boolean | undefined
   readonly unused?: boolean | undefined
 }

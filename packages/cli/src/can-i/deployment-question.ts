@@ -4,10 +4,12 @@ import {
   type DeploymentReads,
   parseDeploymentAddress,
   parseManifest,
+  throughTunnel,
+  type UncheckedManifest,
 } from '@restate-preflight/cluster/deployments'
 import { encodingOf, mebibyte, readAtMost } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
-import { fileProblem, type Manifest } from '@restate-preflight/core/host'
+import { fileProblem } from '@restate-preflight/core/host'
 import { consequenceKinds, type DeploymentQuestion } from '@restate-preflight/engine'
 import { durationOf } from '../flag-values.ts'
 import type { DeploymentFlags } from './deployment-flags.ts'
@@ -23,10 +25,14 @@ export interface Asking {
  * The question in the arguments and flags.
  * @throws PreflightError RP1007, RP1050 or RP1051.
  */
-export const deploymentQuestion = ({ step, names }: Subject, flags: DeploymentFlags): Asking => {
+export const deploymentQuestion = (
+  { step, names }: Subject,
+  flags: DeploymentFlags,
+  adminUrl: string | null,
+): Asking => {
   const [name, ...others] = names
   if (others.length > 0) throw usage(`can-i ${step} takes one deployment, but ${names.length} were given.`)
-  return step === 'register' ? registration(name, flags) : removal(name, flags)
+  return step === 'register' ? registration(name, flags, adminUrl) : removal(name, flags)
 }
 
 /**
@@ -54,12 +60,20 @@ const removal = (name: string | undefined, { unused = false }: DeploymentFlags):
   }
 }
 
-const registration = (name: string | undefined, flags: DeploymentFlags): Asking => {
+const registration = (name: string | undefined, flags: DeploymentFlags, adminUrl: string | null): Asking => {
   const accept = acceptedIn(flags.accept ?? [])
-  const candidate = name === undefined ? undefined : candidateOf(name, flags)
+  const candidate = name === undefined ? undefined : candidateOf(name, flags, adminUrl)
   const manifest = flags.manifest === undefined ? undefined : readManifest(flags.manifest)
   const usedWithinMs = durationOf('used-within', flags['used-within'], '1h')
-  const question = { step: 'register', address: candidate?.shown ?? null, accept, usedWithinMs } as const
+  const question = {
+    step: 'register',
+    address: candidate?.shown ?? null,
+    accept,
+    usedWithinMs,
+    force: flags.force,
+    breaking: flags.breaking,
+    sendsIdToken: idTokenOf(flags) !== undefined,
+  } as const
   if (candidate !== undefined) return { question, reads: { fact: 'registration', candidate, manifest } }
   if (manifest !== undefined) return { question, reads: { fact: 'registration', manifest } }
   throw usage('Name the deployment: can-i register URL|ARN, or use --manifest FILE.')
@@ -74,17 +88,51 @@ const acceptedIn = (values: readonly string[]): readonly string[] => {
   )
 }
 
-const candidateOf = (name: string, flags: DeploymentFlags): Candidate => {
+const urlFlags = [
+  'use-http1.1',
+  'gcp-id-token',
+  'gcp-audience',
+  'gcp-impersonate-service-account',
+  'tunnel-name',
+] as const
+
+const candidateOf = (name: string, flags: DeploymentFlags, adminUrl: string | null): Candidate => {
   // Without a scheme, the name of a file would be taken for a host.
   if (/^[^:]*\.json$/i.test(name))
     throw usage(`"${name}" is not a URL or an ARN. To ask about a file, use --manifest ${name}.`)
   const parsed = parseDeploymentAddress(name)
   const { 'use-http1.1': useHttp1, 'assume-role-arn': assumeRoleArn, 'extra-header': headers } = flags
   const isLambda = parsed.address.startsWith('arn:')
-  if (isLambda && useHttp1 === true) throw usage('--use-http1.1 is only for a URL, not for an ARN.')
+  const urlFlag = urlFlags.find((flag) => flags[flag] !== undefined)
+  if (isLambda && urlFlag !== undefined) throw usage(`--${urlFlag} is only for a URL, not for an ARN.`)
   if (!isLambda && assumeRoleArn !== undefined)
     throw usage('--assume-role-arn is only for an ARN, not for a URL.')
-  return { ...parsed, useHttp1, assumeRoleArn, headers: headersIn(headers) }
+  const tunnel = flags['tunnel-name']
+  return {
+    ...(tunnel === undefined
+      ? parsed
+      : parseDeploymentAddress(throughTunnel(parsed.address, tunnel, adminUrl))),
+    useHttp1,
+    assumeRoleArn,
+    headers: headersIn(headers),
+    idToken: idTokenOf(flags),
+    metadata: flags.metadata && Object.fromEntries(flags.metadata.map(metadataIn)),
+    isBreaking: flags.force ?? flags.breaking,
+  }
+}
+
+/** As in Restate's CLI, each of the other two flags implies `--gcp-id-token`. */
+const idTokenOf = (flags: DeploymentFlags): Candidate['idToken'] => {
+  const { 'gcp-audience': audience, 'gcp-impersonate-service-account': serviceAccount } = flags
+  return (flags['gcp-id-token'] ?? audience ?? serviceAccount) === undefined
+    ? undefined
+    : { audience, serviceAccount }
+}
+
+const metadataIn = (text: string): readonly [string, string] => {
+  const [, name, value = ''] = /^([^=]*)=(.*)$/s.exec(text) ?? []
+  if (name !== undefined) return [name, value]
+  throw usage(`Invalid value for --metadata: "${text}". Use NAME=VALUE.`)
 }
 
 /** The error does not repeat the header, because it can be a secret. */
@@ -101,7 +149,7 @@ const headerIn = (text: string): readonly [string, string] => {
 
 const maxManifestMiB = 16
 
-const readManifest = (file: string): Manifest => {
+const readManifest = (file: string): UncheckedManifest => {
   const bytes = bytesOf(file)
   if (bytes === null) throw unreadable(file, `it is larger than ${maxManifestMiB} MiB`)
   return parseManifest(new TextDecoder(encodingOf(bytes)).decode(bytes), file)

@@ -97,7 +97,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     )
     if (subject.about === 'deployment') {
       const { answerAboutDeployment } = await import('../can-i/answer-about-deployment.ts')
-      return answerAboutDeployment(subject, flags, forDeployments(given, ownShell()), this.tool)
+      return answerAboutDeployment(subject, flags, forDeployments(given, ownShell()), loaded, this.tool)
     }
     if (subject.about === 'configuration') {
       const { answerAboutConfiguration } = await import('../configure/answer-about-configuration.ts')

@@ -11,6 +11,12 @@ export interface Candidate {
   readonly headers?: Readonly<Record<string, string>> | undefined
   readonly useHttp1?: boolean | undefined
   readonly assumeRoleArn?: string | undefined
+  /** Set if Restate sends a Google ID token. The default audience is the origin of the address. */
+  readonly idToken?:
+    { readonly audience?: string | undefined; readonly serviceAccount?: string | undefined } | undefined
+  readonly metadata?: Readonly<Record<string, string>> | undefined
+  /** Whether the type of a service may change. */
+  readonly isBreaking?: boolean | undefined
 }
 
 /**

@@ -1,8 +1,8 @@
 import { PreflightError } from '@restate-preflight/core'
-import { formatDuration, type Manifest } from '@restate-preflight/core/host'
+import { formatDuration } from '@restate-preflight/core/host'
 import { Client } from 'undici'
 import { type Candidate, withoutSecrets } from './candidate.ts'
-import { parseManifest } from './manifest.ts'
+import { parseManifest, type UncheckedManifest } from './manifest.ts'
 
 const accept = [2, 3, 4]
   .map((version) => `application/vnd.restate.endpointmanifest.v${version}+json`)
@@ -18,7 +18,7 @@ export const discover = async (
   candidate: Candidate,
   timeoutMs: number,
   signal: AbortSignal,
-): Promise<Manifest> => {
+): Promise<UncheckedManifest> => {
   const { address, shown, headers, useHttp1 = false } = candidate
   const failure = (reason: string) =>
     new PreflightError('RP4030', withoutSecrets(reason, candidate), { target: shown })

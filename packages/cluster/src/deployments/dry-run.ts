@@ -33,13 +33,27 @@ export const dryRun = async (
  * Without `dry_run`, this request would register the endpoint. `force` is always sent, because it defaults to true in version 2 of the API.
  * It is never true, so that even a request that lost `dry_run` on its way cannot overwrite a deployment.
  */
-const bodyOf = ({ address, headers, useHttp1, assumeRoleArn }: Candidate): object => ({
+const bodyOf = ({
+  address,
+  headers,
+  useHttp1,
+  assumeRoleArn,
+  idToken,
+  metadata,
+  isBreaking,
+}: Candidate): object => ({
   ...(address.startsWith('arn:')
     ? { arn: address, assume_role_arn: assumeRoleArn }
-    : { uri: address, use_http_11: useHttp1 }),
+    : { uri: address, use_http_11: useHttp1, auth: idToken && authOf(idToken) }),
   additional_headers: headers,
+  metadata,
+  breaking: isBreaking,
   dry_run: true,
   force: false,
+})
+
+const authOf = ({ audience, serviceAccount }: NonNullable<Candidate['idToken']>): object => ({
+  GoogleIdToken: { audience, impersonate_service_account: serviceAccount },
 })
 
 /** An error that is about the endpoint. Those of a proxy, and internal errors of Restate, say nothing about it. */

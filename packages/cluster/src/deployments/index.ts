@@ -3,5 +3,6 @@
  * @packageDocumentation
  */
 export { type Candidate, parseDeploymentAddress } from './candidate.ts'
-export { parseManifest } from './manifest.ts'
+export { parseManifest, type UncheckedManifest } from './manifest.ts'
+export { throughTunnel } from './tunnel.ts'
 export { type AdminOptions, type DeploymentReads, withDeploymentFacts } from './with-deployment-facts.ts'

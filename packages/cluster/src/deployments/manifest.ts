@@ -4,11 +4,16 @@ import type { Json } from '@restate-preflight/core/model'
 import * as z from 'zod/mini'
 import { byName, handlerKindOf, retriesOf, schemaOf, serviceKindOf } from './contracts.ts'
 
+/** A manifest that Restate has not checked. */
+export interface UncheckedManifest extends Manifest {
+  readonly json: unknown
+}
+
 /**
  * Parses the response of an endpoint to `GET /discover`. `origin` names where the text is from, for errors.
  * @throws PreflightError RP1051
  */
-export const parseManifest = (text: string, origin: string): Manifest => {
+export const parseManifest = (text: string, origin: string): UncheckedManifest => {
   const invalid = (reason: string) =>
     new PreflightError('RP1051', `${origin} is not a manifest: ${reason}`, { target: origin })
   const json = jsonIn(text)
@@ -19,6 +24,7 @@ export const parseManifest = (text: string, origin: string): Manifest => {
     throw invalid(path === '' ? 'it is not an object' : `${path} is missing or invalid`)
   }
   return {
+    json,
     minProtocol: data.minProtocolVersion,
     maxProtocol: data.maxProtocolVersion,
     sdk: null,

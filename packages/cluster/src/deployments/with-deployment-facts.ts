@@ -10,10 +10,6 @@ import {
   deploymentCalls,
   type DeploymentCallsRequest,
   deploymentFacts,
-  type Manifest,
-  type Registration,
-  type RegistrationOutcome,
-  toErrorRecord,
   withFacts,
 } from '@restate-preflight/core/host'
 import { openAdminClient, type AdminClient } from '../admin/admin-client.ts'
@@ -23,18 +19,15 @@ import { rowsOf } from '../admin/read-services.ts'
 import { recordOf } from '../admin/with-services.ts'
 import { listenerAddress, openListener } from '../listener-address.ts'
 import type { ClusterOptions } from '../options.ts'
-import type { Candidate } from './candidate.ts'
-import { latestIn } from './contracts.ts'
 import { readDeploymentCalls } from './deployment-calls.ts'
-import { dryRun } from './dry-run.ts'
+import { readRegistration, type WantedRegistration } from './registration.ts'
 import { isBlocked } from '../passage.ts'
 
-/** What to read for a question. A manifest with a candidate is only used if Restate already knows the address. */
+/** What to read for a question. */
 export type DeploymentReads =
   | { readonly fact: 'attempts' }
   | { readonly fact: 'calls'; readonly request: DeploymentCallsRequest }
-  | { readonly fact: 'registration'; readonly candidate: Candidate; readonly manifest?: Manifest | undefined }
-  | { readonly fact: 'registration'; readonly candidate?: undefined; readonly manifest: Manifest }
+  | ({ readonly fact: 'registration' } & WantedRegistration)
 
 /** How to reach the Admin API of a snapshot again. */
 export type AdminOptions = Pick<
@@ -63,7 +56,7 @@ export const withDeploymentFacts = async (
         ? await readAttempts(client, signal)
         : wanted.fact === 'calls'
           ? await readDeploymentCalls(client, wanted.request, signal)
-          : await readRegistration({ client, endpoint, signal }, wanted)
+          : await readRegistration({ client, endpoint, version: api.value.version, signal }, wanted)
     return withFact({ status: 'collected', value, node: null, readAt: new Date().toISOString() })
   } catch (error) {
     const gaveUpAt = new Date().toISOString()
@@ -102,42 +95,4 @@ const readAttempts = async (client: AdminClient, signal: AbortSignal): Promise<R
     signal,
   )
   return Object.fromEntries(rows.map(({ deployment, count }) => [deployment, count]))
-}
-
-interface Admin {
-  readonly client: AdminClient
-  readonly endpoint: AdminEndpoint
-  readonly signal: AbortSignal
-}
-
-const readRegistration = async (
-  admin: Admin,
-  wanted: Extract<DeploymentReads, { readonly fact: 'registration' }>,
-): Promise<Registration> => {
-  const outcome: RegistrationOutcome =
-    wanted.candidate === undefined
-      ? { kind: 'not-tried', manifest: wanted.manifest }
-      : await outcomeOf(admin, wanted.candidate, wanted.manifest)
-  return { outcome, latest: latestIn(await admin.client.get('/services', admin.signal)) }
-}
-
-const outcomeOf = async (
-  { client, endpoint, signal }: Admin,
-  candidate: Candidate,
-  given: Manifest | undefined,
-): Promise<RegistrationOutcome> => {
-  const tried = await dryRun(endpoint, candidate, signal)
-  if (tried.kind !== 'known') return tried
-  if (given !== undefined) return { ...tried, manifest: given }
-  const { http_version: version } = (await client.get(
-    `/deployments/${encodeURIComponent(tried.deployment)}`,
-    signal,
-  )) as { readonly http_version?: string }
-  const useHttp1 = candidate.useHttp1 === true || version === 'HTTP/1.1'
-  // Only known addresses need this client, which takes long to load.
-  const { discover } = await import('./discover.ts')
-  const manifest = await discover({ ...candidate, useHttp1 }, endpoint.timeoutMs ?? 13_000, signal).catch(
-    (error: unknown) => ({ unread: toErrorRecord(error) }),
-  )
-  return { ...tried, manifest }
 }

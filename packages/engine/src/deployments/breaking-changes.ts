@@ -28,7 +28,7 @@ export interface ServiceCalls {
   readonly ended: readonly HandlerOutcomes[]
 }
 
-/** What can break the callers of a service. `docs/reference/manifest-changes.md` has the same decisions as a table. */
+/** What can break the callers of a service. `docs/reference/register.md` has the same decisions as a table. */
 export const breakingChanges = (
   service: Pair<ServiceContract>,
   calls: ServiceCalls,

@@ -1,4 +1,5 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { neededFacts } from '@restate-preflight/core/host'
 import { abortCause } from '../abort-cause.ts'
 import { fullRequest } from '../decide/requests.ts'
 import { type Decide, done } from '../drive/decide.ts'
@@ -8,6 +9,7 @@ import { signalExitCode } from '../report/verdict.ts'
 import { everyRunReads } from '../source.ts'
 import { pauseMs } from '../wait/backoff.ts'
 import { exitCodeOf } from '../what-if/build-can-i-report.ts'
+import { checksOfRegistry } from './custom-checks.ts'
 import type { CanIDeploymentReport } from './deployment-report.ts'
 import { judgeRegister } from './judge-register.ts'
 import { judgeRemoval, type RemovalQuestion } from './judge-removal.ts'
@@ -81,7 +83,9 @@ const requestFor = (question: DeploymentQuestion) =>
     facts.services,
     facts.subscriptions,
     facts.invocations,
-    ...(question.step === 'register' ? [facts.outcomes] : []),
+    ...(question.step === 'register'
+      ? [facts.outcomes, ...neededFacts(checksOfRegistry(question.checks).map(({ check }) => check))]
+      : []),
   ])
 
 /** Counting calls is expensive for the server, so a wait pauses for this multiple of the time that a read took. */

@@ -10,6 +10,7 @@ import { type ClusterBuilder, openCalls, subscription } from '@restate-preflight
 import { describe, expect, it } from 'vitest'
 import { cart, handlerOf, manifestOf, registering } from '../../test/deployments.ts'
 import { judgeRegister } from './judge-register.ts'
+import type { RegisterQuestion } from './register-situation.ts'
 
 const judge = (cluster: ClusterBuilder, accept: readonly string[] = [], address = 'http://cart:9080') =>
   judgeRegister(cluster.build(), { step: 'register', address, accept })
@@ -22,7 +23,7 @@ const file = (manifest: Manifest): RegistrationOutcome => ({ kind: 'not-tried', 
 const refused = (code: string | null): RegistrationOutcome => ({ kind: 'refused', code, message: 'reason' })
 const unread = { unread: errorRecord('RP4030') }
 const known = (manifest: Manifest | typeof unread, deployment = 'dp_1', registered = manifestOf(cart())) =>
-  ({ kind: 'known', deployment, registered, manifest }) as const
+  ({ kind: 'known', deployment, registered, manifest, ignored: [] }) as const
 
 const withoutExpire = cart({ handlers: [handlerOf('add')] })
 const retained = (days: number) => cart({ times: { 'idempotency-retention': days * dayMs } })
@@ -52,7 +53,6 @@ describe.each<[rule: string, answer: string, cases: Record<string, ClusterBuilde
       'a service that becomes private': registering(fresh(cart({ isPublic: false }))),
       'a move to an endpoint without streaming': registering(fresh(timed(0)), { latest: [timed(60_000)] }),
       'a manifest that keeps the defaults': registering(file(manifestOf(cart({ times: {} })))),
-      'other code without calls': registering(known(manifestOf(withoutExpire))),
     },
   ],
   [
@@ -76,7 +76,7 @@ describe.each<[rule: string, answer: string, cases: Record<string, ClusterBuilde
       META0006: registering(refused('META0006')),
       'a refusal without a code': registering(refused(null)),
       'a manifest with another type': registering(file(manifestOf(cart({ kind: 'service' })))),
-      'a manifest with a reserved name': registering(file(manifestOf(cart({ name: 'RestateCart' })))),
+      'an invalid manifest': registering(file({ ...manifestOf(cart()), refusals: ['it is invalid'] })),
       'a manifest of an old SDK': registering(
         file({ ...manifestOf(cart()), minProtocol: 1, maxProtocol: 4 }),
       ),
@@ -130,6 +130,24 @@ describe.each<[rule: string, answer: string, cases: Record<string, ClusterBuilde
       }),
     },
   ],
+  [
+    'change-ignored',
+    'no',
+    {
+      'other code without calls': registering(known(manifestOf(withoutExpire))),
+      'another retry policy': registering(
+        known(
+          manifestOf(
+            cart({ handlers: [handlerOf('add', { retries: { maxAttempts: 3 } }), handlerOf('expire')] }),
+          ),
+        ),
+      ),
+      'another header, even if the manifest is unread': registering({
+        ...known(unread),
+        ignored: [{ kind: 'header', name: 'x-key' }],
+      }),
+    },
+  ],
   ['manifest-unread', 'unknown', { 'a known address': registering(known(unread)) }],
   [
     'calls-unread',
@@ -156,6 +174,65 @@ it('notes what a forced registration of the same manifest would reset', () => {
   expect(judge(registering(outcome, isPrivate)).notes).toContain(
     'With --force, the private service Cart would become public.',
   )
+})
+
+describe('the flags of the registration', () => {
+  const ruleWith = (flags: Partial<RegisterQuestion>, cluster: ClusterBuilder) =>
+    judgeRegister(cluster.build(), { step: 'register', address: 'http://cart:9080', accept: [], ...flags })
+      .rule
+  const rotated = { ...known(manifestOf(cart())), ignored: [{ kind: 'header', name: 'x-key' }] } as const
+
+  it.each<[string, ClusterBuilder, string]>([
+    ['other code', registering(known(manifestOf(withoutExpire))), 'nothing-breaks'],
+    ['another header', registering(rotated), 'nothing-breaks'],
+    ['a rollback', registering(known(manifestOf(cart()), 'dp_0')), 'nothing-breaks'],
+    [
+      'the same code of a service that was made private',
+      registering(known(manifestOf(cart())), isPrivate),
+      'setting-reset',
+    ],
+    [
+      'other code with pinned calls',
+      registering(known(manifestOf(withoutExpire)), { open: [pinned] }),
+      'code-changed',
+    ],
+  ])('--force applies %s', (_, cluster, rule) => {
+    expect(ruleWith({ force: true }, cluster)).toBe(rule)
+  })
+
+  it('--breaking allows another type, unless calls need the old one', () => {
+    const outcome = file(manifestOf(cart({ kind: 'service' })))
+    expect(ruleWith({ breaking: true }, registering(outcome))).toBe('nothing-breaks')
+    expect(ruleWith({ breaking: true }, registering(outcome, { open: [scheduled] }))).toBe('breaks-callers')
+  })
+
+  it('--breaking is needed to remove a handler on Restate 1.6', () => {
+    const cluster = registering(file(manifestOf(withoutExpire))).set(facts.adminApi, {
+      address: 'http://restate:9070',
+      version: '1.6.2',
+    })
+    expect([ruleWith({}, cluster), ruleWith({ breaking: true }, cluster)]).toEqual([
+      'restate-refuses',
+      'nothing-breaks',
+    ])
+  })
+
+  it('--gcp-id-token needs Restate 1.7', () => {
+    const on = (version: string) =>
+      ruleWith(
+        { sendsIdToken: true },
+        registering(fresh(cart())).set(facts.adminApi, { address: 'http://restate:9070', version }),
+      )
+    expect(['1.6.2', '1.7.0'].map(on)).toEqual(['option-unsupported', 'nothing-breaks'])
+  })
+})
+
+it('does not advise to start an endpoint that denies access', () => {
+  const outcome = { kind: 'refused', code: 'META0003', message: "got status code '403 Forbidden'" } as const
+  expect(judge(registering(outcome))).toMatchObject({
+    because: 'the endpoint denies Restate access',
+    nextSteps: [{ text: expect.stringContaining('--gcp-id-token') as string }],
+  })
 })
 
 describe('--accept', () => {

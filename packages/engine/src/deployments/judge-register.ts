@@ -25,7 +25,8 @@ export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): J
     deployment: { id: situation.known?.id ?? null, address },
     notes: [
       ...(isCompared ? needless.map((name) => `--accept ${name} matches no consequence.`) : []),
-      ...limitNotes(situation, address),
+      ...limitNotes(situation),
+      ...situation.checks.notes,
       ...situation.services.flatMap(changeNotes),
       ...(ruling.answer === 'yes' ? useNotes(situation) : []),
       ...callerNotes(situation),
@@ -37,7 +38,7 @@ export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): J
 
 const consentOf = (situation: RegisterSituation): Consent => {
   const { known, outcome, services, usedWithinMs } = situation
-  if (known?.signsOfOtherCode.length === 0)
+  if (known?.signsOfOtherCode.length === 0 && situation.question.force !== true)
     return {
       rule: 'already-registered',
       because: `this address is already registered as ${known.id}, and registering it again changes nothing`,
@@ -90,20 +91,22 @@ const useNotes = (situation: RegisterSituation): readonly string[] => {
 }
 
 /** What the answer does not cover. */
-const limitNotes = ({ outcome, known }: RegisterSituation, address: string | null): readonly string[] => {
+const limitNotes = ({ outcome, known, question }: RegisterSituation): readonly string[] => {
+  const { address, force = false } = question
   const isImmutable = isLambdaVersion(address ?? '')
   if (outcome?.kind === 'not-tried')
     return ['Restate has not seen the endpoint. Ask again with its address once it runs.']
   if (outcome?.kind === 'new' && address?.startsWith('arn:') === true && !isImmutable)
     return ['The code behind this ARN can change while calls are pinned to it. Prefer the ARN of a version.']
   if (known === undefined || known.unread !== null || known.superseded.length > 0) return []
+  const isSame = known.signsOfOtherCode.length === 0
   return [
-    ...(known.signsOfOtherCode.length > 0
-      ? [
-          `The code has changed since it was registered as ${known.id}. Restate only notices this with --force.`,
-        ]
-      : [...(isImmutable ? [] : [sameManifestNote(known)]), ...forceNotes(outcome)]),
-    'Restate does not contact a known address, so it is not known whether it can reach this one.',
+    ...(force ? [`Overwrites ${known.id}.`] : []),
+    ...(isSame && !isImmutable ? [sameManifestNote(known)] : []),
+    ...(isSame && !force ? forceNotes(outcome) : []),
+    ...(outcome?.kind === 'known' && outcome.isReached === true
+      ? []
+      : ['Restate does not contact a known address, so it is not known whether it can reach this one.']),
   ]
 }
 

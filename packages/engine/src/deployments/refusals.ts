@@ -1,10 +1,15 @@
-import { facts, valueOf } from '@restate-preflight/core'
+import { compareText, facts, valueOf } from '@restate-preflight/core'
 import { acceptedProtocols } from '@restate-preflight/core/host'
 import { typeChangeText } from './breaking-changes.ts'
+import { shortList } from './calls-text.ts'
 import type { RegisterSituation } from './register-situation.ts'
 import type { Objection } from './ruling.ts'
 
 const upgradeSdk = 'Use a version of the SDK that this version of Restate supports.'
+const giveAccess =
+  'Ask and register with what the endpoint requires: --extra-header, or --gcp-id-token for Cloud Run. If it verifies request identity, give it the public key of this cluster.'
+const keepContract =
+  'Keep what Restate names, or give the service a new name. If the change is intended, ask and register with --breaking.'
 const keepType = 'Keep the type, or give the service a new name.'
 
 /** The codes for which Restate got no usable response from the endpoint. */
@@ -14,7 +19,7 @@ const unreachable = new Map([
 ])
 
 const stepsByCode = new Map([
-  ['META0006', keepType],
+  ['META0006', keepContract],
   ['META0012', upgradeSdk],
 ])
 
@@ -22,10 +27,13 @@ export const endpointUnreachable = ({ outcome }: RegisterSituation): readonly Ob
   if (outcome?.kind !== 'refused') return []
   const step = unreachable.get(outcome.code ?? '')
   if (step === undefined) return []
+  const details = [`${outcome.code}: ${outcome.message}.`]
+  if (/status code '40[13]/.test(outcome.message))
+    return [{ reason: 'the endpoint denies Restate access', details, steps: [giveAccess] }]
   return [
     {
       reason: 'Restate cannot reach the endpoint',
-      details: [`${outcome.code}: ${outcome.message}.`],
+      details,
       steps: [step],
     },
   ]
@@ -46,10 +54,11 @@ export const restateRefuses = (situation: RegisterSituation): readonly Objection
 }
 
 /** What Restate would refuse in a manifest that it has not seen. */
-const expectedRefusals = ({ outcome, services, snapshot }: RegisterSituation): readonly Objection[] => {
-  if (outcome === undefined || outcome.kind === 'new' || outcome.kind === 'refused') return []
-  if ('unread' in outcome.manifest) return []
-  const { minProtocol, maxProtocol } = outcome.manifest
+const expectedRefusals = (situation: RegisterSituation): readonly Objection[] => {
+  const { outcome, manifest, services, removed, snapshot, question } = situation
+  if (manifest === undefined || outcome?.kind === 'new') return []
+  const { minProtocol, maxProtocol, refusals = [] } = manifest
+  const mayBreak = question.force === true || question.breaking === true
   const version = valueOf(snapshot, facts.adminApi)?.version ?? ''
   const { oldest, newest } = acceptedProtocols(version)
   const protocols: Objection = {
@@ -58,14 +67,27 @@ const expectedRefusals = ({ outcome, services, snapshot }: RegisterSituation): r
   }
   return [
     ...(maxProtocol < oldest || minProtocol > newest ? [protocols] : []),
-    ...services.flatMap(({ name, before, after }): readonly Objection[] => {
-      if (after === undefined) return []
-      if (/^(?:restate|openapi$)/i.test(name))
-        return [{ reason: `Restate reserves the name ${name}`, steps: ['Give the service another name.'] }]
-      if (before === undefined || before.kind === after.kind) return []
+    ...refusals.map((refusal) => ({
+      reason: `Restate would refuse this manifest, because ${refusal}`,
+      steps: ['Fix the code of the service, and ask again.'],
+    })),
+    ...(mayBreak || removed.size === 0 || compareText(version, '1.7') >= 0
+      ? []
+      : [
+          {
+            reason: `Restate ${version} would refuse to remove ${shortList([...removed])}`,
+            steps: [keepContract],
+          },
+        ]),
+    ...services.flatMap(({ before, after }): readonly Objection[] => {
+      if (mayBreak || before === undefined || after === undefined || before.kind === after.kind) return []
       const reason = typeChangeText(before, after, 'would change')
       return [
-        { reason, details: ['Restate refuses this with META0006, unless it is forced.'], steps: [keepType] },
+        {
+          reason,
+          details: ['Restate refuses this with META0006, unless you register with --breaking.'],
+          steps: [keepType],
+        },
       ]
     }),
   ]

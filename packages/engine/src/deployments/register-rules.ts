@@ -2,6 +2,8 @@ import { type ActionText, counted, facts, valueOf } from '@restate-preflight/cor
 import { changeCalls, deploymentFacts, elapsed, selectionOf } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
 import { callsThat, countOf, oldestOf, shortList, targetsOf } from './calls-text.ts'
+import { brokenChecks, unknownChecks } from './custom-checks.ts'
+import { changeIgnored, idTokenIgnored, rollbackHasNoEffect } from './no-effect.ts'
 import { endpointUnreachable, restateRefuses } from './refusals.ts'
 import { errorsOf, type RegisterSituation } from './register-situation.ts'
 import { killedCalls } from './retries.ts'
@@ -19,19 +21,6 @@ const dryRunFailed: Objections = ({ snapshot }) => {
     const wait = 'Check that the Restate nodes reach the endpoint: the dry run waits for it.'
     return error.code === 'RP2423' ? { ...objection, steps: [wait, ...(objection.steps ?? [])] } : objection
   })
-}
-
-const rollbackHasNoEffect: Objections = ({ known }) => {
-  if (known === undefined || known.superseded.length === 0) return []
-  const stays = known.superseded.map(({ name, deployment }) => `${name} stays on ${deployment}`)
-  return [
-    {
-      reason: `this address is already registered as ${known.id}, and registering it again would not roll back`,
-      details: [`Restate would report success, but ${shortList(stays)}.`],
-      consequence: `no-effect:${known.id}`,
-      steps: ['Run the old code at a new address, and register that one.'],
-    },
-  ]
 }
 
 const codeChanged: Objections = ({ known }) => {
@@ -145,6 +134,7 @@ const usersUnread: Objections = ({ snapshot, breaking, known }) => {
 /** In the order in which they give the answer. What is known to be harmful comes before what is not known. */
 export const registerRules: readonly Rule<RegisterSituation>[] = [
   { name: 'registry-unread', answer: 'unknown', objections: dryRunFailed },
+  { name: 'option-unsupported', answer: 'no', objections: idTokenIgnored },
   { name: 'endpoint-unreachable', answer: 'no', objections: endpointUnreachable },
   { name: 'restate-refuses', answer: 'no', objections: restateRefuses },
   { name: 'rollback-has-no-effect', answer: 'no', objections: rollbackHasNoEffect },
@@ -154,6 +144,9 @@ export const registerRules: readonly Rule<RegisterSituation>[] = [
   { name: 'breaks-callers', answer: 'no', objections: breaksCallers },
   { name: 'calls-killed', answer: 'no', objections: callsKilled },
   { name: 'setting-reset', answer: 'no', objections: settingReset },
+  { name: 'change-ignored', answer: 'no', objections: changeIgnored },
+  { name: 'custom-check', answer: 'no', objections: brokenChecks },
   { name: 'manifest-unread', answer: 'unknown', objections: manifestUnread },
   { name: 'calls-unread', answer: 'unknown', objections: usersUnread },
+  { name: 'custom-check-unknown', answer: 'unknown', objections: unknownChecks },
 ]

@@ -2,6 +2,7 @@ import { type ErrorRecord, factOf, facts, type Snapshot, valueOf } from '@restat
 import {
   dayMs,
   deploymentFacts,
+  type IgnoredOption,
   isLambdaVersion,
   type Manifest,
   type Registration,
@@ -9,8 +10,12 @@ import {
   type ServiceContract,
 } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
+import type { PlannedCheck } from '../select/plan.ts'
+import type { Waiver } from '../waive/waiver.ts'
 import { type BreakingChange, breakingChanges } from './breaking-changes.ts'
 import { handlerPairs, type Pair, pairsOf, signsOfOtherCode } from './changes.ts'
+import { type CheckResults, runCustomChecks } from './custom-checks.ts'
+import { registryAfter } from './registry-after.ts'
 import { type Use, usesIn } from './uses.ts'
 
 export interface RegisterQuestion {
@@ -21,13 +26,23 @@ export interface RegisterQuestion {
   readonly accept: readonly string[]
   /** How long ago a call can have been made to count as use, in milliseconds. Default: one day, for which Restate retains calls. */
   readonly usedWithinMs?: number | undefined
+  /** The flags of the registration that change what Restate does with it. `force` implies `breaking`. */
+  readonly force?: boolean | undefined
+  readonly breaking?: boolean | undefined
+  readonly sendsIdToken?: boolean | undefined
+  /** The custom checks. Those that read the registry run on it as it would be afterwards. */
+  readonly checks?: readonly PlannedCheck[] | undefined
+  readonly waivers?: readonly Waiver[] | undefined
 }
 
 /** What the rules of `can-i register` judge. Lists are empty if what they are derived from could not be read. */
 export interface RegisterSituation {
   readonly snapshot: Snapshot
+  readonly question: RegisterQuestion
   /** Undefined if the dry run or the registry could not be read. */
   readonly outcome: RegistrationOutcome | undefined
+  /** What the endpoint offers; undefined if that is not known. */
+  readonly manifest: Manifest | undefined
   readonly latest: Registration['latest']
   /** Set if the address is already registered. */
   readonly known: Known | undefined
@@ -42,25 +57,27 @@ export interface RegisterSituation {
   /** The recent callers by handler. */
   readonly uses: ReadonlyMap<string, readonly Use[]>
   readonly usedWithinMs: number
+  readonly checks: CheckResults
 }
 
 export interface Known {
   readonly id: string
-  /** Its services that have a newer deployment. */
+  /** Its services that have a newer deployment, and keep it. */
   readonly superseded: Registration['latest']
   /** Why it is not known what runs there now; null if it is known. */
   readonly unread: ErrorRecord | null
   readonly signsOfOtherCode: readonly string[]
+  readonly ignored: readonly IgnoredOption[]
   readonly pinned: readonly OpenCalls[]
 }
 
 export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion): RegisterSituation => {
-  const { address, usedWithinMs = dayMs } = question
+  const { force = false, usedWithinMs = dayMs } = question
   const { outcome, latest = [] } = valueOf(snapshot, deploymentFacts.registration) ?? {}
   const open = valueOf(snapshot, facts.invocations)?.open ?? []
-  const known = outcome?.kind === 'known' ? knownOf(outcome, latest, open, address) : undefined
+  const known = outcome?.kind === 'known' ? knownOf(outcome, latest, open, question) : undefined
   const manifest = manifestOf(outcome)
-  const isUnchanged = manifest === undefined || known?.signsOfOtherCode.length === 0
+  const isUnchanged = manifest === undefined || (known?.signsOfOtherCode.length === 0 && !force)
   // A service that a new deployment lacks stays on its old one. At a known address, its code is gone.
   const services = pairsOf<ServiceContract & { readonly deployment?: string }>(
     isUnchanged ? [] : latest,
@@ -70,7 +87,9 @@ export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion
   const endedBy = Map.groupBy(valueOf(snapshot, facts.outcomes)?.handlers ?? [], ({ service }) => service)
   return {
     snapshot,
+    question,
     outcome,
+    manifest,
     latest,
     known,
     services,
@@ -87,6 +106,13 @@ export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion
     ),
     uses: usesIn(snapshot, usedWithinMs),
     usedWithinMs,
+    checks: runCustomChecks(
+      question,
+      snapshot,
+      isUnchanged
+        ? undefined
+        : registryAfter(snapshot, { manifest, services, id: known?.id, address: question.address }),
+    ),
   }
 }
 
@@ -96,16 +122,17 @@ const manifestOf = (outcome: RegistrationOutcome | undefined): Manifest | undefi
     : outcome.manifest
 
 const knownOf = (
-  { deployment: id, registered, manifest }: Extract<RegistrationOutcome, { readonly kind: 'known' }>,
+  { deployment: id, registered, manifest, ignored }: Extract<RegistrationOutcome, { readonly kind: 'known' }>,
   latest: Registration['latest'],
   open: readonly OpenCalls[],
-  address: string | null,
+  { address, force = false }: RegisterQuestion,
 ): Known => {
   const names = new Set(registered.services.map(({ name }) => name))
   return {
     id,
-    superseded: latest.filter(({ name, deployment }) => names.has(name) && deployment !== id),
-    unread: 'unread' in manifest && !isLambdaVersion(address ?? '') ? manifest.unread : null,
+    superseded: latest.filter(({ name, deployment }) => !force && names.has(name) && deployment !== id),
+    ignored: force ? [] : ignored,
+    unread: 'unread' in manifest && (force || !isLambdaVersion(address ?? '')) ? manifest.unread : null,
     signsOfOtherCode: 'unread' in manifest ? [] : signsOfOtherCode(registered, manifest),
     pinned: open.filter(({ deployment }) => deployment === id),
   }

@@ -1,0 +1,223 @@
+import { generateKeyPairSync } from 'node:crypto'
+import { copyFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import {
+  type Developer,
+  developerAt,
+  type LocalNode,
+  serveEndpoint,
+  serveServices,
+  startCluster,
+} from '@restate-preflight/local-cluster'
+import {
+  type Context,
+  createEndpointHandler,
+  handlers,
+  object,
+  type ObjectContext,
+  serde,
+  service,
+} from '@restatedev/restate-sdk'
+import { execa } from 'execa'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { repository } from '../src/action-runner.ts'
+import { fixture, preflight } from '../src/preflight.ts'
+
+const nothing = async () => undefined
+const resources = new AsyncDisposableStack()
+const identity = generateKeyPairSync('ed25519')
+let node: LocalNode
+let developer: Developer
+
+beforeAll(async () => {
+  const keyFile = fixture('request-identity.pem')
+  await writeFile(keyFile, identity.privateKey.export({ type: 'pkcs8', format: 'pem' }))
+  const env = { RESTATE_REQUEST_IDENTITY_PRIVATE_KEY_PEM_FILE: keyFile }
+  const cluster = resources.use(await startCluster({ driver: 'processes', nodes: 1, env }))
+  await cluster.provision({ partitions: 2 })
+  await cluster.waitUntilServing({ settled: false })
+  node = cluster.node('n1')
+  developer = developerAt(node)
+})
+afterAll(() => resources.disposeAsync())
+
+interface Answer {
+  readonly nextSteps: readonly { readonly command?: string }[]
+}
+
+const ask = async (...args: readonly string[]): Promise<Answer> => {
+  const { stdout, stderr } = await preflight([
+    'can-i',
+    'register',
+    ...args,
+    '--admin-url',
+    node.adminUrl,
+    '-o',
+    'json',
+  ])
+  expect(stdout, stderr).not.toBe('')
+  return JSON.parse(stdout) as Answer
+}
+
+const serve = async (...services: Parameters<typeof serveServices>[0]) =>
+  resources.use(await serveServices(services))
+
+/** Nodes learn of a registration a moment later. */
+const soon = <T>(action: () => Promise<T>): Promise<T> =>
+  vi.waitFor(action, { timeout: 60_000, interval: 250 })
+
+const rowsOf = (id: string) =>
+  developer.sql(
+    `SELECT status, completion_result AS result, last_failure FROM sys_invocation WHERE id = '${id}'`,
+  )
+
+it('names the callers that a version would break, and they do break', async () => {
+  const input = (...required: string[]) => ({ input: serde.json.schema({ type: 'object', required }) })
+  const hold = (context: ObjectContext) => context.sleep(3_600_000)
+  const cart = object({
+    name: 'Cart',
+    handlers: { add: handlers.object.exclusive(input(), nothing), expire: nothing, hold, unused: nothing },
+  })
+  const pay = (context: Context) => context.objectClient(cart, 'a').expire()
+  await developer.register(await serve(cart, service({ name: 'Checkout', handlers: { pay } })))
+  await soon(() => developer.call('Checkout/pay'))
+  await developer.call('Checkout/pay')
+  await developer.send('Cart/a/add', { input: {}, delay: '1h' })
+  await developer.send('Cart/b/hold')
+  const next = await serve(
+    object({
+      name: 'Cart',
+      handlers: {
+        add: handlers.object.exclusive(input('sku'), nothing),
+        hold: handlers.object.exclusive({ ingressPrivate: true }, hold),
+      },
+    }),
+  )
+
+  expect(await ask(next.uri)).toMatchObject({
+    exitCode: 5,
+    blockers: [
+      { consequence: 'removed:Cart/expire', callers: [{ kind: 'service', name: 'Checkout', count: 2 }] },
+      { consequence: 'private:Cart/hold', callers: [{ kind: 'ingress', count: 1 }] },
+      { consequence: 'input:Cart/add', reason: expect.stringContaining('and 1 waiting call') as string },
+    ],
+  })
+  await soon(async () =>
+    expect(await ask(next.uri, '--used-within', '1s', '--accept', 'input:Cart/add')).toMatchObject({
+      exitCode: 0,
+      notes: expect.arrayContaining(['No call of Cart was seen in the last 1 s.']) as unknown,
+    }),
+  )
+
+  await developer.register(next)
+  await soon(() => expect(developer.send('Cart/c/hold')).rejects.toThrow('400'))
+  const stuck = await developer.send('Checkout/pay')
+  await soon(async () =>
+    expect(
+      await developer.sql(
+        `SELECT id FROM sys_journal_events WHERE id = '${stuck}' AND event_json LIKE '%expire%'`,
+      ),
+    ).not.toEqual([]),
+  )
+})
+
+it('protects a waiting call of a handler that starts to lock its key', async () => {
+  const write = async (context: ObjectContext) => context.set('seen', true)
+  await developer.register(
+    await serve(object({ name: 'Seat', handlers: { view: handlers.object.shared(nothing) } })),
+  )
+  const next = await serve(object({ name: 'Seat', handlers: { view: write } }))
+  await soon(() => developer.send('Seat/a/view', { delay: '1h' }))
+  expect(await ask(next.uri)).toMatchObject({ exitCode: 5, blockers: [{ consequence: 'type:Seat/view' }] })
+
+  const waiting = await developer.send('Seat/b/view', { delay: '5s' })
+  await developer.register(next)
+  await soon(async () =>
+    expect(await developer.sql(`SELECT id FROM sys_journal_events WHERE id = '${waiting}'`)).not.toEqual([]),
+  )
+  expect(await rowsOf(waiting)).not.toMatchObject([{ result: 'success' }])
+})
+
+it('refuses a retry policy that kills calls, and another type even with --breaking', async () => {
+  await developer.register(await serve(service({ name: 'Mail', handlers: { nothing } })))
+  const retryPolicy = { maxAttempts: 1, onMaxAttempts: 'kill' } as const
+  const killing = await serve(service({ name: 'Mail', handlers: { nothing }, options: { retryPolicy } }))
+  expect(await ask(killing.uri)).toMatchObject({
+    rule: 'calls-killed',
+    because: 'failing calls of Mail would be killed after 1 attempt',
+  })
+
+  const keyed = await serve(object({ name: 'Mail', handlers: { nothing } }))
+  expect(await ask(keyed.uri)).toMatchObject({ rule: 'restate-refuses' })
+  expect(await ask(keyed.uri, '--breaking', '--metadata', 'commit=1')).toMatchObject({ exitCode: 0 })
+  await soon(() => developer.call('Mail/nothing'))
+  expect(await ask(keyed.uri, '--breaking')).toMatchObject({ blockers: [{ consequence: 'type:Mail' }] })
+})
+
+it('refuses a new header for a known address, until its advice is followed', async () => {
+  let key = 'old-s3cr3t'
+  const code = createEndpointHandler({
+    services: [service({ name: 'Tax', handlers: { nothing } })],
+    logger: () => undefined,
+  })
+  await using endpoint = await serveEndpoint((request, response) =>
+    request.headers['x-key'] === key ? code(request, response) : void response.writeHead(401).end(),
+  )
+  expect(await ask(endpoint.uri)).toMatchObject({ because: 'the endpoint denies Restate access' })
+  await developer.register(endpoint, { additional_headers: { 'x-key': key } })
+  key = 'new-s3cr3t'
+  const flags = [endpoint.uri, '--extra-header', `X-Key=${key}`]
+
+  const refused = await ask(...flags)
+  expect(refused).toMatchObject({ exitCode: 5, rule: 'change-ignored' })
+  expect(JSON.stringify(refused)).not.toContain('s3cr3t')
+  expect(await ask(...flags, '--force')).toMatchObject({ exitCode: 0 })
+
+  await execa('sh', ['-c', refused.nextSteps[0]?.command?.replace('<VALUE>', key) ?? 'false'])
+  expect(await ask(...flags)).toMatchObject({ exitCode: 0, rule: 'already-registered' })
+  await soon(() => developer.call('Tax/nothing'))
+})
+
+const base58 = (value: bigint): string =>
+  value === 0n
+    ? ''
+    : base58(value / 58n) +
+      '123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz'.charAt(Number(value % 58n))
+
+it.each(['', '/v8'])(
+  'answers for a known address with the path "%s" that verifies request identity',
+  async (path) => {
+    const hex = Buffer.from(identity.publicKey.export({ format: 'jwk' }).x ?? '', 'base64url').toString('hex')
+    const identityKeys = [`publickeyv1_${hex.startsWith('00') ? '1' : ''}${base58(BigInt(`0x${hex}`))}`]
+    const version = (more = {}) =>
+      createEndpointHandler({
+        services: [service({ name: `Vault${path.length}`, handlers: { nothing, ...more } })],
+        identityKeys,
+        logger: () => undefined,
+      })
+    let code = version()
+    await using endpoint = await serveEndpoint((request, response) => code(request, response))
+    const uri = `${endpoint.uri}${path}`
+    await developer.register({ uri })
+    const registered = await developer.sql('SELECT id FROM sys_deployment ORDER BY id')
+
+    expect(await ask(uri)).toMatchObject({ exitCode: 0, rule: 'already-registered' })
+    code = version({ added: nothing })
+    expect(await ask(uri)).toMatchObject({ exitCode: 5, rule: 'change-ignored' })
+    expect(await ask(uri, '--force')).toMatchObject({ exitCode: 0 })
+    expect(await developer.sql('SELECT id FROM sys_deployment ORDER BY id')).toEqual(registered)
+  },
+)
+
+it('runs the custom check of the documentation on the registry as it would be', async () => {
+  const config = fixture('register-checks.json')
+  await copyFile(join(repository, 'docs/examples/private-services.ts'), fixture('register-check.mts'))
+  await writeFile(config, JSON.stringify({ plugins: ['./register-check.mts'] }))
+  const ledger = (ingressPrivate: boolean) =>
+    serve(service({ name: 'Ledger', handlers: { nothing }, options: { ingressPrivate } }))
+  expect(await ask((await ledger(false)).uri, '--config', config)).toMatchObject({
+    exitCode: 5,
+    blockers: [{ reason: 'the check acme/services-private would fail: Ledger is public' }],
+  })
+  expect(await ask((await ledger(true)).uri, '--config', config)).toMatchObject({ exitCode: 0 })
+})

@@ -1,0 +1,86 @@
+import {
+  type Manifest,
+  type Registration,
+  type RegistrationOutcome,
+  toErrorRecord,
+} from '@restate-preflight/core/host'
+import type { AdminClient } from '../admin/admin-client.ts'
+import type { AdminEndpoint } from '../admin/exchange.ts'
+import type { Candidate } from './candidate.ts'
+import { latestIn } from './contracts.ts'
+import { dryRun } from './dry-run.ts'
+import { ignoredOptions, type RawConnection, respelled } from './known-address.ts'
+import { refusalsOf } from './manifest-refusals.ts'
+import type { UncheckedManifest } from './manifest.ts'
+
+/** A manifest with a candidate is only used if Restate already knows the address. */
+export type WantedRegistration =
+  | { readonly candidate: Candidate; readonly manifest?: UncheckedManifest | undefined }
+  | { readonly candidate?: undefined; readonly manifest: UncheckedManifest }
+
+interface Admin {
+  readonly client: AdminClient
+  readonly endpoint: AdminEndpoint
+  readonly version: string
+  readonly signal: AbortSignal
+}
+
+/**
+ * What is registered, and what the registration would do.
+ * @throws PreflightError The errors of the Admin API.
+ */
+export const readRegistration = async (admin: Admin, wanted: WantedRegistration): Promise<Registration> => {
+  const outcome: RegistrationOutcome =
+    wanted.candidate === undefined
+      ? { kind: 'not-tried', manifest: checked(wanted.manifest, admin) }
+      : await outcomeOf(admin, wanted.candidate, wanted.manifest)
+  return { outcome, latest: latestIn(await admin.client.get('/services', admin.signal)) }
+}
+
+const checked = ({ json, ...manifest }: UncheckedManifest, { version }: Admin): Manifest => {
+  const refusals = refusalsOf(json, version)
+  return refusals.length === 0 ? manifest : { ...manifest, refusals }
+}
+
+const outcomeOf = async (
+  admin: Admin,
+  candidate: Candidate,
+  given: UncheckedManifest | undefined,
+): Promise<RegistrationOutcome> => {
+  const { client, endpoint, signal } = admin
+  const tried = await dryRun(endpoint, candidate, signal)
+  if (tried.kind !== 'known') return tried
+  const connection = (await client.get(
+    `/deployments/${encodeURIComponent(tried.deployment)}`,
+    signal,
+  )) as RawConnection
+  const useHttp1 = candidate.useHttp1 === true || connection.http_version === 'HTTP/1.1'
+  return {
+    ...tried,
+    ignored: ignoredOptions(candidate, connection),
+    ...(given === undefined
+      ? await manifestAt({ ...candidate, useHttp1 }, admin)
+      : { manifest: checked(given, admin) }),
+  }
+}
+
+/** Read from this machine. If the endpoint cannot be reached from here, or only answers to Restate, then Restate reads it. */
+const manifestAt = async (
+  candidate: Candidate,
+  admin: Admin,
+): Promise<Pick<Extract<RegistrationOutcome, { readonly kind: 'known' }>, 'manifest' | 'isReached'>> => {
+  const { endpoint, signal } = admin
+  // Only known addresses need this client, which takes long to load.
+  const { discover } = await import('./discover.ts')
+  try {
+    return { manifest: checked(await discover(candidate, endpoint.timeoutMs ?? 13_000, signal), admin) }
+  } catch (error) {
+    const unread = toErrorRecord(error)
+    const other = respelled(candidate)
+    // What was read so far can still give a no.
+    const tried = other && (await dryRun(endpoint, other, signal).catch(() => null))
+    if (tried?.kind === 'new') return { manifest: tried.manifest, isReached: true }
+    const ofRestate = tried?.kind === 'refused' ? `. Restate could not read it either: ${tried.message}` : ''
+    return { manifest: { unread: { ...unread, message: `${unread.message}${ofRestate}` } } }
+  }
+}
