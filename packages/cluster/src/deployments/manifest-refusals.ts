@@ -83,14 +83,14 @@ const invalidNames = ({ name, handlers }: Service): readonly string[] => [
   ...(/^(?:[a-z]|_[a-z\d])[\w.-]*$/i.test(name)
     ? []
     : [
-        `the name of the service "${name}" must start with a letter, and have only letters, digits and _ . -`,
+        `the name of the service "${name}" must start with a letter, and have only letters, digits, underscores, dots and hyphens`,
       ]),
   ...(/^(?:restate|openapi$)/i.test(name) ? [`the name ${name} is reserved`] : []),
   ...handlers
     .filter((handler) => !/^(?:[a-z]|_[a-z\d])\w*$/i.test(handler.name))
     .map(
       (handler) =>
-        `the name of the handler "${handler.name}" of ${name} must start with a letter, and have only letters, digits and _`,
+        `the name of the handler "${handler.name}" of ${name} must start with a letter, and have only letters, digits and underscores`,
     ),
 ]
 

@@ -9,7 +9,7 @@ const upgradeSdk = 'Use a version of the SDK that this version of Restate suppor
 const giveAccess =
   'Ask and register with what the endpoint requires: --extra-header, or --gcp-id-token for Cloud Run. If it verifies request identity, give it the public key of this cluster.'
 const keepContract =
-  'Keep what Restate names, or give the service a new name. If the change is intended, ask and register with --breaking.'
+  'Undo this change, or give the service a new name. If it is intended, ask and register with --breaking.'
 const keepType = 'Keep the type, or give the service a new name.'
 
 /** The codes for which Restate got no usable response from the endpoint. */

@@ -30,6 +30,8 @@ it.each<[Json, Json, readonly string[]]>([
   [null, { required: ['a'] }, ['a is now required']],
   [null, text, ['the input must be string instead of any value']],
   [text, null, []],
+  [{}, { properties: { a: { default: 1 } }, required: ['a'] }, []],
+  [{ properties: { a: { default: 1 } }, required: ['a'] }, { required: ['a'] }, ['a is now required']],
   [{ properties: {} }, { properties: { added: text } }, []],
   [text, { enum: ['a', 'b'] }, ['the input must now be a or b']],
   [{ enum: ['a', null] }, { anyOf: [text, nothing] }, []],

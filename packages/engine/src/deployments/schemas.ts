@@ -19,6 +19,8 @@ interface Words {
   readonly limit: (limit: string) => string
   readonly missing: string
   readonly extra: string | null
+  /** Whether a property with a default may be left out. The TypeScript SDK lists it as required, although its parser fills it in. */
+  readonly hasDefaults: boolean
 }
 
 const inputWords: Words = {
@@ -28,6 +30,7 @@ const inputWords: Words = {
   limit: (limit) => `now has the limit ${limit}`,
   missing: 'is now required',
   extra: 'is no longer allowed',
+  hasDefaults: true,
 }
 
 const outputWords: Words = {
@@ -38,6 +41,7 @@ const outputWords: Words = {
   missing: 'can now be missing',
   // Generators forbid further properties by default, but callers ignore them.
   extra: null,
+  hasDefaults: false,
 }
 
 interface Comparison {
@@ -111,7 +115,7 @@ const differencesInType = (
   return [
     ...valueWords(sent, received, words).map((clause) => about(clause)),
     ...tighterLimits(sent, received).map((limit) => about(words.limit(limit))),
-    ...without(listOf(received['required']), listOf(sent['required']))
+    ...without(requiredIn(received, words), requiredIn(sent, words))
       .filter(() => canHave('object'))
       .map((name) => about(words.missing, name)),
     ...Object.entries(sentProperties).flatMap(([name, schema]) => {
@@ -125,6 +129,9 @@ const differencesInType = (
     ...(canHave('array') ? inside('[]', sent['items'], received['items']) : []),
   ]
 }
+
+const requiredIn = ({ required, properties }: Schema, { hasDefaults }: Words): readonly string[] =>
+  listOf(required).filter((name) => !hasDefaults || !('default' in objectOf(objectOf(properties)[name])))
 
 const valueWords = (sent: Schema, received: Schema, words: Words): readonly string[] => {
   if (received['enum'] === undefined) return []
