@@ -12,9 +12,14 @@ import { draftsIn, type JudgedPlan, judgeSnapshot } from '../judge/judge.ts'
 import { severityOf } from '../report/judged-check.ts'
 import type { PlannedCheck } from '../select/plan.ts'
 import { coverOf } from '../waive/cover.ts'
+import type { Waiver } from '../waive/waiver.ts'
 import { holdingIn } from '../waive/waivers-in-use.ts'
-import type { RegisterQuestion, RegisterSituation } from './register-situation.ts'
-import type { Objection } from './ruling.ts'
+
+export interface CustomChecks {
+  /** Those that read the registry run on it as it would be afterwards. */
+  readonly checks?: readonly PlannedCheck[] | undefined
+  readonly waivers?: readonly Waiver[] | undefined
+}
 
 /** What custom checks find in the registry as it would be after a registration. */
 export interface CheckResults {
@@ -45,7 +50,7 @@ const reads = (check: Check, { id }: { readonly id: string }): boolean =>
 
 /** Runs the checks before and after, so that a problem that exists today does not block a deployment. `after` is undefined if nothing changes. */
 export const runCustomChecks = (
-  question: RegisterQuestion,
+  question: CustomChecks & { readonly address: string | null },
   before: Snapshot,
   after: Snapshot | undefined,
 ): CheckResults => {
@@ -108,20 +113,4 @@ const foundIn = (judged: readonly JudgedPlan[], { nodes }: Snapshot): readonly F
 const identityOf = ({ check, draft, text }: Found): string =>
   JSON.stringify([check, draft.message, draft.key ?? text.summary, draft.targets])
 
-const summaryOf = ({ text }: Found): string => text.summary.replace(/\.$/, '')
-
-export const brokenChecks = ({ checks }: RegisterSituation): readonly Objection[] =>
-  checks.caused.map((found) => ({
-    reason: `the check ${found.check} would fail: ${summaryOf(found)}`,
-    details: [found.text.details, found.text.impact].flatMap((text) => text || []),
-    consequence: `check:${found.check}`,
-    steps: found.text.actions,
-  }))
-
-export const unknownChecks = ({ checks }: RegisterSituation): readonly Objection[] =>
-  checks.unknown.map(({ check, error }) => ({
-    reason: `the result of the check ${check} is unknown`,
-    details: [`${error.code}: ${error.message}`],
-    consequence: `check:${check}`,
-    error,
-  }))
+export const summaryOf = ({ text }: Found): string => text.summary.replace(/\.$/, '')

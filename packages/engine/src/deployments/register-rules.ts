@@ -2,7 +2,7 @@ import { type ActionText, counted, facts, valueOf } from '@restate-preflight/cor
 import { changeCalls, deploymentFacts, elapsed, selectionOf } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
 import { callsThat, countOf, oldestOf, shortList, targetsOf } from './calls-text.ts'
-import { brokenChecks, unknownChecks } from './custom-checks.ts'
+import { summaryOf } from './custom-checks.ts'
 import { changeIgnored, idTokenIgnored, rollbackHasNoEffect } from './no-effect.ts'
 import { endpointUnreachable, restateRefuses } from './refusals.ts'
 import { errorsOf, type RegisterSituation } from './register-situation.ts'
@@ -130,6 +130,22 @@ const usersUnread: Objections = ({ snapshot, breaking, known }) => {
       : []),
   ]
 }
+
+const brokenChecks: Objections = ({ checks }) =>
+  checks.caused.map((found) => ({
+    reason: `the check ${found.check} would fail: ${summaryOf(found)}`,
+    details: [found.text.details, found.text.impact].flatMap((text) => text || []),
+    consequence: `check:${found.check}`,
+    steps: found.text.actions,
+  }))
+
+const unknownChecks: Objections = ({ checks }) =>
+  checks.unknown.map(({ check, error }) => ({
+    reason: `the result of the check ${check} is unknown`,
+    details: [`${error.code}: ${error.message}`],
+    consequence: `check:${check}`,
+    error,
+  }))
 
 /** In the order in which they give the answer. What is known to be harmful comes before what is not known. */
 export const registerRules: readonly Rule<RegisterSituation>[] = [

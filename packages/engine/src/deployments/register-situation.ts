@@ -10,15 +10,13 @@ import {
   type ServiceContract,
 } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
-import type { PlannedCheck } from '../select/plan.ts'
-import type { Waiver } from '../waive/waiver.ts'
 import { type BreakingChange, breakingChanges } from './breaking-changes.ts'
 import { handlerPairs, type Pair, pairsOf, signsOfOtherCode } from './changes.ts'
-import { type CheckResults, runCustomChecks } from './custom-checks.ts'
+import { type CheckResults, type CustomChecks, runCustomChecks } from './custom-checks.ts'
 import { registryAfter } from './registry-after.ts'
 import { type Use, usesIn } from './uses.ts'
 
-export interface RegisterQuestion {
+export interface RegisterQuestion extends CustomChecks {
   readonly step: 'register'
   /** The URL or ARN without secrets; null for a manifest alone. */
   readonly address: string | null
@@ -30,9 +28,6 @@ export interface RegisterQuestion {
   readonly force?: boolean | undefined
   readonly breaking?: boolean | undefined
   readonly sendsIdToken?: boolean | undefined
-  /** The custom checks. Those that read the registry run on it as it would be afterwards. */
-  readonly checks?: readonly PlannedCheck[] | undefined
-  readonly waivers?: readonly Waiver[] | undefined
 }
 
 /** What the rules of `can-i register` judge. Lists are empty if what they are derived from could not be read. */
