@@ -70,6 +70,9 @@ const jsonSchema = fc
   )
   .map(([schema, root]) => ({ ...schema, ...root }))
 
+/** With the six levels around a schema, 121 is the most that Restate parses. */
+const nested = (levels: number): object => (levels === 1 ? {} : { default: nested(levels - 1) })
+
 const body = (flag: string) =>
   fc.record({
     contentType: mostly(
@@ -78,7 +81,10 @@ const body = (flag: string) =>
       12,
     ),
     jsonSchema: sometimes(
-      fc.oneof({ arbitrary: jsonSchema, weight: 20 }, fc.constantFrom(true, null, 5, [])),
+      fc.oneof(
+        { arbitrary: jsonSchema, weight: 20 },
+        fc.constantFrom(true, null, 5, [], nested(121), nested(122)),
+      ),
       1,
     ),
     [flag]: mostly([undefined, true, false], [null, 'yes']),

@@ -50,6 +50,7 @@ describe('a manifest', () => {
     ['\n', 'it is empty'],
     ['<html>', 'it is not valid JSON'],
     ['[]', 'it is not an object'],
+    [`${'['.repeat(128)}${']'.repeat(128)}`, 'it is nested more than 127 levels deep'],
     ['{}', 'services is missing or invalid'],
     [manifest([{ name: 'Cart', ty: 'VirtualObject', handlers: [] }]), 'services[0].ty is missing or invalid'],
   ])('%j is refused', (text, reason) => {

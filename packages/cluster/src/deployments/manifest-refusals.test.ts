@@ -45,7 +45,6 @@ it.each([
   manifest({ input: { jsonSchema: { type: 'int' } } }),
   input({ ...draft7, items: [{ $ref: '#' }], nullable: true }),
   input({ $ref: '#/$defs/a%20b', $defs: { 'a b': { pattern: '(?i)(?P<a>x)' }, unused: { $ref: '#/none' } } }),
-  input(Array.from({ length: 2_000 }).reduce((items) => ({ items }), {})),
 ])('accepts manifest %#', (json) => {
   expect(refusalsOf(json, '1.8.1')).toEqual([])
 })

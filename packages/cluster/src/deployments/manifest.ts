@@ -18,6 +18,7 @@ export const parseManifest = (text: string, origin: string): UncheckedManifest =
     new PreflightError('RP1051', `${origin} is not a manifest: ${reason}`, { target: origin })
   const json = jsonIn(text)
   if (json === undefined) throw invalid(text.trim() === '' ? 'it is empty' : 'it is not valid JSON')
+  if (isDeeperThan(maxDepth, json)) throw invalid(`it is nested more than ${maxDepth} levels deep`)
   const { data, error } = manifestSchema.safeParse(json)
   if (error !== undefined) {
     const path = z.core.toDotPath(error.issues[0]?.path ?? [])
@@ -39,6 +40,14 @@ const jsonIn = (text: string): unknown => {
     return undefined
   }
 }
+
+/** The limit of Restate's parser. */
+const maxDepth = 127
+
+const isDeeperThan = (levels: number, value: unknown): boolean =>
+  typeof value === 'object' &&
+  value !== null &&
+  (levels === 0 || Object.values(value).some((part) => isDeeperThan(levels - 1, part)))
 
 const ms = z.nullish(z.number().check(z.nonnegative()))
 const protocol = z.int().check(z.positive())

@@ -101,12 +101,10 @@ const childrenOf = ({ schema, path }: Part, draft: number, except: readonly stri
     }))
   })
 
-/** A loop, because a schema can be nested deeper than the stack. */
-const partsOf = (root: Part, draft: number): readonly Part[] => {
-  const parts = [root]
-  for (const part of parts) for (const child of childrenOf(part, draft)) parts.push(child)
-  return parts
-}
+const partsOf = (part: Part, draft: number): readonly Part[] => [
+  part,
+  ...childrenOf(part, draft).flatMap((child) => partsOf(child, draft)),
+]
 
 const invalidKeywords = ({ schema, path }: Part, draft: number): readonly string[] => {
   const canBeBoolean = draft > 4 || path.endsWith('/additionalProperties')
@@ -120,7 +118,8 @@ const invalidKeywords = ({ schema, path }: Part, draft: number): readonly string
 const unresolved = (parts: readonly Part[], draft: number): readonly string[] => {
   const [root = { schema: true, path: '#' }, ...inner] = parts
   const hasScopes = inner.some(({ schema }) => '$id' in objectIn(schema))
-  const base = String(objectIn(root.schema)['$id'] ?? '').replace(/#$/, '')
+  const { $id: id } = objectIn(root.schema)
+  const base = typeof id === 'string' ? id.replace(/#$/, '') : ''
   const refOf = ({ schema }: Part): string | undefined => {
     const { $ref: ref } = objectIn(schema)
     if (typeof ref !== 'string' || hasScopes || /^https?:\/\/json-schema\.org\/draft/.test(ref))
