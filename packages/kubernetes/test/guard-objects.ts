@@ -46,3 +46,20 @@ export const entry = (ordinal: number, secondsAgo = 0): Entry => ({
   uid: `restate-${ordinal}-first`,
   at: new Date(nowMs - secondsAgo * 1_000).toISOString(),
 })
+
+export const podWithImage = (ordinal: number, image: string): RestatePod => ({
+  ...pod(ordinal),
+  object: { ...pod(ordinal).object, spec: specWith(image) },
+})
+
+export const statefulSetWithImage = (image: string, partition: number): V1StatefulSet => ({
+  ...statefulSet(),
+  spec: {
+    replicas: 3,
+    selector: {},
+    template: { spec: specWith(image) },
+    updateStrategy: { rollingUpdate: { partition } },
+  },
+})
+
+const specWith = (image: string) => ({ containers: [{ name: 'restate', image }] })

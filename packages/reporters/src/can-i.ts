@@ -51,13 +51,13 @@ const verbs: Readonly<Record<CanIReport['step'], string>> = {
 }
 
 /** `n3 (N2) can stop; `. The reader sees which nodes the words of the question were taken for. */
-const aboutNodes = ({ nodes, step, answer }: CanIReport): string => {
+const aboutNodes = ({ nodes, step, answer, rule }: CanIReport): string => {
   const verb = verbs[step]
   const claims = {
     yes: `can ${verb}`,
     no: `cannot ${verb}`,
     'not-now': `cannot ${verb} yet`,
-    unknown: 'may be needed',
+    unknown: rule === 'calls-unread' ? 'may lose calls' : 'may be needed',
   }
   return nodes.length === 0 ? '' : `${list(nodes.map(nodeName).sort(compareText))} ${claims[answer]}; `
 }

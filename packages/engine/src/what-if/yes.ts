@@ -14,6 +14,7 @@ import type { Modelled } from './situation.ts'
 import { isInOutage } from './steadiness.ts'
 import { alreadyBrokenIn, recheckForReplicas } from './stopping.ts'
 import { slowMigration } from './upgrade/migration.ts'
+import { isUnjudged } from './upgrade/notes.ts'
 import { externalStoreNote } from './writes.ts'
 
 /** Yes, with what the step means for callers and for the next step. */
@@ -77,8 +78,9 @@ const consequences = (situation: Modelled): readonly string[] => {
 const leadersMove = (situation: Modelled, count: number): string => {
   const moving = `${counted(count, 'partition')} ${count === 1 ? 'moves' : 'move'} to another leader`
   const migration = slowMigration(situation)
+  const time = isUnjudged(situation.question) ? '' : ' (about 5 s)'
   return migration === null
-    ? `${moving} (about 5 s).`
+    ? `${moving}${time}.`
     : `${moving}. A first leader with ${migration.minor} only serves after the migration.`
 }
 

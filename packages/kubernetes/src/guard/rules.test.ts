@@ -8,7 +8,15 @@ import {
   unprovisionedBuilder,
 } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
-import { entry, nowMs, pod, settings, statefulSet } from '../../test/guard-objects.ts'
+import {
+  entry,
+  nowMs,
+  pod,
+  podWithImage,
+  settings,
+  statefulSet,
+  statefulSetWithImage,
+} from '../../test/guard-objects.ts'
 import type { RestatePod } from '../restate-pods.ts'
 import type { Change } from './change.ts'
 import type { GuardSettings } from './guard.ts'
@@ -97,29 +105,17 @@ const drained = cluster()
   ])
 
 /** The nodes run these versions, restate-0 has the image `from`, and the StatefulSet has the image `to`. */
-const rollout = (versions: readonly string[], from: string, to: string, partition = 0): Scene => {
-  const specOf = (image: string) => ({ containers: [{ name: 'restate', image }] })
-  const { spec, ...others } = statefulSet()
-  return {
-    change: remove({ ...pod(0), object: { ...pod(0).object, spec: specOf(from) } }),
-    statefulSet: {
-      ...others,
-      spec: {
-        ...spec,
-        selector: {},
-        template: { spec: specOf(to) },
-        updateStrategy: { rollingUpdate: { partition } },
-      },
-    },
-    restate: cluster().change(facts.nodesConfiguration, (configuration) => ({
-      ...configuration,
-      nodes: configuration.nodes.map((node, index) => ({
-        ...node,
-        binaryVersion: versions[index] ?? versions[0] ?? null,
-      })),
+const rollout = (versions: readonly string[], from: string, to: string, partition = 0): Scene => ({
+  change: remove(podWithImage(0, from)),
+  statefulSet: statefulSetWithImage(to, partition),
+  restate: cluster().change(facts.nodesConfiguration, (configuration) => ({
+    ...configuration,
+    nodes: configuration.nodes.map((node, index) => ({
+      ...node,
+      binaryVersion: versions[index] ?? versions[0] ?? null,
     })),
-  }
-}
+  })),
+})
 const official = (tag: string) => `docker.restate.dev/restatedev/restate:${tag}`
 const tooOld = (from: string, to: string, partition = 0) => rollout(['1.7.2'], from, to, partition)
 const forbidden = tooOld(official('1.7.2'), official('1.8.1'))

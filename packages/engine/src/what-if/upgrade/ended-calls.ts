@@ -1,4 +1,4 @@
-import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { type ErrorRecord, facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { releasesAhead } from './path.ts'
 
 /** The newest service protocol whose open calls this upgrade ends; null if it ends none. */
@@ -11,3 +11,7 @@ export const endedProtocol = (snapshot: Snapshot, to: string): number | null => 
 /** False if the deployments were read, and none of them can run a call with this protocol or an older one. */
 export const mayHaveEndedCalls = (snapshot: Snapshot, protocol: number): boolean =>
   valueOf(snapshot, facts.deployments)?.some(({ minProtocol }) => minProtocol <= protocol) ?? true
+
+/** Why the calls were not counted, as a clause. Saved snapshots never have them. */
+export const whyUncounted = ({ code, message }: ErrorRecord): string =>
+  code === 'RP6003' ? 'the snapshot does not contain them' : message

@@ -10,6 +10,7 @@ import {
 import type { NodesConfiguration } from '@restate-preflight/core/model'
 import { type Judged, noDetails, sameQuestion } from '../question.ts'
 import type { Modelled } from '../situation.ts'
+import { whyUncounted } from './ended-calls.ts'
 import { releasesAhead } from './path.ts'
 
 /** A migration, with the minor version that runs it. */
@@ -48,7 +49,7 @@ export const migrationNotes = (situation: Modelled, to: string): readonly string
   if (calls.status === 'unavailable')
     return hasMigrated(situation, migration)
       ? []
-      : [`${what} Expect ${rate}. The calls could not be counted: ${calls.error.message}.`]
+      : [`${what} Expect ${rate}. The calls could not be counted: ${whyUncounted(calls.error)}.`]
   const { total, largest } = calls.value.unmigrated
   if (total === 0) return []
   const estimate = estimateText(estimateMs(situation, migration) ?? 0)

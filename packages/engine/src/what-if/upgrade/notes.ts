@@ -1,5 +1,5 @@
 import { isBefore, releases, releasesOfMinor } from '@restate-preflight/core/host'
-import type { Judged } from '../question.ts'
+import type { Judged, Question } from '../question.ts'
 import type { Modelled } from '../situation.ts'
 import { migrationNotes } from './migration.ts'
 import { releasesAhead } from './path.ts'
@@ -20,6 +20,10 @@ export const withUpgradeNotes =
       notes: [...upgradeNotes(situation, to), ...judged.notes],
     }
   }
+
+/** Whether the step is an upgrade to a version that is not named, or not in the table. */
+export const isUnjudged = ({ step, to }: Question): boolean =>
+  step === 'upgrade' && (to === undefined || newestKnown(to) !== null)
 
 /** What to know before a node is upgraded to this version. */
 export const upgradeNotes = (situation: Modelled, to: string): readonly string[] => {

@@ -9,7 +9,7 @@ import {
 } from '@restate-preflight/core/host'
 import { type Judged, noDetails, sameQuestion } from '../question.ts'
 import type { Modelled } from '../situation.ts'
-import { endedProtocol, mayHaveEndedCalls } from './ended-calls.ts'
+import { endedProtocol, mayHaveEndedCalls, whyUncounted } from './ended-calls.ts'
 import { pathRefusal, type Refusal } from './path.ts'
 
 /** Null if nothing that was read forbids the new version. */
@@ -43,7 +43,7 @@ export const callsUnread = ({ parts, snapshot, question }: Modelled): Judged | n
   return {
     ...noDetails,
     answer: 'unknown',
-    because: `Restate ${to} ends open calls with service protocol ${protocol} or older, and the calls could not be read: ${calls.error.message}`,
+    because: `Restate ${to} ends open calls with service protocol ${protocol} or older, and the calls could not be read: ${whyUncounted(calls.error)}`,
     nextSteps: [
       toAction({
         text: 'Ask again with an address of the Admin API that this machine can reach:',

@@ -85,6 +85,7 @@ describe('the way to a version', () => {
     const { answer, because, notes } = ask(withVersions(from), to)
     expect([answer, because]).toEqual(['yes', expect.stringContaining(`but ${to} was not judged`)])
     expect(notes[0]).toContain(`knows Restate up to ${known}. It could not judge`)
+    expect(notes.join()).not.toContain('about 5 s')
   })
 
   it('is not judged without a version', () => {
@@ -145,7 +146,7 @@ describe('the migration', () => {
 
   it('has no estimate if the calls were not counted', () => {
     const notes = notesOf(withVersions('1.7.12'), '1.8.1')
-    expect(notes).toContain('The calls could not be counted')
+    expect(notes).toContain('The calls could not be counted: the snapshot does not contain them.')
     expect(notes).not.toContain('about 5 s')
   })
 
