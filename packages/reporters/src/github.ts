@@ -1,4 +1,5 @@
 import { isIncomplete, type Report, type Verdict } from '@restate-preflight/engine'
+import { clipped } from './clipped.ts'
 import { counted, type Finding, type Severity } from '@restate-preflight/core'
 import { actionText, docsOf } from '@restate-preflight/core/host'
 import { headlineOf } from './headline.ts'
@@ -112,9 +113,7 @@ const unknownAnnotations = (report: Report): readonly Annotation[] => {
 
 /** `::error title=…::message`. Line breaks would end the message, `:` and `,` would end the title. */
 export const commandOf = ({ level, title, message }: Annotation): string =>
-  `::${level} title=${escapeProperty(title)}::${escapeData(clipped(message))}`
-
-const clipped = (text: string): string => (text.length > maxMessage ? `${text.slice(0, maxMessage)}…` : text)
+  `::${level} title=${escapeProperty(title)}::${escapeData(clipped(message, maxMessage))}`
 
 const escapeData = (text: string): string =>
   text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A')

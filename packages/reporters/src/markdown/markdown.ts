@@ -5,6 +5,7 @@ import { headlineOf } from '../headline.ts'
 import { capitalized, shownVerdict, targetText, verdictGlyphs } from '../phrases.ts'
 import { printable } from '../pretty/printable.ts'
 import type { Reporter } from '../reporter.ts'
+import { clipped } from '../clipped.ts'
 import { findingTexts } from '../finding-text.ts'
 import { resultText } from '../result.ts'
 import { countedFirst, standingOf, standingText } from '../standing.ts'
@@ -17,6 +18,8 @@ const commentLength = 60_000
 const summaryLength = 340_000
 const maxRows = 30
 const maxText = 400
+/** The command of a step can contain a query, or the IDs of calls. */
+const maxStep = 10_000
 
 /** The report as a comment on a pull request. */
 export const markdown: Reporter = (report) => within(report, commentLength)
@@ -48,8 +51,7 @@ const within = (original: Report, maxLength: number): string => {
 
 const noteRoom = 1_000
 
-const clipped = (text: string): string => (text.length > maxText ? `${text.slice(0, maxText)}…` : text)
-const safe = (text: string): string => inline(clipped(text))
+const safe = (text: string): string => inline(clipped(text, maxText))
 
 const heading = (report: Report): readonly string[] => {
   const { cluster, gate } = report
@@ -133,7 +135,10 @@ const detail = (finding: Finding, report: Report): string => {
   return [
     `<details><summary>${severity} <code>${check}</code></summary>`,
     findingTexts(finding, report)
-      .map(([label, text]) => `- **${capitalized(label)}:** ${safe(text)}`)
+      .map(
+        ([label, text]) =>
+          `- **${capitalized(label)}:** ${label === 'fix' ? inline(clipped(text, maxStep)) : safe(text)}`,
+      )
       .join('\n'),
     '</details>',
   ].join('\n\n')

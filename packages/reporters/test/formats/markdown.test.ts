@@ -105,3 +105,10 @@ describe('Markdown', () => {
     expect(comment).toMatch(/Details of \d+ more findings/u)
   })
 })
+
+it('contains a long command completely', () => {
+  const command = `echo ${'inv_1 '.repeat(200)}| xargs -rn1 restate -y invocations cancel`
+  const report = mixed()
+  const findings = report.findings.map((one) => ({ ...one, actions: [{ text: 'Cancel them:', command }] }))
+  expect(textIn(markdown({ ...report, findings }))).toContain(command)
+})
