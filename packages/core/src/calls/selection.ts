@@ -29,6 +29,8 @@ export interface CallQuery {
   readonly asOf?: Instant | null | undefined
   /** Only calls that have made no progress since this time. */
   readonly idleSince?: Instant | undefined
+  /** Only calls that have made no progress for this long when the query runs. */
+  readonly idleSeconds?: number
   /** Leaves out running calls that only wait, for example for a sleep. Needs Restate 1.7. */
   readonly withoutWaiting?: boolean
   /** Only calls whose status has changed since this time. */
@@ -65,6 +67,9 @@ export const selectionSql = (query: CallQuery): string => {
     ...(needsErrors ? ["appended_at >= modified_at - INTERVAL '1 ms'"] : []),
     ...(asOf == null ? [] : [`${time} <= ${sqlText(asOf)}`]),
     ...(idleSince === undefined ? [] : [`modified_at <= ${sqlText(idleSince)}`]),
+    ...(query.idleSeconds === undefined
+      ? []
+      : [`modified_at <= now() - INTERVAL '${query.idleSeconds} seconds'`]),
     ...(query.withoutWaiting === true ? ['last_awaiting_on_future_json IS NULL'] : []),
     ...(changedSince === undefined ? [] : [`modified_at > ${sqlText(changedSince)}`]),
   ].join(' AND ')

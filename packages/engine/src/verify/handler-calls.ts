@@ -6,7 +6,10 @@ import { openCallsIn, type OpenInRelease } from './open-calls.ts'
 import type { Release } from './release.ts'
 
 /** The calls of one handler, divided between a release and the revision before it. */
-export interface HandlerCalls extends Pick<OpenInRelease, 'retried' | 'retriedWith' | 'stalled'> {
+export interface HandlerCalls extends Pick<
+  OpenInRelease,
+  'retried' | 'retriedWith' | 'stalled' | 'longestSeconds'
+> {
   readonly service: string
   readonly handler: string
   readonly revision: number
@@ -52,7 +55,7 @@ export const handlerCallsOf = (snapshot: Snapshot, release: Release): readonly H
         { open: of(openBy), failing: of(failingBy), outcomes: of(outcomesBy), limit },
         whereabouts,
       )
-      const { retried, retriedWith, retriedBefore, stalled } = open
+      const { retried, retriedWith, retriedBefore, stalled, longestSeconds } = open
       const isRetained = retains(snapshot, place)
       const before = {
         calls: ended.before.calls + retriedBefore,
@@ -75,6 +78,7 @@ export const handlerCallsOf = (snapshot: Snapshot, release: Release): readonly H
         retried,
         retriedWith,
         stalled,
+        longestSeconds,
         error,
         lastMinute: ended.lastMinute,
         isRetained,

@@ -11,6 +11,8 @@ export interface OpenInRelease {
   readonly retriedWith: { readonly pin: boolean; readonly noPin: boolean }
   /** The running calls, if one has been silent for longer than any success took. */
   readonly stalled: number
+  /** That time; infinite if no success is known. */
+  readonly longestSeconds: number
   /** The errors of the retried calls, the most frequent first. */
   readonly errors: readonly string[]
   /** The calls that are retried or paused on the previous deployment. */
@@ -64,6 +66,7 @@ export const openCallsIn = (
     lasting: Math.max(known, lately) >= limit.calls ? retried : known,
     retriedWith: { pin: retries.some(isPinned), noPin: unpinned.length > 0 },
     stalled,
+    longestSeconds,
     errors: retries.toSorted((a, b) => b.count - a.count).flatMap(({ reason }) => reason ?? []),
     retriedBefore: countOf(unexpected.filter(({ deployment }) => deployment === previous)),
   }

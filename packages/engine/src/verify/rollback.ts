@@ -47,14 +47,12 @@ export const rollbackSteps = (
           failing: true,
         }),
     ),
-    ...stepsFor(
-      ({ stalled, retried }) => stalled > retried,
-      id,
-      (targets, places) =>
-        stepsToMove(`Then move the calls of ${targets} that hang on ${id} to the latest deployment`, {
-          places,
-          statuses: ['running'],
-        }),
+    ...stepsFor(hangs, id, (targets, places) =>
+      stepsToMove(`Then move the calls of ${targets} that hang on ${id} to the latest deployment`, {
+        places,
+        statuses: ['running'],
+        idleSeconds: Math.max(...broken.filter(hangs).map(({ longestSeconds }) => longestSeconds)),
+      }),
     ),
     ...stepsFor(
       ({ retriedWith }) => retriedWith.noPin,
@@ -68,6 +66,8 @@ export const rollbackSteps = (
     ),
   ]
 }
+
+const hangs = ({ stalled, retried }: HandlerCalls): boolean => stalled > retried
 
 interface Place {
   readonly service: string
