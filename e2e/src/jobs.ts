@@ -32,7 +32,7 @@ const runner =
   (name: string, code: Code) =>
   async (context: ObjectContext, work: Work): Promise<void> => {
     if (work === 'sleep') return context.sleep(3_600_000)
-    if (work === 'step-and-fail') await context.run(() => 'done')
+    if (work === 'step-and-fail' || work === 'hang') await context.run(() => 'done')
     // The result is in the journal, so that another version can replay the loop.
     if (work === 'loop') while (await context.run(() => delay(500, code.isBroken)));
     if (!code.isBroken) return

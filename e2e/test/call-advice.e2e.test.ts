@@ -177,21 +177,31 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
   })
 
   it.each([
-    ['pause', "status = 'paused'"],
-    ['kill', killed],
-  ])('frees slots with %s, and leaves calls that sleep or make progress', async (verb, result) => {
+    ['pause', /pause the 6 calls/, "status = 'paused'"],
+    ['kill', /kill the 6 calls/, killed],
+    ['move', /replay the 6 calls, move them/, "status = 'paused'"],
+  ])('frees slots with %s, and leaves calls that sleep or make progress', async (verb, step, result) => {
     const name = `Slots_${verb}`
-    await bench.deploy(job(name, broken, { inactivityTimeout: 1_500 }))
+    const definitions = [job(name, broken, { inactivityTimeout: 1_500 })]
+    await using endpoint = await serveServices(definitions)
+    await bench.developer.register(endpoint)
     const healthy = await asleep(name)
-    const working = await bench.send(name, 'loop', 2)
-    const hanging = await bench.send(name, 'hang', slots - 2)
-    await bench.until([...working, ...hanging], 'id IN (SELECT id FROM sys_invocation_state WHERE in_flight)')
+    const working = await bench.send(name, 'loop', slots - 6)
+    const hanging = await bench.send(name, 'hang', 6)
+    await bench.until([...working, ...hanging], 'pinned_deployment_id IS NOT NULL')
+    if (verb === 'move') await bench.deploy(job(name, fixed))
     const waiting = await bench.send(name, 'end', 1)
     const { actions } = await bench.found('calls-start some-wait')
-    await bench.follow(actions, new RegExp(`${verb} the ${slots - 2} calls`), healthy)
+    await bench.follow(actions, step, healthy)
+    const needsRestart = verb !== 'kill' && version !== defaultVersion
+    if (needsRestart) await endpoint[Symbol.asyncDispose]()
+    await using _restarted = needsRestart ? await serveServices(definitions, endpoint.port) : null
     await bench.until(hanging, result)
     await bench.until(waiting, succeeded)
     await bench.until(working, "status = 'invoked'")
+    if (verb !== 'move') return
+    await bench.follow(actions, /Then resume them there/, healthy)
+    await bench.until(hanging, succeeded)
   })
 
   it('resumes or moves the paused calls that keep a deployment from being removed', async () => {
@@ -214,7 +224,9 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     await bench.deploy(job('Loop', fixed))
     const healthy = await asleep('Loop')
     const { nextSteps } = await bench.ask<Answer>('can-i', 'remove', 'deployment', old)
-    await bench.follow(nextSteps, moves, healthy)
+    await bench.follow(nextSteps, /First pause/, healthy)
+    await bench.until(endless, "status = 'paused'")
+    await bench.follow(nextSteps, /Then resume them there/, healthy)
     await bench.until(endless, succeeded)
     expect(await bench.ask('can-i', 'remove', 'deployment', old)).toMatchObject({ exitCode: 0 })
   })

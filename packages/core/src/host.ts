@@ -4,7 +4,7 @@
  */
 export type { AbortCause } from './abort-cause.ts'
 export { actionText, commandOf, toAction } from './action.ts'
-export { type CallChange, changeCalls, stepsToMove } from './calls/call-commands.ts'
+export { type CallChange, changeCalls, noteOnPause, stepsToMove } from './calls/call-commands.ts'
 export { type CallErrorMode, callErrorModes, withOnlyErrorCodes } from './calls/error-codes.ts'
 export {
   type CallPlace,

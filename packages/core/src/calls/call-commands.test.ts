@@ -69,6 +69,14 @@ describe('stepsToMove', () => {
     ])
   })
 
+  it('selects only running calls that hang, and says when their pause takes effect', () => {
+    const steps = stepsToMove('Move them', { places: [add], statuses: ['running'], idleSeconds: 10 }).map(
+      toAction,
+    )
+    expect(steps[0]?.command).toContain("modified_at <= now() - INTERVAL '10 seconds'")
+    expect(steps[1]?.text).toMatch(/^Before Restate 1\.8, .* Then resume them there\. Repeat this/)
+  })
+
   it('pauses calls that are retried, and then resumes only those that were paused since', () => {
     const retried = { places: [add], failing: true, statuses: ['backing-off'], asOf } as const
     expect(stepsToMove('Move them', retried).map(toAction)).toEqual([

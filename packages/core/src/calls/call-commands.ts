@@ -47,11 +47,18 @@ export const stepsToMove = (purpose: string, calls: CallSelection, to = 'latest'
       command: changeCalls('pause', { ...calls, statuses: invoked }),
     },
     {
-      text: `Then resume ${isOne ? 'it' : 'them'} there:`,
+      text: `${statuses.every((status) => status === 'running') ? `${noteOnPause} ` : ''}Then resume ${isOne ? 'it' : 'them'} there${isFailing ? '' : afterStep}:`,
       command: resume('ids' in calls ? calls : afterPause(calls, statuses)),
     },
   ]
 }
+
+/** What follows the step that pauses calls that hang. */
+export const noteOnPause =
+  'Before Restate 1.8, a running call is only paused when its attempt ends. Restart the service to end it now.'
+
+/** Before Restate 1.8, the command that pauses a running call returns before the call is paused. */
+const afterStep = '. Repeat this if a pause has waited for the end of a step'
 
 const resting: readonly InvocationStatus[] = ['suspended']
 

@@ -1,5 +1,5 @@
 import { counted, defineCheck, facts } from '@restate-preflight/core'
-import { changeCalls, elapsed, restate } from '@restate-preflight/core/host'
+import { changeCalls, elapsed, noteOnPause, restate } from '@restate-preflight/core/host'
 import type { Calls, OpenCalls, StalledCalls } from '@restate-preflight/core/model'
 import {
   callsThat,
@@ -85,6 +85,7 @@ export const callsStart = defineCheck({
                     text: `To free the slots, pause ${calls.named}. Repeat this while further calls hang. After the fix, \`check\` shows how to resume ${calls.them}:`,
                     command: changeCalls('pause', calls.selection),
                   },
+                  noteOnPause,
                 ]),
             stepToKill('If no fix is possible', calls),
           ]
