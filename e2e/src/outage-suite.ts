@@ -56,7 +56,7 @@ export const describeOutages = (version: ServerVersion): void => {
     })
 
     it('finds each broken handler of a release, and none of the unusual ones', async () => {
-      await startUnusualCalls(developer, version !== '1.6.2')
+      await startUnusualCalls(developer)
       await deploy(false)
       await callAll(25, 'call')
       const before = await judged()

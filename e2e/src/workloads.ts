@@ -41,7 +41,7 @@ export const unusualServices = [
 ]
 
 /** Starts calls of `unusualServices`, most of which stay open for minutes. */
-export const startUnusualCalls = async (developer: Developer, showsWaits: boolean): Promise<void> => {
+export const startUnusualCalls = async (developer: Developer): Promise<void> => {
   const repeat = async (
     count: number,
     target: string,
@@ -56,8 +56,7 @@ export const startUnusualCalls = async (developer: Developer, showsWaits: boolea
   await repeat(20, 'Printer/other/staple')
   await repeat(400, 'Printer/hall/print')
   await repeat(10, 'Printer/hall/staple')
-  // Before Restate 1.7, a call that has just begun to wait looks like one that hangs.
-  if (showsWaits) for (let index = 0; index < 30; index++) await developer.call('Office/approve', true)
+  for (let index = 0; index < 30; index++) await developer.call('Office/approve', true)
   await repeat(15, 'Office/approve', () => false)
   await repeat(15, 'Office/render')
   await repeat(3, 'Office/poll')
@@ -78,7 +77,7 @@ export const release = (isBroken: boolean) => {
         add: unless(crash),
         pay: unless(() => Promise.reject(new TerminalError('unknown currency'))),
         ship: handlers.handler({ retryPolicy: { maxAttempts: 1, onMaxAttempts: 'kill' } }, unless(crash)),
-        search: unless(never),
+        search: handlers.handler({ inactivityTimeout: 5_000 }, unless(never)),
       },
     }),
     object({

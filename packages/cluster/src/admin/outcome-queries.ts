@@ -60,7 +60,7 @@ export const countsQuery = `-- restate-preflight: counts
 
 /**
  * The open calls that have not moved, in groups whose ages differ by a fifth. A queue moves when a call at its head starts, and when one
- * ends that has waited in it; between two calls, none holds the key. Since Restate 1.7, SDKs report that a running call only waits, for
+ * ends that has waited in it; between two calls, none holds the key. With service protocol 7, SDKs report that a running call only waits, for
  * example for a sleep.
  */
 export const unmovedQuery = (showsWaits: boolean): string => `-- restate-preflight: unmoved

@@ -26,6 +26,7 @@ interface RawService {
     readonly ty?: string
     readonly public?: boolean
     readonly journal_retention?: string | null
+    readonly inactivity_timeout?: string | null
   }[]
   readonly idempotency_retention?: string | null
   readonly journal_retention?: string | null
@@ -66,11 +67,12 @@ export const servicesIn = (body: unknown): readonly Service[] =>
       revision: raw.revision,
       isPublic: raw.public,
       handlers: raw.handlers
-        .map(({ name, ty = '', public: isPublic = raw.public, journal_retention: journalRetention }) => ({
+        .map(({ name, ty = '', public: isPublic = raw.public, ...own }) => ({
           name,
           kind: handlerKinds.get(ty) ?? 'shared',
           isPublic,
-          ...(typeof journalRetention === 'string' && { journalRetention }),
+          ...(own.journal_retention != null && { journalRetention: own.journal_retention }),
+          ...(own.inactivity_timeout != null && { inactivityTimeout: own.inactivity_timeout }),
         }))
         .sort(byName),
       idempotencyRetention: raw.idempotency_retention ?? null,

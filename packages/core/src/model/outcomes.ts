@@ -68,7 +68,7 @@ export interface FailedInARow {
 /** Open calls that have made no progress for about the same time. A queue makes progress if the call at its head does. */
 export interface UnmovedCalls {
   /**
-   * - `running`: the service has the call, and sends nothing. Before Restate 1.7 and with older SDKs, this includes calls that have just
+   * - `running`: the service has the call, and sends nothing. Before Restate 1.8 and with older SDKs, this includes calls that have just
    *   begun to sleep or wait.
    * - `behind-call`: it waits for a key that a running or suspended call holds.
    * - `behind-failure`: it waits for a key that a call holds that is retried, paused or does not start.

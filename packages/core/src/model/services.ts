@@ -49,6 +49,7 @@ export interface Handler {
   readonly isPublic: boolean
   /** Missing if that of the service applies. */
   readonly journalRetention?: string
+  readonly inactivityTimeout?: string
 }
 
 /** A Kafka subscription. Its options can contain secrets, so they are not kept. */

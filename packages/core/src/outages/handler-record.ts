@@ -3,6 +3,7 @@ import { facts } from '../facts.ts'
 import type { FailingCalls, HandlerOutcomes, OpenCalls, Service } from '../model/index.ts'
 import { type Snapshot, valueOf } from '../snapshot.ts'
 import { type History, historyOf } from './history.ts'
+import { unseenWaitSeconds } from './unseen-waits.ts'
 
 /** What the facts show about one handler. New calls go to the latest deployment, so only its calls show whether the handler works now. */
 export interface HandlerRecord {
@@ -26,6 +27,8 @@ export interface HandlerRecord {
   readonly isUnproven: boolean
   /** Whether a success would be seen. Calls without a retention leave no trace. */
   readonly showsSuccesses: boolean
+  /** For how long a running call may only be waiting, without a sign of it. */
+  readonly unseenWaitSeconds: number
   readonly history: History
 }
 
@@ -44,7 +47,8 @@ export const troubledHandlers = (snapshot: Snapshot): readonly HandlerRecord[] =
     byHandler(failing),
     byHandler(invocations.open),
   ]
-  const created = new Map(valueOf(snapshot, facts.deployments)?.map(({ id, createdAt }) => [id, createdAt]))
+  const deployments = new Map(valueOf(snapshot, facts.deployments)?.map((one) => [one.id, one]))
+  const version = valueOf(snapshot, facts.adminApi)?.version
   const nowMs = Date.parse(outcomes?.now ?? snapshot.endedAt)
   const places = new Map([...failing, ...troubled].map((calls) => [keyOf(calls), calls]))
   return [...places].map(([key, { service, handler }]) => {
@@ -52,8 +56,8 @@ export const troubledHandlers = (snapshot: Snapshot): readonly HandlerRecord[] =
     const retention =
       registered?.handlers.find(({ name }) => name === handler)?.journalRetention ??
       registered?.journalRetention
-    const createdAt = created.get(registered?.deployment ?? '')
-    const deployedSeconds = createdAt === undefined ? Infinity : (nowMs - Date.parse(createdAt)) / 1_000
+    const latest = deployments.get(registered?.deployment ?? '')
+    const deployedSeconds = latest === undefined ? Infinity : (nowMs - Date.parse(latest.createdAt)) / 1_000
     const isCurrent = ({ deployment }: { readonly deployment: string | null }) =>
       deployment === null || deployment === registered?.deployment
     const all = outcomesBy.get(key) ?? []
@@ -81,6 +85,7 @@ export const troubledHandlers = (snapshot: Snapshot): readonly HandlerRecord[] =
       quietSeconds: Math.min(sinceSuccess, ...waits.map(({ minIdleSeconds }) => minIdleSeconds)),
       isUnproven: own === Infinity && any < Infinity,
       showsSuccesses: retention?.startsWith('0') === false,
+      unseenWaitSeconds: unseenWaitSeconds(version, latest, registered, handler),
       history,
     }
   })

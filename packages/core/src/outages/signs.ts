@@ -67,7 +67,7 @@ const failed: Reader = (
 
 /** No call has succeeded since calls stopped moving, and they have taken longer than calls of this handler do. */
 const unmoved: Reader = (record, surroundings) => {
-  const { current, quietSeconds, showsSuccesses } = record
+  const { current, quietSeconds, showsSuccesses, unseenWaitSeconds } = record
   // A fix that was just registered frees the keys with the next attempt of the calls that hold them.
   const isFixAhead = surroundings.siblings.some(
     ({ awaitsAttempt, deployedSeconds }) => awaitsAttempt && deployedSeconds <= nextAttemptSeconds,
@@ -75,6 +75,7 @@ const unmoved: Reader = (record, surroundings) => {
   const all = current
     .flatMap((outcomes) => outcomes.unmoved)
     .filter(({ state }) => !isFixAhead || state !== 'behind-failure')
+    .filter(({ state, maxIdleSeconds }) => state !== 'running' || maxIdleSeconds >= unseenWaitSeconds)
   // Calls that were stuck before the last success did not keep it from succeeding.
   const since = all.filter(({ minIdleSeconds }) => minIdleSeconds <= quietSeconds + overlapSeconds)
   const [oldest] = since.toSorted((a, b) => b.maxIdleSeconds - a.maxIdleSeconds)

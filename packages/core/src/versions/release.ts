@@ -72,9 +72,11 @@ export type Ability =
   | 'loglet-table'
   /** Epoch metadata has a placement policy, which `restatectl partitions placement` sets. Older servers drop it. */
   | 'placement-policy'
+  /** Service protocol 7 is the default, so running calls report what they wait for. */
+  | 'reported-waits'
   /** `restatectl` calls its group `partitions leadership`, and `storage compact` has options. */
   | 'restatectl-groups'
-  /** The table `sys_scheduler`, and calls that report what they wait for. */
+  /** The table `sys_scheduler`, and the column for what a call waits for. */
   | 'scheduler'
   /** Partitions can be in databases of their own (`worker.use-multi-db-layout`). */
   | 'separate-databases'

@@ -75,11 +75,12 @@ const rawService = (service: Service) => ({
   deployment_id: service.deployment,
   revision: service.revision,
   public: service.isPublic,
-  handlers: service.handlers.map(({ name, kind, isPublic, journalRetention }) => ({
+  handlers: service.handlers.map(({ name, kind, isPublic, journalRetention, inactivityTimeout }) => ({
     name,
     ty: types[kind],
     public: isPublic,
     journal_retention: journalRetention,
+    inactivity_timeout: inactivityTimeout,
   })),
   idempotency_retention: service.idempotencyRetention,
   journal_retention: service.journalRetention,
