@@ -55,8 +55,8 @@ inputs:
     description: Whether the registration will use --breaking.
     default: 'false'
   force:
-    description: Whether the registration will use --force.
-    default: 'false'
+    description: Whether the registration will use --force. If this is empty, new code at a known address is taken to be forced.
+    default: ''
   verify:
     description: Instead of running checks, watch the calls of the deployment with this ID, URL or ARN, and compare them with the one before.
     default: ''

@@ -63,6 +63,7 @@ const switches = Object.entries({
   BREAKING: 'breaking',
   FORCE: 'force',
 }).flatMap(([name, flag]) => (input(name) === 'true' ? [`--${flag}`] : []))
+if (input('FORCE') === 'false') switches.push('--no-force')
 
 /** The commands, with the inputs that select them. The first input is the operand. The last command is the default. */
 const commands = [

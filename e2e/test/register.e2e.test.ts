@@ -203,8 +203,8 @@ it.each(['', '/v8'])(
 
     expect(await ask(uri)).toMatchObject({ exitCode: 0, rule: 'already-registered' })
     code = version({ added: nothing })
-    expect(await ask(uri)).toMatchObject({ exitCode: 5, rule: 'change-ignored' })
-    expect(await ask(uri, '--force')).toMatchObject({ exitCode: 0 })
+    expect(await ask(uri, '--no-force')).toMatchObject({ exitCode: 5, rule: 'change-ignored' })
+    expect(await ask(uri)).toMatchObject({ exitCode: 0, rule: 'nothing-breaks' })
     expect(await developer.sql('SELECT id FROM sys_deployment ORDER BY id')).toEqual(registered)
   },
 )

@@ -67,7 +67,8 @@ export const registerFlags = {
     helpGroup,
   }),
   force: Flags.boolean({
-    description: 'for register: the registration will overwrite a deployment at the same address',
+    description: 'for register: whether the registration will overwrite a deployment at the same address',
+    allowNo: true,
     helpGroup,
   }),
 }

@@ -117,7 +117,7 @@ const candidateOf = (name: string, flags: DeploymentFlags, adminUrl: string | nu
     headers: headersIn(headers),
     idToken: idTokenOf(flags),
     metadata: flags.metadata && Object.fromEntries(flags.metadata.map(metadataIn)),
-    isBreaking: flags.force ?? flags.breaking,
+    isBreaking: flags.force || flags.breaking,
   }
 }
 

@@ -13,7 +13,7 @@ import { judgeRegister } from './judge-register.ts'
 import type { RegisterQuestion } from './register-situation.ts'
 
 const judge = (cluster: ClusterBuilder, accept: readonly string[] = [], address = 'http://cart:9080') =>
-  judgeRegister(cluster.build(), { step: 'register', address, accept })
+  judgeRegister(cluster.build(), { step: 'register', address, accept, force: false })
 
 const fresh = (...services: readonly ServiceContract[]): RegistrationOutcome => ({
   kind: 'new',
@@ -198,6 +198,14 @@ describe('the flags of the registration', () => {
     ],
   ])('--force applies %s', (_, cluster, rule) => {
     expect(ruleWith({ force: true }, cluster)).toBe(rule)
+  })
+
+  it('take new code at a known address to be forced if they do not say, but not a new header', () => {
+    const otherCode = registering(known(manifestOf(withoutExpire)))
+    expect([ruleWith({}, otherCode), ruleWith({}, registering(rotated))]).toEqual([
+      'nothing-breaks',
+      'change-ignored',
+    ])
   })
 
   it('--breaking allows another type, unless calls need the old one', () => {

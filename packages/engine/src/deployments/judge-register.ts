@@ -102,6 +102,11 @@ const limitNotes = ({ outcome, known, question }: RegisterSituation): readonly s
   const isSame = known.signsOfOtherCode.length === 0
   return [
     ...(force ? [`Overwrites ${known.id}.`] : []),
+    ...(!isSame && question.force === undefined
+      ? [
+          `The code has changed since it was registered as ${known.id}. Restate only notices this with --force. If you register without it, ask with --no-force.`,
+        ]
+      : []),
     ...(isSame && !isImmutable ? [sameManifestNote(known)] : []),
     ...(isSame && !force ? forceNotes(outcome) : []),
     ...(outcome?.kind === 'known' && outcome.isReached === true

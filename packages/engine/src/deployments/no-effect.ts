@@ -17,7 +17,10 @@ export const rollbackHasNoEffect = ({ known }: RegisterSituation): readonly Obje
   ]
 }
 
-/** Without `--force`, Restate reports success for a known address, and stores nothing. */
+/**
+ * Without `--force`, Restate reports success for a known address, and stores nothing. Pipelines that force their registrations ask without
+ * a flag too, so new code only counts as ignored with `--no-force`.
+ */
 export const changeIgnored = (situation: RegisterSituation): readonly Objection[] => {
   const { known, question, snapshot } = situation
   if (known === undefined || question.force === true) return []
@@ -42,7 +45,7 @@ export const changeIgnored = (situation: RegisterSituation): readonly Objection[
   }
   return [
     ...(ignored.length > 0 ? [ofOptions] : []),
-    ...(signsOfOtherCode.length > 0 && superseded.length === 0 ? [ofCode] : []),
+    ...(question.force === false && signsOfOtherCode.length > 0 && superseded.length === 0 ? [ofCode] : []),
   ]
 }
 

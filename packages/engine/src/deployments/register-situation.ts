@@ -24,7 +24,7 @@ export interface RegisterQuestion extends CustomChecks {
   readonly accept: readonly string[]
   /** How long ago a call can have been made to count as use, in milliseconds. Default: one day, for which Restate retains calls. */
   readonly usedWithinMs?: number | undefined
-  /** The flags of the registration that change what Restate does with it. `force` implies `breaking`. */
+  /** The flags of the registration that change what Restate does with it. `force` implies `breaking`. Without it, new code is taken to be forced. */
   readonly force?: boolean | undefined
   readonly breaking?: boolean | undefined
   readonly sendsIdToken?: boolean | undefined
