@@ -19,7 +19,13 @@ worker = { abort-timeout = "10m", size-limit = "32.0 MiB" }
 client.type = "replicated"`,
   '',
 )
-const optional = ['base-dir', 'worker.secret-key', 'tls.cert-file', 'tls.key-file']
+const optional = [
+  'base-dir',
+  'worker.secret-key',
+  'tls.cert-file',
+  'tls.key-file',
+  'networking.http2-adaptive-window',
+]
 
 /** Like Restate, it has optional keys, an alias, a limit and a type with a fallback, and names no key in a refusal. */
 const server: Server = {
@@ -73,6 +79,14 @@ describe('can-i configure', () => {
     const { problems } = await examined(toml)
     expect(problems).toMatchObject([{ rule: 'key-ignored', line: 1, meant, applies }])
     expect(JSON.stringify(problems)).not.toContain('\\"secret\\"')
+  })
+
+  it('knows from the release notes what has no effect, even if the server parses it', async () => {
+    const toml = 'networking.http2-adaptive-window = true\nrocksdb-bg-threads = 4'
+    expect(await problemsIn(toml)).toEqual([
+      '1 | networking.http2-adaptive-window is ignored | It has no effect since Restate 1.8.0. Remove it.',
+      '2 | rocksdb-bg-threads is ignored | It has no effect since Restate 1.7.0. Use rocksdb-low-priority-threads. It is not set.',
+    ])
   })
 
   it('suggests a variable for a variable', async () => {

@@ -1,5 +1,6 @@
 import { list } from '@restate-preflight/core'
 import { type Examination, placeOf, type SettingProblem, settingProblem } from '@restate-preflight/engine'
+import { type Dropped, droppedIn } from './dropped-settings.ts'
 import { ignoredAmong } from './ignored-settings.ts'
 import { meantKeys } from './meant-keys.ts'
 import type { Configuration } from './read-configuration.ts'
@@ -34,22 +35,20 @@ export const examine = async (configuration: Configuration, server: Server): Pro
       `Only the first ${maxRefusals} refused settings are listed. Correct them to see the rest.`,
     )
   const { settings, dump } = rest
-  const ignored = await ignoredAmong(server, settings, dump)
-  const read = settings.filter((setting) => !ignored.includes(setting))
+  const current = settings.filter((setting) => droppedIn(version, setting) === undefined)
+  const ignored = await ignoredAmong(server, current, settings, dump)
+  const read = current.filter((setting) => !ignored.includes(setting))
   const unknown = ignored.filter(({ id }) => !dump.settings.has(id))
   // An ignored `type` stays, because the key that it lacks may be the misspelled one.
-  const meant = await meantKeys(
-    server,
-    unknown,
-    settings.filter((setting) => !unknown.includes(setting)),
-    dump,
-  )
+  const known = current.filter((setting) => !unknown.includes(setting))
+  const meant = await meantKeys(server, unknown, known, dump)
   const values: Values = { dump, defaults, given: byId(read) }
   const secret = read.filter(({ id }) => !isPublic(id, defaults))
   return {
     version,
     problems: [
       ...problems,
+      ...settings.flatMap((setting) => droppedKey(setting, droppedIn(version, setting), values)),
       ...ignored.map((setting) =>
         unknown.includes(setting)
           ? ignoredKey(setting, meant.get(setting) ?? [], values)
@@ -99,6 +98,24 @@ const ignoredKey = (setting: Setting, candidates: readonly Path[], values: Value
   const meant = keyFor(path, setting.form)
   const { applies, sentence } = instead(idOf(path), values)
   return problem({ meant, applies, details: [`Did you mean ${meant}? ${sentence}`] })
+}
+
+const droppedKey = (
+  setting: Setting,
+  dropped: Dropped | undefined,
+  values: Values,
+): readonly SettingProblem[] => {
+  if (dropped === undefined) return []
+  const problem = (advice: string, more: Partial<SettingProblem> = {}) =>
+    settingProblem('key-ignored', `${setting.key} is ignored`, {
+      ...setting,
+      ...more,
+      details: [`It has no effect since Restate ${dropped.since}. ${advice}`],
+    })
+  if (dropped.instead === undefined) return [problem('Remove it.')]
+  const meant = keyFor(dropped.instead, setting.form)
+  const { applies, sentence } = instead(idOf(dropped.instead), values)
+  return [problem(`Use ${meant}. ${sentence}`, { meant, applies })]
 }
 
 const ignoredValue = (setting: Setting, values: Values): SettingProblem => {

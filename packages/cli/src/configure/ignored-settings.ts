@@ -2,11 +2,12 @@ import type { Dump, Server } from './server.ts'
 import { isEmptyTable, leafOf, type Setting } from './setting.ts'
 
 /**
- * The settings that the server does not read. A key in its dump is read. The dump lacks aliases and some defaults, so the other keys
+ * The `candidates` among `settings` that the server does not read. A key in its dump is read. The dump lacks aliases and some defaults, so the other keys
  * get a value that fits no setting. If that changes nothing, they are ignored.
  */
 export const ignoredAmong = async (
   server: Server,
+  candidates: readonly Setting[],
   settings: readonly Setting[],
   dump: Dump,
 ): Promise<readonly Setting[]> => {
@@ -22,7 +23,7 @@ export const ignoredAmong = async (
     const left = suspects.slice(0, suspects.length / 2)
     return (await Promise.all([among(left), among(suspects.slice(left.length))])).flat()
   }
-  return among(settings.filter((setting) => isSuspect(setting, dump.settings.get(setting.id))))
+  return among(candidates.filter((setting) => isSuspect(setting, dump.settings.get(setting.id))))
 }
 
 const unfit = '[[[true]]]'

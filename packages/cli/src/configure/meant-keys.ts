@@ -21,7 +21,7 @@ export const meantKeys = async (
 }
 
 /** The best matches among known keys. Keys that are `taken` are already set, so they are less likely. */
-export const meantBy = (path: Path, known: readonly Path[], taken: ReadonlySet<string>): readonly Path[] => {
+const meantBy = (path: Path, known: readonly Path[], taken: ReadonlySet<string>): readonly Path[] => {
   const leaf = leafOf(path)
   const table = tableMeantBy(path.slice(0, -1), tablesOf(known))
   const siblings = known.filter((key) => table !== undefined && tableOf(key) === idOf(table))
@@ -35,7 +35,9 @@ export const meantBy = (path: Path, known: readonly Path[], taken: ReadonlySet<s
   ]
   const elsewhere = named(known, leaf).filter((key) => !taken.has(idOf(key)))
   // A key of a misnamed table belongs to that table, unless its name is unique.
-  const matches = isRenamed ? [...inTable, named(known, leaf).length === 1 ? elsewhere : []] : [elsewhere, ...inTable]
+  const matches = isRenamed
+    ? [...inTable, named(known, leaf).length === 1 ? elsewhere : []]
+    : [elsewhere, ...inTable]
   const found = [misspellingsOf(path, known), ...matches].find(({ length }) => length > 0) ?? []
   const free = best(found, (key) => Number(!taken.has(idOf(key))))
   return best(free, (key) => key.slice(0, -1).filter((part) => path.includes(part)).length)
@@ -146,12 +148,13 @@ const tablesOf = (keys: readonly Path[]): readonly Path[] => [
   ...new Map(keys.map((key) => [tableOf(key), key.slice(0, -1)])).values(),
 ]
 
-const squashed = (path: Path): string => path.join('').toLowerCase().replaceAll(/[^a-z\d]/g, '')
-
-const kebab = (name: string): string =>
-  name
-    .replaceAll(/(?<=[a-z\d])(?=[A-Z])|[_. ]/g, '-')
+const squashed = (path: Path): string =>
+  path
+    .join('')
     .toLowerCase()
+    .replaceAll(/[^a-z\d]/g, '')
+
+const kebab = (name: string): string => name.replaceAll(/(?<=[a-z\d])(?=[A-Z])|[_. ]/g, '-').toLowerCase()
 
 const best = <T>(items: readonly T[], scoreOf: (item: T) => number): readonly T[] => {
   const highest = Math.max(...items.map(scoreOf))
