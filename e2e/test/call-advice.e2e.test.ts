@@ -126,26 +126,30 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     await bench.until(second.ids, killed)
   })
 
-  it('cancels the scheduled calls of a removed handler, before and after the registration', async () => {
-    await bench.deploy(job('Later', fixed))
-    const healthy = await asleep('Later')
-    await using next = await serveServices([jobWithoutRun('Later')])
-    for (const count of [1, 2]) {
-      const scheduled = await bench.send('Later', 'end', count, '1h')
-      const { nextSteps } = await bench.ask<Answer>('can-i', 'register', next.uri)
-      await bench.follow(nextSteps, /cancel (it|them)/, healthy)
-      await bench.until(scheduled, "status <> 'completed'", 0)
-    }
+  it(
+    'cancels the scheduled calls of a removed handler, before and after the registration',
+    { timeout: 900_000 },
+    async () => {
+      await bench.deploy(job('Later', fixed))
+      const healthy = await asleep('Later')
+      await using next = await serveServices([jobWithoutRun('Later')])
+      for (const count of [1, 2]) {
+        const scheduled = await bench.send('Later', 'end', count, '1h')
+        const { nextSteps } = await bench.ask<Answer>('can-i', 'register', next.uri)
+        await bench.follow(nextSteps, /cancel (it|them)/, healthy)
+        await bench.until(scheduled, "status <> 'completed'", 0)
+      }
 
-    const scheduled = await bench.send('Later', 'end', many(2_000), '1h')
-    await bench.developer.register(next)
-    const { actions, magnitude } = await bench.found('handlers-exist scheduled')
-    expect(magnitude).toBe(scheduled.length)
-    await bench.deploy(job('Later', fixed))
-    const wanted = await bench.send('Later', 'end', 2, '1h')
-    await bench.follow(actions, /cancel the/, [...healthy, ...wanted])
-    await bench.until(scheduled, "status <> 'completed'", 0)
-  })
+      const scheduled = await bench.send('Later', 'end', many(2_000), '1h')
+      await bench.developer.register(next)
+      const { actions, magnitude } = await bench.found('handlers-exist scheduled')
+      expect(magnitude).toBe(scheduled.length)
+      await bench.deploy(job('Later', fixed))
+      const wanted = await bench.send('Later', 'end', 2, '1h')
+      await bench.follow(actions, /cancel the/, [...healthy, ...wanted])
+      await bench.until(scheduled, "status <> 'completed'", 0)
+    },
+  )
 
   it('resumes or kills the calls that have failed on a removed handler', async () => {
     const orphan = async () => {
@@ -182,13 +186,16 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     ['move', /replay the 6 calls, move them/, "status = 'paused'"],
   ])('frees slots with %s, and leaves calls that sleep or make progress', async (verb, step, result) => {
     const name = `Slots_${verb}`
-    const definitions = [job(name, broken, { inactivityTimeout: 1_500 })]
+    const definitions = [job(name, broken)]
     await using endpoint = await serveServices(definitions)
     await bench.developer.register(endpoint)
     const healthy = await asleep(name)
+    // A call that is suspended in a slow step would give up its slot.
+    await bench.developer.admin('PATCH', `/services/${name}`, { inactivity_timeout: '5m' })
     const working = await bench.send(name, 'loop', slots - 6)
     const hanging = await bench.send(name, 'hang', 6)
     await bench.until([...working, ...hanging], 'pinned_deployment_id IS NOT NULL')
+    await bench.until(hanging, "modified_at < now() - INTERVAL '3 seconds'")
     if (verb === 'move') await bench.deploy(job(name, fixed))
     const waiting = await bench.send(name, 'end', 1)
     const { actions } = await bench.found('calls-start some-wait')

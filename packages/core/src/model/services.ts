@@ -146,7 +146,7 @@ export interface StalledCalls extends Calls {
   /** When the last of them made progress, and the time since then. */
   readonly since: Instant
   readonly idleSeconds: number
-  /** Whether they only wait, for example for a sleep. Before Restate 1.7 and with older SDKs, this is always false. */
+  /** Whether their SDK has reported a wait, for example for a sleep. It can stay set after a step has ended. Always false before Restate 1.7. */
   readonly isWaiting: boolean
 }
 

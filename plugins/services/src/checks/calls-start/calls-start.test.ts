@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
 import type { InvocationCounts } from '@restate-preflight/core/model'
-import { invocations, openCalls } from '@restate-preflight/testkit'
+import { handlerOutcomes, invocations, openCalls, outcomes, unmovedCalls } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
 import { changing, now, succeededAgo, withCart } from '../../../test/with-services.ts'
 import { callsStart } from './calls-start.ts'
@@ -17,7 +17,6 @@ const stalled = {
   statuses: ['running'],
   asOf: now,
   idleSince: idle.since,
-  withoutWaiting: true,
 } as const
 
 checkTester(callsStart, {
@@ -34,7 +33,36 @@ checkTester(callsStart, {
   ],
   finds: [
     {
-      name: 'only the calls that hang, next to others of their handler that work or sleep',
+      name: 'an early outage, without the calls that have just begun to sleep',
+      snapshot: withCart()
+        .set(facts.invocations, invocations([hanging], { now }))
+        .set(facts.callsWithoutSlot, [{ service: 'Cart', count: 55, oldestSeconds: 20 }])
+        .set(
+          facts.outcomes,
+          outcomes([
+            handlerOutcomes({ lastSuccessSeconds: 21, unmoved: [unmovedCalls({ maxIdleSeconds: 20 })] }),
+          ]),
+        )
+        .set(facts.stalledCalls, [
+          { ...idle, idleSeconds: 20 },
+          { ...idle, idleSeconds: 20, isWaiting: true },
+        ]),
+      findings: [
+        {
+          message: 'none-start',
+          targets: ['cluster'],
+          severity: 'high',
+          data: { running: '2 calls' },
+          commands: [
+            'restate invocations describe {example}',
+            changing('pause', { ...stalled, withoutWaiting: true }),
+            changing('kill', { ...stalled, withoutWaiting: true }),
+          ],
+        },
+      ],
+    },
+    {
+      name: 'only the calls that hang, next to others of their handler that work',
       snapshot: waitingFor(300, invocations([{ ...hanging, minIdleSeconds: 0 }], { now })).set(
         facts.stalledCalls,
         [
@@ -47,7 +75,7 @@ checkTester(callsStart, {
         {
           message: 'some-wait',
           targets: ['cluster'],
-          data: { running: '2 calls' },
+          data: { running: '3 calls' },
           commands: [
             'restate invocations describe {example}',
             changing('pause', stalled),

@@ -65,7 +65,7 @@ export const callsStart = defineCheck({
     const { groups, calls } = hangingIn(
       stalled.status === 'collected' ? stalled.value : [],
       running,
-      maxSeconds,
+      { maxSeconds, waitSeconds: options.maxSeconds },
       invocations.now,
     )
     const hanging = groups.toSorted((a, b) => b.count - a.count)
@@ -114,19 +114,23 @@ export const callsStart = defineCheck({
 })
 
 /**
- * The running calls without progress. Those that only wait count if no others hang. Without `stalled`, as in snapshots of older versions, a
+ * The running calls without progress. A call can seem to wait although it hangs after a step, so such calls are only spared if others hang,
+ * and none has been idle for `waitSeconds`. Without `stalled`, as in snapshots of older versions, a
  * group may also contain calls that work, so there is no command for it.
  */
 const hangingIn = (
   stalled: readonly StalledCalls[],
   running: readonly OpenCalls[],
-  maxSeconds: number,
+  { maxSeconds, waitSeconds }: { readonly maxSeconds: number; readonly waitSeconds: number },
   asOf: string | undefined,
 ): { readonly groups: readonly Calls[]; readonly calls: Chosen | null } => {
   if (stalled.length === 0)
     return { groups: running.filter(({ maxIdleSeconds }) => maxIdleSeconds >= maxSeconds), calls: null }
-  const idle = stalled.filter(({ idleSeconds }) => idleSeconds >= maxSeconds)
-  const groups = idle.every(({ isWaiting }) => isWaiting) ? idle : idle.filter(({ isWaiting }) => !isWaiting)
+  const idleFor = (seconds: number) => stalled.filter(({ idleSeconds }) => idleSeconds >= seconds)
+  const isOverdue = idleFor(waitSeconds).length > 0
+  const idle = idleFor(isOverdue ? waitSeconds : maxSeconds)
+  const groups =
+    isOverdue || idle.every(({ isWaiting }) => isWaiting) ? idle : idle.filter(({ isWaiting }) => !isWaiting)
   const idleSince = groups
     .map(({ since }) => since)
     .toSorted()
