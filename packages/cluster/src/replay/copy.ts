@@ -27,7 +27,7 @@ const maxMiB = 32
 export const openCopy = (candidate: Candidate, timeoutMs: number, signal: AbortSignal): Copy => {
   const { origin, pathname, protocol: scheme } = new URL(candidate.address)
   let pool: Pool | undefined
-  // The signal of a request does not end an attempt to connect.
+  // This ends all requests, also those that still connect.
   const end = () => void pool?.destroy()
   signal.addEventListener('abort', end)
   return {
@@ -45,7 +45,9 @@ export const openCopy = (candidate: Candidate, timeoutMs: number, signal: AbortS
     invoke: async ({ id, service, handler, protocol }, body) => {
       if (pool === undefined) return { kind: 'unusable', reason: 'the copy was not discovered' }
       const type = `application/vnd.restate.invocation.v${protocol}`
-      const timeout = AbortSignal.timeout(timeoutMs)
+      // The timer of `AbortSignal.timeout` would keep each request in memory until it fires.
+      const timeout = new AbortController()
+      const timer = setTimeout(() => timeout.abort(), timeoutMs)
       try {
         const response = await pool.request({
           method: 'POST',
@@ -57,7 +59,7 @@ export const openCopy = (candidate: Candidate, timeoutMs: number, signal: AbortS
             'x-restate-invocation-id': id,
           },
           body,
-          signal: AbortSignal.any([signal, timeout]),
+          signal: timeout.signal,
         })
         const bytes = await bytesOf(response.body)
         if (response.statusCode !== 200) return unusable(`the copy responds with HTTP ${response.statusCode}`)
@@ -65,10 +67,12 @@ export const openCopy = (candidate: Candidate, timeoutMs: number, signal: AbortS
       } catch (error) {
         const { name, code = name } = error as NodeJS.ErrnoException
         return unusable(
-          timeout.aborted
+          timeout.signal.aborted
             ? `the copy did not finish within ${formatDuration(timeoutMs)}`
             : `the connection to the copy failed (${code})`,
         )
+      } finally {
+        clearTimeout(timer)
       }
     },
     [Symbol.asyncDispose]: async () => {

@@ -48,19 +48,21 @@ export const stepKinds: ReadonlyMap<number, StepKind> = new Map(
 /** Type (16 bits), flags (16 bits) and length (32 bits). */
 const headerBytes = 8
 
-export const encodeFrames = (frames: readonly Frame[]): Buffer =>
-  Buffer.concat(
-    frames.flatMap(({ type, body }) => {
-      const header = Buffer.alloc(headerBytes)
-      header.writeUInt16BE(type, 0)
-      header.writeUInt32BE(body.length, 4)
-      return [header, body]
-    }),
-  )
+export const encodeFrames = (frames: readonly Frame[]): Buffer => {
+  const bytes = Buffer.alloc(frames.reduce((sum, { body }) => sum + headerBytes + body.length, 0))
+  let at = 0
+  for (const { type, body } of frames) {
+    bytes.writeUInt16BE(type, at)
+    bytes.writeUInt32BE(body.length, at + 4)
+    bytes.set(body, at + headerBytes)
+    at += headerBytes + body.length
+  }
+  return bytes
+}
 
 /** The complete frames at the start of the bytes. */
 export function* framesIn(bytes: Buffer): Generator<Frame> {
-  for (let at = 0; at + headerBytes <= bytes.length; ) {
+  for (let at = 0; at + headerBytes <= bytes.length;) {
     const end = at + headerBytes + bytes.readUInt32BE(at + 4)
     if (end > bytes.length) return
     yield { type: bytes.readUInt16BE(at), body: bytes.subarray(at + headerBytes, end) }

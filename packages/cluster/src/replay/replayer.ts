@@ -13,7 +13,9 @@ import { idPattern, type Origin, seedsOf } from './seeds.ts'
 /** A replayer with open connections. */
 export interface OpenReplayer extends Replayer, AsyncDisposable {}
 
-type CallRow = Omit<PinnedCall, 'sequence' | 'isInvoked'> & Start & Origin & { readonly is_invoked: boolean; readonly count: number }
+type CallRow = Omit<PinnedCall, 'sequence' | 'isInvoked'> &
+  Start &
+  Origin & { readonly is_invoked: boolean; readonly count: number }
 
 interface Size {
   readonly entries: number
@@ -25,6 +27,8 @@ type Listed = CallRow & Size
 /** The limit for one journal, and for the journals that are in memory together. */
 const limit: Size = { entries: 20_000, bytes: 8 * 2 ** 20 }
 const callsPerQuery = 200
+/** Payloads that are kept only briefly are freed early. */
+const journalsPerQuery = 40
 const maxRestarts = 20
 
 /**
@@ -47,7 +51,8 @@ export const openReplayer = async (
   const whyUnreadable = ({ protocol, entries, bytes }: Listed): string | undefined => {
     if (!hasJournals) return withoutJournals
     if (protocol < 5 || protocol > 7) return `version ${protocol} of the service protocol is not supported`
-    if (entries > limit.entries) return `the journal has more than ${limit.entries.toLocaleString('en')} entries`
+    if (entries > limit.entries)
+      return `the journal has more than ${limit.entries.toLocaleString('en')} entries`
     return bytes > limit.bytes ? `the journal is larger than ${limit.bytes / 2 ** 20} MiB` : undefined
   }
 
@@ -71,8 +76,12 @@ export const openReplayer = async (
         const entries = entriesIn(byCall.get(call.id) ?? [])
         if (entries.kind !== 'read') return [call.id, entries]
         const { frames, steps, hasFailure } = entries
-        const replay = (count: number, seed: bigint) => copy.invoke(call, requestBody(call, frames, count, seed))
-        return [call.id, { kind: 'read', journal: { steps, hasFailure, seeds: seedsOf(call, origins), replay } }]
+        const replay = (count: number, seed: bigint) =>
+          copy.invoke(call, requestBody(call, frames, count, seed))
+        return [
+          call.id,
+          { kind: 'read', journal: { steps, hasFailure, seeds: seedsOf(call, origins), replay } },
+        ]
       }),
     )
   }
@@ -130,7 +139,7 @@ function* batchesOf(calls: readonly Listed[]): Generator<readonly Listed[]> {
   const total = (of: keyof Size) => batch.reduce((sum, call) => sum + call[of], 0)
   for (const call of calls) {
     const isFull =
-      batch.length === callsPerQuery ||
+      batch.length === journalsPerQuery ||
       total('entries') + call.entries > limit.entries ||
       total('bytes') + call.bytes > limit.bytes
     if (isFull) {
