@@ -1,5 +1,12 @@
-import { type ActionDraft, type ActionText, counted } from '@restate-preflight/core'
-import { type CallQuery, type CallSelection, changeCalls, invokedStatuses, selectionOf, stepsToMove } from '@restate-preflight/core/host'
+import { type ActionDraft, type ActionText, counted, preflight } from '@restate-preflight/core'
+import {
+  type CallQuery,
+  type CallSelection,
+  changeCalls,
+  invokedStatuses,
+  selectionOf,
+  stepsToMove,
+} from '@restate-preflight/core/host'
 import type { Calls, FailingCalls, InvocationCounts, InvocationStatus } from '@restate-preflight/core/model'
 import { countOf } from './calls.ts'
 
@@ -49,6 +56,15 @@ export const stepsToLatest = ({ selection, named, them }: Chosen): readonly Acti
   stepsToMove(
     `The latest deployment does not get calls that are pinned to an earlier one. If its code can replay ${named}, move ${them} there`,
     selection,
+  )
+
+/** For calls whose journals do not fit their code (RT0016); nothing for other errors. */
+export const stepsForMismatch = (groups: readonly FailingCalls[]): readonly ActionText[] =>
+  [...new Set(groups.flatMap(({ code, deployment }) => (code === 'RT0016' ? (deployment ?? []) : [])))].map(
+    (deployment) => ({
+      text: 'The code no longer fits the journals. Start a copy of the earlier code or of a fix at <URL>, and see which calls can continue on it:',
+      command: preflight('replay', '<URL>', '--deployment', deployment),
+    }),
   )
 
 /** The last resort. `condition` is the beginning of its sentence. */

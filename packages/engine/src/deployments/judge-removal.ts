@@ -175,6 +175,7 @@ const callsNeedIt: Objections = ({ use }) => {
           text: 'Wait for the calls:',
           command: preflight('can-i', 'remove', 'deployment', id, '--wait', '1h'),
         },
+        ...(pinned.length === 0 ? [] : [replayStep(id)]),
         ...(pinned.length === paused.length ? [] : moveSteps(id, pinned)),
       ],
     },
@@ -192,6 +193,11 @@ const stepsForPaused = (deployment: string, paused: readonly OpenCalls[]): reado
     ...stepsToMove(`If the fix is in the latest deployment, move ${calls} there instead`, selection),
   ]
 }
+
+const replayStep = (deployment: string): ActionText => ({
+  text: 'To see which calls can move to the latest deployment, start a copy of its code at <URL>, and replay them:',
+  command: preflight('replay', '<URL>', '--deployment', deployment),
+})
 
 /** Restate does not show whether a call will end. */
 const moveSteps = (deployment: string, pinned: readonly OpenCalls[]): readonly ActionText[] => {

@@ -79,6 +79,23 @@ checkTester(callsSucceed, {
       ],
     },
     {
+      name: 'a journal mismatch, and points to a replay',
+      snapshot: afterFix({ ...paused, count: 1, deployment: 'dp_0', code: 'RT0016' }),
+      findings: [
+        {
+          message: 'paused',
+          targets: ['cluster'],
+          commands: [
+            describe,
+            'restate-preflight replay <URL> --deployment dp_0',
+            'restate invocations resume --deployment latest inv_1',
+            'restate invocations resume inv_1',
+            'restate invocations kill inv_1',
+          ],
+        },
+      ],
+    },
+    {
       name: 'only the calls that have failed for long',
       snapshot: afterFix({ ...three, newestSeconds: [1, 60, 600] }),
       findings: [

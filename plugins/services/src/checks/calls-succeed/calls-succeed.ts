@@ -25,7 +25,7 @@ import {
   outagesOf,
   waitingCount,
 } from '../../failures.ts'
-import { noteOnPins } from '../../steps.ts'
+import { noteOnPins, stepsForMismatch } from '../../steps.ts'
 import { messages, rollBack } from './messages.ts'
 import { pausedCalls, retriedCalls, stepToResume, waitingCalls } from './single-calls.ts'
 
@@ -89,6 +89,7 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, report }: Conte
   const paused = failing.filter(({ status }) => status === 'paused')
   const steps = [
     ...messages[message].fix,
+    ...stepsForMismatch(failing),
     ...noteOnPins(failing),
     ...stepToResume('Then resume', paused, facts),
   ]

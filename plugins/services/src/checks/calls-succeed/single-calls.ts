@@ -3,7 +3,14 @@ import { changeCalls } from '@restate-preflight/core/host'
 import type { FailingCalls } from '@restate-preflight/core/model'
 import { countOf } from '../../calls.ts'
 import { type FailureFacts, isOnEarlierDeployment } from '../../failures.ts'
-import { type Chosen, chosenFailing, noteOnPins, stepsToLatest, stepToKill } from '../../steps.ts'
+import {
+  type Chosen,
+  chosenFailing,
+  noteOnPins,
+  stepsForMismatch,
+  stepsToLatest,
+  stepToKill,
+} from '../../steps.ts'
 import { inspect } from './messages.ts'
 
 /** What a finding about calls that fail while their handler works counts, and what it advises. */
@@ -23,6 +30,7 @@ export const pausedCalls = (all: readonly FailingCalls[], facts: FailureFacts): 
     isUpperBound: false,
     fix: [
       inspect,
+      ...stepsForMismatch(all),
       ...noteOnPins(current),
       ...stepToResume('Then resume', current, facts),
       ...(earlier.length === 0 ? [] : stepsToLatest(chosenFailing(earlier, facts))),
@@ -50,6 +58,7 @@ export const retriedCalls = (
     isUpperBound: current.some((calls) => youngOf(calls) === calls.newestSeconds.length),
     fix: [
       inspect,
+      ...stepsForMismatch(all),
       ...(current.length === 0 ? [] : [...noteOnPins(current), stepToKill(hopeless, lasting)]),
       ...(earlier.length === 0 ? [] : [...stepsToLatest(left), stepToKill('Otherwise', left)]),
     ],
