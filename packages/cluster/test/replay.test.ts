@@ -8,6 +8,7 @@ import { clusterBuilder } from '@restate-preflight/testkit'
 import * as restate from '@restatedev/restate-sdk'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { parseDeploymentAddress } from '../src/deployments/candidate.ts'
+import { entriesIn } from '../src/replay/entries.ts'
 import { controlTypes, encodeFrames } from '../src/replay/frames.ts'
 import { openReplayer } from '../src/replay/index.ts'
 import { serving } from './support/serving.ts'
@@ -29,7 +30,7 @@ const entries = [
   ['Command: Run', `58016207${Buffer.from('reserve').toString('hex')}`],
   ['Notification: Run', '08012a030a0131'],
   ['Command: Run', `58026206${Buffer.from('charge').toString('hex')}`],
-].map(([type, raw], index) => ({ id, index, entry_type: type, raw }))
+].map(([type = '', raw = ''], index) => ({ id, index, entry_type: type, raw }))
 
 const kept = <T extends AsyncDisposable>(resource: T): T => {
   onTestFinished(async () => resource[Symbol.asyncDispose]())
@@ -106,6 +107,24 @@ describe('the SDK', () => {
     expect(answer).toMatchObject(expected)
     expect(JSON.stringify(answer)).not.toContain('4242')
   })
+})
+
+const [cancel, failure, step] = [
+  ['Notification: Signal', '10012200'],
+  ['Notification: Run', '08023200'],
+  ['Command: Sleep', ''],
+] as const
+
+it.each([
+  [[], false],
+  [[cancel], true],
+  [[failure], true],
+  [[cancel, failure], true],
+  [[failure, step], false],
+  [[cancel, step, failure], false],
+])('a journal that ends with %j has a new failure: %s', (added, hasFailure) => {
+  const rows = added.map(([type, raw], at) => ({ id, index: entries.length + at, entry_type: type, raw }))
+  expect(entriesIn([...entries, ...rows])).toMatchObject({ hasFailure })
 })
 
 const manifest = JSON.stringify({ minProtocolVersion: 5, maxProtocolVersion: 6, services: [] })

@@ -65,7 +65,7 @@ export type ReplayAnswer =
 export interface Journal {
   /** The index of a step is its number in Restate. Step 0 is the input. */
   readonly steps: readonly Step[]
-  /** Whether the last entry is a cancellation or an error. */
+  /** Whether a cancellation or an error has arrived since the last step. */
   readonly hasFailure: boolean
   /** Restate does not show the seed of `ctx.rand`, so it is computed. */
   readonly seeds: {

@@ -30,7 +30,7 @@ export const entriesIn = (rows: readonly EntryRow[]): Entries => {
     frames.push({ type, body: Buffer.from(raw, 'hex') })
   }
   try {
-    return { kind: 'read', frames, steps: frames.flatMap(stepOf), hasFailure: frames.slice(-1).some(isFailure) }
+    return { kind: 'read', frames, steps: frames.flatMap(stepOf), hasFailure: hasFailure(frames) }
   } catch {
     return unreadable('the journal has an entry that is not valid protobuf')
   }
@@ -49,8 +49,15 @@ const stepOf = ({ type, body }: Frame): readonly Step[] => {
 
 const cancelSignal = 1
 
-const isFailure = ({ type, body }: Frame): boolean => {
-  if (stepKinds.has(type)) return false
-  const { signalId, failure } = serviceMessages.notification.decode(body)
-  return signalId === cancelSignal || failure !== undefined
+/** The errors that arrive after a cancellation was handled are those of the calls that were canceled with it. */
+const hasFailure = (frames: readonly Frame[]): boolean => {
+  const lastStep = frames.findLastIndex(({ type }) => stepKinds.has(type))
+  const results = frames.map(({ type, body }) =>
+    stepKinds.has(type) ? undefined : serviceMessages.notification.decode(body),
+  )
+  const canceledAt = results.findLastIndex((result) => result?.signalId === cancelSignal)
+  return (
+    (canceledAt >= 0 ? canceledAt : results.findLastIndex((result) => result?.failure !== undefined)) >
+    lastStep
+  )
 }
