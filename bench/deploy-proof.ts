@@ -61,7 +61,12 @@ const preflight = async (adminUrl: string, ...words: readonly string[]) => {
 
 const questionOf = (operation: Operation): readonly string[] =>
   operation.step === 'register'
-    ? ['can-i', 'register', operation.version.uri]
+    ? [
+        'can-i',
+        'register',
+        operation.version.uri,
+        ...(operation.copy ? ['--replay-on', operation.copy.uri] : []),
+      ]
     : ['can-i', 'remove', 'deployment', operation.id, ...(operation.wait ? ['--wait', '1m'] : [])]
 
 const catchLimitMs = 30_000

@@ -5,7 +5,12 @@ import type { Deployed, Stage } from './stage.ts'
 
 /** What a pipeline is about to do. */
 export type Operation =
-  | { readonly step: 'register'; readonly version: Version; readonly force?: boolean }
+  | {
+      readonly step: 'register'
+      readonly version: Version
+      readonly force?: boolean
+      readonly copy?: Version
+    }
   | { readonly step: 'remove'; readonly id: string; readonly wait?: boolean }
 
 /** What was set on the server, by service. It must still be set after the operation. */
@@ -79,7 +84,7 @@ export const mild: Readonly<Record<string, Change>> = {
     patched(scene, 'Cart', { idempotency_retention: '9d' }, { retentionDays: 9 }),
   'the same version is registered again': async ({ stage, current }) => {
     await stage.start('hold')
-    return { operation: { step: 'register', version: current.version } }
+    return { operation: { step: 'register', version: current.version, copy: await stage.serve() } }
   },
   'a drained deployment is removed': (scene) => replacedAfter(scene),
   'a deployment is removed after waiting for its calls': async (scene) => {

@@ -1,15 +1,23 @@
-import { type AdminOptions, type Candidate, parseDeploymentAddress } from '@restate-preflight/cluster/deployments'
+import {
+  type AdminOptions,
+  type Candidate,
+  parseDeploymentAddress,
+} from '@restate-preflight/cluster/deployments'
 import { PreflightError } from '@restate-preflight/core'
 import { type ReplayInput, systemClock } from '@restate-preflight/engine'
+import { headersIn } from './can-i/deployment-question.ts'
 import type { CommandRun } from './command-run.ts'
 
 /**
- * The address of the copy of a service.
+ * The copy of a service, with the values of `--extra-header`.
  * @throws PreflightError RP1007 or RP1050.
  */
-export const copyAt = (text: string): Candidate => {
-  if (!text.trim().startsWith('arn:')) return parseDeploymentAddress(text)
-  throw new PreflightError('RP1007', 'Calls cannot be replayed on a Lambda function. Run its code as a local server, and use that URL.')
+export const copyAt = (text: string, headers: readonly string[] | undefined): Candidate => {
+  if (!text.trim().startsWith('arn:')) return { ...parseDeploymentAddress(text), headers: headersIn(headers) }
+  throw new PreflightError(
+    'RP1007',
+    'Calls cannot be replayed on a Lambda function. Run its code as a local server, and use that URL.',
+  )
 }
 
 /** The parts of a replay that connect it to the copy, the cluster and the terminal. */

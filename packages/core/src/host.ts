@@ -82,6 +82,7 @@ export {
   type WaivedBy,
   worstSeverity,
 } from './finding.ts'
+export { declareFact } from './fact.ts'
 export { refuseUnknownVersion } from './format-version.ts'
 export { overdueViews } from './fresh-views.ts'
 export { type Gateway, identifyingAddress, kubernetesAddress, type Passage } from './gateway.ts'

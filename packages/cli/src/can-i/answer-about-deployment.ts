@@ -1,11 +1,11 @@
-import { type DeploymentReads, withDeploymentFacts } from '@restate-preflight/cluster/deployments'
+import { withDeploymentFacts } from '@restate-preflight/cluster/deployments'
 import type { LoadedConfig, Settings } from '@restate-preflight/config'
-import type { Gateway } from '@restate-preflight/core/host'
 import {
   canIDeployment,
   type CanIDeploymentReport,
   type SnapshotSource,
   systemClock,
+  withReplay,
 } from '@restate-preflight/engine'
 import { canIDeploymentPretty } from '@restate-preflight/reporters'
 import { adminOptionsOf } from '../admin-options.ts'
@@ -14,6 +14,7 @@ import { startRun } from '../command-run.ts'
 import { durationOf } from '../flag-values.ts'
 import { gatewayOf } from '../gateway.ts'
 import { parseOutputs } from '../outputs.ts'
+import { copyAt, replayConnections } from '../replay-input.ts'
 import { customChecksOf } from './custom-checks.ts'
 import type { DeploymentFlags } from './deployment-flags.ts'
 import { deploymentQuestion } from './deployment-question.ts'
@@ -35,15 +36,24 @@ export const answerAboutDeployment = async (
   tool: CanIDeploymentReport['tool'],
 ): Promise<void> => {
   const { question, reads } = deploymentQuestion(subject, flags, settings.adminUrl)
+  const replayOn = flags['replay-on']
+  const copy = replayOn === undefined ? undefined : copyAt(replayOn, flags['extra-header'])
   const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
   const waitMs = durationOf('wait', flags.wait, '5m') ?? 0
   const custom = question.step === 'register' ? await customChecksOf(loaded, settings) : null
   using run = startRun(flags, settings, { prepared: custom, timeoutMs: settings.timeoutMs + waitMs })
   await using cluster = await run.open()
   await using gateway = await gatewayOf(settings)
+  const options = adminOptionsOf(settings, gateway)
+  const allowsUntestedSdk = flags['risk-executing-steps'] === true
+  const replay = copy && { ...replayConnections(run, copy, options), tool, allowsUntestedSdk }
+  const collect: SnapshotSource['collect'] = async (request) => {
+    const snapshot = await withDeploymentFacts(await cluster.collect(request), reads, options, request.signal)
+    return replay === undefined ? snapshot : withReplay(snapshot, replay)
+  }
   const report = await canIDeployment({
     tool,
-    source: alsoReading(cluster, reads, settings, gateway),
+    source: { live: true, collect },
     question: { ...question, ...(custom && { checks: custom.checks, waivers: custom.waivers }) },
     waitMs,
     signal: run.signal,
@@ -51,19 +61,4 @@ export const answerAboutDeployment = async (
     onProgress: ({ because, leftMs }) => run.progress.blocked(because, leftMs),
   })
   run.finish(report, { outputs, exitCode: report.exitCode, pretty: canIDeploymentPretty })
-}
-
-/** The cluster, with the fact that the question needs. */
-const alsoReading = (
-  cluster: SnapshotSource,
-  reads: DeploymentReads,
-  settings: Settings,
-  gateway: Gateway<AbortSignal> | undefined,
-): SnapshotSource => {
-  const options = adminOptionsOf(settings, gateway)
-  return {
-    live: true,
-    collect: async (request) =>
-      withDeploymentFacts(await cluster.collect(request), reads, options, request.signal),
-  }
 }

@@ -22,6 +22,17 @@ export const registerFlags = {
     helpValue: 'TIME',
     helpGroup,
   }),
+  'replay-on': Flags.string({
+    description:
+      'for register: replay the calls that are pinned to the address on this copy of the new code; code outside ctx.run does run',
+    helpValue: 'URL',
+    helpGroup,
+  }),
+  'risk-executing-steps': Flags.boolean({
+    description: 'for --replay-on: also replay on an SDK that is not tested, which may execute steps',
+    dependsOn: ['replay-on'],
+    helpGroup,
+  }),
   'extra-header': Flags.string({
     ...repeatable,
     description: 'for register: a header that Restate sends to the endpoint; may be repeated',
@@ -85,6 +96,8 @@ export interface DeploymentFlags {
   readonly manifest?: string | undefined
   readonly accept?: readonly string[] | undefined
   readonly 'used-within'?: string | undefined
+  readonly 'replay-on'?: string | undefined
+  readonly 'risk-executing-steps'?: boolean | undefined
   readonly 'extra-header'?: readonly string[] | undefined
   readonly 'use-http1.1'?: boolean | undefined
   readonly 'assume-role-arn'?: string | undefined

@@ -74,10 +74,10 @@ Exit codes: 0 all calls can continue, 1 some cannot, 3 unknown.`
     if (flags.deployment?.trim() === '')
       throw new PreflightError('RP1007', 'Missing value for --deployment. Use an ID or a URL.')
     const { copyAt, replayConnections } = await import('../replay-input.ts')
-    const { deploymentNamed, headersIn } = await import('../can-i/deployment-question.ts')
+    const { deploymentNamed } = await import('../can-i/deployment-question.ts')
     const { adminOptionsOf } = await import('../admin-options.ts')
     const { replayForCi, replayPretty } = await import('@restate-preflight/reporters')
-    const copy = { ...copyAt(args.url), headers: headersIn(flags['extra-header']) }
+    const copy = copyAt(args.url, flags['extra-header'])
     const deployment = deploymentNamed(flags.deployment)
     using run = startRun(flags, settings, { prepared: null })
     await using source = await run.open()

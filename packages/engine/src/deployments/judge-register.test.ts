@@ -55,11 +55,7 @@ describe.each<[rule: string, answer: string, cases: Record<string, ClusterBuilde
       'a manifest that keeps the defaults': registering(file(manifestOf(cart({ times: {} })))),
     },
   ],
-  [
-    'already-registered',
-    'yes',
-    { 'the same manifest': registering(known(manifestOf(cart())), { ...isPrivate, open: [pinned] }) },
-  ],
+  ['already-registered', 'yes', { 'the same manifest': registering(known(manifestOf(cart())), isPrivate) }],
   [
     'registry-unread',
     'unknown',

@@ -3,13 +3,9 @@ import { elapsed, isLambdaVersion } from '@restate-preflight/core/host'
 import { callsThat, countOf, shortList } from './calls-text.ts'
 import { changeNotes, pairsOf } from './changes.ts'
 import type { Judged } from './judged.ts'
+import { replayNotes } from './pinned-code.ts'
 import { registerRules } from './register-rules.ts'
-import {
-  type Known,
-  type RegisterQuestion,
-  type RegisterSituation,
-  registerSituation,
-} from './register-situation.ts'
+import { type RegisterQuestion, type RegisterSituation, registerSituation } from './register-situation.ts'
 import { applyRules, type Consent } from './ruling.ts'
 import { lostSettings } from './settings.ts'
 
@@ -25,6 +21,7 @@ export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): J
     deployment: { id: situation.known?.id ?? null, address },
     notes: [
       ...(isCompared ? needless.map((name) => `--accept ${name} matches no consequence.`) : []),
+      ...replayNotes(situation),
       ...limitNotes(situation),
       ...situation.checks.notes,
       ...situation.services.flatMap(changeNotes),
@@ -107,18 +104,15 @@ const limitNotes = ({ outcome, known, question }: RegisterSituation): readonly s
           `The code has changed since it was registered as ${known.id}. Restate only notices this with --force. If you register without it, ask with --no-force.`,
         ]
       : []),
-    ...(isSame && !isImmutable ? [sameManifestNote(known)] : []),
+    ...(isSame && !isImmutable && known.pinned.length === 0
+      ? ['The manifest is unchanged, but the code can still differ.']
+      : []),
     ...(isSame && !force ? forceNotes(outcome) : []),
     ...(outcome?.kind === 'known' && outcome.isReached === true
       ? []
       : ['Restate does not contact a known address, so it is not known whether it can reach this one.']),
   ]
 }
-
-const sameManifestNote = ({ pinned }: Known): string =>
-  pinned.length === 0
-    ? 'The manifest is unchanged, but the code can still differ.'
-    : `The manifest is unchanged, but the code can still differ, and ${callsThat(countOf(pinned), 'are')} pinned to it.`
 
 /** What a registration that changes nothing would do if it were forced. */
 const forceNotes = (outcome: RegisterSituation['outcome']): readonly string[] => {

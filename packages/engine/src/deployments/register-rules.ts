@@ -1,9 +1,10 @@
 import { type ActionText, counted, facts, valueOf } from '@restate-preflight/core'
 import { changeCalls, deploymentFacts, elapsed, selectionOf } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
-import { callsThat, countOf, oldestOf, shortList, targetsOf } from './calls-text.ts'
+import { callsThat, countOf, shortList } from './calls-text.ts'
 import { summaryOf } from './custom-checks.ts'
 import { changeIgnored, idTokenIgnored, rollbackHasNoEffect } from './no-effect.ts'
+import { codeChanged, codeUnknown, replayFails } from './pinned-code.ts'
 import { endpointUnreachable, restateRefuses } from './refusals.ts'
 import { errorsOf, type RegisterSituation } from './register-situation.ts'
 import { killedCalls } from './retries.ts'
@@ -21,22 +22,6 @@ const dryRunFailed: Objections = ({ snapshot }) => {
     const wait = 'Check that the Restate nodes reach the endpoint: the dry run waits for it.'
     return error.code === 'RP2423' ? { ...objection, steps: [wait, ...(objection.steps ?? [])] } : objection
   })
-}
-
-const codeChanged: Objections = ({ known }) => {
-  if (known === undefined || known.signsOfOtherCode.length === 0 || known.pinned.length === 0) return []
-  const { id, pinned, signsOfOtherCode } = known
-  return [
-    {
-      reason: `the code at this address has changed, and ${callsThat(countOf(pinned), 'are')} pinned to it`,
-      details: [
-        `Since it was registered as ${id}, ${shortList(signsOfOtherCode)}.`,
-        `Calls of ${targetsOf(pinned)} replay their journals on the new code, and can fail with RT0016. The oldest started ${oldestOf(pinned)} ago.`,
-      ],
-      consequence: `changed-code:${id}`,
-      steps: ['Restore the old code at this address, and register the new code at a new one.'],
-    },
-  ]
 }
 
 const handlerStillNeeded: Objections = ({ removed, waiting, snapshot }) =>
@@ -154,6 +139,7 @@ export const registerRules: readonly Rule<RegisterSituation>[] = [
   { name: 'endpoint-unreachable', answer: 'no', objections: endpointUnreachable },
   { name: 'restate-refuses', answer: 'no', objections: restateRefuses },
   { name: 'rollback-has-no-effect', answer: 'no', objections: rollbackHasNoEffect },
+  { name: 'replay-fails', answer: 'no', objections: replayFails },
   { name: 'code-changed', answer: 'no', objections: codeChanged },
   { name: 'handler-still-needed', answer: 'no', objections: handlerStillNeeded },
   { name: 'subscription-needs-handler', answer: 'no', objections: subscriptionNeedsHandler },
@@ -163,6 +149,7 @@ export const registerRules: readonly Rule<RegisterSituation>[] = [
   { name: 'change-ignored', answer: 'no', objections: changeIgnored },
   { name: 'custom-check', answer: 'no', objections: brokenChecks },
   { name: 'manifest-unread', answer: 'unknown', objections: manifestUnread },
+  { name: 'code-unknown', answer: 'unknown', objections: codeUnknown },
   { name: 'calls-unread', answer: 'unknown', objections: usersUnread },
   { name: 'custom-check-unknown', answer: 'unknown', objections: unknownChecks },
 ]
