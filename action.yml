@@ -57,6 +57,12 @@ inputs:
   force:
     description: Whether the registration will use --force. If this is empty, new code at a known address is taken to be forced.
     default: ''
+  replay-on:
+    description: URL of a copy of the service, on which the open calls are replayed. With register, only those that are pinned to its address.
+    default: ''
+  risk-executing-steps:
+    description: Whether to replay on an SDK that is not tested, which may execute steps.
+    default: 'false'
   verify:
     description: Instead of running checks, watch the calls of the deployment with this ID, URL or ARN, and compare them with the one before.
     default: ''
@@ -120,7 +126,7 @@ inputs:
 
 outputs:
   verdict:
-    description: ok, degraded, failing or inconclusive. Empty if nothing was checked.
+    description: ok, degraded, failing or inconclusive. With replay-on alone, fits, does-not-fit or unknown. Empty if nothing was checked.
     value: ${{ steps.check.outputs.verdict }}
   grade:
     description: A to F. Empty if there is no grade.
@@ -177,6 +183,8 @@ runs:
         INPUT_METADATA: ${{ inputs.metadata }}
         INPUT_BREAKING: ${{ inputs.breaking }}
         INPUT_FORCE: ${{ inputs.force }}
+        INPUT_REPLAY_ON: ${{ inputs.replay-on }}
+        INPUT_RISK_EXECUTING_STEPS: ${{ inputs.risk-executing-steps }}
         INPUT_VERIFY: ${{ inputs.verify }}
         INPUT_FOR: ${{ inputs.for }}
         INPUT_MIN_CALLS: ${{ inputs.min-calls }}

@@ -1,5 +1,5 @@
 /**
- * Runs `restate-preflight check`, `can-i` or `verify`: annotations, a summary on the page of the run, the page that people read in the log,
+ * Runs `restate-preflight check`, `can-i`, `replay` or `verify`: annotations, a summary on the page of the run, the page that people read in the log,
  * and a report. Never fails by what was found: the last step of the action does.
  * Environment: RUNNER_TEMP, GITHUB_OUTPUT, GITHUB_STEP_SUMMARY, PREFLIGHT (the folder of the installation), INPUT_*. Outputs: verdict,
  * grade, coverage, answer, result, previous, exit-code, report.
@@ -62,12 +62,18 @@ const switches = Object.entries({
   GCP_ID_TOKEN: 'gcp-id-token',
   BREAKING: 'breaking',
   FORCE: 'force',
+  RISK_EXECUTING_STEPS: 'risk-executing-steps',
 }).flatMap(([name, flag]) => (input(name) === 'true' ? [`--${flag}`] : []))
 if (input('FORCE') === 'false') switches.push('--no-force')
 
+/** With `register`, `replay-on` is a flag. Otherwise it selects a command. */
+const replayOn =
+  input('REGISTER') === '' || input('REPLAY_ON') === '' ? [] : [`--replay-on=${input('REPLAY_ON')}`]
+
 /** The commands, with the inputs that select them. The first input is the operand. The last command is the default. */
 const commands = [
-  { words: ['can-i', 'register'], inputs: ['REGISTER', 'MANIFEST'] },
+  { words: ['can-i', 'register', ...replayOn], inputs: ['REGISTER', 'MANIFEST'] },
+  { words: ['replay', '--output=github'], inputs: replayOn.length === 0 ? ['REPLAY_ON'] : [] },
   { words: ['verify', '--output=github'], inputs: ['VERIFY'] },
   { words: ['can-i', 'remove', 'deployment'], inputs: ['REMOVE'] },
   { words: ['check', '--output=github'], inputs: ['PROFILE'] },

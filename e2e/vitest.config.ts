@@ -51,6 +51,7 @@ const proofs = files(
   'old-calls',
   'outdated-server',
   'register',
+  'replay',
   'serve-services',
   'single-node',
   'starved-nodes',
