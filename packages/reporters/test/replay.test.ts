@@ -49,6 +49,26 @@ it('shows the calls that do not fit or are unknown', () => {
 `)
 })
 
+it('shows the example of the guide as in the golden file', async () => {
+  const calls = Array.from({ length: 8 }, (_, index) => `inv_${index}`)
+  const screen = replayPretty(
+    {
+      ...report,
+      because: '8 of 214 open calls cannot continue on this code',
+      groups: report.groups.slice(0, 1).map((one) => ({ ...one, calls })),
+      nextSteps: [
+        {
+          text: 'Change the code so that it repeats the recorded steps, or let these calls end on the code that they started on.',
+        },
+      ],
+    },
+    { width: 80 },
+  )
+  await expect(`${'── replay http://localhost:9081 '.padEnd(80, '─')}\n${screen}`).toMatchFileSnapshot(
+    './golden/pages/replay.txt',
+  )
+})
+
 it('shows further groups, those that fit, and IDs only with -v', () => {
   const groups = [...Array.from({ length: 11 }, () => report.groups[0] as ReplayGroup), group({})]
   expect(pretty({ groups })).toContain('… and 1 more group (use -v')
