@@ -69,7 +69,8 @@ const read = async (url: string, cluster?: Cluster): Promise<JournalRead | undef
   const replayer = await open(url, cluster)
   await replayer.discover()
   const { calls } = await replayer.pinnedCalls({ deployment: undefined, services: undefined })
-  return (await Array.fromAsync(replayer.journals(calls))).flat()[0]?.[1]
+  for await (const batch of replayer.journals(calls)) for (const [, journal] of batch) return journal
+  return undefined
 }
 
 const journalOn = async (url: string, cluster?: Cluster): Promise<Journal> =>
