@@ -84,7 +84,7 @@ export const mild: Readonly<Record<string, Change>> = {
     patched(scene, 'Cart', { idempotency_retention: '9d' }, { retentionDays: 9 }),
   'the same version is registered again': async ({ stage, current }) => {
     await stage.start('hold')
-    return { operation: { step: 'register', version: current.version, copy: await stage.serve() } }
+    return { operation: { step: 'register', version: current.version, copy: await stage.copy() } }
   },
   'a drained deployment is removed': (scene) => replacedAfter(scene),
   'a deployment is removed after waiting for its calls': async (scene) => {

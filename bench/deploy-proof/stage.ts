@@ -16,6 +16,8 @@ export interface Stage extends AsyncDisposable {
   readonly developer: Developer
   /** Starts a version without registering it. */
   serve(code?: Code): Promise<Version>
+  /** Starts the usual version for a replay, which must not add its awakeables to those of real calls. */
+  copy(): Promise<Version>
   /** Starts and registers the usual version, and waits until new calls run on it. */
   deploy(): Promise<Deployed>
   /** The result of the last `deploy`, if new calls still run on it. */
@@ -37,6 +39,7 @@ export const openStage = (node: LocalNode): Stage => {
   const stage: Stage = {
     developer,
     serve: async (code = {}) => versions.use(await serveCart(code, latch)),
+    copy: async () => versions.use(await serveCart({}, { ...latch, awakeables: new Set() })),
     deploy: async () => {
       const version = await stage.serve()
       const id = await developer.register(version)
