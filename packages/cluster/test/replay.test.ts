@@ -40,11 +40,15 @@ const kept = <T extends AsyncDisposable>(resource: T): T => {
 interface Cluster {
   readonly version?: string
   readonly timeoutMs?: number
+  readonly signal?: AbortSignal
   /** The rows of the queries, by their names. */
   readonly rows?: Readonly<Record<string, readonly object[]>>
 }
 
-const open = async (url: string, { version = '1.8.1', timeoutMs = 20_000, rows = {} }: Cluster = {}) => {
+const open = async (
+  url: string,
+  { version = '1.8.1', timeoutMs = 20_000, rows = {}, signal = new AbortController().signal }: Cluster = {},
+) => {
   const all: NonNullable<Cluster['rows']> = {
     calls: [call],
     sequences: [{ id, entries: 4, bytes: 40, sequence: 'a' }],
@@ -60,9 +64,7 @@ const open = async (url: string, { version = '1.8.1', timeoutMs = 20_000, rows =
   const address = `http://127.0.0.1:${kept(await serving(admin)).port}`
   const snapshot = clusterBuilder().set(facts.adminApi, { address, version }).build()
   const options = { admin: async () => ({ url: address, token: 'of-the-cluster' }), rpcTimeoutMs: timeoutMs }
-  return kept(
-    await openReplayer(snapshot, parseDeploymentAddress(url), options, new AbortController().signal),
-  )
+  return kept(await openReplayer(snapshot, parseDeploymentAddress(url), options, signal))
 }
 
 const read = async (url: string, cluster?: Cluster): Promise<JournalRead | undefined> => {
@@ -155,6 +157,15 @@ describe('a copy', () => {
     expect(await (await journalOn(await copyThat(respond), cluster)).replay(3, 0n)).toEqual({
       kind: 'unusable',
       reason,
+    })
+  })
+
+  it('is not waited for once the run is interrupted', async () => {
+    const run = new AbortController()
+    const journal = await journalOn(await copyThat(() => run.abort('SIGINT')), { signal: run.signal })
+    expect(await journal.replay(3, 0n)).toEqual({
+      kind: 'unusable',
+      reason: expect.stringContaining('the connection'),
     })
   })
 
