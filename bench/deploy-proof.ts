@@ -56,7 +56,10 @@ const preflight = async (adminUrl: string, ...words: readonly string[]) => {
   const args = [options.cli, ...words, '--admin-url', adminUrl, '-o', 'json']
   const { stdout, stderr, durationMs } = await execa(process.execPath, args, { reject: false })
   if (stdout === '') throw new Error(`${words.join(' ')}: ${stderr}`)
-  return { ...(JSON.parse(stdout) as { exitCode: number; rule: string; because: string }), durationMs }
+  return {
+    ...(JSON.parse(stdout) as { exitCode: number; rule: string; because: string; handlers?: unknown }),
+    durationMs,
+  }
 }
 
 const questionOf = (operation: Operation): readonly string[] =>
@@ -65,6 +68,7 @@ const questionOf = (operation: Operation): readonly string[] =>
         'can-i',
         'register',
         operation.version.uri,
+        ...(operation.force ? ['--force'] : []),
         ...(operation.copy ? ['--replay-on', operation.copy.uri] : []),
       ]
     : ['can-i', 'remove', 'deployment', operation.id, ...(operation.wait ? ['--wait', '1m'] : [])]
@@ -98,10 +102,10 @@ const log = (verdict: string, text: string) => console.log(`${verdict.padEnd(12)
 /** Restores the usual version if necessary. `verify` must pass it, while the calls that the last step has broken are still there. */
 const restore = async (): Promise<Deployed> => {
   const deployed = (await stage.deployed()) ?? (await stage.deploy())
-  const { exitCode, because } = await verify(deployed.version.uri)
+  const { exitCode, because, handlers } = await verify(deployed.version.uri)
   tally.verified++
   tally.falseAlarms += Number(exitCode !== 0)
-  if (exitCode !== 0) log('FALSE ALARM', `the usual version: ${because}`)
+  if (exitCode !== 0) log('FALSE ALARM', `the usual version: ${because}: ${JSON.stringify(handlers)}`)
   await cleanUp(stage)
   return deployed
 }

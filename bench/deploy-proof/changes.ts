@@ -145,6 +145,7 @@ export const risky: Readonly<Record<string, Change>> = {
   'a deployment with a call that is not yet pinned is removed': (scene) => replacedAfter(scene, 'think'),
 }
 
+const hang = (): Promise<never> => new Promise(() => undefined)
 const crash = (): Promise<never> => Promise.reject(new TypeError('cart is undefined'))
 
 /** A bug that only some calls meet can only be told from chance if the revision before has had some dozen calls. */
@@ -179,6 +180,9 @@ export const faulty: Readonly<Record<string, Change>> = {
       bug: { in: 'add', run: async (_, { luck }) => (luck < 0.5 ? crash() : undefined) },
       retries: patient,
     }),
-  'a handler hangs': (scene) =>
-    register(scene, { bug: { in: 'add', run: () => new Promise(() => undefined) } }),
+  'half of the calls of a handler hang': (scene) =>
+    afterSomeUse(scene, {
+      bug: { in: 'total', run: async (_, { luck }) => (luck < 0.5 ? hang() : undefined) },
+    }),
+  'a handler hangs': (scene) => register(scene, { bug: { in: 'add', run: hang } }),
 }

@@ -117,8 +117,8 @@ describe.each(serverVersions)('verify on Restate %s', (version) => {
     ['Retried', throwsAfterStep, {}, 'cart is undefined'],
     ['Paused', throwsAfterStep, pauseSoon, 'cart is undefined'],
     ['Unpinned', throws, pauseSoon, 'cart is undefined'],
-    ['Hanging', hangs, {}, 'sends neither a step nor a result'],
-  ] as const)('fails the release of %s, and its steps heal each call', async (name, add, options, error) => {
+    ['Hanging', hangs, { inactivityTimeout: 1_000 }, 'sends neither a step nor a result'],
+  ] as const)('fails the release of %s, and its steps heal each call where the CLI can move it', async (name, add, options, error) => {
     {
       using _ = callers(name)
       expect(await release(name, works)).toMatchObject({ exitCode: 0 })
@@ -128,8 +128,11 @@ describe.each(serverVersions)('verify on Restate %s', (version) => {
         rule: 'does-worse',
         handlers: [{ result: 'worse', error: expect.stringContaining(error) }, { result: 'no-worse' }],
       })
-      await followAdvice({ actions: failed.nextSteps }, { URL: (await serve(name, works)).uri })
-      expect(await verify()).toMatchObject({ exitCode: 0 })
+      // Restate's CLI, which is 1.7, does not pause or resume calls on Restate 1.6. Before 1.8, a pause waits for a call that hangs.
+      if (version === '1.6.2' || (version === '1.7.12' && add === hangs)) return
+      await followAdvice({ actions: failed.nextSteps.slice(0, 1) }, { URL: (await serve(name, works)).uri })
+      expect(await verify('--min-calls', '40')).toMatchObject({ exitCode: 0 })
+      await followAdvice({ actions: failed.nextSteps.slice(1) })
     }
     await noneOpen(name)
   })

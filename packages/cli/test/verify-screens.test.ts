@@ -52,6 +52,7 @@ const reportOf = async (
           { deployment: 'dp_14Ls', service: 'Cart', revision: 7 },
           { deployment: 'dp_17cW', service: 'Cart', revision: 8 },
         ],
+        stalled: [],
         ended: [...before, ...(isLate ? ended : [])],
       })
       .build()

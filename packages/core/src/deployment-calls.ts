@@ -5,7 +5,7 @@
  */
 
 import { declareFact } from './fact.ts'
-import type { Instant } from './model/index.ts'
+import type { Instant, StalledCalls } from './model/index.ts'
 
 /** What to read for `deploymentCalls`. */
 export interface DeploymentCallsRequest {
@@ -14,6 +14,8 @@ export interface DeploymentCallsRequest {
   readonly deployments: readonly string[]
   /** The times at which the counts are split. */
   readonly times: readonly Instant[]
+  /** Whether to read `stalled`, which takes another query. */
+  readonly withStalled: boolean
 }
 
 /** The value of `deploymentCalls`. */
@@ -24,6 +26,8 @@ export interface DeploymentCalls {
     readonly revision: number
   }[]
   readonly ended: readonly EndedInPeriod[]
+  /** The running calls without progress; empty unless requested. */
+  readonly stalled: readonly StalledCalls[]
 }
 
 /** The retained calls of a handler that have ended between two of the requested times. Cancelled calls are left out. */

@@ -2,8 +2,9 @@ import { type DeploymentCalls, type DeploymentCallsRequest, sqlText } from '@res
 import type { AdminClient } from '../admin/admin-client.ts'
 import { errorText } from '../admin/error-text.ts'
 import { cancellations } from '../admin/outcome-queries.ts'
-import { maxRows } from '../admin/queries.ts'
+import { maxRows, queries } from '../admin/queries.ts'
 import { rowsOf } from '../admin/read-services.ts'
+import { stalledIn, type StalledRow } from '../admin/slots.ts'
 
 /**
  * Reads `deploymentCalls`.
@@ -12,6 +13,7 @@ import { rowsOf } from '../admin/read-services.ts'
 export const readDeploymentCalls = async (
   client: AdminClient,
   request: DeploymentCallsRequest,
+  version: string,
   signal: AbortSignal,
 ): Promise<DeploymentCalls> => {
   const revisionsOf = async (deployment: string) => {
@@ -20,12 +22,16 @@ export const readDeploymentCalls = async (
     }
     return services.map(({ name: service, revision }) => ({ deployment, service, revision }))
   }
-  const [rows, revisions] = await Promise.all([
+  const [rows, stalled, revisions] = await Promise.all([
     request.services.length === 0 ? [] : rowsOf<Row>(client, endedQuery(request), signal),
+    request.withStalled
+      ? rowsOf<StalledRow>(client, queries.stalled(!version.startsWith('1.6.')), signal)
+      : [],
     Promise.all(request.deployments.map(revisionsOf)),
   ])
   return {
     revisions: revisions.flat(),
+    stalled: stalled.map(stalledIn),
     ended: rows.map(
       ({ service, handler, deployment = null, last_ms: lastMs, succeeded, failed, errors }) => ({
         service,

@@ -55,7 +55,7 @@ export const withDeploymentFacts = async (
       wanted.fact === 'attempts'
         ? await readAttempts(client, signal)
         : wanted.fact === 'calls'
-          ? await readDeploymentCalls(client, wanted.request, signal)
+          ? await readDeploymentCalls(client, wanted.request, api.value.version, signal)
           : await readRegistration({ client, endpoint, version: api.value.version, signal }, wanted)
     return withFact({ status: 'collected', value, node: null, readAt: new Date().toISOString() })
   } catch (error) {

@@ -1,5 +1,5 @@
 import { compareText, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { deploymentCalls, outageLimitFor } from '@restate-preflight/core/host'
+import { deploymentCalls, outageLimitFor, unseenWaitSeconds } from '@restate-preflight/core/host'
 import type { Share } from './comparison.ts'
 import { endedCallsIn } from './ended-calls.ts'
 import { openCallsIn, type OpenInRelease } from './open-calls.ts'
@@ -8,7 +8,7 @@ import type { Release } from './release.ts'
 /** The calls of one handler, divided between a release and the revision before it. */
 export interface HandlerCalls extends Pick<
   OpenInRelease,
-  'retried' | 'retriedWith' | 'stalled' | 'longestSeconds'
+  'retried' | 'retriedWith' | 'stalled' | 'silentSeconds' | 'unsettled'
 > {
   readonly service: string
   readonly handler: string
@@ -34,16 +34,19 @@ export const handlerCallsOf = (snapshot: Snapshot, release: Release): readonly H
   const endedBy = byHandler(valueOf(snapshot, deploymentCalls)?.ended)
   const openBy = byHandler(valueOf(snapshot, facts.invocations)?.open)
   const failingBy = byHandler(valueOf(snapshot, facts.failingCalls))
+  const stalledBy = byHandler(valueOf(snapshot, deploymentCalls)?.stalled)
   const outcomesBy = byHandler(valueOf(snapshot, facts.outcomes)?.handlers)
   const called = [...endedBy.values(), ...openBy.values(), ...failingBy.values()].flatMap(
     ([first]) => first ?? [],
   )
   const { id } = release.deployment
+  const version = valueOf(snapshot, facts.adminApi)?.version
   const ageSeconds = ageSecondsOf(snapshot, release)
   return release.services.flatMap((own) => {
     const { name: service, earlier, later } = own
     const revision = revisionOf(snapshot, id, service)
     const previous = revisionOf(snapshot, earlier?.id, service) === revision - 1 ? earlier?.id : undefined
+    const registered = valueOf(snapshot, facts.services)?.find(({ name }) => name === service)
     const whereabouts = { pins: later === undefined ? [id, null] : [id], previous, ageSeconds }
     const handlers = new Set(called.filter((one) => one.service === service).map(({ handler }) => handler))
     return [...handlers].sort(compareText).flatMap((handler) => {
@@ -52,10 +55,18 @@ export const handlerCallsOf = (snapshot: Snapshot, release: Release): readonly H
       const limit = outageLimitFor(snapshot, place)
       const ended = endedCallsIn(of(endedBy), release, own, previous)
       const open = openCallsIn(
-        { open: of(openBy), failing: of(failingBy), outcomes: of(outcomesBy), limit },
+        {
+          open: of(openBy),
+          failing: of(failingBy),
+          stalled: of(stalledBy),
+          outcomes: of(outcomesBy),
+          ended: ended.after.calls,
+          limit,
+          waitSeconds: unseenWaitSeconds(version, release.deployment, registered, handler),
+        },
         whereabouts,
       )
-      const { retried, retriedWith, retriedBefore, stalled, longestSeconds } = open
+      const { retried, retriedWith, retriedBefore, stalled, silentSeconds } = open
       const isRetained = retains(snapshot, place)
       const before = {
         calls: ended.before.calls + retriedBefore,
@@ -64,9 +75,10 @@ export const handlerCallsOf = (snapshot: Snapshot, release: Release): readonly H
       // Without a retention, only the calls that fail can be seen.
       const after = {
         calls: ended.after.calls + open.count,
-        failed: ended.after.failed + (isRetained ? open.lasting : 0),
+        failed: ended.after.failed + (isRetained ? Math.max(open.lasting, open.hanging) : 0),
       }
-      const [error = null] = open.lasting > 0 ? open.errors : [...ended.errors, ...open.errors]
+      const [error = null] =
+        open.lasting > 0 ? open.errors : stalled > retried ? [hangs] : [...ended.errors, ...open.errors]
       if (before.calls + after.calls === 0) return []
       return {
         ...place,
@@ -78,7 +90,8 @@ export const handlerCallsOf = (snapshot: Snapshot, release: Release): readonly H
         retried,
         retriedWith,
         stalled,
-        longestSeconds,
+        silentSeconds,
+        unsettled: open.unsettled,
         error,
         lastMinute: ended.lastMinute,
         isRetained,
@@ -109,6 +122,8 @@ export const retains = (
   const own = registered?.handlers.find(({ name }) => name === handler)
   return (own?.journalRetention ?? registered?.journalRetention)?.startsWith('0') === false
 }
+
+const hangs = 'The service has received calls, but sends neither a step nor a result'
 
 type Place = Pick<HandlerCalls, 'service' | 'handler'>
 

@@ -13,7 +13,6 @@ export const judgeHandler = (calls: HandlerCalls, outage: HandlerOutage | undefi
       : undefined
   const after = own?.hasLasted === true ? atWorst(calls) : calls.after
   const result = resultOf(calls, after, own)
-  const stuck = own?.because === 'unmoved' && calls.retried === 0 ? own.seen : undefined
   return {
     service,
     handler,
@@ -21,7 +20,7 @@ export const judgeHandler = (calls: HandlerCalls, outage: HandlerOutage | undefi
     before: revision === 1 ? null : { revision: revision - 1, ...before },
     after: { revision, ...after },
     pValue: before.calls === 0 || after.calls === 0 ? null : pValueOf(before, after),
-    error: result === 'no-worse' ? null : (stuck ?? error),
+    error: result === 'no-worse' ? null : error,
   }
 }
 
@@ -34,7 +33,7 @@ const resultOf = (
   if (after.calls === 0) return 'not-called'
   if (after.failed >= minFailures && hasRisen(before, after, clearChance)) return 'worse'
   if (outage?.hasLasted === true) return hasRisen(before, after, doubtfulChance) ? 'worse' : 'failing'
-  const worst = atWorst(calls)
+  const worst = atWorst(calls, calls.unsettled)
   const isDoubtful =
     outage !== undefined ||
     hasRisen(before, worst, doubtfulChance) ||
@@ -43,7 +42,7 @@ const resultOf = (
 }
 
 /** The calls if none that is retried or hangs will succeed. */
-const atWorst = ({ after, endedWithError, retried, stalled }: HandlerCalls): Share => ({
+const atWorst = ({ after, endedWithError, retried, stalled }: HandlerCalls, unsettled = 0): Share => ({
   calls: after.calls,
-  failed: endedWithError + Math.max(retried, stalled),
+  failed: endedWithError + Math.max(retried, stalled, unsettled),
 })

@@ -1,5 +1,12 @@
-import { historyOf, isExpected, type outageLimitFor } from '@restate-preflight/core/host'
-import type { FailingCalls, HandlerOutcomes, OpenCalls } from '@restate-preflight/core/model'
+import { historyOf, invokedStatuses, isExpected, type outageLimitFor } from '@restate-preflight/core/host'
+import {
+  durationSteps,
+  type FailingCalls,
+  type HandlerOutcomes,
+  type OpenCalls,
+  type StalledCalls,
+} from '@restate-preflight/core/model'
+import { clearChance, doubtfulChance, hasRisen } from './comparison.ts'
 
 /** The open calls of a handler in a release. */
 export interface OpenInRelease {
@@ -9,10 +16,13 @@ export interface OpenInRelease {
   readonly lasting: number
   /** Whether some of the retried calls have a pin, and whether some have none. */
   readonly retriedWith: { readonly pin: boolean; readonly noPin: boolean }
-  /** The running calls, if one has been silent for longer than any success took. */
+  /** The running calls without progress, if there are more than slow successes explain. `hanging`: the same, once that is clear. */
   readonly stalled: number
-  /** That time; infinite if no success is known. */
-  readonly longestSeconds: number
+  readonly hanging: number
+  /** For how long the calls in `stalled` have been silent at least. */
+  readonly silentSeconds: number
+  /** Right after the registration, the calls that may have an error or hang without showing it yet. */
+  readonly unsettled: number
   /** The errors of the retried calls, the most frequent first. */
   readonly errors: readonly string[]
   /** The calls that are retried or paused on the previous deployment. */
@@ -23,8 +33,13 @@ export interface OpenInRelease {
 export interface HandlerFacts {
   readonly open: readonly OpenCalls[]
   readonly failing: readonly FailingCalls[]
+  readonly stalled: readonly StalledCalls[]
   readonly outcomes: readonly HandlerOutcomes[]
+  /** The number of calls that have ended in the release. */
+  readonly ended: number
   readonly limit: ReturnType<typeof outageLimitFor>
+  /** For how long a call that sleeps or waits looks like one that hangs. */
+  readonly waitSeconds: number
 }
 
 /** Where the calls of a release are. */
@@ -45,13 +60,11 @@ export const openCallsIn = (
   const isOwn = ({ deployment }: Pinned): boolean => pins.includes(deployment)
   const unexpected = limit.isOff
     ? []
-    : failing.filter((calls) => calls.reason !== null && !isExpected(calls, history))
+    : failing.filter(
+        (calls) => calls.reason !== null && calls.failedOn === undefined && !isExpected(calls, history),
+      )
   const retries = unexpected.filter(isOwn).flatMap((calls) => begunWithin(calls, ageSeconds))
   const started = open.filter((calls) => isOwn(calls) && calls.minIdleSeconds <= ageSeconds)
-  const longestSeconds = limit.isOff || history.succeeded === 0 ? Infinity : history.longestSeconds
-  const stalled = countOf(
-    started.filter(({ status, maxIdleSeconds }) => status === 'running' && maxIdleSeconds > longestSeconds),
-  )
   const retried = countOf(retries)
   const unpinned = retries.filter((calls) => !isPinned(calls))
   const known = lastingIn(retries, limit.seconds)
@@ -59,18 +72,43 @@ export const openCallsIn = (
   const own = outcomes.filter(isOwn)
   const isLatelyOwn = ageSeconds >= 30 || retried >= own.reduce((sum, one) => sum + one.retried, 0)
   const lately = known > 0 && isLatelyOwn ? own.reduce((sum, one) => sum + one.lately.retried, 0) : 0
+  const silent = facts.stalled.filter(
+    (calls) => isOwn(calls) && !calls.isWaiting && calls.idleSeconds <= ageSeconds,
+  )
+  const active = started.filter(({ status }) => invokedStatuses.includes(status))
+  const count = Math.max(
+    countOf(started.filter(isPinned)) + countOf(unpinned),
+    retried,
+    countOf(active),
+    countOf(silent),
+  )
+  // Calls that still wait on the previous deployment are slow too.
+  const waiting = countOf(open.filter(({ deployment }) => deployment === previous))
+  const lateFrom = (minSeconds: number, minCalls: number, chance: number) =>
+    durationSteps.flatMap((seconds, step) => {
+      const late = countOf(silent.filter(({ idleSeconds }) => idleSeconds >= Math.max(seconds, minSeconds)))
+      const usual = { calls: history.succeeded + waiting, failed: (history.slow[step] ?? 0) + waiting }
+      const isUnusual = late >= minCalls && hasRisen(usual, { calls: facts.ended + count, failed: late }, chance)
+      return isUnusual && !limit.isOff ? { late, seconds } : []
+    })
+  const { late: stalled = 0, seconds: silentSeconds = 0 } = lateFrom(0, 1, doubtfulChance)[0] ?? {}
   return {
-    count: Math.max(countOf(started.filter(isPinned)) + countOf(unpinned), retried, stalled),
+    count,
     retried,
     // Many retries succeed soon. Once enough calls have kept failing, the younger ones count too.
     lasting: Math.max(known, lately) >= limit.calls ? retried : known,
     retriedWith: { pin: retries.some(isPinned), noPin: unpinned.length > 0 },
     stalled,
-    longestSeconds,
+    hanging: lateFrom(Math.max(limit.seconds, facts.waitSeconds), limit.calls, clearChance).length > 0 ? stalled : 0,
+    silentSeconds,
+    unsettled: ageSeconds < settledSeconds ? countOf(active) : 0,
     errors: retries.toSorted((a, b) => b.count - a.count).flatMap(({ reason }) => reason ?? []),
     retriedBefore: countOf(unexpected.filter(({ deployment }) => deployment === previous)),
   }
 }
+
+/** Errors and silence are only read once a call has made no progress for 2 s, and calls need a moment to arrive. */
+const settledSeconds = 4
 
 type Pinned = Pick<OpenCalls, 'deployment'>
 

@@ -1,6 +1,6 @@
 import { PreflightError } from '@restate-preflight/core'
 import type { DeploymentCallsRequest } from '@restate-preflight/core/host'
-import type { Deployment, Instant } from '@restate-preflight/core/model'
+import type { Deployment, Instant, OpenCalls } from '@restate-preflight/core/model'
 import { findDeployment } from '../deployments/judge-removal.ts'
 
 /** A deployment, with those around it. */
@@ -51,15 +51,17 @@ export const releaseIn = (all: readonly Deployment[], word: string | null): Rele
 }
 
 /** What has to be read to tell the calls of a release from those of its neighbors. */
-export const requestFor = ({
-  deployment,
-  recentSince,
-  lastMinuteSince,
-  services,
-}: Release): DeploymentCallsRequest => {
+export const requestFor = (
+  { deployment, recentSince, lastMinuteSince, services }: Release,
+  open: readonly OpenCalls[],
+): DeploymentCallsRequest => {
   const neighbors = services.flatMap(({ earlier, later }) => [earlier ?? [], later ?? []].flat())
   return {
     services: deployment.services,
+    withStalled: open.some(
+      ({ service, status, maxIdleSeconds }) =>
+        status === 'running' && maxIdleSeconds >= 2 && deployment.services.includes(service),
+    ),
     deployments: [...new Set([deployment.id, ...services.flatMap(({ earlier }) => earlier?.id ?? [])])],
     times: [
       ...new Set([

@@ -51,7 +51,7 @@ export const rollbackSteps = (
       stepsToMove(`Then move the calls of ${targets} that hang on ${id} to the latest deployment`, {
         places,
         statuses: ['running'],
-        idleSeconds: Math.max(...broken.filter(hangs).map(({ longestSeconds }) => longestSeconds)),
+        idleSeconds: Math.max(...broken.filter(hangs).map(({ silentSeconds }) => silentSeconds)),
       }),
     ),
     ...stepsFor(

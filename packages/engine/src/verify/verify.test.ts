@@ -41,7 +41,13 @@ interface Scene {
   readonly ended?: readonly EndedInPeriod[]
   readonly failing?: readonly Partial<FailingCalls>[]
   readonly open?: readonly Partial<OpenCalls>[]
+  readonly stalled?: readonly {
+    readonly count: number
+    readonly idleSeconds: number
+    readonly isWaiting?: true
+  }[]
   readonly outcomes?: readonly Partial<HandlerOutcomes>[]
+  readonly version?: string
   readonly ageSeconds?: number
   readonly previousRevision?: number
   readonly journalRetention?: string
@@ -63,7 +69,7 @@ const released = (scene: Scene): ClusterBuilder => {
     })),
   ].map((fields) => openCalls({ deployment: 'dp_2', minIdleSeconds: 1, maxIdleSeconds: 1, ...fields }))
   return clusterBuilder()
-    .set(facts.adminApi, { address: 'http://restate:9070', version: '1.8.1' })
+    .set(facts.adminApi, { address: 'http://restate:9070', version: scene.version ?? '1.8.1' })
     .set(facts.deployments, [first, second])
     .set(facts.services, [service({ deployment: 'dp_2', revision: 8, journalRetention })])
     .set(facts.invocations, invocations(open))
@@ -75,6 +81,12 @@ const released = (scene: Scene): ClusterBuilder => {
         { deployment: 'dp_2', service: 'Cart', revision: 8 },
       ],
       ended,
+      stalled: (scene.stalled ?? []).map((fields) => ({
+        ...openCalls({ deployment: 'dp_2' }),
+        since: at(0),
+        isWaiting: false,
+        ...fields,
+      })),
     })
 }
 
@@ -100,6 +112,7 @@ const verified = (clusters: readonly ClusterBuilder[], input: Partial<VerifyInpu
 }
 
 const none = { succeeded: 0, failed: 0, cancelled: 0 }
+const quick = { ended: [old(900), fresh(30)], outcomes: [{}] }
 const workedUntil = (seconds: number) => ({ lastSuccessSeconds: seconds })
 
 describe('verify', () => {
@@ -218,6 +231,7 @@ describe('verify', () => {
       {
         ended: [old(900), ...busyView],
         open: [{ status: 'running', count: 30, maxIdleSeconds: 15 }],
+        stalled: [{ count: 30, idleSeconds: 15 }],
         outcomes: [
           workedUntil(16),
           { deployment: 'dp_2', retained: none, unmoved: [unmovedCalls({ count: 30, maxIdleSeconds: 15 })] },
@@ -226,6 +240,57 @@ describe('verify', () => {
       },
       'does-worse',
       1,
+    ],
+    [
+      'some calls that have just begun to hang',
+      { ...quick, stalled: [{ count: 9, idleSeconds: 3 }] },
+      'undecided',
+      3,
+    ],
+    ['some calls that hang', { ...quick, stalled: [{ count: 9, idleSeconds: 11 }] }, 'does-worse', 1],
+    [
+      'some calls that sleep',
+      { ...quick, stalled: [{ count: 9, idleSeconds: 11, isWaiting: true }] },
+      'no-worse',
+      0,
+    ],
+    [
+      'some calls that hang, after a few slow ones',
+      {
+        ...quick,
+        stalled: [{ count: 9, idleSeconds: 11 }],
+        outcomes: [{ slowSuccesses: [20, 5, 5, 0, 0, 0, 0] }],
+      },
+      'does-worse',
+      1,
+    ],
+    [
+      'calls that are too young to show their errors',
+      { ...quick, open: [{ status: 'ready', count: 30, deployment: null }], ageSeconds: 1 },
+      'undecided',
+      3,
+    ],
+    [
+      'calls that wait, as those of the previous revision still do',
+      { ...quick, stalled: [{ count: 9, idleSeconds: 11 }], open: [{ deployment: 'dp_1', count: 300 }] },
+      'no-worse',
+      0,
+    ],
+    [
+      'calls that may only wait, on a server that does not show it',
+      { ...quick, stalled: [{ count: 9, idleSeconds: 11 }], version: '1.7.12' },
+      'undecided',
+      3,
+    ],
+    [
+      'long steps, as before',
+      {
+        ...quick,
+        stalled: [{ count: 9, idleSeconds: 50 }],
+        outcomes: [{ slowSuccesses: [200, 200, 200, 0, 0, 0, 0] }],
+      },
+      'no-worse',
+      0,
     ],
     [
       'retries without a retention',

@@ -69,7 +69,11 @@ export const verify = async (input: VerifyInput): Promise<VerifyReport> => {
     live: true,
     collect: async (request) => {
       const snapshot = await source.collect(request)
-      return input.withCalls(snapshot, requestFor(asOf(snapshot, release)), request.signal)
+      return input.withCalls(
+        snapshot,
+        requestFor(asOf(snapshot, release), valueOf(snapshot, facts.invocations)?.open ?? []),
+        request.signal,
+      )
     },
   }
   const decide = watching({ release, minCalls, untilMs: startedMs + forMs })
