@@ -75,8 +75,11 @@ it('shows the results of verify as in the golden file', async () => {
   const failing = failingCalls({ deployment: 'dp_17cW', count: 31, oldestSeconds: 13, reason })
   const worse = await reportOf(14, [calls(8, 'view', 30)], [failing])
   const screens = {
-    passed: verifyPretty(await reportOf(6, [calls(8, 'add', 12, 1), calls(8, 'view', 14)]), { width: 80 }),
-    failed: verifyPretty(worse, { width: 100 }),
+    'verify http://cart-v8:9080': verifyPretty(
+      await reportOf(6, [calls(8, 'add', 12, 1), calls(8, 'view', 14)]),
+      { width: 80 },
+    ),
+    verify: verifyPretty(worse, { width: 100 }),
     'failed, narrow': verifyPretty({ ...worse, nextSteps: [] }, { width: 60 }),
     'failed, as Markdown': ciFormats.markdown(verifyForCi({ ...worse, nextSteps: [] })),
     inconclusive: verifyPretty(await reportOf(6, [calls(8, 'view', 4)]), { width: 80 }),
