@@ -95,7 +95,7 @@ export const judgeRelease = (snapshot: Snapshot, release: Release, minCalls: num
     : [
         {
           text: 'Call the service, or watch it for longer:',
-          command: preflight('verify', id, '--for', '10m'),
+          command: preflight('verify', id, '--for', '10m', '--min-calls', String(minCalls)),
         },
       ]
   const inconclusive = (rule: string, because: string): Judgement => ({
