@@ -9,7 +9,7 @@ import { dirname, join, resolve } from 'node:path'
 import { parseEnv } from 'node:util'
 import { PreflightError } from '@restate-preflight/core'
 import { fileProblem } from '@restate-preflight/core/host'
-import { parse, TomlError } from 'smol-toml'
+import { getStaticTOMLValue, ParseError, parseTOML } from 'toml-eslint-parser'
 
 /** The Admin API and the token that `restate` uses without further arguments. */
 export interface RestateCli {
@@ -41,7 +41,9 @@ export const restateCliIn = (shell: Shell): RestateCli => {
   const builtIn = environment.toLowerCase() === 'local' ? { admin_base_url: localUrl } : {}
   const setting = (...path: readonly string[]): string | undefined =>
     [table('global'), table(environment), builtIn, table('default')]
-      .map((part) => path.reduce<unknown>((value, key) => (Object(value) as Record<string, unknown>)[key], part))
+      .map((part) =>
+        path.reduce<unknown>((value, key) => (Object(value) as Record<string, unknown>)[key], part),
+      )
       .find((value) => typeof value === 'string')
   const ownUrl = setting('admin_base_url')
   const adminUrl = adminUrlIn(env) ?? ownUrl
@@ -57,7 +59,10 @@ export const restateCliIn = (shell: Shell): RestateCli => {
 /** The Admin API that the variables of the CLI name. */
 export const adminUrlIn = (env: Shell['env']): string | undefined => {
   const host = env['RESTATE_HOST'] ?? ''
-  return env['RESTATE_ADMIN_URL'] || (host === '' ? undefined : `${env['RESTATE_HOST_SCHEME'] || 'http'}://${host}:9070`)
+  return (
+    env['RESTATE_ADMIN_URL'] ||
+    (host === '' ? undefined : `${env['RESTATE_HOST_SCHEME'] || 'http'}://${host}:9070`)
+  )
 }
 
 const localUrl = 'http://127.0.0.1:9070'
@@ -72,13 +77,18 @@ const variablesIn = ({ env, cwd }: Shell): Shell['env'] => {
       return env[other] ?? ofFile[other] ?? ''
     }),
   ])
-  return Object.fromEntries([...expanded, ...Object.entries(env)].filter(([, value]) => (value ?? '') !== '')) as Shell['env']
+  return Object.fromEntries(
+    [...expanded, ...Object.entries(env)].filter(([, value]) => (value ?? '') !== ''),
+  ) as Shell['env']
 }
 
 /** The CLI ignores a `.env` file that it cannot read. */
 const nearestDotenv = (folder: string): string | undefined => {
   try {
-    return textOf(join(folder, '.env')) ?? (dirname(folder) === folder ? undefined : nearestDotenv(dirname(folder)))
+    return (
+      textOf(join(folder, '.env')) ??
+      (dirname(folder) === folder ? undefined : nearestDotenv(dirname(folder)))
+    )
   } catch {
     return undefined
   }
@@ -92,9 +102,9 @@ const defaultFolder = (env: Shell['env']): string =>
 /** Errors of the parser quote the file, which has tokens. So only the line is reported. */
 const tablesOf = (file: string): Readonly<Record<string, unknown>> => {
   try {
-    return parse(textOf(file) ?? '')
+    return getStaticTOMLValue(parseTOML(textOf(file) ?? '', { tomlVersion: '1.1' }))
   } catch (error) {
-    throw error instanceof TomlError ? unusable(file, `invalid TOML in line ${error.line}`) : error
+    throw error instanceof ParseError ? unusable(file, `invalid TOML in line ${error.lineNumber}`) : error
   }
 }
 
@@ -114,6 +124,10 @@ const textOf = (file: string): string | undefined => {
 }
 
 const unusable = (file: string, reason: string): PreflightError =>
-  new PreflightError('RP1048', `Cannot read ${file}, which selects the cluster for Restate's CLI: ${reason}.`, {
-    target: file,
-  })
+  new PreflightError(
+    'RP1048',
+    `Cannot read ${file}, which selects the cluster for Restate's CLI: ${reason}.`,
+    {
+      target: file,
+    },
+  )
