@@ -116,7 +116,7 @@ const rollout = (versions: readonly string[], from: string, to: string, partitio
     })),
   })),
 })
-const official = (tag: string) => `docker.restate.dev/restatedev/restate:${tag}`
+const official = (tag: string) => `registry.example/restatedev/restate:${tag}`
 const tooOld = (from: string, to: string, partition = 0) => rollout(['1.7.2'], from, to, partition)
 const forbidden = tooOld(official('1.7.2'), official('1.8.1'))
 const withOldCall = (scene: Scene): Scene => ({
