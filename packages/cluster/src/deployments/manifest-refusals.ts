@@ -1,4 +1,4 @@
-import { compareText } from '@restate-preflight/core'
+import { hasAbility, releasesOfMinor } from '@restate-preflight/core/host'
 import * as z from 'zod/mini'
 import { schemaMistakes } from './schema-mistakes.ts'
 
@@ -26,9 +26,10 @@ export const refusalsOf = (json: unknown, version: string): readonly string[] =>
 
 /** Restate refuses properties that it does not know. It is not known which ones later versions add. */
 const schemaFor = (version: string) => {
-  const isSince = (since: string) => compareText(version, since) >= 0
+  // A version that is not in the table may know more properties.
+  const isKnown = releasesOfMinor(version).length > 0
   const object = <Shape extends z.core.$ZodLooseShape>(shape: Shape) =>
-    (isSince('1.9') ? z.object(shape) : z.strictObject(shape)) as z.ZodMiniObject<Shape>
+    (isKnown ? z.strictObject(shape) : z.object(shape)) as z.ZodMiniObject<Shape>
   const count = z.nullish(z.number().check(z.nonnegative(), z.refine(Number.isInteger)))
   const [flag, text] = [z.nullish(z.boolean()), z.nullish(z.string())]
   const options = {
@@ -46,7 +47,9 @@ const schemaFor = (version: string) => {
     retryPolicyMaxAttempts: count,
     retryPolicyExponentiationFactor: z.nullish(z.number()),
     retryPolicyOnMaxAttempts: z.nullish(z.enum(['PAUSE', 'KILL'])),
-    eagerStateKeysWhitelist: z.optional(isSince('1.8') ? z.array(z.string()) : z.never()),
+    eagerStateKeysWhitelist: z.optional(
+      hasAbility(version, 'eager-state-keys') ? z.array(z.string()) : z.never(),
+    ),
   }
   const body = { contentType: text, jsonSchema: z.optional(z.unknown()) }
   const handler = object({

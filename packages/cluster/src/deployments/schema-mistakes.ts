@@ -1,5 +1,5 @@
 import { unescape } from 'node:querystring'
-import { compareText } from '@restate-preflight/core'
+import { hasAbility } from '@restate-preflight/core/host'
 import * as z from 'zod/mini'
 import { isEcmaPattern, isPattern } from './patterns.ts'
 
@@ -14,7 +14,7 @@ export const schemaMistakes = (root: unknown, version: string): readonly string[
   const draft = drafts.get(name)
   if (draft === undefined) return [`$schema names the unknown draft ${JSON.stringify(dialect)}`]
   const parts = partsOf({ schema: root, path: '#' }, draft)
-  const isValid = compareText(version, '1.8') >= 0 ? isEcmaPattern : isPattern
+  const isValid = hasAbility(version, 'strict-patterns') ? isEcmaPattern : isPattern
   const invalid = parts.flatMap((part) =>
     // Before 2019, a pattern must be valid even if it is not used.
     draft < 2019 && !patternsIn(part.schema).every(isValid)

@@ -1,5 +1,5 @@
 import { facts, PreflightError, type Snapshot, valueOf } from '@restate-preflight/core'
-import type { JournalRead, PinnedCall, Replayer } from '@restate-preflight/core/host'
+import { hasAbility, type JournalRead, type PinnedCall, type Replayer } from '@restate-preflight/core/host'
 import { openAdminClient } from '../admin/admin-client.ts'
 import { rowsOf } from '../admin/read-services.ts'
 import type { Candidate } from '../deployments/candidate.ts'
@@ -45,7 +45,7 @@ export const openReplayer = async (
   const client = await openAdminClient(await adminEndpointIn(snapshot, address, options, signal))
   const copy = openCopy(candidate, options.rpcTimeoutMs ?? 13_000, signal)
   const rows = <Row>(sql: string) => rowsOf<Row>(client, sql, signal)
-  const hasJournals = !/^1\.[0-6]\./.test(version)
+  const hasJournals = hasAbility(version, 'raw-journals')
   const listed = new Map<string, Listed>()
 
   const whyUnreadable = ({ protocol, entries, bytes }: Listed): string | undefined => {

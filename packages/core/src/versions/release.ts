@@ -66,12 +66,20 @@ export type Ability =
   | 'cluster-features'
   /** The errors of calls show that a deployment has refused the connection. */
   | 'connection-errors'
+  /** A manifest may have `eagerStateKeysWhitelist`. */
+  | 'eager-state-keys'
+  /** A new deployment may remove a handler without `--breaking`. */
+  | 'handler-removal'
+  /** A registration may ask for ID tokens of Google. Older servers drop the field. */
+  | 'id-tokens'
   /** Epoch metadata has a leadership policy, which `restatectl partitions leader` sets. Older servers drop it. */
   | 'leadership-policy'
   /** The table `loglet_workers`. */
   | 'loglet-table'
   /** Epoch metadata has a placement policy, which `restatectl partitions placement` sets. Older servers drop it. */
   | 'placement-policy'
+  /** `sys_journal` has the bytes of each entry. */
+  | 'raw-journals'
   /** Service protocol 7 is the default, so running calls report what they wait for. */
   | 'reported-waits'
   /** `restatectl` calls its group `partitions leadership`, and `storage compact` has options. */
@@ -84,3 +92,5 @@ export type Ability =
   | 'settings-table'
   /** The age of snapshots is a metric of the node. */
   | 'snapshot-age'
+  /** The patterns of a JSON schema must be regular expressions of ECMAScript. */
+  | 'strict-patterns'

@@ -1,5 +1,5 @@
-import { type ActionText, compareText, facts, valueOf } from '@restate-preflight/core'
-import type { IgnoredOption } from '@restate-preflight/core/host'
+import { type ActionText, facts, valueOf } from '@restate-preflight/core'
+import { firstWith, hasAbility, type IgnoredOption, minorOf } from '@restate-preflight/core/host'
 import { shortList } from './calls-text.ts'
 import type { RegisterSituation } from './register-situation.ts'
 import type { Objection } from './ruling.ts'
@@ -52,11 +52,13 @@ export const changeIgnored = (situation: RegisterSituation): readonly Objection[
 /** Restate 1.6 accepts the request, and drops the field. */
 export const idTokenIgnored = ({ question, snapshot }: RegisterSituation): readonly Objection[] => {
   const version = valueOf(snapshot, facts.adminApi)?.version
-  if (question.sendsIdToken !== true || version === undefined || compareText(version, '1.7') >= 0) return []
+  if (question.sendsIdToken !== true || version === undefined || hasAbility(version, 'id-tokens')) return []
   return [
     {
       reason: `Restate ${version} ignores the --gcp flags, and would send no ID token`,
-      steps: ['Upgrade Restate to 1.7 or later, or register without these flags.'],
+      steps: [
+        `Upgrade Restate to ${minorOf(firstWith('id-tokens'))} or later, or register without these flags.`,
+      ],
     },
   ]
 }

@@ -1,5 +1,5 @@
-import { compareText, facts, valueOf } from '@restate-preflight/core'
-import { acceptedProtocols } from '@restate-preflight/core/host'
+import { facts, valueOf } from '@restate-preflight/core'
+import { acceptedProtocols, hasAbility } from '@restate-preflight/core/host'
 import { typeChangeText } from './breaking-changes.ts'
 import { shortList } from './calls-text.ts'
 import type { RegisterSituation } from './register-situation.ts'
@@ -71,7 +71,7 @@ const expectedRefusals = (situation: RegisterSituation): readonly Objection[] =>
       reason: `Restate would refuse this manifest, because ${refusal}`,
       steps: ['Fix the code of the service, and ask again.'],
     })),
-    ...(mayBreak || removed.size === 0 || compareText(version, '1.7') >= 0
+    ...(mayBreak || removed.size === 0 || hasAbility(version, 'handler-removal')
       ? []
       : [
           {
