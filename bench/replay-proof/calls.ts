@@ -105,7 +105,9 @@ export const resumeCalls = async (
     return !text.includes('"invoked"') && performance.now() - sinceMs > quietMs
   })
   if (!hasSettled) throw new Error(`The calls do not settle: ${last}`)
-  return new Map([...rows].map(([id, row]) => [id, row.completion_failure ?? row.completion_result ?? row.status]))
+  return new Map(
+    [...rows].map(([id, row]) => [id, row.completion_failure ?? row.completion_result ?? row.status]),
+  )
 }
 
 const within = async (holds: () => Promise<boolean>): Promise<boolean> => {

@@ -57,7 +57,12 @@ export const secret = 'c0nfidential'
 export const isWorkflow = (service: string): boolean => service.includes('Workflow')
 
 /** Each hold and change comes in turn, and each action is used before any is used again. */
-export const casesOf = (prefix: string, count: number, random: Random, inheritsSeeds: boolean): readonly Case[] => {
+export const casesOf = (
+  prefix: string,
+  count: number,
+  random: Random,
+  inheritsSeeds: boolean,
+): readonly Case[] => {
   const [nextAction, nextHold] = [dealer(actions, random), dealer(holds, random)]
   const nextChange = dealer(Object.entries(changes), random)
   let names = 0
@@ -66,8 +71,14 @@ export const casesOf = (prefix: string, count: number, random: Random, inheritsS
     const hold = nextHold()
     const [change, apply] = nextChange()
     const isRestarted = hold.startsWith('restarted')
-    const excluded = [...(isRestarted ? notRestartable : []), ...(hold === 'restarted' && !inheritsSeeds ? seeded : [])]
-    const kinds = [...Array.from({ length: between(random, 2, 5) }, nextAction), ...(isRestarted ? (['random'] as const) : [])]
+    const excluded = [
+      ...(isRestarted ? notRestartable : []),
+      ...(hold === 'restarted' && !inheritsSeeds ? seeded : []),
+    ]
+    const kinds = [
+      ...Array.from({ length: between(random, 2, 5) }, nextAction),
+      ...(isRestarted ? (['random'] as const) : []),
+    ]
     const head = kinds.map((kind) => one(excluded.includes(kind) ? 'run' : kind))
     // Restate does not restart workflows.
     const kind = isRestarted || change === 'handler removed' || index % 3 === 0 ? 'Object' : 'Workflow'

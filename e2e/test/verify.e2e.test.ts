@@ -24,7 +24,8 @@ const refusesAFifth: Handler = async (context, number) => {
 const throws: Handler = async () => {
   throw new TypeError('cart is undefined')
 }
-const throwsAfterStep: Handler = (context, number) => works(context, number).then(() => throws(context, number))
+const throwsAfterStep: Handler = (context, number) =>
+  works(context, number).then(() => throws(context, number))
 const hangs: Handler = (context, number) => works(context, number).then(() => new Promise(() => undefined))
 const rejects: Handler = async (_, number) => {
   throw new TerminalError(number % 5 === 0 ? `item ${number} is out of stock` : 'no price')
@@ -95,9 +96,15 @@ describe.each(serverVersions)('verify on Restate %s', (version) => {
 
   it('passes a handler that refuses a fifth as before, and fails one that refuses all', async () => {
     using _ = callers('Cart')
-    expect(await release('Cart', refusesAFifth)).toMatchObject({ exitCode: 0, because: 'Cart, revision 1, works' })
+    expect(await release('Cart', refusesAFifth)).toMatchObject({
+      exitCode: 0,
+      because: 'Cart, revision 1, works',
+    })
     await developer.register(await serve('Cart', refusesAFifth))
-    expect(await verify('--min-calls', '60', '-s', node.address)).toMatchObject({ exitCode: 0, rule: 'no-worse' })
+    expect(await verify('--min-calls', '60', '-s', node.address)).toMatchObject({
+      exitCode: 0,
+      rule: 'no-worse',
+    })
 
     const id = await developer.register(await serve('Cart', rejects))
     const junit = fixture(`verify-${version}.xml`)
@@ -118,24 +125,27 @@ describe.each(serverVersions)('verify on Restate %s', (version) => {
     ['Paused', throwsAfterStep, pauseSoon, 'cart is undefined'],
     ['Unpinned', throws, pauseSoon, 'cart is undefined'],
     ['Hanging', hangs, { inactivityTimeout: 1_000 }, 'sends neither a step nor a result'],
-  ] as const)('fails the release of %s, and its steps heal each call where the CLI can move it', async (name, add, options, error) => {
-    {
-      using _ = callers(name)
-      expect(await release(name, works)).toMatchObject({ exitCode: 0 })
-      const failed = await release(name, add, options)
-      expect(failed).toMatchObject({
-        exitCode: 1,
-        rule: 'does-worse',
-        handlers: [{ result: 'worse', error: expect.stringContaining(error) }, { result: 'no-worse' }],
-      })
-      // Restate's CLI, which is 1.7, does not pause or resume calls on Restate 1.6. Before 1.8, a pause waits for a call that hangs.
-      if (version === '1.6.2' || (version === '1.7.12' && add === hangs)) return
-      await followAdvice({ actions: failed.nextSteps.slice(0, 1) }, { URL: (await serve(name, works)).uri })
-      expect(await verify('--min-calls', '40')).toMatchObject({ exitCode: 0 })
-      await followAdvice({ actions: failed.nextSteps.slice(1) })
-    }
-    await noneOpen(name)
-  })
+  ] as const)(
+    'fails the release of %s, and its steps heal each call where the CLI can move it',
+    async (name, add, options, error) => {
+      {
+        using _ = callers(name)
+        expect(await release(name, works)).toMatchObject({ exitCode: 0 })
+        const failed = await release(name, add, options)
+        expect(failed).toMatchObject({
+          exitCode: 1,
+          rule: 'does-worse',
+          handlers: [{ result: 'worse', error: expect.stringContaining(error) }, { result: 'no-worse' }],
+        })
+        // Restate's CLI, which is 1.7, does not pause or resume calls on Restate 1.6. Before 1.8, a pause waits for a call that hangs.
+        if (version === '1.6.2' || (version === '1.7.12' && add === hangs)) return
+        await followAdvice({ actions: failed.nextSteps.slice(0, 1) }, { URL: (await serve(name, works)).uri })
+        expect(await verify('--min-calls', '40')).toMatchObject({ exitCode: 0 })
+        await followAdvice({ actions: failed.nextSteps.slice(1) })
+      }
+      await noneOpen(name)
+    },
+  )
 
   it('counts calls that are killed before their first step, also after a forced registration', async () => {
     const handlerOf = (...args: Parameters<typeof definition>) =>
@@ -161,6 +171,8 @@ describe.each(serverVersions)('verify on Restate %s', (version) => {
   it('is inconclusive without calls, and sends none', async () => {
     await developer.register(await serve('Idle', works))
     expect(await verify('--for', '2s')).toMatchObject({ exitCode: 3, rule: 'too-few-calls', calls: 0 })
-    expect(await developer.sql("SELECT id FROM sys_invocation WHERE target_service_name = 'Idle'")).toEqual([])
+    expect(await developer.sql("SELECT id FROM sys_invocation WHERE target_service_name = 'Idle'")).toEqual(
+      [],
+    )
   })
 })

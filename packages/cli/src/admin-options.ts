@@ -5,7 +5,10 @@ import type { Gateway } from '@restate-preflight/core/host'
 import { adminEndpointOf } from './admin-endpoint.ts'
 
 /** How a command reaches the Admin API of a snapshot again, for reads of its own. */
-export const adminOptionsOf = (settings: Settings, gateway: Gateway<AbortSignal> | undefined): AdminOptions => {
+export const adminOptionsOf = (
+  settings: Settings,
+  gateway: Gateway<AbortSignal> | undefined,
+): AdminOptions => {
   const { adminUrl, connectTimeoutMs, rpcTimeoutMs } = settings
   return {
     admin: adminUrl === null ? undefined : () => adminEndpointOf(settings, adminUrl),

@@ -27,13 +27,18 @@ export const tokenSourceOf = (
   shell: Shell,
 ): TokenSource => {
   if (adminUrl !== null && adminTokenFile !== null) return { from: 'file', file: adminTokenFile }
-  const isMeant = (url: string | undefined): boolean => adminUrl !== null && url !== undefined && plain(url) === plain(adminUrl)
+  const isMeant = (url: string | undefined): boolean =>
+    adminUrl !== null && url !== undefined && plain(url) === plain(adminUrl)
   const token = shell.env['RESTATE_AUTH_TOKEN'] ?? ''
   if (token !== '')
-    return isMeant(adminUrlIn(shell.env) ?? adminUrl ?? undefined) ? { from: 'variable', token } : { from: 'none', isAtRisk: true }
+    return isMeant(adminUrlIn(shell.env) ?? adminUrl ?? undefined)
+      ? { from: 'variable', token }
+      : { from: 'none', isAtRisk: true }
   const { stored, environment = '' } = readable(shell) ?? {}
   if (stored === undefined) return { from: 'none', isAtRisk: false }
-  return isMeant(stored.url) ? { from: 'cli', token: stored.token, environment } : { from: 'none', isAtRisk: true }
+  return isMeant(stored.url)
+    ? { from: 'cli', token: stored.token, environment }
+    : { from: 'none', isAtRisk: true }
 }
 
 /** The variables with which `restate` sends this token and no other, also in another shell. They never contain the token. */
@@ -64,6 +69,8 @@ const readable = (shell: Shell): RestateCli | undefined => {
 /** The same for all spellings of a URL. A host alone has the port of the Admin API. */
 const plain = (text: string): string => {
   const written = text.trim()
-  const url = URL.parse(written.includes('://') ? written : `http://${written.replace(/^[^/:]*(?=\/|$)/, '$&:9070')}`)
+  const url = URL.parse(
+    written.includes('://') ? written : `http://${written.replace(/^[^/:]*(?=\/|$)/, '$&:9070')}`,
+  )
   return url === null ? written : `${url.origin}${url.pathname.replace(/^\/ui(?:\/.*)?$|\/+$/, '')}`
 }

@@ -12,9 +12,14 @@ export const ofRestateCli = 'restate CLI'
  */
 export const forDeployments = (settings: Settings, shell: Shell): Settings => {
   const { adminUrl: given, usesKubernetes, clusterNames, origins } = settings
-  if (given !== null || usesKubernetes || clusterNames.length > 0 || origins.addresses !== 'default') return settings
+  if (given !== null || usesKubernetes || clusterNames.length > 0 || origins.addresses !== 'default')
+    return settings
   const { adminUrl, environment } = restateCliIn(shell)
   if (adminUrl === undefined)
-    throw new PreflightError('RP1048', `Restate's CLI has the environment "${environment}" selected, but no admin_base_url for it.`, { target: environment })
+    throw new PreflightError(
+      'RP1048',
+      `Restate's CLI has the environment "${environment}" selected, but no admin_base_url for it.`,
+      { target: environment },
+    )
   return { ...settings, addresses: [], adminUrl, origins: { ...origins, adminUrl: ofRestateCli } }
 }

@@ -30,7 +30,11 @@ admin_base_url = "http://staging:9070"
 const shellWith = (env: Texts, files: Texts = {}): Shell => {
   const home = mkdtempSync(join(tmpdir(), 'preflight-cli-'))
   onTestFinished(() => rmSync(home, { recursive: true }))
-  for (const [name, text] of Object.entries({ '.config/restate/config.toml': config, '.env': '', ...files })) {
+  for (const [name, text] of Object.entries({
+    '.config/restate/config.toml': config,
+    '.env': '',
+    ...files,
+  })) {
     mkdirSync(dirname(join(home, name)), { recursive: true })
     writeFileSync(join(home, name), text)
   }
@@ -63,7 +67,10 @@ describe('a command about deployments', () => {
     [
       'a .env file',
       { STAGE: 'qa' },
-      { ...prod, '.env': 'export RESTATE_HOST=restate-${STAGE}\r\nRESTATE_AUTH_TOKEN="of-dotenv" # ours\r\n' },
+      {
+        ...prod,
+        '.env': 'export RESTATE_HOST=restate-${STAGE}\r\nRESTATE_AUTH_TOKEN="of-dotenv" # ours\r\n',
+      },
       'http://restate-qa:9070',
       'of-dotenv',
     ],
@@ -91,7 +98,9 @@ describe('a command about deployments', () => {
   )
 
   it('refuses an environment without a URL', () => {
-    expect(() => settingsIn(shellWith({ RESTATE_ENVIRONMENT: 'prd' }))).toThrow('"prd" selected, but no admin_base_url')
+    expect(() => settingsIn(shellWith({ RESTATE_ENVIRONMENT: 'prd' }))).toThrow(
+      '"prd" selected, but no admin_base_url',
+    )
   })
 
   it('refuses an invalid configuration without quoting it', () => {
@@ -105,13 +114,31 @@ describe('the token', () => {
   const kept = 'RESTATE_AUTH_TOKEN="$RESTATE_AUTH_TOKEN"'
 
   it.each<readonly [string, Texts, string | null, string, readonly string[]]>([
-    ['of an environment goes to its URL', {}, 'HTTPS://prod.example.com:9070', 'cli', ['RESTATE_ENVIRONMENT=prod']],
-    ['of an environment goes to no other port', {}, 'https://prod.example.com', 'none', ['RESTATE_AUTH_TOKEN=']],
+    [
+      'of an environment goes to its URL',
+      {},
+      'HTTPS://prod.example.com:9070',
+      'cli',
+      ['RESTATE_ENVIRONMENT=prod'],
+    ],
+    [
+      'of an environment goes to no other port',
+      {},
+      'https://prod.example.com',
+      'none',
+      ['RESTATE_AUTH_TOKEN='],
+    ],
     ['of an environment does not go without TLS', {}, 'prod.example.com', 'none', ['RESTATE_AUTH_TOKEN=']],
     ['of an environment does not go to a node', {}, null, 'none', ['RESTATE_AUTH_TOKEN=']],
     ['of the shell goes to a given URL', ofShell, 'http://a', 'variable', [kept]],
     ['of the shell goes to its host', { ...ofShell, RESTATE_HOST: 'a' }, 'a', 'variable', [kept]],
-    ['of the shell goes to no other host', { ...ofShell, RESTATE_HOST: 'b' }, 'a', 'none', ['RESTATE_AUTH_TOKEN=']],
+    [
+      'of the shell goes to no other host',
+      { ...ofShell, RESTATE_HOST: 'b' },
+      'a',
+      'none',
+      ['RESTATE_AUTH_TOKEN='],
+    ],
     ['of the shell does not go to a node', ofShell, null, 'none', ['RESTATE_AUTH_TOKEN=']],
     ['is not mentioned if there is none', { RESTATE_ENVIRONMENT: 'staging' }, 'http://a', 'none', []],
   ])('%s', (_, env, adminUrl, from, variables) => {
@@ -123,6 +150,8 @@ describe('the token', () => {
     const shell = shellWith({}, { "it's $a.token": 'Bearer of-file\r\n\r\n' })
     const adminTokenFile = join(shell.cwd, "../it's $a.token")
     const [variable] = tokenVariables(tokenSourceOf({ adminUrl: 'http://a', adminTokenFile }, shell))
-    expect(execFileSync('sh', ['-c', `${variable} printenv RESTATE_AUTH_TOKEN`], { encoding: 'utf8' })).toBe('of-file\n')
+    expect(execFileSync('sh', ['-c', `${variable} printenv RESTATE_AUTH_TOKEN`], { encoding: 'utf8' })).toBe(
+      'of-file\n',
+    )
   })
 })

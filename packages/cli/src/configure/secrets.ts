@@ -13,7 +13,10 @@ export const withoutValues = (message: string, settings: readonly Setting[]): st
   const words = new Set(values.flatMap((value) => value.match(word) ?? []))
   // The server escapes some characters with letters, and drops leading zeros.
   const isOfValue = (text: string) =>
-    words.has(text) || [...words].some((one) => (one.length > 3 && text.includes(one)) || (/^\d+$/.test(text) && one.includes(text)))
+    words.has(text) ||
+    [...words].some(
+      (one) => (one.length > 3 && text.includes(one)) || (/^\d+$/.test(text) && one.includes(text)),
+    )
   return withoutWholeValues(message, settings).replaceAll(/"(?:[^"\\]|\\.)*"|`[^`]*`|'[^']*'/g, (quote) =>
     quote.match(word)?.some(isOfValue) === true ? `${quote.charAt(0)}…${quote.charAt(0)}` : quote,
   )

@@ -5,7 +5,9 @@ import { basename } from 'node:path'
 export const commandWords = (text: string): readonly string[] =>
   existsSync(text)
     ? [text]
-    : (text.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map((word) => word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2'))
+    : (text.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map((word) =>
+        word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2'),
+      )
 
 /** The files of one run, on this machine. */
 export interface RunFiles {

@@ -16,10 +16,15 @@ import { tomlSettings, tomlText } from './toml-settings.ts'
  * Runs the command in `--server`, only with `--version` and `--dump-config`. Disposing it ends its runs and deletes their files.
  * Its methods reject with RP1080, or with the reason of the signal.
  */
-export const serverProgram = (command: string, signal: AbortSignal, onRun: () => void): Server & Disposable => {
+export const serverProgram = (
+  command: string,
+  signal: AbortSignal,
+  onRun: () => void,
+): Server & Disposable => {
   const words = commandWords(command)
   const [program = '""'] = words
-  const unusable = (problem: string) => new PreflightError('RP1080', `${program} ${problem}`, { target: program })
+  const unusable = (problem: string) =>
+    new PreflightError('RP1080', `${program} ${problem}`, { target: program })
   const folder = temporaryFolder()
   const disposal = new AbortController()
   const cancelSignal = AbortSignal.any([signal, disposal.signal])
@@ -51,7 +56,9 @@ export const serverProgram = (command: string, signal: AbortSignal, onRun: () =>
   const dump: Server['dump'] = async (settings, source) => {
     // Without a name, the server compares the name of this machine with the folders in `base-dir`.
     const isNamed = settings.some(({ id }) => id === 'node-name')
-    const given = settings.filter(({ form }) => form === 'variable').map(({ key, text }) => [key, text] as const)
+    const given = settings
+      .filter(({ form }) => form === 'variable')
+      .map(({ key, text }) => [key, text] as const)
     const variables = isNamed ? given : [...given, ['RESTATE_NODE_NAME', standInName] as const]
     const name = join(folder, String(runs++))
     const files = { toml: `${name}.toml`, variables: `${name}.env` }
@@ -67,11 +74,14 @@ export const serverProgram = (command: string, signal: AbortSignal, onRun: () =>
     }
     const dumped = dumpIn(result.stdout)
     if (dumped === null) throw unusable('did not print a configuration for --dump-config.')
-    if (!dumped.some(({ id }) => id === 'node-name')) throw unusable('does not pass variables on to the server.')
+    if (!dumped.some(({ id }) => id === 'node-name'))
+      throw unusable('does not pass variables on to the server.')
     return {
       kind: 'dump',
       settings: byId(dumped.filter(({ id, scalar }) => id !== 'node-name' || scalar !== standInName)),
-      warnings: result.stderr.split('\n').filter((line) => /deprecat|no longer|no effect/i.test(line) && !line.startsWith('npm ')),
+      warnings: result.stderr
+        .split('\n')
+        .filter((line) => /deprecat|no longer|no effect/i.test(line) && !line.startsWith('npm ')),
     }
   }
 
@@ -94,11 +104,16 @@ export const serverProgram = (command: string, signal: AbortSignal, onRun: () =>
 /** The reason in the error output of the server; null if the command failed for another reason. */
 export const refusalIn = (stderr: string): Refusal | null => {
   const [, loading, flag, panic] =
-    /^\[RT0002\] [^:]+: ([^]*?)(?:\n\n|$(?![^]))|^error: (invalid value .*|a value is required .*)|panicked at .*\n(.*)/m.exec(stderr) ?? []
+    /^\[RT0002\] [^:]+: ([^]*?)(?:\n\n|$(?![^]))|^error: (invalid value .*|a value is required .*)|panicked at .*\n(.*)/m.exec(
+      stderr,
+    ) ?? []
   const text = loading ?? flag ?? (panic === undefined ? undefined : `the server crashes: ${panic}`)
   if (text === undefined) return null
   const [, message = text, key] = /^([^]*) for key "(?:default\.)?(.*?)" in [^]*$/.exec(text) ?? []
-  const path = key?.toLowerCase().split('.').map((part) => (/^\d+$/.test(part) ? Number(part) : part))
+  const path = key
+    ?.toLowerCase()
+    .split('.')
+    .map((part) => (/^\d+$/.test(part) ? Number(part) : part))
   return {
     kind: 'refusal',
     // The name of the file differs between runs.
@@ -114,7 +129,9 @@ const temporaryFolder = (): string => {
   try {
     return mkdtempSync(join(tmpdir(), 'restate-preflight-'))
   } catch (cause) {
-    throw new PreflightError('RP1205', `Cannot create a folder in ${tmpdir()}: ${fileProblem(cause)}`, { cause })
+    throw new PreflightError('RP1205', `Cannot create a folder in ${tmpdir()}: ${fileProblem(cause)}`, {
+      cause,
+    })
   }
 }
 

@@ -26,7 +26,9 @@ export const byId = (settings: readonly Setting[]): SettingsById =>
 /** `ingress.kafka-clusters[0]."sasl.username"`. */
 export const idOf = (path: Path): string =>
   path
-    .map((part) => (typeof part === 'number' ? `[${part}]` : `.${/^[\w-]+$/.test(part) ? part : JSON.stringify(part)}`))
+    .map((part) =>
+      typeof part === 'number' ? `[${part}]` : `.${/^[\w-]+$/.test(part) ? part : JSON.stringify(part)}`,
+    )
     .join('')
     .slice(1)
 

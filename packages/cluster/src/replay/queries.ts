@@ -6,7 +6,10 @@ const maxListed = 10_000
 /** The SQL of a replay. Unlike the queries of checks, it selects keys and payloads. They are only sent to the copy of the service. */
 export const replayQueries = {
   /** Restate 1.6 lacks some columns, and its journals cannot be read. */
-  calls: ({ deployment, services }: ReplaySelection, hasJournals: boolean): string => `-- restate-preflight: replay-calls
+  calls: (
+    { deployment, services }: ReplaySelection,
+    hasJournals: boolean,
+  ): string => `-- restate-preflight: replay-calls
     SELECT id, target_service_name AS service, target_handler_name AS handler, pinned_deployment_id AS deployment,
       pinned_service_protocol_version AS protocol, status = 'invoked' AS is_invoked, created_at, count(*) OVER () AS count,
       ${hasJournals ? 'target_service_key AS key, scope, limit_key, idempotency_key, created_using_restate_version, restarted_from,' : ''}

@@ -14,6 +14,8 @@ export const configureErrors = {
   RP1081: {
     title: 'settings not readable',
     meaning: 'A file with settings for Restate could not be read.',
-    fix: ['Check the path. Give the TOML file as the argument, and a file of NAME=VALUE lines with --env-file.'],
+    fix: [
+      'Check the path. Give the TOML file as the argument, and a file of NAME=VALUE lines with --env-file.',
+    ],
   },
 } as const satisfies Readonly<Record<`RP${number}`, ErrorDefinition>>

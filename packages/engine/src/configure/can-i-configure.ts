@@ -1,11 +1,4 @@
-import {
-  type ActionText,
-  type Answer,
-  counted,
-  facts,
-  valueOf,
-  versionsInUse,
-} from '@restate-preflight/core'
+import { type ActionText, type Answer, counted, facts, valueOf, versionsInUse } from '@restate-preflight/core'
 import { shellWord, toAction } from '@restate-preflight/core/host'
 import { abortCause } from '../abort-cause.ts'
 import type { Clock } from '../clock.ts'

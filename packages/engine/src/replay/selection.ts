@@ -35,6 +35,7 @@ export const requireServices = (names: readonly string[], deployments: readonly 
   const known = new Set(deployments.flatMap(({ services }) => services))
   const missing = names.find((name) => !known.has(name))
   if (missing === undefined) return
-  const hint = known.size === 0 ? '' : ` Use ${known.size === 1 ? '' : 'one of '}${shortList([...known].sort())}.`
+  const hint =
+    known.size === 0 ? '' : ` Use ${known.size === 1 ? '' : 'one of '}${shortList([...known].sort())}.`
   throw new PreflightError('RP1007', `Invalid value for --service: "${missing}" is not registered.${hint}`)
 }

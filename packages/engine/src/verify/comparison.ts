@@ -21,7 +21,8 @@ const minRise = 0.01
 /** Whether the share of failures has risen enough to matter, and too much to be explained by this chance. */
 export const hasRisen = (before: Share, after: Share, chance: number): boolean =>
   after.failed / after.calls - before.failed / before.calls >= minRise &&
-  after.failed * (before.calls - before.failed) >= minOddsRatio * before.failed * (after.calls - after.failed) &&
+  after.failed * (before.calls - before.failed) >=
+    minOddsRatio * before.failed * (after.calls - after.failed) &&
   pValueOf(before, after) < chance
 
 /** Fisher's exact test, one-sided: the chance that at least as many of all failures fall on the later calls, if both fail equally often. */

@@ -88,7 +88,8 @@ export const openCallsIn = (
     durationSteps.flatMap((seconds, step) => {
       const late = countOf(silent.filter(({ idleSeconds }) => idleSeconds >= Math.max(seconds, minSeconds)))
       const usual = { calls: history.succeeded + waiting, failed: (history.slow[step] ?? 0) + waiting }
-      const isUnusual = late >= minCalls && hasRisen(usual, { calls: facts.ended + count, failed: late }, chance)
+      const isUnusual =
+        late >= minCalls && hasRisen(usual, { calls: facts.ended + count, failed: late }, chance)
       return isUnusual && !limit.isOff ? { late, seconds } : []
     })
   const { late: stalled = 0, seconds: silentSeconds = 0 } = lateFrom(0, 1, doubtfulChance)[0] ?? {}
@@ -99,7 +100,8 @@ export const openCallsIn = (
     lasting: Math.max(known, lately) >= limit.calls ? retried : known,
     retriedWith: { pin: retries.some(isPinned), noPin: unpinned.length > 0 },
     stalled,
-    hanging: lateFrom(Math.max(limit.seconds, facts.waitSeconds), limit.calls, clearChance).length > 0 ? stalled : 0,
+    hanging:
+      lateFrom(Math.max(limit.seconds, facts.waitSeconds), limit.calls, clearChance).length > 0 ? stalled : 0,
     silentSeconds,
     unsettled: ageSeconds < settledSeconds ? countOf(active) : 0,
     errors: retries.toSorted((a, b) => b.count - a.count).flatMap(({ reason }) => reason ?? []),
