@@ -140,6 +140,8 @@ describe('the action', () => {
       grade: '',
       coverage: '',
       answer: '',
+      result: '',
+      previous: '',
       'exit-code': '2',
       report: '',
     })
