@@ -82,7 +82,7 @@ describe('stepsToMove', () => {
     expect(stepsToMove('Move them', retried).map(toAction)).toEqual([
       { text: 'Move them. First pause them:', command: expect.stringMatching(/'backing-off'.* pause$/) },
       {
-        text: 'Then resume them there:',
+        text: expect.stringMatching(/^Then resume them there\. On Restate 1\.6, /),
         command: expect.stringContaining(`'paused' AND created_at <= '${asOf}' AND modified_at > '${asOf}'"`),
       },
     ])

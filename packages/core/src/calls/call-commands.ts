@@ -47,7 +47,7 @@ export const stepsToMove = (purpose: string, calls: CallSelection, to = 'latest'
       command: changeCalls('pause', { ...calls, statuses: invoked }),
     },
     {
-      text: `${statuses.every((status) => status === 'running') ? `${noteOnPause} ` : ''}Then resume ${isOne ? 'it' : 'them'} there${isFailing ? '' : afterStep}:`,
+      text: `${statuses.every((status) => status === 'running') ? `${noteOnPause} ` : ''}Then resume ${isOne ? 'it' : 'them'} there${isFailing ? '' : afterStep}${invoked.includes('backing-off') ? afterRetry : ''}:`,
       command: resume('ids' in calls ? calls : afterPause(calls, statuses)),
     },
   ]
@@ -59,6 +59,10 @@ export const noteOnPause =
 
 /** Before Restate 1.8, the command that pauses a running call returns before the call is paused. */
 const afterStep = '. Repeat this if a pause has waited for the end of a step'
+
+/** Restate 1.6.2 does not release the invoker slot of a call that is paused between two attempts. */
+const afterRetry =
+  '. On Restate 1.6, each retried call that you pause takes a slot of the invoker until its node restarts'
 
 const resting: readonly InvocationStatus[] = ['suspended']
 
