@@ -62,7 +62,10 @@ export const handlerCallsOf = (snapshot: Snapshot, release: Release): readonly H
           outcomes: of(outcomesBy),
           ended: ended.after.calls,
           limit,
-          waitSeconds: unseenWaitSeconds(version, release.deployment, registered, handler),
+          waitSeconds: {
+            unreported: unseenWaitSeconds(version, release.deployment, registered, handler),
+            reported: unseenWaitSeconds(undefined, release.deployment, registered, handler),
+          },
         },
         whereabouts,
       )

@@ -38,8 +38,8 @@ export interface HandlerFacts {
   /** The number of calls that have ended in the release. */
   readonly ended: number
   readonly limit: ReturnType<typeof outageLimitFor>
-  /** For how long a call that sleeps or waits looks like one that hangs. */
-  readonly waitSeconds: number
+  /** For how long a call that sleeps or waits looks like one that hangs: if it reports no wait, and if it reports one. */
+  readonly waitSeconds: { readonly unreported: number; readonly reported: number }
 }
 
 /** Where the calls of a release are. */
@@ -72,9 +72,7 @@ export const openCallsIn = (
   const own = outcomes.filter(isOwn)
   const isLatelyOwn = ageSeconds >= 30 || retried >= own.reduce((sum, one) => sum + one.retried, 0)
   const lately = known > 0 && isLatelyOwn ? own.reduce((sum, one) => sum + one.lately.retried, 0) : 0
-  const silent = facts.stalled.filter(
-    (calls) => isOwn(calls) && !calls.isWaiting && calls.idleSeconds <= ageSeconds,
-  )
+  const silent = facts.stalled.filter((calls) => isOwn(calls) && calls.idleSeconds <= ageSeconds)
   const active = started.filter(({ status }) => invokedStatuses.includes(status))
   const count = Math.max(
     countOf(started.filter(isPinned)) + countOf(unpinned),
@@ -84,15 +82,20 @@ export const openCallsIn = (
   )
   // Calls that still wait on the previous deployment are slow too.
   const waiting = countOf(open.filter(({ deployment }) => deployment === previous))
-  const lateFrom = (minSeconds: number, minCalls: number, chance: number) =>
+  // A reported wait can remain after its step has ended. A call that really waits is suspended at its inactivity timeout.
+  const hung = silent.filter(
+    ({ idleSeconds, isWaiting }) =>
+      idleSeconds >= Math.max(limit.seconds, facts.waitSeconds[isWaiting ? 'reported' : 'unreported']),
+  )
+  const lateAmong = (calls: readonly StalledCalls[], minCalls: number, chance: number) =>
     durationSteps.flatMap((seconds, step) => {
-      const late = countOf(silent.filter(({ idleSeconds }) => idleSeconds >= Math.max(seconds, minSeconds)))
+      const late = countOf(calls.filter(({ idleSeconds }) => idleSeconds >= seconds))
       const usual = { calls: history.succeeded + waiting, failed: (history.slow[step] ?? 0) + waiting }
       const isUnusual =
         late >= minCalls && hasRisen(usual, { calls: facts.ended + count, failed: late }, chance)
       return isUnusual && !limit.isOff ? { late, seconds } : []
     })
-  const { late: stalled = 0, seconds: silentSeconds = 0 } = lateFrom(0, 1, doubtfulChance)[0] ?? {}
+  const { late: stalled = 0, seconds: silentSeconds = 0 } = lateAmong(silent, 1, doubtfulChance)[0] ?? {}
   return {
     count,
     retried,
@@ -100,8 +103,7 @@ export const openCallsIn = (
     lasting: Math.max(known, lately) >= limit.calls ? retried : known,
     retriedWith: { pin: retries.some(isPinned), noPin: unpinned.length > 0 },
     stalled,
-    hanging:
-      lateFrom(Math.max(limit.seconds, facts.waitSeconds), limit.calls, clearChance).length > 0 ? stalled : 0,
+    hanging: lateAmong(hung, limit.calls, clearChance).length > 0 ? stalled : 0,
     silentSeconds,
     unsettled: ageSeconds < settledSeconds ? countOf(active) : 0,
     errors: retries.toSorted((a, b) => b.count - a.count).flatMap(({ reason }) => reason ?? []),

@@ -249,10 +249,16 @@ describe('verify', () => {
     ],
     ['some calls that hang', { ...quick, stalled: [{ count: 9, idleSeconds: 11 }] }, 'does-worse', 1],
     [
-      'some calls that sleep',
+      'some calls that may sleep, unlike before',
       { ...quick, stalled: [{ count: 9, idleSeconds: 11, isWaiting: true }] },
-      'no-worse',
-      0,
+      'undecided',
+      3,
+    ],
+    [
+      'some calls that report a wait, but are not suspended',
+      { ...quick, stalled: [{ count: 9, idleSeconds: 66, isWaiting: true }], ageSeconds: 70 },
+      'does-worse',
+      1,
     ],
     [
       'some calls that hang, after a few slow ones',
