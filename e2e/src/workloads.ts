@@ -77,7 +77,10 @@ export const release = (isBroken: boolean) => {
         add: unless(crash),
         pay: unless(() => Promise.reject(new TerminalError('unknown currency'))),
         ship: handlers.handler({ retryPolicy: { maxAttempts: 1, onMaxAttempts: 'kill' } }, unless(crash)),
-        search: handlers.handler({ inactivityTimeout: 5_000 }, unless(never)),
+        // After the sleep, Restate still shows the call as waiting.
+        search: handlers.handler({ inactivityTimeout: 5_000 }, async (context: Context) => {
+          if (isBroken) await context.sleep(200).then(never)
+        }),
       },
     }),
     object({

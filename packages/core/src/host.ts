@@ -232,3 +232,4 @@ export type { Ability, Migration, Release, SettingChange } from './versions/rele
 export { releases } from './versions/releases.ts'
 export { type StoredCalls, storedCalls } from './versions/stored-calls.ts'
 export { unseenWaitSeconds } from './outages/unseen-waits.ts'
+export { suspendedAfterSeconds } from './outages/unseen-waits.ts'

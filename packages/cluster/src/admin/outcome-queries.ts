@@ -81,10 +81,10 @@ export const unmovedQuery = (showsWaits: boolean): string => `-- restate-preflig
         WHEN status = 'ready' OR head_since IS NULL THEN 'unstarted'
         WHEN head_works THEN 'behind-call' ELSE 'behind-failure' END AS state,
         CASE WHEN status = 'running' THEN changed ELSE greatest(changed, head_since, last_end) END AS since
-      FROM open WHERE status IN ('pending', 'ready') OR (status = 'running' AND NOT waits)
+      FROM open WHERE status IN ('pending', 'ready', 'running')
     )
     SELECT service, handler, deployment, state, status = 'ready' AS is_ready,
-      floor(4 * log2(CAST(${nowMs} - since AS DOUBLE))) AS age,
+      floor(4 * log2(CAST(${nowMs} - since AS DOUBLE))) AS age, status = 'running' AND waits AS waits,
       count(*) AS count, min(since) AS first_ms, max(since) AS last_ms, min(id) AS example, now() AS now
     FROM states WHERE ${nowMs} - since >= ${freshSeconds * 1_000}
-    GROUP BY 1, 2, 3, 4, 5, 6 ORDER BY 1, 2, 3, 4, 5, 6 LIMIT ${maxRows + 1}`
+    GROUP BY 1, 2, 3, 4, 5, 6, 7 ORDER BY 1, 2, 3, 4, 5, 6, 7 LIMIT ${maxRows + 1}`

@@ -1,4 +1,5 @@
 import { compareText } from '@restate-preflight/core'
+import { suspendedAfterSeconds } from '@restate-preflight/core/host'
 import {
   type Caller,
   type CallOutcomes,
@@ -6,6 +7,7 @@ import {
   type EndedCalls,
   type FailedInARow,
   type HandlerOutcomes,
+  type Service,
   type UnmovedCalls,
 } from '@restate-preflight/core/model'
 import {
@@ -26,6 +28,8 @@ import { secondsSince, utcMs } from './queries.ts'
 export interface UnmovedRow extends HandlerRow {
   readonly state: UnmovedCalls['state']
   readonly is_ready: boolean
+  /** Whether the SDK has reported a wait. That stays so after the wait has ended. */
+  readonly waits?: boolean
   readonly count: number
   /** When the first and the last of the calls stopped moving, in milliseconds since the epoch. */
   readonly first_ms: number
@@ -88,6 +92,12 @@ export const openCallersIn = (counts: readonly CountRow[]): Pick<CallOutcomes, '
       rows.slice(0, 1).map(({ service, handler }) => ({ service, handler, callers: callersIn(rows) })),
     )
   return openCallers.length === 0 ? {} : { openCallers }
+}
+
+/** Whether the calls may really wait. Those that are still running when Restate would have suspended them do not. */
+export const mayOnlyWait = (row: UnmovedRow, services: readonly Service[]): boolean => {
+  const service = services.find(({ name }) => name === row.service)
+  return row.waits === true && unmovedIn(row).maxIdleSeconds < suspendedAfterSeconds(service, row.handler)
 }
 
 const endedIn = (rows: readonly CountRow[]): EndedCalls => {

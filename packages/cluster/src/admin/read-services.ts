@@ -15,7 +15,7 @@ import {
 import { deadlocksIn, inCycles, type WaitRow } from './deadlocks.ts'
 import { failingIn, type FailingRow, isThrown, spanBeforeSuccess } from './failures.ts'
 import { countsQuery, freshSeconds, unmovedQuery, windowSeconds } from './outcome-queries.ts'
-import { openCallersIn, outcomesIn, type UnmovedRow } from './outcomes.ts'
+import { mayOnlyWait, openCallersIn, outcomesIn, type UnmovedRow } from './outcomes.ts'
 import { maxRows, maxSuspects, queries, utcMs } from './queries.ts'
 import { deploymentsIn, servicesIn, subscriptionsIn } from './registry.ts'
 import { type SlotRow, stalledIn, type StalledRow, withoutSlotIn } from './slots.ts'
@@ -70,9 +70,10 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
     const [waiting, rows] = await Promise.all([idle('pending', 'ready', 'running'), counts()])
     const successes = successesBy(rows, handlerKey)
     const isQuiet = (row: HandlerRow) => lastOf(successes.get(handlerKey(row))) >= freshSeconds
-    return waiting.some(isQuiet)
-      ? (await asOfCounts<UnmovedRow>(unmovedQuery(hasScheduler))).filter(isQuiet)
-      : []
+    if (!waiting.some(isQuiet)) return []
+    const found = (await asOfCounts<UnmovedRow>(unmovedQuery(hasScheduler))).filter(isQuiet)
+    const registered = found.some(({ waits }) => waits) ? await services() : []
+    return found.filter((row) => !mayOnlyWait(row, registered))
   }
   /** The handlers whose calls mostly succeed after retries. Only sent if that could explain retries that last. */
   const usuallyRetried = async (rows: readonly FailingRow[]): Promise<ReadonlySet<string>> => {

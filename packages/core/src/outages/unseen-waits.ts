@@ -19,8 +19,13 @@ export const unseenWaitSeconds = (
 ): number => {
   if (deployment === undefined || service === undefined || deployment.kind === 'lambda') return 0
   if (hasAbility(version ?? null, 'reported-waits') && deployment.maxProtocol >= protocolWithWaits) return 0
-  const own = service.handlers.find(({ name }) => name === handler)?.inactivityTimeout
-  return secondsIn(own ?? service.inactivityTimeout ?? '1m') + suspendSeconds
+  return suspendedAfterSeconds(service, handler)
+}
+
+/** The time without progress after which a call that only waits is no longer running. */
+export const suspendedAfterSeconds = (service: Service | undefined, handler: string): number => {
+  const own = service?.handlers.find(({ name }) => name === handler)?.inactivityTimeout
+  return secondsIn(own ?? service?.inactivityTimeout ?? '1m') + suspendSeconds
 }
 
 const unitSeconds: Readonly<Record<string, number>> = { ms: 0.001, s: 1, m: 60, h: 3_600, d: 86_400 }
