@@ -231,5 +231,4 @@ export {
 export type { Ability, Migration, Release, SettingChange } from './versions/release.ts'
 export { releases } from './versions/releases.ts'
 export { type StoredCalls, storedCalls } from './versions/stored-calls.ts'
-export { unseenWaitSeconds } from './outages/unseen-waits.ts'
-export { suspendedAfterSeconds } from './outages/unseen-waits.ts'
+export { suspendedAfterSeconds, unseenWaitSeconds } from './outages/unseen-waits.ts'

@@ -1,4 +1,9 @@
-import { type DeploymentCalls, type DeploymentCallsRequest, sqlText } from '@restate-preflight/core/host'
+import {
+  type DeploymentCalls,
+  type DeploymentCallsRequest,
+  hasAbility,
+  sqlText,
+} from '@restate-preflight/core/host'
 import type { AdminClient } from '../admin/admin-client.ts'
 import { errorText } from '../admin/error-text.ts'
 import { cancellations } from '../admin/outcome-queries.ts'
@@ -25,7 +30,7 @@ export const readDeploymentCalls = async (
   const [rows, stalled, revisions] = await Promise.all([
     request.services.length === 0 ? [] : rowsOf<Row>(client, endedQuery(request), signal),
     request.withStalled
-      ? rowsOf<StalledRow>(client, queries.stalled(!version.startsWith('1.6.')), signal)
+      ? rowsOf<StalledRow>(client, queries.stalled(hasAbility(version, 'scheduler')), signal)
       : [],
     Promise.all(request.deployments.map(revisionsOf)),
   ])

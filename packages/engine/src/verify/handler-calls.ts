@@ -1,5 +1,10 @@
 import { compareText, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { deploymentCalls, outageLimitFor, unseenWaitSeconds } from '@restate-preflight/core/host'
+import {
+  deploymentCalls,
+  outageLimitFor,
+  suspendedAfterSeconds,
+  unseenWaitSeconds,
+} from '@restate-preflight/core/host'
 import type { Share } from './comparison.ts'
 import { endedCallsIn } from './ended-calls.ts'
 import { openCallsIn, type OpenInRelease } from './open-calls.ts'
@@ -64,7 +69,7 @@ export const handlerCallsOf = (snapshot: Snapshot, release: Release): readonly H
           limit,
           waitSeconds: {
             unreported: unseenWaitSeconds(version, release.deployment, registered, handler),
-            reported: unseenWaitSeconds(undefined, release.deployment, registered, handler),
+            reported: suspendedAfterSeconds(registered, handler),
           },
         },
         whereabouts,

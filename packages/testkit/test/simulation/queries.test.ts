@@ -121,7 +121,7 @@ describe('the queries of a simulated cluster', () => {
     const key = (name: string): string => `N${cluster.node(name).id}`
     expect(new Set(told.keys())).toEqual(new Set([key('n1'), key('n2')]))
     const [own, other] = [...told.values()].map((of) => of.map(([, name, value]) => [name, value]))
-    expect(own).toHaveLength(30)
+    expect(own).toHaveLength(31)
     expect(other).toEqual(own)
     expect(own).toContainEqual(['cluster-name', 'simulated'])
     expect(Object.fromEntries(warnings)).toEqual({
