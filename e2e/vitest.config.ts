@@ -12,7 +12,6 @@ const commands = files(
   'chart',
   'collector-example',
   'configure',
-  'docs-site',
   'ends',
   'explain',
   'formats',
@@ -35,7 +34,10 @@ const commands = files(
   'usage',
 )
 
-/** Long, and not part of `npm test`: `npm run proof:advice`. */
+/** They need too much CPU time for the 20 minutes of `npm test`. CI runs them beside the short proofs: `npm run test:long`. */
+const long = files('docs-site', 'install', 'states', 'upgrade')
+
+/** Neither part of `npm test` nor of CI: `npm run proof:advice`. */
 const proofs = files(
   'advice',
   'call-advice',
@@ -62,12 +64,15 @@ const proofs = files(
 /** They start first, so that none of them runs alone at the end. See the durations that `npm test` prints. */
 const longest = files(
   'states',
+  'install',
+  'upgrade',
   'consistency',
   'status',
-  'upgrade',
   'cut-off',
   'metadata',
   'can-i',
+  'calls',
+  'services',
   'tls',
   'durability',
   'locations',
@@ -104,10 +109,11 @@ export default defineConfig({
         test: {
           name: 'clusters',
           include: ['test/**/*.e2e.test.ts'],
-          exclude: [...commands, ...proofs],
+          exclude: [...commands, ...long, ...proofs],
         },
       },
       { extends: true, test: { name: 'commands', include: commands } },
+      { extends: true, test: { name: 'long', include: long } },
       { extends: true, test: { name: 'proofs', include: proofs } },
     ],
   },

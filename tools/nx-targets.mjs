@@ -28,7 +28,7 @@ const vitest = {
   cache: true,
 }
 
-/** Never cached, because they test servers, the packed command and the site. */
+/** Never cached, because they test servers and the packed command. */
 const endToEnd = {
   ...vitest,
   cache: false,
@@ -42,11 +42,7 @@ const endToEnd = {
 const special = {
   e2e: {
     test: { ...endToEnd, command: 'node src/run-tests.ts --project clusters' },
-    'test-commands': {
-      ...endToEnd,
-      command: 'nice node src/run-tests.ts --project commands',
-      dependsOn: [...endToEnd.dependsOn, { projects: ['@restate-preflight/docs'], target: 'site' }],
-    },
+    'test-commands': { ...endToEnd, command: 'nice node src/run-tests.ts --project commands' },
   },
   // Tests of the repository read all of it, so no list of inputs would be right.
   tools: {

@@ -21,6 +21,7 @@ jobs:
       - run: npm run release -- "$GITHUB_REF_NAME"
       # Without CI, tests that need a program that the runner lacks are skipped.
       - run: env -u CI npm test
+      - run: env -u CI npm run test:long
       - uses: actions/upload-artifact@v4
         with:
           name: package
