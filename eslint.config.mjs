@@ -78,8 +78,9 @@ const boundaries = (rooms) => [
     banTransitiveDependencies: false,
     enforceBuildableLibDependency: false,
     // The table of formats is read at start, and each format is loaded when it is wanted. The modules that import the history
-    // statically are themselves loaded on demand.
+    // statically are themselves loaded on demand. Of `cluster`, only the entry point for replays is.
     checkDynamicDependenciesExceptions: [
+      '@restate-preflight/cluster',
       '@restate-preflight/reporters',
       '@restate-preflight/history',
       '@restate-preflight/kubernetes',
