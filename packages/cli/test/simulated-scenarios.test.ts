@@ -166,26 +166,31 @@ const withoutCostly = (real: Snapshot): Snapshot => {
   return { ...real, facts: Object.fromEntries(Object.entries(real.facts).filter(([id]) => !costly.has(id))) }
 }
 
-/** A snapshot without the keys and facts that the older recording does not have. */
+/** Settings that were not read when the recordings were made. */
+const laterSettings = ['worker.invoker.concurrent-invocations-limit']
+
+/** A snapshot without the keys, settings and facts that the older recording does not have. */
 const readAs = (real: Snapshot, look: Snapshot): Snapshot => {
   const isRead = (key: string) => real.facts[facts.stored.id]?.[key] !== undefined
-  const unread = laterKeys.filter((key) => !isRead(key))
+  const unread = [...laterKeys.filter((key) => !isRead(key)), ...laterSettings]
   const without = (of: object) =>
     Object.fromEntries(Object.entries(of).filter(([key]) => !unread.some((each) => each === key)))
-  const { [facts.stored.id]: stored = {}, [facts.storedAfter.id]: after = {} } = look.facts
+  const inEach = (id: string) =>
+    Object.fromEntries(
+      Object.entries(look.facts[id] ?? {}).map(([subject, fact]) => [
+        subject,
+        fact.status === 'collected' ? { ...fact, value: without(fact.value as object) } : fact,
+      ]),
+    )
   const missing = missingFacts(real)
   const common = Object.entries(look.facts).filter(([id]) => !missing.includes(id))
   return {
     ...look,
     facts: {
       ...Object.fromEntries(common),
-      [facts.stored.id]: without(stored),
-      [facts.storedAfter.id]: Object.fromEntries(
-        Object.entries(after).map(([subject, fact]) => [
-          subject,
-          fact.status === 'collected' ? { ...fact, value: without(fact.value as object) } : fact,
-        ]),
-      ),
+      [facts.stored.id]: without(look.facts[facts.stored.id] ?? {}),
+      [facts.storedAfter.id]: inEach(facts.storedAfter.id),
+      ...(!missing.includes(facts.settings.id) && { [facts.settings.id]: inEach(facts.settings.id) }),
     },
   }
 }
