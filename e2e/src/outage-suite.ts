@@ -13,6 +13,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { eventually } from './eventually.ts'
 import { check, findingOf, fixture, preflight, problems, type Report } from './preflight.ts'
 import { solve } from './solve.ts'
+import { stopAfterFailure } from './stop-after-failure.ts'
 import { release, releaseTargets, startUnusualCalls, unusualServices } from './workloads.ts'
 
 const ingressLimit = 12
@@ -20,6 +21,7 @@ const ingressLimit = 12
 /** Outages of handlers and of the ingress on a real server, with the default limits. The steps build on each other. */
 export const describeOutages = (version: ServerVersion): void => {
   describe(`what callers experience on Restate ${version}`, () => {
+    stopAfterFailure()
     const running = new AsyncDisposableStack()
     let cluster: LocalCluster
     let developer: Developer

@@ -16,12 +16,14 @@ import { eventually } from '../src/eventually.ts'
 import { check, findingOf, fixture, preflight, problems, type Report } from '../src/preflight.ts'
 import { billing, cart, type Switches } from '../src/shop.ts'
 import { type Fault, solve } from '../src/solve.ts'
+import { stopAfterFailure } from '../src/stop-after-failure.ts'
 
 const maxSeconds = 3
 const patient = ['deployments-answer', 'calls-succeed', 'calls-start', 'no-deadlocks']
 
 /** The steps build on each other. */
 describe('services on a real server', () => {
+  stopAfterFailure()
   const switches: Switches = { isBroken: false }
   const running = new AsyncDisposableStack()
   let cluster: LocalCluster
