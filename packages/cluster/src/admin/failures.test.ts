@@ -47,6 +47,13 @@ describe('the kind of a failure', () => {
     expect(read([row({ code, escaped_message: text })])[0]?.kind).toBe(kind)
   })
 
+  it('takes a closed connection for what other calls show', () => {
+    const [shared, refused] = ['connection is closed', 'Connection refused (os error 111)'].map((text) =>
+      row({ escaped_message: `${calling}h2 pool connection error: ${text}` }),
+    ) as [FailingRow, FailingRow]
+    expect(read([shared, refused]).map(({ kind }) => kind)).toEqual(['unreachable', 'unreachable'])
+  })
+
   it('takes a closed request stream for what other calls show, or for what it usually means', () => {
     const denied = row({ code: 'RT0012', escaped_message: 'unexpected http status code: 403 Forbidden' })
     const kinds = [read([closed, denied], true), read([closed], true), read([closed])].map(

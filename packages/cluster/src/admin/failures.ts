@@ -2,7 +2,7 @@ import type { Deployment, DeploymentFailure, FailingCalls } from '@restate-prefl
 import { type CountRow, handlerKey } from './counts.ts'
 import { errorText } from './error-text.ts'
 import { freshSeconds } from './outcome-queries.ts'
-import { type FailureSpan, secondsSince, utcMs } from './queries.ts'
+import { type FailureSpan, secondsSince, utcMs, vagueError } from './queries.ts'
 
 /** A row of `queries.failing`. */
 export interface FailingRow {
@@ -120,7 +120,7 @@ const kinds: readonly (readonly [code: string, text: RegExp, DeploymentFailure])
  * Restate 1.6 reports most refused connections in this way.
  */
 const kindsIn = (rows: readonly FailingRow[], hidesRefusals: boolean) => {
-  const isVague = (row: FailingRow) => messageOf(row)?.includes('closed request stream') === true
+  const isVague = (row: FailingRow) => vagueError.test(messageOf(row) ?? '')
   const ownKind = (row: FailingRow) => {
     const text = messageOf(row)?.replace(/error when calling '\S*'/, '') ?? ''
     return kinds.find(([code, pattern]) => code === row.code && pattern.test(text))?.[2]

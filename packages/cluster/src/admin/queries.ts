@@ -16,8 +16,11 @@ export interface FailureSpan {
   readonly toMs: number
 }
 
-/** Puts the call that has failed last at the end. An attempt that still runs has not failed. */
-const byAttempt = "ORDER BY status <> 'running', attempted NULLS FIRST"
+/** The errors of an attempt that only found its stream or a shared connection closed. They do not show the reason. */
+export const vagueError = /closed request stream|connection is closed/
+
+/** Puts the call that has failed last at the end, among those with a clear error. An attempt that still runs has not failed. */
+const byAttempt = `ORDER BY status <> 'running', coalesce(event, last_failure, '') !~ '${vagueError.source}', attempted NULLS FIRST`
 
 /**
  * The SQL that looks for causes; `outcome-queries.ts` has the counts. The server aggregates, and no query selects keys, state or payloads. Each query returns the clock of
