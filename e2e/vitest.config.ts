@@ -16,10 +16,7 @@ const commands = files(
   'explain',
   'formats',
   'gate-saved',
-  'guard',
   'html-report',
-  'kubernetes',
-  'namespace',
   'plugin-new',
   'plugins',
   'recipes',
@@ -34,8 +31,23 @@ const commands = files(
   'usage',
 )
 
-/** They need too much CPU time for the 20 minutes of `npm test`. CI runs them beside the short proofs: `npm run test:long`. */
-const long = files('docs-site', 'install', 'states', 'upgrade')
+/**
+ * Special set-ups, for which the 20 minutes of `npm test` have no CPU time left. CI runs them beside the short proofs:
+ * `npm run test:long`.
+ */
+const long = files(
+  'cut-off',
+  'docs-site',
+  'external-metadata',
+  'guard',
+  'install',
+  'kubernetes',
+  'locations',
+  'namespace',
+  'states',
+  'tls',
+  'upgrade',
+)
 
 /** Neither part of `npm test` nor of CI: `npm run proof:advice`. */
 const proofs = files(
@@ -66,6 +78,8 @@ const longest = files(
   'states',
   'install',
   'upgrade',
+  'guard',
+  'namespace',
   'consistency',
   'status',
   'cut-off',
