@@ -8,9 +8,6 @@ const startsAt = new Date('2026-01-01T12:00:00Z')
 /** Up to 12 requests per node and one per partition. On a busy machine, reads time out and are repeated. */
 const rpcBudget = (12 * size.nodes + size.partitions + 10) * 2
 
-/** One process answers the probes of all 30 nodes, which a busy machine does not do in the usual 3 s. */
-const answerMs = 20_000
-
 /** As in real clusters of this size, the first five nodes have all roles. The others are workers and log servers. */
 const largeCluster = () =>
   simulate({
@@ -28,7 +25,7 @@ const besides = (findings: readonly string[]) =>
 describe('a cluster of 30 nodes and 1,024 partitions', () => {
   it('is checked completely, with one RPC per partition', { timeout: 60_000 }, async () => {
     await using cluster = await largeCluster()
-    const { report } = await checkSimulated(cluster, { confirm: 'off', answerMs })
+    const { report } = await checkSimulated(cluster, { confirm: 'off' })
     const { counted, unknown, error } = summary(report)
     expect({ counted: besides(counted), unknown, error }).toEqual({ counted: [], unknown: [], error: [] })
     expect(report.cluster.lifecycle.state).toBe('serving')
@@ -40,7 +37,7 @@ describe('a cluster of 30 nodes and 1,024 partitions', () => {
     await cluster.kill('n7')
     await cluster.kill('n8')
     await cluster.advance(300)
-    const { report } = await checkSimulated(cluster, { confirm: 'off', answerMs })
+    const { report } = await checkSimulated(cluster, { confirm: 'off' })
     const alive = report.cluster.nodes.filter(({ state }) => state === 'serving').length
     expect(alive).toBe(size.nodes - 2)
     expect(report.verdict).toBe('failing')

@@ -31,8 +31,6 @@ export interface SimulatedCheckOptions {
   readonly reaching?: readonly string[]
   /** How long to wait for a silent node, in milliseconds of real time. Default: enough for a busy machine. */
   readonly patienceMs?: number
-  /** The same for a probe. Default: as in the command. */
-  readonly answerMs?: number
 }
 
 /**
@@ -50,7 +48,6 @@ export const checkSimulated = async (
     as,
     reaching = cluster.nodes.map(({ name }) => name),
     patienceMs = 10_000,
-    answerMs,
     settleMs = 0,
   }: SimulatedCheckOptions = {},
 ): Promise<{ readonly report: Report; readonly recording: Recording }> => {
@@ -65,7 +62,7 @@ export const checkSimulated = async (
         ),
       ),
     ),
-    ingress: { probes: as === undefined || facts.probes.id in as.facts, answerMs },
+    ingress: { probes: as === undefined || facts.probes.id in as.facts },
     singleAddress: alone,
     connectTimeoutMs: patienceMs,
     rpcTimeoutMs: patienceMs,

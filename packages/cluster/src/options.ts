@@ -35,8 +35,6 @@ export interface ClusterOptions {
 export interface IngressOptions {
   /** An ingress to try in addition to those of the nodes, for example behind a load balancer. */
   readonly url?: URL | undefined
-  /** How long to wait for the answer to a probe, in milliseconds. Default: 3 s, or the timeout of an RPC if that is shorter. */
-  readonly answerMs?: number | undefined
   /** A bearer token. It is sent only to `url`. */
   readonly token?: string | undefined
   /** Whether to send probes. Default: true. */
