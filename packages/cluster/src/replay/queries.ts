@@ -1,4 +1,4 @@
-import type { ReplaySelection } from '@restate-preflight/core/host'
+import { type ReplaySelection, sqlText } from '@restate-preflight/core/host'
 
 /** The most calls whose journals are compared. */
 const maxListed = 10_000
@@ -18,7 +18,7 @@ export const replayQueries = {
       ) AS turn
     FROM sys_invocation_status
     WHERE status != 'completed' AND pinned_deployment_id IS NOT NULL
-      ${deployment === undefined ? '' : `AND pinned_deployment_id = ${quoted(deployment)}`}
+      ${deployment === undefined ? '' : `AND pinned_deployment_id = ${sqlText(deployment)}`}
       ${services === undefined ? '' : `AND target_service_name IN (${listOf(['', ...services])})`}
     ORDER BY turn, id LIMIT ${maxListed}`,
 
@@ -34,6 +34,4 @@ export const replayQueries = {
     SELECT id, created_at, restarted_from FROM sys_invocation_status WHERE id IN (${listOf(ids)})`,
 }
 
-const quoted = (text: string): string => `'${text.replaceAll("'", "''")}'`
-
-const listOf = (texts: readonly string[]): string => texts.map(quoted).join(', ')
+const listOf = (texts: readonly string[]): string => texts.map(sqlText).join(', ')
