@@ -108,6 +108,17 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
     expect(await entries('approvals')).toEqual([])
   })
 
+  it('deny the first pod of an upgrade that skips a version, and never a rollback', async () => {
+    const setImage = (image: string) => pods.kubectl(`set image statefulset/restate restate=${image}`)
+    await setImage('restatedev/restate:1.10.0')
+    await expect(dryRun(2)).rejects.toThrow(
+      /denied the request: No: .* run 1\.8\.1, and Restate cannot skip a minor version\..* set the previous image again/,
+    )
+    await setImage('restatedev/restate:1.7.12')
+    expect(await dryRun(2)).toContain('Yes: ')
+    await setImage('restate')
+  })
+
   let evicted = 0
   let other = 0
   it('allow one of three evictions at the same moment', async () => {
