@@ -38,7 +38,7 @@ const run = async (command: string, attempts = 30): Promise<void> => {
       CI: 'true',
     },
     reject: false,
-    timeout: 600_000,
+    timeout: 120_000,
   })
   // It also returns 0 after some failures.
   if (exitCode === 0 && !/^\s*(\[ERR\]|❌)|\bERROR\b/m.test(`${stdout}\n${stderr}`)) return
