@@ -19,11 +19,11 @@ import { historyFileOf } from './history-file.ts'
 import { addressInKubernetes } from '../gateway.ts'
 
 /**
- * Opens the history in the settings, but does not create it.
+ * Opens the history in the settings, only to read it.
  * @throws PreflightError RP1224 if nothing was recorded, or another error of `openHistory`.
  */
 export const openRecorded = (settings: Pick<Settings, 'history'>): Promise<History> =>
-  openHistory(historyFileOf(settings, process.env), { mustExist: true, onDamage: warnAboutDamage })
+  openHistory(historyFileOf(settings, process.env), { readOnly: true, onDamage: warnAboutDamage })
 
 /**
  * The cluster in the settings, or the only recorded one if none is selected.

@@ -10,7 +10,7 @@ import { migrations } from './migrations.ts'
 const undefinedTable = '42P01'
 
 /** A history in a PostgreSQL database. */
-export const postgresBackend = (url: string, { mustExist }: OpenOptions): Backend => {
+export const postgresBackend = (url: string, { readOnly }: OpenOptions): Backend => {
   const name = historyName(url)
   return {
     open: async () => {
@@ -18,8 +18,10 @@ export const postgresBackend = (url: string, { mustExist }: OpenOptions): Backen
       const db = new Kysely<Tables>({ dialect }).withSchema(postgresSchema)
       try {
         const version = await versionOf(db, name)
-        if (version === 0 && mustExist === true) throw noHistoryAt(name)
-        if (version < migrations.length) await db.transaction().execute((inner) => migrate(inner, name))
+        if (version === 0 && readOnly === true) throw noHistoryAt(name)
+        // The tables that readers use are the same in all versions.
+        if (version < migrations.length && readOnly !== true)
+          await db.transaction().execute((inner) => migrate(inner, name))
         return db
       } catch (error) {
         await db.destroy()

@@ -59,11 +59,13 @@ const whenFree = async <T>(timeoutMs: number, action: () => T): Promise<T> => {
   }
 }
 
-const resultCodes: Readonly<Record<number, 'busy' | 'io' | 'full' | 'damaged'>> = {
+const resultCodes: Readonly<Record<number, 'busy' | 'denied' | 'io' | 'full' | 'damaged'>> = {
   5: 'busy',
+  8: 'denied',
   10: 'io',
   11: 'damaged',
   13: 'full',
+  14: 'denied',
   26: 'damaged',
 }
 

@@ -1,11 +1,22 @@
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
+import { gunzipSync } from 'node:zlib'
 import { mountDisk } from '@restate-preflight/local-cluster'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { runAt, shopIn } from '../../test/runs.ts'
-import { historyAt, openHistory } from '../index.ts'
+import { copyHistory, historyAt, openHistory } from '../index.ts'
 
 let folder: string
 let files = 0
@@ -73,7 +84,7 @@ describe('a history in a file', () => {
     }
     disk.fill()
     {
-      await using reading = await openHistory(file, { mustExist: true })
+      await using reading = await openHistory(file, { readOnly: true })
       expect(await Array.fromAsync(reading.export(await shopIn(reading)))).toHaveLength(1)
     }
     await using history = historyAt(file)
@@ -87,3 +98,68 @@ describe('a history in a file', () => {
     expect(await history.runs(await shopIn(history), { from: 0, limit: 9 })).toHaveLength(3)
   })
 })
+
+describe.each([
+  ['version 2', async (file: string) => writeFileSync(file, frozen('937a8ccf')), 12],
+  ['version 3', async (file: string) => writeFileSync(file, frozen('c7e92b09')), 23],
+  ['the current version', (file: string) => withOneRun(file, async () => undefined), 1],
+  ['a process that was killed', (file: string) => withLogOnly(file), 1],
+])('reading a history of %s', (_, create, runs) => {
+  const name = 'a #1?%20.db'
+  const expectUnchanged = async (place: string) => {
+    // Readers also write to the file for shared memory.
+    const contents = () =>
+      readdirSync(place)
+        .filter((file) => !(file.endsWith('-shm') && hasLog))
+        .map((file) => [file, readFileSync(join(place, file)).toString('base64')])
+    const hasLog = readdirSync(place).includes(`${name}-wal`)
+    const before = contents()
+    const copied = await Array.fromAsync(copyHistory(join(place, name), newFile(), { synchronous: 'normal' }))
+    expect(copied.reduce((sum, { added }) => sum + added, 0)).toBe(runs)
+    expect(contents()).toEqual(before)
+  }
+
+  it('changes no byte, and leaves no file', async () => {
+    const place = newFile()
+    mkdirSync(place)
+    await create(join(place, name))
+    await expectUnchanged(place)
+  })
+
+  it('works on a read-only disk', async ({ skip }) => {
+    const mounted = mountDisk()
+    if ('unavailable' in mounted) return skip(mounted.unavailable)
+    using disk = mounted
+    await create(join(disk.path, name))
+    execFileSync('mount', ['-o', 'remount,ro', disk.path])
+    await expectUnchanged(disk.path)
+  })
+})
+
+it('a reader sees what another connection records, and cannot record', async () => {
+  const file = newFile()
+  await using writing = await openHistory(file)
+  await using reading = await openHistory(file, { readOnly: true })
+  await writing.record(await runAt(0))
+  expect(await reading.runs(await shopIn(reading), { from: 0, limit: 9 })).toHaveLength(1)
+  await expect(reading.record(await runAt(1))).rejects.toMatchObject({ code: 'RP1221' })
+})
+
+const frozen = (release: string): Buffer =>
+  gunzipSync(
+    readFileSync(new URL(`../../../../e2e/fixtures/releases/${release}/history.db.gz`, import.meta.url)),
+  )
+
+const withOneRun = async (file: string, whileOpen: () => Promise<void>): Promise<void> => {
+  await using history = await openHistory(file, { synchronous: 'normal' })
+  await history.record(await runAt(0))
+  await whileOpen()
+}
+
+/** The run is only in the write-ahead log, as in a snapshot of a volume. */
+const withLogOnly = (file: string): Promise<void> => {
+  const live = newFile()
+  return withOneRun(live, async () => {
+    for (const suffix of ['', '-wal']) copyFileSync(live + suffix, file + suffix)
+  })
+}

@@ -7,6 +7,7 @@ import type { Backend, Queries } from '../store/database.ts'
 import { checkedVersion, noHistoryAt, type OpenOptions } from '../store/schema-version.ts'
 import { resultCodeOf, sqliteDialect } from './driver.ts'
 import { migrations } from './migrations.ts'
+import { type Opening, privateCopy, waysToRead } from './read-only.ts'
 
 /** For new files. Only a few runs fit into a page of the default size, and an eighth of it stays empty. */
 const pageBytes = 16_384
@@ -22,22 +23,7 @@ export interface SqliteOptions extends OpenOptions {
 
 /** A history in a file. */
 export const sqliteBackend = (file: string, options: SqliteOptions): Backend => ({
-  open: async () => {
-    if (!existsSync(file)) {
-      if (options.mustExist === true) throw noHistoryAt(file)
-      mkdirSync(dirname(file), { recursive: true })
-      // Snapshots contain names and addresses of the cluster.
-      closeSync(openSync(file, 'a', 0o600))
-    }
-    try {
-      return await connect(file, options, 'normal')
-    } catch (error) {
-      const code = resultCodeOf(error)
-      if (options.mustExist !== true || (code !== 'io' && code !== 'full')) throw error
-      // On a full disk, there is no room for the file with which processes share the database.
-      return connect(file, options, 'exclusive')
-    }
-  },
+  open: () => (options.readOnly === true ? openToRead(file, options) : openToWrite(file, options)),
   // SQLite has one writer at a time.
   serialize: async () => undefined,
   // An open file keeps its tables, even if it is deleted.
@@ -55,35 +41,79 @@ export const sqliteBackend = (file: string, options: SqliteOptions): Backend => 
   },
 })
 
-const connect = async (
-  file: string,
-  { mustExist, maxBytes, busyTimeoutMs = 5_000, synchronous = 'full' }: SqliteOptions,
-  locking: 'normal' | 'exclusive',
-): Promise<Queries> => {
+const openToWrite = async (file: string, options: SqliteOptions): Promise<Queries> => {
+  const { maxBytes, synchronous = 'full' } = options
+  if (!existsSync(file)) {
+    mkdirSync(dirname(file), { recursive: true })
+    // Snapshots contain names and addresses of the cluster.
+    closeSync(openSync(file, 'a', 0o600))
+  }
   const database = new DatabaseSync(file)
-  const db: Queries = new Kysely({ dialect: sqliteDialect(database, busyTimeoutMs) })
-  const pragma = (setting: string) => sql.raw(`pragma ${setting}`).execute(db)
-  try {
-    await pragma(`locking_mode = ${locking}`)
+  return connect(database, options, async (db) => {
     // Nothing is written before the file is known to be a history.
     const version = await versionOf(db, file)
-    if (version === 0 && mustExist === true) throw noHistoryAt(file)
-    if (version === 0) await pragma(`page_size = ${pageBytes}`)
-    await pragma('journal_mode = wal')
-    await pragma(`synchronous = ${synchronous}`)
-    if (maxBytes !== undefined) await pragma(`max_page_count = ${Math.ceil(maxBytes / pageBytes)}`)
-    if (version < migrations.length)
-      await db.transaction().execute(async (transaction) => {
-        // Another process may have migrated the database in the meantime.
-        for (const migration of migrations.slice(await versionOf(transaction, file))) database.exec(migration)
-        database.exec(`pragma user_version = ${migrations.length}`)
-      })
+    if (version === 0) await pragma(db, `page_size = ${pageBytes}`)
+    await pragma(db, 'journal_mode = wal')
+    await pragma(db, `synchronous = ${synchronous}`)
+    if (maxBytes !== undefined) await pragma(db, `max_page_count = ${Math.ceil(maxBytes / pageBytes)}`)
+    if (version < migrations.length) await migrate(db, database, file)
+  })
+}
+
+const openToRead = async (file: string, options: SqliteOptions): Promise<Queries> => {
+  if (!existsSync(file)) throw noHistoryAt(file)
+  const { shared, alone } = waysToRead(file)
+  try {
+    return await read(file, shared, options)
+  } catch (error) {
+    const code = resultCodeOf(error)
+    if (code === undefined || code === 'busy' || code === 'damaged') throw error
+    return read(file, alone, options)
+  }
+}
+
+/** An earlier version is migrated in a copy, so that the release that wrote it can still use the file. */
+const read = async (file: string, opening: Opening, options: SqliteOptions): Promise<Queries> => {
+  let version = 0
+  const original = await connect(new DatabaseSync(opening.uri), options, async (db) => {
+    await pragma(db, `locking_mode = ${opening.locking}`)
+    await pragma(db, 'query_only = on')
+    version = await versionOf(db, file)
+    if (version === 0) throw noHistoryAt(file)
+  })
+  if (version === migrations.length) return original
+  await original.destroy()
+  const copy = privateCopy(opening)
+  return connect(copy, options, async (db) => {
+    await migrate(db, copy, file)
+    await pragma(db, 'query_only = on')
+  })
+}
+
+/** Closes the database if it cannot be prepared. */
+const connect = async (
+  database: DatabaseSync,
+  { busyTimeoutMs = 5_000 }: SqliteOptions,
+  prepare: (db: Queries) => Promise<void>,
+): Promise<Queries> => {
+  const db: Queries = new Kysely({ dialect: sqliteDialect(database, busyTimeoutMs) })
+  try {
+    await prepare(db)
     return db
   } catch (error) {
     database.close()
     throw error
   }
 }
+
+const pragma = (db: Queries, setting: string) => sql.raw(`pragma ${setting}`).execute(db)
+
+const migrate = (db: Queries, database: DatabaseSync, file: string): Promise<void> =>
+  db.transaction().execute(async (transaction) => {
+    // Another process may have migrated the database in the meantime.
+    for (const migration of migrations.slice(await versionOf(transaction, file))) database.exec(migration)
+    database.exec(`pragma user_version = ${migrations.length}`)
+  })
 
 /** Other programs also set a version, so the tables decide. */
 const versionOf = async (db: Queries, file: string): Promise<number> => {

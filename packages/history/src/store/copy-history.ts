@@ -26,7 +26,7 @@ export async function* copyHistory(
   to: string,
   options: HistoryOptions = {},
 ): AsyncIterable<CopiedCluster> {
-  await using source = accessTo(from, { ...options, mustExist: true })
+  await using source = accessTo(from, { ...options, readOnly: true })
   await using target = accessTo(to, options)
   const clusters = await source.read(({ db }) => recordedClusters(db, options.now?.() ?? Date.now()))
   // The IDs keep their order, because the last created cluster at an address is the current one.

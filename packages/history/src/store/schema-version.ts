@@ -1,8 +1,8 @@
 import { PreflightError } from '@restate-preflight/core'
 
 export interface OpenOptions {
-  /** Do not create the history, but reject with RP1224. */
-  readonly mustExist?: boolean
+  /** Neither creates nor migrates the history, and needs no permission to write. Rejects with RP1224 if there is none. */
+  readonly readOnly?: boolean
 }
 
 interface Schema {

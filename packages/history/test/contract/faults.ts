@@ -77,7 +77,7 @@ export const describeFaults = ({ newLocation, execute, table, bytes, newerVersio
 
     it('is not created for a reader', async () => {
       const location = await newLocation()
-      await expect(openHistory(location, { mustExist: true })).rejects.toMatchObject({ code: 'RP1224' })
+      await expect(openHistory(location, { readOnly: true })).rejects.toMatchObject({ code: 'RP1224' })
       await expect(execute(location, `select * from ${table('run')}`)).rejects.toThrow(
         /no such table|does not exist/,
       )
