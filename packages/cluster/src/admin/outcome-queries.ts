@@ -1,4 +1,5 @@
 import { durationSteps } from '@restate-preflight/core/model'
+import { waitingColumn } from './ended-waits.ts'
 import { maxRows } from './queries.ts'
 
 /** The period for which reports count calls. Restate has no index on time, so a shorter one would not make the query faster. */
@@ -85,6 +86,7 @@ export const unmovedQuery = (showsWaits: boolean): string => `-- restate-preflig
     )
     SELECT service, handler, deployment, state, status = 'ready' AS is_ready,
       floor(4 * log2(CAST(${nowMs} - since AS DOUBLE))) AS age, status = 'running' AND waits AS waits,
-      count(*) AS count, min(since) AS first_ms, max(since) AS last_ms, min(id) AS example, now() AS now
+      count(*) AS count, min(since) AS first_ms, max(since) AS last_ms, min(id) AS example, now() AS now,
+      ${waitingColumn("status = 'running' AND waits")}
     FROM states WHERE ${nowMs} - since >= ${freshSeconds * 1_000}
     GROUP BY 1, 2, 3, 4, 5, 6, 7 ORDER BY 1, 2, 3, 4, 5, 6, 7 LIMIT ${maxRows + 1}`

@@ -19,17 +19,16 @@ import {
   lastOf,
   secondsOf,
 } from './counts.ts'
+import type { Waits } from './ended-waits.ts'
 import { errorText } from './error-text.ts'
 import type { FailingRow } from './failures.ts'
 import { periods, results } from './outcome-queries.ts'
 import { secondsSince, utcMs } from './queries.ts'
 
 /** A row of `unmovedQuery`. */
-export interface UnmovedRow extends HandlerRow {
+export interface UnmovedRow extends HandlerRow, Waits {
   readonly state: UnmovedCalls['state']
   readonly is_ready: boolean
-  /** Whether the SDK has reported a wait. That stays so after the wait has ended. */
-  readonly waits?: boolean
   readonly count: number
   /** When the first and the last of the calls stopped moving, in milliseconds since the epoch. */
   readonly first_ms: number

@@ -1,4 +1,5 @@
 import { sqlText } from '@restate-preflight/core/host'
+import { waitingColumn } from './ended-waits.ts'
 
 /** The most rows that a query for counts may return. */
 export const maxRows = 50_000
@@ -83,7 +84,8 @@ export const queries = {
   stalled: (showsWaits: boolean): string => `-- restate-preflight: stalled
     SELECT target_service_name AS service, target_handler_name AS handler, pinned_deployment_id AS deployment,
       ${showsWaits ? 'last_awaiting_on_future_json IS NOT NULL' : 'false'} AS waits, date_trunc('second', modified_at) AS second,
-      count(*) AS count, min(id) AS example, max(modified_at) AS since, now() AS now
+      count(*) AS count, min(id) AS example, max(modified_at) AS since, now() AS now,
+      ${waitingColumn(showsWaits ? 'last_awaiting_on_future_json IS NOT NULL' : 'false')}
     FROM sys_invocation WHERE status = 'running' AND modified_at < now() - INTERVAL '1 second'
     GROUP BY 1, 2, 3, 4, 5 ORDER BY 1, 2, 3, 4, 5 LIMIT ${maxRows + 1}`,
 

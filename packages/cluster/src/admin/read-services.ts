@@ -13,12 +13,13 @@ import {
   successesBy,
 } from './counts.ts'
 import { deadlocksIn, inCycles, type WaitRow } from './deadlocks.ts'
+import { withEndedWaits } from './ended-waits.ts'
 import { failingIn, type FailingRow, isThrown, spanBeforeSuccess } from './failures.ts'
 import { countsQuery, freshSeconds, unmovedQuery, windowSeconds } from './outcome-queries.ts'
 import { mayOnlyWait, openCallersIn, outcomesIn, type UnmovedRow } from './outcomes.ts'
 import { maxRows, maxSuspects, queries, utcMs } from './queries.ts'
 import { deploymentsIn, servicesIn, subscriptionsIn } from './registry.ts'
-import { type SlotRow, stalledIn, type StalledRow, withoutSlotIn } from './slots.ts'
+import { readStalled, type SlotRow, withoutSlotIn } from './slots.ts'
 
 /** A function for each fact about services. Requests that several of them need are sent once. */
 export type ServiceReads = {
@@ -73,7 +74,12 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
     if (!waiting.some(isQuiet)) return []
     const found = (await asOfCounts<UnmovedRow>(unmovedQuery(hasScheduler))).filter(isQuiet)
     const registered = found.some(({ waits }) => waits) ? await services() : []
-    return found.filter((row) => !mayOnlyWait(row, registered))
+    const waiters = found.filter((row) => mayOnlyWait(row, registered))
+    const hanging = await withEndedWaits(
+      waiters.toSorted((a, b) => a.first_ms - b.first_ms),
+      query,
+    )
+    return found.filter((row) => !mayOnlyWait(row, registered) || hanging.has(row))
   }
   /** The handlers whose calls mostly succeed after retries. Only sent if that could explain retries that last. */
   const usuallyRetried = async (rows: readonly FailingRow[]): Promise<ReadonlySet<string>> => {
@@ -143,10 +149,7 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
       })
     },
     callsWithoutSlot: withoutSlot,
-    stalledCalls: async () =>
-      (await withoutSlot()).length === 0
-        ? []
-        : (await query<StalledRow>(queries.stalled(hasScheduler))).map(stalledIn),
+    stalledCalls: async () => ((await withoutSlot()).length === 0 ? [] : readStalled(query, hasScheduler)),
     deadlockedCalls: async () => {
       if (!(await idle('pending')).some((row) => row.invoked_by === 'service')) return []
       const registered = await services()

@@ -1,6 +1,7 @@
 import type { CallsWithoutSlot, StalledCalls } from '@restate-preflight/core/model'
 import type { HandlerRow } from './counts.ts'
-import { secondsSince, utcMs } from './queries.ts'
+import { type Waits, withEndedWaits } from './ended-waits.ts'
+import { queries, secondsSince, utcMs } from './queries.ts'
 
 /** A row of `queries.ready` and `queries.blocked`. */
 export interface SlotRow {
@@ -11,9 +12,8 @@ export interface SlotRow {
 }
 
 /** A row of `queries.stalled`. */
-export interface StalledRow extends SlotRow, HandlerRow {
+export interface StalledRow extends SlotRow, HandlerRow, Waits {
   readonly example: string
-  readonly waits: boolean
 }
 
 export const withoutSlotIn = ({ service, count, since, now }: SlotRow): CallsWithoutSlot => ({
@@ -21,6 +21,19 @@ export const withoutSlotIn = ({ service, count, since, now }: SlotRow): CallsWit
   count,
   oldestSeconds: secondsSince(since, now),
 })
+
+/** The running calls without progress. */
+export const readStalled = async (
+  query: <Row>(sql: string) => Promise<readonly Row[]>,
+  showsWaits: boolean,
+): Promise<readonly StalledCalls[]> => {
+  const rows = await query<StalledRow>(queries.stalled(showsWaits))
+  const hanging = await withEndedWaits(
+    rows.toSorted((a, b) => utcMs(a.since) - utcMs(b.since)),
+    query,
+  )
+  return rows.map((row) => ({ ...stalledIn(row), ...(hanging.has(row) && { hasWaitEnded: true }) }))
+}
 
 export const stalledIn = (row: StalledRow): StalledCalls => ({
   service: row.service,
@@ -30,5 +43,5 @@ export const stalledIn = (row: StalledRow): StalledCalls => ({
   example: row.example,
   since: new Date(utcMs(row.since)).toISOString(),
   idleSeconds: secondsSince(row.since, row.now),
-  isWaiting: row.waits,
+  isWaiting: row.waits === true,
 })

@@ -148,6 +148,8 @@ export interface StalledCalls extends Calls {
   readonly idleSeconds: number
   /** Whether their SDK has reported a wait, for example for a sleep. It can stay set after a step has ended. Always false before Restate 1.7. */
   readonly isWaiting: boolean
+  /** Set if the journals of some of these calls were looked up, and show that the reported wait is over. */
+  readonly hasWaitEnded?: boolean
 }
 
 /** Invocations of a service that could run, but wait for a free slot of the invoker. */
