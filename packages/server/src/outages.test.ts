@@ -223,6 +223,30 @@ describe('a release that breaks a handler', () => {
   })
 })
 
+describe('an event shows its peak', () => {
+  it('of stalled partitions', async () => {
+    const [few, many] = [
+      await reportOf('shop', failing()),
+      await reportOf('shop', failing().unanswered('N1', [0, 1, 2, 3]).unanswered('N2', [0, 1, 2, 3])),
+    ]
+    expect(many.cluster.impact.stoppedPartitions).toBeGreaterThan(few.cluster.impact.stoppedPartitions)
+    const { timeline } = await shownAfter(few, many, few, await shop(), few)
+    expect(timeline.outages.map(({ problem }) => problem)).toEqual(
+      [many, few].map(({ cluster }) => cluster.outages?.[0]?.problem),
+    )
+  })
+
+  it('of a finding, also if a smaller number is worse', async () => {
+    const [finding = expect.unreachable()] = (await reportOf('shop', failing())).findings
+    const healthy = await shop()
+    const runs = [9, 2, 5, 7].map((free) => ({
+      ...healthy,
+      findings: [{ ...finding, targets: [], summary: `${free}% of the disk is free`, magnitude: 100 - free }],
+    }))
+    expect((await shownAfter(...runs)).events).toEqual(['12:00:00 run-0 2% of the disk is free (until now)'])
+  })
+})
+
 it('shows under "What works" that there is no ingress', async () => {
   expect((await shownAfter(await withoutIngress())).page).toMatch(
     / ingress<\/dt>\s*<dd>no node has the http-ingress role</u,

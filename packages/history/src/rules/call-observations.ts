@@ -7,6 +7,7 @@
 import {
   isServiceOutage,
   outageKey,
+  type OutageReport,
   outagesInReport,
   type RegistrationReport,
   type Report,
@@ -19,12 +20,19 @@ export const callObservationsOf = (report: Report): readonly Observation[] => [
   ...outagesInReport(report)
     .slice(0, maxOutages)
     .toReversed()
-    .map((outage) => observation('outage', outageKey(outage).slice(0, maxKeyLength), outage.problem)),
+    .map((outage) => ({
+      ...observation('outage', outageKey(outage).slice(0, maxKeyLength), outage.problem),
+      magnitude: magnitudeOf(outage, report),
+    })),
   ...(report.cluster.services?.registrations ?? []).map((one) =>
     observation('deployment', `${one.deployment} ${one.registeredAt}`, JSON.stringify(one)),
   ),
   ...(report.scope?.services.status === 'examined' ? [observation('services', report.run.profile, '')] : []),
 ]
+
+/** Of a handler, either many calls fail or all. */
+const magnitudeOf = ({ kind, problem }: OutageReport, { cluster }: Report): number =>
+  kind === 'partitions' ? cluster.impact.stoppedPartitions : Number(problem.startsWith('all '))
 
 /** Whether a run has examined the part of the cluster in which the outage with this key was seen. Only then can it end the outage. */
 export const wouldShowOutage = (key: string, { scope }: Report): boolean => {

@@ -29,9 +29,7 @@ export const follow = (around: readonly Period[], report: Report, neighbors: Nei
     const period = current.get(key)
     const now = observed.get(key)
     if (period !== undefined && now?.value === period.value) {
-      // Once a service has a later deployment, runs no longer show which revision this one was.
-      const label = period.kind === 'deployment' ? period.label : now.label || period.label
-      saved.push({ ...period, until: Math.max(period.until, at), label })
+      saved.push({ ...period, ...descriptionOf(period, now), until: Math.max(period.until, at) })
       continue
     }
     if (period !== undefined && (now !== undefined || isOver(period.kind, period.subject, report)))
@@ -44,6 +42,13 @@ export const follow = (around: readonly Period[], report: Report, neighbors: Nei
     } else saved.push({ ...now, since: at, until: at, ended: neighbors.next })
   }
   return { saved, deleted }
+}
+
+/** The label of the peak, or else the latest one. Once a service has a later deployment, runs no longer show which revision this one was. */
+const descriptionOf = (period: Period, { label, magnitude }: Observation): Partial<Period> => {
+  const isSmaller = period.label !== '' && (magnitude ?? 0) < (period.magnitude ?? 0)
+  if (period.kind === 'deployment' || label === '' || isSmaller) return {}
+  return magnitude === undefined ? { label } : { label, magnitude }
 }
 
 const bySubject = <T extends Observation>(all: readonly T[]): ReadonlyMap<string, T> =>

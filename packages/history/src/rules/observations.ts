@@ -36,6 +36,7 @@ export const observationsOf = (report: Report): readonly Observation[] => {
               subject,
               value: '',
               label: isCounted(finding) && !namesOutage(finding, report) ? finding.summary : '',
+              magnitude: finding.magnitude,
             }) as const,
         ),
       ),

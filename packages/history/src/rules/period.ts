@@ -1,7 +1,7 @@
 import type { HistoryEventKind } from '@restate-preflight/engine'
 
-/** What periods are about. `services`: the runs of a profile have examined the services. That is not an event. */
-export type PeriodKind = HistoryEventKind | 'services'
+/** What periods are about. `services`: the runs of a profile have examined the services. `peak`: the magnitude of another period. These are not events. */
+export type PeriodKind = HistoryEventKind | 'services' | 'peak'
 
 /** The time during which a subject had the same value in all runs. */
 export interface Period {
@@ -15,6 +15,8 @@ export interface Period {
   readonly until: number
   /** The first run that showed something else; null if there is none. */
   readonly ended: number | null
+  /** The highest magnitude so far, which the label describes. Only read while a run is recorded. */
+  readonly magnitude?: number
 }
 
 /** What one run shows about a subject. */
@@ -25,4 +27,6 @@ export interface Observation {
   readonly value: string
   /** The name of the cluster or node, or the title of an outage or of a finding that counts and adds to the outages. Empty if there is none. */
   readonly label: string
+  /** The size of a finding or an outage, if it has one. */
+  readonly magnitude?: number
 }

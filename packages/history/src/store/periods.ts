@@ -25,13 +25,36 @@ export const followRun = async (db: Queries, cluster: number, report: Report): P
     .where('since', '<=', neighbors.next ?? at)
     .where((where) => where.or([where('ended', 'is', null), where('ended', '>', at)]))
     .execute()
-  const { saved, deleted } = follow(around, report, neighbors)
+  const { saved, deleted } = follow(withPeaks(around), report, neighbors)
   for (const { kind, subject, since } of deleted)
     await db
       .deleteFrom('period')
       .where((where) => where.and({ cluster, kind, subject, since }))
       .execute()
-  await savePeriods(db, cluster, saved)
+  await savePeriods(db, cluster, saved.flatMap(rowsOf))
+}
+
+/** The magnitude of a period is in a row of its own, which earlier releases ignore. A new column would make them refuse the database. */
+const rowsOf = ({ magnitude, ...period }: Period): readonly Period[] =>
+  magnitude === undefined || period.label === ''
+    ? [period]
+    : [
+        period,
+        { ...period, kind: 'peak', subject: `${period.kind} ${period.subject}`, label: String(magnitude) },
+      ]
+
+const withPeaks = (rows: readonly Period[]): readonly Period[] => {
+  const peaks = new Map(
+    rows
+      .filter(({ kind }) => kind === 'peak')
+      .map(({ subject, since, label }) => [`${subject} ${since}`, label]),
+  )
+  return rows
+    .filter(({ kind }) => kind !== 'peak')
+    .map((period) => {
+      const peak = peaks.get(`${period.kind} ${period.subject} ${period.since}`)
+      return peak === undefined ? period : { ...period, magnitude: Number(peak) }
+    })
 }
 
 /** Both databases limit the number of values in a statement. */
@@ -65,6 +88,7 @@ export const periodsOf = async (
   until: number,
 ): Promise<readonly Period[]> => {
   const periods = await periodsIn(db, cluster)
+    .where('kind', '!=', 'peak')
     .where('since', '<=', until)
     .where((where) => where.or([where('until', '>=', from), where('ended', '>', from)]))
     .$if(kinds !== undefined, (query) => query.where('kind', 'in', kinds ?? []))

@@ -16,7 +16,7 @@ export const eventsOf = (periods: readonly Period[], from: number): readonly Cha
   const events: Change[] = []
   for (const period of periods.toSorted(byStartAndKind)) {
     const { kind, subject, value, since } = period
-    if (kind === 'services' || kind === 'deployment') continue
+    if (kind === 'services' || kind === 'deployment' || kind === 'peak') continue
     const before = latest.get(`${kind} ${subject}`)
     latest.set(`${kind} ${subject}`, period)
     if (kind === 'cluster' || kind === 'node') {
