@@ -7,7 +7,15 @@ export type { HistoryOptions } from './store/access.ts'
 export { copyHistory } from './store/copy-history.ts'
 export type { History, Pause, RecordedCluster, Sample } from './store/history.ts'
 export { historyAt, openHistory } from './store/open-history.ts'
-export type { Decision, NewAlert, PendingAlert, StoredAlert, Watch, WatchedRun } from './store/watch.ts'
+export type {
+  Decision,
+  FleetParts,
+  NewAlert,
+  PendingAlert,
+  StoredAlert,
+  Watch,
+  WatchedRun,
+} from './store/watch.ts'
 export { registrationsIn } from './timeline/events.ts'
 export { type HistoryPage, historyReport } from './timeline/history-report.ts'
 export { forecast } from './trend/forecast.ts'

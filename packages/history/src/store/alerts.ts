@@ -1,23 +1,28 @@
 import type { Report } from '@restate-preflight/engine'
-import { supersedes } from '../rules/clock.ts'
+import { sql } from 'kysely'
 import { parsed } from '../rules/pack.ts'
 import type { Access } from './access.ts'
-import type { Queries, Session } from './database.ts'
-import type { Decision, NewAlert, StoredAlert, Watch, WatchedRun } from './watch.ts'
+import type { Queries, Session, Tables } from './database.ts'
+import type { Decision, FleetParts, NewAlert, StoredAlert, Watch, WatchedRun } from './watch.ts'
 
 /** Per cluster. A limit by number does not depend on a clock. */
 const maxAlerts = 1_000
 
+/** These are rows among the alert states, which earlier releases ignore. A new table would make them refuse the database during an update. */
+const fleetKeys = { workers: '# workers', configurations: '# configurations' } as const
+
 /** The state of `serve` in a database. */
 export const watchIn = ({ read, write }: Access): Watch => ({
   latestRuns: () =>
-    read(({ db }) => db.selectFrom('watched_run').select(['cluster', 'schedule', 'run']).execute()),
+    read(({ db }) => db.selectFrom('watched_run').select(['cluster', 'schedule', 'run', 'at']).execute()),
   states: () =>
     read(async ({ db }) => {
-      const rows = await db.selectFrom('alert_state').selectAll().execute()
+      const rows = await clusterStates(db)
       return new Map(rows.map(({ cluster, state }) => [cluster, parsed(state)]))
     }),
   change: (cluster, decide) => write((session) => changeState(session, cluster, decide)),
+  changeFleet: (change) => write((session) => changeFleet(session, change)),
+  now: () => read(({ db }) => timeOf(db)),
   alerts: ({ cluster, before = Number.MAX_SAFE_INTEGER, limit }) =>
     read(async (session) => {
       const rows = await session.db
@@ -63,7 +68,7 @@ export const watchIn = ({ read, write }: Access): Watch => ({
     }),
 })
 
-/** Makes a new run the last one of its schedule, and changes the alert state. */
+/** Makes a new run the last one of its schedule, and changes the alert state. The order of recording counts, because clocks can be wrong. */
 export const watchRun = async (
   session: Session,
   { cluster, schedule, decide }: WatchedRun,
@@ -71,24 +76,19 @@ export const watchRun = async (
 ): Promise<void> => {
   const { db } = session
   const latest = { run: report.run.id, at: Date.parse(report.run.endedAt) }
-  const stored = await db
-    .selectFrom('watched_run')
-    .select('at')
-    .where((where) => where.and({ cluster, schedule }))
-    .executeTakeFirst()
-  if (!supersedes(latest.at, stored?.at)) return
   await db
     .insertInto('watched_run')
     .values({ cluster, schedule, ...latest })
     .onConflict((conflict) => conflict.columns(['cluster', 'schedule']).doUpdateSet(latest))
     .execute()
-  if (decide !== undefined) await changeState(session, cluster, (state) => decide(state, report))
+  if (decide !== undefined)
+    await changeState(session, cluster, (state, fleet) => decide(state, report, fleet))
 }
 
 const changeState = async (
   { db, serialize, damaged }: Session,
   cluster: string,
-  decide: (state: unknown) => Decision,
+  decide: (state: unknown, fleet: FleetParts) => Decision,
 ): Promise<void> => {
   await serialize(`alerts ${cluster}`)
   const stored = await db
@@ -98,15 +98,55 @@ const changeState = async (
     .executeTakeFirst()
   const before = parsed(stored?.state ?? null)
   if (stored !== undefined && before === null) damaged(`the alert state of ${cluster}`)
-  const decision = decide(before)
+  const decision = decide(before, fleetIn(await fleetRows(db)))
   const state = JSON.stringify(decision.state)
-  if (state !== stored?.state)
-    await db
-      .insertInto('alert_state')
-      .values({ cluster, state })
-      .onConflict((conflict) => conflict.column('cluster').doUpdateSet({ state }))
-      .execute()
+  if (state !== stored?.state) await saveState(db, cluster, state)
   for (const alert of decision.alerts) await addAlert(db, cluster, alert)
+}
+
+const saveState = async (db: Queries, cluster: string, state: string): Promise<void> => {
+  await db
+    .insertInto('alert_state')
+    .values({ cluster, state })
+    .onConflict((conflict) => conflict.column('cluster').doUpdateSet({ state }))
+    .execute()
+}
+
+const changeFleet = async <Parts extends FleetParts>(
+  { db, serialize }: Session,
+  change: (fleet: FleetParts) => Parts,
+): Promise<Parts> => {
+  await serialize('fleet')
+  const stored = await fleetRows(db)
+  const next = change(fleetIn(stored))
+  for (const part of ['workers', 'configurations'] as const) {
+    const state = JSON.stringify(next[part])
+    if (state !== stored.get(fleetKeys[part])) await saveState(db, fleetKeys[part], state)
+  }
+  return next
+}
+
+const fleetRows = async (db: Queries): Promise<ReadonlyMap<string, string>> => {
+  const keys = Object.values(fleetKeys)
+  const rows = await db.selectFrom('alert_state').selectAll().where('cluster', 'in', keys).execute()
+  return new Map(rows.map(({ cluster, state }) => [cluster, state]))
+}
+
+const fleetIn = (rows: ReadonlyMap<string, string>): FleetParts => ({
+  workers: parsed(rows.get(fleetKeys.workers) ?? null),
+  configurations: parsed(rows.get(fleetKeys.configurations) ?? null),
+})
+
+/** The rows with the alert states of clusters. */
+export const clusterStates = (db: Queries): Promise<readonly Tables['alert_state'][]> =>
+  db.selectFrom('alert_state').selectAll().where('cluster', 'not in', Object.values(fleetKeys)).execute()
+
+/** SQLite returns text in UTC, without fractions of a second. */
+const timeOf = async (db: Queries): Promise<number> => {
+  const { now } = await db
+    .selectNoFrom(sql<Date | string>`current_timestamp`.as('now'))
+    .executeTakeFirstOrThrow()
+  return typeof now === 'string' ? Date.parse(`${now}Z`) : now.getTime()
 }
 
 /** Adds an alert to the list and to the outboxes, unless its ID is known. */

@@ -11,7 +11,16 @@ export const saveLatest = async (
   snapshot: Snapshot,
 ): Promise<void> => {
   const stored = await db.selectFrom('latest').select('at').where('cluster', '=', cluster).executeTakeFirst()
-  if (!supersedes(at, stored?.at)) return
+  if (supersedes(at, stored?.at)) await replaceLatest(db, cluster, at, snapshot)
+}
+
+/** Keeps the snapshot that the next run is compared with, whatever its time is. */
+export const replaceLatest = async (
+  db: Queries,
+  cluster: number,
+  at: number,
+  snapshot: Snapshot,
+): Promise<void> => {
   await db
     .insertInto('latest')
     .values({ cluster, at, recording: packQuickly(JSON.stringify(snapshot)) })

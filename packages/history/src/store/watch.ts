@@ -7,7 +7,11 @@ export interface Watch {
   /** The alert state of each cluster that has one. */
   states(): Promise<ReadonlyMap<string, unknown>>
   /** Changes the alert state of a cluster without a run, for example because its last run is too old. */
-  change(cluster: string, decide: (state: unknown) => Decision): Promise<void>
+  change(cluster: string, decide: (state: unknown, fleet: FleetParts) => Decision): Promise<void>
+  /** Changes what is stored about the processes, one at a time, and returns the result. */
+  changeFleet<Parts extends FleetParts>(change: (fleet: FleetParts) => Parts): Promise<Parts>
+  /** The time by the clock of the database. */
+  now(): Promise<number>
   /** Alerts, the newest first. To continue a list, pass the position of its last alert as `before`. */
   alerts(query: AlertsQuery): Promise<readonly StoredAlert[]>
   /** The alerts that a receiver has not accepted yet, the oldest first. */
@@ -24,9 +28,15 @@ export interface WatchedRun {
   readonly schedule: string
   /**
    * Receives the alert state, null at first, and the report with the history of its findings. It is not called if the run is already
-   * recorded, or a later one of the same schedule is.
+   * recorded.
    */
-  readonly decide?: (state: unknown, report: Report) => Decision
+  readonly decide?: (state: unknown, report: Report, fleet: FleetParts) => Decision
+}
+
+/** What is stored about the processes that share a history, as plain JSON; null at first. A part is only written when it changes. */
+export interface FleetParts {
+  readonly workers: unknown
+  readonly configurations: unknown
 }
 
 /** The next alert state of a cluster, and the alerts about the change. Both are plain JSON. */
@@ -67,6 +77,8 @@ export interface LatestRun {
   readonly cluster: string
   readonly schedule: string
   readonly run: string
+  /** Its end. */
+  readonly at: number
 }
 
 export interface AlertsQuery {

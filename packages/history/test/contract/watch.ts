@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { type Decision, openHistory, type WatchedRun } from '../../src/index.ts'
 import type { TestBackend } from '../backends.ts'
-import { runAt, shopIn } from '../runs.ts'
+import { minute, runAt, shopIn } from '../runs.ts'
 
 /** Counts its calls, and has an alert for each one. */
 const count = (state: unknown): Decision => {
@@ -17,14 +17,36 @@ const watched: WatchedRun = { cluster: 'shop', schedule: 'default', decide: coun
 /** The state that the processes of `serve` share. */
 export const describeWatch = ({ newLocation }: TestBackend) =>
   describe('the state of serve', () => {
-    it('changes once for each run, but not for one that is older than the last', async () => {
+    it('changes once for each run, in the order of recording, even if the clock is set back', async () => {
       await using history = await openHistory(await newLocation())
-      const [first, second, late] = await Promise.all([runAt(0), runAt(2), runAt(1)])
-      for (const run of [first, first, second, late]) await history.record({ ...run, watched })
-      expect(await history.watch.states()).toEqual(new Map([['shop', { calls: 2 }]]))
+      const [first, second, last] = await Promise.all([runAt(0), runAt(2), runAt(1)])
+      for (const run of [first, first, second, last, second]) await history.record({ ...run, watched })
+      expect(await history.watch.states()).toEqual(new Map([['shop', { calls: 3 }]]))
       expect(await history.watch.latestRuns()).toEqual([
-        { cluster: 'shop', schedule: 'default', run: second.report.run.id },
+        { cluster: 'shop', schedule: 'default', run: last.report.run.id, at: minute(1) },
       ])
+    })
+
+    it('keeps what processes store about each other apart from the clusters, and shows it to each decision', async () => {
+      const location = await newLocation()
+      await using one = await openHistory(location)
+      await using other = await openHistory(location)
+      await Promise.all(
+        [one, other, one, other].map(({ watch }) =>
+          watch.changeFleet(({ workers }) => ({ workers: count(workers).state, configurations: ['a'] })),
+        ),
+      )
+      await one.watch.change('shop', (_, fleet) => ({ state: fleet, alerts: [] }))
+      expect(await other.watch.states()).toEqual(
+        new Map([['shop', { workers: { calls: 4 }, configurations: ['a'] }]]),
+      )
+    })
+
+    it('has the time of the database', async () => {
+      await using history = await openHistory(await newLocation())
+      const before = Math.floor(Date.now() / 1_000) * 1_000
+      const now = await history.watch.now()
+      expect([now >= before, now <= Date.now()]).toEqual([true, true])
     })
 
     it('changes together with the run or not at all', async () => {
