@@ -1,3 +1,7 @@
+import { once } from 'node:events'
+import type { IncomingMessage } from 'node:http'
+import { request } from 'node:https'
+import { text } from 'node:stream/consumers'
 import { execa } from 'execa'
 import { vi } from 'vitest'
 import { binary } from './preflight.ts'
@@ -45,6 +49,21 @@ export const startGuard = async (
   }
 }
 
+/** Asks a guard for an eviction like the API server, but without its path. @returns the body of the response. */
+export const askDirectly = async (
+  port: number,
+  ca: string,
+  namespace: string,
+  name: string,
+): Promise<string> => {
+  const eviction = { operation: 'CREATE', resource: { resource: 'pods' }, subResource: 'eviction' }
+  const review = { ...eviction, uid: '1', namespace, name, userInfo: { username: 'another-caller' } }
+  const call = request({ host: '127.0.0.1', port, ca, method: 'POST', path: '/validate', agent: false })
+  call.end(JSON.stringify({ apiVersion: 'admission.k8s.io/v1', request: review }))
+  const [response] = (await once(call, 'response')) as [IncomingMessage]
+  return text(response)
+}
+
 /** The permissions that docs/reference/guard.md lists, for the service account `guard`. */
 export const guardAccess = (namespace: string): readonly object[] => {
   const metadata = { name: 'guard', namespace }
@@ -79,8 +98,23 @@ export const guardAccess = (namespace: string): readonly object[] => {
       subjects,
       roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: 'guard' },
     },
+    {
+      apiVersion,
+      kind: 'ClusterRole',
+      metadata: { name: 'guard' },
+      rules: [rule('admissionregistration.k8s.io', 'validatingwebhookconfigurations', ['get'], 'guard')],
+    },
+    {
+      apiVersion,
+      kind: 'ClusterRoleBinding',
+      metadata: { name: 'guard' },
+      subjects,
+      roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'guard' },
+    },
   ]
 }
+
+const secretPath = '/validate/secret'
 
 /** Sends requests about the pod restate-0 to the second port, and all others to the first, so that both processes must agree. */
 export const guardWebhooks = (ports: readonly number[], authority: string): object => {
@@ -102,7 +136,7 @@ export const guardWebhooks = (ports: readonly number[], authority: string): obje
       timeoutSeconds: 30,
       // A guard that is not reached must fail the test.
       failurePolicy: 'Fail',
-      clientConfig: { url: `https://127.0.0.1:${port}/validate`, caBundle: btoa(authority) },
+      clientConfig: { url: `https://127.0.0.1:${port}${secretPath}`, caBundle: btoa(authority) },
       matchConditions: [{ name: 'share', expression: `(${isFirstPod}) == ${index === 1}` }],
       rules: [
         rule('', 'DELETE', 'pods'),

@@ -8,6 +8,8 @@ export interface GuardedPods {
   apply(...objects: readonly object[]): Promise<string>
   /** Creates a running pod, in place of the terminating one with this ordinal if there is one. */
   start(ordinal: number): Promise<void>
+  /** Replaces fields in the status of a working pod, as a kubelet or a controller does. */
+  setStatus(ordinal: number, fields: object): Promise<string>
   /** Asks for an eviction as a drain does. */
   evict(ordinal: number, deleteOptions?: object): Promise<string>
 }
@@ -29,14 +31,19 @@ export const createGuardedPods = async (
     `patch statefulset restate --subresource status --type merge -p '{"status":{"replicas":0,"updateRevision":"new"}}'`,
   )
   const owner = await kubectl('get statefulset restate -o jsonpath={.metadata.uid}')
+  const setStatus = (ordinal: number, fields = {}) =>
+    kubectl(
+      `patch pod restate-${ordinal} --subresource status --type merge -p '${JSON.stringify({ status: { ...status, ...fields } })}'`,
+    )
   const create = async (ordinal: number) => {
     await withInput('create', pod(ordinal, owner, addresses[ordinal] ?? ''))
-    await kubectl(`patch pod restate-${ordinal} --subresource status -p '${JSON.stringify({ status })}'`)
+    await setStatus(ordinal)
   }
   await Promise.all(addresses.map((_, ordinal) => create(ordinal)))
   return {
     kubectl,
     apply,
+    setStatus,
     start: async (ordinal) => {
       await kubectl(`delete pod restate-${ordinal} --force --grace-period 0 --ignore-not-found`)
       await create(ordinal)

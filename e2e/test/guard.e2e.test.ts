@@ -7,7 +7,13 @@ import { createAuthority, findFreePorts } from '@restate-preflight/local-cluster
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
 import { afterAll, beforeEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { repository } from '../src/action-runner.ts'
-import { guardAccess, type GuardProcess, guardWebhooks, startGuard } from '../src/guard-process.ts'
+import {
+  askDirectly,
+  guardAccess,
+  type GuardProcess,
+  guardWebhooks,
+  startGuard,
+} from '../src/guard-process.ts'
 import { createGuardedPods, type GuardedPods } from '../src/guarded-pods.ts'
 import { type Kubernetes, noKubernetes, startKubernetes } from '../src/kubernetes.ts'
 import { preflight } from '../src/preflight.ts'
@@ -31,7 +37,7 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
   const guards: GuardProcess[] = []
 
   const kubeconfig = () => join(folder, 'kubeconfig')
-  const common = () => ['-n', namespace, '--cert-dir', folder, '--settle', '1s']
+  const common = () => ['-n', namespace, '--cert-dir', folder, '--settle', '1s', '--webhook', 'guard']
   const restart = async (index: number, ...args: readonly string[]): Promise<GuardProcess> => {
     await guards[index]?.[Symbol.asyncDispose]()
     return (guards[index] = await startGuard(ports[index] ?? 0, [...common(), ...args], kubeconfig()))
@@ -54,6 +60,10 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
     await pods.start(ordinal)
     await vi.waitFor(async () => expect(await entries('approvals')).toEqual([]), soon)
   }
+  const changeWebhook = (field: string, value: unknown) =>
+    pods.kubectl(
+      `patch validatingwebhookconfiguration guard --type json -p '${JSON.stringify([{ op: 'replace', path: `/webhooks/0/${field}`, value }])}'`,
+    )
   const fail = async (node: string) => restate.run([{ do: 'kill', node }, { do: 'settle' }])
   const recover = async (node: string) => restate.run([{ do: 'start', node }, { do: 'settle' }])
 
@@ -108,6 +118,18 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
     expect(await entries('approvals')).toEqual([])
   })
 
+  it('do nothing for another caller, and follow a new path at once', async () => {
+    const before = restate.asked()
+    expect(await askDirectly(ports[0] ?? 0, authority.cert, namespace, 'restate-1')).toMatch(
+      /"allowed":false.*RP1275/,
+    )
+    expect(restate.asked()).toEqual(before)
+    expect([await entries('approvals'), await pods.kubectl('get events -o name')]).toEqual([[], ''])
+    const url = `https://127.0.0.1:${ports[0]}/validate/renewed`
+    await changeWebhook('clientConfig/url', url)
+    expect(await dryRun(1)).toContain('Yes: ')
+  })
+
   it('deny the first pod of an upgrade that skips a version, and never a rollback', async () => {
     const setImage = (image: string) => pods.kubectl(`set image statefulset/restate restate=${image}`)
     await setImage('restatedev/restate:1.10.0')
@@ -156,8 +178,7 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
       'No: the metadata store would lose its quorum',
     )
     await vi.waitFor(async () => expect(await entries('waiting')).toEqual(['restate-1']), soon)
-    await guards[1]?.[Symbol.asyncDispose]()
-    const guard = await restart(0)
+    const [guard] = await Promise.all([restart(0), restart(1)])
     await vi.waitFor(
       async () => expect(await guard.get('/metrics')).toContain('guard_waiting_deletions 1'),
       soon,
@@ -169,6 +190,7 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
     await pods.kubectl('delete pod restate-1 --wait=false')
     await comeBack(1)
     expect(await entries('waiting')).toEqual([])
+    expect(guards.flatMap((one) => one.log().match(/Annotated it/g) ?? [])).toHaveLength(1)
   })
 
   it('let an unsafe eviction through in the mode warn, or with the annotation', async () => {
@@ -220,18 +242,45 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
   })
 
   it('deny before a short timeout of the webhook ends', async () => {
-    const setTimeoutSeconds = (value: number) =>
-      pods.kubectl(
-        `patch validatingwebhookconfiguration guard --type json -p '[{"op":"replace","path":"/webhooks/0/timeoutSeconds","value":${value}}]'`,
-      )
     await restate.hang('restate-2')
-    await setTimeoutSeconds(4)
+    await changeWebhook('timeoutSeconds', 4)
     await vi.waitFor(
       () => expect(pods.evict(1)).rejects.toThrow(/Unknown: .*\(RP1272\)\. To stop it anyway/),
       soon,
     )
-    await setTimeoutSeconds(30)
+    await changeWebhook('timeoutSeconds', 30)
     await restate.run([{ do: 'resume', node: 'restate-2' }, { do: 'settle' }])
+  })
+
+  it('let a pod go that has ended, is lost, hangs or is cleaned up, while the cluster is down', async () => {
+    await Promise.all([restate.hang('restate-1'), restate.hang('restate-2')])
+    const conditions = (...pairs: readonly (readonly [string, string, string?])[]) => ({
+      conditions: pairs.map(([type, status, reason]) => ({ type, status, reason })),
+    })
+    const asked = restate.asked()
+    for (const [status, answer] of [
+      [
+        conditions(['Ready', 'False'], ['ContainersReady', 'True']),
+        'the Kubernetes node worker does not respond',
+      ],
+      [
+        conditions(['DisruptionTarget', 'True', 'DeletionByTaintManager']),
+        'Kubernetes evicts the pod because of a taint',
+      ],
+      [{ phase: 'Failed' }, 'Restate does not run in the pod'],
+    ] as const) {
+      await pods.setStatus(0, status)
+      expect(await dryRun(0)).toContain(`Yes: ${answer}.`)
+    }
+    expect(restate.asked()).toEqual(asked)
+    for (const answer of await Promise.all([dryRun(1), dryRun(2)]))
+      expect(answer).toMatch(/Yes: the node at http:\S+ hangs: /)
+    await restate.run([
+      { do: 'resume', node: 'restate-1' },
+      { do: 'resume', node: 'restate-2' },
+      { do: 'settle' },
+    ])
+    await comeBack(0)
   })
 
   it('give no approval that the disruption budget would refuse', async () => {

@@ -19,7 +19,7 @@ export interface RestatePod {
   readonly fabricPort: number
   /** The Kubernetes node; null until the pod is scheduled. */
   readonly kubeNode: string | null
-  /** Whether the container of Restate runs. It still does while the pod is terminating. */
+  /** Whether the container of Restate runs. It still does while the pod is terminating, and never after the pod has ended. */
   readonly running: boolean
   readonly ready: boolean
   readonly terminating: boolean
@@ -64,7 +64,7 @@ export const restatePodOf = (pod: V1Pod): RestatePod | undefined => {
     ip: pod.status?.podIP ?? null,
     fabricPort: container.ports?.find((port) => port.name === 'node')?.containerPort ?? fabricPort,
     kubeNode: pod.spec?.nodeName ?? null,
-    running: status?.state?.running !== undefined,
+    running: status?.state?.running !== undefined && !endedPhases.has(pod.status?.phase),
     ready: status?.ready ?? false,
     terminating: pod.metadata?.deletionTimestamp !== undefined,
     object: pod,
@@ -72,6 +72,9 @@ export const restatePodOf = (pod: V1Pod): RestatePod | undefined => {
 }
 
 const fabricPort = 5122
+
+/** If a machine is gone, Kubernetes only sets the phase of its pods. No kubelet is left to update the status of their containers. */
+const endedPhases: ReadonlySet<string | undefined> = new Set(['Failed', 'Succeeded'])
 
 const isRestate = ({ ports = [], env = [] }: V1Container): boolean =>
   ports.some(({ containerPort }) => containerPort === fabricPort) ||

@@ -1,4 +1,4 @@
-import type { V1Pod, V1StatefulSet } from '@kubernetes/client-node'
+import type { V1Pod, V1PodStatus, V1StatefulSet } from '@kubernetes/client-node'
 import type { GuardSettings } from '../src/guard/guard.ts'
 import type { Entry } from '../src/guard/state.ts'
 import { type RestatePod, restatePodOf } from '../src/restate-pods.ts'
@@ -13,6 +13,7 @@ export const settings: GuardSettings = {
   singleNode: 'deny',
   approvalTimeoutMs: 600_000,
   settleMs: 15_000,
+  usesChart: false,
 }
 
 /** A StatefulSet whose pods are up to date. */
@@ -22,8 +23,30 @@ export const statefulSet = (replicas = 3, metadata: V1StatefulSet['metadata'] = 
   status: { replicas, updateRevision: 'new' },
 })
 
-/** A pod of that StatefulSet in which Restate runs. */
-export const pod = (ordinal: number, metadata: V1Pod['metadata'] = {}): RestatePod => {
+/** The status of a pod in which Restate runs, and which is ready. */
+export const working = {
+  phase: 'Running',
+  conditions: [{ type: 'Ready', status: 'True' }],
+  containerStatuses: [
+    { name: 'restate', image: '', imageID: '', restartCount: 0, ready: true, state: { running: {} } },
+  ],
+} satisfies V1PodStatus
+
+/** The status after the kubelet has stopped reporting. */
+export const lost: V1PodStatus = {
+  ...working,
+  conditions: [
+    { type: 'Ready', status: 'False' },
+    { type: 'ContainersReady', status: 'True' },
+  ],
+}
+
+/** A pod of that StatefulSet, by default one that works. */
+export const pod = (
+  ordinal: number,
+  metadata: V1Pod['metadata'] = {},
+  status: V1PodStatus = working,
+): RestatePod => {
   const name = `restate-${ordinal}`
   const found = restatePodOf({
     metadata: {
@@ -33,12 +56,14 @@ export const pod = (ordinal: number, metadata: V1Pod['metadata'] = {}): RestateP
       ownerReferences: [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'restate', uid: 'set' }],
       ...metadata,
     },
-    spec: { containers: [{ name: 'restate', ports: [{ containerPort: 5122 }] }] },
-    status: { conditions: [{ type: 'Ready', status: 'True' }] },
+    spec: { nodeName: 'worker', containers: [{ name: 'restate', ports: [{ containerPort: 5122 }] }] },
+    status: { podIP: `10.0.0.1${ordinal}`, ...status },
   })
   if (found === undefined) throw new Error('not a pod of Restate')
-  return { ...found, running: true }
+  return found
 }
+
+export const podWithStatus = (status: V1PodStatus): RestatePod => pod(0, {}, status)
 
 /** The entry for the first pod with this ordinal. */
 export const entry = (ordinal: number, secondsAgo = 0): Entry => ({

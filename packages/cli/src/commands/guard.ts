@@ -14,7 +14,7 @@ const { timeout: _timeout, ...nodeFlags } = connectionFlags
 
 export default class Guard extends PreflightCommand {
   static override summary = 'Let Kubernetes stop a pod of Restate only if the cluster can do without it.'
-  static override description = `Runs a validating admission webhook. It answers evictions and deletions of the pods of one StatefulSet with \`can-i stop\`, and a lower number of replicas with \`can-i remove\`. Drains and rollouts wait until the answer is yes. To stop a pod anyway, annotate it with restate-preflight/allow-stop=true.
+  static override description = `Runs a validating admission webhook. It answers evictions and deletions of the pods of one StatefulSet with \`can-i stop\`, and a lower number of replicas with \`can-i remove\`. Drains and rollouts wait until the answer is yes. A pod that has ended, has lost its machine or hangs may always go. To stop a pod anyway, annotate it with restate-preflight/allow-stop=true.
 
 The guard runs in the Kubernetes cluster, and connects to the pods directly. Ctrl-C or SIGTERM stops it with exit code 0.`
   static override examples = [
@@ -35,6 +35,10 @@ The guard runs in the Kubernetes cluster, and connects to the pods directly. Ctr
       description: 'folder with tls.crt and tls.key of the webhook; read again when they change',
       helpValue: 'FOLDER',
       required: true,
+    }),
+    webhook: Flags.string({
+      description: 'ValidatingWebhookConfiguration of the guard; only calls to its paths have an effect',
+      helpValue: 'NAME',
     }),
     mode: Flags.option({
       description: 'with warn, requests get a warning instead of a denial (default: enforce)',
@@ -101,8 +105,10 @@ The guard runs in the Kubernetes cluster, and connects to the pods directly. Ctr
         singleNode: flags['single-node'] ?? 'deny',
         approvalTimeoutMs,
         settleMs,
+        webhook: flags.webhook,
+        usesChart: process.env['RESTATE_PREFLIGHT_HELM_RELEASE'] !== undefined,
       },
-      openCluster: await clusterOpener(settings, api, collectors),
+      ...(await clusterOpener(settings, api, collectors)),
       api,
       checks: plan.planned,
       tool: this.tool,

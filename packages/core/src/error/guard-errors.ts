@@ -28,4 +28,12 @@ export const guardErrors = {
     meaning: 'The webhook of the guard was called with something else than an AdmissionReview of version v1.',
     fix: ['Set admissionReviewVersions of the webhook to [v1].'],
   },
+  RP1275: {
+    title: 'unknown caller of the guard',
+    meaning:
+      'The guard was called at a path that its ValidatingWebhookConfiguration does not have, so the caller may not be the API server.',
+    fix: [
+      'If kubectl shows this error, set --webhook to the name of the configuration that calls the guard.',
+    ],
+  },
 } as const satisfies Readonly<Record<`RP${number}`, ErrorDefinition>>

@@ -22,6 +22,8 @@ export interface Member {
   /** Whether the node is in nodes_config. */
   readonly isRegistered: boolean
   readonly state: NodeState
+  /** The reason for that state. */
+  readonly because: string
   /** The version of Restate that it has registered; null if none. */
   readonly version: string | null
 }
@@ -43,6 +45,7 @@ const membershipIn = (snapshot: Snapshot): Membership => {
     address,
     isRegistered: registered,
     state: states.get(key)?.state ?? 'unreachable',
+    because: states.get(key)?.because ?? 'it was not checked',
     version: entries.find((entry) => entry.id === id)?.binaryVersion ?? null,
   }))
   return { state, because, nodes }

@@ -1,8 +1,9 @@
 import type { ErrorRecord } from '@restate-preflight/core'
 import { toErrorRecord } from '@restate-preflight/core/host'
 import type { Admission, AdmissionRequest } from './admission.ts'
+import { callerCheck } from './callers.ts'
 import { attemptIn } from './change.ts'
-import { decide, type Decision, entryFor } from './decide.ts'
+import { decide, decideFromRequest, type Decision, entryFor } from './decide.ts'
 import { eventRecorder } from './events.ts'
 import type { Guard } from './guard.ts'
 import type { GuardMetrics } from './metrics.ts'
@@ -18,13 +19,14 @@ export interface Observers {
 
 /** Answers requests of the API server. Disposing waits until all decisions are recorded. */
 export interface Admitter extends AsyncDisposable {
-  readonly admit: (request: AdmissionRequest, deadlineMs: number) => Promise<Admission>
+  readonly admit: (request: AdmissionRequest, deadlineMs: number, path: string) => Promise<Admission>
 }
 
 const recordTimeoutMs = 5_000
 
 export const admitter = (guard: Guard, { metrics, log, onError }: Observers): Admitter => {
   const recordEvent = eventRecorder(guard)
+  const checkCaller = callerCheck(guard)
   const recording = new Set<Promise<void>>()
   /** The answer must not wait for these writes. */
   const later = (write: Promise<unknown>): void => {
@@ -48,22 +50,32 @@ export const admitter = (guard: Guard, { metrics, log, onError }: Observers): Ad
     }
   }
   return {
-    admit: async (request, deadlineMs) => {
+    admit: async (request, deadlineMs, path) => {
       const attempt = attemptIn(request, guard.settings)
+      if (attempt === null) return admissionOf(null)
       const startedMs = guard.clock.now()
-      const decision = attempt && (await decide(guard, attempt, request, AbortSignal.timeout(deadlineMs)))
-      if (decision === null) return { isAllowed: true, warning: null }
-      record(decision, guard.clock.now() - startedMs)
-      const { result, message } = decision
-      if (result === 'denied') return { isAllowed: false, message }
-      if (result === 'warned')
-        return { isAllowed: true, warning: `restate-preflight would deny this. ${message}` }
-      // Without it, a dry run looks the same if the guard is not reached.
-      return {
-        isAllowed: true,
-        warning: decision.attempt.isDryRun ? `restate-preflight allows this. ${message}` : null,
+      const signal = AbortSignal.timeout(deadlineMs)
+      try {
+        await checkCaller(path)
+      } catch (thrown) {
+        // An HTTP error would let the pod go if the caller is the API server after all.
+        onError(toErrorRecord(thrown))
+        return admissionOf(decideFromRequest(guard.settings, attempt, request, thrown))
       }
+      const decision = await decide(guard, attempt, request, signal)
+      if (decision !== null) record(decision, guard.clock.now() - startedMs)
+      return admissionOf(decision)
     },
     [Symbol.asyncDispose]: async () => void (await Promise.all(recording)),
   }
+}
+
+const admissionOf = (decision: Decision | null): Admission => {
+  if (decision === null) return { isAllowed: true, warning: null }
+  const { result, message, attempt } = decision
+  if (result === 'denied') return { isAllowed: false, message }
+  if (result === 'warned')
+    return { isAllowed: true, warning: `restate-preflight would deny this. ${message}` }
+  // Without it, a dry run looks the same if the guard is not reached.
+  return { isAllowed: true, warning: attempt.isDryRun ? `restate-preflight allows this. ${message}` : null }
 }

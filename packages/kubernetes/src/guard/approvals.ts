@@ -1,8 +1,9 @@
 import type { Membership } from '@restate-preflight/engine'
+import type { RestatePod } from '../restate-pods.ts'
 import type { GuardSettings } from './guard.ts'
 import type { Objects } from './objects.ts'
 import { nodeOf } from './pod-nodes.ts'
-import type { Entry } from './state.ts'
+import type { Entry, State } from './state.ts'
 import { isReplica } from './stateful-set.ts'
 
 /** The API server ends a request after 34 s. A pod that is not terminating by then stays, for example because another webhook objected. */
@@ -33,6 +34,15 @@ export const approvalAfter = (approval: Entry, facts: ApprovalFacts): Entry | nu
   if (node?.state !== 'serving') return notServing
   // Restate now moves leaders and logs back in bursts, and `can-i` can say yes between two of them.
   return readAtMs - Date.parse(servesAt) < settings.settleMs ? { ...approval, servesAt } : null
+}
+
+/** A decision rests on reads that are about this old anyway. */
+const repeatMs = 10_000
+
+/** Whether the pod has the latest approval, and got it seconds ago. */
+export const isJustApproved = ({ uid }: RestatePod, { approvals }: State, nowMs: number): boolean => {
+  const last = approvals.at(-1)
+  return last?.uid === uid && Math.abs(nowMs - Date.parse(last.at)) < repeatMs
 }
 
 /** The names of the pods that count as down, even if their nodes still answer. */

@@ -54,26 +54,43 @@ const operations: ReadonlyMap<string, Change['operation']> = new Map([
 ] as const)
 
 /**
- * The objects of an attempt. An eviction does not contain its pod, nor a scale its StatefulSet. Null if the object does not exist or is not
- * a pod of Restate.
+ * The objects of an attempt, as the API server has them. The request only contributes what it wants to change. Null if the object does not
+ * exist or is not a pod of Restate.
  * @throws PreflightError RP2501 to RP2504.
  */
 export const readChange = async (
   guard: Guard,
   { operation, name, user }: Attempt,
-  { subResource, namespace, object, oldObject }: AdmissionRequest,
+  { subResource, object }: AdmissionRequest,
   signal: AbortSignal,
 ): Promise<Change | null> => {
   if (operation === 'scale-down') {
-    if (subResource !== 'scale') return { operation, user, before: oldObject ?? {}, after: object ?? {} }
-    const live = await getStatefulSet(guard, signal)
-    return live && { operation, user, before: scaled(oldObject, live), after: scaled(object, live) }
+    const before = await getStatefulSet(guard, signal)
+    if (before === null) return null
+    return {
+      operation,
+      user,
+      before,
+      after: subResource === 'scale' ? scaled(object, before) : (object ?? {}),
+    }
   }
-  const found: V1Pod | null | undefined =
-    operation === 'deletion'
-      ? oldObject
-      : await getObject<V1Pod>(guard.api, { resource: 'pods', namespace: namespace ?? '', name, signal })
+  const { namespace } = guard.settings
+  const found = await getObject<V1Pod>(guard.api, { resource: 'pods', namespace, name, signal })
   const pod = restatePodOf(found ?? {})
+  return pod === undefined ? null : { operation, user, pod }
+}
+
+/**
+ * The objects that the request itself contains. They are enough for an answer, but the guard never acts on them. Null if it has none: an
+ * eviction does not contain its pod, nor a scale its StatefulSet.
+ */
+export const claimedChange = (
+  { operation, user }: Attempt,
+  { subResource, object, oldObject }: AdmissionRequest,
+): Change | null => {
+  if (operation === 'scale-down')
+    return subResource === 'scale' ? null : { operation, user, before: oldObject ?? {}, after: object ?? {} }
+  const pod = restatePodOf(oldObject ?? {})
   return pod === undefined ? null : { operation, user, pod }
 }
 

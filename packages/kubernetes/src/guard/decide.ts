@@ -2,18 +2,19 @@ import type { ErrorRecord } from '@restate-preflight/core'
 import { toErrorRecord } from '@restate-preflight/core/host'
 import type { RestatePod } from '../restate-pods.ts'
 import type { AdmissionRequest } from './admission.ts'
-import { type Attempt, type Change, readChange } from './change.ts'
-import type { Guard } from './guard.ts'
-import { judge } from './judge.ts'
+import { isJustApproved } from './approvals.ts'
+import { type Attempt, type Change, claimedChange, readChange } from './change.ts'
+import type { Guard, GuardSettings } from './guard.ts'
+import { judge, judgeAlone } from './judge.ts'
 import { readObjects } from './objects.ts'
 import { type Entry, type State, withApproval } from './state.ts'
 import { changeState } from './state-store.ts'
-import { deniedByError, type Verdict } from './verdict.ts'
+import { deniedByError, type Verdict, withOverrides } from './verdict.ts'
 
 /** The result of an attempt. */
 export interface Decision extends Verdict {
   readonly attempt: Attempt
-  /** Null if its object could not be read. */
+  /** Null if its object was not read. */
   readonly change: Change | null
   /** `warned` is a denial in the mode `warn`, which lets the change through. */
   readonly result: 'allowed' | 'denied' | 'warned'
@@ -31,28 +32,47 @@ export const decide = async (
   request: AdmissionRequest,
   signal: AbortSignal,
 ): Promise<Decision | null> => {
-  const errors: ErrorRecord[] = []
+  const claimed = claimedChange(attempt, request)
+  const exemption = claimed && judgeAlone(claimed)
+  if (exemption?.outcome === 'exempt')
+    return { ...exemption, attempt, change: null, result: 'allowed', errors: [] }
   let change: Change | null = null
-  let verdict: Verdict
+  let decision: Decision
   try {
     change = await readChange(guard, attempt, request, signal)
     if (change === null) return null
-    verdict = await judgeInTurn(guard, change, attempt, signal)
+    const verdict = await judgeInTurn(guard, change, attempt, signal)
+    decision = { ...verdict, attempt, change, result: resultOf(verdict, guard.settings), errors: [] }
   } catch (thrown) {
-    const error = toErrorRecord(thrown)
-    errors.push(error)
-    verdict = { ...deniedByError(error, attempt.operation), rule: 'error' }
+    decision = { ...decideFromRequest(guard.settings, attempt, request, thrown), change }
   }
-  const whenDenied = guard.settings.mode === 'warn' ? 'warned' : 'denied'
-  const result = verdict.outcome === 'denied' ? whenDenied : 'allowed'
   const pod = podToRemember(change, attempt)
-  if (pod !== null && (verdict.outcome === 'anyway' || result === 'warned')) {
-    const approve = (state: State) => withApproval(state, entryFor(guard, pod))
-    await changeState(guard, approve, signal.aborted ? AbortSignal.timeout(lastWriteMs) : signal).catch(
-      (thrown: unknown) => errors.push(toErrorRecord(thrown)),
-    )
-  }
-  return { ...verdict, attempt, change, result, errors }
+  if (pod === null || (decision.outcome !== 'anyway' && decision.result !== 'warned')) return decision
+  const approve = (state: State) =>
+    isJustApproved(pod, state, guard.clock.now()) ? null : withApproval(state, entryFor(guard, pod))
+  return changeState(guard, approve, signal.aborted ? AbortSignal.timeout(lastWriteMs) : signal).then(
+    () => decision,
+    (thrown: unknown) => ({ ...decision, errors: [...decision.errors, toErrorRecord(thrown)] }),
+  )
+}
+
+/** Decides after an error, without a read or write. What the request shows to be involuntary or overridden is still allowed. */
+export const decideFromRequest = (
+  settings: GuardSettings,
+  attempt: Attempt,
+  request: AdmissionRequest,
+  thrown: unknown,
+): Decision => {
+  const error = toErrorRecord(thrown)
+  const claimed = claimedChange(attempt, request)
+  const held = attempt.operation === 'scale-down' ? { replicas: undefined } : 'pod'
+  const verdict = (claimed && judgeAlone(claimed)) ?? withOverrides(deniedByError(error), held, settings)
+  return { ...verdict, attempt, change: null, result: resultOf(verdict, settings), errors: [error] }
+}
+
+const resultOf = ({ outcome }: Verdict, { mode }: GuardSettings): Decision['result'] => {
+  if (outcome !== 'denied') return 'allowed'
+  return mode === 'warn' ? 'warned' : 'denied'
 }
 
 /** A part of the time between our deadline and the timeout of the webhook. */

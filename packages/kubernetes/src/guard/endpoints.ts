@@ -25,14 +25,15 @@ export interface Endpoint {
 /** The API server accepts objects of 3 MiB, and an update contains two. */
 const maxBodyBytes = 8 << 20
 
-/** Answers the API server at `/validate`. */
+/** Answers the API server at `/validate`, and at all paths below it. */
 export const webhookListener = (
-  admit: (request: AdmissionRequest, deadlineMs: number) => Promise<Admission>,
+  admit: (request: AdmissionRequest, deadlineMs: number, path: string) => Promise<Admission>,
 ): RequestListener => {
   const app = new Hono()
-  app.post('/validate', bodyLimit({ maxSize: maxBodyBytes }), async (context) => {
+  app.post('/validate/*', bodyLimit({ maxSize: maxBodyBytes }), async (context) => {
     const request = requestIn(await context.req.json().catch(() => null))
-    return context.json(reviewOf(request, await admit(request, deadlineFor(context.req.query('timeout')))))
+    const deadlineMs = deadlineFor(context.req.query('timeout'))
+    return context.json(reviewOf(request, await admit(request, deadlineMs, context.req.path)))
   })
   app.onError((error, context) => {
     if (error instanceof HTTPException) return error.getResponse()

@@ -13,7 +13,8 @@ export const eventRecorder = ({ api, settings: { namespace }, clock }: Guard) =>
     const nowMs = clock.now()
     for (const [key, atMs] of recent) if (nowMs - atMs >= repeatAfterMs) recent.delete(key)
     const event = eventOf(decision, namespace)
-    const key = JSON.stringify(event)
+    // Measured times differ between two decisions that are otherwise the same.
+    const key = JSON.stringify(event).replaceAll(/\d+ ms/g, '')
     if (recent.has(key)) return
     recent.set(key, nowMs)
     const at = new Date(nowMs)

@@ -4,7 +4,7 @@ import { annotations, type Guard } from './guard.ts'
 import { judge } from './judge.ts'
 import { type Objects, readObjects } from './objects.ts'
 import { fabricAddressesOf } from './pod-nodes.ts'
-import { type Entry, type State, type Updates, withUpdates } from './state.ts'
+import { type Entry, type State, type Updates, withUpdates, withWaiting } from './state.ts'
 import { changeState, readState } from './state-store.ts'
 import { wantsToDelete } from './stateful-set.ts'
 
@@ -17,7 +17,7 @@ export interface FollowUp {
 
 /**
  * Forgets approvals that have ended, and makes the StatefulSet controller repeat a denied deletion that would now be allowed. By itself, the
- * controller doubles its pause after each denial, up to 16 minutes. Every replica does this, from the shared state alone.
+ * controller doubles its pause after each denial, up to 16 minutes. Every replica does this, and only one annotates the pod.
  * @throws PreflightError if Kubernetes cannot be read or written.
  */
 export const followUp = async (guard: Guard, signal: AbortSignal): Promise<FollowUp> => {
@@ -37,6 +37,7 @@ export const followUp = async (guard: Guard, signal: AbortSignal): Promise<Follo
   return { state: withUpdates(objects.state, updates), retried }
 }
 
+const restoreMs = 5_000
 const shortestPauseMs = 2_000
 const longestPauseMs = 15_000
 
@@ -49,10 +50,11 @@ export const pauseAfter = ({ waiting }: State, nowMs: number): number => {
 
 const retryIfAllowed = async (
   guard: Guard,
-  { uid }: Entry,
+  entry: Entry,
   objects: Objects,
   signal: AbortSignal,
 ): Promise<'retried' | 'denied' | 'not-wanted'> => {
+  const { uid, at } = entry
   const { statefulSet, pods } = objects
   const pod = pods.find((one) => one.uid === uid && !one.terminating)
   if (pod === undefined || statefulSet === null || !wantsToDelete(statefulSet, pod.object))
@@ -64,16 +66,30 @@ const retryIfAllowed = async (
     signal,
   )
   if (outcome === 'denied' && guard.settings.mode === 'enforce') return 'denied'
-  await guard.api.request({
-    verb: 'patch',
-    resource: 'pods',
-    namespace: guard.settings.namespace,
-    name: pod.name,
-    body: { metadata: { annotations: { [annotations.retryAt]: new Date(guard.clock.now()).toISOString() } } },
-    signal,
-  })
+  // Only the replica that removes the entry annotates. Each change of the pod makes the API server repeat an admission that is under way.
+  const claim = (state: State) =>
+    state.waiting.some((one) => one.uid === uid && one.at === at)
+      ? withUpdates(state, { waiting: [[entry, null]], approvals: [] })
+      : null
+  if (!(await changeState(guard, claim, signal))) return 'not-wanted'
+  try {
+    await annotate(guard, pod.name, signal)
+  } catch (error) {
+    await changeState(guard, (state) => withWaiting(state, entry), AbortSignal.timeout(restoreMs))
+    throw error
+  }
   return 'retried'
 }
+
+const annotate = ({ api, settings, clock }: Guard, name: string, signal: AbortSignal): Promise<unknown> =>
+  api.request({
+    verb: 'patch',
+    resource: 'pods',
+    namespace: settings.namespace,
+    name,
+    body: { metadata: { annotations: { [annotations.retryAt]: new Date(clock.now()).toISOString() } } },
+    signal,
+  })
 
 /** Restate is only read if a new pod runs in place of an approved one. */
 const changedApprovals = async (

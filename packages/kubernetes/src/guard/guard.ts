@@ -1,3 +1,4 @@
+import type { ErrorRecord } from '@restate-preflight/core'
 import type { Clock, PlannedCheck, CanIReport, SnapshotSource } from '@restate-preflight/engine'
 import type { KubernetesApi } from '../api.ts'
 
@@ -15,7 +16,14 @@ export interface GuardSettings {
   readonly approvalTimeoutMs: number
   /** How long the node of an approved pod must serve again before it counts, in milliseconds. */
   readonly settleMs: number
+  /** The name of the ValidatingWebhookConfiguration. Without it, every caller counts as the API server. */
+  readonly webhook?: string | undefined
+  /** Whether the Helm chart runs the guard, so that its users set values instead of flags. */
+  readonly usesChart: boolean
 }
+
+/** What a node replies when it is asked for its identity. */
+export type NodeReply = { readonly hasJoined: boolean } | { readonly error: ErrorRecord }
 
 /** Everything that a decision needs. */
 export interface Guard {
@@ -23,6 +31,8 @@ export interface Guard {
   readonly api: KubernetesApi
   /** Connects to the Restate cluster that has nodes at these fabric addresses. */
   readonly openCluster: (addresses: readonly string[]) => Promise<SnapshotSource & AsyncDisposable>
+  /** Asks only the node at this fabric address, so that no other node can delay the reply. */
+  readonly askNode: (address: string, signal: AbortSignal) => Promise<NodeReply>
   /** The checks that can forbid stopping any node. */
   readonly checks: readonly PlannedCheck[]
   readonly tool: CanIReport['tool']

@@ -1,13 +1,23 @@
 import { PreflightError } from '@restate-preflight/core'
-import { canI, readMembership } from '@restate-preflight/engine'
+import { canI, readMembership, type SnapshotSource } from '@restate-preflight/engine'
 import type { Change } from './change.ts'
 import type { Guard } from './guard.ts'
-import { upgradeBegunBy } from './image.ts'
+import { unjudgedIn, upgradeBegunBy } from './image.ts'
 import type { Objects } from './objects.ts'
 import { fabricAddressesOf } from './pod-nodes.ts'
-import { questionFor } from './question.ts'
-import { answerRules, changeRules, nodeRules, objectRules, type Rule, type WithObjects } from './rules.ts'
-import { allowed, type Verdict } from './verdict.ts'
+import { isRemoval, questionFor, type WithNodes } from './question.ts'
+import {
+  answerRules,
+  changeRules,
+  nodeRules,
+  objectRules,
+  ownNodeRules,
+  type Rule,
+  type WithObjects,
+} from './rules.ts'
+import { silentNodesIn } from './silent-nodes.ts'
+import { allowed, type Verdict, withOverrides } from './verdict.ts'
+import { whyNotWorking } from './voluntary.ts'
 
 /** A verdict, and the objects that it rests on; null if it needed none. */
 export interface Judgement extends Verdict {
@@ -25,28 +35,48 @@ export const judge = async (
   readObjects: () => Promise<Objects>,
   signal: AbortSignal,
 ): Promise<Judgement> => {
-  const early = firstVerdict(changeRules, change)
+  const early =
+    judgeAlone(change) ??
+    firstVerdict(ownNodeRules, 'pod' in change ? await whyNotWorking(guard, change.pod, signal) : null)
   if (early !== null) return { ...early, objects: null }
   const objects = await readObjects()
   const seen = { ...objects, change, settings: guard.settings }
-  return { ...(firstVerdict(objectRules, seen) ?? (await askRestate(guard, seen, signal))), objects }
+  const verdict = firstVerdict(objectRules, seen) ?? (await askRestate(guard, seen, signal))
+  const wanted = change.operation === 'scale-down' ? change.after : objects.statefulSet
+  const held = isRemoval(change, objects) ? { replicas: wanted?.spec?.replicas } : 'pod'
+  return { ...withOverrides(verdict, held, guard.settings), objects }
 }
+
+/** The verdict that needs no read; null if there is none. It is never a denial. */
+export const judgeAlone = (change: Change): Verdict | null => firstVerdict(changeRules, change)
 
 const askRestate = async (
   guard: Omit<Guard, 'api'>,
   known: WithObjects,
   signal: AbortSignal,
 ): Promise<Verdict> => {
-  const { tool, checks, clock, settings } = guard
   await using source = await guard.openCluster(fabricAddressesOf(known.pods))
-  const seen = { ...known, membership: await readMembership({ source, clock, signal }) }
-  throwIfLate(signal)
-  const byNodes = firstVerdict(nodeRules, seen)
-  if (byNodes !== null) return byNodes
+  const seen = { ...known, membership: await readMembership({ source, clock: guard.clock, signal }) }
+  const silent = silentNodesIn(seen.membership)
+  throwIfLate(signal, silent)
+  const verdict = firstVerdict(nodeRules, seen) ?? (await askCanI(guard, source, seen, signal))
+  throwIfLate(signal, silent)
+  return verdict.outcome === 'denied'
+    ? { ...verdict, message: [verdict.message, ...silent].join(' ') }
+    : verdict
+}
+
+const askCanI = async (
+  { tool, checks, clock, settings }: Omit<Guard, 'api'>,
+  source: SnapshotSource,
+  seen: WithNodes,
+  signal: AbortSignal,
+): Promise<Verdict> => {
   const question = questionFor(seen)
   const { step, nodes: names, alreadyDown } = question
   const downtimeMs = step === 'restart' ? settings.approvalTimeoutMs : undefined
-  const { report } = await canI({
+  const to = upgradeBegunBy(seen)
+  const { report, snapshot } = await canI({
     tool,
     source,
     checks,
@@ -54,14 +84,14 @@ const askRestate = async (
     signal,
     step,
     nodes: { names },
-    to: upgradeBegunBy(seen),
+    to,
     alreadyDown,
     downtimeMs,
   })
-  throwIfLate(signal)
+  const unjudged = to === undefined ? [] : unjudgedIn(snapshot, to)
   return (
     firstVerdict(answerRules, { ...seen, question, report }) ?? {
-      ...allowed('safe', report.because),
+      ...allowed('safe', report.because, ...unjudged),
       rule: 'can-i',
     }
   )
@@ -76,7 +106,7 @@ const firstVerdict = <Seen>(rules: readonly Rule<Seen>[], seen: Seen): Verdict |
 }
 
 /** A read that was cut short shows nodes as silent that may work. */
-const throwIfLate = ({ aborted }: AbortSignal): void => {
-  if (aborted)
-    throw new PreflightError('RP1272', 'the cluster could not be read within the timeout of the webhook')
+const throwIfLate = ({ aborted }: AbortSignal, silent: readonly string[]): void => {
+  const late = 'the cluster could not be read within the timeout of the webhook.'
+  if (aborted) throw new PreflightError('RP1272', [late, ...silent].join(' '))
 }

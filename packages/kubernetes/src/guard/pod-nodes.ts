@@ -33,8 +33,13 @@ export const podNamesIn = ({ pods, membership }: PodsAndNodes): readonly string[
 export const fabricAddressesOf = (pods: readonly RestatePod[]): readonly string[] =>
   pods.filter(({ running }) => running).flatMap((pod) => fabricAddressOf(pod) ?? [])
 
-const fabricAddressOf = ({ advertisedAddress, ip, fabricPort }: RestatePod): string | null =>
-  advertisedAddress ?? (ip === null ? null : `http://${ip.includes(':') ? `[${ip}]` : ip}:${fabricPort}`)
+/** Null if the pod has no address yet. A configuration that is being rolled back may advertise an invalid one. */
+export const fabricAddressOf = ({ advertisedAddress, ip, fabricPort }: RestatePod): string | null =>
+  validAddress(advertisedAddress) ??
+  (ip === null ? null : `http://${ip.includes(':') ? `[${ip}]` : ip}:${fabricPort}`)
+
+const validAddress = (text: string | null): string | null =>
+  text !== null && /^https?:\/\/[^/@]+\/?$/.test(text) && URL.canParse(text) ? text : null
 
 /** `restate-0` of `http://restate-0.restate-cluster:5122`. */
 const hostLabelOf = ({ address }: Member): string => URL.parse(address)?.hostname.split('.')[0] ?? ''

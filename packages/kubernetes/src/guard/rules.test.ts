@@ -1,74 +1,29 @@
 import type { V1PodDisruptionBudget } from '@kubernetes/client-node'
 import { facts } from '@restate-preflight/core'
 import { storedCalls } from '@restate-preflight/core/host'
-import {
-  addressOf,
-  clusterBuilder,
-  type ClusterBuilder,
-  unprovisionedBuilder,
-} from '@restate-preflight/testkit'
+import { addressOf, clusterBuilder, unprovisionedBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
+import { entry, lost, nowMs, pod, podWithStatus, statefulSet } from '../../test/guard-objects.ts'
 import {
-  entry,
-  nowMs,
-  pod,
-  podWithImage,
-  settings,
-  statefulSet,
-  statefulSetWithImage,
-} from '../../test/guard-objects.ts'
-import type { RestatePod } from '../restate-pods.ts'
-import type { Change } from './change.ts'
-import type { GuardSettings } from './guard.ts'
-import { judge } from './judge.ts'
-import type { Objects } from './objects.ts'
-import { answerRules, changeRules, nodeRules, objectRules } from './rules.ts'
-import { emptyState, type Entry } from './state.ts'
+  alone,
+  cluster,
+  degraded,
+  evict,
+  forbidden,
+  hangs,
+  nothingAnswers,
+  official,
+  remove,
+  rollout,
+  scale,
+  type Scene,
+  supported,
+  tooOld,
+  verdictIn,
+} from '../../test/guard-scenes.ts'
+import { answerRules, changeRules, nodeRules, objectRules, ownNodeRules } from './rules.ts'
+import type { Entry } from './state.ts'
 
-const cluster = (nodes = 3) =>
-  clusterBuilder({ nodes, names: Array.from({ length: nodes }, (_, ordinal) => `restate-${ordinal}`) })
-
-const evict = (own: RestatePod = pod(0)): Change => ({ operation: 'eviction', user: 'dev', pod: own })
-const remove = (own: RestatePod = pod(0), user = 'dev'): Change => ({ operation: 'deletion', user, pod: own })
-const scale = (from: number, to: number, annotations = {}): Change => ({
-  operation: 'scale-down',
-  user: 'dev',
-  before: statefulSet(from),
-  after: statefulSet(to, { annotations }),
-})
-
-interface Scene extends Partial<Objects> {
-  readonly change?: Change
-  readonly restate?: ClusterBuilder
-  readonly approvals?: readonly Entry[]
-  readonly settings?: Partial<GuardSettings>
-  readonly signal?: AbortSignal
-}
-
-/** By default, restate-0 of three healthy nodes is evicted. */
-const verdictIn = ({ change = evict(), restate = cluster(), approvals = [], ...scene }: Scene) => {
-  let clockMs = nowMs
-  const objects: Objects = {
-    readAtMs: nowMs,
-    state: { ...emptyState, approvals },
-    isNamespaceDeleted: false,
-    statefulSet: statefulSet(),
-    pods: [pod(0), pod(1), pod(2)],
-    budgets: [],
-    ...scene,
-  }
-  const source = { live: true, collect: async () => restate.build(), [Symbol.asyncDispose]: async () => {} }
-  const guard = {
-    settings: { ...settings, ...scene.settings },
-    openCluster: async () => source,
-    checks: [],
-    tool: { name: 'restate-preflight', version: '0.0.0' },
-    clock: { now: () => clockMs, random: () => 0, sleep: async (ms: number) => void (clockMs += ms) },
-  }
-  return judge(guard, change, async () => objects, scene.signal ?? new AbortController().signal)
-}
-
-const degraded = cluster().down('N3')
 const terminating = { deletionTimestamp: new Date(nowMs) }
 const second = { uid: 'second' }
 const served = (seconds: number): Entry => ({ ...entry(1, 100), servesAt: entry(1, seconds).at })
@@ -79,10 +34,7 @@ const budget = (disruptionsAllowed: number, app = 'restate'): V1PodDisruptionBud
   spec: { selector: { matchLabels: { app } } },
   status: { disruptionsAllowed, currentHealthy: 3, desiredHealthy: 2, expectedPods: 3 },
 })
-const alone = { restate: cluster(1), pods: [pod(0)], statefulSet: statefulSet(1) }
 const addressed = [0, 1, 2].map((n) => ({ ...pod(n), advertisedAddress: addressOf(n + 1) }))
-const nothingAnswers = [1, 2, 3].reduce((builder, id) => builder.down(addressOf(id)), unprovisionedBuilder())
-
 /** A fourth node that has nothing and gets nothing. */
 const drained = cluster()
   .change(facts.nodesConfiguration, (configuration) => ({
@@ -104,21 +56,6 @@ const drained = cluster()
     { key: 'N4', id: 4, name: 'restate-3', address: addressOf(4), registered: true },
   ])
 
-/** The nodes run these versions, restate-0 has the image `from`, and the StatefulSet has the image `to`. */
-const rollout = (versions: readonly string[], from: string, to: string, partition = 0): Scene => ({
-  change: remove(podWithImage(0, from)),
-  statefulSet: statefulSetWithImage(to, partition),
-  restate: cluster().change(facts.nodesConfiguration, (configuration) => ({
-    ...configuration,
-    nodes: configuration.nodes.map((node, index) => ({
-      ...node,
-      binaryVersion: versions[index] ?? versions[0] ?? null,
-    })),
-  })),
-})
-const official = (tag: string) => `registry.example/restatedev/restate:${tag}`
-const tooOld = (from: string, to: string, partition = 0) => rollout(['1.7.2'], from, to, partition)
-const forbidden = tooOld(official('1.7.2'), official('1.8.1'))
 const withOldCall = (scene: Scene): Scene => ({
   ...scene,
   restate: (scene.restate ?? cluster()).set(storedCalls, {
@@ -126,8 +63,6 @@ const withOldCall = (scene: Scene): Scene => ({
     unmigrated: { total: 1, largest: 1 },
   }),
 })
-const supported = () => rollout(['1.7.12'], official('1.7.12'), official('1.8.1'))
-
 const table: readonly (readonly [title: string, Scene, verdict: string])[] = [
   ['an eviction in a healthy cluster', {}, 'safe by can-i'],
   ['a deletion in a healthy cluster', { change: remove() }, 'safe by can-i'],
@@ -182,6 +117,12 @@ const table: readonly (readonly [title: string, Scene, verdict: string])[] = [
     'anyway by not-running',
   ],
   [
+    'its machine is lost',
+    { change: evict(podWithStatus(lost)), restate: degraded },
+    'anyway by machine-lost',
+  ],
+  ['its node hangs', { replies: [hangs], restate: degraded }, 'anyway by not-working'],
+  [
     'the pod is only not Ready',
     { change: evict({ ...pod(0), ready: false }), restate: degraded },
     'denied by can-i',
@@ -229,7 +170,9 @@ const table: readonly (readonly [title: string, Scene, verdict: string])[] = [
   ],
 
   ['another pod was just approved', { approvals: [entry(1)] }, 'denied by can-i'],
-  ['the same pod was just approved', { approvals: [entry(0)] }, 'safe by can-i'],
+  ['the same pod was just approved', { approvals: [entry(0, 9)] }, 'exempt by approved'],
+  ['the same pod was approved a while ago', { approvals: [entry(0, 10)] }, 'safe by can-i'],
+  ['another pod was approved after it', { approvals: [entry(0, 2), entry(1)] }, 'denied by can-i'],
   ['an approval was never used', { approvals: [entry(1, 45)] }, 'safe by can-i'],
   [
     'another pod is terminating without an approval',
@@ -298,6 +241,11 @@ const table: readonly (readonly [title: string, Scene, verdict: string])[] = [
     'anyway by not-provisioned',
   ],
   ['only other nodes wait to be provisioned', { restate: unprovisionedBuilder() }, 'denied by nodes-unread'],
+  [
+    'the metadata store has no quorum',
+    { restate: cluster().down('N2').down('N3').lose(facts.linearizableRead, 'N1', 'RP3001') },
+    'denied by metadata-unavailable',
+  ],
   ['no node answers', { restate: nothingAnswers }, 'denied by nodes-unread'],
   ['Restate runs in no pod', { change: scale(3, 2), pods: [] }, 'denied by nodes-unread'],
   ['the nodes have other names', { restate: clusterBuilder() }, 'denied by other-cluster'],
@@ -352,46 +300,13 @@ describe('the rules', () => {
   })
 
   it('all have a case', () => {
-    const names = [...changeRules, ...objectRules, ...nodeRules, ...answerRules].map(({ name }) => name)
+    const names = [...changeRules, ...ownNodeRules, ...objectRules, ...nodeRules, ...answerRules].map(
+      ({ name }) => name,
+    )
     expect(new Set(table.map(([, , verdict]) => verdict.split(' by ')[1]))).toEqual(new Set(names))
   })
 
   it('give no verdict on a read that was cut short', async () => {
     await expect(verdictIn({ signal: AbortSignal.abort() })).rejects.toMatchObject({ code: 'RP1272' })
   })
-})
-
-it.each<[string, Scene, string]>([
-  [
-    'an approved pod',
-    { approvals: [entry(1)] },
-    'Not now: the metadata store would lose its quorum (1 of 3 servers left, 2 needed). Waiting for restate-1 to restart and serve again.',
-  ],
-  [
-    'a node that is down',
-    { restate: degraded },
-    'No: the metadata store would lose its quorum (1 of 3 servers left, 2 needed). restate-2 (N3) is already down. To stop it anyway, annotate the pod with restate-preflight/allow-stop=true.',
-  ],
-  [
-    'an upgrade',
-    forbidden,
-    'No: restate-0 (N1), restate-1 (N2) and restate-2 (N3) run 1.7.2, and Restate 1.8.1 needs 1.7.3 or later on all nodes. Upgrade to 1.7.12 first. To end the rollout, set the previous image again. To stop it anyway, annotate the pod with restate-preflight/allow-stop=true.',
-  ],
-  [
-    'the only node',
-    alone,
-    'No: restate-0 (N1) is the only node. If calls can wait while it restarts, start the guard with --single-node allow. To stop it anyway, annotate the pod with restate-preflight/allow-stop=true.',
-  ],
-  [
-    'a scale-down',
-    { change: scale(4, 3), restate: cluster(4) },
-    'No: restate-3 (N4) still has replicas of 2 partitions. For the next steps, run `restate-preflight can-i remove restate-3 -n shop`. To scale down anyway, annotate the StatefulSet with restate-preflight/allow-replicas=REPLICAS.',
-  ],
-  [
-    'silent nodes',
-    { restate: nothingAnswers },
-    'Unknown: the nodes of the cluster are not known: no node answered. To stop it anyway, annotate the pod with restate-preflight/allow-stop=true.',
-  ],
-])('the denial for %s has the reason and what to do', async (_, scene, message) => {
-  await expect(verdictIn(scene)).resolves.toMatchObject({ message })
 })

@@ -1,5 +1,8 @@
 import type { V1StatefulSet } from '@kubernetes/client-node'
+import { isSilent } from '@restate-preflight/core/host'
 import type { CanIReport } from '@restate-preflight/engine'
+import { stateOf } from '../gateway/pod-view.ts'
+import { isJustApproved } from './approvals.ts'
 import { exhaustedBudget } from './budget.ts'
 import type { Change } from './change.ts'
 import { annotations } from './guard.ts'
@@ -13,7 +16,8 @@ import {
   type WithNodes,
 } from './question.ts'
 import { hasLostOwner, ordinalOf } from './stateful-set.ts'
-import { allowed, denied, deniedBy, type Judged, wayOut } from './verdict.ts'
+import { allowed, choose, denied, deniedBy, type Judged } from './verdict.ts'
+import { whyCleanedUp } from './voluntary.ts'
 
 export interface Rule<Seen> {
   readonly name: string
@@ -30,12 +34,6 @@ export interface WithAnswer extends WithNodes {
   readonly report: CanIReport
 }
 
-/** They only delete what has lost its namespace or its owner. By then, the guard may have lost its permissions. */
-const cleaners: ReadonlySet<string> = new Set([
-  'system:serviceaccount:kube-system:namespace-controller',
-  'system:serviceaccount:kube-system:generic-garbage-collector',
-])
-
 /** The rules that need only the changed object, and so also work if nothing else can be read. */
 export const changeRules: readonly Rule<Change>[] = [
   {
@@ -45,8 +43,10 @@ export const changeRules: readonly Rule<Change>[] = [
   },
   {
     name: 'cleanup',
-    judge: ({ user }) =>
-      cleaners.has(user) ? allowed('exempt', 'the namespace or the StatefulSet is being deleted') : null,
+    judge: (change) => {
+      const because = 'pod' in change ? whyCleanedUp(change.user, change.pod) : null
+      return because === null ? null : allowed('exempt', because)
+    },
   },
   {
     name: 'override',
@@ -62,6 +62,18 @@ export const changeRules: readonly Rule<Change>[] = [
     judge: (change) =>
       'pod' in change && !change.pod.running ? allowed('anyway', 'Restate does not run in the pod') : null,
   },
+  {
+    name: 'machine-lost',
+    judge: (change) =>
+      'pod' in change && stateOf(change.pod).status === 'NodeLost'
+        ? allowed('anyway', `the Kubernetes node ${change.pod.kubeNode} does not respond`)
+        : null,
+  },
+]
+
+/** The rules that need the node of the pod, and no other. They get the reason why it does not work. */
+export const ownNodeRules: readonly Rule<string | null>[] = [
+  { name: 'not-working', judge: (because) => (because === null ? null : allowed('anyway', because)) },
 ]
 
 /** The rules that need other objects of Kubernetes. */
@@ -81,15 +93,19 @@ export const objectRules: readonly Rule<WithObjects>[] = [
       isRemoval(seen.change, seen) && 'pod' in seen.change ? replicasAllowed(seen.statefulSet) : null,
   },
   {
+    // The API server asks again if the pod has changed while it waited for the answer.
+    name: 'approved',
+    judge: ({ change, state, readAtMs }) =>
+      'pod' in change && isJustApproved(change.pod, state, readAtMs)
+        ? allowed('exempt', 'the pod was just allowed to stop')
+        : null,
+  },
+  {
     name: 'nodes-unread',
-    judge: ({ change, pods }) =>
+    judge: ({ pods }) =>
       pods.some(({ running }) => running)
         ? null
-        : denied(
-            'unknown',
-            'Restate runs in no pod, so the cluster cannot be read',
-            wayOut(change.operation),
-          ),
+        : denied('unknown', 'Restate runs in no pod, so the cluster cannot be read'),
   },
 ]
 
@@ -105,9 +121,9 @@ export const nodeRules: readonly Rule<WithNodes>[] = [
   },
   {
     name: 'nodes-unread',
-    judge: ({ change, membership: { state, because, nodes } }) =>
+    judge: ({ membership: { state, because, nodes } }) =>
       state === 'split' || !nodes.some(({ isRegistered }) => isRegistered)
-        ? denied('unknown', `the nodes of the cluster are not known: ${because}`, wayOut(change.operation))
+        ? denied('unknown', `the nodes of the cluster are not known: ${because}`)
         : null,
   },
   {
@@ -116,9 +132,7 @@ export const nodeRules: readonly Rule<WithNodes>[] = [
       const { statefulSet } = seen.settings
       const own = podNamesIn(seen).filter((name) => ordinalOf(name, statefulSet) !== null)
       const because = `no node of the cluster has the name or address of a pod of ${statefulSet} (RP1273)`
-      return registeredIn(own, seen).length === 0
-        ? denied('unknown', because, wayOut(seen.change.operation))
-        : null
+      return registeredIn(own, seen).length === 0 ? denied('unknown', because) : null
     },
   },
   {
@@ -126,40 +140,41 @@ export const nodeRules: readonly Rule<WithNodes>[] = [
     judge: (seen) =>
       questionFor(seen).nodes.length === 0 ? allowed('anyway', 'no node of the cluster is affected') : null,
   },
+  {
+    // `can-i` has the same answer, but only after it has waited for the store once more, which takes the rest of the time.
+    name: 'metadata-unavailable',
+    judge: (seen) =>
+      seen.membership.state === 'metadata-unavailable' &&
+      leavingPods(seen).some((pod) => !isSilent(nodeOf(pod, seen)?.state))
+        ? denied('no', 'the metadata store does not answer, so a node that stops cannot join again')
+        : null,
+  },
 ]
 
 /** The rules that need the answer of `can-i`. If none of them objects, the change is safe. */
 export const answerRules: readonly Rule<WithAnswer>[] = [
   {
     name: 'upgrade',
-    judge: ({ change, report }) =>
+    judge: ({ report }) =>
       report.rule === 'version-unsupported'
-        ? denied(
-            'no',
-            report.because,
-            'To end the rollout, set the previous image again.',
-            wayOut(change.operation),
-          )
+        ? denied('no', report.because, 'To end the rollout, set the previous image again.')
         : null,
   },
   {
     name: 'single-node',
-    judge: ({ change, question, report }) =>
+    judge: ({ question, report, settings }) =>
       question.step === 'stop' && report.rule === 'only-node'
         ? denied(
             'no',
             report.because,
-            'If calls can wait while it restarts, start the guard with --single-node allow.',
-            wayOut(change.operation),
+            `If calls can wait while it restarts, ${choose('singleNode', 'allow', settings)}.`,
           )
         : null,
   },
   {
     name: 'can-i',
-    judge: ({ change, question, report, settings }) =>
-      report.answer === 'yes'
-        ? null
-        : deniedBy({ ...report, answer: report.answer }, question, change, settings),
+    judge: ({ question, report, settings }) =>
+      report.answer === 'yes' ? null : deniedBy({ ...report, answer: report.answer }, question, settings),
   },
   {
     // Kubernetes checks the budget after the webhook. A drain that keeps trying would renew its approval, and block all other pods.
@@ -167,7 +182,9 @@ export const answerRules: readonly Rule<WithAnswer>[] = [
     judge: ({ change, budgets, settings }) => {
       const isAsked = change.operation === 'eviction' && settings.mode === 'enforce'
       const budget = isAsked ? exhaustedBudget(budgets, change.pod.object) : null
-      return budget === null ? null : denied('not-now', `the disruption budget ${budget} allows no eviction`)
+      if (budget === null) return null
+      const override = 'To stop it anyway, delete the pod instead. A deletion ignores the budget.'
+      return { ...denied('not-now', `the disruption budget ${budget} allows no eviction`), override }
     },
   },
 ]

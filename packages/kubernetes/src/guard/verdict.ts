@@ -1,6 +1,5 @@
 import { type Answer, type ErrorRecord, list } from '@restate-preflight/core'
 import type { CanIReport } from '@restate-preflight/engine'
-import type { Change } from './change.ts'
 import { annotations, type GuardSettings } from './guard.ts'
 import type { Question } from './question.ts'
 
@@ -15,6 +14,10 @@ export interface Judged {
   readonly outcome: 'exempt' | 'anyway' | 'safe' | 'denied'
   /** Whole sentences. */
   readonly message: string
+  /** Whether a denial ends by itself. */
+  readonly isTemporary?: boolean
+  /** How to get past a denial, if the annotation of the pod is not the way. */
+  readonly override?: string
 }
 
 /** A decision, with the name of the rule that made it. */
@@ -24,13 +27,18 @@ export interface Verdict extends Judged {
 
 type Refusal = Exclude<Answer, 'yes'>
 
-export const allowed = (outcome: Exclude<Judged['outcome'], 'denied'>, because: string): Judged => ({
+export const allowed = (
+  outcome: Exclude<Judged['outcome'], 'denied'>,
+  because: string,
+  ...more: readonly string[]
+): Judged => ({
   outcome,
-  message: `Yes: ${sentence(because)}`,
+  message: [`Yes: ${sentence(because)}`, ...more].join(' '),
 })
 
 export const denied = (answer: Refusal, because: string, ...more: readonly string[]): Judged => ({
   outcome: 'denied',
+  isTemporary: answer === 'not-now',
   message: [`${headings[answer]}: ${sentence(because)}`, ...more].join(' '),
 })
 
@@ -38,30 +46,48 @@ export const denied = (answer: Refusal, because: string, ...more: readonly strin
 export const deniedBy = (
   { answer, rule, because, waitFor, notes }: CanIReport & { readonly answer: Refusal },
   { step, nodes, alreadyDown }: Question,
-  change: Change,
   { namespace }: GuardSettings,
 ): Judged => {
   if (step === 'remove') {
     const details = `For the next steps, run \`restate-preflight can-i remove ${nodes.join(' ')} -n ${namespace}\`.`
-    return denied(answer, because, details, wayOut('scale-down'))
+    return denied(answer, because, details)
   }
   const lacksOthers = rule === 'component-stops'
   // `can-i` cannot know that these nodes are about to come back.
   if (lacksOthers && alreadyDown.length > 0)
     return denied('not-now', because, `Waiting for ${list(alreadyDown)} to restart and serve again.`)
   if (answer === 'not-now') return denied(answer, because, ...waitFor.map((what) => `Waiting for ${what}.`))
-  return denied(answer, because, ...(lacksOthers ? notes : []), wayOut(change.operation))
+  return denied(answer, because, ...(lacksOthers ? notes : []))
 }
 
 /** The denial if a read or write has failed. */
-export const deniedByError = ({ code, message }: ErrorRecord, operation: Change['operation']): Judged =>
-  denied('unknown', `${message.replace(/\.$/, '')} (${code})`, wayOut(operation))
+export const deniedByError = ({ code, message }: ErrorRecord): Verdict => ({
+  ...denied('unknown', `${message.replace(/\.$/, '')} (${code})`),
+  rule: 'error',
+})
 
-/** How to override a denial that may last. */
-export const wayOut = (operation: Change['operation']): string =>
-  operation === 'scale-down'
-    ? `To scale down anyway, annotate the StatefulSet with ${annotations.allowReplicas}=REPLICAS.`
-    : `To stop it anyway, annotate the pod with ${annotations.allowStop}=true.`
+/** What a denial holds up: a pod, or a scale-down to a number of replicas, which may be unknown. */
+export type Held = 'pod' | { readonly replicas: number | undefined }
+
+/** Ends a denial with the ways to override it. All denials pass through here. */
+export const withOverrides = (verdict: Verdict, held: Held, settings: GuardSettings): Verdict => {
+  if (verdict.outcome !== 'denied') return verdict
+  const annotate =
+    held === 'pod'
+      ? `To stop it anyway, annotate the pod with ${annotations.allowStop}=true.`
+      : `To scale down anyway, annotate the StatefulSet with ${annotations.allowReplicas}=${held.replicas ?? 'REPLICAS'}.`
+  const forAll =
+    verdict.isTemporary === true || settings.mode === 'warn'
+      ? []
+      : [`To turn all denials into warnings, ${choose('mode', 'warn', settings)}.`]
+  return { ...verdict, message: [verdict.message, verdict.override ?? annotate, ...forAll].join(' ') }
+}
+
+const flags = { mode: '--mode', singleNode: '--single-node' } as const
+
+/** How the user changes a setting. */
+export const choose = (name: keyof typeof flags, value: string, { usesChart }: GuardSettings): string =>
+  usesChart ? `set the chart value guard.${name}=${value}` : `start the guard with ${flags[name]} ${value}`
 
 const headings = { no: 'No', 'not-now': 'Not now', unknown: 'Unknown' } as const
 

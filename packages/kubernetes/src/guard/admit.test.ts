@@ -1,0 +1,109 @@
+import type { V1Pod } from '@kubernetes/client-node'
+import { describe, expect, it } from 'vitest'
+import { guardApi } from '../../test/guard-api.ts'
+import { pod, podWithStatus, working } from '../../test/guard-objects.ts'
+import { degraded, guardIn, type Scene } from '../../test/guard-scenes.ts'
+import type { AdmissionRequest } from './admission.ts'
+import { admitter } from './admit.ts'
+import { guardMetrics } from './metrics.ts'
+
+const metrics = guardMetrics()
+const failed = podWithStatus({ ...working, phase: 'Failed' }).object
+const allowed = { isAllowed: true, warning: null }
+const deniedWith = (text: string) => ({ isAllowed: false, message: expect.stringContaining(text) as unknown })
+
+const deletion = (oldObject: V1Pod = pod(0).object, username = 'dev'): AdmissionRequest => ({
+  uid: '1',
+  operation: 'DELETE',
+  resource: { resource: 'pods' },
+  namespace: 'shop',
+  userInfo: { username },
+  oldObject: { ...oldObject },
+})
+
+const start = (scene: Scene = {}) => {
+  const kubernetes = guardApi()
+  const guard = guardIn({ ...scene, settings: { webhook: 'guard', ...scene.settings } })
+  const errors: string[] = []
+  const answering = admitter(
+    { ...guard, api: kubernetes.api },
+    { metrics, log: () => {}, onError: ({ code }) => errors.push(code) },
+  )
+  const ask = async (request = deletion(), path = '/validate/secret') => {
+    const admission = await answering.admit(request, 28_000, path)
+    await answering[Symbol.asyncDispose]()
+    return admission
+  }
+  const count = (kind: string) => kubernetes.requests.filter((one) => one === kind).length
+  return { ...kubernetes, errors, ask, count, clock: guard.clock }
+}
+
+describe('a caller with another path', () => {
+  it.each([
+    ['a denial', {}, deletion(), deniedWith('(RP1275). To stop it anyway')],
+    ['a yes for a pod that has ended', {}, deletion(failed), allowed],
+    ['a warning in the mode warn', { mode: 'warn' }, deletion(), { isAllowed: true }],
+  ] as const)('gets %s, and causes nothing else', async (_, settings, request, admission) => {
+    const { ask, requests, errors } = start({ settings })
+    expect(await ask(request, '/validate')).toMatchObject(admission)
+    expect([requests, errors]).toEqual([['get validatingwebhookconfigurations'], ['RP1275']])
+  })
+
+  it('shares one read with the calls that arrive with it', async () => {
+    const { ask, requests } = start()
+    await Promise.all(Array.from({ length: 50 }, (_, index) => ask(deletion(), `/validate/${index}`)))
+    expect(requests).toEqual(['get validatingwebhookconfigurations'])
+  })
+
+  it('is accepted as soon as the configuration has that path, and the old one ends', async () => {
+    const { ask, paths } = start()
+    await ask()
+    paths.clear()
+    paths.add('/validate/next')
+    expect([await ask(deletion(), '/validate/next'), await ask()]).toEqual([allowed, deniedWith('RP1275')])
+  })
+
+  it('is accepted without the name of a configuration', async () => {
+    expect(await start({ settings: { webhook: undefined } }).ask(deletion(), '/validate')).toEqual(allowed)
+  })
+})
+
+it('keeps the known path while the configuration cannot be read', async () => {
+  const { ask, failing, clock } = start()
+  await ask()
+  await clock.sleep(60_000, new AbortController().signal)
+  failing.add('get validatingwebhookconfigurations')
+  expect([await ask(), await ask(deletion(), '/validate')]).toEqual([allowed, deniedWith('RP2504')])
+})
+
+describe('the pod in a request', () => {
+  it('does not count if the API server has another one', async () => {
+    const { ask, state } = start({ restate: degraded })
+    expect(await ask(deletion(failed))).toEqual(deniedWith('No: '))
+    expect(state().approvals).toEqual([])
+  })
+
+  it('leaves no trace if it does not exist', async () => {
+    const { ask, requests } = start()
+    expect(await ask(deletion(pod(7).object))).toEqual(allowed)
+    expect(requests).toEqual(['get validatingwebhookconfigurations', 'get pods'])
+  })
+
+  it('may go if it has ended or is cleaned up, although pods cannot be read', async () => {
+    const { ask, failing, state } = start()
+    failing.add('get pods')
+    const byKubelet = deletion(pod(0).object, 'system:node:worker')
+    expect([await ask(deletion(failed)), await ask(byKubelet), await ask()]).toEqual([
+      allowed,
+      allowed,
+      deniedWith('(RP2504). To stop it anyway'),
+    ])
+    expect(state().approvals).toEqual([])
+  })
+})
+
+it('approves a pod once, however often the API server asks', async () => {
+  const { ask, state, count } = start()
+  expect([...(await Promise.all([ask(), ask()])), await ask()]).toEqual([allowed, allowed, allowed])
+  expect([state().sequence, count('create events')]).toEqual([1, 1])
+})

@@ -1,0 +1,66 @@
+/**
+ * The guard only delays the voluntary stop of a node that works. These functions find out whether a stop is one, without the other nodes.
+ * @packageDocumentation
+ */
+
+import { isSilence } from '@restate-preflight/core'
+import { errorKind } from '@restate-preflight/core/host'
+import type { RestatePod } from '../restate-pods.ts'
+import type { Guard, NodeReply } from './guard.ts'
+import { fabricAddressOf } from './pod-nodes.ts'
+import { causeAt } from './silent-nodes.ts'
+
+/** Why Kubernetes itself removes the pod; null if it does not. The guard may have lost its permissions by then, so this needs no read. */
+export const whyCleanedUp = (user: string, { object }: RestatePod): string | null => {
+  if (user.startsWith('system:node:')) return byKubelet
+  // Controllers do not always have accounts of their own, but they mark the pod before they delete it.
+  const mark = object.status?.conditions?.find(
+    ({ type, status }) => type === 'DisruptionTarget' && status === 'True',
+  )
+  return cleaners.get(user) ?? marks.get(mark?.reason) ?? null
+}
+
+const byKubelet = 'the kubelet removes the pod'
+const byTaint = 'Kubernetes evicts the pod because of a taint'
+const byCollector = 'Kubernetes removes a pod that has ended or lost its machine'
+
+const cleaners: ReadonlyMap<string, string> = new Map([
+  ['system:serviceaccount:kube-system:namespace-controller', 'the namespace is being deleted'],
+  ['system:serviceaccount:kube-system:generic-garbage-collector', 'the StatefulSet is being deleted'],
+  ['system:serviceaccount:kube-system:pod-garbage-collector', byCollector],
+  ['system:serviceaccount:kube-system:node-controller', byTaint],
+])
+
+/** Evictions and preemptions have other reasons. Both can wait. */
+const marks: ReadonlyMap<string | undefined, string> = new Map([
+  ['DeletionByPodGC', byCollector],
+  ['DeletionByTaintManager', byTaint],
+  ['DeletionByDeviceTaintManager', byTaint],
+  ['TerminationByKubelet', byKubelet],
+])
+
+/** Why the node in a running pod does not work; null if it may. One timeout can be a pause of the guard itself, so it asks twice. */
+export const whyNotWorking = async (
+  { askNode }: Pick<Guard, 'askNode'>,
+  pod: RestatePod,
+  signal: AbortSignal,
+): Promise<string | null> => {
+  const address = fabricAddressOf(pod)
+  if (address === null) return null
+  const ask = async () => faultIn(await askNode(address, signal), pod, address)
+  const fault = (await ask()) && (await ask())
+  return signal.aborted ? null : fault
+}
+
+/** A network policy can make a working node look unreachable. So unless it has accepted the connection, the kubelet must agree. */
+const faultIn = (reply: NodeReply, { ready }: RestatePod, address: string): string | null => {
+  if ('hasJoined' in reply)
+    return ready || reply.hasJoined
+      ? null
+      : `the pod is not ready, and its node at ${address} has not joined a cluster`
+  const cause = causeAt(address, reply.error.message)
+  if (errorKind(reply.error) === 'hung') return `the node at ${address} hangs: ${cause}`
+  return ready || !isSilence(reply.error)
+    ? null
+    : `the pod is not ready, and its node at ${address} does not answer: ${cause}`
+}

@@ -1,0 +1,99 @@
+import { errorRecord, facts } from '@restate-preflight/core'
+import {
+  addressOf,
+  clusterBuilder,
+  type ClusterBuilder,
+  unprovisionedBuilder,
+} from '@restate-preflight/testkit'
+import type { Change } from '../src/guard/change.ts'
+import type { Guard, GuardSettings, NodeReply } from '../src/guard/guard.ts'
+import { judge, type Judgement } from '../src/guard/judge.ts'
+import type { Objects } from '../src/guard/objects.ts'
+import { emptyState, type Entry } from '../src/guard/state.ts'
+import type { RestatePod } from '../src/restate-pods.ts'
+import { nowMs, pod, podWithImage, settings, statefulSet, statefulSetWithImage } from './guard-objects.ts'
+
+export const cluster = (nodes = 3) =>
+  clusterBuilder({ nodes, names: Array.from({ length: nodes }, (_, ordinal) => `restate-${ordinal}`) })
+
+export const evict = (own: RestatePod = pod(0)): Change => ({ operation: 'eviction', user: 'dev', pod: own })
+export const remove = (own: RestatePod = pod(0), user = 'dev'): Change => ({
+  operation: 'deletion',
+  user,
+  pod: own,
+})
+export const scale = (from: number, to: number, annotations = {}): Change => ({
+  operation: 'scale-down',
+  user: 'dev',
+  before: statefulSet(from),
+  after: statefulSet(to, { annotations }),
+})
+
+export interface Scene extends Partial<Objects> {
+  readonly change?: Change
+  readonly restate?: ClusterBuilder
+  readonly approvals?: readonly Entry[]
+  readonly settings?: Partial<GuardSettings>
+  /** What the node of the pod replies when it is asked alone. The last reply repeats. */
+  readonly replies?: readonly NodeReply[]
+  readonly signal?: AbortSignal
+}
+
+/** A guard without Kubernetes, by default of three healthy nodes. Its clock only moves while it sleeps. */
+export const guardIn = ({ restate = cluster(), ...scene }: Scene): Omit<Guard, 'api'> => {
+  let clockMs = nowMs
+  const replies = [...(scene.replies ?? [])]
+  const source = { live: true, collect: async () => restate.build(), [Symbol.asyncDispose]: async () => {} }
+  return {
+    settings: { ...settings, ...scene.settings },
+    openCluster: async () => source,
+    askNode: async () => (replies.length > 1 ? replies.shift() : replies[0]) ?? { hasJoined: true },
+    checks: [],
+    tool: { name: 'restate-preflight', version: '0.0.0' },
+    clock: { now: () => clockMs, random: () => 0, sleep: async (ms: number) => void (clockMs += ms) },
+  }
+}
+
+/** By default, restate-0 is evicted. */
+export const verdictIn = ({ change = evict(), approvals = [], ...scene }: Scene): Promise<Judgement> => {
+  const objects: Objects = {
+    readAtMs: nowMs,
+    state: { ...emptyState, approvals },
+    isNamespaceDeleted: false,
+    statefulSet: statefulSet(),
+    pods: [pod(0), pod(1), pod(2)],
+    budgets: [],
+    ...scene,
+  }
+  return judge(guardIn(scene), change, async () => objects, scene.signal ?? new AbortController().signal)
+}
+
+export const degraded = cluster().down('N3')
+export const alone = { restate: cluster(1), pods: [pod(0)], statefulSet: statefulSet(1) }
+export const nothingAnswers = [1, 2, 3].reduce(
+  (builder, id) => builder.down(addressOf(id)),
+  unprovisionedBuilder(),
+)
+
+/** The nodes run these versions, restate-0 has the image `from`, and the StatefulSet has the image `to`. */
+export const rollout = (versions: readonly string[], from: string, to: string, partition = 0): Scene => ({
+  change: remove(podWithImage(0, from)),
+  statefulSet: statefulSetWithImage(to, partition),
+  restate: cluster().change(facts.nodesConfiguration, (configuration) => ({
+    ...configuration,
+    nodes: configuration.nodes.map((node, index) => ({
+      ...node,
+      binaryVersion: versions[index] ?? versions[0] ?? null,
+    })),
+  })),
+})
+export const official = (tag: string) => `registry.example/restatedev/restate:${tag}`
+export const tooOld = (from: string, to: string, partition = 0) => rollout(['1.7.2'], from, to, partition)
+export const forbidden = tooOld(official('1.7.2'), official('1.8.1'))
+export const supported = () => rollout(['1.7.12'], official('1.7.12'), official('1.8.1'))
+
+export const hangs: NodeReply = {
+  error: errorRecord('RP3001', {
+    message: 'http://10.0.0.10:5122: it accepted the connection but did not answer within 3000 ms',
+  }),
+}
