@@ -6,6 +6,9 @@ import { connect } from '../connection.ts'
 import { showProgress } from '../progress.ts'
 import { openSource } from '../source.ts'
 
+/** A node that hangs is asked twice, and that must end long before the timeout of the webhook. */
+const maxReplyMs = 5_000
+
 /**
  * Returns the functions with which the guard reaches Restate. The cluster is read through the addresses of the pods, and those that the
  * user gave. Each decision connects again, because pods change their IP addresses.
@@ -30,7 +33,7 @@ export const clusterOpener = async (
     openCluster: open,
     askNode: async (address, signal) => {
       // A node reports its identity from memory, so that takes no longer than a connection.
-      const rpcTimeoutMs = Math.min(settings.rpcTimeoutMs, settings.connectTimeoutMs)
+      const rpcTimeoutMs = Math.min(settings.rpcTimeoutMs, settings.connectTimeoutMs, maxReplyMs)
       await using cluster = await connect({ ...settings, addresses: [address], usesKubernetes, rpcTimeoutMs })
       const { silence, nodes } = await cluster.discover({ nearest: true, signal })
       return silence === null
