@@ -54,6 +54,7 @@ const proofs = files(
   'advice',
   'call-advice',
   'causes',
+  'cloud-flags',
   'configure-keys',
   'disputed-node',
   'faulty-disk',
