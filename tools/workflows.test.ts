@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { globSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 
@@ -18,4 +18,13 @@ it('actionlint accepts the workflows', ({ skip }) => {
   const isMissing = error !== undefined && 'code' in error && error.code === 'ENOENT'
   skip(isMissing && process.env['CI'] === undefined, 'actionlint is not installed: run tools/programs.sh')
   expect({ error, status, output: stdout + stderr }).toEqual({ error: undefined, status: 0, output: '' })
+})
+
+it('publishes with provenance and without a stored token, from a job that runs no dependency', () => {
+  const workflow = readFileSync(join(root, '.github/workflows/release.yml'), 'utf8')
+  const [build, publish] = workflow.split(/^ {2}publish:$/m)
+  expect(workflow).not.toContain('secrets.')
+  expect(build).not.toContain('id-token')
+  expect(build).toMatch(/repository\.url=git\+\$GITHUB_SERVER_URL\/\$GITHUB_REPOSITORY.*npm run release/s)
+  expect(publish).toMatch(/id-token: write.*npm publish --provenance/s)
 })

@@ -17,6 +17,9 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version-file: .node-version
+      # npm accepts provenance only if the package names the repository that has built it.
+      - run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git" repository.directory=packages/cli
+        working-directory: packages/cli
       # The runner has helm, which packages the chart.
       - run: npm run release -- "$GITHUB_REF_NAME"
       # Without CI, tests that need a program that the runner lacks are skipped.
@@ -33,24 +36,23 @@ jobs:
           path: release/charts/*.tgz
           if-no-files-found: error
 
-  # A separate job, so that no dependency runs where the token is.
+  # A separate job, so that no dependency runs with the right to publish.
   publish:
     needs: build
     runs-on: ubuntu-latest
     timeout-minutes: 10
     environment: npm
+    permissions:
+      id-token: write
     steps:
       - uses: actions/download-artifact@v5
         with:
           name: package
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          # Its npm supports trusted publishing.
+          node-version: '>=24.5.0 <25'
       - name: Publish to npm
         env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
           DIST_TAG: ${{ contains(github.ref_name, '-') && 'next' || 'latest' }}
-        run: |
-          registry=$(npm config get registry)
-          npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
-          npm publish --tag "$DIST_TAG" ./*.tgz
+        run: npm publish --provenance --access public --tag "$DIST_TAG" ./*.tgz
