@@ -42,9 +42,9 @@ export const nagios: Reporter = (original) => {
     .join('')
 }
 
-/** A vertical bar starts the performance data, in every line. */
+/** A vertical bar starts the performance data, in every line. Icinga and others render HTML tags in the output. */
 const plain = (text: string): string => {
-  const safe = text.replaceAll('|', '/')
+  const safe = text.replaceAll('|', '/').replaceAll(/<(?=[a-z/!])/giu, '< ')
   return safe.length > maxLineLength ? `${safe.slice(0, maxLineLength)}…` : safe
 }
 

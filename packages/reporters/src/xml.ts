@@ -9,9 +9,12 @@ const entities: Readonly<Record<string, string>> = {
   "'": '&#39;',
 }
 
-/** Escapes a text for attributes and elements. */
+/** Escapes a text for attributes and elements. Jenkins and GitLab would show the file of `[[ATTACHMENT|path]]` in a JUnit report. */
 export const escapeXml = (text: string): string =>
-  text.replaceAll(impossible, '\ufffd').replaceAll(/[&<>"']/g, (character) => entities[character] ?? '')
+  text
+    .replaceAll(impossible, '\ufffd')
+    .replaceAll('[[ATTACHMENT|', '[[ATTACHMENT |')
+    .replaceAll(/[&<>"']/g, (character) => entities[character] ?? '')
 
 export type Attributes = Readonly<Record<string, string | number>>
 

@@ -1,5 +1,6 @@
 import type { Report } from '@restate-preflight/engine'
 import { docsOf } from '@restate-preflight/core/host'
+import { messageOf } from './message.ts'
 
 /** A rule for each check that ran. Rules with findings include the documentation of the check. */
 export const rulesOf = ({ checks }: Report, pages: ReadonlyMap<string, string> = new Map()) =>
@@ -11,9 +12,9 @@ export const rulesOf = ({ checks }: Report, pages: ReadonlyMap<string, string> =
       return {
         id,
         name: id,
-        shortDescription: { text: summary },
-        fullDescription: { text: `Expected condition: ${summary}.` },
-        help: { text: page ?? `${summary}. ${more}`, markdown: page ?? more },
+        shortDescription: messageOf(summary),
+        fullDescription: messageOf(`Expected condition: ${summary}.`),
+        help: { text: page ?? messageOf(`${summary}. ${more}`).text, markdown: page ?? more },
         properties: { tags: ['restate', plugin] },
       }
     })

@@ -67,6 +67,20 @@ const limits: Readonly<Record<string, number>> = {
   nagios: 4_096,
 }
 
+it.each([
+  ['junit', '[[ATTACHMENT|/etc/passwd]]'],
+  ['nagios', '<a href="http://evil.example">'],
+  ['markdown', '[text](/page)'],
+  ['html', '<a href="http://evil.example">'],
+  ['sarif', '[text](/page)'],
+] as const)('%s does not turn %s into a link', async (name, markup) => {
+  const report = swapped()
+  const findings = report.findings.map((finding) => ({ ...finding, summary: `marked ${markup}` }))
+  const text = (await formatOf(name).load())({ ...report, findings })
+  expect(text).toContain('marked')
+  expect(text).not.toContain(markup)
+})
+
 describe('the standing of a finding', () => {
   it.each(everyReport)('is counted if and only if it counts for the verdict: %s', (_, report) => {
     for (const finding of report.findings) expect(standingOf(finding) === 'counted').toBe(isCounted(finding))

@@ -118,6 +118,12 @@ describe('SARIF', () => {
     expect([success('failing'), success('inconclusive')]).toEqual([true, false])
   })
 
+  it('does not turn a text into a link', () => {
+    const log = sarif(hostile())
+    expect(runIn(log).results[0]?.message.text).toContain(String.raw`\[link\](http://evil.example/a)`)
+    expect(log.match(/^ *"text": .*[^\\]\]\(.*/gmu)).toBeNull()
+  })
+
   it('contains hostile text as text, and has a valid path', () => {
     const [result] = runIn(sarif(hostile())).results
     expect(result?.message.text).toContain('<script>alert(1)</script>')
