@@ -25,6 +25,11 @@ const reasonsOf = (text: string): readonly string[] => {
 }
 
 describe('a file of waivers', () => {
+  it('can have its version in quotes', () => {
+    expect(reasonsOf('version: "1"\nwaivers: []\n')).toEqual([])
+    expect(reasonsOf('version: "2"\nwaivers: []\n')).toEqual([expect.stringContaining('reads up to 1')])
+  })
+
   it('explains that globs need quotes', () => {
     expect(reasonsOf('waivers:\n  - check: */node-alive\n')).toEqual([
       'unknown YAML alias */node-alive. Put text that starts with * in quotes',

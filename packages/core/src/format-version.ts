@@ -6,7 +6,9 @@ import { PreflightError } from './error/preflight-error.ts'
  */
 export const refuseUnknownVersion = (file: string, version: unknown, newest: number): void => {
   if (version === undefined) return
-  if (typeof version === 'number' && Number.isInteger(version) && version >= 1 && version <= newest) return
+  // Templates and editors often put quotes around a number.
+  const number = typeof version === 'string' ? Number(version) : version
+  if (typeof number === 'number' && Number.isInteger(number) && number >= 1 && number <= newest) return
   throw new PreflightError(
     'RP1225',
     `${file} has the format version ${JSON.stringify(version)}, but this version of restate-preflight reads up to ${newest}`,
