@@ -45,8 +45,10 @@ export const tokenSourceOf = (
 export const tokenVariables = (source: TokenSource): readonly string[] => {
   switch (source.from) {
     case 'file':
-      // Like `parseToken`, it ignores white space and the word Bearer.
-      return [`RESTATE_AUTH_TOKEN="$(grep -o '[[:graph:]]*' ${shellWord(resolve(source.file))} | tail -1)"`]
+      // Like `parseToken`, it ignores white space, the word Bearer, and the further bytes of UTF-16.
+      return [
+        `RESTATE_AUTH_TOKEN="$(LC_ALL=C tr -cd '[:graph:][:space:]' < ${shellWord(resolve(source.file))} | grep -o '[[:graph:]]*' | tail -1)"`,
+      ]
     case 'variable':
       // If the variable is not set there, it becomes empty, and the CLI does not fall back on its selected environment.
       return ['RESTATE_AUTH_TOKEN="$RESTATE_AUTH_TOKEN"']

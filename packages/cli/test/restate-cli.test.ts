@@ -146,12 +146,16 @@ describe('the token', () => {
     expect([source.from, tokenVariables(source)]).toEqual([from, variables])
   })
 
-  it('of a file is read by the printed command as by us', () => {
-    const shell = shellWith({}, { "it's $a.token": 'Bearer of-file\r\n\r\n' })
-    const adminTokenFile = join(shell.cwd, "../it's $a.token")
-    const [variable] = tokenVariables(tokenSourceOf({ adminUrl: 'http://a', adminTokenFile }, shell))
-    expect(execFileSync('sh', ['-c', `${variable} printenv RESTATE_AUTH_TOKEN`], { encoding: 'utf8' })).toBe(
-      'of-file\n',
-    )
-  })
+  it.each(['utf8', 'utf16le'] as const)(
+    'of a file in %s is read by the printed command as by us',
+    (encoding) => {
+      const shell = shellWith({})
+      const adminTokenFile = join(shell.cwd, "../it's $a.token")
+      writeFileSync(adminTokenFile, '\ufeffBearer of-file\r\n\r\n', encoding)
+      const [variable] = tokenVariables(tokenSourceOf({ adminUrl: 'http://a', adminTokenFile }, shell))
+      expect(
+        execFileSync('sh', ['-c', `${variable} printenv RESTATE_AUTH_TOKEN`], { encoding: 'utf8' }),
+      ).toBe('of-file\n')
+    },
+  )
 })

@@ -1,10 +1,9 @@
-import { createReadStream } from 'node:fs'
-import { buffer } from 'node:stream/consumers'
 import { isIP } from 'node:net'
-import { checkServerIdentity, createSecureContext, type PeerCertificate } from 'node:tls'
+import { checkServerIdentity, createSecureContext, getCACertificates, type PeerCertificate } from 'node:tls'
 import { PreflightError } from '@restate-preflight/core'
 import { fileProblem } from '@restate-preflight/core/host'
 import type { Address } from './address.ts'
+import { readText } from './read-text.ts'
 
 /** TLS files in PEM format. Without `ca`, the CA certificates of Node.js are trusted. */
 export interface TlsMaterial {
@@ -21,6 +20,15 @@ export const tlsOptions = ({ ca, cert, key }: TlsMaterial) => ({
   ...(cert === undefined ? {} : { cert: Buffer.from(cert) }),
   ...(key === undefined ? {} : { key: Buffer.from(key) }),
 })
+
+/** The options for an ingress or a service. It can have a public certificate, so `ca` is trusted in addition to those of Node.js. */
+export const alsoTrusting = (ca: Uint8Array | undefined): { readonly ca?: (string | Buffer)[] } =>
+  ca === undefined ? {} : { ca: [...getCACertificates(), Buffer.from(ca)] }
+
+/** The files as they are now. */
+export const currentTls = async (
+  tls: TlsMaterial | (() => Promise<TlsMaterial>) = {},
+): Promise<TlsMaterial> => (typeof tls === 'function' ? tls() : tls)
 
 /**
  * The TLS options for a node. The certificate must match the advertised host, even if the node is reached by another one. With `anyHost`,
@@ -85,22 +93,22 @@ const checkPair = (material: TlsMaterial, { cert = '', key = '' }: TlsPaths, pre
 const maxPemBytes = 16 << 20
 
 const readPem = async (name: keyof TlsPaths, path: string, prefix: string): Promise<Uint8Array> => {
-  const bytes = await buffer(createReadStream(path, { end: maxPemBytes })).catch((cause: unknown) => {
+  const text = await readText(path, maxPemBytes).catch((cause: unknown) => {
     throw new PreflightError('RP1008', `${prefix}${name} ${path}: ${fileProblem(cause)}`, {
       target: path,
       cause,
     })
   })
-  if (bytes.length > maxPemBytes)
+  if (text === null)
     throw new PreflightError('RP1008', `${prefix}${name} ${path}: the file exceeds the limit of 16 MiB`, {
       target: path,
     })
   const label = name === 'key' ? /-----BEGIN [A-Z ]*PRIVATE KEY-----/ : /-----BEGIN CERTIFICATE-----/
-  if (!label.test(bytes.toString('latin1'))) {
+  if (!label.test(text)) {
     const expected = name === 'key' ? 'private key' : 'certificate'
     throw new PreflightError('RP1008', `${prefix}${name} ${path}: the file contains no PEM ${expected}`, {
       target: path,
     })
   }
-  return bytes
+  return Buffer.from(text)
 }

@@ -168,6 +168,9 @@ describe('the HTTP client of collectors', () => {
     await using http = open()
     expect(await thrown(http.client.get('file:///etc/passwd'))).toMatch(/^RP5008 Invalid URL/)
     expect(await thrown(http.client.get('over there'))).toMatch(/^RP5008 Invalid URL: "over there"$/)
+    expect(await thrown(http.client.get('http://localhost:12/secret@host'))).toBe(
+      'RP5008 Invalid URL: "***@host"',
+    )
   })
 
   it('names the layer at which the connection failed, but never the query', async () => {

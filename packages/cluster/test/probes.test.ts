@@ -1,10 +1,13 @@
+import { readFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
+import { createServer as createSecureServer } from 'node:https'
 import { factOf, facts, valueOf } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openCluster, parseAddresses, parseAddressMap, type ClusterOptions } from '../src/index.ts'
 import { listen } from './support/fake-node.ts'
+import { serving } from './support/serving.ts'
 
 let simulated: SimulatedCluster
 beforeAll(async () => {
@@ -99,6 +102,18 @@ describe('probes', () => {
     const gone = await serve(answering(404))
     gone[Symbol.dispose]()
     expect(await through(gone.url)).toEqual({ answered: [], unanswered: [], code: 'RP2401' })
+  })
+
+  it('use the CA and the client certificate of the cluster', async () => {
+    const pem = (name: string) => readFileSync(new URL(`tls/${name}`, import.meta.url))
+    const ca = pem('ca.pem')
+    const own = { ca, cert: pem('server.pem'), key: pem('server.key'), requestCert: true }
+    await using proxy = await serving(createSecureServer(own, answering(404, 'invocation not found')))
+    const url = `https://127.0.0.1:${proxy.port}`
+    expect(await through(url)).toMatchObject({ code: 'RP2401' })
+    const tls = { ca, cert: pem('client.pem'), key: pem('client.key') }
+    const snapshot = await collect({ ingress: { url: new URL(url) }, tls })
+    expect(valueOf(snapshot, facts.probes)?.ingresses[0]).toMatchObject({ answered: [0, 1], error: null })
   })
 
   it('can be switched off', async () => {

@@ -148,6 +148,16 @@ it('the schedules of a cluster replace the common ones, and the most frequent on
   expect(schedulesOf(config, 'mail')).toEqual([{ profile: 'audit', intervalMs: 300_000 }])
 })
 
+it.each([
+  { serve: { heartbeat: 'http://user:12/secret@host' } },
+  { serve: { alerts: [{ url: 'http://user:12#secret@host' }] } },
+  { clusters: { shop: { addresses: ['n1'], ingress: { url: 'http://user:12/secret@host' } } } },
+])('refuses the URL in %j without showing its password', (config) => {
+  const mistakes = configMistakes(config)
+  expect(mistakes).toHaveLength(1)
+  expect(JSON.stringify(mistakes)).not.toContain('secret')
+})
+
 describe('a shared history', () => {
   it('has workers with labels', () => {
     expect(settings({}, { label: ['eu, us', 'lab'] }).labels).toEqual(['eu', 'us', 'lab'])
@@ -160,6 +170,7 @@ describe('a shared history', () => {
   it.each([
     [{ url: 'mysql://user:secret@db/preflight' }, 'this is not a URL such as postgres://'],
     [{ file: 'postgres://user:secret@db/preflight' }, 'set it as history.url'],
+    [{ file: 'user:secret@db:5432/preflight' }, 'set it as history.url'],
     [{ file: 'history.db', url: 'postgres://user:secret@db/preflight' }, 'set either file or url'],
   ])('refuses %j without showing the password', (history, reason) => {
     const mistakes = JSON.stringify(configMistakes({ history }))

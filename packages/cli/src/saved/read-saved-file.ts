@@ -1,6 +1,7 @@
 import { createReadStream, statSync } from 'node:fs'
 import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
+import { fitsInMemory, tooLargeForMemory } from '@restate-preflight/cluster/memory'
 import { encodingOf, type FileLimits, jsonCounter, mebibyte, pastLimit } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { fileProblem } from '@restate-preflight/core/host'
@@ -90,7 +91,11 @@ async function* counted(
     if (isFirst && !/^\s*(?:[{[]|$)/.test(part))
       throw new PreflightError('RP1202', `${file} is not valid JSON`, { target: file })
     isFirst = false
-    count(part)
+    if (!fitsInMemory(count(part)))
+      throw new PreflightError('RP1026', `${file} is ${tooLargeForMemory}.`, {
+        target: file,
+        fix: 'Give the container more memory, or raise the limit with NODE_OPTIONS=--max-old-space-size=MEGABYTES.',
+      })
     yield part
   }
 }

@@ -1,7 +1,12 @@
-import { readFile } from 'node:fs/promises'
 import { unescape } from 'node:querystring'
 import { PreflightError } from '@restate-preflight/core'
-import { fileProblem, withoutCredentials } from '@restate-preflight/core/host'
+import {
+  fileProblem,
+  hasUnencodedPassword,
+  unencodedPasswordText,
+  withoutCredentials,
+} from '@restate-preflight/core/host'
+import { readText } from '../read-text.ts'
 import type { AdminEndpoint } from './exchange.ts'
 
 const defaultPort = 9070
@@ -14,7 +19,9 @@ const defaultPort = 9070
 export const parseAdminUrl = (text: string): Pick<AdminEndpoint, 'url' | 'basicAuth'> => {
   const trimmed = text.trim()
   const hasScheme = /^[a-z][a-z0-9+.-]*:\/\//i.test(trimmed)
-  const url = URL.parse(hasScheme ? trimmed : `http://${trimmed}`)
+  const complete = hasScheme ? trimmed : `http://${trimmed}`
+  if (hasUnencodedPassword(complete)) throw invalid(text, unencodedPasswordText)
+  const url = URL.parse(complete)
   if (url === null) throw invalid(text, 'it is not a URL')
   if (url.protocol !== 'http:' && url.protocol !== 'https:')
     throw invalid(text, 'it must start with http:// or https://')
@@ -35,12 +42,16 @@ const invalid = (text: string, reason: string): PreflightError => {
   return new PreflightError('RP1045', `Invalid admin URL "${shown}": ${reason}.`, { target: shown })
 }
 
+/** Servers commonly accept no larger headers. */
+const maxTokenBytes = 16 << 10
+
 /**
  * The token as it is sent. `origin` names where the text is from, for errors.
  * @throws PreflightError RP1046
  */
 export const parseToken = (text: string, origin: string): string => {
   const token = text.trim().replace(/^bearer\s+/i, '')
+  if (token.length > maxTokenBytes) throw tooLong(origin)
   if (/^[!-~]+$/.test(token)) return token
   const problem = token === '' ? 'is empty' : 'contains white space or characters that are not ASCII'
   throw new PreflightError('RP1046', `The token in ${origin} ${problem}.`, { target: origin })
@@ -51,11 +62,15 @@ export const parseToken = (text: string, origin: string): string => {
  * @throws PreflightError RP1046
  */
 export const readTokenFile = async (file: string): Promise<string> => {
-  const text = await readFile(file, 'utf8').catch((cause: unknown) => {
+  const text = await readText(file, maxTokenBytes).catch((cause: unknown) => {
     throw new PreflightError('RP1046', `Cannot read the token file ${file}: ${fileProblem(cause)}`, {
       target: file,
       cause,
     })
   })
+  if (text === null) throw tooLong(file)
   return parseToken(text, file)
 }
+
+const tooLong = (origin: string): PreflightError =>
+  new PreflightError('RP1046', `The token in ${origin} exceeds the limit of 16 KiB.`, { target: origin })

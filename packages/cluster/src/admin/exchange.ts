@@ -4,7 +4,10 @@ import type { Socket } from 'node:net'
 import { PreflightError } from '@restate-preflight/core'
 import { formatDuration, type Passage } from '@restate-preflight/core/host'
 import { classifyConnection } from '../errors/connection.ts'
+import { readBody } from '../http/body.ts'
+import { jsonFitsInMemory, tooLargeForMemory } from '../memory.ts'
 import { tlsOptions, type TlsMaterial } from '../tls.ts'
+import { notePause, sitOutPause } from './pauses.ts'
 
 /** Where an Admin API is, and how to connect to it. */
 export interface AdminEndpoint {
@@ -35,7 +38,7 @@ export interface AdminReply {
 /** HTTP requests to one Admin API. Not exported from the package, because it can send any POST. */
 export interface Exchange extends Disposable {
   /**
-   * A GET, or a POST if there is a body. Redirects are not followed.
+   * A GET, or a POST if there is a body. Redirects are not followed. `Retry-After` is, if it leaves time for another attempt.
    * @throws PreflightError RP2420 to RP2423, RP4021, RP4022, or RP6001 and RP6002 if the signal fires.
    */
   send(path: string, body: object | undefined, signal: AbortSignal): Promise<AdminReply>
@@ -69,37 +72,57 @@ export const openExchange = async (endpoint: AdminEndpoint): Promise<Exchange> =
     ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
   }
   const entrance = passage === undefined ? { socketPath } : { hostname: passage.host, port: passage.port }
+  const attempt = async (path: string, body: object | undefined, signal: AbortSignal, late: AbortSignal) => {
+    const method = methodOf(body)
+    const what = `${method} ${url}${path}`
+    const deadline = AbortSignal.any([signal, late])
+    const sent = request(`${url}${path}`, { ...entrance, method, headers, agent, signal: deadline })
+    let used: Socket | undefined
+    sent.once('socket', (socket) => {
+      used = socket
+      if (socket.connecting) limitConnecting(socket, connectTimeoutMs, url)
+    })
+    // An error after the response has begun also ends its body, where it is handled.
+    sent.on('error', () => undefined)
+    let hasBegun = false
+    try {
+      const [response] = (await once(sent.end(JSON.stringify(body)), 'response')) as [IncomingMessage]
+      hasBegun = true
+      const { statusCode: status = 0, headers: received } = response
+      const text = await textOf(response, what, url)
+      return { status, location: received.location, retryAfter: received['retry-after'], text }
+    } catch (error) {
+      if (PreflightError.is(error)) throw error
+      if (signal.aborted) throw endedEarly(signal, what, url)
+      if (!deadline.aborted) throw hasBegun ? brokeOff(what, url) : connectionFailure(url, error)
+      if (used?.bytesWritten === 0) throw notConnected(url, timeoutMs)
+      throw new PreflightError('RP2423', `${what}: no response within ${formatDuration(timeoutMs)}`, {
+        target: url,
+      })
+    }
+  }
   return {
     send: async (path, body, signal) => {
-      const method = body === undefined ? 'GET' : 'POST'
-      const what = `${method} ${url}${path}`
-      const deadline = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)])
-      const sent = request(`${url}${path}`, { ...entrance, method, headers, agent, signal: deadline })
-      let used: Socket | undefined
-      sent.once('socket', (socket) => {
-        used = socket
-        if (socket.connecting) limitConnecting(socket, connectTimeoutMs, url)
-      })
-      // An error after the response has begun also ends its body, where it is handled.
-      sent.on('error', () => undefined)
-      let hasBegun = false
-      try {
-        const [response] = (await once(sent.end(JSON.stringify(body)), 'response')) as [IncomingMessage]
-        hasBegun = true
-        const text = await textOf(response, what, url)
-        return { status: response.statusCode ?? 0, location: response.headers.location, text }
-      } catch (error) {
-        if (PreflightError.is(error)) throw error
-        if (signal.aborted) throw endedEarly(signal, what, url)
-        if (!deadline.aborted) throw hasBegun ? brokeOff(what, url) : connectionFailure(url, error)
-        if (used?.bytesWritten === 0) throw notConnected(url, timeoutMs)
-        throw new PreflightError('RP2423', `${what}: no response within ${formatDuration(timeoutMs)}`, {
-          target: url,
-        })
+      const late = AbortSignal.timeout(timeoutMs)
+      const endsAt = performance.now() + timeoutMs
+      for (;;) {
+        const leftMs = await sitOutPause(socketPath ?? url, endsAt, signal)
+        if (leftMs > 0) throw paused(`${methodOf(body)} ${url}${path}`, url, leftMs)
+        const { retryAfter, ...reply } = await attempt(path, body, signal, late)
+        if (!notePause(socketPath ?? url, reply.status, retryAfter)) return reply
       }
     },
     [Symbol.dispose]: () => agent.destroy(),
   }
+}
+
+const methodOf = (body: object | undefined): string => (body === undefined ? 'GET' : 'POST')
+
+const paused = (what: string, target: string, leftMs: number): PreflightError => {
+  const left = formatDuration(Math.ceil(leftMs / 1_000) * 1_000)
+  return new PreflightError('RP4021', `${what}: the server asks to wait for ${left} (Retry-After)`, {
+    target,
+  })
 }
 
 const limitConnecting = (socket: Socket, ms: number, url: string): void => {
@@ -123,15 +146,12 @@ const endedEarly = ({ reason }: AbortSignal, what: string, target: string): Pref
     : new PreflightError('RP6002', `${what}: the run was interrupted`, { target })
 
 const textOf = async (response: IncomingMessage, what: string, target: string): Promise<string> => {
-  const chunks: Buffer[] = []
-  let size = 0
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    size += chunk.length
-    if (size > maxMiB * 2 ** 20)
-      throw new PreflightError('RP4022', `${what}: the response is larger than ${maxMiB} MiB`, { target })
-    chunks.push(chunk)
-  }
-  return Buffer.concat(chunks).toString('utf8')
+  const refused = (reason: string) => new PreflightError('RP4022', `${what}: ${reason}`, { target })
+  const body = await readBody(response, maxMiB * 2 ** 20)
+  if (body.refusal !== undefined) throw refused(body.refusal)
+  const text = body.bytes.toString('utf8')
+  if (!jsonFitsInMemory(text)) throw refused(`the response is ${tooLargeForMemory}`)
+  return text
 }
 
 const connectionFailure = (url: string, cause: unknown): PreflightError => {

@@ -21,6 +21,7 @@ import type { AdminApi } from '@restate-preflight/core/model'
 import { listenerAddress, openListener } from '../listener-address.ts'
 import type { ClusterOptions } from '../options.ts'
 import { isBlocked } from '../passage.ts'
+import { currentTls } from '../tls.ts'
 import { openAdminClient, type AdminClient } from './admin-client.ts'
 import type { AdminEndpoint } from './exchange.ts'
 import { readAdminApi, serviceReads } from './read-services.ts'
@@ -62,6 +63,10 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
     const listeners = await Promise.all(
       candidates.map((node) => openListener(snapshot, node, 'admin', options, signal)),
     )
+    // The address map can lead to a proxy with TLS.
+    const tls = listeners.some((listener) => listener?.address.scheme === 'https')
+      ? await currentTls(options.tls)
+      : {}
     const endpoints = listeners.flatMap((listener) => {
       if (listener === null || isBlocked(listener.way)) return []
       const { url, socketPath } = listener.address
@@ -69,6 +74,7 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
         url: socketPath === undefined ? url : 'http://localhost',
         socketPath,
         passage: listener.way,
+        tls,
         connectTimeoutMs: Math.min(connectTimeoutMs ?? Infinity, discoveryTimeoutMs),
         timeoutMs,
       }

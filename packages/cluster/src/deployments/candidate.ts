@@ -1,5 +1,5 @@
 import { PreflightError } from '@restate-preflight/core'
-import { withoutCredentials } from '@restate-preflight/core/host'
+import { hasUnencodedPassword, unencodedPasswordText, withoutCredentials } from '@restate-preflight/core/host'
 
 /** An endpoint, with the options that it will be registered with. */
 export interface Candidate {
@@ -9,6 +9,8 @@ export interface Candidate {
   readonly shown: string
   /** Headers that Restate sends to the endpoint. They can contain secrets. */
   readonly headers?: Readonly<Record<string, string>> | undefined
+  /** A CA that this machine trusts for the endpoint, in addition to those of Node.js. */
+  readonly ca?: Uint8Array | undefined
   readonly useHttp1?: boolean | undefined
   readonly assumeRoleArn?: string | undefined
   /** Set if Restate sends a Google ID token. The default audience is the origin of the address. */
@@ -32,6 +34,7 @@ export const parseDeploymentAddress = (text: string): Pick<Candidate, 'address' 
     throw invalid(written, 'an ARN has the form arn:aws:lambda:REGION:ACCOUNT:function:NAME:VERSION')
   }
   const address = /^[a-z][a-z0-9+.-]*:\/\//i.test(written) ? written : `http://${written}`
+  if (hasUnencodedPassword(address)) throw invalid(written, unencodedPasswordText)
   const url = /[\s\\]/.test(address) ? null : URL.parse(address)
   if (url === null) throw invalid(written, 'it is not a URL')
   if (url.protocol !== 'http:' && url.protocol !== 'https:')

@@ -1,6 +1,7 @@
 import { PreflightError } from '@restate-preflight/core'
 import { formatDuration } from '@restate-preflight/core/host'
 import { Client } from 'undici'
+import { alsoTrusting } from '../tls.ts'
 import { type Candidate, withoutSecrets } from './candidate.ts'
 import { parseManifest, type UncheckedManifest } from './manifest.ts'
 
@@ -11,7 +12,7 @@ const maxMiB = 16
 
 /**
  * Reads the manifest of an endpoint from this machine, with the HTTP version that Restate uses. The request has the headers of the
- * candidate, and neither the token nor the certificates for the cluster. Redirects are not followed.
+ * candidate, and neither the token nor the client certificate for the cluster. Redirects are not followed.
  * @throws PreflightError RP4030
  */
 export const discover = async (
@@ -29,6 +30,7 @@ export const discover = async (
     allowH2: !useHttp1,
     h2Options: { useH2c: !useHttp1 && protocol === 'http:' },
     connectTimeout: timeoutMs,
+    connect: alsoTrusting(candidate.ca),
     maxResponseSize: maxMiB * 2 ** 20,
   })
   const timeout = AbortSignal.timeout(timeoutMs)

@@ -2,6 +2,7 @@ import { PreflightError } from '@restate-preflight/core'
 import type { Manifest, ServiceContract, Times } from '@restate-preflight/core/host'
 import type { Json } from '@restate-preflight/core/model'
 import * as z from 'zod/mini'
+import { jsonFitsInMemory, tooLargeForMemory } from '../memory.ts'
 import { byName, handlerKindOf, retriesOf, schemaOf, serviceKindOf } from './contracts.ts'
 
 /** A manifest that Restate has not checked. */
@@ -16,6 +17,8 @@ export interface UncheckedManifest extends Manifest {
 export const parseManifest = (text: string, origin: string): UncheckedManifest => {
   const invalid = (reason: string) =>
     new PreflightError('RP1051', `${origin} is not a manifest: ${reason}`, { target: origin })
+  if (!jsonFitsInMemory(text))
+    throw new PreflightError('RP1051', `${origin} is ${tooLargeForMemory}`, { target: origin })
   const json = jsonIn(text)
   if (json === undefined) throw invalid(text.trim() === '' ? 'it is empty' : 'it is not valid JSON')
   if (isDeeperThan(maxDepth, json)) throw invalid(`it is nested more than ${maxDepth} levels deep`)

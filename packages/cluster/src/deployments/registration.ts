@@ -73,7 +73,12 @@ const manifestAt = async (
   // Only known addresses need this client, which takes long to load.
   const { discover } = await import('./discover.ts')
   try {
-    return { manifest: checked(await discover(candidate, endpoint.timeoutMs ?? 13_000, signal), admin) }
+    return {
+      manifest: checked(
+        await discover({ ...candidate, ca: endpoint.tls?.ca }, endpoint.timeoutMs ?? 13_000, signal),
+        admin,
+      ),
+    }
   } catch (error) {
     const unread = toErrorRecord(error)
     const other = respelled(candidate)

@@ -2,8 +2,11 @@ import { unescape } from 'node:querystring'
 import type { HttpClient, HttpReply, HttpRequest } from '@restate-preflight/core'
 import type { Json } from '@restate-preflight/core/model'
 import { PreflightError } from '@restate-preflight/core'
-import { Agent, fetch, H2CClient, Pool, type Response } from 'undici'
+import { hasUnencodedPassword } from '@restate-preflight/core/host'
+import { Agent, fetch, H2CClient, Pool } from 'undici'
+import { jsonFitsInMemory, tooLargeForMemory } from '../memory.ts'
 import { tlsOptions, type TlsMaterial } from '../tls.ts'
+import { readBody } from './body.ts'
 import { canceled, failureOf, unusable } from './failure.ts'
 import { redact, redactText } from './redact.ts'
 import { secretsInHeader, secretsInUrl } from './sent-secrets.ts'
@@ -75,13 +78,14 @@ export const openHttpClient = ({ fact, tls = {}, signal }: HttpClientOptions): O
         signal: deadline,
         dispatcher: agentFor(httpVersion),
       })
+      const body =
+        response.body === null ? { bytes: Buffer.alloc(0) } : await readBody(response.body, maxBytes)
+      if (body.refusal !== undefined) throw unusable(fact, what, url.host, body.refusal)
       return {
         url: response.url,
         status: response.status,
         headers: Object.fromEntries(response.headers),
-        text: await textOf(response, maxBytes, () => {
-          throw unusable(fact, what, url.host, `the response is larger than ${maxBytes} bytes`)
-        }),
+        text: body.bytes.toString('utf8'),
         tookMs: Math.round(performance.now() - started),
       }
     } catch (error) {
@@ -95,6 +99,7 @@ export const openHttpClient = ({ fact, tls = {}, signal }: HttpClientOptions): O
     const { host, origin, pathname } = new URL(url)
     const what = `${method} ${origin}${pathname}`
     if (status < 200 || status > 299) throw unusable(fact, what, host, `status ${status}`)
+    if (!jsonFitsInMemory(text)) throw unusable(fact, what, host, `the response is ${tooLargeForMemory}`)
     try {
       return JSON.parse(text) as unknown
     } catch {
@@ -139,7 +144,7 @@ export const openHttpClient = ({ fact, tls = {}, signal }: HttpClientOptions): O
 }
 
 const parsed = (text: string, fact: string): URL => {
-  const url = URL.parse(text)
+  const url = hasUnencodedPassword(text) ? null : URL.parse(text)
   if (url?.protocol === 'http:' || url?.protocol === 'https:') return url
   const [start = ''] = text.replace(/^.*@/s, '***@').slice(0, 200).split('?')
   throw new PreflightError('RP5008', `Invalid URL: ${JSON.stringify(start)}`, {
@@ -155,15 +160,4 @@ const withBasicAuth = (given: URL, headers: Readonly<Record<string, string>>) =>
   if (url.href === given.href || hasHeader) return { url, headers }
   const credentials = Buffer.from(unescape(`${given.username}:${given.password}`)).toString('base64')
   return { url, headers: { ...headers, authorization: `Basic ${credentials}` } }
-}
-
-const textOf = async (response: Response, maxBytes: number, refuse: () => never): Promise<string> => {
-  const chunks: Uint8Array[] = []
-  let size = 0
-  for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
-    size += chunk.length
-    if (size > maxBytes) refuse()
-    chunks.push(chunk)
-  }
-  return Buffer.concat(chunks).toString('utf8')
 }

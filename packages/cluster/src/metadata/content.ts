@@ -8,6 +8,7 @@ import {
 } from '@restate-preflight/core/host'
 import { codecName, decodeMetadataValue, type DecodedValue } from '@restate-preflight/wire'
 import { decoders } from '../collect/decoding.ts'
+import { fitsInMemory } from '../memory.ts'
 
 /**
  * Decodes the value of a key. `version` is the version of the envelope in the store; undefined for a cache, which has no envelope. A
@@ -66,7 +67,7 @@ const named = <T>(
 
 /** No digest, because there is nothing to compare it with. */
 const plain = (key: string, bytes: Uint8Array, secrets: Secrets): DecodedValue<MetadataObject> => {
-  const { codec, body } = decodeMetadataValue(key, bytes, { secrets })
+  const { codec, body } = decodeMetadataValue(key, bytes, { secrets, fitsInMemory })
   const decoded: Decoded<MetadataObject> = body.ok
     ? { ok: true, value: { kind: 'plain', value: body.json }, unknownFields: [], digest: '' }
     : body

@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import type { Passage } from '@restate-preflight/core/host'
 import type { Address } from '../address.ts'
+import { alsoTrusting, tlsOptions, type TlsMaterial } from '../tls.ts'
 
 /** Where requests to an ingress go. */
 export interface IngressEndpoint {
@@ -11,6 +12,7 @@ export interface IngressEndpoint {
   /** What a proxy expects in front of `/restate`, without a trailing slash. */
   readonly pathPrefix?: string
   readonly token?: string | undefined
+  readonly tls?: TlsMaterial
 }
 
 /** `closed`: no connection was made. `silent`: connected, but no response in time. `broken`: the connection ended early. */
@@ -35,13 +37,13 @@ export interface ClientLimits {
 const maxBodyLength = 4_096
 
 export const openIngressClient = (endpoint: IngressEndpoint, limits: ClientLimits): IngressClient => {
-  const { address, pathPrefix = '', token } = endpoint
+  const { address, pathPrefix = '', token, tls = {} } = endpoint
   const isTls = address.scheme === 'https'
   // An `import` of these modules also loads the WebSocket client of Node.js, which takes 25 ms.
   const { Agent, get } = isTls
     ? process.getBuiltinModule('node:https')
     : process.getBuiltinModule('node:http')
-  const agent = new Agent({ keepAlive: true })
+  const agent = new Agent({ keepAlive: true, ...(isTls && { ...tlsOptions(tls), ...alsoTrusting(tls.ca) }) })
   const { host, port } = endpoint.passage ?? address
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` }
   return {

@@ -23,6 +23,7 @@ import { unavailable } from '../assemble/fact-of-reply.ts'
 import { openListener } from '../listener-address.ts'
 import type { ClusterOptions } from '../options.ts'
 import { isBlocked, type Way } from '../passage.ts'
+import { currentTls } from '../tls.ts'
 import { createMeter, type Meter } from '../transport/meter.ts'
 import { endOfRun } from '../transport/session.ts'
 import { openIngressClient, type IngressEndpoint } from './ingress-client.ts'
@@ -72,7 +73,10 @@ export const createProber = (options: ClusterOptions, now: () => Date): Prober =
             return { node, ingress: null, results: withoutResults(withoutAddress(node, snapshot)) }
           if (isBlocked(way))
             return { node, ingress: null, results: withoutResults(notReached(way, endpoint.address)) }
-          const client = clients.use(openIngressClient({ ...endpoint, passage: way }, limits))
+          // If the files cannot be read now, the connection fails unless it works without them.
+          const tls =
+            endpoint.address.scheme === 'https' ? await currentTls(options.tls).catch(() => ({})) : {}
+          const client = clients.use(openIngressClient({ ...endpoint, passage: way, tls }, limits))
           const ingress = { client, address: endpoint.address, passage: way, meter, signal }
           return { node, ingress, results: await greetOnce(ingress) }
         },

@@ -8,9 +8,11 @@ import {
 import { Client, Pool } from 'undici'
 import { type Candidate, withoutSecrets } from '../deployments/candidate.ts'
 import { discover } from '../deployments/discover.ts'
+import { readBody } from '../http/body.ts'
+import { alsoTrusting } from '../tls.ts'
 import { answerIn } from './answer.ts'
 
-/** The copy of a service. It gets neither the token nor the certificates for the cluster. Redirects are not followed. */
+/** The copy of a service. It gets neither the token nor the client certificate for the cluster. Redirects are not followed. */
 export interface Copy extends AsyncDisposable {
   /** @throws PreflightError RP4035 */
   discover(): Promise<Manifest>
@@ -37,6 +39,7 @@ export const openCopy = (candidate: Candidate, timeoutMs: number, signal: AbortS
         allowH2: !useHttp1,
         h2Options: { useH2c: !useHttp1 && scheme === 'http:' },
         connectTimeout: timeoutMs,
+        connect: alsoTrusting(candidate.ca),
       }
       // A pool ignores `h2Options` when it connects.
       pool = new Pool(origin, { factory: () => new Client(origin, options) })
@@ -61,9 +64,9 @@ export const openCopy = (candidate: Candidate, timeoutMs: number, signal: AbortS
           body,
           signal: timeout.signal,
         })
-        const bytes = await bytesOf(response.body)
+        const answer = await readBody(response.body, maxMiB * 2 ** 20)
         if (response.statusCode !== 200) return unusable(`the copy responds with HTTP ${response.statusCode}`)
-        return bytes === null ? unusable(`the response is larger than ${maxMiB} MiB`) : answerIn(bytes)
+        return answer.refusal === undefined ? answerIn(answer.bytes) : unusable(answer.refusal)
       } catch (error) {
         const { name, code = name } = error as NodeJS.ErrnoException
         return unusable(
@@ -96,16 +99,4 @@ const discoverWithEitherHttp = async (candidate: Candidate, timeoutMs: number, s
   }
   const reason = reasons.find((text) => /HTTP \d{3}|manifest/.test(text)) ?? reasons[0] ?? ''
   throw new PreflightError('RP4035', reason, { target: candidate.shown })
-}
-
-/** Null if the body is too large. Leaving the loop closes the stream. */
-const bytesOf = async (body: AsyncIterable<Buffer>): Promise<Buffer | null> => {
-  const chunks: Buffer[] = []
-  let size = 0
-  for await (const chunk of body) {
-    size += chunk.length
-    if (size > maxMiB * 2 ** 20) return null
-    chunks.push(chunk)
-  }
-  return Buffer.concat(chunks)
 }

@@ -42,8 +42,9 @@ export const openReplayer = async (
   signal: AbortSignal,
 ): Promise<OpenReplayer> => {
   const { address = '', version = '' } = valueOf(snapshot, facts.adminApi) ?? {}
-  const client = await openAdminClient(await adminEndpointIn(snapshot, address, options, signal))
-  const copy = openCopy(candidate, options.rpcTimeoutMs ?? 13_000, signal)
+  const endpoint = await adminEndpointIn(snapshot, address, options, signal)
+  const client = await openAdminClient(endpoint)
+  const copy = openCopy({ ...candidate, ca: endpoint.tls?.ca }, options.rpcTimeoutMs ?? 13_000, signal)
   const rows = <Row>(sql: string) => rowsOf<Row>(client, sql, signal)
   const hasJournals = hasAbility(version, 'raw-journals')
   const listed = new Map<string, Listed>()

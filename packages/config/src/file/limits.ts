@@ -1,4 +1,5 @@
 import { PreflightError } from '@restate-preflight/core'
+import { jsonMeter } from '@restate-preflight/core/host'
 
 /** How large a file may be. The limits are listed in docs/reference/limits.md. */
 export interface FileLimits {
@@ -39,39 +40,16 @@ export const pastLimit = (label: string, { kind }: FileLimits, limit: number, wh
 const maxEntries = 1_000_000
 
 /**
- * Counts the values and the nesting of JSON without parsing it, because parsing takes up to 30 times the size of the text in memory.
- * Call the result with the text, or with each of its parts in order. It throws a PreflightError RP1026.
+ * Checks the limits of JSON without parsing it. Call the result with the text, or with each of its parts in order. It returns the memory that
+ * parsing the text so far would take, or throws a PreflightError RP1026.
  */
-export const jsonCounter = (label: string, limits: FileLimits): ((text: string) => void) => {
-  const commasByDepth = new Uint32Array(maxDepth + 1)
-  let state = { depth: 0, values: 0, isInString: false, skipped: 0 }
+export const jsonCounter = (label: string, limits: FileLimits): ((text: string) => number) => {
+  const measure = jsonMeter()
   return (text) => {
-    // Local variables make the loop several times faster.
-    let { depth, values, isInString, skipped: index } = state
-    for (; index < text.length; index++) {
-      const code = text.charCodeAt(index)
-      if (code === quote) isInString = !isInString
-      else if (isInString) index += code === backslash ? 1 : 0
-      else if (code === comma) {
-        values++
-        commasByDepth[depth] = (commasByDepth[depth] ?? 0) + 1
-        if (commasByDepth[depth] === maxEntries)
-          throw pastLimit(label, limits, maxEntries, 'entries in a list or object')
-      } else if (code === openBrace || code === openBracket) {
-        values++
-        if (++depth > maxDepth) throw pastLimit(label, limits, maxDepth, 'levels of nesting')
-        commasByDepth[depth] = 0
-      } else if ((code === closeBrace || code === closeBracket) && depth > 0) depth--
-    }
+    const { depth, entries, values, memoryBytes } = measure(text)
+    if (depth > maxDepth) throw pastLimit(label, limits, maxDepth, 'levels of nesting')
+    if (entries > maxEntries) throw pastLimit(label, limits, maxEntries, 'entries in a list or object')
     if (values > limits.values) throw pastLimit(label, limits, limits.values, 'values')
-    state = { depth, values, isInString, skipped: index - text.length }
+    return memoryBytes
   }
 }
-
-const quote = 0x22
-const comma = 0x2c
-const openBracket = 0x5b
-const backslash = 0x5c
-const closeBracket = 0x5d
-const openBrace = 0x7b
-const closeBrace = 0x7d

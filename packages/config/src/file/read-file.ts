@@ -1,4 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import { encodingOf } from '@restate-preflight/core/host'
 import { type FileLimits, mebibyte, pastLimit } from './limits.ts'
 
 /**
@@ -35,10 +36,3 @@ export const readAtMost = (path: string, maxBytes: number): Buffer | null => {
 
 /** Decodes UTF-8, or UTF-16 as `>` in Windows PowerShell writes it. Removes the byte order mark. */
 export const decodeText = (bytes: Uint8Array): string => new TextDecoder(encodingOf(bytes)).decode(bytes)
-
-/** The encoding of a text. Without a byte order mark, the zero byte of the first ASCII character shows the byte order. */
-export const encodingOf = ([first, second]: Uint8Array): string => {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le'
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be'
-  return 'utf-8'
-}

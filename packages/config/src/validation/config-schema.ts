@@ -14,6 +14,9 @@ import {
   type PolicyConfig,
   type ProfileConfig,
   type ServeConfig,
+  hasUnencodedPassword,
+  looksLikeDatabase,
+  unencodedPasswordText,
 } from '@restate-preflight/core/host'
 import * as z from 'zod/mini'
 import { durationWords, parseDuration, parseWait, waitWords } from '../duration.ts'
@@ -152,10 +155,12 @@ const outage = z.union([
 const collector = settings<CollectorConfig>({ options, tls: settings(tlsFiles) })
 
 /** The message does not contain the URL, because it often contains a secret. */
-const webhookUrl = z.custom(
-  (value) => typeof value === 'string' && /^https?:$/.test(URL.parse(value)?.protocol ?? ''),
-  'the value is not an HTTP URL',
-)
+const webhookUrl = z
+  .custom(
+    (value) => typeof value === 'string' && /^https?:$/.test(URL.parse(value)?.protocol ?? ''),
+    'the value is not an HTTP URL',
+  )
+  .check(z.refine((value) => !hasUnencodedPassword(String(value)), unencodedPasswordText))
 
 /** The message does not contain the value, because it is often a secret. */
 const headerValue = z.custom(
@@ -177,7 +182,7 @@ const alert = settings<AlertConfig>(
 /** The messages do not contain the URL, because it can contain a password. */
 const history = settings<HistoryConfig>({
   file: text.check(
-    z.refine((value) => !String(value).includes('://'), 'this is a URL; set it as history.url'),
+    z.refine((value) => !looksLikeDatabase(String(value)), 'this is a URL; set it as history.url'),
   ),
   url: z.custom(
     (value) => typeof value === 'string' && /^postgres(?:ql)?:\/\//i.test(value),

@@ -15,7 +15,8 @@ export interface Mistake {
 /** A value, formatted for a message. */
 export const shown = (value: unknown): string => {
   if (typeof value === 'function') return 'a function'
-  const text = typeof value === 'number' ? String(value) : jsonOf(value)
+  const text =
+    typeof value === 'number' ? String(value) : jsonOf(value).replaceAll(/(?<=:\/\/)[^"]{0,1000}@/g, '***@')
   return text.length > 60 ? `${text.slice(0, 60)}…` : text
 }
 

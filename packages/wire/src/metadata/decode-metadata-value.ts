@@ -32,10 +32,13 @@ export interface MetadataJson {
 export const decodeMetadataValue = (
   key: string,
   bytes: Uint8Array,
-  { secrets = 'hide' }: { readonly secrets?: 'hide' | 'keep' } = {},
+  {
+    secrets = 'hide',
+    fitsInMemory,
+  }: { readonly secrets?: 'hide' | 'keep'; readonly fitsInMemory?: (bytes: number) => boolean } = {},
 ): MetadataJson => {
   const codec = bytes[0] ?? null
-  const opened = openerOf(key)(bytes)
+  const opened = openerOf(key)(bytes, fitsInMemory)
   const isHiding = secrets === 'hide' && mayHoldSecrets(key)
   return {
     codec,

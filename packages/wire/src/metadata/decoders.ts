@@ -11,7 +11,7 @@ import { formatPath, record, shape, type Read } from './cursor.ts'
 import { epochMetadata } from './epoch-metadata.ts'
 import { logs } from './logs.ts'
 import { nodesConfiguration } from './nodes-configuration.ts'
-import { openBilrost, openFlexbuffers, type Open } from './open-value.ts'
+import { openBilrost, openFlexbuffers, type Open, type OpenedValue } from './open-value.ts'
 import { partitionTable } from './partition-table.ts'
 import { ruleBook, ruleBookMessage } from './rule-book.ts'
 import { u32 } from './scalars.ts'
@@ -51,15 +51,18 @@ export interface Decoders {
 
 /**
  * The decoders of all metadata values. `digest` returns the SHA-256 of a text as UTF-8 in hex. It is a parameter because this package
- * does not use any platform API.
+ * does not use any platform API. A value is refused if `fitsInMemory` is false for the bytes that it would take.
  */
-export const createDecoders = (options: { readonly digest: (canonical: string) => string }): Decoders => {
+export const createDecoders = (options: {
+  readonly digest: (canonical: string) => string
+  readonly fitsInMemory?: (bytes: number) => boolean
+}): Decoders => {
   const decoder =
     <T>(read: Read<T>, open: Open = openFlexbuffers): Decode<T> =>
     (bytes) => ({
       codec: bytes[0] ?? null,
       bytes: bytes.length,
-      body: decode(bytes, read, open, options.digest),
+      body: decode(open(bytes, options.fitsInMemory), read, options.digest),
     })
   return {
     nodesConfiguration: decoder(nodesConfiguration),
@@ -71,13 +74,7 @@ export const createDecoders = (options: { readonly digest: (canonical: string) =
   }
 }
 
-const decode = <T>(
-  bytes: Uint8Array,
-  read: Read<T>,
-  open: Open,
-  digest: (canonical: string) => string,
-): Decoded<T> => {
-  const opened = open(bytes)
+const decode = <T>(opened: OpenedValue, read: Read<T>, digest: (canonical: string) => string): Decoded<T> => {
   if (!opened.ok) return opened
   const shaped = shape(opened.tree, read)
   if (!shaped.ok) {

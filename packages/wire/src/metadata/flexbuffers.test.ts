@@ -286,3 +286,12 @@ const paths = (value: FlexValue, path: FlexPath): readonly FlexPath[] => {
   }
   return [path]
 }
+
+it('refuses a value that does not fit in memory', () => {
+  const maps = (count: number) => encodeFlexbuffers(Array.from({ length: count }, () => new Map()))
+  const fits = (bytes: number) => bytes < 100_000
+  expect(decodeFlexbuffers(maps(100), fits)).toMatchObject({ ok: true })
+  expect(decodeFlexbuffers(maps(1_000), fits)).toMatchObject({
+    reason: 'too large for the memory of this process',
+  })
+})

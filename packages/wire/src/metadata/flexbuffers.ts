@@ -6,6 +6,9 @@ export type FlexResult =
   | { readonly ok: true; readonly value: FlexValue }
   | { readonly ok: false; readonly offset: number; readonly path: FlexPath; readonly reason: string }
 
+/** Whether a decoded value may take this many bytes. */
+export type FitsInMemory = (bytes: number) => boolean
+
 /** The nesting depth of real metadata is ten. */
 const maxDepth = 64
 
@@ -22,8 +25,8 @@ const maxTextBytes = 48 << 20
  * Decodes a FlexBuffers value (https://flatbuffers.dev/flatbuffers_internals/, section FlexBuffers). Never throws. Time and memory
  * are limited by the input size: if shared values expand to more values than there are bytes, the input is rejected.
  */
-export const decodeFlexbuffers = (bytes: Uint8Array): FlexResult => {
-  const reader = new Reader(bytes)
+export const decodeFlexbuffers = (bytes: Uint8Array, fits?: FitsInMemory): FlexResult => {
+  const reader = new Reader(bytes, fits)
   try {
     return { ok: true, value: reader.read(reader.root()) }
   } catch (error) {
@@ -108,9 +111,13 @@ class Reader extends FlexBytes {
   /** Each unshared value takes at least one byte, so valid input cannot reach this limit. */
   private valuesLeft: number
   private textLeft: number
+  private readonly fits: FitsInMemory
+  /** An estimate for the tree, and for the typed value and the canonical text that are made from it. */
+  private memory = 0
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, fits: FitsInMemory = () => true) {
     super(bytes)
+    this.fits = fits
     this.valuesLeft = Math.min(maxValues, bytes.length)
     this.textLeft = Math.min(maxTextBytes, 65_536 + bytes.length * 64)
   }
@@ -175,6 +182,7 @@ class Reader extends FlexBytes {
         const start = this.target(at, width)
         const length = this.count(start, childWidth, 1)
         this.spendText(start, length)
+        this.spendMemory(start, 200 + length * 16)
         return this.bytes.slice(start, start + length)
       }
     }
@@ -183,6 +191,7 @@ class Reader extends FlexBytes {
     if (this.path.length >= maxDepth) throw new Malformed(at, `nested deeper than ${maxDepth} values`)
     this.valuesLeft -= elements.count
     if (this.valuesLeft < 0) throw new Malformed(at, 'more values than bytes, or than 10 million')
+    this.spendMemory(at, (type === types.map ? 200 : 48) + elements.count * 48)
     return type === types.map ? this.map(elements) : this.vector(elements)
   }
 
@@ -344,5 +353,11 @@ class Reader extends FlexBytes {
   private spendText(at: number, length: number): void {
     this.textLeft -= length
     if (this.textLeft < 0) throw new Malformed(at, 'too much text, or text shared too often')
+    this.spendMemory(at, length * 4)
+  }
+
+  private spendMemory(at: number, bytes: number): void {
+    this.memory += bytes
+    if (!this.fits(this.memory)) throw new Malformed(at, 'too large for the memory of this process')
   }
 }

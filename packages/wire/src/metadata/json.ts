@@ -1,3 +1,4 @@
+import { jsonMeter } from '@restate-preflight/core/host'
 import type { Json } from '@restate-preflight/core/model'
 import { Mismatch, type Read } from './cursor.ts'
 import type { FlexValue } from './flex-value.ts'
@@ -8,9 +9,13 @@ export const toJson: Read<Json> = (value) => plain(value)
 
 /** The nesting depth of real parameters is three. */
 const maxJsonDepth = 32
+/** Real parameters have one value for each node of a nodeset, and a few more. */
+const maxJsonValues = 200_000
 
 /** Parses a JSON text to the tree that the readers use, with exact integers. Throws `Mismatch` if it is invalid. */
 export const parseJson = (text: string): FlexValue => {
+  if (text.length > maxJsonValues && jsonMeter()(text).values > maxJsonValues)
+    throw new Mismatch(`expected JSON with at most ${maxJsonValues} values`)
   try {
     // A reviver is slow, and numbers with fewer digits are always exact.
     return tree(/\d{16}/.test(text) ? JSON.parse(text, exactNumbers) : JSON.parse(text), 0)

@@ -4,7 +4,7 @@ import { decodeBilrost, type BilrostMessage } from './bilrost.ts'
 import { formatPath, Mismatch } from './cursor.ts'
 import { codecs, openEnvelope, openPayload } from './envelope.ts'
 import type { FlexPath, FlexValue } from './flex-value.ts'
-import { decodeFlexbuffers, offsetOf } from './flexbuffers.ts'
+import { decodeFlexbuffers, type FitsInMemory, offsetOf } from './flexbuffers.ts'
 import { parseJson } from './json.ts'
 
 /** The content of a metadata value before it is typed. */
@@ -18,14 +18,14 @@ export type OpenedValue =
   | { readonly ok: false; readonly failure: DecodeFailure }
 
 /** Reads the bytes of a key. */
-export type Open = (bytes: Uint8Array) => OpenedValue
+export type Open = (bytes: Uint8Array, fits?: FitsInMemory) => OpenedValue
 
 /** Only flexbuffers, which all keys except `rule_book` use. */
-export const openFlexbuffers: Open = (bytes) => {
+export const openFlexbuffers: Open = (bytes, fits) => {
   const envelope = openEnvelope(bytes)
   if (!envelope.ok) return envelope
   const { payload, offset } = envelope
-  const decoded = decodeFlexbuffers(payload)
+  const decoded = decodeFlexbuffers(payload, fits)
   if (!decoded.ok) return failure(offset + decoded.offset, decoded.path, decoded.reason)
   return { ok: true, tree: decoded.value, offsetOf: (path) => offset + offsetOf(payload, path) }
 }
@@ -43,7 +43,7 @@ export const openBilrost =
   }
 
 /** With any codec, for unknown keys. */
-export const openAny: Open = (bytes) => {
+export const openAny: Open = (bytes, fits) => {
   switch (bytes[0]) {
     case codecs.bilrost:
       return openBilrost(new Map())(bytes)
@@ -61,7 +61,7 @@ export const openAny: Open = (bytes) => {
       return failure(0, [], 'unsupported codec 7 (custom)')
     default:
       // Flexbuffers, or the reason why the value is invalid.
-      return openFlexbuffers(bytes)
+      return openFlexbuffers(bytes, fits)
   }
 }
 

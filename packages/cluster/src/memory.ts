@@ -1,0 +1,21 @@
+import { jsonMeter } from '@restate-preflight/core/host'
+
+const mebibyte = 2 ** 20
+
+/**
+ * Whether one input may take this much memory. Node.js aborts a process whose heap is full, and sizes the heap by the memory of the
+ * machine or container.
+ */
+export const fitsInMemory = (bytes: number): boolean =>
+  bytes <= 16 * mebibyte || bytes <= (allowedBytes ??= heapLimit() * 0.75 - 112 * mebibyte)
+
+let allowedBytes: number | undefined
+
+/** Most runs do not need to load this module. */
+const heapLimit = (): number => process.getBuiltinModule('node:v8').getHeapStatistics().heap_size_limit
+
+/** Whether a JSON text can be parsed. */
+export const jsonFitsInMemory = (text: string): boolean => fitsInMemory(jsonMeter()(text).memoryBytes)
+
+/** Follows "is", for an input that does not fit. */
+export const tooLargeForMemory = 'too large for the memory of this process'
