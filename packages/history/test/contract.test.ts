@@ -7,6 +7,7 @@ import { describeFaults } from './contract/faults.ts'
 import { describePostgres } from './contract/postgres.ts'
 import { describeRuns } from './contract/runs.ts'
 import { describeServices } from './contract/services.ts'
+import { describeUrls } from './contract/urls.ts'
 import { describeWatch } from './contract/watch.ts'
 
 /** What a history does, whatever its database is. */
@@ -28,4 +29,5 @@ describe.skipIf(whyNoPostgres())('a history in PostgreSQL', { timeout: 60_000 },
   const backend = usePostgres()
   describeContract(backend)
   describePostgres(backend)
+  describeUrls(backend.server)
 })

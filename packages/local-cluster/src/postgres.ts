@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { execa } from 'execa'
+import type { Certified } from './certificates.ts'
 import { findFreePorts } from './free-ports.ts'
 
 /** A PostgreSQL server on 127.0.0.1. */
@@ -18,6 +19,8 @@ export interface Postgres extends AsyncDisposable {
   /** Ends the server like a crash: connections break, and the next start recovers from the log. */
   crash(): Promise<void>
   start(): Promise<void>
+  /** Restarts the server with this certificate, or without TLS. */
+  useTls(certified: Certified | null): Promise<void>
 }
 
 /** Debian has the programs of the server outside of the PATH. */
@@ -53,7 +56,8 @@ export const startPostgres = async (): Promise<Postgres> => {
   await execa(program('initdb'), [...initialization, '--no-sync', '--no-locale', '--encoding=UTF8'], options)
 
   const query: Postgres['query'] = async (url, sql) =>
-    (await execa(program('psql'), ['-XAtq', '-c', sql, url], { lines: true })).stdout
+    (await execa(program('psql'), ['-XAtqw', '-c', sql, url], { lines: true })).stdout
+  let hasTls = false
   let crash = async (): Promise<void> => undefined
   const start = async () => {
     const settings = [
@@ -61,6 +65,7 @@ export const startPostgres = async (): Promise<Postgres> => {
       '--listen_addresses=127.0.0.1',
       '--unix_socket_directories=',
       '--fsync=off',
+      `--ssl=${hasTls ? 'on' : 'off'}`,
     ]
     const server = execa(program('postgres'), ['-D', 'data', ...settings], { ...options, reject: false })
     crash = async () => {
@@ -88,6 +93,18 @@ export const startPostgres = async (): Promise<Postgres> => {
     query,
     crash: () => crash(),
     start,
+    useTls: async (certified) => {
+      hasTls = certified !== null
+      for (const [name, text = ''] of Object.entries({
+        'server.crt': certified?.cert,
+        'server.key': certified?.key,
+      })) {
+        await writeFile(join(folder, 'data', name), text, { mode: 0o600 })
+        if (user !== undefined) await chown(join(folder, 'data', name), user.uid, user.gid)
+      }
+      await crash()
+      await start()
+    },
     [Symbol.asyncDispose]: async () => {
       await crash()
       await rm(folder, { recursive: true })

@@ -81,13 +81,13 @@ const poolOf = (url: string): PostgresPool => {
   const types = new pg.TypeOverrides()
   // Times and positions are far below 2^53.
   types.setTypeParser(pg.types.builtins.INT8, Number)
-  // The pool would pass its timeout on to its clients, but waiting for a busy connection may take longer than connecting.
-  class Client extends pg.Client {
-    constructor() {
-      super({ ...postgresConnection(url), types })
-    }
-  }
-  const pool = new pg.Pool({ Client, max: maxConnections, connectionTimeoutMillis: maxWaitMs })
+  // Waiting for a busy connection may take longer than connecting.
+  const pool = new pg.Pool({
+    ...postgresConnection(url),
+    types,
+    max: maxConnections,
+    connectionTimeoutMillis: maxWaitMs,
+  })
   // Without listeners, a lost connection would end the process. The next query reports it.
   pool.on('error', () => undefined).on('connect', (client) => client.on('error', () => undefined))
   return { options: {}, connect: async () => clientOf(await pool.connect()), end: () => pool.end() }
@@ -114,9 +114,4 @@ const clientOf = (client: pg.PoolClient): PostgresPoolClient => {
 const storable = (value: unknown): unknown =>
   typeof value === 'string' ? value.replaceAll('\0', '\uFFFD') : value
 
-/** If a name has several addresses, there is an error for each of them. */
-const reasonOf = (error: unknown): string => {
-  if (error instanceof AggregateError) return reasonOf(error.errors[0])
-  const reason = error instanceof Error ? error.message : String(error)
-  return reason.includes('client password must be a string') ? 'the server requires a password' : reason
-}
+const reasonOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))

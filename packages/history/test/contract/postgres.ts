@@ -40,7 +40,7 @@ export const describePostgres = ({ newLocation, execute, server }: ReturnType<ty
         'the server requires a password',
       ],
       ['an unknown database', (url: string) => `${url}x`, 'RP1242', 'does not exist'],
-      ['a password that is not encoded', (url: string) => url.replace('@', '#x@'), 'RP1243', '%23'],
+      ['a password that is not encoded', (url: string) => url.replace('@', '/x@'), 'RP1243', '%2F'],
       [
         'another scheme',
         (url: string) => url.replace('postgres', 'mysql'),
