@@ -20,10 +20,11 @@ export const startGuard = async (
   port: number,
   args: readonly string[],
   kubeconfig: string,
+  env: Readonly<Record<string, string>> = {},
 ): Promise<GuardProcess> => {
   const listen = ['--listen', `127.0.0.1:${port}`, '--metrics-listen', '127.0.0.1:0']
   const running = execa(binary(), ['guard', ...listen, ...args], {
-    env: { KUBECONFIG: kubeconfig },
+    env: { ...env, KUBECONFIG: kubeconfig },
     reject: false,
     forceKillAfterDelay: false,
   })

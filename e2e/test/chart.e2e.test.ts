@@ -1,4 +1,3 @@
-import { X509Certificate } from 'node:crypto'
 import { cp, mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -16,8 +15,6 @@ const find = (objects: readonly Rendered[], kind: string, suffix = '') =>
 const podOf = (objects: readonly Rendered[], component: string) =>
   find(objects, 'Deployment', component)?.spec?.['template']
 const kindsOf = (objects: readonly Rendered[]) => objects.map(({ kind }) => kind)
-/** Creating keys takes most of the time of Helm. */
-const certManager = { enabled: true }
 
 // Skipped only if Helm is not installed, which the output shows, and never with CI=true.
 describe.skipIf(noHelm !== undefined)('the Helm chart', () => {
@@ -43,31 +40,17 @@ describe.skipIf(noHelm !== undefined)('the Helm chart', () => {
     [{ config: { serve: { listen: '0.0.0.0:80' } } }, 'Remove config.serve.listen'],
     [{ guard: { enabled: false }, serve: { enabled: false } }, 'Nothing to install'],
   ])('refuses the values %j', async (values, reason) => {
-    await expect(render({ guard: { certManager }, ...values })).rejects.toMatchObject({
+    await expect(render(values)).rejects.toMatchObject({
       stderr: expect.stringContaining(reason),
     })
   })
 
-  it('gives the guard a certificate for its service that the webhook trusts', async () => {
-    const objects = await render({}, { namespace: 'shop' })
-    const data = find(objects, 'Secret', 'guard-tls')?.data ?? {}
-    const certificate = (key: string) => new X509Certificate(Buffer.from(data[key] ?? '', 'base64'))
-    expect(certificate('tls.crt').subjectAltName).toBe('DNS:restate-preflight-guard.shop.svc')
-    expect(certificate('tls.crt').verify(certificate('ca.crt').publicKey)).toBe(true)
-    expect(find(objects, 'ValidatingWebhookConfiguration')?.['webhooks']).toMatchObject([
-      {
-        clientConfig: {
-          caBundle: data['ca.crt'],
-          service: { name: 'restate-preflight-guard', namespace: 'shop' },
-        },
-      },
-    ])
+  it('renders the same objects each time, as Argo CD needs', async () => {
+    expect(await render()).toEqual(await render())
   })
 
-  it('renders the same objects each time with cert-manager and a given token, as Argo CD needs', async () => {
-    const values = { guard: { certManager }, serve: { tokenSecret: 'mine' } }
-    const objects = await render(values)
-    expect(await render(values)).toEqual(objects)
+  it('can get the certificate from cert-manager', async () => {
+    const objects = await render({ guard: { certManager: { enabled: true } } })
     expect(find(objects, 'ValidatingWebhookConfiguration')?.metadata).toMatchObject({
       annotations: { 'cert-manager.io/inject-ca-from': 'restate/restate-preflight-guard' },
     })
@@ -96,29 +79,76 @@ describe.skipIf(noHelm !== undefined)('the Helm chart', () => {
 
   it('can restrict the webhook to the API server, without closing the metrics', async () => {
     const apiServer = [{ ipBlock: { cidr: '172.16.0.0/28' } }]
-    const objects = await render({ guard: { certManager }, networkPolicy: { apiServer } })
+    const objects = await render({ networkPolicy: { apiServer } })
     expect(find(objects, 'NetworkPolicy', 'guard')?.spec?.['ingress']).toEqual([
       { ports: [{ port: 9123 }] },
       { ports: [{ port: 9443 }], from: apiServer },
     ])
   })
 
+  describe('with secrets of serve', () => {
+    const config = {
+      clusters: { shop: { namespace: 'restate', ingress: { token: '${INGRESS_TOKEN}' } } },
+      serve: { alerts: [{ url: '${SLACK_URL}' }, { url: 'https://hooks.example/literal' }] },
+      checks: { 'health/x': { options: { key: '${NEEDED}' } } },
+    }
+    const secret = { secretRef: { name: 'variables' } }
+    const containerOf = (objects: readonly Rendered[], component: string) =>
+      (podOf(objects, component) as { spec: { containers: readonly [object] } }).spec.containers[0]
+
+    it('gives the guard only the variables and the configuration that it reads', async () => {
+      const env = [
+        { name: 'INGRESS_TOKEN', value: 'a' },
+        { name: 'RESTATE_AUTH_TOKEN', value: 'b' },
+      ]
+      const serve = { volumes: [{ name: 'of-serve', secret: { secretName: 'of-serve' } }] }
+      const objects = await render({ config, pods: { env, envFrom: [secret] }, serve })
+      const ofGuard = JSON.stringify([podOf(objects, 'guard'), find(objects, 'ConfigMap', 'guard-config')])
+      expect(ofGuard).not.toMatch(/SLACK_URL|INGRESS_TOKEN|hooks\.example|of-serve|envFrom/)
+      expect(ofGuard.match(/"name":"RESTATE_AUTH_TOKEN"/g)).toHaveLength(1)
+      const secretKeyRef = { name: 'variables', key: 'NEEDED', optional: true }
+      expect(containerOf(objects, 'guard')).toMatchObject({
+        env: expect.arrayContaining([env[1], { name: 'NEEDED', valueFrom: { secretKeyRef } }]),
+      })
+      expect(containerOf(objects, 'serve')).toMatchObject({
+        env: expect.arrayContaining(env),
+        envFrom: [secret],
+      })
+      expect(JSON.stringify(podOf(objects, 'serve'))).toContain('of-serve')
+    })
+
+    it.each([
+      ['several Secrets', config, [secret, { secretRef: { name: 'more' } }]],
+      ['plugins', { ...config, plugins: ['/plugins/own.ts'] }, [secret]],
+    ])('keeps giving the guard all of pods.envFrom with %s', async (_, own, envFrom) => {
+      expect(containerOf(await render({ config: own, pods: { envFrom } }), 'guard')).toMatchObject({
+        envFrom,
+      })
+    })
+  })
+
+  it('leaves out the admission policy before Kubernetes 1.30', async () => {
+    const args = ['template', chartFolder, '--set=image.repository=image', '--kube-version']
+    expect(await helm([...args, '1.29.3-eks-1'])).not.toContain('ValidatingAdmissionPolicy')
+    expect(await helm([...args, '1.30.0-eks-1'])).toContain('ValidatingAdmissionPolicy')
+  })
+
   it('keeps values as text', async () => {
     const text = '{{ fail "evaluated" }}: "a" \'b\' #c\n---\nkind: Secret\n  ${X} \\n ü'
     const config = { clusters: { '010': { addresses: [text] } }, timeout: 12_345_678, profile: 'no' }
     const pods = { annotations: { note: text }, labels: { on: 'yes' }, env: [{ name: 'N', value: text }] }
-    const objects = await render({ guard: { certManager }, config, waivers: text, pods })
+    const objects = await render({ config, waivers: text, pods })
     const data = objects.find(({ metadata }) => metadata.name === 'restate-preflight')?.data ?? {}
     expect(parse(data['restate-preflight.config.yaml'] ?? '')).toEqual(config)
     expect(data['waivers.yaml']).toBe(text)
     expect(podOf(objects, 'guard')).toMatchObject({
       metadata: { annotations: pods.annotations, labels: pods.labels },
-      spec: { containers: [{ env: pods.env }] },
+      spec: { containers: [{ env: expect.arrayContaining(pods.env) }] },
     })
   })
 
   it('has pods that cannot write to their image, and that the documented networkPeers select', async () => {
-    const objects = await render({ guard: { certManager } })
+    const objects = await render()
     for (const component of ['guard', 'serve'])
       expect(podOf(objects, component)).toMatchObject({
         metadata: { labels: { 'reads-restate-nodes': 'true' } },
@@ -132,7 +162,6 @@ describe.skipIf(noHelm !== undefined)('the Helm chart', () => {
     async () => {
       const enabled = { enabled: true, labels: { release: 'monitoring' } }
       const objects = await render({
-        guard: { certManager },
         serviceMonitor: enabled,
         prometheusRule: enabled,
       })

@@ -146,7 +146,7 @@ describe.skipIf(noKubernetes !== undefined)('the API server of Kubernetes', () =
       await kubernetes.run(`kubectl create namespace ${shop}`)
       const spec = { containers: [{ name: 'restate', image: 'restate' }] }
       const template = { metadata: { labels: podLabels }, spec }
-      const pods = ['restate-0', 'restate-preflight-guard-0', 'my-restate-0']
+      const pods = ['restate-0', 'restate-1', 'restate-2', 'restate-preflight-guard-0', 'my-restate-0']
       const items = [
         ...pods.map((name) => ({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec })),
         ...['restate', 'other'].map((name) => ({
@@ -157,6 +157,10 @@ describe.skipIf(noKubernetes !== undefined)('the API server of Kubernetes', () =
         })),
       ]
       await create({ apiVersion: 'v1', kind: 'List', items })
+      const tainted = { type: 'DisruptionTarget', status: 'True', reason: 'DeletionByTaintManager' }
+      const statuses = { 'restate-1': { phase: 'Failed' }, 'restate-2': { conditions: [tainted] } }
+      for (const [pod, status] of Object.entries(statuses))
+        await run(`kubectl patch pod ${pod} --subresource status -p '${JSON.stringify({ status })}'`)
       await kubernetes.run(`kubectl label namespace ${shop} pod-security.kubernetes.io/warn=restricted`)
       notes = await helm('guard.failurePolicy=Fail')
       await vi.waitFor(async () => expect(await isGuarded(evict('restate-0'))).toBe(true), {
@@ -194,6 +198,9 @@ describe.skipIf(noKubernetes !== undefined)('the API server of Kubernetes', () =
         'patch statefulset restate -p \'{"spec": {"ordinals": {"start": 1}}}\'': true,
         'delete pod restate-preflight-guard-0 my-restate-0': false,
         'delete pod restate-0 --as=system:serviceaccount:kube-system:namespace-controller': false,
+        'delete pod restate-0 --as=system:serviceaccount:kube-system:pod-garbage-collector --as-group=system:masters': false,
+        'delete pod restate-1': false,
+        'delete pod restate-2': false,
         'scale statefulset restate --replicas=4': false,
         'scale statefulset other --replicas=0': false,
         'set image statefulset/restate restate=newer': false,
@@ -206,10 +213,11 @@ describe.skipIf(noKubernetes !== undefined)('the API server of Kubernetes', () =
       expect(await isGuarded(evict('restate-preflight-guard-0'))).toBe(false)
     })
 
-    it('keeps the certificate, the token and the approvals during an upgrade', async () => {
+    it('keeps the token and the approvals during an upgrade', async () => {
       await run(`kubectl patch configmap restate-preflight-guard -p '{"data": {"state.json": "{}"}}'`)
+      await run(`kubectl patch secret restate-preflight-token -p '{"stringData": {"token": "own"}}'`)
       const before = await kept()
-      expect(before).toMatch(/tls\.key.*token.*state\.json/)
+      expect(before).toMatch(/token.*state\.json/)
       await helm('guard.failurePolicy=Ignore')
       expect(await kept()).toBe(before)
     })

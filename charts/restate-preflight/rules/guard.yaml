@@ -15,7 +15,7 @@ groups:
         annotations:
           summary: The guard finds no pods of Restate. Check the value restate.statefulSet of the chart.
       - alert: RestateGuardNotReached
-        # The first counter grows with the failure policy Ignore, and the second with Fail.
+        # The first counter grows with the failure policy Ignore, and the second with Fail. The guard also tests this itself.
         expr: |
           count(
             increase(apiserver_admission_webhook_fail_open_count{name="WEBHOOK"}[15m]) > 0
@@ -24,10 +24,11 @@ groups:
             or increase(apiserver_admission_webhook_rejection_count{name="WEBHOOK", error_type="calling_webhook_error"}[15m]) > 0
             or apiserver_admission_webhook_rejection_count{name="WEBHOOK", error_type="calling_webhook_error"}
               unless apiserver_admission_webhook_rejection_count{name="WEBHOOK", error_type="calling_webhook_error"} offset 15m
+            or restate_preflight_guard_reachable{namespace="NAMESPACE", job="SERVICE"} == 0
           )
         labels: { severity: warning, namespace: 'NAMESPACE' }
         annotations:
-          summary: The API server did not reach the guard. Check its pods, its certificate, and the firewall for port 9443.
+          summary: The API server did not reach the guard. Check its pods, the event GuardUnreachable, and the firewall for port 9443.
       - alert: RestateGuardAllowedUnsafeStop
         expr: |
           count by (namespace) (

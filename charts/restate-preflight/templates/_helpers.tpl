@@ -25,9 +25,23 @@
 {{ list (ternary "guard" "" .Values.guard.enabled) (ternary "serve" "" .Values.serve.enabled) | compact | join " " }}
 {{- end }}
 
-{{/* The names differ, so that Helm and cert-manager never own the same Secret. */}}
+{{/* The Secret that cert-manager fills. */}}
 {{- define "preflight.certificateSecret" -}}
-{{ include "preflight.name" . }}-guard-{{ ternary "issued" "tls" .Values.guard.certManager.enabled }}
+{{ include "preflight.name" . }}-guard-issued
+{{- end }}
+
+{{/* Not empty if the changes of the guard are restricted. Admission policies are stable since Kubernetes 1.30. */}}
+{{- define "preflight.hasPolicy" -}}
+{{- if and .Values.guard.enabled (dig "admissionPolicy" true .Values.guard) (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) -}}
+true
+{{- end }}
+{{- end }}
+
+{{/* Takes an object from `lookup`. Not empty if a version of this chart created it that generated the certificate and the token. */}}
+{{- define "preflight.wasFilledByChart" -}}
+{{- if and . (not (dig "metadata" "annotations" "restate-preflight/filled-by" "" .)) -}}
+true
+{{- end }}
 {{- end }}
 
 {{/* The name at which the API server calls the guard. */}}

@@ -1,6 +1,6 @@
 {{/*
-The pod template of a component. Takes a dictionary with `root`, `component`, and `own`: the `container` fields, `env`, `volumes` and
-`volumeMounts` that only this component has.
+The pod template of a component. Takes a dictionary with `root`, `component`, and `own`: the `container` fields, `initContainer`,
+`env`, `volumes` and `volumeMounts` that only this component has.
 */}}
 {{- define "preflight.pod" -}}
 {{- $values := .root.Values }}
@@ -8,6 +8,15 @@ The pod template of a component. Takes a dictionary with `root`, `component`, an
 {{- $component := list .root .component }}
 {{- $name := include "preflight.name" .root }}
 {{- $repository := required "Set image.repository. No image is published yet, so build one in the repository of restate-preflight, and push it: docker build -t REGISTRY/restate-preflight:VERSION ." $values.image.repository }}
+{{- $settings := get $values .component }}
+{{- $isGuard := eq .component "guard" }}
+{{- $variables := $isGuard | ternary (include "preflight.guardVariables" .root | fromYaml) $pods }}
+{{- $common := dict
+  "image" (printf "%s:%s" $repository ($values.image.tag | default .root.Chart.AppVersion))
+  "imagePullPolicy" $values.image.pullPolicy
+  "resources" ($settings.resources | default dict)
+  "securityContext" (dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")))
+  "terminationMessagePolicy" "FallbackToLogsOnError" }}
 {{- $labels := include "preflight.labels" $component | fromYaml }}
 {{- $annotations := dict "checksum/config" (toYaml $values.config | sha256sum) -}}
 metadata:
@@ -43,38 +52,33 @@ spec:
               matchLabels:
                 {{- include "preflight.selector" $component | nindent 16 }}
   {{- end }}
+  {{- with .own.initContainer }}
+  initContainers:
+    - {{- toYaml . | nindent 6 }}
+      {{- toYaml $common | nindent 6 }}
+  {{- end }}
   containers:
     - name: {{ .component }}
-      image: {{ printf "%s:%s" $repository ($values.image.tag | default .root.Chart.AppVersion) | quote }}
-      imagePullPolicy: {{ $values.image.pullPolicy }}
+      {{- toYaml $common | nindent 6 }}
       {{- toYaml .own.container | nindent 6 }}
-      {{- with concat (.own.env | default list) $pods.env }}
       env:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with $pods.envFrom }}
+        {{- concat .own.env ($variables.env | default list) ($settings.env | default list) | toYaml | nindent 8 }}
+      {{- with concat ($variables.envFrom | default list) ($settings.envFrom | default list) }}
       envFrom:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      resources:
-        {{- (get $values .component).resources | default dict | toYaml | nindent 8 }}
-      securityContext:
-        allowPrivilegeEscalation: false
-        readOnlyRootFilesystem: true
-        capabilities: { drop: [ALL] }
-      terminationMessagePolicy: FallbackToLogsOnError
       volumeMounts:
         - mountPath: /config
           name: config
           readOnly: true
-        {{- with concat (.own.volumeMounts | default list) $pods.volumeMounts }}
+        {{- with concat (.own.volumeMounts | default list) $pods.volumeMounts ($settings.volumeMounts | default list) }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
   volumes:
     - name: config
       configMap:
-        name: {{ $name }}
-    {{- with concat (.own.volumes | default list) $pods.volumes }}
+        name: {{ $name }}{{ $isGuard | ternary "-guard-config" "" }}
+    {{- with concat (.own.volumes | default list) $pods.volumes ($settings.volumes | default list) }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
 {{- end }}

@@ -25,3 +25,15 @@ data:
   {{- with .Values.waivers }}
   waivers.yaml: {{ quote . }}
   {{- end }}
+{{- if .Values.guard.enabled }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "preflight.metadata" (list . "guard-config") | nindent 2 }}
+data:
+  restate-preflight.config.yaml: {{ include "preflight.guardConfig" . | quote }}
+  {{- with .Values.waivers }}
+  waivers.yaml: {{ quote . }}
+  {{- end }}
+{{- end }}

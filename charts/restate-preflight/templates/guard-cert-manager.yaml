@@ -19,6 +19,8 @@ spec:
   isCA: true
   commonName: {{ $name }}-ca
   duration: 87600h
+  # With a new key, a renewed CA would not match the certificates that it has issued.
+  privateKey: { rotationPolicy: Never }
   secretName: {{ $name }}-ca
   issuerRef:
     name: {{ $name }}-self-signed

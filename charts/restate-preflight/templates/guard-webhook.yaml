@@ -1,38 +1,44 @@
 {{- if .Values.guard.enabled }}
 {{- $name := printf "%s-guard" (include "preflight.name" .) }}
+{{- $globalName := include "preflight.globalName" . }}
 {{- $statefulSet := .Values.restate.statefulSet }}
-{{- $certificate := dict }}
-{{- if not .Values.guard.certManager.enabled }}
-{{- /* The Secret is in this file because the webhook needs the same CA, and each call of genCA creates another one. */}}
-{{- $secret := include "preflight.certificateSecret" . }}
-{{- $certificate = (lookup "v1" "Secret" .Release.Namespace $secret).data }}
-{{- if not $certificate }}
-{{- $host := include "preflight.guardHost" . }}
-{{- $ca := genCA $name 3650 }}
-{{- $issued := genSignedCert $name nil (list $host) 3650 $ca }}
-{{- $certificate = dict "ca.crt" (b64enc $ca.Cert) "tls.crt" (b64enc $issued.Cert) "tls.key" (b64enc $issued.Key) }}
+{{- $service := dict "name" $name "namespace" .Release.Namespace "port" 9443 }}
+{{- $client := dict "service" $service }}
+{{- $annotations := dict }}
+{{- /*
+The guard fills `caBundle` and `path`. Earlier versions of this chart set them, and Helm removes a field that a chart no longer has. So such
+a release keeps their current values, unless server-side apply has passed the field to the guard.
+*/}}
+{{- $live := lookup "admissionregistration.k8s.io/v1" "ValidatingWebhookConfiguration" "" $globalName }}
+{{- if include "preflight.wasFilledByChart" $live }}
+{{- $applied := "" }}
+{{- range $live.metadata.managedFields }}
+{{- if eq .operation "Apply" }}
+{{- $applied = print $applied (toJson .fieldsV1) }}
 {{- end }}
-apiVersion: v1
-kind: Secret
-metadata:
-  name: {{ $secret }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "preflight.labels" (list . "guard") | nindent 4 }}
-type: kubernetes.io/tls
-data:
-  {{- toYaml $certificate | nindent 2 }}
 {{- end }}
----
+{{- $current := (first $live.webhooks).clientConfig }}
+{{- if and $current.caBundle (not .Values.guard.certManager.enabled) (or (not $applied) (contains "f:caBundle" $applied)) }}
+{{- $_ := set $client "caBundle" $current.caBundle }}
+{{- end }}
+{{- if and (dig "service" "path" "" $current) (or (not $applied) (contains "f:path" $applied)) }}
+{{- $_ := set $service "path" $current.service.path }}
+{{- end }}
+{{- else }}
+{{- $_ := set $annotations "restate-preflight/filled-by" "guard" }}
+{{- end }}
+{{- if .Values.guard.certManager.enabled }}
+{{- $_ := set $annotations "cert-manager.io/inject-ca-from" (printf "%s/%s" .Release.Namespace $name) }}
+{{- end }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:
-  name: {{ include "preflight.globalName" . }}
+  name: {{ $globalName }}
   labels:
     {{- include "preflight.labels" (list . "guard") | nindent 4 }}
-  {{- if .Values.guard.certManager.enabled }}
+  {{- with $annotations }}
   annotations:
-    cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/{{ $name }}
+    {{- toYaml . | nindent 4 }}
   {{- end }}
 webhooks:
   - name: {{ include "preflight.webhookName" . }}
@@ -41,14 +47,7 @@ webhooks:
     timeoutSeconds: 30
     failurePolicy: {{ .Values.guard.failurePolicy }}
     clientConfig:
-      service:
-        name: {{ $name }}
-        namespace: {{ .Release.Namespace | quote }}
-        port: 9443
-        path: /validate
-      {{- with get $certificate "ca.crt" }}
-      caBundle: {{ . }}
-      {{- end }}
+      {{- toYaml $client | nindent 6 }}
     namespaceSelector:
       matchLabels:
         kubernetes.io/metadata.name: {{ .Release.Namespace | quote }}
@@ -74,9 +73,65 @@ webhooks:
           (has(object.spec.replicas) ? object.spec.replicas : 0) < (has(oldObject.spec.replicas) ? oldObject.spec.replicas : 0) ||
           (has(object.spec.ordinals) && has(object.spec.ordinals.start) ? object.spec.ordinals.start : 0) !=
           (has(oldObject.spec.ordinals) && has(oldObject.spec.ordinals.start) ? oldObject.spec.ordinals.start : 0)
+      # The guard may be on the same lost machine as the pod, so Kubernetes cleans up without it.
+      - name: has-not-ended
+        expression: >-
+          request.operation != 'DELETE' || !has(oldObject.status.phase) || !(oldObject.status.phase in ['Failed', 'Succeeded'])
       - name: is-not-cleanup
         expression: >-
-          !(request.userInfo.username in [
+          !request.userInfo.username.startsWith('system:node:') && !(request.userInfo.username in [
           'system:serviceaccount:kube-system:namespace-controller',
-          'system:serviceaccount:kube-system:generic-garbage-collector'])
+          'system:serviceaccount:kube-system:generic-garbage-collector',
+          'system:serviceaccount:kube-system:pod-garbage-collector',
+          'system:serviceaccount:kube-system:node-controller'])
+      # For controllers that have no accounts of their own.
+      - name: is-not-marked-for-cleanup
+        expression: >-
+          request.operation != 'DELETE' || !has(oldObject.status.conditions) || !oldObject.status.conditions.exists(c,
+          c.type == 'DisruptionTarget' && c.status == 'True' && has(c.reason) &&
+          c.reason in ['DeletionByPodGC', 'DeletionByTaintManager', 'DeletionByDeviceTaintManager', 'TerminationByKubelet'])
+  # The guard tests with a dry run that the API server reaches it. Only its own request has this label.
+  - name: self-test.{{ include "preflight.webhookName" . }}
+    admissionReviewVersions: [v1]
+    sideEffects: None
+    timeoutSeconds: 5
+    # The error then names the cause.
+    failurePolicy: Fail
+    clientConfig:
+      {{- toYaml $client | nindent 6 }}
+    namespaceSelector:
+      matchLabels:
+        kubernetes.io/metadata.name: {{ .Release.Namespace | quote }}
+    objectSelector:
+      matchLabels:
+        restate-preflight/self-test: {{ $name }}
+    rules:
+      - { apiGroups: [''], apiVersions: [v1], resources: [configmaps], operations: [UPDATE], scope: Namespaced }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $globalName }}.guard
+  labels:
+    {{- include "preflight.labels" (list . "guard") | nindent 4 }}
+rules:
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [validatingwebhookconfigurations]
+    resourceNames: [{{ $globalName }}]
+    verbs: [get, update]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ $globalName }}.guard
+  labels:
+    {{- include "preflight.labels" (list . "guard") | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: {{ $globalName }}.guard
+subjects:
+  - kind: ServiceAccount
+    name: {{ $name }}
+    namespace: {{ .Release.Namespace | quote }}
 {{- end }}

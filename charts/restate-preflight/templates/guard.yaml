@@ -7,7 +7,11 @@ container:
     - --namespace={{ .Release.Namespace }}
     - --statefulset={{ .Values.restate.statefulSet }}
     - --state={{ $name }}-guard
+    - --webhook={{ include "preflight.globalName" . }}
+    - --manage-webhook
+    {{- if .Values.guard.certManager.enabled }}
     - --cert-dir=/certificate
+    {{- end }}
     - --mode={{ .Values.guard.mode }}
     - --single-node={{ .Values.guard.singleNode }}
     - --approval-timeout={{ .Values.guard.approvalTimeout }}
@@ -23,12 +27,17 @@ container:
     httpGet: { path: /healthz, port: http }
     timeoutSeconds: 5
     failureThreshold: 6
+env:
+  # Denials then name values of the chart instead of flags.
+  - { name: RESTATE_PREFLIGHT_HELM_RELEASE, value: {{ .Release.Name | quote }} }
+{{- if .Values.guard.certManager.enabled }}
 volumeMounts:
   - { name: certificate, mountPath: /certificate, readOnly: true }
 volumes:
   - name: certificate
     secret:
       secretName: {{ include "preflight.certificateSecret" . }}
+{{- end }}
 {{- end }}
 
 {{- if .Values.guard.enabled }}

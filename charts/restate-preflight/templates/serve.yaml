@@ -21,6 +21,16 @@ container:
     httpGet: { path: /livez, port: http }
     timeoutSeconds: 5
     failureThreshold: 6
+{{- if not $serve.tokenSecret }}
+{{- $account := "/var/run/secrets/kubernetes.io/serviceaccount" }}
+initContainer:
+  name: create-token
+  command: [node, --input-type=module, --eval, {{ .Files.Get "files/create-token.mjs" | quote }}]
+  env:
+    - { name: SECRET_PATH, value: /api/v1/namespaces/{{ .Release.Namespace }}/secrets/{{ include "preflight.tokenSecret" . }} }
+    - { name: ACCOUNT_TOKEN_FILE, value: {{ $account }}/token }
+    - { name: NODE_EXTRA_CA_CERTS, value: {{ $account }}/ca.crt }
+{{- end }}
 env:
   - name: RESTATE_PREFLIGHT_TOKEN
     valueFrom:
@@ -91,8 +101,15 @@ apiVersion: v1
 kind: Secret
 metadata:
   {{- include "preflight.metadata" (list . "token") | nindent 2 }}
+  {{- $live := lookup "v1" "Secret" .Release.Namespace $secret }}
+  {{- if include "preflight.wasFilledByChart" $live }}
 data:
-  token: {{ dig "data" "token" "" (lookup "v1" "Secret" .Release.Namespace $secret) | default (randAlphaNum 48 | b64enc) | quote }}
+  # Helm would remove a token that an earlier version of this chart has set.
+  token: {{ dig "data" "token" "" $live | default (randAlphaNum 48 | b64enc) | quote }}
+  {{- else }}
+  annotations:
+    restate-preflight/filled-by: serve
+  {{- end }}
 {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -103,6 +120,12 @@ rules:
   - apiGroups: ['']
     resources: [pods]
     verbs: [list]
+  {{- if not $serve.tokenSecret }}
+  - apiGroups: ['']
+    resources: [secrets]
+    resourceNames: [{{ include "preflight.tokenSecret" . }}]
+    verbs: [get, patch]
+  {{- end }}
 {{- if $serve.readZones }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -11,6 +11,8 @@ export interface ApiRequest {
   readonly query?: Readonly<Record<string, string>>
   /** An object, or a JSON merge patch for `patch`. */
   readonly body?: object
+  /** Gets the warnings of the response, such as those of admission webhooks. */
+  readonly onWarning?: (warning: string) => void
   readonly signal?: AbortSignal | undefined
 }
 

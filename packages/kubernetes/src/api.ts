@@ -79,6 +79,7 @@ const send = async (credentials: Credentials, request: ApiRequest, timeoutMs: nu
     const [response] = (await once(outgoing, 'response')) as [IncomingMessage]
     const { statusCode = 0 } = response
     const body = await text(response)
+    for (const warning of response.headersDistinct['warning'] ?? []) request.onWarning?.(warning)
     if (statusCode >= 300) throw new ApiError(request, statusCode, body)
     return JSON.parse(body)
   } catch (cause) {

@@ -1,3 +1,4 @@
+import { hostname } from 'node:os'
 import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
 import { systemClock } from '@restate-preflight/engine'
@@ -34,7 +35,11 @@ The guard runs in the Kubernetes cluster, and connects to the pods directly. Ctr
     'cert-dir': Flags.string({
       description: 'folder with tls.crt and tls.key of the webhook; read again when they change',
       helpValue: 'FOLDER',
-      required: true,
+    }),
+    'manage-webhook': Flags.boolean({
+      description:
+        'add a secret path to --webhook, and a new certificate unless --cert-dir has one; test that it works',
+      dependsOn: ['webhook'],
     }),
     webhook: Flags.string({
       description: 'ValidatingWebhookConfiguration of the guard; only calls to its paths have an effect',
@@ -86,6 +91,16 @@ The guard runs in the Kubernetes cluster, and connects to the pods directly. Ctr
         'RP1007',
         'Missing namespace. Name the one of Restate, for example: guard -n restate',
       )
+    const { 'cert-dir': certDirectory = null } = flags
+    const managedWebhook =
+      flags['manage-webhook'] && flags.webhook !== undefined
+        ? { name: flags.webhook, pod: process.env['HOSTNAME'] ?? hostname() }
+        : null
+    if (certDirectory === null && managedWebhook === null)
+      throw new PreflightError(
+        'RP1007',
+        'Missing certificate. Use --cert-dir, or --manage-webhook to create one.',
+      )
     const approvalTimeoutMs = approvalTimeoutOf(flags['approval-timeout'])
     const settleMs = durationOf('settle', flags.settle, '15s') ?? 15_000
     const shutdownDelayMs = durationOf('shutdown-delay', flags['shutdown-delay'], '5s') ?? 5_000
@@ -113,7 +128,8 @@ The guard runs in the Kubernetes cluster, and connects to the pods directly. Ctr
       checks: plan.planned,
       tool: this.tool,
       clock: systemClock,
-      certDirectory: flags['cert-dir'],
+      certDirectory,
+      managedWebhook,
       webhook,
       status,
       shutdownDelayMs,

@@ -36,4 +36,17 @@ export const guardErrors = {
       'If kubectl shows this error, set --webhook to the name of the configuration that calls the guard.',
     ],
   },
+  RP1278: {
+    title: 'webhook cannot be maintained',
+    meaning: 'The guard could not read or update the ValidatingWebhookConfiguration of --webhook.',
+    fix: ['Apply the Helm chart again. It creates the webhook, and the permission to update it.'],
+  },
+  RP1279: {
+    title: 'guard not reached',
+    meaning:
+      'The API server did not call the guard in its self-test, so it does not ask before pods stop either.',
+    fix: [
+      'Allow port 9443 from the control plane to the pods of the guard, and check that its webhook exists.',
+    ],
+  },
 } as const satisfies Readonly<Record<`RP${number}`, ErrorDefinition>>

@@ -44,10 +44,16 @@ export const webhookListener = (
 }
 
 /** Answers probes and Prometheus. No probe depends on Restate: the guard is needed most while the cluster is in trouble. */
-export const statusListener = (isReady: () => boolean, metrics: () => Promise<string>): RequestListener => {
+export const statusListener = (
+  whyNotReady: () => string | null,
+  metrics: () => Promise<string>,
+): RequestListener => {
   const app = new Hono()
   app.get('/healthz', (context) => context.text('ok\n'))
-  app.get('/readyz', (context) => (isReady() ? context.text('ok\n') : context.text('shutting down\n', 503)))
+  app.get('/readyz', (context) => {
+    const reason = whyNotReady()
+    return reason === null ? context.text('ok\n') : context.text(`${reason}\n`, 503)
+  })
   app.get('/metrics', async (context) =>
     context.body(await metrics(), 200, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' }),
   )

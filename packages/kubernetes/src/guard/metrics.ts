@@ -28,6 +28,9 @@ export const guardMetrics = () => {
     waiting: new Gauge(
       named('waiting_deletions', 'Denied deletions that a rollout or scale-down waits for.'),
     ),
+    reachable: new Gauge(
+      named('reachable', 'Is 0 while the self-test shows that the API server does not reach the guard.'),
+    ),
     certificateExpiry: new Gauge(
       named('certificate_expiry_timestamp_seconds', 'When the certificate of the webhook expires.'),
     ),

@@ -1,5 +1,5 @@
 import { createServer } from 'node:http'
-import { createServer as createSecureServer, type Server } from 'node:https'
+import { createServer as createSecureServer } from 'node:https'
 import { counted, type ErrorRecord } from '@restate-preflight/core'
 import { toErrorRecord } from '@restate-preflight/core/host'
 import { abortCause } from '@restate-preflight/engine'
@@ -12,11 +12,14 @@ import type { Guard } from './guard.ts'
 import { guardMetrics } from './metrics.ts'
 import { listGuardedPods } from './objects.ts'
 import { checkPermissions } from './permissions.ts'
+import { keepRegistered, type ManagedWebhook } from './registration.ts'
+import { keepTesting, selfTestAnswer } from './self-test.ts'
 
 /** A guard as a process. */
 export interface GuardProcess extends Guard {
-  /** The folder with `tls.crt` and `tls.key`. */
-  readonly certDirectory: string
+  /** The folder with `tls.crt` and `tls.key`. Without it, the guard creates a certificate for `managedWebhook`. */
+  readonly certDirectory: string | null
+  readonly managedWebhook: ManagedWebhook | null
   readonly webhook: Endpoint
   /** For probes and metrics. */
   readonly status: Endpoint
@@ -32,10 +35,10 @@ export interface GuardProcess extends Guard {
  * @throws PreflightError RP1025, RP1270, or RP2501 to RP2504 if it cannot start.
  */
 export const runGuard = async (guard: GuardProcess): Promise<void> => {
-  const { settings, signal, clock, log } = guard
-  const certificate = await readCertificate(guard.certDirectory, clock.now())
+  const { settings, signal, clock, log, certDirectory, managedWebhook } = guard
+  const certificate = certDirectory === null ? null : await readCertificate(certDirectory, clock.now())
   const never = new AbortController().signal
-  await checkPermissions(guard, never)
+  await checkPermissions(guard, managedWebhook, never)
   const observers = observersFor(guard)
   const { metrics } = observers
   const countPods = async (): Promise<number> => {
@@ -49,21 +52,36 @@ export const runGuard = async (guard: GuardProcess): Promise<void> => {
   }
   const pods = counted(await countPods(), 'pod')
   await using answering = admitter(guard, observers)
-  const server = createSecureServer(certificate, webhookListener(answering.admit))
+  const server = createSecureServer(
+    webhookListener(async (request, ...rest) => selfTestAnswer(request) ?? answering.admit(request, ...rest)),
+  )
+  const useCertificate = (next: Certificate): void => {
+    server.setSecureContext(next)
+    metrics.certificateExpiry.set(next.expiresAt.getTime() / 1_000)
+  }
+  if (certificate !== null) useCertificate(certificate)
+  let isRegistered = managedWebhook === null
+  const whyNotReady = (): string | null => {
+    if (signal.aborted) return 'shutting down'
+    return isRegistered ? null : 'not registered in the webhook yet'
+  }
   // Longer than the API server keeps an idle connection, so that no call meets one that is just being closed.
   server.keepAliveTimeout = 120_000
   await using webhook = await listenAt(server, guard.webhook)
-  await using status = await listenAt(
-    createServer(statusListener(() => !signal.aborted, scrape)),
-    guard.status,
-  )
+  await using status = await listenAt(createServer(statusListener(whyNotReady, scrape)), guard.status)
   log(
     `Guarding ${pods} of the StatefulSet ${settings.namespace}/${settings.statefulSet} in the mode ${settings.mode}.`,
   )
   log(`Webhook at https://${webhook.address}/validate, metrics at http://${status.address}/metrics`)
+  const registrant = {
+    useCertificate: certificate === null ? useCertificate : null,
+    onRegistered: () => void (isRegistered = true),
+  }
   await Promise.all([
     keepFollowingUp(guard, observers),
-    keepCertificate(guard, server, certificate, observers),
+    certificate && keepCertificate(guard, certificate, useCertificate, observers),
+    managedWebhook && keepRegistered(guard, managedWebhook, registrant, observers, signal),
+    managedWebhook && keepTesting(guard, observers, signal),
   ])
   log('Shutting down.')
   if (abortCause(signal) === 'SIGTERM') await clock.sleep(guard.shutdownDelayMs, never)
@@ -76,6 +94,8 @@ const certificatePauseMs = 2_000
 /** An error that lasts is counted each time, but logged once a minute. */
 const observersFor = ({ log, clock }: GuardProcess): Observers => {
   const metrics = guardMetrics()
+  // It has no value until a self-test has a result.
+  metrics.reachable.remove()
   const loggedAtMs = new Map<string, number>()
   const onError = ({ code, message }: ErrorRecord): void => {
     metrics.errors.inc({ code })
@@ -109,19 +129,18 @@ const keepFollowingUp = async (guard: GuardProcess, { metrics, log, onError }: O
 /** Polls, because Kubernetes renews a Secret by replacing a link above the files, which a watcher of the files does not notice. */
 const keepCertificate = async (
   { certDirectory, signal, clock }: GuardProcess,
-  server: Server,
   first: Certificate,
-  { metrics, log, onError }: Observers,
+  useCertificate: (certificate: Certificate) => void,
+  { log, onError }: Observers,
 ): Promise<void> => {
   let current = first
-  while (!signal.aborted) {
-    metrics.certificateExpiry.set(current.expiresAt.getTime() / 1_000)
+  while (!signal.aborted && certDirectory !== null) {
     await clock.sleep(certificatePauseMs, signal)
     const next = await readCertificate(certDirectory, clock.now()).catch((error: unknown) =>
       onError(toErrorRecord(error)),
     )
     if (next === undefined || next.cert === current.cert) continue
-    server.setSecureContext(next)
+    useCertificate(next)
     current = next
     log(`Loaded a new certificate, which expires at ${next.expiresAt.toISOString()}.`)
   }
