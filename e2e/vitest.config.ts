@@ -44,6 +44,8 @@ const long = files(
   'kubernetes',
   'locations',
   'namespace',
+  'release-c7e92b09',
+  'release-results',
   'states',
   'tls',
   'upgrade',
