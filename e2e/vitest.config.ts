@@ -36,6 +36,7 @@ const commands = files(
  * `npm run test:long`.
  */
 const long = files(
+  'chart-pods',
   'cut-off',
   'docs-site',
   'external-metadata',
