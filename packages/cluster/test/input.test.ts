@@ -111,20 +111,18 @@ it('trusts the CA of the cluster for a service', async () => {
   })
 })
 
-it(
-  'refuses a response that would fill the heap of a pod, and reads a small one',
-  { timeout: 60_000 },
-  async () => {
-    await using server = await serving(
-      createServer(({ url = '' }, response) => response.end(`[${'{},'.repeat(Number(url.slice(1)))}{}]`)),
-    )
-    const script = `
+it('refuses input that would fill the heap of a pod', { timeout: 60_000 }, async () => {
+  await using server = await serving(
+    createServer(({ url = '' }, response) => response.end(`[${'{},'.repeat(Number(url.slice(1)))}{}]`)),
+  )
+  const script = `
     import { openAdminClient } from ${JSON.stringify(import.meta.resolve('../src/admin/admin-client.ts'))}
+    import { parseManifest } from ${JSON.stringify(import.meta.resolve('../src/deployments/manifest.ts'))}
+    const print = (read) => read.then(({ length }) => length, ({ code }) => code).then(console.log)
     using client = await openAdminClient({ url: 'http://127.0.0.1:${server.port}', timeoutMs: 50_000 })
-    for (const path of ['/5000000', '/50000'])
-      console.log(await client.get(path, new AbortController().signal).then(({ length }) => length, ({ code }) => code))`
-    const flags = ['--max-heap-size=259', '--conditions=@restate-preflight/source', '--input-type=module']
-    const { stdout } = await promisify(execFile)(process.execPath, [...flags, '--eval', script])
-    expect(stdout).toBe('RP4022\n50001\n')
-  },
-)
+    for (const path of ['/5000000', '/50000']) await print(client.get(path, new AbortController().signal))
+    await print(Promise.try(parseManifest, JSON.stringify({ services: Array(400_000).fill({}) }), 'manifest'))`
+  const flags = ['--max-heap-size=259', '--conditions=@restate-preflight/source', '--input-type=module']
+  const { stdout } = await promisify(execFile)(process.execPath, [...flags, '--eval', script])
+  expect(stdout).toBe('RP4022\n50001\nRP1051\n')
+})

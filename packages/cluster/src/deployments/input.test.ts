@@ -56,6 +56,11 @@ describe('a manifest', () => {
   ])('%j is refused', (text, reason) => {
     expect(() => parseManifest(text, 'm.json')).toThrow(`m.json is not a manifest: ${reason}`)
   })
+
+  it('names the first of very many errors', () => {
+    const text = JSON.stringify({ services: Array.from({ length: 70_000 }, () => ({})) })
+    expect(() => parseManifest(text, 'm.json')).toThrow('services[0].name is missing or invalid')
+  })
 })
 
 describe('discovery from this machine', () => {

@@ -2,7 +2,7 @@ import { PreflightError } from '@restate-preflight/core'
 import type { Manifest, ServiceContract, Times } from '@restate-preflight/core/host'
 import type { Json } from '@restate-preflight/core/model'
 import * as z from 'zod/mini'
-import { jsonFitsInMemory, tooLargeForMemory } from '../memory.ts'
+import { fitsInMemory, jsonFitsInMemory, tooLargeForMemory } from '../memory.ts'
 import { byName, handlerKindOf, retriesOf, schemaOf, serviceKindOf } from './contracts.ts'
 
 /** A manifest that Restate has not checked. */
@@ -17,12 +17,13 @@ export interface UncheckedManifest extends Manifest {
 export const parseManifest = (text: string, origin: string): UncheckedManifest => {
   const invalid = (reason: string) =>
     new PreflightError('RP1051', `${origin} is not a manifest: ${reason}`, { target: origin })
-  if (!jsonFitsInMemory(text))
-    throw new PreflightError('RP1051', `${origin} is ${tooLargeForMemory}`, { target: origin })
+  const tooLarge = () => new PreflightError('RP1051', `${origin} is ${tooLargeForMemory}`, { target: origin })
+  if (!jsonFitsInMemory(text)) throw tooLarge()
   const json = jsonIn(text)
   if (json === undefined) throw invalid(text.trim() === '' ? 'it is empty' : 'it is not valid JSON')
   if (isDeeperThan(maxDepth, json)) throw invalid(`it is nested more than ${maxDepth} levels deep`)
-  const { data, error } = manifestSchema.safeParse(json)
+  if (!fitsInMemory(bytesToValidate(json))) throw tooLarge()
+  const { data, error } = manifestSchema.safeParse(json, untilFirstError)
   if (error !== undefined) {
     const path = z.core.toDotPath(error.issues[0]?.path ?? [])
     throw invalid(path === '' ? 'it is not an object' : `${path} is missing or invalid`)
@@ -35,6 +36,9 @@ export const parseManifest = (text: string, origin: string): UncheckedManifest =
     services: data.services.map(contractOf).sort(byName),
   }
 }
+
+/** With 100,000 errors, zod exceeds the size of the stack. */
+const untilFirstError = { abortEarly: true, reportInput: false }
 
 const jsonIn = (text: string): unknown => {
   try {
@@ -51,6 +55,16 @@ const isDeeperThan = (levels: number, value: unknown): boolean =>
   typeof value === 'object' &&
   value !== null &&
   (levels === 0 || Object.values(value).some((part) => isDeeperThan(levels - 1, part)))
+
+/** The JSON schemas of handlers start at this depth. */
+const schemaDepth = 6
+
+/** Validation keeps a copy of each value, or an error about it. For the parts of a JSON schema, that is only a text. */
+const bytesToValidate = (value: unknown, depth = 0): number =>
+  (typeof value === 'object' && value !== null ? Object.values(value) : []).reduce<number>(
+    (sum, part) => sum + bytesToValidate(part, depth + 1),
+    depth <= schemaDepth ? 1_200 : 200,
+  )
 
 const ms = z.nullish(z.number().check(z.nonnegative()))
 const protocol = z.int().check(z.positive())

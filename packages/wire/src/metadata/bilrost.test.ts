@@ -182,3 +182,10 @@ describe('ruleBook', () => {
     })
   })
 })
+
+it('refuses a message that does not fit in memory', () => {
+  const fields = (count: number) =>
+    decodeBilrost(new Uint8Array(2 * count), new Map(), (bytes) => bytes < 100_000)
+  expect(fields(100)).toMatchObject({ ok: true })
+  expect(fields(1_000)).toMatchObject({ reason: 'too large for the memory of this process' })
+})

@@ -1,6 +1,7 @@
 import { getTextEncoding } from '@bufbuild/protobuf/wire'
 import { Malformed } from './flex-bytes.ts'
 import type { FlexMap, FlexPath, FlexValue } from './flex-value.ts'
+import type { FitsInMemory } from './flexbuffers.ts'
 
 export type BilrostResult =
   | { readonly ok: true; readonly value: FlexMap }
@@ -21,8 +22,12 @@ export type BilrostType =
  * Decodes a bilrost message (https://docs.rs/bilrost, section on the encoding), limited to the features that metadata uses. Never
  * throws. Empty fields are not encoded, so they are missing in the result. Unknown fields are named `tag N`.
  */
-export const decodeBilrost = (bytes: Uint8Array, message: BilrostMessage): BilrostResult => {
-  const reader = new Reader(bytes)
+export const decodeBilrost = (
+  bytes: Uint8Array,
+  message: BilrostMessage,
+  fits?: FitsInMemory,
+): BilrostResult => {
+  const reader = new Reader(bytes, fits)
   try {
     return { ok: true, value: reader.message(message, bytes.length) }
   } catch (error) {
@@ -39,15 +44,20 @@ const maxTag = 0xffff_ffff
 /** Servers accept at most 10,000 rules with six fields. */
 const maxValues = 1_000_000
 
+/** The memory for a field that is a message. */
+const fieldBytes = 400
+
 /** The depth needs no limit, because only known types are nested, and their depth is finite. */
 class Reader {
   readonly path: (string | number)[] = []
   private readonly bytes: Uint8Array
   private readonly view: DataView
+  private readonly fits: FitsInMemory
   private at = 0
   private valuesLeft = maxValues
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, fits: FitsInMemory = () => true) {
+    this.fits = fits
     this.bytes = bytes
     this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   }
@@ -83,6 +93,8 @@ class Reader {
   private spend(at: number): void {
     this.valuesLeft -= 1
     if (this.valuesLeft < 0) throw new Malformed(at, `more than ${maxValues} fields`)
+    if (!this.fits((maxValues - this.valuesLeft) * fieldBytes))
+      throw new Malformed(at, 'too large for the memory of this process')
   }
 
   private field(type: BilrostType, wireType: number, start: number, end: number): FlexValue {

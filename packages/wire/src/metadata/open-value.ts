@@ -33,11 +33,11 @@ export const openFlexbuffers: Open = (bytes, fits) => {
 /** Only bilrost. The message defines the names of the fields. */
 export const openBilrost =
   (message: BilrostMessage): Open =>
-  (bytes) => {
+  (bytes, fits) => {
     const envelope = openPayload(bytes, codecs.bilrost)
     if (!envelope.ok) return envelope
     const { payload, offset } = envelope
-    const decoded = decodeBilrost(payload, message)
+    const decoded = decodeBilrost(payload, message, fits)
     if (!decoded.ok) return failure(offset + decoded.offset, decoded.path, decoded.reason)
     return { ok: true, tree: decoded.value, offsetOf: () => offset }
   }
@@ -46,7 +46,7 @@ export const openBilrost =
 export const openAny: Open = (bytes, fits) => {
   switch (bytes[0]) {
     case codecs.bilrost:
-      return openBilrost(new Map())(bytes)
+      return openBilrost(new Map())(bytes, fits)
     case codecs.json:
       return openJson(bytes)
     case codecs.lengthPrefixedRaw: {
