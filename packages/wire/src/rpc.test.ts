@@ -38,3 +38,14 @@ describe('rpcs', () => {
     expect(() => rpcs.proxyGet.deserializeRequest(Uint8Array.of(0xff))).toThrow()
   })
 })
+
+it('refuses a response whose fields do not fit in memory, but not one with a large field', () => {
+  const { serializeResponse, deserialize } = rpcs.query
+  const fits = (bytes: number) => bytes < 10_000
+  const warnings = Array.from({ length: 100 }, () => ({ nodeId: '', message: '' }))
+  const encoded = new Uint8Array(1_000)
+  expect(deserialize(serializeResponse({ encoded, warnings: [] }), fits).encoded).toEqual(encoded)
+  expect(() => deserialize(serializeResponse({ encoded, warnings }), fits)).toThrow(
+    'too large for the memory',
+  )
+})

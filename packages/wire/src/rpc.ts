@@ -4,6 +4,7 @@ import * as clusterCtrl from './gen/restate/cluster_ctrl_svc.ts'
 import * as metadataProxy from './gen/restate/metadata_proxy_svc.ts'
 import * as metadataServer from './gen/restate/metadata_server_svc.ts'
 import * as nodeCtl from './gen/restate/node_ctl_svc.ts'
+import type { FitsInMemory } from './metadata/flexbuffers.ts'
 import { queryNameOf, queries, type QueryName } from './query/queries.ts'
 
 /** The cost of a call: an answer from the memory of the node, or a quorum of the metadata store. No call changes anything. */
@@ -20,8 +21,8 @@ export interface Rpc<Request, Response> {
   readonly effect: RpcEffect
   /** Encodes a request. */
   readonly serialize: (request: Request) => Uint8Array
-  /** Decodes a response. Throws on bytes that are not protobuf. */
-  readonly deserialize: (bytes: Uint8Array) => Response
+  /** Decodes a response. Throws on bytes that are not protobuf, or if `fitsInMemory` is false for the bytes that it would take. */
+  readonly deserialize: (bytes: Uint8Array, fitsInMemory?: (bytes: number) => boolean) => Response
   /** Decodes a request, for simulated nodes. Throws as `deserialize` does. */
   readonly deserializeRequest: (bytes: Uint8Array) => Request
   /** Encodes a response, for simulated nodes. */
@@ -41,11 +42,25 @@ interface MessageCodec<T> {
 type Fields<T> = Omit<T, '_unknownFields'>
 
 /** The generated decoders ignore the rest after an invalid tag, and accept text that is not UTF-8. This function rejects both. */
-const decodeWhole = <A>(codec: MessageCodec<A>, bytes: Uint8Array): A => {
+const decodeWhole = <A>(codec: MessageCodec<A>, bytes: Uint8Array, fits?: FitsInMemory): A => {
   const reader = new BinaryReader(bytes, (text) => getTextEncoding().decodeUtf8(text, true))
+  if (fits?.(bytes.length * bytesPerNumber) === false) limitMemory(reader, fits)
   const message = codec.decode(reader)
   if (reader.pos !== reader.len) throw new Error(`not protobuf from byte ${reader.pos}`)
   return message
+}
+
+/** An empty message is a tag and a length, and becomes an object with all its fields. */
+const bytesPerNumber = 100
+
+/** The decoders read each tag and each length with `uint32`. */
+const limitMemory = (reader: BinaryReader, fits: FitsInMemory): void => {
+  const read = reader.uint32.bind(reader)
+  let numbers = 0
+  reader.uint32 = () => {
+    if (!fits(++numbers * bytesPerNumber)) throw new Error('too large for the memory of this process')
+    return read()
+  }
 }
 
 /** Describes the methods of a service. */
@@ -62,7 +77,7 @@ const serviceOf =
     path: `/${service}/${method}`,
     effect,
     serialize: (message) => request.encode(message as Q, new BinaryWriter()).finish(),
-    deserialize: (bytes) => decodeWhole(response, bytes),
+    deserialize: (bytes, fits) => decodeWhole(response, bytes, fits),
     deserializeRequest: (bytes) => decodeWhole(request, bytes),
     serializeResponse: (message) => response.encode(message as A, new BinaryWriter()).finish(),
   })

@@ -1,6 +1,7 @@
 import { errorRecord, type ErrorRecord } from '@restate-preflight/core'
 import type { Rpc } from '@restate-preflight/wire'
 import { classifyCall } from '../errors/classify.ts'
+import { fitsInMemory } from '../memory.ts'
 import type { Connection, ExchangeLimits } from './connection.ts'
 
 export interface CallLimits extends ExchangeLimits {
@@ -44,7 +45,10 @@ export const callStreaming = async <Q, A>(
   }
   received(messages.reduce((sum, { length }) => sum + length, 0))
   try {
-    return { ok: true, value: messages.map(rpc.deserialize), ...(date !== null && { date }) }
+    // Each message gets an equal share.
+    const fits = (needed: number) => fitsInMemory(needed * messages.length)
+    const value = messages.map((bytes) => rpc.deserialize(bytes, fits))
+    return { ok: true, value, ...(date !== null && { date }) }
   } catch (error) {
     return undecodable(url, rpc, error instanceof Error ? error.message : String(error))
   }
