@@ -119,6 +119,7 @@ describe('a configuration is refused with the cause', () => {
     ['checks: { a/b: hgih }\n', 'RP1004', /"hgih" is not off, info, .* \(did you mean "high"\?\)$/],
     ['concurrency: "16"\n', 'RP1004', /; write the number without quotes$/],
     ['failOn:\u00A0low\nconfirm: all\n', 'RP1005', /; the line contains a no-break space$/],
+    ['```yaml\nfailOn: low\n```\n', 'RP1005', /; remove the lines with ```, which belong to Markdown$/],
     ['checks: { a/b: 5 }\n', 'RP1004', /: 5 is not an object$/],
   ])('%j', async (text, code, message) => {
     await expect(load('a.yaml', text)).rejects.toMatchObject({

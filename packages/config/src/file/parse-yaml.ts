@@ -41,10 +41,10 @@ export const parseYaml = (text: string, label: string, limits: FileLimits): Yaml
   const document = withoutStackTraces(() => parseDocument(text, options))
   const failure = ({ reason, offset }: Problem): ParseFailure => {
     const { line, col } = lines.linePos(offset)
-    // Text that was copied from a web page often has them, and they look like spaces.
-    const hint =
-      text.split('\n')[line - 1]?.includes('\u00A0') === true ? '; the line contains a no-break space' : ''
-    return { reason: `${reason}${hint}`, position: { line, column: col } }
+    return {
+      reason: `${reason}${hintFor(text.split('\n')[line - 1] ?? '')}`,
+      position: { line, column: col },
+    }
   }
   if (document.errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION'))
     throw pastLimit(label, limits, maxDepth, 'levels of nesting')
@@ -161,4 +161,10 @@ const refuseLarge = (
     for (const item of node.items) count(item, depth + 1)
   }
   count(document.contents, 0)
+}
+
+/** What text that was copied from a web page often has. A no-break space looks like a space. */
+const hintFor = (line: string): string => {
+  if (line.startsWith('```')) return '; remove the lines with ```, which belong to Markdown'
+  return line.includes('\u00A0') ? '; the line contains a no-break space' : ''
 }
