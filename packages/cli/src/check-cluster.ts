@@ -37,6 +37,8 @@ export interface CheckClusterInput extends Pick<RunInput, 'signal' | 'onPause' |
   /** Default: a random ID. */
   readonly runId?: string
   readonly progress?: Progress
+  /** The clock for nodes that are only known from the history. Default: that of this machine. */
+  readonly now?: () => number
 }
 
 /** Checks a cluster and records the run. The report of a recorded run has the history of its findings. */
@@ -49,7 +51,7 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
     throughKnownNodes(opened, {
       settings,
       recordedOf: recorder.recordedOf,
-      open: (widened) => openOrExplain(widened, prepared.collectors),
+      open: (widened) => openOrExplain(widened, prepared.collectors, input.now),
     })
   const read = withFacts(reached ?? opened, input.alsoRead ?? [])
   const source = recorder?.comparing(read) ?? read

@@ -24,13 +24,16 @@ export const connect = async (settings: Settings): Promise<Cluster> =>
  * Opens the cluster in the settings through its nodes, its Admin API, or both.
  * @throws PreflightError RP1001, RP1004, RP1007, RP1008, RP1045 or RP1046.
  */
-export const connectWithAdmin = async (settings: Settings): Promise<Cluster> => {
+export const connectWithAdmin = async (
+  settings: Settings,
+  now: () => number = Date.now,
+): Promise<Cluster> => {
   const options = await connectionOf(settings)
   const { adminUrl } = settings
   const admin = adminUrl === null ? undefined : () => adminEndpointOf(settings, adminUrl)
   // Errors in the URL and the token must appear before the first connection.
   await admin?.()
-  return openCluster({ ...options, admin })
+  return openCluster({ ...options, admin, now: () => new Date(now()) })
 }
 
 const connectionOf = async (settings: Settings): Promise<ClusterOptions> => {

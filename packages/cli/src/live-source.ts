@@ -7,8 +7,12 @@ import type { OpenSource } from './source.ts'
  * The cluster in the settings. Connections stay open for re-checks.
  * @throws PreflightError RP1001 or RP1008.
  */
-export const openLive = async (settings: Settings, progress: Progress): Promise<OpenSource> => {
-  const cluster = await connectWithAdmin(settings)
+export const openLive = async (
+  settings: Settings,
+  progress: Progress,
+  now?: () => number,
+): Promise<OpenSource> => {
+  const cluster = await connectWithAdmin(settings, now)
   return {
     live: true,
     collect: ({ needs, silent, withoutEpochs, signal }) => {

@@ -19,10 +19,11 @@ import { openSource, type OpenSource } from './source.ts'
 export const openOrExplain = async (
   settings: Settings,
   collectors: readonly PlannedCollector[],
+  now: () => number = Date.now,
 ): Promise<OpenSource> => {
   try {
     const silent = showProgress({ isTerminal: false, width: 0, color: false })
-    return await openSource(settings, undefined, silent, collectors)
+    return await openSource(settings, undefined, silent, collectors, now)
   } catch (error) {
     if (!PreflightError.is(error)) throw error
     const record = toErrorRecord(error)
@@ -33,7 +34,7 @@ export const openOrExplain = async (
     return {
       live: false,
       collect: async ({ needs }) => ({
-        ...unreadSnapshot(addresses, [...needs], record),
+        ...unreadSnapshot(addresses, [...needs], record, new Date(now()).toISOString()),
         ...(settings.adminUrl === null ? {} : { adminUrl: withoutCredentials(settings.adminUrl) }),
       }),
       [Symbol.asyncDispose]: async () => {},
@@ -46,8 +47,8 @@ const unreadSnapshot = (
   addresses: readonly string[],
   factIds: readonly string[],
   error: ErrorRecord,
+  now: string,
 ): Snapshot => {
-  const now = new Date().toISOString()
   const unread = { status: 'unavailable', error, askedAt: now, gaveUpAt: now } as const
   const subjects = Object.fromEntries(
     [clusterSubject, ...addresses, ...wellKnownKeys].map((subject) => [subject, unread]),

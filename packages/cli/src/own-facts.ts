@@ -5,8 +5,12 @@ import { withOwnFacts, type OpenClient } from '@restate-preflight/engine/collect
 import type { OpenSource } from './source.ts'
 
 /** A source with the custom facts of plugins. Loaded only if there are any. */
-export const collecting = (live: OpenSource, collectors: readonly PlannedCollector[]): OpenSource => ({
-  ...withOwnFacts(live, { collectors, openClient: clientsOf(collectors), now: systemClock.now }),
+export const collecting = (
+  live: OpenSource,
+  collectors: readonly PlannedCollector[],
+  now: () => number = systemClock.now,
+): OpenSource => ({
+  ...withOwnFacts(live, { collectors, openClient: clientsOf(collectors), now }),
   [Symbol.asyncDispose]: () => live[Symbol.asyncDispose](),
 })
 

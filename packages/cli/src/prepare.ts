@@ -103,8 +103,9 @@ export const waiversOf = async (
   loaded: LoadedConfig,
   settings: Settings,
   plugins: readonly Plugin[],
+  nowMs: number = Date.now(),
 ): Promise<WaiverSet | undefined> => {
-  const source = { ...waiversAt(loaded, settings), checkIds: checkIds(plugins), nowMs: Date.now() }
+  const source = { ...waiversAt(loaded, settings), checkIds: checkIds(plugins), nowMs }
   return withBaseline(await loadWaivers(source), settings.profile, readText)
 }
 

@@ -32,9 +32,10 @@ export const openSource = async (
   file: string | undefined,
   progress: Progress,
   collectors: readonly PlannedCollector[],
+  now?: () => number,
 ): Promise<OpenSource> =>
   withSettings(
-    file === undefined ? await openCluster(settings, progress, collectors) : await openFile(file),
+    file === undefined ? await openCluster(settings, progress, collectors, now) : await openFile(file),
     settings,
   )
 
@@ -56,9 +57,10 @@ const openCluster = async (
   settings: Settings,
   progress: Progress,
   collectors: readonly PlannedCollector[],
+  now: (() => number) | undefined,
 ): Promise<OpenSource> => {
-  const live = await (await import('./live-source.ts')).openLive(settings, progress)
-  return collectors.length === 0 ? live : (await import('./own-facts.ts')).collecting(live, collectors)
+  const live = await (await import('./live-source.ts')).openLive(settings, progress, now)
+  return collectors.length === 0 ? live : (await import('./own-facts.ts')).collecting(live, collectors, now)
 }
 
 const openFile = async (file: string): Promise<OpenSource> => ({

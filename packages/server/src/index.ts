@@ -1,4 +1,5 @@
 export { conditionOf } from './alerts/condition.ts'
+export { type ServeClock, serveClock } from './clock.ts'
 export { sharedScheduler } from './fleet/shared-scheduler.ts'
 export type { SetupSource } from './reload.ts'
 export { serve } from './serve.ts'

@@ -17,8 +17,10 @@ export interface LiveClusters {
   /** All clusters, worst first. Those that have not been checked come last. */
   all(): readonly LiveCluster[]
   get(name: string): LiveCluster | undefined
-  /** Has no effect on a cluster that was removed. */
-  update(name: string, results: Partial<Omit<LiveCluster, 'name'>>): void
+  /** Has no effect on a cluster that was removed. `ageMs` is the age of a report that is not new. */
+  update(name: string, results: Partial<Omit<LiveCluster, 'name'>>, ageMs?: number): void
+  /** The time since its report was made, whatever has happened to a clock since; infinite without a report. */
+  ageOf(name: string): number
   /** Replaces the list of clusters. `others` are the profiles of their less frequent schedules. */
   keep(clusters: readonly { readonly name: string; readonly others: readonly string[] }[]): void
   /** Calls the listener after each update, until the returned function is called. */
@@ -28,6 +30,7 @@ export interface LiveClusters {
 export const liveClusters = (names: readonly string[]): LiveClusters => {
   let clusters = new Map(names.map((name) => [name, unchecked(name)]))
   const listeners = new Set<(cluster: LiveCluster) => void>()
+  const madeAt = new WeakMap<Report, number>()
   return {
     all: () => {
       const { reports } = allClustersReport([...clusters.values()].flatMap(({ report }) => report ?? []))
@@ -35,10 +38,18 @@ export const liveClusters = (names: readonly string[]): LiveClusters => {
       return [...clusters.values()].toSorted((a, b) => rank(a) - rank(b))
     },
     get: (name) => clusters.get(name),
-    update: (name, results) => {
+    ageOf: (name) => {
+      const report = clusters.get(name)?.report ?? null
+      return report === null ? Infinity : performance.now() - (madeAt.get(report) ?? 0)
+    },
+    update: (name, results, ageMs = 0) => {
       const before = clusters.get(name)
       if (before === undefined) return
       const cluster = { ...before, ...results }
+      if (results.report != null) {
+        const known = before.report?.run.id === results.report.run.id ? madeAt.get(before.report) : undefined
+        madeAt.set(results.report, known ?? performance.now() - ageMs)
+      }
       clusters.set(name, cluster)
       for (const listener of listeners) listener(cluster)
     },

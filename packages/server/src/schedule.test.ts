@@ -16,6 +16,7 @@ const tasksOf = (runs: readonly Task['run'][], intervalMs: number): readonly Tas
     intervalMs,
     timeoutMs: 60_000,
     label: null,
+    variant: '',
     run,
   }))
 

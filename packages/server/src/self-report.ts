@@ -13,8 +13,11 @@ export interface SelfReport {
   metrics(): Promise<string>
 }
 
-/** `history`: the last run was not recorded. `queue`: the database that several processes share does not answer. */
-const parts = ['history', 'queue', 'configuration', 'heartbeat'] as const
+/**
+ * `history`: the last run was not recorded. `queue`: the database that several processes share does not answer. `workers`: their
+ * configurations differ. `clock`: one of their clocks differs from that of the database.
+ */
+const parts = ['history', 'queue', 'configuration', 'heartbeat', 'workers', 'clock'] as const
 type Part = (typeof parts)[number]
 
 const counters = {

@@ -1,33 +1,41 @@
 import { once } from 'node:events'
 import { hostname } from 'node:os'
 import type { Report } from '@restate-preflight/engine'
-import type { History } from '@restate-preflight/history'
+import type { FleetParts, History } from '@restate-preflight/history'
 import type { Alert } from './alerts/alert.ts'
 import { readEarlierAlerts } from './alerts/earlier-file.ts'
 import { alertLedger } from './alerts/ledger.ts'
-import { joinedOutbox, memoryOutbox, type Outbox, storedOutbox } from './alerts/outbox.ts'
+import { joinedOutbox, memoryOutbox, storedOutbox } from './alerts/outbox.ts'
 import { databaseAlert } from './alerts/own-alerts.ts'
-import { type Receiver, receiversOf } from './alerts/receivers.ts'
+import { receiversOf } from './alerts/receivers.ts'
+import type { ServeClock } from './clock.ts'
+import { maxAgeIn, type Outline, outlineOf, type Outlines } from './fleet/outline.ts'
+import { type Member, membersIn } from './fleet/roster.ts'
+import { differenceAmong, workersOf, wrongClocksAmong } from './fleet/workers.ts'
 import { serveGrpcHealth } from './grpc-health.ts'
 import { createApp } from './http/app.ts'
 import { listen, type TlsFiles } from './http/listen.ts'
 import { metricsOf } from './http/metrics.ts'
+import { type Patience, patienceWith, patientRecords } from './http/patience.ts'
 import { recordsIn } from './http/records.ts'
 import { type LiveCluster, liveClusters } from './live.ts'
+import { noticesOf } from './notices.ts'
 import { reloading, type SetupSource } from './reload.ts'
 import { localScheduler } from './schedule.ts'
 import { selfReport } from './self-report.ts'
-import { maxAgeOf, type Setup } from './setup.ts'
+import type { Setup } from './setup.ts'
 import { summaryOf } from './summary.ts'
 import type { Scheduler } from './task.ts'
 import { deliveryTasks, watchTasks } from './tasks.ts'
-import { closeRemoved, show, type Watching } from './watcher.ts'
+import { removalCloser, show, type Watching } from './watcher.ts'
 
 export interface ServeInput {
   readonly setup: Setup
   readonly source: SetupSource
   readonly tls: TlsFiles
   readonly history: History
+  /** The clock that the checks and the history use. */
+  readonly clock: ServeClock
   /** Given if several processes share the history: runs each task on one of them. */
   readonly sharedScheduler?: ((host: SchedulerHost) => Scheduler) | undefined
   /** The folder with the script and the style of the dashboard. */
@@ -41,9 +49,15 @@ export interface ServeInput {
 }
 
 /** What a process offers to a scheduler that it shares with others. */
-export interface SchedulerHost extends Pick<ServeInput, 'history' | 'signal' | 'log'> {
+export interface SchedulerHost extends Pick<ServeInput, 'history' | 'clock' | 'signal' | 'log'> {
+  /** The host and port of this process. */
+  readonly name: string
+  /** Its current configuration. */
+  readonly outline: () => Outline
   /** Shows the latest run of a schedule, which any process may have recorded. Unknown schedules are ignored. */
-  readonly showRecorded: (cluster: string, schedule: string, report: Report) => void
+  readonly showRecorded: (cluster: string, schedule: string, report: Report, ageMs: number) => void
+  /** Reports the workers of the database, each time they were read. */
+  readonly onMembers: (members: readonly Member[]) => Promise<void>
   /** Reports why the database is not available, or with null, that it is. Only changes have an effect. */
   readonly onDatabase: (problem: string | null) => void
 }
@@ -53,35 +67,41 @@ export interface SchedulerHost extends Pick<ServeInput, 'history' | 'signal' | '
  * @throws PreflightError RP1025 if an address is not available, RP1225 if the file with earlier alerts has a newer format.
  */
 export const serve = async (input: ServeInput): Promise<void> => {
-  const { tls, history, assets, signal, log } = input
+  const { tls, history, clock, assets, signal, log } = input
   const { token, grpc } = input.setup.settings
   const earlierAlerts = readEarlierAlerts(input.earlierAlertsFile)
   let { setup } = input
   let receivers = receiversOf(setup.settings.alerts)
-  let watchedSince = Date.now()
+  let outline = outlineOf(setup.probes, receivers)
+  let members: readonly Member[] = []
+  let watchedSince = performance.now()
   const isShared = input.sharedScheduler !== undefined
   let isConnected = !isShared
   const self = selfReport()
   const live = liveClusters(setup.probes.map(({ name }) => name))
   const [stored, memory] = [storedOutbox(history.watch), memoryOutbox()]
-  const outbox = joinedOutbox([stored, memory])
+  const outbox = joinedOutbox(stored, memory)
   const probeOf = (name: string) => setup.probes.find((probe) => probe.name === name)
+  const outlines = (fleet?: FleetParts): Outlines => [
+    ...new Set((isShared && fleet ? membersIn(fleet) : members).map(({ configuration }) => configuration)),
+    outline,
+  ]
   const summarize = (cluster: LiveCluster) => {
-    const probe = probeOf(cluster.name)
-    return summaryOf(cluster, probe === undefined ? 0 : maxAgeOf(probe), Date.now())
+    const now = Date.parse(cluster.report?.run.endedAt ?? '') + live.ageOf(cluster.name)
+    return summaryOf(cluster, maxAgeIn(outlines(), probeOf(cluster.name)?.key ?? ''), now)
   }
+  const records = recordsIn(history, probeOf, clock.now)
+  const patience: Patience = isShared ? patienceWith(() => history.watch.now()) : (read) => read()
 
   const app = createApp({
     live,
     summarize,
-    records: recordsIn(history, probeOf),
+    records,
+    pageRecords: patientRecords(records, patience),
+    workers: () => workersOf(members),
     assets,
     metrics: await metricsOf(live, self),
-    // Waiting for a database that is down would make open pages take the server for gone.
-    notices: async () => [
-      ...self.problems(),
-      ...(await deliveryProblems(receivers, self.has('queue') ? memory : outbox)),
-    ],
+    notices: () => noticesOf({ self, receivers, outbox, memory, patience }),
     canWork: () => isConnected,
     isShared,
     token,
@@ -94,7 +114,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
 
   const ledger = await alertLedger({
     watch: history.watch,
-    receivers: () => receivers,
+    outlines,
     sendFromMemory: memory.add,
     log,
   })
@@ -103,6 +123,8 @@ export const serve = async (input: ServeInput): Promise<void> => {
     live,
     history,
     isShared,
+    clock,
+    outlines,
     earlierAlerts,
     receivers,
     url: setup.settings.url ?? http.url.replace(/\/\/(0\.0\.0\.0|\[::\]):/u, `//${hostname()}:`),
@@ -118,33 +140,53 @@ export const serve = async (input: ServeInput): Promise<void> => {
       problem && `The database is not available, so this process checks no cluster: ${problem}`,
     )
     if ((problem === null) === (outage === null)) return
-    const alert = databaseAlert(problem, outage, watching().url)
+    const alert = databaseAlert(problem, outage, watching().url, new Date(clock.now()).toISOString())
     outage = problem === null ? null : alert
-    watchedSince = Date.now()
+    watchedSince = performance.now()
     log(`${alert.answer}${problem === null ? '' : `: ${problem}`}`)
     for (const { id } of receivers) memory.add(id, alert)
   }
-  const showRecorded: SchedulerHost['showRecorded'] = (cluster, schedule, report) => {
+  const showRecorded: SchedulerHost['showRecorded'] = (cluster, schedule, report, ageMs) => {
     const probe = setup.probes.find(({ key }) => key === cluster)
     if (probe?.schedules.some(({ profile }) => profile === schedule) === true)
-      show({ live, log }, probe, schedule, probe.complete(report))
+      show({ live, log }, probe, schedule, probe.complete(report), ageMs)
+  }
+  const closeRemoved = removalCloser(watching)
+  const onMembers: SchedulerHost['onMembers'] = (current) => {
+    members = current
+    const workers = workersOf(members)
+    const [difference, clocks] = [differenceAmong(workers), wrongClocksAmong(workers)]
+    if (self.set('workers', difference)) log(difference ?? 'all workers have the same configuration')
+    if (self.set('clock', clocks)) log(clocks ?? 'the clocks of all workers agree with the database')
+    return closeRemoved()
   }
 
   await using local = localScheduler({ signal, log })
-  await using shared = input.sharedScheduler?.({ history, signal, log, showRecorded, onDatabase })
+  await using shared = input.sharedScheduler?.({
+    history,
+    clock,
+    signal,
+    log,
+    name: `${hostname()}:${http.url.split(':').at(-1)}`,
+    outline: () => outline,
+    showRecorded,
+    onMembers,
+    onDatabase,
+  })
   const start = () => {
     const now = watching()
     for (const { host } of receivers) self.count('alert_failures', host, 0)
-    const tasks = watchTasks(now, setup, () => watchedSince)
-    if (shared === undefined) return local.set([...tasks, ...deliveryTasks(now, outbox, setup.probes)])
-    shared.set([...tasks, ...deliveryTasks(now, stored, setup.probes)])
+    const tasks = watchTasks(now, setup, () => performance.now() - watchedSince)
+    if (shared === undefined) return local.set([...tasks, ...deliveryTasks(now, outbox, { repeats: true })])
+    shared.set([...tasks, ...deliveryTasks(now, stored, { repeats: true })])
     // What is in memory has to be sent while the database is down.
-    local.set(deliveryTasks(now, memory))
+    local.set(deliveryTasks(now, memory, { repeats: false }))
   }
   const apply = async (next: Setup) => {
-    const before = setup.probes
     setup = next
     receivers = receiversOf(next.settings.alerts)
+    outline = outlineOf(next.probes, receivers)
+    watchedSince = performance.now()
     live.keep(
       next.probes.map(({ name, schedules }) => ({
         name,
@@ -152,25 +194,11 @@ export const serve = async (input: ServeInput): Promise<void> => {
       })),
     )
     start()
-    await closeRemoved(watching(), before, next.probes).catch(() =>
-      log('the incidents of removed clusters could not be closed'),
-    )
+    await closeRemoved()
   }
   start()
   await using _reloads = reloading({ source: input.source, apply, self, log })
   log(`serving ${http.url}${health === null ? '' : ` and gRPC health checks at ${health.url}`}`)
   if (!signal.aborted) await once(signal, 'abort')
   log('stopping')
-}
-
-/** The failures are in the outbox, so all processes show them. */
-const deliveryProblems = async (
-  receivers: readonly Receiver[],
-  outbox: Outbox,
-): Promise<readonly string[]> => {
-  const problems = receivers.map(async ({ id, host }) => {
-    const failure = (await outbox.waiting(id))[0]?.failure ?? null
-    return failure === null ? [] : [`Alerts cannot be sent to ${host}: ${failure.error}`]
-  })
-  return (await Promise.all(problems)).flat()
 }

@@ -28,6 +28,8 @@ export interface Schedule {
   readonly intervalMs: number
   /** The longest time that a check can take. */
   readonly timeoutMs: number
+  /** A hash of all settings that can change the result of a check. */
+  readonly variant: string
   /** Checks the cluster once and records the run, unless the signal has fired. */
   check(request: CheckRequest): Promise<Report>
 }

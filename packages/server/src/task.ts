@@ -9,9 +9,14 @@ export interface Task {
   readonly timeoutMs: number
   /** Only processes with this label run it; null for any process. */
   readonly label: string | null
+  /** Differs between processes whose turns could have different results. It is stored. */
+  readonly variant: string
   /** Rejects if the turn has to be repeated, for example because its run was not recorded. */
   run(turn: Turn): Promise<void>
 }
+
+/** The key of the task that checks a cluster with a profile. */
+export const checkKey = (cluster: string, profile: string): string => `check ${cluster} ${profile}`
 
 /** One execution of a task. */
 export interface Turn {

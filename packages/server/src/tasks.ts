@@ -1,9 +1,13 @@
+import { elapsed } from '@restate-preflight/core/host'
 import { deliver, deliveryTimeoutMs, sendTo } from './alerts/delivery.ts'
+import { stableId } from './alerts/incidents.ts'
 import type { Outbox } from './alerts/outbox.ts'
 import { type Receiver, wants } from './alerts/receivers.ts'
 import { send } from './alerts/send.ts'
-import type { Probe, Setup } from './setup.ts'
-import type { Task } from './task.ts'
+import { clockToleranceMs } from './clock.ts'
+import { clustersIn } from './fleet/outline.ts'
+import type { Setup } from './setup.ts'
+import { checkKey, type Task } from './task.ts'
 import { checkOnce, reportOutdated, type Watching } from './watcher.ts'
 
 /** Changes within this time are sent in one message. */
@@ -13,47 +17,58 @@ const repeatIntervalMs = 60_000
 /** For what a check does after its own timeout, such as recording the run. */
 const graceMs = 30_000
 
-/** All recurring work of a setup, except for the delivery of alerts. `watchedSince` is the start of the process, or the end of an outage of its database. */
+/** All recurring work of a setup, except for the delivery of alerts. `watchedMs` is the time since it was applied, or since an outage of the database. */
 export const watchTasks = (
   watching: Watching,
   { probes, settings }: Setup,
-  watchedSince: () => number,
+  watchedMs: () => number,
 ): readonly Task[] => {
   const shortestMs = Math.min(settings.intervalMs, ...probes.map(({ schedules }) => schedules[0].intervalMs))
   const tickMs = Math.min(shortestMs / 2, 10_000)
+  // Workers with other clusters have tasks of their own.
+  const clusters = stableId(...probes.map(({ key }) => key))
   return [
     ...probes.flatMap((probe) =>
       probe.schedules.map((schedule): Task => ({
-        key: `check ${probe.key} ${schedule.profile}`,
+        key: checkKey(probe.key, schedule.profile),
         kind: 'check',
         intervalMs: schedule.intervalMs,
         timeoutMs: schedule.timeoutMs + graceMs,
         label: probe.label,
+        variant: schedule.variant,
         run: (turn) => checkOnce(watching, probe, schedule, turn),
       })),
     ),
-    service('outdated', tickMs, () => reportOutdated(watching, probes, watchedSince())),
+    service(`outdated ${clusters}`, tickMs, () => reportOutdated(watching, probes, watchedMs())),
     ...(settings.heartbeat === null
       ? []
-      : [service('heartbeat', tickMs, heartbeat(watching, new URL(settings.heartbeat)))]),
+      : [
+          service(
+            `heartbeat ${stableId(settings.heartbeat)}`,
+            tickMs,
+            heartbeat(watching, new URL(settings.heartbeat)),
+          ),
+        ]),
+    ...(watching.isShared ? [] : [service('clock', tickMs, clockWatcher(watching))]),
   ]
 }
 
-/** One task for each receiver, so that one that fails does not delay the others. With `probes`, Alertmanager also gets their open incidents again. */
+/** One task for each receiver, so that one that fails does not delay the others. With `repeats`, Alertmanager also gets the open incidents again. */
 export const deliveryTasks = (
   watching: Watching,
   outbox: Outbox,
-  probes: readonly Probe[] = [],
+  { repeats }: { readonly repeats: boolean },
 ): readonly Task[] =>
   watching.receivers.map((receiver) => {
     let repeatedAt = -Infinity
-    return service(`deliver ${receiver.id}`, deliveryIntervalMs, async () => {
-      await deliver({ receiver, outbox, self: watching.self, log: watching.log })
+    const task = service(`deliver ${receiver.id}`, deliveryIntervalMs, async () => {
+      await deliver({ receiver, outbox, self: watching.self, log: watching.log, now: watching.clock.steady })
       const isDue = receiver.format === 'alertmanager' && performance.now() - repeatedAt >= repeatIntervalMs
-      if (!isDue || probes.length === 0 || (await outbox.waiting(receiver.id)).length > 0) return
+      if (!isDue || !repeats || (await outbox.waiting(receiver.id)).length > 0) return
       repeatedAt = performance.now()
-      await repeatFiring(watching, receiver, probes)
+      await repeatFiring(watching, receiver)
     })
+    return { ...task, variant: stableId(receiver.format, JSON.stringify(receiver.headers)) }
   })
 
 const service = (key: string, intervalMs: number, run: () => Promise<void>): Task => ({
@@ -62,36 +77,46 @@ const service = (key: string, intervalMs: number, run: () => Promise<void>): Tas
   intervalMs,
   timeoutMs: deliveryTimeoutMs + graceMs,
   label: null,
+  variant: '',
   run,
 })
 
-const repeatFiring = async (
-  watching: Watching,
-  receiver: Receiver,
-  probes: readonly Probe[],
-): Promise<void> => {
+const repeatFiring = async (watching: Watching, receiver: Receiver): Promise<void> => {
   const states = await watching.states()
-  const firing = probes
-    .flatMap(({ key }) => states.get(key)?.incidents ?? [])
+  const firing = [...clustersIn(watching.outlines())]
+    .flatMap((key) => states.get(key)?.incidents ?? [])
     .filter(({ last, peak }) => last.status === 'firing' && wants(receiver, last.cluster, peak))
     .map(({ last }) => ({ ...last, previousSeverity: null }))
-  const refusal = firing.length === 0 ? null : await sendTo(receiver, firing, watching.self)
+  const refusal =
+    firing.length === 0
+      ? null
+      : await sendTo(receiver, firing, { self: watching.self, now: watching.clock.now })
   if (refusal !== null)
     watching.log(`open alerts could not be sent to ${receiver.host} again: ${refusal.reason}`)
 }
 
 /** Calls the URL if each cluster has been checked since the last call. */
 const heartbeat = ({ live, self, log }: Watching, url: URL): (() => Promise<void>) => {
-  let roundStartedAt = Date.now()
+  let roundStartedAt = performance.now()
   return async () => {
-    const ends = live.all().map(({ report }) => (report === null ? 0 : Date.parse(report.run.endedAt)))
-    // The clock may have been set back.
-    roundStartedAt = Math.min(roundStartedAt, Date.now())
-    if (ends.some((endedAt) => endedAt <= roundStartedAt)) return
-    roundStartedAt = Date.now()
+    if (live.all().some(({ name }) => live.ageOf(name) >= performance.now() - roundStartedAt)) return
+    roundStartedAt = performance.now()
     const refusal = await send({ url })
     if (refusal !== null) self.count('heartbeat_failures')
     const problem = refusal && `The heartbeat could not be sent to ${url.host}: ${refusal.reason}`
     if (self.set('heartbeat', problem)) log(problem ?? `the heartbeat is sent to ${url.host} again`)
+  }
+}
+
+/** A single process has no other clock to compare with, but it notices when its own is set. */
+const clockWatcher = ({ clock, log }: Watching): (() => Promise<void>) => {
+  let aheadMs = clock.aheadMs()
+  return async () => {
+    const stepMs = clock.aheadMs() - aheadMs
+    aheadMs += stepMs
+    if (Math.abs(stepMs) > clockToleranceMs)
+      log(
+        `the clock of this machine has jumped ${stepMs > 0 ? 'ahead' : 'back'} by ${elapsed(Math.abs(stepMs))}`,
+      )
   }
 }

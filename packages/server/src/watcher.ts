@@ -2,12 +2,22 @@ import { toErrorRecord } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import type { History } from '@restate-preflight/history'
 import { type EarlierAlerts, stateFromEarlier } from './alerts/earlier-file.ts'
-import { afterRun, noIncidents, onlyProfiles, type Watched, whenOutdated } from './alerts/incidents.ts'
+import {
+  afterRun,
+  type AlertState,
+  noIncidents,
+  onlyProfiles,
+  type Transition,
+  type Watched,
+  whenOutdated,
+} from './alerts/incidents.ts'
 import type { Ledger, Step } from './alerts/ledger.ts'
 import type { Receiver } from './alerts/receivers.ts'
+import type { ServeClock } from './clock.ts'
+import { clustersIn, maxAgeIn, type Outlines, profilesIn } from './fleet/outline.ts'
 import type { LiveClusters } from './live.ts'
 import type { SelfReport } from './self-report.ts'
-import { maxAgeOf, type Probe, type Schedule } from './setup.ts'
+import type { Probe, Schedule } from './setup.ts'
 import { answerIn } from './summary.ts'
 import type { Turn } from './task.ts'
 
@@ -17,6 +27,9 @@ export interface Watching extends Ledger {
   readonly history: History
   /** Whether other processes work on the same tasks. Then only the history decides about alerts. */
   readonly isShared: boolean
+  readonly clock: ServeClock
+  /** The configurations of all workers, as this one has last read them. */
+  readonly outlines: () => Outlines
   readonly earlierAlerts: EarlierAlerts
   readonly receivers: readonly Receiver[]
   /** The address of the dashboard, without a slash at its end. */
@@ -43,8 +56,8 @@ export const checkOnce = async (
       watched: {
         cluster: probe.key,
         schedule: schedule.profile,
-        decide: (stored, recorded) =>
-          entry.decide(stored, stepAfter(watching, probe, schedule, probe.complete(recorded))),
+        decide: (stored, recorded, fleet) =>
+          entry.decide(stored, fleet, stepAfter(watching, probe, schedule, probe.complete(recorded))),
       },
       onStatus: (status) => live.update(probe.name, { status }),
       onUnrecorded: (error) => failures.push(error),
@@ -69,6 +82,7 @@ export const show = (
   probe: Probe,
   profile: string,
   report: Report,
+  ageMs = 0,
 ): void => {
   const { name, schedules } = probe
   const isFirst = profile === schedules[0].profile
@@ -79,52 +93,59 @@ export const show = (
   live.update(
     name,
     isFirst ? { status: report, report } : { others: [...others.filter((one) => one !== before), report] },
+    ageMs,
   )
 }
 
-/** Reports the clusters whose checks no longer end. Before `watchedSince`, this process could not have received a result. */
+/** Reports the clusters whose checks no longer end. `watchedMs` is the time in which this process could have received a result. */
 export const reportOutdated = async (
   watching: Watching,
   probes: readonly Probe[],
-  watchedSince: number,
+  watchedMs: number,
 ): Promise<void> => {
-  const now = new Date()
+  const { live, clock } = watching
   for (const probe of probes) {
-    const checkedAt =
-      watching.live.get(probe.name)?.report?.run.endedAt ?? new Date(watchedSince).toISOString()
-    if (now.getTime() - Math.max(Date.parse(checkedAt), watchedSince) <= maxAgeOf(probe)) continue
-    const watched = watchedOf(watching, probe, probe.schedules[0])
-    await change(watching, probe, (state) =>
-      whenOutdated(state ?? noIncidents, watched, checkedAt, now.toISOString()),
-    )
+    const maxAgeMs = maxAgeIn(watching.outlines(), probe.key)
+    if (Math.min(live.ageOf(probe.name), watchedMs) <= maxAgeMs) continue
+    const checkedAt = live.get(probe.name)?.report?.run.endedAt ?? instant(clock.now() - watchedMs)
+    await change(watching, probe.key, (state, outlines) => {
+      const profiles = profilesIn(outlines, probe.key)
+      const [first] = profiles
+      if (first === undefined) return unchanged(state)
+      const times = { checkedAt, now: instant(clock.now()), maxAgeMs }
+      return whenOutdated(state ?? noIncidents, watchedOf(watching, probe, first, profiles), times)
+    })
     // Open pages show that the result is outdated.
-    watching.live.update(probe.name, {})
+    live.update(probe.name, {})
   }
 }
 
-/** Closes the incidents of the clusters and schedules that a new configuration no longer has. */
-export const closeRemoved = async (
-  watching: Watching,
-  before: readonly Probe[],
-  probes: readonly Probe[],
-): Promise<void> => {
-  for (const probe of before) {
-    const kept = probes.find(({ key }) => key === probe.key)?.schedules.map(({ profile }) => profile) ?? []
-    if (probe.schedules.every(({ profile }) => kept.includes(profile))) continue
-    await change(watching, probe, (state) =>
-      onlyProfiles(state ?? noIncidents, kept, new Date().toISOString()),
-    )
+/** Returns a function that closes the incidents of the clusters that workers have had, and that none has any more. */
+export const removalCloser = (watching: () => Watching): (() => Promise<void>) => {
+  const seen = new Set(clustersIn(watching().outlines()))
+  return async () => {
+    const { outlines, clock, log } = watching()
+    const current = clustersIn(outlines())
+    for (const key of current) seen.add(key)
+    try {
+      for (const key of seen.difference(current)) {
+        await change(watching(), key, (state, all) =>
+          clustersIn(all).has(key)
+            ? unchanged(state)
+            : onlyProfiles(state ?? noIncidents, [], instant(clock.now())),
+        )
+        seen.delete(key)
+      }
+    } catch {
+      log('the incidents of removed clusters could not be closed yet')
+    }
   }
 }
 
-const change = async (
-  { history, entryFor, isShared }: Watching,
-  { key }: Probe,
-  step: Step,
-): Promise<void> => {
+const change = async ({ history, entryFor, isShared }: Watching, key: string, step: Step): Promise<void> => {
   const entry = entryFor(key)
   try {
-    await history.watch.change(key, (stored) => entry.decide(stored, step))
+    await history.watch.change(key, (stored, fleet) => entry.decide(stored, fleet, step))
     entry.saved()
   } catch (error) {
     if (isShared) throw error
@@ -133,30 +154,31 @@ const change = async (
 }
 
 const stepAfter =
-  (watching: Watching, probe: Probe, schedule: Schedule, report: Report): Step =>
-  (state) => {
-    // The cluster was removed during its check.
-    if (watching.live.get(probe.name) === undefined)
-      return onlyProfiles(state ?? noIncidents, [], report.run.endedAt)
-    const watched = watchedOf(watching, probe, schedule)
-    const profiles = probe.schedules.map(({ profile }) => profile)
+  (watching: Watching, probe: Probe, { profile }: Schedule, report: Report): Step =>
+  (state, outlines) => {
+    const profiles = profilesIn(outlines, probe.key)
+    // The cluster or the schedule was removed during its check.
+    if (!profiles.includes(profile)) return unchanged(state)
+    const watched = watchedOf(watching, probe, profile, profiles)
     const received = watching.receivers.map(({ id }) => watching.earlierAlerts[id]?.[probe.key])
-    // The schedules may have changed while no process was running.
-    const closed = onlyProfiles(
-      state ?? stateFromEarlier(received, watched, report),
-      profiles,
-      report.run.endedAt,
-    )
-    const next = afterRun(closed.state, watched, report)
-    return { state: next.state, alerts: [...closed.alerts, ...next.alerts] }
+    return afterRun(state ?? stateFromEarlier(received, watched, report), watched, report)
   }
 
-const watchedOf = ({ url }: Watching, { name, schedules }: Probe, { profile }: Schedule): Watched => ({
+const unchanged = (state: AlertState | null): Transition => ({ state: state ?? noIncidents, alerts: [] })
+
+const watchedOf = (
+  { url }: Watching,
+  { name }: Probe,
+  profile: string,
+  profiles: readonly string[],
+): Watched => ({
   cluster: name,
   profile,
-  firstProfile: schedules[0].profile,
+  profiles,
   link: `${url}/clusters/${encodeURIComponent(name)}`,
 })
+
+const instant = (ms: number): string => new Date(ms).toISOString()
 
 const noteRecording = ({ self, log }: Watching, failure: unknown): void => {
   if (failure !== undefined) self.count('history_failures')

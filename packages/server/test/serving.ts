@@ -5,6 +5,7 @@ import type { ServeSettings } from '@restate-preflight/config'
 import type { Report } from '@restate-preflight/engine'
 import { type History, historyAt } from '@restate-preflight/history'
 import { expect, onTestFinished, vi } from 'vitest'
+import { serveClock } from '../src/clock.ts'
 import { serve, type ServeInput } from '../src/serve.ts'
 import type { Probe, Setup } from '../src/setup.ts'
 
@@ -52,6 +53,7 @@ export const probeOf = (
       profile: 'default',
       intervalMs: settings.intervalMs,
       timeoutMs,
+      variant: '',
       check: async ({ signal, watched, onUnrecorded }) => {
         const report = await read(signal)
         if (!signal.aborted) await history.record({ report, watched }).catch(onUnrecorded)
@@ -70,6 +72,7 @@ export const started = async (history: History, setup: Setup, input: Partial<Ser
     source: { file: null, load: async () => ({ ...setup, needRestart: [] }) },
     tls: {},
     history,
+    clock: serveClock(),
     assets: join(import.meta.dirname, 'assets'),
     earlierAlertsFile: '',
     signal: stopping.signal,

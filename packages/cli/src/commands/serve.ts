@@ -1,4 +1,6 @@
+import { once } from 'node:events'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
@@ -58,11 +60,20 @@ export default class Serve extends PreflightCommand {
     const { flags, argv } = await this.parse(Serve)
     const { historyAt, isPostgresUrl } = await import('@restate-preflight/history')
     const { setupOf } = await import('../serve/setup.ts')
-    const { serve, sharedScheduler } = await import('@restate-preflight/server')
+    const { serve, serveClock, sharedScheduler } = await import('@restate-preflight/server')
     const locationIn = (loaded: LoadedConfig) => historyFileOf(this.settingsFrom(loaded, flags), process.env)
     const configured = await this.readConfig(flags)
     const location = locationIn(configured)
-    await using history = historyAt(location, historyOptions)
+    const clock = serveClock()
+    const history = historyAt(location, { ...historyOptions, now: clock.now })
+    const isShared = isPostgresUrl(location)
+    const judging = Object.keys({ ...connectionFlags, ...judgementFlags, ...acceptanceFlags })
+    const selection = [
+      argv,
+      Object.entries(flags)
+        .filter(([name]) => judging.includes(name))
+        .toSorted(),
+    ]
     const interpret = async (loaded: LoadedConfig) => ({
       loaded,
       history: locationIn(loaded),
@@ -72,7 +83,9 @@ export default class Serve extends PreflightCommand {
         hasSelection: argv.length > 0 || flags.select !== undefined,
         settingsOf: (cluster, profile) =>
           this.settingsOfWords(loaded, { ...flags, cluster }, profile === undefined ? argv : [profile]),
+        selection,
         history,
+        now: clock.now,
         tool: this.tool,
       }),
     })
@@ -81,15 +94,16 @@ export default class Serve extends PreflightCommand {
     setFlagsFromString('--heap-growing-percent=20')
     setFlagsFromString('--semi-space-growth-factor=1')
     using interruption = interruptible()
-    const file = historyFileOf({ history: isPostgresUrl(location) ? null : location }, process.env)
-    await serve({
+    const file = historyFileOf({ history: isShared ? null : location }, process.env)
+    const serving = serve({
       setup: first.setup,
       source: sourceAfter(first, async () =>
         interpret(await this.readConfig({ config: configured.file ?? undefined })),
       ),
       tls: await readTlsFiles(first.setup.settings.tls, 'serve.tls.'),
       history,
-      sharedScheduler: isPostgresUrl(location)
+      clock,
+      sharedScheduler: isShared
         ? (host) => sharedScheduler({ url: location, labels: first.setup.settings.labels }, host)
         : undefined,
       // The build creates it next to the bundle.
@@ -97,8 +111,15 @@ export default class Serve extends PreflightCommand {
       earlierAlertsFile: `${file}.alerts.json`,
       signal: interruption.signal,
       log: (line) => void process.stderr.write(`${new Date().toISOString()} ${printable(line)}\n`),
-    })
+    }).finally(() => history[Symbol.asyncDispose]())
+    await Promise.race([serving, ...(isShared ? [graceAfter(interruption.signal)] : [])])
   }
+}
+
+/** A database that hangs must not keep a worker from stopping. Other workers repeat what it leaves unfinished. */
+const graceAfter = async (signal: AbortSignal): Promise<void> => {
+  if (!signal.aborted) await once(signal, 'abort')
+  await setTimeout(3_000, undefined, { ref: false })
 }
 
 /** While SQLite records a run, no request is answered. So it neither waits long for other processes, nor for the disk. */

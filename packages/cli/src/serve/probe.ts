@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import type { LoadedConfig, Settings } from '@restate-preflight/config'
 import { facts } from '@restate-preflight/core'
 import { hourMs } from '@restate-preflight/core/host'
@@ -22,13 +23,17 @@ interface ScheduleInput {
   readonly loaded: LoadedConfig
   readonly prepared: Prepared
   readonly history: History
+  readonly now: () => number
+  /** The flags and arguments that can change the result of a check. */
+  readonly selection: object
   readonly tool: Omit<Judging['tool'], 'plugins'>
 }
 
 /** Checks the cluster in the settings, and records each run. Each check connects again, like a new client of the cluster. */
 export const scheduleOf = (input: ScheduleInput): Schedule => {
-  const { settings, intervalMs, loaded, prepared, history, tool } = input
-  const readHistory = historyReader()
+  const { settings, intervalMs, loaded, prepared, history, now, tool } = input
+  const reader = historyReader()
+  const readHistory: typeof reader = (from, cluster, query) => reader(from, cluster, { ...query, now: now() })
   const completed = completerOf(settings)
   /** The history keeps one number for each hour. */
   let hourWithSizes: number | undefined
@@ -36,18 +41,20 @@ export const scheduleOf = (input: ScheduleInput): Schedule => {
     profile: settings.profile,
     intervalMs,
     timeoutMs: settings.timeoutMs,
+    variant: variantOf(input),
     check: async ({ runId, signal: stopped, watched, onStatus, onUnrecorded }) => {
       using limited = limitedSignal(stopped, settings.timeoutMs)
       const { signal } = limited
-      const hour = Math.floor(Date.now() / hourMs)
+      const hour = Math.floor(now() / hourMs)
       const needsSizes = input.readsSizes && hour !== hourWithSizes
       const { report } = await checkCluster({
         settings,
         prepared,
         // Read again, because waivers are added and expire.
-        waivers: await waiversOf(loaded, settings, prepared.plugins),
+        waivers: await waiversOf(loaded, settings, prepared.plugins, now()),
         tool,
-        open: () => openOrExplain(settings, prepared.collectors),
+        open: () => openOrExplain(settings, prepared.collectors, now),
+        now,
         alsoRead: needsSizes ? [facts.metrics.id, facts.trimPoint.id] : [],
         openRecorder: () => recorderIn(history, settings, { readHistory, watched, onFailure: onUnrecorded }),
         shouldRecord: () => !stopped.aborted,
@@ -61,6 +68,18 @@ export const scheduleOf = (input: ScheduleInput): Schedule => {
       return completed(report)
     },
   }
+}
+
+/** Other clusters, and the settings of the process itself, do not affect a check. The environment can set the connection. */
+const variantOf = ({ settings, loaded, prepared, selection, tool }: ScheduleInput): string => {
+  const { clusters, serve: _serve, history: _history, plugins: _plugins, ...common } = loaded.config
+  const { schedules: _schedules, ...own } = clusters?.[settings.cluster ?? ''] ?? {}
+  const { addresses, adminUrl, namespace } = settings
+  const plugins = prepared.plugins.map(({ name, version }) => [name, version])
+  return hash(
+    'sha256',
+    JSON.stringify([common, own, addresses, adminUrl, namespace, selection, plugins, tool.version]),
+  )
 }
 
 /** Makes the commands in a report reach the cluster in the settings. */

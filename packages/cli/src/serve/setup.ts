@@ -21,7 +21,10 @@ export interface SetupInput {
   readonly hasSelection: boolean
   /** The settings of a cluster. Without a profile, with what the command line selects. */
   readonly settingsOf: (cluster: string | undefined, profile?: string) => Settings
+  /** The flags and arguments that can change the result of a check. */
+  readonly selection: object
   readonly history: History
+  readonly now: () => number
   readonly tool: Omit<Judging['tool'], 'plugins'>
 }
 
@@ -30,7 +33,7 @@ export interface SetupInput {
  * @throws PreflightError if its settings, plugins or waivers are invalid.
  */
 export const setupOf = async (input: SetupInput): Promise<Setup> => {
-  const { loaded, flags, settingsOf, history, tool } = input
+  const { loaded, flags, settingsOf, selection, history, now, tool } = input
   const settings = serveSettings(loaded, flags, process.env)
   const names = Object.keys(loaded.config.clusters ?? {})
   const isOne =
@@ -58,7 +61,16 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
       ({ profile, intervalMs }) => ({ settings: settingsOf(cluster, profile), intervalMs }),
     )
     const scheduled = async (one: typeof first, readsSizes: boolean) =>
-      scheduleOf({ ...one, prepared: await preparedFor(one.settings), readsSizes, loaded, history, tool })
+      scheduleOf({
+        ...one,
+        prepared: await preparedFor(one.settings),
+        readsSizes,
+        loaded,
+        selection,
+        history,
+        now,
+        tool,
+      })
     const schedules: [Schedule, ...Schedule[]] = [
       await scheduled(first, ![first, ...others].some((one) => one.settings.costly)),
     ]

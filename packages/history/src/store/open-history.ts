@@ -11,7 +11,7 @@ import { addressesIn, clusterIdOf, recordedClusters, saveCluster } from './clust
 import type { Queries, Session } from './database.ts'
 import type { History, NewRun, RecordedCluster } from './history.ts'
 import { addToHour, hourlyNumbersOf } from './hours.ts'
-import { latestOf, saveLatest } from './latest.ts'
+import { latestOf, replaceLatest, saveLatest } from './latest.ts'
 import { failuresOf } from './failures.ts'
 import { pausesOf } from './pauses.ts'
 import { followRun, periodsOf } from './periods.ts'
@@ -103,7 +103,9 @@ const record = async (session: Session, { report, recording, watched }: NewRun):
   // What an aborted run did not read is unknown, not gone.
   if (!report.run.aborted) {
     await followRun(db, cluster, report)
-    if (recording !== undefined) await saveLatest(db, cluster, run.at, firstSnapshot(recording))
+    // The runs of `serve` count in the order in which they are recorded.
+    const save = watched === undefined ? saveLatest : replaceLatest
+    if (recording !== undefined) await save(db, cluster, run.at, firstSnapshot(recording))
   }
   const recorded = await withHistory(db, cluster, report)
   if (watched !== undefined) await watchRun(session, watched, recorded)

@@ -22,6 +22,7 @@ export const describeWatch = ({ newLocation }: TestBackend) =>
       const [first, second, last] = await Promise.all([runAt(0), runAt(2), runAt(1)])
       for (const run of [first, first, second, last, second]) await history.record({ ...run, watched })
       expect(await history.watch.states()).toEqual(new Map([['shop', { calls: 3 }]]))
+      expect(await history.latest(await shopIn(history))).toEqual(last.recording)
       expect(await history.watch.latestRuns()).toEqual([
         { cluster: 'shop', schedule: 'default', run: last.report.run.id, at: minute(1) },
       ])

@@ -11,6 +11,7 @@ export interface Alert {
   readonly revision: number
   /** The name in the configuration. */
   readonly cluster: string
+  /** The profile that has opened the incident. */
   readonly profile: string
   /** `resolved` if the gate passes again. */
   readonly status: 'firing' | 'resolved'
@@ -21,6 +22,8 @@ export interface Alert {
   readonly previousSeverity: Severity | null
   readonly verdict: Verdict
   readonly answer: string
+  /** The answer when the incident was at its worst. Missing in alerts of earlier releases. */
+  readonly problem?: string
   readonly effect: string
   readonly findings: readonly AlertFinding[]
   /** The waivers that cover findings of the incident. */
@@ -78,8 +81,13 @@ export const changeWords: Readonly<Record<AlertChange, string>> = {
   unwatched: 'Closed',
 }
 
+/** The first line of an alert. That of a resolved incident names the problem. */
+export const titleOf = ({ change, answer, problem }: Alert): string =>
+  change === 'resolved' ? (problem ?? answer) : answer
+
 /** The start of an incident, or its last alert. */
-export type Predecessor = Pick<Alert, 'incident' | 'revision' | 'since'> & {
+export type Predecessor = Pick<Alert, 'incident' | 'revision' | 'since' | 'problem'> & {
+  readonly answer?: string
   readonly severity: Severity | null
 }
 
@@ -87,7 +95,7 @@ export type Predecessor = Pick<Alert, 'incident' | 'revision' | 'since'> & {
 export const alertAfter = (
   last: Predecessor,
   { cluster, profile, link }: AlertSubject,
-  state: Pick<Alert, 'status' | 'change' | 'severity'>,
+  state: Pick<Alert, 'status' | 'change' | 'severity' | 'problem'>,
   content: AlertContent,
 ): Alert => ({
   id: `${last.incident}-${last.revision + 1}`,
@@ -98,6 +106,7 @@ export const alertAfter = (
   ...state,
   previousSeverity: last.severity,
   ...content,
+  problem: state.problem ?? last.problem ?? last.answer ?? content.answer,
   since: last.since,
   durationSeconds: Math.max(Math.round((Date.parse(content.changedAt) - Date.parse(last.since)) / 1_000), 0),
   link,

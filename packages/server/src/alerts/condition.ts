@@ -100,15 +100,23 @@ const outagesBefore = ({ outages, affectsCalls }: Condition, now: Condition): re
 export const overlooks = ({ scope }: Report, { outages = [] }: Condition): boolean =>
   scope?.services.status === 'not-examined' && outages.some(isServiceOutage)
 
-const wasChecked = (problem: string, { checks, scope }: Report): boolean =>
-  (!isServiceOutage(problem) || scope?.services.status !== 'not-examined') &&
-  !checks.some(
-    ({ id, outcome }) => problem.split(' ')[0] === id && (outcome === 'unknown' || outcome === 'error'),
+const wasChecked = (problem: string, { checks, scope }: Report): boolean => {
+  if (isServiceOutage(problem)) return scope?.services.status !== 'not-examined'
+  const [id = ''] = problem.split(' ')
+  const outcomes = checks.filter((check) => check.id === id).map(({ outcome }) => outcome)
+  // Only the IDs of checks have a slash. The profile may no longer have the check.
+  return (
+    !id.includes('/') ||
+    (outcomes.length > 0 && !outcomes.some((one) => one === 'unknown' || one === 'error'))
   )
+}
 
 /**
  * Whether the gate fails because of a check that compares with an earlier run, for example because a policy was lost. The next run may
  * pass, because it is compared with this one.
  */
 export const failsByChange = (report: Report): boolean =>
-  failingFindings(report).some(({ evidence }) => evidence.some(({ readAt }) => readAt < report.run.startedAt))
+  failingFindings(report).some(({ evidence }) =>
+    // After a clock was set back, the earlier run has the later time.
+    evidence.some(({ readAt }) => readAt < report.run.startedAt || readAt > report.run.endedAt),
+  )

@@ -7,14 +7,14 @@ import type { Alert } from './alert.ts'
 import { deliver } from './delivery.ts'
 import { afterRun, noIncidents } from './incidents.ts'
 import { messageOf } from './message.ts'
-import { memoryOutbox, type Outbox, storedOutbox } from './outbox.ts'
+import { joinedOutbox, memoryOutbox, type Outbox, storedOutbox } from './outbox.ts'
 import { receiversOf, wants } from './receivers.ts'
 import { retryAfterMs, send } from './send.ts'
 
 const watched = {
   cluster: 'shop',
   profile: 'default',
-  firstProfile: 'default',
+  profiles: ['default', 'audit'],
   link: 'http://preflight/clusters/shop',
 }
 const alert: Alert =
@@ -97,6 +97,31 @@ describe('a delivery', () => {
   })
 })
 
+it.each([
+  ['ahead of', '2020-01-01T00:00:00.000Z', '2020-01-01T01:00:00.000Z'],
+  ['behind', '2090-01-01T00:00:00.000Z', '2090-01-01T01:00:00.000Z'],
+])('ends and extends alerts by the clock of Alertmanager if ours is %s it', async (_, time, expiry) => {
+  await using receiver = await startReceiver()
+  receiver.answers.push([200, { date: new Date(time).toUTCString() }])
+  const webhook = webhookAt(receiver.url, { format: 'alertmanager' })
+  const outbox = memoryOutbox()
+  outbox.add(receiverOf(webhook).id, { ...alert, revision: 2, previousSeverity: 'high' })
+  await delivery(webhook, outbox).turnAt(0)
+  expect(receiver.requests.map(({ url }) => url)).toEqual(['/api/v2/status', '/api/v2/alerts'])
+  const [ended, firing] = JSON.parse(receiver.requests[1]?.body ?? '') as readonly {
+    readonly endsAt: string
+  }[]
+  expect([(ended?.endsAt ?? time) < time, firing?.endsAt]).toEqual([true, expiry])
+})
+
+it('keeps the order of alerts whose times go backwards', async () => {
+  const [stored, memory] = [memoryOutbox(), memoryOutbox()]
+  for (const [index, outbox] of [stored, stored, memory, stored].entries())
+    outbox.add('chat', { ...alert, revision: index + 1, changedAt: `202${9 - index}-01-01T00:00:00.000Z` })
+  const waiting = await joinedOutbox(stored, memory).waiting('chat')
+  expect(waiting.map((one) => one.alert.revision)).toEqual([1, 2, 3, 4])
+})
+
 it('uses the proxy in the environment, except for the hosts in NO_PROXY', async () => {
   await using receiver = await startReceiver()
   await using proxy = await startReceiver()
@@ -149,7 +174,7 @@ it('formats messages for Slack, in which names stay text', () => {
     ...alert,
     change: 'worse',
     answer: 'n<b>\n\u001b[31m',
-    fix: 'Start it.',
+    fix: 'Start [it](x).',
     durationSeconds: 300,
   }
   expect(JSON.parse(messageOf([changed], 'slack', 0))).toEqual({
@@ -157,7 +182,7 @@ it('formats messages for Slack, in which names stay text', () => {
       '*Worse: n&lt;b&gt; [31m*',
       'Calls to their keys wait.',
       '\u2022 n3 (N3) does not answer',
-      'Fix: Start it.',
+      'Fix: Start [it] (x).',
       'critical \u00b7 profile default \u00b7 duration 5 m \u00b7 http://preflight/clusters/shop',
     ].join('\n'),
   })

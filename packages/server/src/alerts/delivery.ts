@@ -3,26 +3,26 @@ import type { Alert } from './alert.ts'
 import { messageOf } from './message.ts'
 import type { Outbox } from './outbox.ts'
 import type { Receiver } from './receivers.ts'
-import { type Refusal, send, sendTimeoutMs } from './send.ts'
+import { type Refusal, send, sendTimeoutMs, timeAt } from './send.ts'
 
 interface DeliveryInput {
   readonly receiver: Receiver
   readonly outbox: Outbox
   readonly self: Pick<SelfReport, 'count'>
   readonly log: (line: string) => void
-  readonly now?: () => number
+  readonly now: () => number
 }
 
 /** A turn starts no further message after this time. */
 const turnMs = 10_000
-export const deliveryTimeoutMs = turnMs + 2 * sendTimeoutMs
+export const deliveryTimeoutMs = turnMs + 4 * sendTimeoutMs
 
 const firstPauseMs = 5_000
 const maxPauseMs = 5 * 60_000
 
 /** Sends the alerts that wait for a receiver, in their order. After a failure, all of them wait until it is time to try again. */
 export const deliver = async (input: DeliveryInput): Promise<void> => {
-  const { receiver, outbox, self, log, now = Date.now } = input
+  const { receiver, outbox, log, now } = input
   const startedAt = performance.now()
   while (performance.now() - startedAt < turnMs) {
     const waiting = await outbox.waiting(receiver.id)
@@ -31,7 +31,7 @@ export const deliver = async (input: DeliveryInput): Promise<void> => {
     const refusal = await sendTo(
       receiver,
       waiting.map(({ alert }) => alert),
-      self,
+      input,
     )
     if (refusal === null) {
       if (first.failure !== null) log(`alerts are sent to ${receiver.host} again`)
@@ -49,9 +49,15 @@ export const deliver = async (input: DeliveryInput): Promise<void> => {
 export const sendTo = async (
   { target, headers, format, host }: Receiver,
   alerts: readonly Alert[],
-  self: DeliveryInput['self'],
+  { self, now }: Pick<DeliveryInput, 'self' | 'now'>,
 ): Promise<Refusal | null> => {
-  const refusal = await send({ url: target, headers, body: messageOf(alerts, format, Date.now()) })
+  // Alertmanager decides by its own clock whether an alert has ended.
+  const time =
+    (format === 'alertmanager' ? await timeAt({ url: new URL('status', target), headers }) : null) ?? now()
+  const refusal =
+    typeof time === 'number'
+      ? await send({ url: target, headers, body: messageOf(alerts, format, time) })
+      : time
   self.count(refusal === null ? 'alert_messages' : 'alert_failures', host)
   return refusal
 }

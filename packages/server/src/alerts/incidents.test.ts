@@ -5,11 +5,12 @@ import { describe, expect, it } from 'vitest'
 import { failing, reportOf, waiverOf } from '../../test/reports.ts'
 import type { Alert } from './alert.ts'
 import { afterRun, alertStateIn, noIncidents, onlyProfiles, type Watched, whenOutdated } from './incidents.ts'
+import { messageOf } from './message.ts'
 
 const shop: Watched = {
   cluster: 'shop',
   profile: 'default',
-  firstProfile: 'default',
+  profiles: ['default', 'audit'],
   link: 'http://preflight/clusters/shop',
 }
 
@@ -22,6 +23,8 @@ const seen = (cluster: ClusterBuilder, ...waived: readonly string[]): Promise<Re
 
 const audited = (cluster: ClusterBuilder): Promise<Report> =>
   reportOf('shop', cluster, undefined, { profile: 'audit' })
+
+const since = (checkedAt: string) => ({ checkedAt, now: new Date().toISOString(), maxAgeMs: 60_000 })
 
 /** The alerts after each report. The state is stored as JSON in between. */
 const play = async (...reports: readonly Promise<Report>[]) => {
@@ -86,6 +89,16 @@ describe('an incident', () => {
     expect((await play(...reports)).alerts).toEqual(alerts)
   })
 
+  it('names its worst problem when it is resolved', async () => {
+    const { alerts } = await play(...[['N1'], ['N1', 'N2'], ['N1'], []].map((nodes) => seen(down(...nodes))))
+    const [, worst, , resolved = expect.unreachable()] = alerts
+    expect(resolved).toMatchObject({ answer: 'shop works', problem: worst?.answer })
+    expect(messageOf([resolved], 'slack', 0)).toContain(`*Resolved: ${worst?.answer}*\\nNow: shop works`)
+    expect(JSON.parse(messageOf([resolved], 'alertmanager', 0))).toMatchObject([
+      { annotations: { summary: worst?.answer } },
+    ])
+  })
+
   it('is waived, not recovered, and goes on until the problem is gone', async () => {
     const n5 = down('N5')
     const { changes, alerts } = await play(
@@ -115,16 +128,16 @@ describe('an incident', () => {
   it('gets worse, not better, when nothing is known any more', async () => {
     const { state } = await play(seen(down('N1')))
     const checkedAt = state.checkedAt ?? ''
-    const outdated = whenOutdated(state, shop, checkedAt, new Date().toISOString())
+    const outdated = whenOutdated(state, shop, since(checkedAt))
     expect(outdated.alerts).toMatchObject([
       { last: { change: 'worse', severity: 'critical', verdict: 'inconclusive' } },
     ])
-    expect(whenOutdated(outdated.state, shop, checkedAt, new Date().toISOString()).alerts).toEqual([])
+    expect(whenOutdated(outdated.state, shop, since(checkedAt)).alerts).toEqual([])
   })
 
   it('is not opened as outdated if another process has checked the cluster since', async () => {
     const { state } = await play(seen(down()))
-    expect(whenOutdated(state, shop, '2020-01-01T00:00:00.000Z', new Date().toISOString()).alerts).toEqual([])
+    expect(whenOutdated(state, shop, since('2020-01-01T00:00:00.000Z')).alerts).toEqual([])
   })
 
   it('is continued from the state that version 1 has stored', async () => {
@@ -151,6 +164,41 @@ describe('a slower schedule', () => {
     expect(
       (await play(audited(down('N1')), seen(n5), audited(n5), seen(n5), audited(n5), audited(n5))).changes,
     ).toBe('- - - opened - -')
+  })
+
+  it('opens an incident that the most frequent one continues', async () => {
+    const n5 = down('N5')
+    const { changes, alerts } = await play(
+      audited(n5),
+      audited(n5),
+      seen(n5),
+      seen(n5),
+      seen(down('N5', 'N1')),
+      audited(n5),
+      seen(down()),
+    )
+    expect(changes).toBe('- opened - - worse - resolved')
+    expect(new Set(alerts.map(({ incident, profile }) => `${incident} ${profile}`)).size).toBe(1)
+  })
+
+  it('keeps an incident with further problems, and the most frequent one opens none', async () => {
+    const [both, n5] = [down('N4', 'N5'), down('N5')]
+    expect((await play(audited(both), audited(both), seen(n5), seen(n5), audited(down()))).changes).toBe(
+      '- opened - - resolved',
+    )
+  })
+
+  it.each([
+    ['is continued by one that sees its problem', down('N1'), []],
+    ['is closed if no other one does', down(), ['unwatched']],
+  ])('has an incident that %s, when it is removed', async (_, cluster, expected) => {
+    const { state } = await play(seen(down('N1')))
+    const { alerts } = afterRun(
+      state,
+      { ...shop, profile: 'audit', profiles: ['audit'] },
+      await audited(cluster),
+    )
+    expect(alerts.map(({ last }) => last.change)).toEqual(expected)
   })
 
   it('has an incident of its own, which the most frequent one does not end', async () => {

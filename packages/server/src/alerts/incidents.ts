@@ -28,6 +28,8 @@ export interface AlertState {
 /** A problem that has been reported, and has not ended. */
 export interface Incident {
   readonly last: Alert
+  /** The profile that continues it. Default: the one that has opened it. */
+  readonly schedule?: string
   /** Null while waivers cover all problems. */
   readonly condition: Condition | null
   /** Its problems that a waiver covers. */
@@ -50,8 +52,8 @@ export interface Transition {
 
 /** A schedule of a cluster. */
 export interface Watched extends AlertSubject {
-  /** The profile of the most frequent schedule, which reports outages. */
-  readonly firstProfile: string
+  /** The profiles of all schedules of the cluster. The first one is the most frequent, and reports outages. */
+  readonly profiles: readonly string[]
 }
 
 export const noIncidents: AlertState = { version: 1, checkedAt: null, incidents: [], suspicions: [] }
@@ -65,8 +67,34 @@ export const alertStateIn = (stored: unknown): AlertState | null => {
 
 /** Decides what a check changes. The same input gives the same alerts with the same IDs. */
 export const afterRun = (before: AlertState, watched: Watched, report: Report): Transition => {
-  const { profile, firstProfile } = watched
-  const isFirst = profile === firstProfile
+  if (watched.profile !== watched.profiles[0]) return judged(before, watched, report)
+  const next = judged(takenOver(before, watched, report), watched, report)
+  // Only now is it known that this schedule does not continue the incidents of removed ones.
+  const closed = onlyProfiles(next.state, watched.profiles, report.run.endedAt)
+  return { state: closed.state, alerts: [...closed.alerts, ...next.alerts] }
+}
+
+/**
+ * The most frequent schedule continues the incident of another one if it sees the same problem, because it sees its end sooner. An incident
+ * with further problems stays with the schedule that can see those.
+ */
+const takenOver = (state: AlertState, { profile, profiles }: Watched, report: Report): AlertState => {
+  const now = conditionOf(report)
+  if (now === null || incidentOf(state, profile) !== undefined) return state
+  const isSeen = (key: string) => now.problems.includes(key)
+  const taken = state.incidents.find((incident) => {
+    const { problems = [], affectsCalls = false, isBlind = false } = incident.condition ?? {}
+    if (affectsCalls || isBlind) return true
+    if (profiles.includes(scheduleOf(incident))) return problems.length > 0 && problems.every(isSeen)
+    return now.isBlind || problems.length === 0 || problems.some(isSeen)
+  })
+  const incidents = state.incidents.map((one) => (one === taken ? { ...one, schedule: profile } : one))
+  return { ...state, incidents }
+}
+
+const judged = (before: AlertState, watched: Watched, report: Report): Transition => {
+  const { profile } = watched
+  const isFirst = profile === watched.profiles[0]
   // A slower schedule would go on reporting an outage long after its end.
   if (!isFirst && report.cluster.impact.problem !== null) return { state: before, alerts: [] }
   const state = {
@@ -76,7 +104,7 @@ export const afterRun = (before: AlertState, watched: Watched, report: Report): 
   }
   const incident = incidentOf(before, profile)
   const suspicion = before.suspicions.find((one) => one.profile === profile)
-  const ignored = isFirst ? [] : problemsOf(before, firstProfile)
+  const ignored = report.cluster.impact.problem === null ? problemsOfOthers(before, watched) : []
   const known = [...(incident?.condition?.problems ?? []), ...(incident?.waived ?? [])]
   const condition = conditionOf(
     report,
@@ -100,16 +128,21 @@ export const afterRun = (before: AlertState, watched: Watched, report: Report): 
   return reported(state, watched, { change, condition, waived, content, since })
 }
 
-/** Reports that no check has ended since `checkedAt`, unless another process has recorded one. */
+/** Reports that no check has ended since `checkedAt`, unless another process has recorded one within `maxAgeMs`. */
 export const whenOutdated = (
   state: AlertState,
   watched: Watched,
-  checkedAt: string,
-  now: string,
+  {
+    checkedAt,
+    now,
+    maxAgeMs,
+  }: { readonly checkedAt: string; readonly now: string; readonly maxAgeMs: number },
 ): Transition => {
   const incident = incidentOf(state, watched.profile)
   const isReported = incident?.condition?.isBlind === true && incident.last.run === null
-  if (isReported || (state.checkedAt ?? '') > checkedAt) return { state, alerts: [] }
+  const isChecked =
+    state.checkedAt !== checkedAt && Math.abs(Date.parse(now) - Date.parse(state.checkedAt ?? '')) <= maxAgeMs
+  if (isReported || isChecked) return { state, alerts: [] }
   const text = {
     answer: `${watched.cluster}: not checked since ${secondOf(checkedAt)}`,
     effect: 'Nothing is known about the cluster.',
@@ -127,7 +160,7 @@ export const whenOutdated = (
 /** Closes the incidents of all other schedules, because nothing would ever end them. */
 export const onlyProfiles = (state: AlertState, profiles: readonly string[], now: string): Transition => {
   const [kept, closed] = [true, false].map((isKept) =>
-    state.incidents.filter(({ last }) => profiles.includes(last.profile) === isKept),
+    state.incidents.filter((incident) => profiles.includes(scheduleOf(incident)) === isKept),
   )
   return {
     state: {
@@ -135,9 +168,10 @@ export const onlyProfiles = (state: AlertState, profiles: readonly string[], now
       incidents: kept ?? [],
       suspicions: state.suspicions.filter(({ profile }) => profiles.includes(profile)),
     },
-    alerts: (closed ?? []).map(({ last, peak }) => {
+    alerts: (closed ?? []).map((incident) => {
+      const { last, peak } = incident
       const text = {
-        answer: `${last.cluster} is no longer checked with the profile ${last.profile}`,
+        answer: `${last.cluster} is no longer checked with the profile ${scheduleOf(incident)}`,
         effect: 'It is unknown whether the problem has ended.',
         fix: null,
       }
@@ -162,12 +196,16 @@ export const stableId = (...parts: readonly string[]): string =>
   createHash('sha256').update(parts.join('\n')).digest('hex').slice(0, 16)
 
 const incidentOf = ({ incidents }: AlertState, profile: string): Incident | undefined =>
-  incidents.find(({ last }) => last.profile === profile)
+  incidents.find((incident) => scheduleOf(incident) === profile)
 
-const problemsOf = (state: AlertState, profile: string): readonly string[] =>
-  [incidentOf(state, profile), state.suspicions.find((one) => one.profile === profile)].flatMap(
-    (one) => one?.condition?.problems ?? [],
-  )
+const scheduleOf = ({ schedule, last }: Incident): string => schedule ?? last.profile
+
+/** What other schedules report, and what the most frequent one is about to. */
+const problemsOfOthers = (state: AlertState, { profile, profiles: [first] }: Watched): readonly string[] =>
+  [
+    ...state.incidents.filter((incident) => scheduleOf(incident) !== profile),
+    ...state.suspicions.filter((one) => one.profile === first && first !== profile),
+  ].flatMap(({ condition }) => condition?.problems ?? [])
 
 const changeOf = (
   incident: Incident | undefined,
@@ -215,6 +253,8 @@ const reported = (state: AlertState, watched: Watched, news: News): Transition =
   const { change, condition, waived, content, since } = news
   const incident = incidentOf(state, watched.profile)
   const severity = condition?.severity ?? incident?.last.severity ?? 'medium'
+  const peak = worstSeverity([severity, incident?.peak ?? severity]) ?? severity
+  const isWorst = severity === peak && (change === 'worse' || change === 'changed')
   const last = alertAfter(
     incident?.last ?? {
       incident: stableId(watched.cluster, watched.profile, content.run ?? since),
@@ -222,16 +262,24 @@ const reported = (state: AlertState, watched: Watched, news: News): Transition =
       since,
       severity: null,
     },
-    watched,
-    { status: condition === null ? 'resolved' : 'firing', change, severity },
+    // The profile is a label in Alertmanager, so it never changes.
+    { ...watched, profile: incident?.last.profile ?? watched.profile },
+    {
+      status: condition === null ? 'resolved' : 'firing',
+      change,
+      severity,
+      ...(isWorst && { problem: content.answer }),
+    },
     content,
   )
-  const peak = worstSeverity([severity, incident?.peak ?? severity]) ?? severity
   const others = state.incidents.filter((one) => one !== incident)
   return {
     state: {
       ...state,
-      incidents: change === 'resolved' ? others : [...others, { last, condition, waived, peak }],
+      incidents:
+        change === 'resolved'
+          ? others
+          : [...others, { last, schedule: watched.profile, condition, waived, peak }],
     },
     alerts: [{ last, peak }],
   }

@@ -1,10 +1,10 @@
-import type { Decision, NewAlert, Watch } from '@restate-preflight/history'
-import { type Alert, changeWords } from './alert.ts'
+import type { Decision, FleetParts, NewAlert, Watch } from '@restate-preflight/history'
+import { type Outlines, receiversIn } from '../fleet/outline.ts'
+import { type Alert, changeWords, titleOf } from './alert.ts'
 import { type AlertState, alertStateIn, type Transition } from './incidents.ts'
-import { type Receiver, wants } from './receivers.ts'
 
 /** Computes the next state of a cluster. Its state is null if it has none yet. */
-export type Step = (state: AlertState | null) => Transition
+export type Step = (state: AlertState | null, outlines: Outlines) => Transition
 
 /** The alert states of all clusters. */
 export interface Ledger {
@@ -16,7 +16,7 @@ export interface Ledger {
 /** One change of the alert state of a cluster. */
 export interface Entry {
   /** Called by the history, in its transaction. */
-  decide(stored: unknown, step: Step): Decision
+  decide(stored: unknown, fleet: FleetParts, step: Step): Decision
   /** Call it once the transaction has been committed. */
   saved(): void
   /** Decides in memory instead, and sends the alerts from there. The next entry that is saved continues from this state. */
@@ -25,7 +25,8 @@ export interface Entry {
 
 interface LedgerInput {
   readonly watch: Watch
-  readonly receivers: () => readonly Receiver[]
+  /** The configurations that count. With the stored workers, a decision does not depend on what this process has heard of them. */
+  readonly outlines: (fleet?: FleetParts) => Outlines
   readonly sendFromMemory: (receiver: string, alert: Alert) => void
   readonly log: (line: string) => void
 }
@@ -39,12 +40,7 @@ interface Remembered {
 const maxUnsaved = 100
 
 /** Changes alert states in the history. It remembers them, so that alerts go on while the history of a single process cannot be written. */
-export const alertLedger = async ({
-  watch,
-  receivers,
-  sendFromMemory,
-  log,
-}: LedgerInput): Promise<Ledger> => {
+export const alertLedger = async ({ watch, outlines, sendFromMemory, log }: LedgerInput): Promise<Ledger> => {
   const remembered = new Map<string, Remembered>()
   const states: Ledger['states'] = async () => {
     // The next run reports that the history is not available.
@@ -54,33 +50,32 @@ export const alertLedger = async ({
     return new Map([...remembered].map(([cluster, { state }]) => [cluster, state]))
   }
   await states()
-  const addressed = ({ alerts }: Transition) =>
+  const addressed = ({ alerts }: Transition, all: Outlines) =>
     alerts.map(({ last, peak }) => ({
       id: last.id,
       body: last,
-      receivers: receivers()
-        .filter((receiver) => wants(receiver, last.cluster, peak))
-        .map(({ id }) => id),
+      receivers: receiversIn(all, last.cluster, peak),
     }))
   const remember = (cluster: string, { state, alerts }: Transition, unsaved: Remembered['unsaved']) => {
     remembered.set(cluster, { state, unsaved })
-    for (const { last } of alerts) log(`${changeWords[last.change]}: ${last.answer}`)
+    for (const { last } of alerts) log(`${changeWords[last.change]}: ${titleOf(last)}`)
   }
   const entryFor: Ledger['entryFor'] = (cluster) => {
     let decided: Transition | undefined
     return {
-      decide: (stored, step) => {
+      decide: (stored, fleet, step) => {
+        const all = outlines(fleet)
         const { state = null, unsaved = null } = remembered.get(cluster) ?? {}
-        decided = step(unsaved === null ? alertStateIn(stored) : state)
-        return { state: decided.state, alerts: [...(unsaved ?? []), ...addressed(decided)] }
+        decided = step(unsaved === null ? alertStateIn(stored) : state, all)
+        return { state: decided.state, alerts: [...(unsaved ?? []), ...addressed(decided, all)] }
       },
       saved: () => {
         if (decided !== undefined) remember(cluster, decided, null)
       },
       keepInMemory: (step) => {
         const { state = null, unsaved = null } = remembered.get(cluster) ?? {}
-        const transition = step(state)
-        const alerts = addressed(transition)
+        const transition = step(state, outlines())
+        const alerts = addressed(transition, outlines())
         for (const { body, receivers } of alerts)
           for (const receiver of receivers) sendFromMemory(receiver, body)
         const listed = alerts.map((alert) => ({ ...alert, receivers: [] }))

@@ -2,9 +2,9 @@ import type { Severity } from '@restate-preflight/core'
 import { type AlertFormat, elapsed, hourMs } from '@restate-preflight/core/host'
 import { printable } from '@restate-preflight/reporters/formats'
 import { waiverText } from '../waivers.ts'
-import { type Alert, changeWords } from './alert.ts'
+import { type Alert, changeWords, titleOf } from './alert.ts'
 
-/** The body of a message with one or more alerts, the oldest first. */
+/** The body of a message with one or more alerts, the oldest first. `now` is the time by the clock of the receiver. */
 export const messageOf = (alerts: readonly Alert[], format: AlertFormat, now: number): string =>
   JSON.stringify(formats[format](alerts, now))
 
@@ -15,17 +15,25 @@ const formats: Readonly<Record<AlertFormat, (alerts: readonly Alert[], now: numb
 }
 
 const slackText = (alert: Alert): string => {
-  const { change, answer, effect, fix, profile, severity, durationSeconds, link } = alert
+  const { change, fix, profile, severity, durationSeconds, link } = alert
   const lines = [
-    `*${changeWords[change]}: ${answer}*`,
-    effect,
+    `*${changeWords[change]}: ${titleOf(alert)}*`,
+    ...stateOf(alert),
     ...details(alert).map((line) => `\u2022 ${line}`),
     ...(fix === null ? [] : [`Fix: ${fix}`]),
     `${severity} \u00b7 profile ${profile} \u00b7 duration ${elapsed(durationSeconds * 1_000)} \u00b7 ${link}`,
   ]
   // https://docs.slack.dev/messaging/formatting-message-text#escaping
-  return lines.join('\n').replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
+  const escaped = lines.join('\n').replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
+  // Other chats that take this format also render the links of Markdown.
+  return escaped.replaceAll('](', '] (')
 }
+
+/** How things are now, as far as the title does not show it. */
+const stateOf = (alert: Alert): readonly string[] => [
+  ...(titleOf(alert) === alert.answer ? [] : [`Now: ${alert.answer}`]),
+  alert.effect,
+]
 
 const details = ({ findings, waivers }: Alert): readonly string[] => [
   ...findings.map(({ summary }) => summary),
@@ -35,12 +43,16 @@ const details = ({ findings, waivers }: Alert): readonly string[] => [
 /** Alertmanager resolves an alert that is not sent again within this time. A restart of `serve` must not look like a recovery. */
 const alertmanagerLifetimeMs = hourMs
 
+/** Alertmanager ignores an end that is in its future. Its time may have been read from a proxy in front of it. */
+const marginMs = 5_000
+
 /**
  * Alertmanager identifies an alert by its labels, and does not notify about new annotations. So each revision of an incident is an alert of its
  * own, which ends the one before.
  */
 const postableAlerts = (alert: Alert, now: number): readonly object[] => {
   const { cluster, profile, incident, revision, previousSeverity, since, changedAt } = alert
+  const past = new Date(now - marginMs).toISOString()
   const postable = (number: number, severity: Severity, endsAt: string) => ({
     labels: {
       alertname: 'RestatePreflightIncident',
@@ -51,19 +63,21 @@ const postableAlerts = (alert: Alert, now: number): readonly object[] => {
       revision: String(number),
     },
     annotations: {
-      summary: alert.answer,
-      description: [alert.effect, ...details(alert)].join('\n'),
+      summary: titleOf(alert),
+      description: [...stateOf(alert), ...details(alert)].join('\n'),
       change: alert.change,
       ...(alert.fix === null ? {} : { fix: alert.fix }),
     },
-    // The clocks of two processes can differ, and an alert that ends before it starts is refused.
-    startsAt: since < endsAt ? since : endsAt,
+    // An alert that ends before it starts is refused.
+    startsAt: [since, endsAt, past].toSorted()[0],
     endsAt,
     generatorURL: alert.link,
   })
   const expiry = new Date(now + alertmanagerLifetimeMs).toISOString()
   return [
-    ...(previousSeverity === null ? [] : [postable(revision - 1, previousSeverity, changedAt)]),
+    ...(previousSeverity === null
+      ? []
+      : [postable(revision - 1, previousSeverity, changedAt < past ? changedAt : past)]),
     ...(alert.status === 'firing' ? [postable(revision, alert.severity, expiry)] : []),
   ]
 }

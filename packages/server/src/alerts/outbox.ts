@@ -84,14 +84,22 @@ export const storedOutbox = (watch: Watch): Outbox => {
   }
 }
 
-/** Several outboxes as one, in the order of their alerts. */
-export const joinedOutbox = (outboxes: readonly Outbox[]): Outbox => ({
+/** Two outboxes as one. Each keeps its order, because the times of alerts can be wrong. */
+export const joinedOutbox = (stored: Outbox, memory: Outbox): Outbox => ({
   waiting: async (receiver) =>
-    (await Promise.all(outboxes.map((outbox) => outbox.waiting(receiver))))
-      .flat()
-      .toSorted((a, b) => Date.parse(a.alert.changedAt) - Date.parse(b.alert.changedAt))
-      .slice(0, maxAlertsPerMessage),
+    merged(await stored.waiting(receiver), await memory.waiting(receiver)).slice(0, maxAlertsPerMessage),
   settle: async (receiver, alerts, failure) => {
-    for (const outbox of outboxes) await outbox.settle(receiver, alerts, failure)
+    for (const outbox of [stored, memory]) await outbox.settle(receiver, alerts, failure)
   },
 })
+
+const merged = (one: readonly Waiting[], other: readonly Waiting[]): readonly Waiting[] => {
+  const [[a], [b]] = [one, other]
+  if (a === undefined || b === undefined) return [...one, ...other]
+  const isFirst = !precedes(other, a) && (precedes(one, b) || a.alert.changedAt <= b.alert.changedAt)
+  return isFirst ? [a, ...merged(one.slice(1), other)] : [b, ...merged(one, other.slice(1))]
+}
+
+/** Whether a queue has an earlier alert of the same incident. */
+const precedes = (queue: readonly Waiting[], { alert }: Waiting): boolean =>
+  queue.some((one) => one.alert.incident === alert.incident && one.alert.revision < alert.revision)

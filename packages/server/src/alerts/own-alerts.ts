@@ -5,8 +5,12 @@ import { contentWithoutRun } from './content.ts'
 import { stableId } from './incidents.ts'
 
 /** The alert about the database that several processes share: that it is not available, or after `last`, that it is back. */
-export const databaseAlert = (problem: string | null, last: Alert | null, link: string): Alert => {
-  const now = new Date().toISOString()
+export const databaseAlert = (
+  problem: string | null,
+  last: Alert | null,
+  link: string,
+  now: string,
+): Alert => {
   const text =
     problem === null
       ? {

@@ -24,5 +24,8 @@ export const receiversOf = (webhooks: readonly Webhook[]): readonly Receiver[] =
   })
 
 /** Whether a receiver gets the alerts of an incident with this highest severity. */
-export const wants = ({ clusters, minSeverity }: Receiver, cluster: string, peak: Severity): boolean =>
-  (clusters?.includes(cluster) ?? true) && compareSeverity(peak, minSeverity) >= 0
+export const wants = (
+  { clusters, minSeverity }: Pick<Receiver, 'clusters' | 'minSeverity'>,
+  cluster: string,
+  peak: Severity,
+): boolean => (clusters?.includes(cluster) ?? true) && compareSeverity(peak, minSeverity) >= 0

@@ -1,6 +1,6 @@
 import http, { type IncomingMessage } from 'node:http'
 import https from 'node:https'
-import { hourMs } from '@restate-preflight/core/host'
+import { askedPauseMs, hourMs } from '@restate-preflight/core/host'
 
 export interface Outgoing {
   readonly url: URL
@@ -32,12 +32,28 @@ export const send = async (
     const next = redirected(outgoing, first)
     const { statusCode = 0, headers } = next === null ? first : await exchange(next, env, signal)
     if (statusCode >= 200 && statusCode < 300) return null
-    return { reason: `status ${statusCode}`, retryAfterMs: retryAfterMs(headers['retry-after'], Date.now()) }
+    const now = Date.parse(headers.date ?? '') || Date.now()
+    return { reason: `status ${statusCode}`, retryAfterMs: retryAfterMs(headers['retry-after'], now) }
   } catch (error) {
-    const reason = signal.aborted ? `no answer within ${sendTimeoutMs / 1_000} s` : reasonOf(error)
-    return { reason, retryAfterMs: 0 }
+    return refusalAfter(error, signal)
   }
 }
+
+/** The time in the `Date` header of a server, whatever its status is; null without one. */
+export const timeAt = async (outgoing: Outgoing): Promise<number | Refusal | null> => {
+  const signal = AbortSignal.timeout(sendTimeoutMs)
+  try {
+    const { headers } = await exchange(outgoing, process.env, signal)
+    return Date.parse(headers.date ?? '') || null
+  } catch (error) {
+    return refusalAfter(error, signal)
+  }
+}
+
+const refusalAfter = (error: unknown, signal: AbortSignal): Refusal => ({
+  reason: signal.aborted ? `no answer within ${sendTimeoutMs / 1_000} s` : reasonOf(error),
+  retryAfterMs: 0,
+})
 
 const exchange = (
   { url, headers, body }: Outgoing,
@@ -75,11 +91,8 @@ const redirected = (outgoing: Outgoing, { statusCode = 0, headers }: IncomingMes
 }
 
 /** The header has seconds or a date. The limit keeps a wrong value from silencing a receiver for days. */
-export const retryAfterMs = (header: string | undefined, now: number): number => {
-  const text = header?.trim() ?? ''
-  const ms = /^\d+$/u.test(text) ? Number(text) * 1_000 : Date.parse(text) - now
-  return ms > 0 ? Math.min(ms, hourMs) : 0
-}
+export const retryAfterMs = (header: string | undefined, now: number): number =>
+  Math.min(askedPauseMs(header, now), hourMs)
 
 /** The messages of errors about a proxy contain its URL with the password. */
 const reasonOf = (error: unknown): string => {

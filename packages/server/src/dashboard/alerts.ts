@@ -1,6 +1,6 @@
 import { elapsed } from '@restate-preflight/core/host'
 import { html, type Markup, printable, section } from '@restate-preflight/reporters/page'
-import { type Alert, changeWords } from '../alerts/alert.ts'
+import { type Alert, changeWords, titleOf } from '../alerts/alert.ts'
 import type { Page, Tone } from './document.ts'
 import { runPath } from './paths.ts'
 import { localTime } from './time.ts'
@@ -38,7 +38,8 @@ const listOf = ({ alerts, next }: AlertList, cluster: string | undefined): Marku
 
 const rowOf = (alert: Alert): Markup => {
   const { cluster, run, change, severity, status, revision, durationSeconds, changedAt } = alert
-  const { answer, findings } = printable(alert)
+  const { findings } = printable(alert)
+  const answer = printable(titleOf(alert))
   const causes = findings
     .slice(0, 1)
     .map(({ summary }) => summary)

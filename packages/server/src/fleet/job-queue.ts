@@ -1,14 +1,23 @@
+import { hourMs } from '@restate-preflight/core/host'
 import { postgresConnection, postgresSchema } from '@restate-preflight/history'
 import { type JobInsert, type JobWithMetadata, PgBoss } from 'pg-boss'
 import type { Task } from '../task.ts'
-import { firstDelayMs, nextTurnAt } from './turns.ts'
+import { nextTurnAt } from './turns.ts'
 
 /** Tasks as jobs of pg-boss. Each turn queues the next one. Disposing aborts running turns, and other processes repeat them. */
 export interface JobQueue extends AsyncDisposable {
-  /** Works on these tasks from now on, and queues a job for each that has none. */
-  set(tasks: readonly Task[]): Promise<void>
+  /** Works on these tasks from now on, and queues a job for each that has none. Aborts the turns of tasks that have left their queue. */
+  set(tasks: readonly QueuedTask[]): Promise<void>
+  /** Deletes these queues with their jobs, unless they are new. `now` is the time of the database. */
+  prune(isAbandoned: (queue: string) => boolean, now: number): Promise<void>
   /** Throws the last error of pg-boss since the previous call. */
   throwIfFailed(): void
+}
+
+export interface QueuedTask extends Task {
+  readonly queue: string
+  /** How long it waits if it has no job yet. */
+  readonly delayMs: number
 }
 
 /** Most of the time of a check is spent waiting, so a process runs many at once. Each of them polls. */
@@ -54,15 +63,18 @@ export const openJobQueue = async (url: string): Promise<JobQueue> => {
     throw error
   })
 
-  let known = new Map<string, Task>()
+  let known = new Map<string, QueuedTask>()
+  const running = new Map<AbortController, QueuedTask>()
   const runTurn = async (job: JobWithMetadata<unknown>): Promise<void> => {
     const task = known.get(job.singletonKey ?? '')
-    // A process with a newer configuration may get one of the retries. If none does, the task ends here.
-    if (task === undefined || queueOf(task) !== job.name)
-      throw new Error('This process does not have the task')
+    // The task was removed, or has moved to another queue. If a process still has it here, it may get one of the retries.
+    if (task === undefined || task.queue !== job.name) throw new Error('This process does not have the task')
+    const moved = new AbortController()
+    running.set(moved, task)
+    using _ = { [Symbol.dispose]: () => void running.delete(moved) }
     // The time is from the database, so the clocks of the processes do not matter.
     await boss.insert(job.name, [jobOf(task, new Date(nextTurnAt(task, job.startedOn.getTime())))])
-    const signal = AbortSignal.any([job.signal, stopping.signal])
+    const signal = AbortSignal.any([job.signal, stopping.signal, moved.signal])
     await task.run({ id: job.id, signal })
     signal.throwIfAborted()
   }
@@ -87,7 +99,8 @@ export const openJobQueue = async (url: string): Promise<JobQueue> => {
   return {
     set: async (tasks) => {
       known = new Map(tasks.map((task) => [keyOf(task), task]))
-      const queues = Map.groupBy(tasks, queueOf)
+      for (const [turn, task] of running) if (known.get(keyOf(task))?.queue !== task.queue) turn.abort()
+      const queues = Map.groupBy(tasks, ({ queue }) => queue)
       for (const name of concurrencies.keys()) {
         if (queues.has(name)) continue
         await boss.offWork(name, { wait: false })
@@ -99,9 +112,13 @@ export const openJobQueue = async (url: string): Promise<JobQueue> => {
         const sorted = own.toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))
         await boss.insert(
           name,
-          sorted.map((task, index) => jobOf(task, firstDelayMs(task, index, own.length) / 1_000)),
+          sorted.map((task) => jobOf(task, task.delayMs / 1_000)),
         )
       }
+    },
+    prune: async (isAbandoned, now) => {
+      for (const { name, createdOn } of await boss.getQueues())
+        if (isAbandoned(name) && now - createdOn.getTime() > hourMs) await boss.deleteQueue(name)
     },
     throwIfFailed: () => {
       const error = failure
@@ -111,8 +128,6 @@ export const openJobQueue = async (url: string): Promise<JobQueue> => {
     [Symbol.asyncDispose]: stop,
   }
 }
-
-const queueOf = ({ kind, label }: Task): string => (label === null ? kind : `${kind}.${label}`)
 
 /** With another interval, it is a new task, which does not wait for the job of the old one. */
 const keyOf = ({ key, intervalMs }: Task): string => `${key} ${intervalMs}`

@@ -1,9 +1,13 @@
+import { randomUUID } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
 import { PreflightError } from '@restate-preflight/core'
 import { historyName } from '@restate-preflight/history'
 import type { SchedulerHost } from '../serve.ts'
-import type { Scheduler, Task } from '../task.ts'
-import type { JobQueue } from './job-queue.ts'
+import { checkKey, type Scheduler, type Task } from '../task.ts'
+import type { JobQueue, QueuedTask } from './job-queue.ts'
+import { isAbandoned, queuesFor } from './queues.ts'
+import { afterLeaving, configurationOf, type Member, membersIn, withPresence } from './roster.ts'
+import { firstDelayMs, resumedDelayMs } from './turns.ts'
 
 export interface Worker {
   /** The PostgreSQL database of the history. */
@@ -17,23 +21,42 @@ const pollMs = 2_000
 const maxFailures = 2
 /** How often to queue the tasks that have lost their job, for example because all its retries failed. */
 const repairMs = 60_000
+/** Within this time, the worker that has run a task so far learns that it has moved. */
+const handoverMs = pollMs + 1_000
 
 /** Shares the tasks with all processes that use the same database, and follows their results. While it is not available, no task runs. */
 export const sharedScheduler = ({ url, labels }: Worker, host: SchedulerHost): Scheduler => {
+  const { history, clock, name } = host
+  const id = randomUUID()
   const stopping = new AbortController()
   let showReports = reportFollower(host)
   let tasks: readonly Task[] = []
+  let configuration = configurationOf(host.outline(), tasks)
+  let queuedFor = ''
   let queue: JobQueue | undefined
   let queuedAt = -Infinity
 
   const poll = async () => {
     // This also creates the schema that the queue needs.
-    await showReports()
+    await clock.follow(() => history.watch.now())
+    const lastRuns = await showReports()
     queue ??= await (await import('./job-queue.ts')).openJobQueue(url)
     queue.throwIfFailed()
-    if (performance.now() - queuedAt < repairMs) return
-    const queued = tasks
-    await queue.set(queued)
+    if (stopping.signal.aborted) return
+    // A reload can replace both at any time.
+    const [queued, reported] = [tasks, configuration]
+    const presence = { id, name, labels, clockAheadMs: clock.aheadMs() }
+    const members = membersIn(
+      await history.watch.changeFleet((fleet) => withPresence(fleet, presence, reported, clock.now())),
+    )
+    await host.onMembers(members)
+    if (lineupOf(members) === queuedFor && performance.now() - queuedAt < repairMs) return
+    const minDelayMs = members.some(({ rank }) => rank !== members[0]?.rank) ? handoverMs : 0
+    const delayOf = (task: Task, firstMs: number) =>
+      Math.max(resumedDelayMs(task, lastRuns.get(task.key), clock.now()) ?? firstMs, minDelayMs)
+    await queue.set(queuedTasks(queued, queuesFor(id, members, queued), delayOf))
+    await queue.prune((one) => isAbandoned(one, members), clock.now())
+    queuedFor = lineupOf(members)
     if (queued === tasks) queuedAt = performance.now()
   }
   const leave = async () => {
@@ -55,12 +78,13 @@ export const sharedScheduler = ({ url, labels }: Worker, host: SchedulerHost): S
       }
       await setTimeout(pollMs, undefined, stopping).catch(() => undefined)
     }
-    await leave()
+    await Promise.allSettled([leave(), history.watch.changeFleet((fleet) => afterLeaving(fleet, id))])
   }
   const running = run()
   return {
     set: (all) => {
-      tasks = all.filter(({ label }) => label === null || labels.includes(label))
+      tasks = all
+      configuration = configurationOf(host.outline(), all)
       queuedAt = -Infinity
       // The history can have results of the clusters that are new here.
       showReports = reportFollower(host)
@@ -72,20 +96,50 @@ export const sharedScheduler = ({ url, labels }: Worker, host: SchedulerHost): S
   }
 }
 
-/** Returns a function that passes on the reports that are new since its last call. */
-const reportFollower = ({ history, showRecorded }: SchedulerHost): (() => Promise<void>) => {
+/** The tasks of a worker, in their queues. */
+const queuedTasks = (
+  tasks: readonly Task[],
+  queues: ReadonlyMap<string, string>,
+  delayOf: (task: Task, firstDelayMs: number) => number,
+): readonly QueuedTask[] =>
+  [...Map.groupBy(tasks, ({ key }) => queues.get(key))].flatMap(([queue, own]) =>
+    queue === undefined
+      ? []
+      : own.map((task, index) => ({
+          ...task,
+          queue,
+          delayMs: delayOf(task, firstDelayMs(task, index, own.length)),
+        })),
+  )
+
+/** Changes whenever tasks may have to move. */
+const lineupOf = (members: readonly Member[]): string =>
+  members.map(({ id, rank, isActive }) => `${id} ${rank} ${isActive}`).join()
+
+/** Returns a function that passes on the reports that are new since its last call, and returns the end of the last run of each check. */
+const reportFollower = ({
+  history,
+  clock,
+  showRecorded,
+}: SchedulerHost): (() => Promise<ReadonlyMap<string, number>>) => {
   let shown = new Set<string>()
+  let readAt = -Infinity
   return async () => {
+    const askedAt = performance.now()
     const latest = await history.watch.latestRuns()
-    for (const { cluster, schedule, run } of latest.filter(({ run }) => !shown.has(run))) {
+    for (const { cluster, schedule, run, at } of latest.filter(({ run }) => !shown.has(run))) {
       const report = await history.report(run).catch((error: unknown) => {
         // The next run replaces a damaged report.
         if (PreflightError.is(error) && error.code === 'RP1240') return null
         throw error
       })
-      if (report !== null) showRecorded(cluster, schedule, report)
+      // Earlier releases date a run by their own clock, but it was recorded after the last call.
+      const ageMs = Math.min(Math.max(clock.now() - at, 0), performance.now() - readAt)
+      if (report !== null) showRecorded(cluster, schedule, report, ageMs)
     }
     shown = new Set(latest.map(({ run }) => run))
+    readAt = askedAt
+    return new Map(latest.map(({ cluster, schedule, at }) => [checkKey(cluster, schedule), at]))
   }
 }
 

@@ -8,6 +8,7 @@ const task = (key: string, intervalMs = 60_000): Task => ({
   kind: 'check',
   timeoutMs: 1,
   label: null,
+  variant: '',
   run: async () => undefined,
 })
 const now = Date.parse('2026-01-05T12:00:00Z')

@@ -8,6 +8,16 @@ const maxDistanceMs = 1_000
 export const firstDelayMs = ({ intervalMs }: Task, index: number, count: number): number =>
   index * Math.min(intervalMs / count, maxDistanceMs)
 
+/** A turn that is later than this was not missed during a handover, but during an outage. */
+const maxLateMs = 30_000
+
+/** How long a task without a job waits. If another worker has run it until now, it keeps its rhythm; null if none has. */
+export const resumedDelayMs = (task: Task, lastRunAt: number | undefined, now: number): number | null => {
+  if (lastRunAt === undefined) return null
+  const delayMs = nextTurnAt(task, Math.min(lastRunAt, now)) - now
+  return delayMs < -maxLateMs ? null : Math.max(delayMs, 0)
+}
+
 /**
  * When a task is due next. Each task has a fixed place in its interval, so that late turns cause no drift, and so that the tasks are spread
  * again after an outage.

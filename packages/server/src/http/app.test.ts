@@ -28,6 +28,8 @@ const appOf = async (options: Partial<AppInput> = {}, ageMs = 0) => {
     live,
     summarize: (cluster) => summaryOf(cluster, maxAgeMs, Date.now() + ageMs),
     records: recordsOf(workplace().history),
+    pageRecords: options.records ?? recordsOf(workplace().history),
+    workers: () => [],
     metrics: await metricsOf(live, selfReport()),
     notices: async () => [],
     canWork: () => true,

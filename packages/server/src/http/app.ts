@@ -1,12 +1,18 @@
 import { Hono } from 'hono'
 import { secureHeaders } from 'hono/secure-headers'
 import { streamSSE } from 'hono/streaming'
+import type { WorkerSummary } from '../fleet/workers.ts'
 import type { LiveCluster } from '../live.ts'
 import { access } from './access.ts'
 import { dashboard, type DashboardInput } from './dashboard.ts'
-import { positionIn, timelinePageIn } from './records.ts'
+import { positionIn, type Records, timelinePageIn } from './records.ts'
 
 export interface AppInput extends DashboardInput {
+  /** For the API, which waits for the history as long as its queries may take. */
+  readonly records: Records
+  /** The records for the dashboard. */
+  readonly pageRecords: Records
+  readonly workers: () => readonly WorkerSummary[]
   readonly metrics: () => Promise<string>
   /** False while the process cannot check clusters, because its database is down. */
   readonly canWork: () => boolean
@@ -49,12 +55,13 @@ export const createApp = (input: AppInput): Hono => {
   })
 
   app.use(access(input.token, input.hasClientCertificates))
-  app.route('/', dashboard(input))
+  app.route('/', dashboard({ ...input, records: input.pageRecords }))
   app.get('/metrics', async (context) =>
     context.body(await input.metrics(), 200, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' }),
   )
   app.get('/api/clusters', (context) => context.json(live.all().map(summarize)))
   app.get('/api/notices', async (context) => context.json(await input.notices()))
+  app.get('/api/workers', (context) => context.json(input.workers()))
   app.get('/api/alerts', async (context) => {
     const { cluster, before } = context.req.query()
     const list = await records.alerts(cluster, positionIn(before), maxAlerts)

@@ -40,10 +40,14 @@ export const timelinePageIn = ({
 export const positionIn = (before: string | undefined): number | undefined =>
   /^\d{1,9}$/u.test(before ?? '') ? Number(before) : undefined
 
-export const recordsIn = (history: History, probeOf: (cluster: string) => Probe | undefined): Records => {
+export const recordsIn = (
+  history: History,
+  probeOf: (cluster: string) => Probe | undefined,
+  time: () => number = Date.now,
+): Records => {
   const spanOf = ({ name }: LiveCluster, periodMs: number) => {
     const probe = probeOf(name)
-    const now = Date.now()
+    const now = time()
     return { from: now - periodMs, now, maxPauseMs: probe === undefined ? dayMs : maxAgeOf(probe) }
   }
   /** Each result replaces the object of its cluster. So the overview only reads the history of the clusters that have changed. */
