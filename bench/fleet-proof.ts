@@ -1,6 +1,7 @@
 /**
  * Proves that three `serve` processes on one PostgreSQL database are one watcher. They check simulated clusters and a real one. One of them
- * is killed in the middle of a check, PostgreSQL crashes, and clusters fail before and during that.
+ * is killed in the middle of a check, PostgreSQL crashes, a changed configuration is rolled out, and clusters fail before and
+ * during that. The clock of one worker is 10 minutes ahead, and that of a later one 4 minutes behind.
  *
  *   npm run proof:fleet [-- --clusters 300 --seconds 600 --interval 60]      exit code 1 if a promise is broken
  */
@@ -13,6 +14,7 @@ import { openHistory } from '@restate-preflight/history'
 import { startCluster, startPostgres } from '@restate-preflight/local-cluster'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { startReceiver } from './fleet-proof/receiver.ts'
+import { startRelay } from './fleet-proof/relay.ts'
 import { doubledRuns, type Run, waitsOf } from './fleet-proof/verdicts.ts'
 import { startWorker, type Worker } from './fleet-proof/worker.ts'
 
@@ -36,6 +38,7 @@ const folder = stack.adopt(await mkdtemp(join(tmpdir(), 'fleet-proof-')), (path)
 const postgres = stack.use(await startPostgres())
 const url = await postgres.createDatabase()
 const receiver = stack.use(await startReceiver())
+const addedReceiver = stack.use(await startReceiver())
 const real = stack.use(await startCluster({ driver: 'processes', nodes: 1, startTimeoutMs: 60_000 }))
 await real.provision({ partitions: 4 })
 const simulated = new Map<string, Awaited<ReturnType<typeof simulate>>>()
@@ -44,10 +47,14 @@ for (let seed = 0; seed < Number(options.clusters); seed++)
 await real.waitUntilServing({ settled: false })
 const names = [...simulated.keys(), 'real']
 
-const config = join(folder, 'config.json')
+let onConnection = (_port: number): void => undefined
+const relay = stack.use(
+  await startRelay(simulated.get('c0')?.addresses[0] ?? '', (port) => onConnection(port)),
+)
+const [config, changedConfig] = [join(folder, 'config.json'), join(folder, 'changed.json')]
 const clusters = {
   ...Object.fromEntries([...simulated].map(([name, { addresses }]) => [name, { addresses }])),
-  c0: { addresses: ['${WAY_IN}'] },
+  c0: { addresses: [relay.url] },
   real: { addresses: real.addresses, label: 'real' },
 }
 const serve = {
@@ -55,18 +62,27 @@ const serve = {
   alerts: [{ url: receiver.alertsUrl }],
   heartbeat: receiver.heartbeatUrl,
 }
+const profiles = { renamed: { extends: 'default' } }
 // How long a check waits for a cluster is not the subject here, and the pace of reads depends on the load of this machine.
 const judging = { settle: 0, confirm: 'off', checks: { 'health/metadata-reads-are-quick': 'off' } }
-await writeFile(config, JSON.stringify({ clusters, serve, ...judging }))
+await writeFile(config, JSON.stringify({ clusters, serve, profiles, ...judging }))
+// The update gives a failing cluster another schedule, changes a setting of a second one, and adds a cluster and a receiver.
+const added = stack.use(await simulate({ seed: simulated.size }))
+const changed = {
+  clusters: {
+    ...clusters,
+    c1: { addresses: simulated.get('c1')?.addresses, schedules: { renamed: serve.interval } },
+    c5: { addresses: simulated.get('c5')?.addresses.toReversed() },
+    added: { addresses: added.addresses },
+  },
+  serve: { ...serve, alerts: [...serve.alerts, { url: addedReceiver.alertsUrl }] },
+}
+await writeFile(changedConfig, JSON.stringify({ ...changed, profiles, ...judging }))
 
-let onConnection = (_worker: Worker): void => undefined
 const workers: Worker[] = []
-const addWorker = async (labels: readonly string[]) => {
-  const flags = ['--config', config, '--history', url, ...labels.flatMap((label) => ['--label', label])]
-  const target = simulated.get('c0')?.addresses[0] ?? ''
-  workers.push(
-    stack.use(await startWorker({ flags, target, onConnection: (worker) => onConnection(worker) })),
-  )
+const addWorker = async (file: string, labels: readonly string[], clockAheadMs = 0) => {
+  const flags = ['--config', file, '--history', url, ...labels.flatMap((label) => ['--label', label])]
+  workers.push(stack.use(await startWorker(flags, clockAheadMs)))
 }
 const running = () => workers.filter(({ isRunning }) => isRunning)
 const ofEach = <T>(path: string, read: (response: Response) => T | Promise<T>) =>
@@ -75,8 +91,11 @@ const ofEach = <T>(path: string, read: (response: Response) => T | Promise<T>) =
 const startedAt = Date.now()
 const say = (line: string) =>
   console.log(`${((Date.now() - startedAt) / 1_000).toFixed(0).padStart(4)} s  ${line}`)
-const jobsIn = (state: string) =>
-  postgres.query(url, `select id from restate_preflight.job where name like 'check%' and state = '${state}'`)
+const jobsIn = (state: string, keys = '') =>
+  postgres.query(
+    url,
+    `select id from restate_preflight.job where name like 'check%' and state = '${state}' and singleton_key ~ '${keys}'`,
+  )
 
 /** The runs that workers have reported to the queue as done. The queue deletes them after a minute. */
 const acknowledged = new Set<string>()
@@ -85,6 +104,10 @@ const until = async (share: number) => {
     await setTimeout(Math.min(5_000, end - Date.now()))
     for (const id of await jobsIn('completed').catch(() => [])) acknowledged.add(id)
   }
+}
+
+const atMostAMinuteUntil = async (isDone: () => Promise<boolean>) => {
+  for (const end = Date.now() + 60_000; Date.now() < end && !(await isDone());) await setTimeout(500)
 }
 
 /** The clusters that were made to fail. */
@@ -98,12 +121,15 @@ const provoke = async (...failing: readonly string[]) => {
   say(`calls stop in ${failing.join(' and ')}`)
 }
 
-for (const labels of [['real'], ['real'], []]) await addWorker(labels)
+await addWorker(config, ['real'], 600_000)
+for (const labels of [['real'], []]) await addWorker(config, labels)
 await until(0.15)
 await provoke('c1', 'c2')
 
 const killed = Promise.withResolvers<number>()
-onConnection = (worker) => {
+onConnection = (port) => {
+  const worker = workers.find((one) => one.connectsFrom(port))
+  if (worker === undefined) return
   onConnection = () => undefined
   worker.kill()
   killed.resolve(Date.now())
@@ -130,20 +156,43 @@ const down = {
 }
 await postgres.start()
 const restartedAt = Date.now()
-say('PostgreSQL is back, and a new worker starts')
-await addWorker(['real'])
+say('PostgreSQL is back')
+const isRepeating = async (keys?: string) =>
+  [...(await jobsIn('retry', keys)), ...(await jobsIn('active', keys))].some((id) => interrupted.includes(id))
+// A check whose settings change gets a new job, so its repeat would have another ID.
+await atMostAMinuteUntil(async () => !(await isRepeating('^check c[15] ')))
+const earlier = running()
+const addUpdated = async (labels: readonly string[], clockAheadMs?: number) => {
+  await addWorker(changedConfig, labels, clockAheadMs)
+  const readiness = `${workers.at(-1)?.url}/readyz`
+  await atMostAMinuteUntil(async () => (await fetch(readiness).catch(() => null))?.ok === true)
+}
+await addUpdated(['real'], -240_000)
+const updatingSince = Date.now()
+say('a worker with a changed configuration has started')
+await provoke('c6')
+await until(0.8)
+const showsUpdate = (text: string) =>
+  text.includes('differs from the newer one') && text.includes('4 m behind the database')
+// Workers learn of each other every 2 seconds.
+await setTimeout(Math.max(updatingSince + 5_000 - Date.now(), 0))
+const notices = await ofEach('/api/notices', (response) => response.text())
+for (const worker of earlier) {
+  await addUpdated([])
+  await worker[Symbol.asyncDispose]()
+}
+say('the other workers are replaced')
 await until(1)
 // An alert can be on its way. So can the repeat of a check: without a quorum it takes as long as a request may, and waits for the check before it.
 const isReported = (name: string) => receiver.incidentsOf(name) === 1
-const isRepeating = async () =>
-  [...(await jobsIn('retry')), ...(await jobsIn('active'))].some((id) => interrupted.includes(id))
-for (let waits = 0; waits < 60 && (!provoked.every(isReported) || (await isRepeating())); waits++)
-  await setTimeout(1_000)
+await atMostAMinuteUntil(
+  async () => provoked.every(isReported) && addedReceiver.incidentsOf('c6') > 0 && !(await isRepeating()),
+)
 
 const endedAt = Date.now()
 const dashboards = await ofEach(
   '/api/clusters',
-  (response) => response.json() as Promise<{ verdict: string | null }[]>,
+  (response) => response.json() as Promise<{ name: string; healthy: boolean; verdict: string | null }[]>,
 )
 const ready = await ofEach('/readyz', ({ ok }) => ok)
 const usages = workers.map((worker) => worker.usage())
@@ -166,7 +215,18 @@ const outages = [
   { from: killedAt, until: Math.min(killedAt + detectionMs, crashedAt) },
   { from: crashedAt, until: restartedAt },
 ]
-const waits = waitsOf(names, regular, { from: startedAt, until: endedAt }, outages)
+const waits = [
+  ...waitsOf(names, stored, { from: startedAt, until: endedAt }, outages),
+  ...waitsOf(['added'], stored, { from: updatingSince, until: endedAt }, []),
+]
+const misdated = stored.filter((run) => run.startedAt < startedAt || run.endedAt > Date.now())
+const closed = provoked.filter((name) =>
+  receiver.changesOf(name).some((change) => change === 'resolved' || change === 'unwatched'),
+)
+const invented = [...names, 'added'].filter(
+  (name) => !provoked.includes(name) && receiver.incidentsOf(name) > 0,
+)
+const failing = dashboards.map((shown) => shown.filter(({ healthy }) => !healthy).map(({ name }) => name))
 const longest = (key: 'ms' | 'beyondOutagesMs') => Math.max(...waits.map((wait) => wait[key])) / 1_000
 const lost = [...acknowledged].filter((id) => !ids.has(id))
 const unfinished = interrupted.filter((id) => !ids.has(id))
@@ -190,6 +250,22 @@ const promises: readonly (readonly [isKept: boolean, text: string])[] = [
     `${reported.length} of ${provoked.length} incidents have reached the receiver under one ID; ${receiver.repeats()} alerts were repeated`,
   ],
   [
+    closed.length === 0 && invented.length === 0,
+    `${closed.length} incidents were closed while they lasted, and ${invented.length} were opened without a failure`,
+  ],
+  [
+    addedReceiver.incidentsOf('c6') === 1,
+    'a receiver that only one worker had got the incident that began during the update',
+  ],
+  [
+    notices.every(showsUpdate),
+    `during the update, all ${notices.length} workers showed which ones differ, and the wrong clock`,
+  ],
+  [
+    misdated.length === 0 && failing.flat().every((name) => provoked.includes(name)),
+    `${misdated.length} runs have the time of a wrong clock, and only failed clusters are unhealthy`,
+  ],
+  [
     longest('beyondOutagesMs') <= (2 * intervalMs) / 1_000,
     `the longest wait of a cluster was ${longest('ms').toFixed(0)} s, and ${longest('beyondOutagesMs').toFixed(0)} s beyond outages`,
   ],
@@ -206,8 +282,8 @@ const promises: readonly (readonly [isKept: boolean, text: string])[] = [
     'afterwards, all workers are ready, and heartbeats arrive',
   ],
   [
-    dashboards.every((shown) => shown.filter(({ verdict }) => verdict !== null).length === names.length),
-    `each worker shows results of all ${names.length} clusters`,
+    dashboards.every((shown) => shown.filter(({ verdict }) => verdict !== null).length === names.length + 1),
+    `each worker shows results of all ${names.length + 1} clusters`,
   ],
   [megabytes <= maxMegabytes, `a worker used at most ${megabytes.toFixed(0)} MB (limit ${maxMegabytes})`],
 ]

@@ -39,6 +39,11 @@ export const startReceiver = async () => {
     heartbeats,
     /** The number of incidents that were opened for a cluster. A repeat has the same ID, so it does not count. */
     incidentsOf: (cluster: string) => opened().filter((alert) => alert.cluster === cluster).length,
+    /** What has happened to the incidents of a cluster, in order. */
+    changesOf: (cluster: string) =>
+      different()
+        .filter((alert) => alert.cluster === cluster)
+        .map(({ change }) => change),
     /** The number of alerts about a lost database. */
     outages: () => opened().filter(({ cluster }) => cluster === ownName).length,
     /** The number of alerts that arrived again. */

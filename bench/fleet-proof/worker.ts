@@ -1,6 +1,4 @@
-import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
-import { type AddressInfo, connect, createServer } from 'node:net'
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { findFreePorts } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
@@ -13,34 +11,32 @@ const ticksPerSecond = 100
 export interface Worker extends AsyncDisposable {
   readonly url: string
   readonly isRunning: boolean
-  /** Its usage so far, or until it was killed. */
+  /** Its usage so far, or until it has ended. */
   usage(): { readonly cpuSeconds: number; readonly peakMegabytes: number }
   kill(): void
+  /** Whether it has made the connection that comes from this port. */
+  connectsFrom(port: number): boolean
   /** What it has printed. */
   log(): string
 }
 
-export interface WorkerOptions {
-  readonly flags: readonly string[]
-  /** The address that `${WAY_IN}` in the configuration leads to. */
-  readonly target: string
-  /** Called when the worker connects to the target, so it is in the middle of a check. */
-  readonly onConnection: (worker: Worker) => void
-}
+/** The environment of a process whose clock is wrong. */
+export const wrongClock = (aheadMs: number): Readonly<Record<string, string>> =>
+  aheadMs === 0
+    ? {}
+    : {
+        NODE_OPTIONS: `--import=${new URL('wrong-clock.ts', import.meta.url).href}`,
+        CLOCK_AHEAD_MS: String(aheadMs),
+      }
 
-export const startWorker = async ({ flags, target, onConnection }: WorkerOptions): Promise<Worker> => {
-  const relay = createServer((client) => {
-    onConnection(worker)
-    const server = connect(Number(new URL(target).port), '127.0.0.1')
-    client.on('error', () => server.destroy()).pipe(server)
-    server.on('error', () => client.destroy()).pipe(client)
-  })
-  await once(relay.listen(0, '127.0.0.1'), 'listening')
+export const startWorker = async (flags: readonly string[], clockAheadMs: number): Promise<Worker> => {
   const [port] = await findFreePorts(1)
   const running = execa(process.execPath, [cli, 'serve', ...flags, '--listen', `127.0.0.1:${port}`], {
-    env: { WAY_IN: `http://127.0.0.1:${(relay.address() as AddressInfo).port}` },
+    env: wrongClock(clockAheadMs),
     reject: false,
   })
+  let isAlive = true
+  void running.then(() => (isAlive = false))
   let log = ''
   running.stderr.on('data', (text) => (log += String(text)))
   let last: ReturnType<Worker['usage']> | undefined
@@ -54,14 +50,31 @@ export const startWorker = async ({ flags, target, onConnection }: WorkerOptions
       last = worker.usage()
       running.kill('SIGKILL')
     },
+    connectsFrom: (from) => last === undefined && hasSocket(running.pid ?? 0, from),
     log: () => log,
     [Symbol.asyncDispose]: async () => {
+      if (isAlive) last ??= worker.usage()
       running.kill()
       await running
-      relay.close()
     },
   }
   return worker
+}
+
+const hasSocket = (pid: number, port: number): boolean => {
+  const sockets = readFileSync('/proc/net/tcp', 'utf8')
+    .split('\n')
+    .map((line) => line.trim().split(/\s+/u))
+    .filter(([, local = '']) => Number.parseInt(local.split(':')[1] ?? '', 16) === port)
+    .map((fields) => `socket:[${fields[9]}]`)
+  return readdirSync(`/proc/${pid}/fd`).some((fd) => {
+    try {
+      return sockets.includes(readlinkSync(`/proc/${pid}/fd/${fd}`))
+    } catch {
+      // It was closed in the meantime.
+      return false
+    }
+  })
 }
 
 const usageOf = (pid: number): ReturnType<Worker['usage']> => {
