@@ -47,6 +47,7 @@ const long = files(
   'namespace',
   'release-c7e92b09',
   'release-results',
+  'rollout',
   'states',
   'tls',
   'upgrade',
