@@ -24,8 +24,16 @@ export const asAddresses: Parse<readonly string[]> = (text) =>
   asList(text.split(',').flatMap(addressesIn).join(','))
 
 /** A space separates plain hosts, follows a port or precedes a scheme. Any other space is a typo, or in the path of a socket. */
-const addressesIn = (text: string): readonly string[] =>
-  text.split(text.includes(':') ? /(?<=:\d{1,5}\/?)\s|\s(?=unix:\/|https?:\/\/)/i : /\s/)
+const addressesIn = (text: string): readonly string[] => {
+  if (text.includes(':')) return text.split(/(?<=:\d{1,5}\/?)\s|\s(?=unix:\/|https?:\/\/)/i)
+  return text.split('\n').flatMap((line) => {
+    const words = line.trim().split(/\s+/)
+    return words.every(looksLikeHost) ? words : [line]
+  })
+}
+
+/** Ordinary words are not looked up as hosts, because they can be a message that a script has passed on. */
+const looksLikeHost = (word: string): boolean => /\d|\w[.-]\w|^localhost$/i.test(word)
 
 export const asWord =
   <const Word extends string>(words: readonly Word[]): Parse<Word> =>

@@ -101,7 +101,10 @@ describe('nearestWord', () => {
 
 describe('a list of addresses', () => {
   it.each([
-    ['a b', ['a', 'b']],
+    ['n1 restate-b c.example localhost', ['n1', 'restate-b', 'c.example', 'localhost']],
+    ['a\r\nb', ['a', 'b']],
+    ['not a url', ['not a url']],
+    ['error 404 not found', ['error 404 not found']],
     ['http://a http://b', ['http://a', 'http://b']],
     ['http://exa mple:5122', ['http://exa mple:5122']],
     ['a:1 b:2', ['a:1', 'b:2']],
