@@ -40,7 +40,7 @@ export const prepare = async (
   settings: Settings,
   { all = false }: { readonly all?: boolean } = {},
 ): Promise<Prepared> => {
-  const { select, skip, advisory, checks, costly } = settings
+  const { select, skip, advisory, counted, checks, costly } = settings
   const plugins = await loadPlugins(settings.plugins, pluginHost(settings))
   await validateChecks(
     loaded,
@@ -53,6 +53,7 @@ export const prepare = async (
       select,
       skip,
       advisory,
+      counted,
       settings: checks,
       costly: costly || all,
       onRequest: all,
@@ -70,7 +71,7 @@ export const prepare = async (
  * @throws PreflightError RP1002 to RP1004, RP1101 to RP1108.
  */
 export const prepareForRestart = (loaded: LoadedConfig, settings: Settings): Promise<Prepared> =>
-  prepare(loaded, { ...settings, select: [], skip: [], advisory: ['services'], costly: true })
+  prepare(loaded, { ...settings, select: [], skip: [], advisory: ['services'], counted: [], costly: true })
 
 /** Where plugins are loaded from: the CLI itself, or the project of the configuration. */
 export const pluginHost = ({ pluginDirectory }: Settings): PluginHost => ({

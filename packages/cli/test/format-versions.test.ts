@@ -26,6 +26,11 @@ describe('the state of a plan', () => {
     },
   )
 
+  it('continues from the file of c7e92b09', () => {
+    const ofShop = { ...plan, fingerprint: '9277706546717506456' }
+    expect(openState(release('c7e92b09/restate-preflight-plan.json'), ofShop)).toMatchObject({ done: ['N3'] })
+  })
+
   it('is refused if it is newer, whatever its fields are', () => {
     writeFileSync(file, '{ "version": 2, "steps": [] }')
     expect(() => openState(file, plan)).toThrow(unknownVersion)

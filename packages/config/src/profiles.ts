@@ -28,14 +28,25 @@ export const profileNames = ({ profiles = {} }: Config): readonly string[] =>
  * A profile with its inherited settings. Its own settings have priority. Lists are replaced, not merged.
  * @throws PreflightError RP1003 if the profile does not exist.
  */
-export const profileOf = (name: string, config: Config): Omit<ProfileConfig, 'extends'> => {
-  const configured = ownEntry(config.profiles ?? {}, name)
-  if (configured === undefined) return builtinProfile(name, config)
-  const { extends: base, ...own } = configured
-  if (base === undefined) return own
+export const profileOf = (name: string, config: Config): Omit<ProfileConfig, 'extends'> =>
   // In a TypeScript configuration, a setting can be undefined. It is then inherited, like a missing one.
-  const set = Object.fromEntries(Object.entries(own).filter(([, value]) => value !== undefined))
-  return { ...(base === name ? builtinProfile(base, config) : profileOf(base, config)), ...set }
+  Object.fromEntries(
+    layersOf(name, config)
+      .toReversed()
+      .flatMap((layer) => Object.entries(layer))
+      .filter(([key, value]) => key !== 'extends' && value !== undefined),
+  )
+
+/**
+ * A profile, followed by those that it inherits from.
+ * @throws PreflightError RP1003 if the profile does not exist.
+ */
+export const layersOf = (name: string, config: Config): readonly ProfileConfig[] => {
+  const configured = ownEntry(config.profiles ?? {}, name)
+  if (configured === undefined) return [builtinProfile(name, config)]
+  const base = configured.extends
+  if (base === undefined) return [configured]
+  return [configured, ...(base === name ? [builtinProfile(base, config)] : layersOf(base, config))]
 }
 
 const builtinProfile = (name: string, config: Config): ProfileConfig => {

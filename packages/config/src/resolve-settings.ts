@@ -11,6 +11,7 @@ import {
 import type { PolicyRules } from '@restate-preflight/engine'
 import type { Environment } from './config-search.ts'
 import { adminSettings, servicesCollector } from './admin-settings.ts'
+import { countedChecks } from './counted-checks.ts'
 import { parseDuration, parseWait } from './duration.ts'
 import { asNamespace, kubernetesSettings } from './kubernetes-settings.ts'
 import { firstOf, said, textReader, type Layer, type Misuse, type Parse, type Sourced } from './layers.ts'
@@ -211,6 +212,7 @@ export const resolveSettings = (input: SettingsInput): Settings => {
   return {
     ...Object.fromEntries(settings.map(([name, { value }]) => [name, value])),
     usesKubernetes,
+    counted: countedChecks(profileName.value, config, decided.select.origin === inProfile ? null : decided.select.value),
     adminTls: decided.collectors.value[servicesCollector]?.tls ?? target.tls.value,
     pluginDirectory: loaded.directory,
     clusterNames: Object.keys(config.clusters ?? {}),

@@ -48,6 +48,8 @@ export interface Settings {
   readonly skip: readonly string[]
   /** Checks whose findings are shown but do not count. */
   readonly advisory: readonly string[]
+  /** Checks that count although they match `advisory`, because the user has selected or required them by name. */
+  readonly counted: readonly string[]
   /** Whether to run checks that read a lot of data from every node. */
   readonly costly: boolean
   readonly failOn: FailOn
@@ -85,7 +87,7 @@ export interface Settings {
 
 export type SettingName = Exclude<
   keyof Settings,
-  'origins' | 'usesKubernetes' | 'adminTls' | 'pluginDirectory' | 'clusterNames' | 'clusterError'
+  'origins' | 'counted' | 'usesKubernetes' | 'adminTls' | 'pluginDirectory' | 'clusterNames' | 'clusterError'
 >
 
 /** The settings of a check. */

@@ -60,6 +60,7 @@ describe('resolveSettings', () => {
       select: [],
       skip: [],
       advisory: [],
+      counted: [],
       adminUrl: null,
       adminTokenFile: null,
       adminTls: {},

@@ -181,7 +181,7 @@ export interface ProfileConfig {
   readonly select?: readonly string[]
   /** Checks to skip: IDs, globs, plugins or `tag:NAME`. */
   readonly skip?: readonly string[]
-  /** Checks whose findings are shown but do not count, and that are not required: IDs, globs, plugins or `tag:NAME`. */
+  /** Checks whose findings are shown but do not count, and that are not required: IDs, globs, plugins or `tag:NAME`. A check still counts if it is selected on the command line, or if a profile that inherits this list selects or requires it. */
   readonly advisory?: readonly string[]
   /** Whether to run checks that read a lot of data from every node, such as its metrics (150 to 250 kB). Default false. */
   readonly costly?: boolean

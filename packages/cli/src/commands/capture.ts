@@ -9,6 +9,7 @@ import { parseBytes } from '../flag-values.ts'
 import { configFlags, connectionFlags, judgementFlags } from '../flags.ts'
 import { judgingOf } from '../judging.ts'
 import { prepare, waiversOf } from '../prepare.ts'
+import { withLocalNode } from '../with-nodes.ts'
 
 const defaultMaxBytes = 16 * 2 ** 20
 
@@ -64,7 +65,7 @@ Exit codes: 0 written, 2 invalid usage or configuration, 3 written, but no node 
     const maxBytes = parseBytes('max-bytes', flags['max-bytes']) ?? defaultMaxBytes
     const { output: file, ...settable } = flags
     const loaded = await this.readConfig(settable)
-    const settings = this.settingsFrom(loaded, settable)
+    const settings = await withLocalNode(this.settingsFrom(loaded, settable))
     const prepared = await prepare(loaded, settings)
     const waivers = await waiversOf(loaded, settings, prepared.plugins)
     using run = startRun(settable, settings, { prepared })

@@ -17,6 +17,7 @@ import {
   outputFlags,
   recordFlags,
 } from '../flags.ts'
+import { withTargetFor } from '../with-nodes.ts'
 import { outputsForAll, parseOutputs, writeOutput } from '../outputs.ts'
 import { prepare, waiversOf } from '../prepare.ts'
 import { readRecording } from '../source.ts'
@@ -93,9 +94,10 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     const { flags, argv } = await this.parse(Check)
     const loaded = await this.readConfig(flags)
     if (flags.all) return this.checkAll(loaded, flags, argv)
-    const settings = this.settingsOfWords(loaded, flags, argv)
-    const outputs = parseOutputs(settings.output, formatsFor(settings.output))
-    const prepared = await prepare(loaded, settings)
+    const given = this.settingsOfWords(loaded, flags, argv)
+    const outputs = parseOutputs(given.output, formatsFor(given.output))
+    const prepared = await prepare(loaded, given)
+    const settings = flags.from === undefined ? await withTargetFor(prepared.plan, given) : given
     const { plugins } = prepared
     const waivers = await waiversOf(loaded, settings, plugins)
     const earlier = flags.since === undefined ? undefined : await readRecording(flags.since)

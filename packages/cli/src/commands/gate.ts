@@ -35,6 +35,7 @@ import { onSameCluster } from '../same-cluster.ts'
 import { readReport } from '../source.ts'
 import { outputFailure } from '../standard-streams.ts'
 import { standardStreams, type Streams } from '../streams.ts'
+import { withTargetFor } from '../with-nodes.ts'
 
 export default class Gate extends PreflightCommand {
   static override summary = 'Run a command only if the cluster passes the gate.'
@@ -114,7 +115,7 @@ export default class Gate extends PreflightCommand {
         ? await this.check(loaded, settings, { flags, prepared, policy, waitMs })
         : gateAgain(saved, policy, {
             nowMs: systemClock.now(),
-            wanted: expectedIn(saved, wantedOf(prepared)),
+            wanted: expectedIn(saved, wantedOf(prepared), { named: settings.select, config: loaded.config }),
           })
     process.exitCode = report.gate.exitCode
     if (outputs.length > 0) {
@@ -152,9 +153,10 @@ export default class Gate extends PreflightCommand {
   /** Checks the cluster or a snapshot. With `--wait`, repeats this until the gate passes. */
   private async check(
     loaded: LoadedConfig,
-    settings: Settings,
+    given: Settings,
     { flags, prepared, policy, waitMs }: CheckOptions,
   ): Promise<Report> {
+    const settings = flags.from === undefined ? await withTargetFor(prepared.plan, given) : given
     const waivers = await waiversOf(loaded, settings, prepared.plugins)
     using checking = startRun(flags, settings, { prepared, timeoutMs: waitMs ?? settings.timeoutMs })
     const { streams, signal, progress } = checking

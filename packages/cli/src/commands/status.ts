@@ -16,6 +16,7 @@ import { withDefaultTimeouts } from '../default-timeouts.ts'
 import { prepareStatus } from '../status/checks.ts'
 import { openAll, openOne } from '../status/open.ts'
 import { standardStreams, type StreamTraits } from '../streams.ts'
+import { withLocalNode } from '../with-nodes.ts'
 
 /** Watching ends with Ctrl-C. The timeout is the longest that Node.js supports, 24 days. A node that hangs must not delay it for long. */
 const watchDefaults = { timeoutMs: 2 ** 31 - 1, rpcTimeoutMs: 3_000 } as const
@@ -61,7 +62,7 @@ export default class Status extends PreflightCommand {
       const settings = this.settingsFrom(loaded, { ...flags, cluster })
       return flags.watch ? withDefaultTimeouts(settings, watchDefaults) : settings
     }
-    const settings = settingsOf()
+    const settings = flags.from === undefined ? await withLocalNode(settingsOf()) : settingsOf()
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const intervalMs =
       durationOf('interval', flags.interval, '2s') ?? intervals[flags.metadata ? 'withMetrics' : 'usual']

@@ -22,6 +22,7 @@ import { parseOutputs } from '../outputs.ts'
 import { withDefaultTimeouts } from '../default-timeouts.ts'
 import { prepare } from '../prepare.ts'
 import { showWait } from '../wait-progress.ts'
+import { withLocalNode } from '../with-nodes.ts'
 
 /** A wait takes longer than a check, but each snapshot should be recent, so a node that hangs must not delay it for long. */
 const waitDefaults = { timeoutMs: 300_000, rpcTimeoutMs: 3_000 } as const
@@ -70,7 +71,7 @@ Exit codes: 0 all conditions are met, 4 timed out, or waiting cannot help until 
   override async run(): Promise<void> {
     const { flags } = await this.parse(Wait)
     const loaded = await this.readConfig(flags)
-    const settings = withDefaultTimeouts(this.settingsFrom(loaded, flags), waitDefaults)
+    const settings = await withLocalNode(withDefaultTimeouts(this.settingsFrom(loaded, flags), waitDefaults))
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const holdMs = durationOf('hold', flags.hold, '10s') ?? 0
     const words = [...new Set(flags.for.flatMap((value) => value.split(',')))]

@@ -1,5 +1,6 @@
-import { PreflightError } from '@restate-preflight/core'
+import { type Config, PreflightError } from '@restate-preflight/core'
 import { parseReport, type Report, type WaiverSet } from '@restate-preflight/engine'
+import { unknownToWriter } from './added-checks.ts'
 import { baselineFile, gatesOnNew } from './earlier-settings.ts'
 import { deprecated } from './notice.ts'
 import type { ReportV1 } from './report-v1.ts'
@@ -34,16 +35,23 @@ const upgradedText = async (text: string, file: string): Promise<string | null> 
   }
 }
 
-/** The checks that a gate can require of a report. A report 1.x cannot contain checks that were added later. */
-export const expectedIn = (report: Report, wanted: readonly string[]): readonly string[] => {
-  if (!upgraded.has(report)) return wanted
-  const known = wanted.filter((id) => report.checks.some((check) => check.id === id))
+/** The checks that a gate can require of a report. It cannot contain checks that were added later, so these count only if `named` has their ID. */
+export const expectedIn = (
+  report: Report,
+  wanted: readonly string[],
+  { named, config }: { readonly named: readonly string[]; readonly config: Config },
+): readonly string[] => {
+  const later = upgraded.has(report)
+    ? wanted.filter((id) => report.checks.every((check) => check.id !== id))
+    : unknownToWriter(report, config)
+  const lacking = wanted.filter((id) => later.includes(id) && !named.includes(id))
   // If the report knows none of the selected checks, it says nothing about them.
-  if (known.length === 0) return wanted
-  const lacking = wanted.filter((id) => !known.includes(id))
-  if (lacking.length > 0)
-    deprecated(`the report lacks ${lacking.join(', ')}`, 'The gate decides without them.')
-  return known
+  if (lacking.length === 0 || lacking.length === wanted.length) return wanted
+  deprecated(
+    `the report is from an earlier release, and lacks ${lacking.join(', ')}`,
+    'The gate decides without them.',
+  )
+  return wanted.filter((id) => !lacking.includes(id))
 }
 
 /**

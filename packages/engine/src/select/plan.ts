@@ -25,6 +25,8 @@ export interface Selection {
   readonly skip: readonly string[]
   /** Checks whose findings do not count. These selectors may match nothing, also in `select`. Default: none. */
   readonly advisory?: readonly string[]
+  /** Exceptions from `advisory`. Default: none. */
+  readonly counted?: readonly string[]
   readonly settings: { readonly [checkId: string]: CheckSetting }
   /**
    * Whether to run checks that read expensive facts. They can always be selected, but not by selecting their whole plugin. Default
@@ -65,7 +67,7 @@ export interface LeftOut {
 export const planChecks = (plugins: readonly Plugin[], selection: Selection): Plan => {
   const checks = plugins.flatMap((plugin) => plugin.checks)
   refuseDuplicates(plugins)
-  const { advisory = [] } = selection
+  const { advisory = [], counted = [] } = selection
   for (const selector of [...selection.select, ...selection.skip])
     if (!advisory.includes(selector)) refuseUnmatched(selector, checks)
   const planned: PlannedCheck[] = []
@@ -75,7 +77,7 @@ export const planChecks = (plugins: readonly Plugin[], selection: Selection): Pl
     const setting = selection.settings[check.id]
     const reason = reasonToLeave(check, selection, setting)
     if (reason !== null) left.push({ check, reason })
-    else if (advisory.some((selector) => matches(selector, check)))
+    else if (matchesAny(advisory, check) && !matchesAny(counted, check))
       planned.push({ ...plannedCheck(check, setting), required: false, advisory: true })
     else planned.push(plannedCheck(check, setting))
   }
@@ -111,12 +113,15 @@ const reasonToLeave = (
   { select, skip }: Selection,
   setting: CheckSetting | undefined,
 ): string | null => {
-  if (skip.some((selector) => matches(selector, check))) return 'skipped by --skip or the profile'
+  if (matchesAny(skip, check)) return 'skipped by --skip or the profile'
   const named = select.includes(check.id)
   if (setting?.enabled === false && !named) return 'disabled in the configuration'
-  if (select.length > 0 && !select.some((selector) => matches(selector, check))) return 'not selected'
+  if (select.length > 0 && !matchesAny(select, check)) return 'not selected'
   return null
 }
+
+const matchesAny = (selectors: readonly string[], check: Check): boolean =>
+  selectors.some((selector) => matches(selector, check))
 
 /** `health/node-alive`, `health/*`, `health` or `tag:gate`. */
 const matches = (selector: string, check: Check): boolean => {
