@@ -30,3 +30,16 @@ export const release = (commit: string): Release => {
     },
   }
 }
+
+/** The fields of an earlier JSON value that today's lacks, or in which it has another type. Null and empty lists fit all types. */
+export const lostFields = (earlier: unknown, today: unknown, path = ''): readonly string[] => {
+  if (today === undefined) return [path]
+  if (earlier === null || today === null) return []
+  if (typeof earlier !== typeof today || Array.isArray(earlier) !== Array.isArray(today)) return [path]
+  if (Array.isArray(earlier) && Array.isArray(today))
+    return earlier.length > 0 && today.length > 0 ? lostFields(earlier[0], today[0], `${path}[]`) : []
+  if (typeof earlier !== 'object') return []
+  return Object.entries(earlier).flatMap(([name, value]) =>
+    lostFields(value, (today as Record<string, unknown>)[name], `${path}.${name}`),
+  )
+}

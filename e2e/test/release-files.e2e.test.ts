@@ -4,6 +4,7 @@ import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it } from 'vitest'
 import { fixture, preflight, problems, type Report } from '../src/preflight.ts'
 import { release } from '../src/release.ts'
+import { results } from '../src/results-table.ts'
 
 const env = { SLACK_URL: 'http://127.0.0.1:1' }
 
@@ -16,11 +17,36 @@ const json = async <T>(...args: readonly string[]): Promise<T> => {
 it.each([
   ['5edecae', '113bb23c7928892d'],
   ['937a8ccf', '08cf9cc76c25b85d'],
+  ['c7e92b09', 'bc85b62e069ac67b'],
 ])('the files of %s are unchanged', (commit, digest) => {
   const hash = createHash('sha256')
   for (const name of readdirSync(fixture(`releases/${commit}`)).toSorted())
     hash.update(readFileSync(fixture(`releases/${commit}/${name}`)))
   expect(hash.digest('hex').slice(0, 16)).toBe(digest)
+})
+
+describe('the table of results', () => {
+  it('has no changed exit code of a release', () => {
+    const codes = results.map(({ cluster, run, earlier }) => [cluster, run, earlier])
+    const digest = createHash('sha256').update(JSON.stringify(codes)).digest('hex').slice(0, 16)
+    expect(digest, 'Update it only for new lines or a new release').toMatchInlineSnapshot(
+      `"be96df750dce13da"`,
+    )
+  })
+
+  it('differs from a release only if the changelog says why its result was wrong', () => {
+    const changelog = readFileSync(new URL('../../CHANGELOG.md', import.meta.url), 'utf8')
+    const entries = changelog.split(/^(?=- |#)/mu).map((entry) => entry.replaceAll(/\s+/gu, ' '))
+    const unexplained = results.flatMap(({ run, earlier, today, corrected }) => {
+      const entry = entries.find((text) => text.startsWith(`- **${corrected}** `) && /\bwrong\b/u.test(text))
+      return Object.entries(earlier)
+        .filter(([, exitCode]) => exitCode !== today)
+        .map(([commit, exitCode]) => `\`${commit}\`: ${exitCode} → ${today}`)
+        .filter((change) => entry?.includes(change) !== true)
+        .map((change) => `${run} (${change})`)
+    })
+    expect(unexplained).toEqual([])
+  })
 })
 
 describe('the files of 937a8ccf', () => {
@@ -80,7 +106,6 @@ describe('the files of 937a8ccf', () => {
 
   describe('the history', () => {
     const history = ['--config', files.path('restate-preflight.config.yaml')]
-    // Read before a command migrates the file.
     const database = new DatabaseSync(files.path('history.db'))
     const runs = database
       .prepare(

@@ -19,7 +19,9 @@ interface Surface {
 
 /** What oclif knows about the commands. */
 interface Manifest {
-  readonly commands: Readonly<Record<string, { readonly flags: Readonly<Record<string, { char?: string }>> }>>
+  readonly commands: Readonly<
+    Record<string, { readonly flags: Readonly<Record<string, { char?: string; aliases?: string[] }>> }>
+  >
 }
 
 /** What is in the earlier lists, but not in today's. */
@@ -29,9 +31,22 @@ const lost = (earlier: Lists, today: (key: string) => readonly string[] | undefi
     return kept === undefined ? [key] : names.filter((n) => !kept.includes(n)).map((n) => `${key} ${n}`)
   })
 
-describe('the installed package keeps what 937a8ccf offered:', () => {
-  const files = release('937a8ccf')
-  const surface = files.json<Surface>('surface.json')
+const union = (a: readonly string[] = [], b: readonly string[] = []) => [...new Set([...a, ...b])]
+const merged = (a: Lists, b: Lists): Lists =>
+  Object.fromEntries(Object.keys({ ...a, ...b }).map((key) => [key, union(a[key], b[key])]))
+
+describe('the installed package keeps what 937a8ccf and c7e92b09 offered:', () => {
+  const files = release('c7e92b09')
+  const surface = [release('937a8ccf'), files]
+    .map((one) => one.json<Surface>('surface.json'))
+    .reduce((a, b) => ({
+      commands: merged(a.commands, b.commands),
+      checks: union(a.checks, b.checks),
+      exports: merged(a.exports, b.exports),
+      types: merged(a.types, b.types),
+      schemas: union(a.schemas, b.schemas),
+      routes: union(a.routes, b.routes),
+    }))
   const installed = (path: string) => fixture(`node_modules/restate-preflight/${path}`)
   const specifier = (entry: string) => `restate-preflight${entry.slice(1)}`
 
@@ -39,7 +54,13 @@ describe('the installed package keeps what 937a8ccf offered:', () => {
     const { commands } = JSON.parse(readFileSync(installed('oclif.manifest.json'), 'utf8')) as Manifest
     const flagsOf = (name: string) => {
       const flags = commands[name.replace(' ', ':')]?.flags
-      return flags && Object.entries(flags).flatMap(([flag, { char }]) => [`--${flag}`, `-${char}`])
+      return (
+        flags &&
+        Object.entries(flags).flatMap(([flag, { char, aliases = [] }]) => [
+          ...[flag, ...aliases].map((long) => `--${long}`),
+          `-${char}`,
+        ])
+      )
     }
     expect(lost(surface.commands, flagsOf)).toEqual([])
   })
@@ -106,7 +127,8 @@ describe('the installed package keeps what 937a8ccf offered:', () => {
     )
     const statusOf = async (route: string) => {
       const url = /serving (http:\S+)/u.exec(stderr)?.[1] ?? expect.fail(stderr)
-      const response = await fetch(url + route.replace(':name', 'gone'))
+      const latest = (await (await fetch(`${url}/api/clusters/gone`)).json()) as { run: { id: string } }
+      const response = await fetch(url + route.replace(':name', 'gone').replace(':run', latest.run.id))
       await response.body?.cancel()
       return `${route} ${response.status}`
     }
