@@ -319,7 +319,11 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
   })
 
   it('do not block deleting the StatefulSet or the namespace', async () => {
-    await expect(dryRun(1)).rejects.toThrow('denied the request')
+    await restate.run([
+      { do: 'kill', node: 'restate-0' },
+      { do: 'kill', node: 'restate-1' },
+    ])
+    await expect(dryRun(1)).rejects.toThrow(`No answer from ${restate.addresses[1]}: connection refused`)
     await pods.kubectl('delete statefulset restate --cascade=foreground --wait=false')
     expect(await dryRun(1)).toContain('Yes: the StatefulSet is being deleted')
     await pods.kubectl(`delete namespace ${namespace} --wait=false`)

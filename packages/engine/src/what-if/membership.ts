@@ -1,4 +1,11 @@
-import { type ClusterState, facts, type NodeState, type Snapshot, valueOf } from '@restate-preflight/core'
+import {
+  type ClusterState,
+  factOf,
+  facts,
+  type NodeState,
+  type Snapshot,
+  valueOf,
+} from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
 import { fullRequest } from '../decide/requests.ts'
 import { type Decide, done } from '../drive/decide.ts'
@@ -11,6 +18,8 @@ export interface Membership {
   /** The reason for the state, in one sentence. */
   readonly because: string
   readonly nodes: readonly Member[]
+  /** The nodes and given addresses that did not answer, and why. */
+  readonly silent: readonly (Pick<Member, 'name' | 'address'> & { readonly cause: string })[]
 }
 
 /** A node that is registered, or whose address was given. */
@@ -22,8 +31,6 @@ export interface Member {
   /** Whether the node is in nodes_config. */
   readonly isRegistered: boolean
   readonly state: NodeState
-  /** The reason for that state. */
-  readonly because: string
   /** The version of Restate that it has registered; null if none. */
   readonly version: string | null
 }
@@ -45,8 +52,20 @@ const membershipIn = (snapshot: Snapshot): Membership => {
     address,
     isRegistered: registered,
     state: states.get(key)?.state ?? 'unreachable',
-    because: states.get(key)?.because ?? 'it was not checked',
     version: entries.find((entry) => entry.id === id)?.binaryVersion ?? null,
   }))
-  return { state, because, nodes }
+  return { state, because, nodes, silent: silentIn(snapshot) }
+}
+
+/** Without any answer, a snapshot has addresses but no nodes. */
+const silentIn = (snapshot: Snapshot): Membership['silent'] => {
+  const { nodes, addresses } = snapshot
+  return [
+    ...nodes.map(({ key, name, address }) => ({ name, address, fact: factOf(snapshot, facts.ident, key) })),
+    ...addresses
+      .filter((address) => !nodes.some((node) => node.address === address))
+      .map((address) => ({ name: null, address, fact: factOf(snapshot, facts.addressContact, address) })),
+  ].flatMap(({ fact, ...node }) =>
+    fact.status === 'unavailable' ? [{ ...node, cause: fact.error.message }] : [],
+  )
 }

@@ -49,6 +49,15 @@ it.each<[string, Scene, string]>([
     `No: restate-3 (N4) still has replicas of 2 partitions. For the next steps, run \`restate-preflight can-i remove restate-3 -n shop\`. To scale down anyway, annotate the StatefulSet with restate-preflight/allow-replicas=3. ${warn}`,
   ],
   [
+    'addresses without a known node',
+    {
+      restate: cluster(1)
+        .down('N1')
+        .nodes(() => []),
+    },
+    `Unknown: the nodes of the cluster are not known: no node answered. ${refused('http://127.0.0.1:5001')} ${annotate} ${warn}`,
+  ],
+  [
     'silent nodes',
     { restate: nothingAnswers },
     `Unknown: the nodes of the cluster are not known: no node answered. ${[1, 2, 3].map((id) => refused(`http://127.0.0.1:500${id}`)).join(' ')} ${annotate} ${warn}`,
