@@ -3,7 +3,7 @@ import type { RequestListener, Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { getRequestListener } from '@hono/node-server'
 import { PreflightError } from '@restate-preflight/core'
-import { toErrorRecord } from '@restate-preflight/core/host'
+import { jsonMeter, toErrorRecord } from '@restate-preflight/core/host'
 import { Hono } from 'hono'
 import { bodyLimit } from 'hono/body-limit'
 import { HTTPException } from 'hono/http-exception'
@@ -25,12 +25,16 @@ export interface Endpoint {
 /** The API server accepts objects of 3 MiB, and an update contains two. */
 const maxBodyBytes = 8 << 20
 
+/** Parsing takes up to 30 times the size of a body, and a pod has 512 MiB. */
+const maxParsedBytes = 64 << 20
+
 /** Answers the API server at `/validate`, and at all paths below it. */
 export const webhookListener = (
   admit: (request: AdmissionRequest, deadlineMs: number, path: string) => Promise<Admission>,
 ): RequestListener => {
   const app = new Hono()
   app.post('/validate/*', bodyLimit({ maxSize: maxBodyBytes }), async (context) => {
+    if (jsonMeter()(await context.req.text()).memoryBytes > maxParsedBytes) throw new HTTPException(413)
     const request = requestIn(await context.req.json().catch(() => null))
     const deadlineMs = deadlineFor(context.req.query('timeout'))
     return context.json(reviewOf(request, await admit(request, deadlineMs, context.req.path)))
