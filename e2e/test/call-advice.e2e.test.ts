@@ -4,8 +4,9 @@ import type { Http2ServerResponse } from 'node:http2'
 import type { AddressInfo } from 'node:net'
 import { defaultVersion, serveEndpoint, serveServices } from '@restate-preflight/local-cluster'
 import { createEndpointHandler } from '@restatedev/restate-sdk'
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { type CallBench, openCallBench, slots } from '../src/call-bench.ts'
+import { eventually } from '../src/eventually.ts'
 import { job, jobWithoutRun, retries } from '../src/jobs.ts'
 import type { Report } from '../src/preflight.ts'
 
@@ -37,6 +38,11 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     await bench.until(ids, "status = 'suspended'")
     return ids
   }
+  const pause = async (...ids: readonly string[]) => {
+    for (const id of ids) await bench.developer.admin('PATCH', `/invocations/${id}/pause`)
+    await bench.until(ids, "status = 'paused'")
+  }
+  const resume = (id: string) => bench.developer.admin('PATCH', `/invocations/${id}/resume`)
 
   it('resumes or kills the paused calls among many that sleep', async () => {
     const code = { isBroken: true }
@@ -77,8 +83,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     expect(actions.at(-1)?.text).toMatch(
       /^If the fix gets a new address, calls that have started stay pinned/,
     )
-    for (const id of pinned.slice(4)) await bench.developer.admin('PATCH', `/invocations/${id}/pause`)
-    await bench.until(pinned.slice(4), "status = 'paused'")
+    await pause(...pinned.slice(4))
 
     const latest = await bench.deploy(job('Release', fixed))
     const retried = await bench.found('calls-succeed retried', '4 calls keep failing')
@@ -102,9 +107,41 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     await bench.until(pinned, succeeded)
 
     const [woken = '', ...others] = healthy
-    await bench.developer.admin('PATCH', `/invocations/${woken}/resume`)
+    await resume(woken)
     await bench.follow((await unreachable('1 call')).actions, /kill the call/, others)
     await bench.until([woken], killed)
+  })
+
+  it('moves no call that an operator has paused, or that has another error', async () => {
+    const retryPolicy = { ...retries.rare, maxAttempts: 3, onMaxAttempts: 'pause' } as const
+    const useUpAttempts = (id: string) =>
+      vi.waitFor(async () => {
+        const [call] = await bench.developer.sql<{ readonly status: string }>(
+          `SELECT status FROM sys_invocation WHERE id = '${id}'`,
+        )
+        if (call?.status !== 'paused') await resume(id)
+        expect(call?.status).toBe('paused')
+      }, eventually)
+    const endpoint = await serveServices([job('Mixed', broken, { retryPolicy })])
+    await bench.developer.register(endpoint)
+    const [early = '', late = '', first = '', second = ''] = await asleep('Mixed', 4)
+    const [thrown = '', retried = ''] = await bench.send('Mixed', 'step-and-fail', 2)
+    await bench.until([thrown, retried], hasFailed(2))
+    await useUpAttempts(thrown)
+    await pause(early)
+    const latest = await bench.deploy(job('Mixed', fixed))
+    await endpoint[Symbol.asyncDispose]()
+    for (const id of [first, second]) await resume(id)
+
+    const { actions } = await bench.found(
+      'deployments-answer silent',
+      'Restate cannot reach Mixed',
+      '2 calls',
+    )
+    await pause(late, retried)
+    await bench.follow(actions, moves, [early, late, thrown, retried])
+    // Restate 1.8 keeps the time of their next attempt, which is in an hour.
+    await bench.until([first, second], `status <> 'paused' AND pinned_deployment_id = '${latest}'`)
   })
 
   it('moves or kills the calls of a deployment that was removed', async () => {
@@ -207,7 +244,9 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     await bench.until(waiting, succeeded)
     await bench.until(working, "status = 'invoked'")
     if (verb !== 'move') return
-    await bench.follow(actions, /Then resume them there/, healthy)
+    const paused = [...healthy.slice(0, 1), ...working.slice(0, 1)]
+    await pause(...paused)
+    await bench.follow(actions, /Then resume them there/, [...new Set([...healthy, ...paused])])
     await bench.until(hanging, succeeded)
   })
 

@@ -50,6 +50,14 @@ describe('selectionSql', () => {
     )
   })
 
+  it('tells calls that hang after a step from those that wait', () => {
+    const silent = { places: [add], statuses: ['running'], withoutWaiting: true } as const
+    expect(selectionSql(silent)).toMatch(/'running' AND last_awaiting_on_future_json IS NULL$/)
+    expect(selectionSql({ ...silent, withEndedWaits: true })).toMatch(
+      /IS NULL OR strpos\(\w+, arrived\) > 0\)$/,
+    )
+  })
+
   it('selects nothing without a place or a status', () => {
     expect(whereOf({ places: [], statuses: [] })).toBe('false AND false')
   })
@@ -77,14 +85,35 @@ describe('stepsToMove', () => {
     expect(steps[1]?.text).toMatch(/^Before Restate 1\.8, .* Then resume them there\. Repeat this/)
   })
 
-  it('pauses calls that are retried, and then resumes only those that were paused since', () => {
+  it('pauses calls that are retried, and then resumes only those that were retried', () => {
     const retried = { places: [add], failing: true, statuses: ['backing-off'], asOf } as const
     expect(stepsToMove('Move them', retried).map(toAction)).toEqual([
       { text: 'Move them. First pause them:', command: expect.stringMatching(/'backing-off'.* pause$/) },
       {
         text: expect.stringMatching(/^Then resume them there\. On Restate 1\.6, /),
-        command: expect.stringContaining(`'paused' AND created_at <= '${asOf}' AND modified_at > '${asOf}'"`),
+        command: expect.stringContaining(`FILTER (WHERE appended_at <= '${asOf}') = 'TransientError'"`),
       },
     ])
+  })
+
+  it.each<readonly [string, Omit<CallQuery, 'places'>, RegExp]>([
+    [
+      'the error codes, and the calls that were counted as paused',
+      { failing: true, statuses: ['backing-off', 'paused'], codes: ['RT0010'], asOf },
+      /IN \('TransientError', 'Paused'\) AND .* = 'RT0010'"/,
+    ],
+    [
+      'the errors, if later calls are wanted too',
+      { failing: true, seenAt: asOf },
+      /error_message%'\) \+ 1 AND \(max\(appended_at\) > '2026\S+ OR .* LIKE '%error_message%'\)"/,
+    ],
+    [
+      'the time without progress',
+      { statuses: ['running'], idleSeconds: 10, seenAt: asOf },
+      /step <= modified_at - INTERVAL '10 seconds' GROUP BY id HAVING max\(appended_at\) > '2026/,
+    ],
+    ['all open calls', { asOf }, /status IN \('paused', 'suspended'\) AND created_at <= '2026\S+"/],
+  ])('keeps to %s after the pause', (_, query, expected) => {
+    expect(stepsToMove('Move them', { places: [add], ...query }).map(toAction)[1]?.command).toMatch(expected)
   })
 })

@@ -6,7 +6,7 @@
 import type { ActionDraft } from '../action.ts'
 import { type Command, restate } from '../command.ts'
 import type { InvocationStatus } from '../model/index.ts'
-import { type CallQuery, type CallSelection, invokedStatuses, selectionSql } from './selection.ts'
+import { type CallSelection, invokedStatuses, selectionSql } from './selection.ts'
 
 /** What a command does to calls. `resume` also retries them at once. `resumeOn` is the ID of a deployment, or `latest`. */
 export type CallChange = 'pause' | 'resume' | 'cancel' | 'kill' | { readonly resumeOn: string }
@@ -48,7 +48,7 @@ export const stepsToMove = (purpose: string, calls: CallSelection, to = 'latest'
     },
     {
       text: `${statuses.every((status) => status === 'running') ? `${noteOnPause} ` : ''}Then resume ${isOne ? 'it' : 'them'} there${isFailing ? '' : afterStep}${invoked.includes('backing-off') ? afterRetry : ''}:`,
-      command: resume('ids' in calls ? calls : afterPause(calls, statuses)),
+      command: resume('ids' in calls ? calls : { ...calls, afterPause: true }),
     },
   ]
 }
@@ -65,13 +65,3 @@ const afterRetry =
   '. On Restate 1.6, each retried call that you pause takes a slot of the invoker until its node restarts'
 
 const resting: readonly InvocationStatus[] = ['suspended']
-
-/** A pause changes a call and hides its error, so the conditions about these no longer hold. */
-const afterPause = ({ places, asOf }: CallQuery, statuses: readonly InvocationStatus[]): CallQuery => ({
-  places,
-  asOf,
-  statuses: statuses.includes('suspended') ? ['paused', 'suspended'] : ['paused'],
-  changedSince: statuses.every((status) => invokedStatuses.includes(status))
-    ? (asOf ?? undefined)
-    : undefined,
-})

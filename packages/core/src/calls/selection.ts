@@ -33,8 +33,14 @@ export interface CallQuery {
   readonly idleSeconds?: number
   /** Leaves out running calls that only wait, for example for a sleep. Needs Restate 1.7. */
   readonly withoutWaiting?: boolean
-  /** Only calls whose status has changed since this time. */
-  readonly changedSince?: Instant | undefined
+  /** With `withoutWaiting`: keeps calls that still show a wait, although its result has arrived. */
+  readonly withEndedWaits?: boolean
+  /** With `failing`: leaves out paused calls that show no error, as after a pause by an operator. */
+  readonly withError?: boolean
+  /** The time of the count, if calls that arrive later are wanted too, so that there is no `asOf`. */
+  readonly seenAt?: Instant | undefined
+  /** Finds the calls again after a pause: those that failed, those that hung, or else all open calls. */
+  readonly afterPause?: boolean
 }
 
 /** Where calls are. A field that is missing matches all calls. */
@@ -57,9 +63,11 @@ export const selectionOf = (groups: readonly Calls[], query: CallQuery): CallSel
 
 /** The query for the IDs of these calls. */
 export const selectionSql = (query: CallQuery): string => {
-  const { places, failing = false, codes, asOf, idleSince, changedSince } = query
+  if (query.afterPause === true) return afterPauseSql(query)
+  const { places, failing = false, codes, withError = false, asOf, idleSince } = query
   const statuses = query.statuses ?? (failing ? [...invokedStatuses, 'paused'] : undefined)
-  const needsErrors = failing && (codes !== undefined || statuses?.some((one) => one !== 'paused') === true)
+  const needsErrors =
+    failing && (withError || codes !== undefined || statuses?.some((one) => one !== 'paused') === true)
   const time = needsErrors ? 'appended_at' : failing ? 'modified_at' : 'created_at'
   const where = [
     placesSql(places),
@@ -70,30 +78,90 @@ export const selectionSql = (query: CallQuery): string => {
     ...(query.idleSeconds === undefined
       ? []
       : [`modified_at <= now() - INTERVAL '${query.idleSeconds} seconds'`]),
-    ...(query.withoutWaiting === true ? ['last_awaiting_on_future_json IS NULL'] : []),
-    ...(changedSince === undefined ? [] : [`modified_at > ${sqlText(changedSince)}`]),
-  ].join(' AND ')
-  if (!needsErrors) return `SELECT id FROM sys_invocation WHERE ${where}`
-  const having = [
+  ]
+  if (query.withoutWaiting === true && query.withEndedWaits === true) return notWaitingSql(where)
+  if (query.withoutWaiting === true) where.push(`${awaited} IS NULL`)
+  if (!needsErrors) return `SELECT id FROM sys_invocation WHERE ${where.join(' AND ')}`
+  return byEventsSql(where, [
     // A call that runs again after one error may succeed.
     "(bool_or(status <> 'running' OR retry_count > 2) OR count(*) > 1)",
-    ...(codes === undefined
-      ? []
-      : [
-          among(
-            lastCode,
-            codes.map((code) => code ?? ''),
-          ),
-        ]),
-  ].join(' AND ')
-  return `SELECT id FROM sys_invocation JOIN sys_journal_events USING (id) WHERE ${where} GROUP BY id HAVING ${having}`
+    ...(withError ? [endsWithError] : []),
+    ...codesSql(codes, lastOf('event_json')),
+  ])
 }
 
 /** A text as a literal of SQL. */
 export const sqlText = (text: string): string => `'${text.replaceAll("'", "''")}'`
 
-const lastCode =
-  "coalesce(regexp_match(last_value(event_json ORDER BY appended_at), 'doc_error_code.:.(RT[0-9]+)')[1], '')"
+const awaited = 'last_awaiting_on_future_json'
+
+/**
+ * The calls that report no wait, or whose journal has the result of it. Small signals, such as the cancellation, belong to every wait.
+ * Restate cannot run this as a subquery after `IN`.
+ */
+const notWaitingSql = (where: readonly string[]): string =>
+  `SELECT id FROM sys_invocation LEFT JOIN (SELECT id AS owner, regexp_match(entry_lite_json, '(CompletionId.:[0-9]+[}]|SignalIndex.:[0-9]{2,}[}])')[1] AS arrived FROM sys_journal WHERE entry_type LIKE 'Notification%') ON owner = id WHERE ${where.join(' AND ')} GROUP BY id HAVING bool_or(${awaited} IS NULL OR strpos(${awaited}, arrived) > 0)`
+
+/** A pause overwrites the status and the time of the last progress, and can hide the error. The journal and its events still show them. */
+const afterPauseSql = (query: CallQuery): string => {
+  const { places, asOf, idleSince, idleSeconds } = query
+  const where = [placesSql(places), "status = 'paused'"]
+  const since = asOf ?? query.seenAt
+  const isPausedSince = since === undefined ? 'true' : `max(appended_at) > ${sqlText(since)}`
+  if (query.failing === true) return byEventsSql(where, failedBeforePause(query, isPausedSince))
+  if (idleSince === undefined && idleSeconds === undefined)
+    return selectionSql({ places, asOf, statuses: ['paused', 'suspended'] })
+  // Before Restate 1.8, the result of a slow step is still written after a pause, so only commands count as progress.
+  const stepBy =
+    idleSince === undefined ? `modified_at - INTERVAL '${idleSeconds} seconds'` : sqlText(idleSince)
+  return byEventsSql(
+    [...where, `step <= ${stepBy}`],
+    [isPausedSince, `coalesce(${entryOf("event_type = 'Suspended'")} < ${entryOf()}, true)`],
+    " JOIN (SELECT id AS owner, max(appended_at) AS step FROM sys_journal WHERE entry_type LIKE 'Command%' GROUP BY 1) ON owner = id",
+  )
+}
+
+/** The calls had an error at the time of the count. Since then, at most the step that was running has ended. */
+const failedBeforePause = (
+  { statuses, codes, asOf }: CallQuery,
+  isPausedSince: string,
+): readonly string[] => {
+  const counted = asOf == null ? `event_json ${hasError}` : `appended_at <= ${sqlText(asOf)}`
+  const types = statuses?.includes('paused') === false ? ['TransientError'] : ['TransientError', 'Paused']
+  return [
+    `${entryOf()} <= ${entryOf(counted)} + 1`,
+    asOf == null
+      ? anyOf([isPausedSince, ...(types.includes('Paused') ? [endsWithError] : [])])
+      : among(lastOf('event_type', counted), types),
+    ...codesSql(codes, lastOf('event_json', counted)),
+  ]
+}
+
+const byEventsSql = (where: readonly string[], having: readonly string[], join = ''): string =>
+  `SELECT id FROM sys_invocation${join} JOIN sys_journal_events USING (id) WHERE ${where.join(' AND ')} GROUP BY id HAVING ${having.join(' AND ')}`
+
+const filtered = (aggregate: string, condition: string | undefined): string =>
+  condition === undefined ? aggregate : `${aggregate} FILTER (WHERE ${condition})`
+
+/** A column of the last event of a call that meets the condition. */
+const lastOf = (column: string, condition?: string): string =>
+  filtered(`last_value(${column} ORDER BY appended_at)`, condition)
+
+/** The position of that event in the journal. */
+const entryOf = (condition?: string): string => filtered('max(after_journal_entry_index)', condition)
+
+const hasError = "LIKE '%error_message%'"
+const endsWithError = `${lastOf('event_json')} ${hasError}`
+
+const codesSql = (codes: CallQuery['codes'], event: string): readonly string[] =>
+  codes === undefined
+    ? []
+    : [
+        among(
+          `coalesce(regexp_match(${event}, 'doc_error_code.:.(RT[0-9]+)')[1], '')`,
+          codes.map((code) => code ?? ''),
+        ),
+      ]
 
 /** Handlers of one service share a condition if they have the same deployments. */
 const placesSql = (places: readonly CallPlace[]): string => {

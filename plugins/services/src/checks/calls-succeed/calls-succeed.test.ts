@@ -72,7 +72,7 @@ checkTester(callsSucceed, {
           commands: [
             describe,
             changing('pause', { ...retried, places: [pinned] }),
-            changing(toLatest, { places: [pinned], statuses: ['paused'], asOf: now, changedSince: now }),
+            changing(toLatest, { ...retried, places: [pinned], afterPause: true }),
             changing('kill', { ...retried, places: [pinned] }),
           ],
         },
