@@ -239,6 +239,14 @@ it('does not advise to start an endpoint that denies access', () => {
   })
 })
 
+it('blames the credentials of Restate if it gets no ID token', () => {
+  const message = "error minting GCP ID token for 'https://cart.example/': failed to mint ID token"
+  expect(judge(registering({ kind: 'refused', code: 'META0003', message }))).toMatchObject({
+    because: 'Restate cannot get an ID token from Google',
+    nextSteps: [{ text: expect.stringContaining('Google credentials') as string }],
+  })
+})
+
 describe('--accept', () => {
   const cluster = registering(fresh(withoutExpire), { ...isPrivate, open: [scheduled] })
 

@@ -8,6 +8,12 @@ import type { Objection } from './ruling.ts'
 const upgradeSdk = 'Use a version of the SDK that this version of Restate supports.'
 const giveAccess =
   'Ask and register with what the endpoint requires: --extra-header, or --gcp-id-token for Cloud Run. If it verifies request identity, give it the public key of this cluster.'
+const acceptToken =
+  'Allow the service account of Restate to invoke the endpoint. If the endpoint expects another audience than its URL, ask and register with --gcp-audience.'
+const giveCredentials =
+  'Give the Restate nodes Google credentials that can create ID tokens. To impersonate a service account, they need the permission to create tokens for it.'
+const openTunnel =
+  'Check the name of the tunnel. Its client must be running, and must reach the endpoint at this address.'
 const keepContract =
   'Undo this change, or give the service a new name. If it is intended, ask and register with --breaking.'
 const keepType = 'Keep the type, or give the service a new name.'
@@ -23,20 +29,19 @@ const stepsByCode = new Map([
   ['META0012', upgradeSdk],
 ])
 
-export const endpointUnreachable = ({ outcome }: RegisterSituation): readonly Objection[] => {
+export const endpointUnreachable = ({ outcome, question }: RegisterSituation): readonly Objection[] => {
   if (outcome?.kind !== 'refused') return []
   const step = unreachable.get(outcome.code ?? '')
   if (step === undefined) return []
   const details = [`${outcome.code}: ${outcome.message}.`]
-  if (/status code '40[13]/.test(outcome.message))
-    return [{ reason: 'the endpoint denies Restate access', details, steps: [giveAccess] }]
-  return [
-    {
-      reason: 'Restate cannot reach the endpoint',
-      details,
-      steps: [step],
-    },
-  ]
+  if (outcome.message.includes('minting GCP ID token'))
+    return [{ reason: 'Restate cannot get an ID token from Google', details, steps: [giveCredentials] }]
+  if (/status code '40[13]/.test(outcome.message)) {
+    const steps = [question.sendsIdToken === true ? acceptToken : giveAccess]
+    return [{ reason: 'the endpoint denies Restate access', details, steps }]
+  }
+  const isTunnel = /^https:\/\/tunnel\.[\w.-]+\.restate\.cloud:/.test(question.address ?? '')
+  return [{ reason: 'Restate cannot reach the endpoint', details, steps: [isTunnel ? openTunnel : step] }]
 }
 
 export const restateRefuses = (situation: RegisterSituation): readonly Objection[] => {
@@ -44,11 +49,12 @@ export const restateRefuses = (situation: RegisterSituation): readonly Objection
   if (outcome?.kind !== 'refused') return expectedRefusals(situation)
   const { code, message } = outcome
   if (unreachable.has(code ?? '')) return []
+  const culprit = message.startsWith('The request field') ? 'the address or the flags' : 'the endpoint'
   return [
     {
       reason: 'Restate refuses this deployment',
       details: [`${code ?? 'Its reason'}: ${message}.`],
-      steps: [stepsByCode.get(code ?? '') ?? 'Fix the endpoint, and ask again.'],
+      steps: [stepsByCode.get(code ?? '') ?? `Fix ${culprit}, and ask again.`],
     },
   ]
 }
