@@ -24,6 +24,8 @@ export interface Code {
   readonly retries?: { readonly maxAttempts: number; readonly onMaxAttempts: 'pause' | 'kill' }
   /** A bug that the manifest does not show. It runs before the handler. */
   readonly bug?: { readonly in: InUse; readonly run: (context: ObjectContext, order: Order) => Promise<void> }
+  /** Until this timeout, a call that hangs after a step can look like one that waits. Restate's default is a minute. */
+  readonly inactivityMs?: number
   readonly asPlainService?: boolean
   /** Makes the service `Ledger` private. */
   readonly isLedgerPrivate?: boolean
@@ -83,7 +85,7 @@ export const serveCart = async (code: Code, latch: Latch): Promise<Version> => {
 const servicesOf = (code: Code, label: string, latch: Latch) => {
   const options = {
     // Waiting calls suspend soon, and then need their deployment again.
-    inactivityTimeout: 500,
+    inactivityTimeout: code.inactivityMs ?? 500,
     retryPolicy: { maxAttempts: 3, initialInterval: 100, onMaxAttempts: 'pause' as const, ...code.retries },
     ...(code.retentionDays === undefined ? {} : { idempotencyRetention: { days: code.retentionDays } }),
   }

@@ -184,5 +184,10 @@ export const faulty: Readonly<Record<string, Change>> = {
     afterSomeUse(scene, {
       bug: { in: 'total', run: async (_, { luck }) => (luck < 0.5 ? hang() : undefined) },
     }),
+  'a handler hangs after a step': (scene) =>
+    register(scene, {
+      bug: { in: 'add', run: (context) => context.run('step', () => undefined).then(hang) },
+      inactivityMs: 60_000,
+    }),
   'a handler hangs': (scene) => register(scene, { bug: { in: 'add', run: hang } }),
 }
