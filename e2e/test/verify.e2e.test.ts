@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import {
+  defaultVersion,
   type Developer,
   developerAt,
   type LocalNode,
@@ -11,6 +12,7 @@ import {
 import { type Context, createEndpointHandler, service, TerminalError } from '@restatedev/restate-sdk'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { followAdvice } from '../src/advice.ts'
+import { eventually } from '../src/eventually.ts'
 import { fixture, preflight } from '../src/preflight.ts'
 
 type Handler = (context: Context, number: number) => Promise<void>
@@ -27,6 +29,11 @@ const throws: Handler = async () => {
 const throwsAfterStep: Handler = (context, number) =>
   works(context, number).then(() => throws(context, number))
 const hangs: Handler = (context, number) => works(context, number).then(() => new Promise(() => undefined))
+/** Healthy calls with a negative number sleep. */
+const orSleeps =
+  (add: Handler): Handler =>
+  (context, number) =>
+    number < 0 ? context.sleep(3_600_000) : add(context, number)
 const rejects: Handler = async (_, number) => {
   throw new TerminalError(number % 5 === 0 ? `item ${number} is out of stock` : 'no price')
 }
@@ -83,12 +90,32 @@ describe.each(serverVersions)('verify on Restate %s', (version) => {
     return verify(uri)
   }
 
+  const until = (ids: readonly string[], condition: string) =>
+    vi.waitFor(
+      async () =>
+        expect(
+          await developer.sql(
+            `SELECT id FROM sys_invocation WHERE id IN ('${ids.join("', '")}') AND ${condition}`,
+          ),
+        ).toHaveLength(ids.length),
+      eventually,
+    )
+
+  /** Starts a healthy call, and pauses it as an operator would. */
+  const pausedSleeper = async (name: string): Promise<string> => {
+    const id = await developer.send(`${name}/add`, { input: -1 })
+    await until([id], 'pinned_deployment_id IS NOT NULL')
+    await developer.admin('PATCH', `/invocations/${id}/pause`)
+    await until([id], "status = 'paused'")
+    return id
+  }
+
   const noneOpen = (name: string) =>
     vi.waitFor(
       async () =>
         expect(
           await developer.sql(
-            `SELECT id, status FROM sys_invocation WHERE target_service_name = '${name}' AND coalesce(completion_result, '') <> 'success'`,
+            `SELECT id, status FROM sys_invocation WHERE target_service_name = '${name}' AND coalesce(completion_failure, completion_result, '') NOT IN ('success', '[409] killed')`,
           ),
         ).toEqual([]),
       { timeout: 60_000, interval: 1_000 },
@@ -131,7 +158,9 @@ describe.each(serverVersions)('verify on Restate %s', (version) => {
       {
         using _ = callers(name)
         expect(await release(name, works)).toMatchObject({ exitCode: 0 })
-        const failed = await release(name, add, options)
+        const id = await developer.register(await serve(name, orSleeps(add), options))
+        const paused = [await pausedSleeper(name)]
+        const failed = await verify(id)
         expect(failed).toMatchObject({
           exitCode: 1,
           rule: 'does-worse',
@@ -139,11 +168,75 @@ describe.each(serverVersions)('verify on Restate %s', (version) => {
         })
         // Restate's CLI, which is 1.7, does not pause or resume calls on Restate 1.6. Before 1.8, a pause waits for a call that hangs.
         if (version === '1.6.2' || (version === '1.7.12' && add === hangs)) return
+        if (add !== hangs) paused.push(await pausedSleeper(name))
         await followAdvice({ actions: failed.nextSteps.slice(0, 1) }, { URL: (await serve(name, works)).uri })
         expect(await verify('--min-calls', '40')).toMatchObject({ exitCode: 0 })
         await followAdvice({ actions: failed.nextSteps.slice(1) })
+        await until(paused, `status = 'paused' AND pinned_deployment_id = '${id}'`)
+        for (const own of paused) await developer.admin('PATCH', `/invocations/${own}/kill`)
       }
       await noneOpen(name)
+    },
+  )
+
+  // Earlier versions do not show whether a call waits.
+  if (version === defaultVersion)
+    it('fails a release that hangs after a step before its inactivity timeout, and moves no call that sleeps', async () => {
+      const name = 'Stuck'
+      {
+        using _ = callers(name)
+        expect(await release(name, works)).toMatchObject({ exitCode: 0 })
+        const id = await developer.register(
+          await serve(name, orSleeps(hangs), { inactivityTimeout: 600_000 }),
+        )
+        const sleeper = await developer.send(`${name}/add`, { input: -1 })
+        const failed = await verify(id, '--for', '1m')
+        expect(failed).toMatchObject({ exitCode: 1, rule: 'does-worse' })
+        await followAdvice({ actions: failed.nextSteps.slice(0, 1) }, { URL: (await serve(name, works)).uri })
+        const hanging = await developer.sql<{ readonly id: string }>(
+          `SELECT id FROM sys_invocation WHERE pinned_deployment_id = '${id}' AND target_handler_name = 'add' AND status = 'running'`,
+        )
+        await until(
+          hanging.map((call) => call.id),
+          "modified_at < now() - INTERVAL '12 seconds'",
+        )
+        await followAdvice({ actions: failed.nextSteps.slice(1) })
+        await until([sleeper], `status = 'running' AND pinned_deployment_id = '${id}'`)
+        await developer.admin('PATCH', `/invocations/${sleeper}/kill`)
+      }
+      await noneOpen(name)
+    })
+
+  it.each(['pause', 'kill'] as const)(
+    'passes a fix whose retry policy would %s the calls that it inherits, and names them',
+    async (onMaxAttempts) => {
+      const name = `Fix_${onMaxAttempts}`
+      const failsFor =
+        (add: Handler): Handler =>
+        (context, number) =>
+          (number < 0 ? add : works)(context, number)
+      using _ = callers(name)
+      expect(await release(name, works)).toMatchObject({ exitCode: 0 })
+      const often = { maxAttempts: 1_000, initialInterval: 500, maxInterval: 500 }
+      await developer.register(await serve(name, failsFor(throws), { retryPolicy: often }))
+      const inherited: string[] = []
+      while (inherited.length < 30) inherited.push(await developer.send(`${name}/add`, { input: -1 }))
+      await until(inherited, 'id IN (SELECT id FROM sys_journal_events)')
+      await vi.waitFor(async () => {
+        const since = `SELECT id FROM sys_invocation WHERE target_service_name = '${name}' AND created_at > (SELECT max(created_at) FROM sys_invocation WHERE id = '${inherited.at(-1)}')`
+        expect((await developer.sql(since)).length).toBeGreaterThan(40)
+      }, eventually)
+
+      const retryPolicy = { maxAttempts: 2, initialInterval: 50, onMaxAttempts }
+      const id = await developer.register(await serve(name, failsFor(throwsAfterStep), { retryPolicy }))
+      await until(inherited, "status IN ('paused', 'completed')")
+      expect(await verify(id)).toMatchObject({
+        exitCode: 0,
+        handlers: [{ result: 'no-worse', after: { failed: 0 } }, { result: 'no-worse' }],
+        notes: [
+          `30 calls that had failed before the registration have failed on this deployment too: ${name}/add.`,
+        ],
+      })
     },
   )
 

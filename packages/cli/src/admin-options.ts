@@ -1,4 +1,4 @@
-import { parseAddressMap } from '@restate-preflight/cluster'
+import { parseAddressMap, readTlsFiles } from '@restate-preflight/cluster'
 import type { AdminOptions } from '@restate-preflight/cluster/deployments'
 import type { Settings } from '@restate-preflight/config'
 import type { Gateway } from '@restate-preflight/core/host'
@@ -14,6 +14,7 @@ export const adminOptionsOf = (
     admin: adminUrl === null ? undefined : () => adminEndpointOf(settings, adminUrl),
     addressMap: parseAddressMap(settings.addressMap),
     gateway,
+    tls: () => readTlsFiles(settings.tls),
     connectTimeoutMs,
     rpcTimeoutMs,
   }

@@ -53,6 +53,7 @@ const reportOf = async (
           { deployment: 'dp_17cW', service: 'Cart', revision: 8 },
         ],
         stalled: [],
+        inherited: [],
         ended: [...before, ...(isLate ? ended : [])],
       })
       .build()

@@ -5,10 +5,12 @@
  */
 
 import { declareFact } from './fact.ts'
-import type { Instant, StalledCalls } from './model/index.ts'
+import type { Deployment, Instant, StalledCalls } from './model/index.ts'
 
 /** What to read for `deploymentCalls`. */
 export interface DeploymentCallsRequest {
+  /** The deployment that is verified. */
+  readonly release: Pick<Deployment, 'id' | 'createdAt'>
   readonly services: readonly string[]
   /** The IDs of the deployments whose revisions are needed. */
   readonly deployments: readonly string[]
@@ -28,6 +30,19 @@ export interface DeploymentCalls {
   readonly ended: readonly EndedInPeriod[]
   /** The running calls without progress; empty unless requested. */
   readonly stalled: readonly StalledCalls[]
+  readonly inherited: readonly InheritedCalls[]
+}
+
+/**
+ * Calls that had failed before the registration, and have not recovered. Unless they are pinned to another deployment, they are left out of
+ * all other counts of the snapshot.
+ */
+export interface InheritedCalls {
+  readonly service: string
+  readonly handler: string
+  readonly count: number
+  /** Whether they have failed on the new code too. The others are paused, wait for a retry, or are pinned to earlier code. */
+  readonly hasFailedAgain: boolean
 }
 
 /** The retained calls of a handler that have ended between two of the requested times. Cancelled calls are left out. */

@@ -48,6 +48,7 @@ export {
   type DeploymentCalls,
   type DeploymentCallsRequest,
   type EndedInPeriod,
+  type InheritedCalls,
 } from './deployment-calls.ts'
 export {
   deploymentFacts,

@@ -1,5 +1,5 @@
 import { facts } from '@restate-preflight/core'
-import { deploymentCalls, type EndedInPeriod } from '@restate-preflight/core/host'
+import { deploymentCalls, type EndedInPeriod, type InheritedCalls } from '@restate-preflight/core/host'
 import type { FailingCalls, HandlerOutcomes, OpenCalls } from '@restate-preflight/core/model'
 import {
   type ClusterBuilder,
@@ -42,8 +42,10 @@ export interface Scene {
     readonly count: number
     readonly idleSeconds: number
     readonly isWaiting?: true
+    readonly hasWaitEnded?: true
   }[]
   readonly outcomes?: readonly Partial<HandlerOutcomes>[]
+  readonly inherited?: readonly Pick<InheritedCalls, 'count' | 'hasFailedAgain'>[]
   readonly version?: string
   readonly ageSeconds?: number
   readonly previousRevision?: number
@@ -78,6 +80,7 @@ export const released = (scene: Scene): ClusterBuilder => {
         { deployment: 'dp_2', service: 'Cart', revision: 8 },
       ],
       ended,
+      inherited: (scene.inherited ?? []).map((fields) => ({ service: 'Cart', handler: 'add', ...fields })),
       stalled: (scene.stalled ?? []).map((fields) => ({
         ...openCalls({ deployment: 'dp_2' }),
         since: at(0),

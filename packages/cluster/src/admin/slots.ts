@@ -12,7 +12,7 @@ export interface SlotRow {
 }
 
 /** A row of `queries.stalled`. */
-export interface StalledRow extends SlotRow, HandlerRow, Waits {
+interface StalledRow extends SlotRow, HandlerRow, Waits {
   readonly example: string
 }
 
@@ -35,7 +35,7 @@ export const readStalled = async (
   return rows.map((row) => ({ ...stalledIn(row), ...(hanging.has(row) && { hasWaitEnded: true }) }))
 }
 
-export const stalledIn = (row: StalledRow): StalledCalls => ({
+const stalledIn = (row: StalledRow): StalledCalls => ({
   service: row.service,
   handler: row.handler,
   deployment: row.deployment ?? null,

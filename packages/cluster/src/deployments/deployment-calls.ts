@@ -1,26 +1,53 @@
+import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import {
   type DeploymentCalls,
   type DeploymentCallsRequest,
   hasAbility,
   sqlText,
 } from '@restate-preflight/core/host'
+import type { AdminApi } from '@restate-preflight/core/model'
 import type { AdminClient } from '../admin/admin-client.ts'
 import { errorText } from '../admin/error-text.ts'
 import { cancellations } from '../admin/outcome-queries.ts'
-import { maxRows, queries } from '../admin/queries.ts'
-import { rowsOf } from '../admin/read-services.ts'
-import { stalledIn, type StalledRow } from '../admin/slots.ts'
+import { maxRows } from '../admin/queries.ts'
+import { rowsOf, serviceReads } from '../admin/read-services.ts'
+import { readStalled } from '../admin/slots.ts'
+import { readInheritance, withoutInherited } from './inherited-calls.ts'
+
+/** `deploymentCalls`, and the values that replace those of the snapshot, by the IDs of their facts. */
+export interface CallsRead {
+  readonly value: DeploymentCalls
+  readonly replaced: readonly (readonly [id: string, value: unknown])[]
+}
 
 /**
- * Reads `deploymentCalls`.
+ * Reads `deploymentCalls`. If the counts of the snapshot contain inherited calls, they are read again without them.
  * @throws PreflightError RP4022, and the errors of the client.
  */
 export const readDeploymentCalls = async (
   client: AdminClient,
+  { snapshot, api }: { readonly snapshot: Snapshot; readonly api: AdminApi },
+  request: DeploymentCallsRequest,
+  signal: AbortSignal,
+): Promise<CallsRead> => {
+  const countedAt = valueOf(snapshot, facts.invocations)?.now
+  const { inherited, isMixedIn } = await readInheritance(client, request, countedAt, signal)
+  const own = isMixedIn ? withoutInherited(client, request) : client
+  const reads = serviceReads(own, api, signal)
+  const again = isMixedIn ? (['invocations', 'outcomes', 'failingCalls'] as const) : []
+  const [calls, ...replaced] = await Promise.all([
+    readCalls(own, request, api.version, signal),
+    ...again.map(async (name) => [facts[name].id, await reads[name]()] as const),
+  ])
+  return { value: { ...calls, inherited }, replaced }
+}
+
+const readCalls = async (
+  client: AdminClient,
   request: DeploymentCallsRequest,
   version: string,
   signal: AbortSignal,
-): Promise<DeploymentCalls> => {
+): Promise<Omit<DeploymentCalls, 'inherited'>> => {
   const revisionsOf = async (deployment: string) => {
     const { services } = (await client.get(`/deployments/${encodeURIComponent(deployment)}`, signal)) as {
       readonly services: readonly { readonly name: string; readonly revision: number }[]
@@ -30,13 +57,13 @@ export const readDeploymentCalls = async (
   const [rows, stalled, revisions] = await Promise.all([
     request.services.length === 0 ? [] : rowsOf<Row>(client, endedQuery(request), signal),
     request.withStalled
-      ? rowsOf<StalledRow>(client, queries.stalled(hasAbility(version, 'scheduler')), signal)
+      ? readStalled((sql) => rowsOf(client, sql, signal), hasAbility(version, 'scheduler'))
       : [],
     Promise.all(request.deployments.map(revisionsOf)),
   ])
   return {
     revisions: revisions.flat(),
-    stalled: stalled.map(stalledIn),
+    stalled,
     ended: rows.map(
       ({ service, handler, deployment = null, last_ms: lastMs, succeeded, failed, errors }) => ({
         service,

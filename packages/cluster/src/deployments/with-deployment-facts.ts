@@ -7,6 +7,7 @@ import {
   PreflightError,
 } from '@restate-preflight/core'
 import {
+  collectedAt,
   deploymentCalls,
   type DeploymentCallsRequest,
   deploymentFacts,
@@ -19,6 +20,7 @@ import { rowsOf } from '../admin/read-services.ts'
 import { recordOf } from '../admin/with-services.ts'
 import { listenerAddress, openListener } from '../listener-address.ts'
 import type { ClusterOptions } from '../options.ts'
+import { currentTls } from '../tls.ts'
 import { readDeploymentCalls } from './deployment-calls.ts'
 import { readRegistration, type WantedRegistration } from './registration.ts'
 import { isBlocked } from '../passage.ts'
@@ -32,7 +34,7 @@ export type DeploymentReads =
 /** How to reach the Admin API of a snapshot again. */
 export type AdminOptions = Pick<
   ClusterOptions,
-  'admin' | 'addressMap' | 'gateway' | 'connectTimeoutMs' | 'rpcTimeoutMs'
+  'admin' | 'addressMap' | 'gateway' | 'connectTimeoutMs' | 'rpcTimeoutMs' | 'tls'
 >
 
 /** Adds one of `deploymentFacts` to a snapshot, from the Admin API that it was read from. Never rejects because of the cluster. */
@@ -51,13 +53,28 @@ export const withDeploymentFacts = async (
   try {
     const endpoint = await adminEndpointIn(snapshot, api.value.address, options, signal)
     using client = await openAdminClient(endpoint)
-    const value =
-      wanted.fact === 'attempts'
-        ? await readAttempts(client, signal)
-        : wanted.fact === 'calls'
-          ? await readDeploymentCalls(client, wanted.request, api.value.version, signal)
-          : await readRegistration({ client, endpoint, version: api.value.version, signal }, wanted)
-    return withFact({ status: 'collected', value, node: null, readAt: new Date().toISOString() })
+    const collected = (...values: readonly (readonly [id: string, value: unknown])[]): Snapshot => {
+      const readAt = new Date().toISOString()
+      return withFacts(
+        snapshot,
+        Object.fromEntries(
+          values.map(([own, value]) => [own, { [clusterSubject]: collectedAt(value, readAt) }]),
+        ),
+      )
+    }
+    if (wanted.fact === 'attempts') return collected([id, await readAttempts(client, signal)])
+    if (wanted.fact === 'registration')
+      return collected([
+        id,
+        await readRegistration({ client, endpoint, version: api.value.version, signal }, wanted),
+      ])
+    const { value, replaced } = await readDeploymentCalls(
+      client,
+      { snapshot, api: api.value },
+      wanted.request,
+      signal,
+    )
+    return collected([id, value], ...replaced)
   } catch (error) {
     const gaveUpAt = new Date().toISOString()
     return withFact({ status: 'unavailable', error: recordOf(error, id), askedAt, gaveUpAt })
@@ -83,6 +100,7 @@ export const adminEndpointIn = async (
     url,
     socketPath: address?.socketPath,
     passage: way,
+    tls: await currentTls(options.tls),
     connectTimeoutMs: options.connectTimeoutMs,
     timeoutMs: options.rpcTimeoutMs,
   }

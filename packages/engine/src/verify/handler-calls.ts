@@ -5,6 +5,8 @@ import {
   suspendedAfterSeconds,
   unseenWaitSeconds,
 } from '@restate-preflight/core/host'
+import type { Instant } from '@restate-preflight/core/model'
+import { countOf } from '../deployments/calls-text.ts'
 import type { Share } from './comparison.ts'
 import { endedCallsIn } from './ended-calls.ts'
 import { openCallsIn, type OpenInRelease } from './open-calls.ts'
@@ -13,7 +15,7 @@ import type { Release } from './release.ts'
 /** The calls of one handler, divided between a release and the revision before it. */
 export interface HandlerCalls extends Pick<
   OpenInRelease,
-  'retried' | 'retriedWith' | 'stalled' | 'silentSeconds' | 'unsettled'
+  'retried' | 'retriedWith' | 'stalled' | 'silentSeconds' | 'areWaitsHealthy' | 'unsettled'
 > {
   readonly service: string
   readonly handler: string
@@ -23,6 +25,8 @@ export interface HandlerCalls extends Pick<
   readonly after: Share
   readonly succeeded: number
   readonly endedWithError: number
+  /** The calls that had failed before the registration, and have failed on the new code too. No other count has them. */
+  readonly failedAgain: number
   /** The error that describes the failures of the release best. */
   readonly error: string | null
   /** The number of calls in the minute before the registration. */
@@ -41,8 +45,11 @@ export const handlerCallsOf = (snapshot: Snapshot, release: Release): readonly H
   const failingBy = byHandler(valueOf(snapshot, facts.failingCalls))
   const stalledBy = byHandler(valueOf(snapshot, deploymentCalls)?.stalled)
   const outcomesBy = byHandler(valueOf(snapshot, facts.outcomes)?.handlers)
-  const called = [...endedBy.values(), ...openBy.values(), ...failingBy.values()].flatMap(
-    ([first]) => first ?? [],
+  const againBy = byHandler(
+    valueOf(snapshot, deploymentCalls)?.inherited.filter(({ hasFailedAgain }) => hasFailedAgain),
+  )
+  const called = [endedBy, openBy, failingBy, againBy].flatMap((all) =>
+    [...all.values()].flatMap(([first]): Place | [] => first ?? []),
   )
   const { id } = release.deployment
   const version = valueOf(snapshot, facts.adminApi)?.version
@@ -87,7 +94,8 @@ export const handlerCallsOf = (snapshot: Snapshot, release: Release): readonly H
       }
       const [error = null] =
         open.lasting > 0 ? open.errors : stalled > retried ? [hangs] : [...ended.errors, ...open.errors]
-      if (before.calls + after.calls === 0) return []
+      const failedAgain = countOf(of(againBy))
+      if (before.calls + after.calls + failedAgain === 0) return []
       return {
         ...place,
         revision,
@@ -95,10 +103,12 @@ export const handlerCallsOf = (snapshot: Snapshot, release: Release): readonly H
         after,
         succeeded: ended.after.calls - ended.after.failed,
         endedWithError: ended.after.failed,
+        failedAgain,
         retried,
         retriedWith,
         stalled,
         silentSeconds,
+        areWaitsHealthy: open.areWaitsHealthy,
         unsettled: open.unsettled,
         error,
         lastMinute: ended.lastMinute,
@@ -109,11 +119,13 @@ export const handlerCallsOf = (snapshot: Snapshot, release: Release): readonly H
   })
 }
 
-/** The time since the registration, by the clock of the server. */
-export const ageSecondsOf = (snapshot: Snapshot, { deployment }: Release): number => {
-  const now = valueOf(snapshot, facts.outcomes)?.now ?? snapshot.endedAt
-  return Math.max(Date.parse(now) - Date.parse(deployment.createdAt), 0) / 1_000
-}
+/** The time of the read, by the clock of the server. */
+export const nowOf = (snapshot: Snapshot): Instant =>
+  valueOf(snapshot, facts.outcomes)?.now ?? snapshot.endedAt
+
+/** The time since the registration. */
+export const ageSecondsOf = (snapshot: Snapshot, { deployment }: Release): number =>
+  Math.max(Date.parse(nowOf(snapshot)) - Date.parse(deployment.createdAt), 0) / 1_000
 
 /** The revision of a service in a deployment; NaN if it was not read. */
 export const revisionOf = (snapshot: Snapshot, id: string | undefined, name: string): number =>

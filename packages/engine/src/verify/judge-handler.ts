@@ -29,12 +29,15 @@ const resultOf = (
   after: Share,
   outage: HandlerOutage | undefined,
 ): VerifiedHandler['result'] => {
-  const { before, succeeded, minFailures } = calls
-  if (after.calls === 0) return 'not-called'
+  const { before, succeeded, failedAgain, minFailures } = calls
+  // Inherited calls cannot fail a release. But a handler that has only failed on them is not known to work.
+  const isUncured = succeeded === 0 && failedAgain >= minFailures
+  if (after.calls === 0) return isUncured ? 'undecided' : 'not-called'
   if (after.failed >= minFailures && hasRisen(before, after, clearChance)) return 'worse'
   if (outage?.hasLasted === true) return hasRisen(before, after, doubtfulChance) ? 'worse' : 'failing'
   const worst = atWorst(calls, calls.unsettled)
   const isDoubtful =
+    isUncured ||
     outage !== undefined ||
     hasRisen(before, worst, doubtfulChance) ||
     (succeeded === 0 && worst.failed >= minFailures)

@@ -12,7 +12,15 @@ import {
 } from '@restate-preflight/core'
 import { actionsFor, deploymentCalls, handlerOutages, toAction } from '@restate-preflight/core/host'
 import { callsThat, shortList } from '../deployments/calls-text.ts'
-import { ageSecondsOf, type HandlerCalls, handlerCallsOf, retains, revisionOf } from './handler-calls.ts'
+import {
+  ageSecondsOf,
+  type HandlerCalls,
+  handlerCallsOf,
+  nowOf,
+  retains,
+  revisionOf,
+} from './handler-calls.ts'
+import { inheritanceIn } from './inheritance.ts'
 import { judgeHandler } from './judge-handler.ts'
 import type { Release } from './release.ts'
 import { rollbackSteps } from './rollback.ts'
@@ -66,7 +74,8 @@ export const judgeRelease = (snapshot: Snapshot, release: Release, minCalls: num
     (sum, { after }, index) => sum + after.failed + (all[index]?.succeeded ?? 0),
     0,
   )
-  const seen = { ...nothingSeen, calls, handlers }
+  const inheritance = inheritanceIn(snapshot)
+  const seen = { ...nothingSeen, calls, handlers, notes: inheritance.notes }
   const [worse, failing, undecided] = [having('worse'), having('failing'), having('undecided')]
   const broken = [...worse, ...failing]
   if (broken.length > 0)
@@ -79,6 +88,7 @@ export const judgeRelease = (snapshot: Snapshot, release: Release, minCalls: num
         release,
         all.filter((_, index) => broken.some((one) => one === handlers[index])),
         worse.length > 0,
+        nowOf(snapshot),
       ).map(toAction),
     }
 
@@ -87,6 +97,7 @@ export const judgeRelease = (snapshot: Snapshot, release: Release, minCalls: num
     isSuperseded && valueOf(snapshot, facts.invocations)?.open.every(({ deployment }) => deployment !== id)
   const notes = [
     ...(isSuperseded ? ['A newer deployment gets the new calls.'] : []),
+    ...inheritance.notes,
     ...notesOn(all, handlers),
     ...retentionNotes(snapshot, release, all),
   ]
@@ -103,7 +114,7 @@ export const judgeRelease = (snapshot: Snapshot, release: Release, minCalls: num
     rule,
     because,
     notes,
-    nextSteps: again.map(toAction),
+    nextSteps: [...inheritance.steps, ...again].map(toAction),
     waitsFor: isOver === true ? null : because,
   })
   if (undecided.length > 0)
@@ -129,12 +140,13 @@ export const judgeRelease = (snapshot: Snapshot, release: Release, minCalls: num
     rule: hasBefore ? 'no-worse' : 'works',
     because: hasBefore ? `${subject} does no worse than ${earlier}` : `${subject} works`,
     notes,
-    nextSteps: release.previous.map((old) =>
-      toAction({
+    nextSteps: [
+      ...inheritance.steps,
+      ...release.previous.map((old) => ({
         text: 'Before you remove the old deployment, wait for its calls:',
         command: preflight('can-i', 'remove', 'deployment', old, '--wait', '1h'),
-      }),
-    ),
+      })),
+    ].map(toAction),
     waitsFor:
       rare.length > 0 && isOver !== true && ageSecondsOf(snapshot, release) < graceSeconds
         ? `${targetsOf(rare)} ${rare.length === 1 ? 'has' : 'have'} had few calls`

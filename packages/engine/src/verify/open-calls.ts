@@ -21,6 +21,8 @@ export interface OpenInRelease {
   readonly hanging: number
   /** For how long the calls in `stalled` have been silent at least. */
   readonly silentSeconds: number
+  /** Whether Restate shows which calls sleep or wait, and none of them is among those that hang. */
+  readonly areWaitsHealthy: boolean
   /** Right after the registration, the calls that may have an error or hang without showing it yet. */
   readonly unsettled: number
   /** The errors of the retried calls, the most frequent first. */
@@ -82,10 +84,11 @@ export const openCallsIn = (
   )
   // Calls that still wait on the previous deployment are slow too.
   const waiting = countOf(open.filter(({ deployment }) => deployment === previous))
-  // A reported wait can remain after its step has ended. A call that really waits is suspended at its inactivity timeout.
+  // A call that really waits is suspended at its inactivity timeout.
+  const { waitSeconds } = facts
   const hung = silent.filter(
-    ({ idleSeconds, isWaiting }) =>
-      idleSeconds >= Math.max(limit.seconds, facts.waitSeconds[isWaiting ? 'reported' : 'unreported']),
+    (calls) =>
+      calls.idleSeconds >= Math.max(limit.seconds, waitSeconds[waits(calls) ? 'reported' : 'unreported']),
   )
   const lateAmong = (calls: readonly StalledCalls[], minCalls: number, chance: number) =>
     durationSteps.flatMap((seconds, step) => {
@@ -105,6 +108,7 @@ export const openCallsIn = (
     stalled,
     hanging: lateAmong(hung, limit.calls, clearChance).length > 0 ? stalled : 0,
     silentSeconds,
+    areWaitsHealthy: waitSeconds.unreported < waitSeconds.reported && !hung.some(waits),
     unsettled: ageSeconds < settledSeconds ? countOf(active) : 0,
     errors: retries.toSorted((a, b) => b.count - a.count).flatMap(({ reason }) => reason ?? []),
     retriedBefore: countOf(unexpected.filter(({ deployment }) => deployment === previous)),
@@ -115,6 +119,8 @@ export const openCallsIn = (
 const settledSeconds = 4
 
 type Pinned = Pick<OpenCalls, 'deployment'>
+
+const waits = ({ isWaiting, hasWaitEnded }: StalledCalls): boolean => isWaiting && hasWaitEnded !== true
 
 const isPinned = ({ deployment }: Pinned): boolean => deployment !== null
 

@@ -57,6 +57,7 @@ export const requestFor = (
 ): DeploymentCallsRequest => {
   const neighbors = services.flatMap(({ earlier, later }) => [earlier ?? [], later ?? []].flat())
   return {
+    release: deployment,
     services: deployment.services,
     withStalled: open.some(
       ({ service, status, maxIdleSeconds }) =>

@@ -1,17 +1,19 @@
 import { type ActionText, preflight } from '@restate-preflight/core'
 import { changeCalls, restate, stepsToMove } from '@restate-preflight/core/host'
+import type { Instant } from '@restate-preflight/core/model'
 import { shortList } from '../deployments/calls-text.ts'
 import type { HandlerCalls } from './handler-calls.ts'
 import type { Release } from './release.ts'
 
 /**
  * What to do about a release with these broken handlers. `hasWorked`: whether the revision before did better. Calls keep arriving until the
- * rollback, so the commands select by conditions, and the texts name no number.
+ * rollback, so the commands select by conditions, and the texts name no number. `seenAt` is the time of the server at the last read.
  */
 export const rollbackSteps = (
   { deployment: { id }, services }: Release,
   broken: readonly HandlerCalls[],
   hasWorked: boolean,
+  seenAt: Instant,
 ): readonly ActionText[] => {
   const [first] = broken
   const isOneService = broken.every(({ service }) => service === first?.service)
@@ -45,12 +47,16 @@ export const rollbackSteps = (
         stepsToMove(`Then move the calls of ${targets} that fail on ${id} to the latest deployment`, {
           places,
           failing: true,
+          seenAt,
         }),
     ),
     ...stepsFor(hangs, id, (targets, places) =>
       stepsToMove(`Then move the calls of ${targets} that hang on ${id} to the latest deployment`, {
         places,
         statuses: ['running'],
+        withoutWaiting: broken.filter(hangs).every(({ areWaitsHealthy }) => areWaitsHealthy),
+        withEndedWaits: true,
+        seenAt,
         idleSeconds: Math.max(...broken.filter(hangs).map(({ silentSeconds }) => silentSeconds)),
       }),
     ),
@@ -60,7 +66,7 @@ export const rollbackSteps = (
       (targets, places) => [
         {
           text: `Calls of ${targets} that fail before their first step move with their next retry. Resume those that are paused:`,
-          command: changeCalls('resume', { places, failing: true, statuses: ['paused'] }),
+          command: changeCalls('resume', { places, failing: true, withError: true, statuses: ['paused'] }),
         },
       ],
     ),

@@ -157,6 +157,12 @@ describe('verify', () => {
       3,
     ],
     [
+      'some calls that hang after a step',
+      { ...quick, stalled: [{ count: 9, idleSeconds: 11, isWaiting: true, hasWaitEnded: true }] },
+      'does-worse',
+      1,
+    ],
+    [
       'some calls that report a wait, but are not suspended',
       { ...quick, stalled: [{ count: 9, idleSeconds: 66, isWaiting: true }], ageSeconds: 70 },
       'does-worse',
@@ -230,6 +236,26 @@ describe('verify', () => {
     )
     expect(waits).toEqual(['Cart/add has had few calls'])
     expect(report).toMatchObject({ exitCode: 1, run: { durationMs: 1_000 } })
+  })
+
+  it('names inherited calls that have not recovered, and needs a success of their handler', async () => {
+    const inherited = [
+      { count: 30, hasFailedAgain: true },
+      { count: 1, hasFailedAgain: false },
+    ]
+    const named = {
+      notes: [
+        '30 calls that had failed before the registration have failed on this deployment too: Cart/add.',
+        '1 call that had failed before the registration has not recovered yet: Cart/add.',
+      ],
+      nextSteps: [{ command: 'restate-preflight check' }, {}],
+    }
+    expect(await verified([released({ ...quick, inherited })])).toMatchObject({ exitCode: 0, ...named })
+    expect(await verified([released({ ended: busyView, inherited })])).toMatchObject({
+      exitCode: 3,
+      rule: 'undecided',
+      ...named,
+    })
   })
 
   it('names a handler that it has not seen', async () => {
