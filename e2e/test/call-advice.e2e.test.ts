@@ -42,6 +42,8 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     for (const id of ids) await bench.developer.admin('PATCH', `/invocations/${id}/pause`)
     await bench.until(ids, "status = 'paused'")
   }
+  /** Restate 1.7 does not pause a call that is suspended. */
+  const pauseAsleep = (id = '') => (version === defaultVersion ? pause(id) : undefined)
   const resume = (id: string) => bench.developer.admin('PATCH', `/invocations/${id}/resume`)
 
   it('resumes or kills the paused calls among many that sleep', async () => {
@@ -128,7 +130,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     const [thrown = '', retried = ''] = await bench.send('Mixed', 'step-and-fail', 2)
     await bench.until([thrown, retried], hasFailed(2))
     await useUpAttempts(thrown)
-    await pause(early)
+    await pauseAsleep(early)
     const latest = await bench.deploy(job('Mixed', fixed))
     await endpoint[Symbol.asyncDispose]()
     for (const id of [first, second]) await resume(id)
@@ -138,7 +140,8 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
       'Restate cannot reach Mixed',
       '2 calls',
     )
-    await pause(late, retried)
+    await pauseAsleep(late)
+    await pause(retried)
     await bench.follow(actions, moves, [early, late, thrown, retried])
     // Restate 1.8 keeps the time of their next attempt, which is in an hour.
     await bench.until([first, second], `status <> 'paused' AND pinned_deployment_id = '${latest}'`)
@@ -244,9 +247,10 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     await bench.until(waiting, succeeded)
     await bench.until(working, "status = 'invoked'")
     if (verb !== 'move') return
-    const paused = [...healthy.slice(0, 1), ...working.slice(0, 1)]
+    const paused = working.slice(0, 1)
     await pause(...paused)
-    await bench.follow(actions, /Then resume them there/, [...new Set([...healthy, ...paused])])
+    await pauseAsleep(healthy[0])
+    await bench.follow(actions, /Then resume them there/, [...healthy, ...paused])
     await bench.until(hanging, succeeded)
   })
 
