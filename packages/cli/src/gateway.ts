@@ -1,6 +1,7 @@
 import type { Settings } from '@restate-preflight/config'
 import { type Gateway, kubernetesAddress } from '@restate-preflight/core/host'
 import type { KubernetesApi } from '@restate-preflight/kubernetes'
+import { withoutTimeout } from './interruption.ts'
 
 /** The settings that select a cluster in Kubernetes. */
 export type KubernetesSettings = Pick<Settings, 'namespace' | 'kubeContext' | 'rpcTimeoutMs'>
@@ -12,6 +13,7 @@ export type KubernetesSettings = Pick<Settings, 'namespace' | 'kubeContext' | 'r
 export const gatewayOf = async (settings: Settings): Promise<Gateway<AbortSignal> | undefined> => {
   if (!settings.usesKubernetes) return undefined
   const { api, namespace } = await kubernetesOf(settings)
+  await withoutTimeout(() => api.promptForLogin())
   const { openGateway } = await import('@restate-preflight/kubernetes')
   return openGateway(api, namespace, settings.rpcTimeoutMs)
 }

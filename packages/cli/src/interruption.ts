@@ -20,7 +20,14 @@ export const interruptible = (timeoutMs?: number): Interruption => {
   const onTerminate = () => abort('SIGTERM')
   process.on('SIGINT', onInterrupt)
   process.on('SIGTERM', onTerminate)
-  const timer = timeoutMs === undefined ? undefined : setTimeout(() => abort('deadline'), timeoutMs)
+  let timer: NodeJS.Timeout | undefined
+  const endsAtMs = runTimeMs() + (timeoutMs ?? Infinity)
+  const watchTime = (): void => {
+    const leftMs = endsAtMs - runTimeMs()
+    if (leftMs <= 0) abort('deadline')
+    else timer = setTimeout(watchTime, leftMs)
+  }
+  if (timeoutMs !== undefined) timer = setTimeout(watchTime, timeoutMs)
   return {
     signal: controller.signal,
     [Symbol.dispose]: () => {
@@ -30,3 +37,17 @@ export const interruptible = (timeoutMs?: number): Interruption => {
     },
   }
 }
+
+/** Waits for the user. That time does not count against the timeout of the run. */
+export const withoutTimeout = async (task: () => Promise<void>): Promise<void> => {
+  if (pause.tasks++ === 0) pause.sinceMs = performance.now()
+  try {
+    await task()
+  } finally {
+    if (--pause.tasks === 0) pause.totalMs += performance.now() - pause.sinceMs
+  }
+}
+
+const pause = { tasks: 0, sinceMs: 0, totalMs: 0 }
+
+const runTimeMs = (): number => (pause.tasks > 0 ? pause.sinceMs : performance.now()) - pause.totalMs

@@ -6,6 +6,7 @@ import { PreflightError } from '@restate-preflight/core'
 import { ApiError } from './api-error.ts'
 import { type ApiRequest, methods, pathOf } from './api-request.ts'
 import { type Credentials, type Environment, loadCredentials } from './kubeconfig.ts'
+import { distrustLogin, hasTerminal, logIn, type LoginProgram } from './login.ts'
 
 /** The API of one Kubernetes cluster. It keeps no connection open. */
 export interface KubernetesApi extends Credentials {
@@ -14,6 +15,10 @@ export interface KubernetesApi extends Credentials {
    * @throws PreflightError RP2501 or RP2502, or an {@link ApiError} with RP2502, RP2503 or RP2504.
    */
   request<T>(request: ApiRequest): Promise<T>
+  /** In a terminal, waits until the user has answered the login program, so that no request times out. Requests report a failure. */
+  promptForLogin(): Promise<void>
+  /** How long a request may take, in milliseconds. */
+  readonly timeoutMs: number
 }
 
 /** Which Kubernetes cluster to use. */
@@ -27,17 +32,24 @@ export interface KubernetesOptions {
 }
 
 /**
- * Loads the credentials, but does not connect yet. The client provides TLS, proxies and logins. Its generated classes for each resource
+ * Loads the credentials, but does not connect yet. The client provides TLS and proxies. Its generated classes for each resource
  * are not used: they are several times as large as the rest of this program.
  * @throws PreflightError RP1060, RP1061 or RP1062.
  */
 export const openKubernetes = (options: KubernetesOptions = {}): KubernetesApi => {
   const { context, timeoutMs = 13_000, env = process.env } = options
   const credentials = loadCredentials(context, env)
-  return {
+  const { loginProgram } = credentials
+  const api: KubernetesApi = {
     ...credentials,
-    request: async <T>(request: ApiRequest) => (await send(credentials, request, timeoutMs)) as T,
+    timeoutMs,
+    request: async <T>(request: ApiRequest) => (await send(api, request)) as T,
+    promptForLogin: async () => {
+      if (loginProgram !== undefined && hasTerminal())
+        await logIn(loginProgram, timeoutMs).catch(() => undefined)
+    },
   }
+  return api
 }
 
 /**
@@ -45,21 +57,32 @@ export const openKubernetes = (options: KubernetesOptions = {}): KubernetesApi =
  * @throws PreflightError RP2502.
  */
 export const connectionTo = async (
-  { config }: Credentials,
+  { config, loginProgram, timeoutMs }: KubernetesApi,
   signal: AbortSignal,
 ): Promise<{ readonly server: string; readonly options: RequestOptions }> => {
   const options: RequestOptions = {}
-  await Promise.race([config.applyToHTTPSOptions(options), rejectOnAbort(signal)]).catch((cause: unknown) => {
-    const reason = reasonOf(cause) || 'the login program of the kubeconfig failed without a message'
-    throw new PreflightError('RP2502', `Cannot log in to Kubernetes: ${reason}.`, { cause })
+  const apply = async (): Promise<void> => {
+    if (loginProgram !== undefined) Object.assign(options, await optionsFrom(loginProgram, timeoutMs))
+    await config.applyToHTTPSOptions(options)
+  }
+  await Promise.race([apply(), rejectOnAbort(signal)]).catch((cause: unknown) => {
+    throw new PreflightError('RP2502', `Cannot log in to Kubernetes: ${reasonOf(cause)}.`, { cause })
   })
   return { server: config.getCurrentCluster()?.server.replace(/\/$/, '') ?? '', options }
 }
 
-const send = async (credentials: Credentials, request: ApiRequest, timeoutMs: number): Promise<unknown> => {
-  const deadline = AbortSignal.timeout(timeoutMs)
-  const signal = AbortSignal.any([deadline, ...(request.signal === undefined ? [] : [request.signal])])
-  const { server, options: login } = await connectionTo(credentials, signal)
+const optionsFrom = async (program: LoginProgram, timeoutMs: number): Promise<RequestOptions> => {
+  const { token, clientCertificateData: cert, clientKeyData: key } = await logIn(program, timeoutMs)
+  return { cert, key, headers: token === undefined ? {} : { Authorization: `Bearer ${token}` } }
+}
+
+const send = async (api: KubernetesApi, request: ApiRequest): Promise<unknown> => {
+  const outer = request.signal === undefined ? [] : [request.signal]
+  // A login program has its own timeout.
+  const ofLogin = api.loginProgram === undefined ? [AbortSignal.timeout(api.timeoutMs)] : []
+  const { server, options: login } = await connectionTo(api, AbortSignal.any([...ofLogin, ...outer]))
+  const deadline = AbortSignal.timeout(api.timeoutMs)
+  const signal = AbortSignal.any([deadline, ...outer])
   const options: RequestOptions = {
     ...login,
     method: methods[request.verb],
@@ -80,6 +103,7 @@ const send = async (credentials: Credentials, request: ApiRequest, timeoutMs: nu
     const { statusCode = 0 } = response
     const body = await text(response)
     for (const warning of response.headersDistinct['warning'] ?? []) request.onWarning?.(warning)
+    if (statusCode === 401 && api.loginProgram !== undefined) distrustLogin(api.loginProgram)
     if (statusCode >= 300) throw new ApiError(request, statusCode, body)
     return JSON.parse(body)
   } catch (cause) {

@@ -39,7 +39,7 @@ describe('loadCredentials', () => {
   it('finds a login program next to the file', () => {
     const users = [{ name: 'user', user: { exec: { command: './get-token' } } }]
     const env = { KUBECONFIG: [first, file('users', JSON.stringify({ users }))].join(delimiter) }
-    expect(loadCredentials(undefined, env).config.getCurrentUser()?.exec).toEqual({
+    expect(loadCredentials(undefined, env).loginProgram).toEqual({
       command: join(folder, 'get-token'),
     })
   })

@@ -3,12 +3,15 @@ import { homedir } from 'node:os'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js'
 import { PreflightError } from '@restate-preflight/core'
+import type { LoginProgram } from './login.ts'
 
 /** Where the API of Kubernetes is, and how to log in. */
 export interface Credentials {
   readonly config: KubeConfig
   /** The context of the kubeconfig; null for the service account of the pod in which this process runs. */
   readonly context: string | null
+  /** The login program of the user, which `config` then lacks. */
+  readonly loginProgram?: LoginProgram | undefined
 }
 
 /** The variables of the environment. */
@@ -72,7 +75,17 @@ const inContext = (config: KubeConfig, wanted: string | undefined): Credentials 
     throw new PreflightError('RP1062', `The kubeconfig has no ${missing}. Its contexts: ${known}.`)
   }
   config.setCurrentContext(context)
-  if (!/^https?:$/.test(URL.parse(config.getCurrentCluster()?.server ?? '')?.protocol ?? ''))
+  const cluster = config.getCurrentCluster()
+  const protocol = URL.parse(cluster?.server ?? '')?.protocol ?? ''
+  if (cluster === null || !/^https?:$/.test(protocol))
     throw new PreflightError('RP1061', `The context "${context}" of the kubeconfig has no valid server.`)
-  return { config, context }
+  if (protocol === 'http:' && !cluster.skipTLSVerify) {
+    // For `kubectl proxy`. The client refuses HTTP without this setting. As in kubectl, no credentials are sent.
+    config.clusters = [{ ...cluster, skipTLSVerify: true }]
+    config.users = []
+  }
+  const user = config.getCurrentUser()
+  if (user?.exec == null) return { config, context }
+  config.users = [{ ...user, exec: undefined }]
+  return { config, context, loginProgram: user.exec as LoginProgram }
 }
