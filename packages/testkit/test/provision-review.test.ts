@@ -109,6 +109,37 @@ describe('the review before provisioning', () => {
     expect(statuses(asking(advertising, 3, 'http://n2.internal:5122'))).toEqual(allWell)
   })
 
+  it.each([
+    ['restate-cluster', 3, true],
+    ['restate-cluster.shop.svc.cluster.local', 3, true],
+    ['restate-cluster.other', 3, false],
+    ['other-cluster', 3, false],
+    ['restate-cluster', 4, false],
+  ])(
+    'in Kubernetes, with the metadata address %s and %i pods, gives the command: %s',
+    (host, count, isReady) => {
+      const state = {
+        node: null,
+        status: 'Running',
+        message: null,
+        restarts: 0,
+        lastExit: null,
+        kubeNode: null,
+        zone: null,
+      }
+      const pods = Array.from({ length: count }, (_, index) => ({ ...state, name: `restate-${index}` }))
+      const nodes = [1, 2, 3].reduce((all, id) => {
+        const advertisedAddresses = [`http://restate-${id - 1}.restate-cluster:5122/`]
+        return asking(changing(all, id, { advertisedAddresses }), id, `http://${host}:5122`)
+      }, unprovisionedBuilder())
+      const { nextSteps } = reviewProvisioning({
+        ...nodes.set(facts.pods, { pods, error: null }).build(),
+        kubernetes: { context: 'own', namespace: 'shop', statefulSet: 'restate' },
+      })
+      expect(nextSteps.map(actionText).join().includes('restatectl provision')).toBe(isReady)
+    },
+  )
+
   it('reports what it could not read as unknown, not as a problem', () => {
     const { lines, plan } = reviewProvisioning(unprovisionedBuilder().build())
     expect(lines.filter(({ status }) => status === 'unknown').map(({ topic }) => topic)).toEqual([

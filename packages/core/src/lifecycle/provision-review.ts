@@ -4,8 +4,8 @@ import type { ErrorRecord } from '../error/index.ts'
 import { facts } from '../facts.ts'
 import { compareText } from '../finding.ts'
 import { hasExternalMetadataStore } from '../metadata-store.ts'
-import { plainAddress } from '../model/index.ts'
-import { factOf, type Snapshot, valuesOf } from '../snapshot.ts'
+import { plainAddress, type PodView } from '../model/index.ts'
+import { factOf, type Snapshot, valueOf, valuesOf } from '../snapshot.ts'
 import { planProvision, provisionCommand, type ProvisionPlan } from './provision-plan.ts'
 import type { AnsweringNode, ReviewLine, ReviewTopic } from './review-line.ts'
 
@@ -146,6 +146,25 @@ const askedPeers = (snapshot: Snapshot): AskedPeers => {
   return Map.groupBy(errors, ({ address }) => address)
 }
 
+/**
+ * Whether an address is the headless service of these nodes, as in Restate's Helm chart and operator. Its pods have the DNS names
+ * POD.SERVICE. It only leads to these nodes if each pod of their StatefulSet is one of them.
+ */
+const isServiceOfNodes = (peer: string, snapshot: Snapshot, nodes: readonly AnsweringNode[]): boolean => {
+  const pods = valueOf(snapshot, facts.pods)?.pods ?? []
+  const labelsOf = (address: string) => /^\w+:\/\/([^:/]+)/.exec(address)?.[1]?.split('.') ?? []
+  const [service, namespace = snapshot.kubernetes?.namespace] = labelsOf(peer)
+  const hosts = nodes.flatMap(({ address, ident }) => [address, ...ident.advertisedAddresses]).map(labelsOf)
+  const members = pods.filter(({ name }) => hosts.some(([pod, own]) => pod === name && own === service))
+  const statefulSetOf = ({ name }: PodView) => name.replace(/-\d+$/, '')
+  const statefulSets = new Set(members.map(statefulSetOf))
+  return (
+    namespace === snapshot.kubernetes?.namespace &&
+    members.length > 0 &&
+    pods.every((pod) => members.includes(pod) || !statefulSets.has(statefulSetOf(pod)))
+  )
+}
+
 const metadataAddressesLine = (
   snapshot: Snapshot,
   nodes: readonly AnsweringNode[],
@@ -159,7 +178,7 @@ const metadataAddressesLine = (
   )
   const strays = nodes.flatMap(({ address }) =>
     [...new Set((asked.get(address) ?? []).map(({ peer }) => peer))]
-      .filter((peer) => !known.has(peer))
+      .filter((peer) => !known.has(peer) && !isServiceOfNodes(peer, snapshot, nodes))
       .map((peer) => ({ address, peer })),
   )
   if (strays.length > 0) {
