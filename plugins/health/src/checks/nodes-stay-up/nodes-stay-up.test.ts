@@ -1,5 +1,6 @@
 import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
 import { describe, it } from 'vitest'
+import { withPods } from '../../../test/pods.ts'
 import { recordedCluster } from '../../../test/recorded.ts'
 import { nodesStayUp } from './nodes-stay-up.ts'
 
@@ -11,12 +12,26 @@ testCheck({ describe, it }, nodesStayUp, {
     { name: 'nodes without restarts', snapshot: recordedCluster({}) },
     { name: 'a few restarts and outages', snapshot: withNode(4, 4) },
     {
+      name: 'pods that rollouts have replaced',
+      snapshot: withPods(withNode(9, 9), [{}, { restarts: 1 }, {}]),
+    },
+    {
       name: 'more restarts, if they are normal',
       snapshot: withNode(9, 9),
       options: { maxRestarts: 9, maxOutages: 9 },
     },
   ],
   finds: [
+    {
+      name: 'only the restarts within a pod',
+      snapshot: withPods(withNode(9, 9), [{}, { restarts: 6 }, {}]),
+      findings: [{ message: 'restarts', targets: ['N2'], magnitude: 6 }],
+    },
+    {
+      name: 'outages that no new pod explains',
+      snapshot: withPods(withNode(2, 7), [{}, {}, {}]),
+      findings: [{ message: 'outages', targets: ['N2'], magnitude: 5 }],
+    },
     {
       name: 'a node that keeps restarting',
       snapshot: withNode(5, 9),

@@ -1,4 +1,4 @@
-import { defineCheck, facts, preflight } from '@restate-preflight/core'
+import { clusterSubject, defineCheck, facts, preflight } from '@restate-preflight/core'
 import { recordedIn } from '../../recorded.ts'
 
 /** Finds nodes that work again whenever they are checked. */
@@ -7,8 +7,8 @@ export const nodesStayUp = defineCheck({
   should: 'no node keeps restarting or becoming unreachable',
   tags: ['nodes', 'history'],
   per: 'node',
-  facts: { history: facts.history },
-  absence: { handled: ['history'] },
+  facts: { history: facts.history, pods: facts.pods },
+  absence: { handled: ['history'], spared: ['pods'] },
   settleMs: 0,
   required: false,
   options: {
@@ -54,9 +54,15 @@ export const nodesStayUp = defineCheck({
     },
   },
   run(context) {
-    const { target, options, look, nameOf, report } = context
+    const { target, options, look, available, nameOf, report } = context
     const node = target.id
-    const { restarts = 0, outages = 0 } = recordedIn(look('history'), context).nodes[node] ?? {}
+    const recorded = recordedIn(look('history'), context).nodes[node] ?? { restarts: 0, outages: 0 }
+    const pod = available('pods')
+      .get(clusterSubject)
+      ?.pods.find((one) => one.node === node)
+    // After a crash, Kubernetes restarts the container in the same pod. A rollout, a drain or a user replaces the pod.
+    const restarts = Math.min(recorded.restarts, pod?.restarts ?? Infinity)
+    const outages = recorded.outages - (recorded.restarts - restarts)
     // A node that restarts is unreachable in the meantime.
     if (restarts > options.maxRestarts)
       report('restarts', { node, counts: `${restarts} on ${nameOf(node)}` }, { magnitude: restarts })
