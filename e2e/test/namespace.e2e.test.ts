@@ -1,9 +1,11 @@
+import { once } from 'node:events'
 import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { execa } from 'execa'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
 import { repository } from '../src/action-runner.ts'
 import { noKubernetes, startKubernetes, type Kubernetes } from '../src/kubernetes.ts'
@@ -170,6 +172,46 @@ describe.skipIf(noKubernetes !== undefined)('--namespace', () => {
       'The cluster stops if the zone north fails',
     ])
     expect(stepsText(findings[0]?.actions ?? [])).toContain('kubectl get pods -o wide -n shop --context test')
+  })
+
+  it('names that machine in the headline', async () => {
+    const { stdout } = await preflight(['check', 'health/pods-spread', ...shop()], { env })
+    expect(stdout.replaceAll(/\s+/g, ' ')).toContain(
+      'one pod, but stops if the Kubernetes node rack-1 fails.',
+    )
+    expect(stdout).not.toContain('any one')
+  })
+
+  it('reads the pods through kubectl proxy', async () => {
+    const proxy = execa('kubectl', ['proxy', '--port=0'], { env, reject: false })
+    onTestFinished(async () => void (await Promise.all([proxy.kill(), proxy])))
+    const [line] = (await once(proxy.stdout, 'data')) as [Buffer]
+    await kubernetes.run(`set -e; export KUBECONFIG=kubeconfig
+      kubectl config set-cluster proxy --server http://${/\S+:\d+/.exec(String(line))?.[0]}
+      kubectl config set-context proxy --cluster proxy`)
+    const { errors } = await report('status', '-n', 'restate', '--kube-context', 'proxy')
+    expect(errors).toMatchObject([
+      { code: 'RP2505' },
+      { message: 'the pod restate-1 is not running (Pending)' },
+    ])
+  })
+
+  it('lets a login program prompt for longer than the timeout', async () => {
+    const credential = '{"status": {"token": "%s"}}'
+    await writeFile(
+      join(folder, 'login'),
+      `printf 'Token: ' >&2; read token; sleep 6; printf '${credential}' $token`,
+    )
+    await kubernetes.run(`set -e; export KUBECONFIG=kubeconfig
+      kubectl config set-credentials asked --exec-command sh --exec-arg $PWD/login --exec-api-version client.authentication.k8s.io/v1beta1
+      kubectl config set-context asked --cluster test --user asked`)
+    const command = `${binary()} status -n default --kube-context asked --timeout 5s`
+    const terminal = execa('script', ['-qec', command, '/dev/null'], { env, reject: false, timeout: 120_000 })
+    terminal.stdout.on(
+      'data',
+      (piece: Buffer) => piece.includes('Token: ') && terminal.stdin.write('secret\n'),
+    )
+    expect((await terminal).stdout).toContain('RP2508')
   })
 
   it('reports neither after the scheduler has followed the advice', async () => {

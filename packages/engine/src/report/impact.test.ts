@@ -178,3 +178,20 @@ it('names a broken link, and the ingresses that work', () => {
     stoppedPartitions: 0,
   })
 })
+
+it.each([
+  [['w1', 'w2', 'w1'], 'Survives the loss of one pod, but stops if the Kubernetes node w1 fails.'],
+  [['w1', 'w2', 'w3'], 'Survives the loss of any one node.'],
+  [['w1', null, null], 'Survives the loss of any one node.'],
+])('counts the machines %j', (machines, sentence) => {
+  const state = { status: 'Running', message: null, restarts: 0, lastExit: null, zone: null }
+  const pods = machines.map((kubeNode, index) => ({
+    ...state,
+    name: `restate-${index}`,
+    node: `N${index + 1}`,
+    kubeNode,
+  }))
+  expect(impactOf(clusterBuilder().set(facts.pods, { pods, error: null })).effect).toBe(
+    `All 4 partitions answer through 3 ingresses. ${sentence}`,
+  )
+})

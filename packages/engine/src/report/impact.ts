@@ -1,5 +1,22 @@
-import { compareText, facts, list, nodeNames, type Snapshot, valuesOf } from '@restate-preflight/core'
-import { isWithoutNodes, loopingNodes, partitionsOut, type Tolerance } from '@restate-preflight/core/host'
+import {
+  compareText,
+  componentsOf,
+  facts,
+  list,
+  nodeNames,
+  type Snapshot,
+  valuesOf,
+  without,
+  working,
+} from '@restate-preflight/core'
+import {
+  isWithoutNodes,
+  loopingNodes,
+  partitionsOut,
+  partsOf,
+  podsIn,
+  type Tolerance,
+} from '@restate-preflight/core/host'
 import { firstHandlersWording } from './outages/services.ts'
 import { allOf } from './outages/stalled.ts'
 import type { OutageReport } from './outages/outage-report.ts'
@@ -30,7 +47,9 @@ export const impactOf = (
   }
   return {
     problem: null,
-    effect: isWithoutNodes(snapshot) ? (examined.services.summary ?? '') : working(cluster, examined),
+    effect: isWithoutNodes(snapshot)
+      ? (examined.services.summary ?? '')
+      : workingText(observations, cluster, examined),
     stoppedPartitions,
     nodes: cluster.metadata?.missing ?? [],
   }
@@ -46,11 +65,17 @@ const loopIn = (snapshot: Snapshot): string | undefined => {
     : `${list(names)} ${names.length === 1 ? 'restarts' : 'restart'} in a loop`
 }
 
-const working = ({ partitions, tolerance, nodes }: Cluster, { calls, services }: Examinations): string =>
+const workingText = (
+  observations: Observations,
+  { partitions, tolerance, nodes }: Cluster,
+  { calls, services }: Examinations,
+): string =>
   [
     calls.summary ?? leadersText(partitions),
     ...(services.summary === undefined ? [] : [services.summary]),
-    ...(tolerance === null || nodes.length === 1 ? [] : [nextFailure(tolerance)]),
+    ...(tolerance === null || nodes.length === 1
+      ? []
+      : [nextFailure(tolerance, fatalMachines(observations))]),
   ].join(' ')
 
 /** Without probes, it is known at most that the partitions have leaders. */
@@ -60,13 +85,37 @@ const leadersText = (partitions: Cluster['partitions']): string =>
     : `${capitalized(allOf(partitions.count))} ${partitions.count === 1 ? 'has' : 'have'} a leader.`
 
 /** What the next failure means for callers. */
-const nextFailure = ({ survives, subsystems }: Tolerance): string => {
+const nextFailure = ({ survives, subsystems }: Tolerance, machines: readonly string[]): string => {
   if (survives === 0) {
     const weakest = subsystems.filter((each) => each.survives === 0).map(({ subsystem }) => subsystem)
     const what = weakest.includes('metadata') ? 'the metadata store' : 'a part of the cluster'
     return `The next failure can stop ${what}.`
   }
+  if (machines.length > 0) {
+    const machine =
+      machines.length === 1
+        ? `the Kubernetes node ${machines[0]}`
+        : `one of ${machines.length} Kubernetes nodes`
+    return `Survives the loss of one pod, but stops if ${machine} fails.`
+  }
   return survives === 1 ? 'Survives the loss of any one node.' : `Survives the loss of any ${survives} nodes.`
+}
+
+/** The Kubernetes nodes that run so many pods that calls stop without them. */
+const fatalMachines = ({ snapshot, lifecycle }: Observations): readonly string[] => {
+  const shared = [...Map.groupBy(podsIn(snapshot), ({ kubeNode }) => kubeNode)].filter(
+    ([, pods]) => pods.length > 1,
+  )
+  if (shared.length === 0) return []
+  const parts = partsOf(snapshot, lifecycle)
+  if ('unread' in parts) return []
+  // Without an admin node, calls continue as long as the leaders stay.
+  const needed = working(componentsOf(parts)).filter(({ subsystem }) => subsystem !== 'admin')
+  const ids = new Map(snapshot.nodes.map(({ key, id }) => [key, id]))
+  return shared.flatMap(([machine, pods]) => {
+    const stopped = new Set(pods.flatMap(({ node }) => ids.get(node ?? '') ?? []))
+    return machine !== null && without(needed, stopped).answer === 'no' ? machine : []
+  })
 }
 
 const capitalized = (text: string): string => text.slice(0, 1).toUpperCase() + text.slice(1)
