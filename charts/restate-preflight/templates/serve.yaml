@@ -69,7 +69,7 @@ metadata:
   {{- include "preflight.metadata" $component | nindent 2 }}
 spec:
   replicas: {{ $serve.replicas }}
-  # Only one process may have the file of the history, and all workers of a database need the same configuration.
+  # Only one process may have the file of the history, and workers of earlier releases need the same configuration.
   strategy:
     type: Recreate
   selector:
