@@ -171,8 +171,11 @@ describe.skipIf((noKubernetes ?? noHelm) !== undefined)('the pods of the chart',
     })
 
     it('may change nothing but the annotation, the certificate and the path', async () => {
+      // Without --raw, kubectl would also change an annotation.
+      const url =
+        '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/restate-preflight.shop'
       const webhook = (path: string, value: unknown) =>
-        `get validatingwebhookconfiguration restate-preflight.shop -o json | kubectl patch --local -f - -o json --type json -p '${JSON.stringify([{ op: 'add', path: `/webhooks/0/${path}`, value }])}' | kubectl replace -f -`
+        `get validatingwebhookconfiguration restate-preflight.shop -o json | kubectl patch --local -f - -o json --type json -p '${JSON.stringify([{ op: 'add', path: `/webhooks/0/${path}`, value }])}' | kubectl replace -f - --raw '${url}?dryRun=All'`
       const requests = {
         'annotate pod restate-0 restate-preflight/retry-at=now': true,
         [webhook('clientConfig/caBundle', 'YQ==')]: true,
