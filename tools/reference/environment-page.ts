@@ -22,6 +22,7 @@ const others: { readonly [name: string]: string } = {
   RESTATE_PREFLIGHT_TOKEN: 'token that requests to [`serve`](../how-to/serve.md) need',
   RESTATE_PREFLIGHT_HELM_RELEASE:
     'set by the Helm chart, so that denials of [the guard](guard.md) name chart values instead of flags',
+  HOSTNAME: 'name of the pod, for `guard --manage-webhook`; set by Kubernetes',
   RESTATE_AUTH_TOKEN:
     'bearer token for the Admin API; see [where tokens go](../how-to/check-your-services.md#set-the-url-and-the-token)',
   RESTATE_HOST: "host of the Admin API for commands about deployments, as for Restate's CLI",
