@@ -50,6 +50,12 @@ export const openDashboard = async (stage: Stage): Promise<void> => {
   for (const pod of ['restate-0', 'restate-1', 'restate-2']) assert.ok(report.includes(pod), report)
 }
 
+/** Fails if `serve` rejects this token. */
+export const openDashboardWith = async (stage: Stage, token: string): Promise<void> => {
+  await using _dashboard = await forwardDashboard(stage)
+  await read(`${dashboardUrl}/api/clusters`, token)
+}
+
 /** The new configuration replaces the pod of `serve`, which must still have the runs of the old one. */
 export const configure = async (stage: Stage): Promise<void> => {
   const run = await lastRun(stage)
@@ -136,7 +142,8 @@ const lastRun = async (stage: Stage): Promise<string> => {
   return id ?? ''
 }
 
-const tokenOf = async (stage: Stage): Promise<string> => {
+/** The token in the Secret. */
+export const tokenOf = async (stage: Stage): Promise<string> => {
   const [print = ''] = (await blocks('Open the dashboard'))[0].split('\n')
   return (await stage.shell(print)).stdout
 }

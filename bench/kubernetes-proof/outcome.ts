@@ -61,4 +61,4 @@ export const summaryOf = (outcome: Outcome): string => {
   ].join('\n')
 }
 
-const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`
+export const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`

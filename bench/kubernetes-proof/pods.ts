@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline'
 import { execa } from 'execa'
-import { namespace, podNames, type Stage, until } from './stage.ts'
+import { namespace, podLabel, podNames, type Stage, until } from './stage.ts'
 
 export interface Pod {
   readonly name: string
@@ -28,7 +28,7 @@ export const watchPods = async ({ kubernetes }: Stage, onChange: (pod: Pod) => v
   const pods = new Map<string, Pod>()
   const output = `jsonpath=${fields.join(',')}{"\\n"}`
   const watching = execa({ env: kubernetes.env, buffer: false, reject: false, stderr: 'inherit' })`
-    kubectl get pods -n ${namespace} -l app=restate --watch --output-watch-events -o ${output}`
+    kubectl get pods -n ${namespace} -l ${podLabel} --watch --output-watch-events -o ${output}`
   createInterface(watching.stdout).on('line', (line) => {
     const [type, name = '', uid = '', deletedAt, startedAt, ready] = line.split(',')
     const isTerminating = type === 'DELETED' || deletedAt !== ''

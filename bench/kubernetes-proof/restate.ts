@@ -3,16 +3,21 @@ import type { ServerVersion } from '@restate-preflight/local-cluster'
 import { hostAddress, installRestate } from '@restate-preflight/local-cluster/kubernetes'
 import { type CounterService, registerService } from '../truth-proof/counter-service.ts'
 import { preStopPort } from './observer.ts'
-import { hostOf, namespace, partitions, type Stage } from './stage.ts'
+import { hostOf, namespace, partitions, podLabel, type Stage } from './stage.ts'
 
 /** Starts an empty cluster whose pods wait for the observer, and registers the service. */
 export const startRestate = async (
   stage: Stage,
   version: ServerVersion,
   service: CounterService,
+  replicas = 3,
 ): Promise<void> => {
-  await installRestate(stage.kubernetes, { namespace, partitions, version, preStopPort })
-  await untilSettled(stage)
+  await installRestate(stage.kubernetes, { namespace, partitions, version, replicas, preStopPort })
+  if (replicas > 1) await untilSettled(stage)
+  await register(service)
+}
+
+export const register = async (service: CounterService): Promise<void> => {
   await registerService(`http://${hostOf('restate-0')}:9070`, {
     uri: service.uri.replace('127.0.0.1', hostAddress),
   })
@@ -20,7 +25,7 @@ export const startRestate = async (
 
 /** Each step starts with a cluster that could lose a node. */
 export const untilSettled = async (stage: Stage): Promise<void> => {
-  await stage.kubectl('wait', 'pods', '-l', 'app=restate', '--for=condition=Ready', '--timeout=5m')
+  await stage.kubectl('wait', 'pods', '-l', podLabel, '--for=condition=Ready', '--timeout=5m')
   const { exitCode, all } = await stage.preflight('can-i', 'stop', 'restate-0', '--wait=5m')
   assert.equal(exitCode, 0, all)
   // Otherwise, the guard could deny a pod only because of an approval from the step before.

@@ -7,6 +7,8 @@ import { execa, type ResultPromise } from 'execa'
 export const root = join(import.meta.dirname, '../..')
 export const namespace = 'restate'
 export const podNames = ['restate-0', 'restate-1', 'restate-2'] as const
+/** Selects the pods of Restate, whose own labels differ between its chart and its operator. */
+export const podLabel = 'statefulset.kubernetes.io/pod-name'
 export const partitions = 8
 
 /** The Kubernetes of the proof, as a user with a checkout and the installed command sees it. */
@@ -49,6 +51,13 @@ export const stageOn = async (kubernetes: Kubernetes): Promise<Stage> => {
   }
 }
 
+export const announce = (title: string): void =>
+  console.log(`[${process.uptime().toFixed(0).padStart(4)} s] ${title}`)
+
+/** The last lines of each replica, or why there are none. */
+export const guardLog = (stage: Stage): Promise<string> =>
+  stage.kubectl('logs', '-l', 'app.kubernetes.io/component=guard', '--prefix', '--tail=10').catch(String)
+
 /** The name at which this process reaches a pod of Restate. */
 export const hostOf = (pod: string): string => `${pod}.restate-cluster.${namespace}.svc.cluster.local`
 
@@ -62,10 +71,14 @@ export const blocksOf = async (page: string, heading: string): Promise<readonly 
 }
 
 /** Waits until a condition holds, for at most five minutes. */
-export const until = async (what: string, holds: () => boolean | Promise<boolean>): Promise<void> => {
+export const until = async (
+  what: string,
+  holds: () => boolean | Promise<boolean>,
+  everyMs = 250,
+): Promise<void> => {
   const deadlineMs = performance.now() + 300_000
   while (!(await holds())) {
     if (performance.now() > deadlineMs) throw new Error(`Timed out waiting until ${what}`)
-    await delay(250)
+    await delay(everyMs)
   }
 }

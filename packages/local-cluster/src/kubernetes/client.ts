@@ -5,14 +5,16 @@ import { join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
-import { containerdSocket, nodeName } from './components.ts'
+import { readStopRequests, type StopRequest } from './audit.ts'
 import { type Image, importImage } from './images.ts'
 import { hostAddress } from './namespaces.ts'
+import { ctrOf, firstWorker } from './worker.ts'
 
 /** Works with the Kubernetes that `startKubernetes` has started. */
 export interface KubernetesClient {
   /** Contains the log of each component. */
   readonly folder: string
+  /** The first machine. Images, volumes and signals only concern this one. */
   readonly nodeName: string
   /** The environment in which kubectl, helm and restate-preflight use this cluster. */
   readonly env: Readonly<Record<string, string>>
@@ -29,6 +31,8 @@ export interface KubernetesClient {
   expose(port: number): Promise<void>
   /** Sends a signal to the containers of the pods that the arguments of `kubectl get pods` select. Kubernetes is not asked. */
   signal(signal: 'SIGSTOP' | 'SIGCONT' | 'SIGKILL', ...selection: readonly string[]): Promise<void>
+  /** All deletions and evictions of pods that the API server has answered, from its audit log. */
+  stopRequests(): Promise<readonly StopRequest[]>
 }
 
 const waitMs = 180_000
@@ -36,6 +40,7 @@ const waitMs = 180_000
 /** The client of the cluster whose settings are in this folder. */
 export const clientOf = (folder: string): KubernetesClient => {
   const env = { KUBECONFIG: join(folder, 'kubeconfig'), KUBECACHEDIR: join(folder, 'cache') }
+  const worker = firstWorker(folder)
   const run = execa({ env, timeout: 2 * waitMs })
   const kubectl = async (...args: readonly string[]) => (await run`kubectl ${args}`).stdout
   const apply = async (items: readonly object[]) => {
@@ -43,19 +48,20 @@ export const clientOf = (folder: string): KubernetesClient => {
   }
   return {
     folder,
-    nodeName,
+    nodeName: worker.name,
     env,
     kubectl,
     kubectlUntilItWorks: (...args) => retried(() => kubectl(...args)),
     apply,
-    addImage: (image) => importImage(image, folder),
+    addImage: (image) => importImage(image, worker),
     addVolume: async (name) => {
       const path = join(folder, 'volumes', name)
       await mkdir(path, { recursive: true })
       await chmod(path, 0o755)
-      await apply([volume(name, path)])
+      await apply([volume(name, path, worker.name)])
     },
     expose,
+    stopRequests: () => readStopRequests(join(folder, 'audit.log')),
     signal: async (signal, ...selection) => {
       const ids = await kubectl(
         'get',
@@ -64,18 +70,17 @@ export const clientOf = (folder: string): KubernetesClient => {
         '-o',
         'jsonpath={..containerStatuses[*].containerID}',
       )
-      const ctr = ['--address', containerdSocket, '--namespace', 'k8s.io']
       await Promise.all(
         ids
           .split(' ')
-          .map((id) => run`ctr ${ctr} tasks kill -s ${signal} ${id.replace('containerd://', '')}`),
+          .map((id) => run`${ctrOf(worker)} tasks kill -s ${signal} ${id.replace('containerd://', '')}`),
       )
     },
   }
 }
 
 /** Unlike `hostPath`, a local volume gets the `fsGroup` of its pod. */
-const volume = (name: string, path: string): object => ({
+const volume = (name: string, path: string, nodeName: string): object => ({
   apiVersion: 'v1',
   kind: 'PersistentVolume',
   metadata: { name },
@@ -101,7 +106,8 @@ const expose = async (port: number): Promise<void> => {
   await once(relay.listen(port, hostAddress).unref(), 'listening')
 }
 
-const retried = async <T>(attempt: () => Promise<T>): Promise<T> => {
+/** Repeats an attempt until it succeeds, for at most three minutes. */
+export const retried = async <T>(attempt: () => Promise<T>): Promise<T> => {
   const deadlineMs = Date.now() + waitMs
   for (;;) {
     try {

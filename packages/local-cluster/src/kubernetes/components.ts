@@ -2,14 +2,12 @@ import { generateKeyPairSync } from 'node:crypto'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createAuthority } from '../certificates.ts'
-import { cniFolder, hostAddress } from './namespaces.ts'
+import { auditPolicy } from './audit.ts'
+import { hostAddress } from './namespaces.ts'
 
 /** A program with its arguments. */
 export type Component = readonly [program: string, ...args: string[]]
 
-export const nodeName = 'worker-1'
-export const pauseImage = 'local.test/pause:1'
-export const containerdSocket = '/run/containerd/containerd.sock'
 export const apiPort = 6443
 
 const token = 'admin'
@@ -28,9 +26,7 @@ export const writeSettings = async (folder: string): Promise<void> => {
     }),
     tokens: `${token},admin,admin,system:masters`,
     kubeconfig: JSON.stringify(kubeconfig(folder)),
-    'containerd.toml': containerdSettings(folder),
-    '10-bridge.conflist': JSON.stringify(network),
-    'kubelet.json': JSON.stringify(kubeletSettings(folder)),
+    'audit.json': JSON.stringify(auditPolicy),
     Corefile: corefile(folder),
   }
   for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text, { mode: 0o600 })
@@ -38,7 +34,6 @@ export const writeSettings = async (folder: string): Promise<void> => {
 
 /** What must answer before the other components start. */
 export const firstComponents = (folder: string): readonly Component[] => [
-  ['containerd', `--config=${folder}/containerd.toml`],
   ['etcd', '--data-dir=/var/lib/etcd'],
   [
     'kube-apiserver',
@@ -57,6 +52,8 @@ export const firstComponents = (folder: string): readonly Component[] => [
     '--kubelet-preferred-address-types=InternalIP',
     // There is no kube-proxy, so webhooks are called at the addresses of their pods.
     '--enable-aggregator-routing=true',
+    `--audit-policy-file=${folder}/audit.json`,
+    `--audit-log-path=${folder}/audit.log`,
   ],
 ]
 
@@ -73,17 +70,8 @@ export const laterComponents = (folder: string): readonly Component[] => {
       // Webhooks then see which controller asks, as in other clusters.
       '--use-service-account-credentials',
       `--flex-volume-plugin-dir=${folder}/plugins`,
-      // On a busy machine, the node must not count as lost.
-      '--node-monitor-grace-period=5m',
     ],
     ['kube-scheduler', kubeconfig, ...alone],
-    [
-      'kubelet',
-      kubeconfig,
-      `--config=${folder}/kubelet.json`,
-      `--node-ip=${hostAddress}`,
-      `--hostname-override=${nodeName}`,
-    ],
     ['coredns', '-conf', `${folder}/Corefile`],
   ]
 }
@@ -100,57 +88,6 @@ const kubeconfig = (folder: string): object => ({
   users: [{ name: 'test', user: { token } }],
   contexts: [{ name: 'test', context: { cluster: 'test', user: 'test' } }],
   'current-context': 'test',
-})
-
-const containerdSettings = (folder: string): string => `version = 2
-root = "${folder}/containerd"
-disabled_plugins = ["io.containerd.internal.v1.opt"]
-[plugins."io.containerd.grpc.v1.cri"]
-sandbox_image = "${pauseImage}"
-disable_cgroup = true
-disable_apparmor = true
-restrict_oom_score_adj = true
-[plugins."io.containerd.grpc.v1.cri".cni]
-bin_dir = "${cniFolder}"
-conf_dir = "${folder}"
-`
-
-const network = {
-  cniVersion: '1.0.0',
-  name: 'pods',
-  plugins: [
-    {
-      type: 'bridge',
-      bridge: 'cni0',
-      ipMasq: false,
-      ipam: {
-        type: 'host-local',
-        subnet: '10.244.0.0/24',
-        gateway: hostAddress,
-        routes: [{ dst: '10.96.0.0/16' }],
-      },
-    },
-  ],
-}
-
-const kubeletSettings = (folder: string): object => ({
-  apiVersion: 'kubelet.config.k8s.io/v1beta1',
-  kind: 'KubeletConfiguration',
-  featureGates: { KubeletInUserNamespace: true },
-  containerRuntimeEndpoint: `unix://${containerdSocket}`,
-  cgroupDriver: 'cgroupfs',
-  cgroupsPerQOS: false,
-  enforceNodeAllocatable: [],
-  evictionHard: { 'memory.available': '0%', 'nodefs.available': '0%', 'imagefs.available': '0%' },
-  imageGCHighThresholdPercent: 100,
-  failSwapOn: false,
-  makeIPTablesUtilChains: false,
-  resolvConf: '',
-  clusterDNS: [hostAddress],
-  clusterDomain: 'cluster.local',
-  volumePluginDir: `${folder}/plugins`,
-  authentication: { anonymous: { enabled: true }, webhook: { enabled: false } },
-  authorization: { mode: 'AlwaysAllow' },
 })
 
 /** Pods ask at the bridge, and this process at 127.0.0.1. Other names do not exist: an error instead would make lookups inconclusive. */

@@ -7,7 +7,7 @@ import { rootCertificates } from 'node:tls'
 import { execa, execaSync } from 'execa'
 import { restatectlBinary, serverBinary } from '../binaries.ts'
 import type { ServerVersion } from '../versions.ts'
-import { containerdSocket, pauseImage } from './components.ts'
+import { ctrOf, pauseImage, type Worker } from './worker.ts'
 
 /** An image with one layer, made from files of this machine, because no registry is available. */
 export interface Image {
@@ -48,9 +48,11 @@ export const preflightImage = (cli: string): Image => {
   }
 }
 
-/** Builds an image in the format of `docker save`, below the folder `scratch`, and gives it to containerd. */
-export const importImage = async (image: Image, scratch: string): Promise<void> => {
-  const cwd = await mkdtemp(join(scratch, 'image-'))
+/** Builds an image in the format of `docker save`, and gives it to the containerd of a machine unless that has its name. */
+export const importImage = async (image: Image, worker: Worker): Promise<void> => {
+  const { stdout: names } = await execa({ timeout: 60_000 })`${ctrOf(worker)} images list --quiet`
+  if (names.split('\n').includes(image.name)) return
+  const cwd = await mkdtemp(join(worker.folder, 'image-'))
   const run = execa({ cwd, timeout: 300_000 })
   await writeRoot(join(cwd, 'root'), image.files)
   await run`tar -cf layer.tar -C root .`
@@ -66,7 +68,7 @@ export const importImage = async (image: Image, scratch: string): Promise<void> 
   await writeFile(join(cwd, 'config.json'), JSON.stringify(config))
   await writeFile(join(cwd, 'manifest.json'), JSON.stringify(manifest))
   await run`tar -cf image.tar manifest.json config.json layer.tar`
-  await run`ctr --address ${containerdSocket} --namespace k8s.io images import image.tar`
+  await run`${ctrOf(worker)} images import image.tar`
   await rm(cwd, { recursive: true })
 }
 

@@ -1,4 +1,6 @@
+export type { StopRequest } from './audit.ts'
 export { preflightImage, restateImage } from './images.ts'
+export { addMachine, type Machine } from './machine.ts'
 export { enterOwnNamespaces, hostAddress, whyNoKubernetes } from './namespaces.ts'
-export { installRestate, type RestateOptions } from './restate.ts'
+export { installRestate, provisionRestate, type RestateOptions } from './restate.ts'
 export { type Kubernetes, startKubernetes } from './start-kubernetes.ts'

@@ -39,17 +39,33 @@ export const whyNoKubernetes = (): string | undefined => {
 /** Whether this process runs in the namespaces of `enterOwnNamespaces`. */
 export const isInOwnNamespaces = (): boolean => process.env[marker] !== undefined
 
-/** There is no default route, so nothing leaves this network. The kubelet must not change the settings of the kernel. */
-const setUp = `set -e
+/** Runs a command with the mounts and processes of a machine of its own. They end with the command. */
+export const asMachine = [
+  'unshare',
+  '--mount',
+  '--uts',
+  '--ipc',
+  '--pid',
+  '--kill-child',
+  '--mount-proc',
+] as const
+
+/**
+ * The script that gives a new machine its folders and its bridge. There is no default route, so nothing leaves this network. The kubelet
+ * must not change the settings of the kernel. Without a fixed MAC address, that of the bridge would change as pods come and go.
+ */
+export const machineSetUp = (address: string): string => `set -e
 for folder in /run /var/lib /var/log; do mount -t tmpfs tmpfs $folder; done
 for folder in /proc/sys/vm /proc/sys/kernel; do mount --bind -o ro $folder $folder; done
-echo '127.0.0.1 localhost' > /run/hosts && mount --bind /run/hosts /etc/hosts
-echo 'nameserver 127.0.0.1' > /run/resolv.conf && mount --bind /run/resolv.conf /etc/resolv.conf
 mount --make-rshared /
 ip link set lo up
-ip link add cni0 type bridge
-ip address add ${hostAddress}/24 dev cni0
-ip link set cni0 up
+ip link add cni0 address 02:00:00:00:00:0${address.at(-1)} type bridge
+ip address add ${address}/24 dev cni0
+ip link set cni0 up`
+
+const setUp = `${machineSetUp(hostAddress)}
+echo '127.0.0.1 localhost' > /run/hosts && mount --bind /run/hosts /etc/hosts
+echo 'nameserver 127.0.0.1' > /run/resolv.conf && mount --bind /run/resolv.conf /etc/resolv.conf
 "$@"`
 
 /**
@@ -58,7 +74,7 @@ ip link set cni0 up
  */
 export const enterOwnNamespaces = async (): Promise<void> => {
   if (isInOwnNamespaces()) return
-  const inner = ['unshare', '--net', '--mount', '--uts', '--ipc', '--pid', '--kill-child', '--mount-proc']
+  const inner = [...asMachine, '--net']
   const program = [process.execPath, ...process.execArgv, ...process.argv.slice(1)]
   // Only a process outside of the namespace may map more than one user, so the shell waits for this one.
   const handshake = 'echo >&3 && read -r _ <&3 && exec "$@" 3>&-'

@@ -22,7 +22,7 @@ export interface RestateOptions {
  * Restate's Helm chart uses.
  */
 export const installRestate = async (kubernetes: Kubernetes, options: RestateOptions = {}): Promise<void> => {
-  const { namespace = 'restate', replicas = 3, partitions = 8, version = defaultVersion } = options
+  const { namespace = 'restate', replicas = 3, version = defaultVersion } = options
   const image = restateImage(version)
   await kubernetes.addImage(image)
   const data = join(kubernetes.folder, 'volumes', namespace)
@@ -34,6 +34,14 @@ export const installRestate = async (kubernetes: Kubernetes, options: RestateOpt
     service(namespace),
     statefulSet({ namespace, replicas, image: image.name, data, preStopPort: options.preStopPort }),
   ])
+  await provisionRestate(kubernetes, options)
+}
+
+/** Provisions the pods of the StatefulSet `restate` with two copies of everything, and waits until they are ready. */
+export const provisionRestate = async (
+  kubernetes: Kubernetes,
+  { namespace = 'restate', replicas = 3, partitions = 8 }: RestateOptions,
+): Promise<void> => {
   const inNamespace = (...args: readonly string[]) => kubernetes.kubectlUntilItWorks('-n', namespace, ...args)
   const provision = [
     'provision',

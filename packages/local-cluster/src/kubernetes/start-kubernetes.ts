@@ -5,18 +5,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { clientOf, type KubernetesClient } from './client.ts'
-import {
-  apiPort,
-  type Component,
-  firstComponents,
-  laterComponents,
-  nodeName,
-  writeSettings,
-} from './components.ts'
+import { apiPort, type Component, firstComponents, laterComponents, writeSettings } from './components.ts'
 import { pause } from './images.ts'
 import { hostAddress, isInOwnNamespaces } from './namespaces.ts'
+import { containerdOf, firstWorker, kubeletOf, writeWorkerSettings } from './worker.ts'
 
-/** A real Kubernetes with one node. It has no kube-proxy, so only headless services and the service of the API work. */
+/** A real Kubernetes with one node, to which `addMachine` adds another. It has no kube-proxy, so only headless services and the service of the API work. */
 export type Kubernetes = KubernetesClient & AsyncDisposable
 
 /** Starts Kubernetes. Call `enterOwnNamespaces` first, which also ends the components when the program ends. */
@@ -24,14 +18,18 @@ export const startKubernetes = async (): Promise<Kubernetes> => {
   if (!isInOwnNamespaces()) throw new Error('Kubernetes only starts after enterOwnNamespaces()')
   const folder = await mkdtemp(join(tmpdir(), 'preflight-kubernetes-'))
   const client = clientOf(folder)
+  const worker = firstWorker(folder)
 
   await writeSettings(folder)
+  await writeWorkerSettings(worker)
   await routeApiService()
+  start(containerdOf(worker), worker.folder)
   for (const component of firstComponents(folder)) start(component, folder)
   await client.kubectlUntilItWorks('get', '--raw', '/readyz')
   await client.addImage(pause())
   for (const component of laterComponents(folder)) start(component, folder)
-  await client.kubectlUntilItWorks('wait', '--for=condition=Ready', `node/${nodeName}`)
+  start(kubeletOf(worker), worker.folder)
+  await client.kubectlUntilItWorks('wait', '--for=condition=Ready', `node/${worker.name}`)
   return {
     ...client,
     [Symbol.asyncDispose]: async () => {
@@ -40,7 +38,7 @@ export const startKubernetes = async (): Promise<Kubernetes> => {
       await tolerant`kubectl delete validatingwebhookconfigurations --all`
       await tolerant`kubectl delete statefulsets,deployments --all --all-namespaces --cascade=orphan`
       await tolerant`kubectl delete pods --all --all-namespaces --grace-period=1`
-      await tolerant`rm -rf ${folder}/containerd ${folder}/volumes`
+      await tolerant`rm -rf ${worker.folder}/containerd ${folder}/volumes`
     },
   }
 }

@@ -1,0 +1,18 @@
+import { crashingConfiguration } from './crashing-configuration.ts'
+import type { Day } from './day.ts'
+import { hungNodes } from './hung-nodes.ts'
+import { lostMachineOfAll, lostMachineOfOne, lostMachineOfThree } from './lost-machine.ts'
+import { operatorObjects } from './operator.ts'
+import { appliedTemplate, renewedCertificate } from './renewed-certificate.ts'
+
+/** The days on which the guard must not become the outage, by their names for `--day`. Each has a new cluster. */
+export const days: ReadonlyMap<string, Day> = new Map([
+  ['lost-machine-of-one', lostMachineOfOne],
+  ['lost-machine-of-three', lostMachineOfThree],
+  ['lost-machine-of-all', lostMachineOfAll],
+  ['hung-nodes', hungNodes],
+  ['crashing-configuration', crashingConfiguration],
+  ['renewed-certificate', renewedCertificate],
+  ['applied-template', appliedTemplate],
+  ['operator-objects', operatorObjects],
+])
