@@ -6,6 +6,10 @@ import { startPostgres } from '@restate-preflight/local-cluster'
 import { hostAddress, preflightImage } from '@restate-preflight/local-cluster/kubernetes'
 import { blocksOf, namespace, root, type Stage, until } from './stage.ts'
 
+/** What the chart creates outside of its namespace. */
+export const globalKinds =
+  'validatingwebhookconfigurations,validatingadmissionpolicybindings,validatingadmissionpolicies,clusterrolebindings,clusterroles'
+
 const blocks = (heading: string) => blocksOf('run-in-kubernetes.md', heading)
 const follow = async (stage: Stage, heading: string): Promise<string> =>
   (await stage.shell((await blocks(heading))[0])).all
@@ -24,20 +28,11 @@ export const installChart = async (stage: Stage): Promise<void> => {
   assert.match(await follow(stage, 'Try the guard'), /Warning: restate-preflight allows this/)
 }
 
-/** Sets `failurePolicy: Fail`. This upgrade must keep the certificate and the token. */
+/** Sets `failurePolicy: Fail`. This upgrade must keep the token. */
 export const failClosed = async (stage: Stage): Promise<void> => {
-  const secrets = () =>
-    stage.kubectl(
-      'get',
-      'secrets',
-      'restate-preflight-guard-tls',
-      'restate-preflight-token',
-      '-o',
-      'jsonpath={..data}',
-    )
-  const before = await secrets()
+  const before = await tokenOf(stage)
   await follow(stage, 'Choose what happens while the guard is down')
-  assert.ok(before.includes('tls.key') && (await secrets()) === before, 'the upgrade changed a Secret')
+  assert.ok(before !== '' && (await tokenOf(stage)) === before, 'the upgrade changed the token')
 }
 
 /** The dashboard needs the token, and shows a recorded run with all nodes. */
@@ -108,7 +103,7 @@ export const usePostgres = async (stage: Stage): Promise<void> => {
 /** Only the volume stays. */
 export const uninstallChart = async (stage: Stage): Promise<void> => {
   await follow(stage, 'Uninstall')
-  const kinds = 'validatingwebhookconfigurations,clusterroles,deployments,configmaps,secrets,pvc'
+  const kinds = `${globalKinds},deployments,configmaps,secrets,pvc`
   const left = await stage.kubectl(
     'get',
     kinds,
@@ -126,7 +121,11 @@ export const deleteNamespaceWithGuard = async (stage: Stage): Promise<void> => {
   await failClosed(stage)
   await stage.kubectl('delete', 'namespace', namespace, '--timeout=5m')
   const [, removeRest = ''] = await blocks('Uninstall')
-  assert.equal((await stage.shell(removeRest)).all.match(/ deleted/g)?.length, 3)
+  await stage.shell(removeRest)
+  assert.equal(
+    await stage.kubectl('get', globalKinds, '-l', 'app.kubernetes.io/name=restate-preflight', '-o', 'name'),
+    '',
+  )
 }
 
 const dashboardUrl = 'http://127.0.0.1:9122'

@@ -3,6 +3,7 @@ import type { StopRequest } from '@restate-preflight/local-cluster/kubernetes'
 import { execa } from 'execa'
 import { callAll } from '../../truth-proof/calls.ts'
 import type { CounterService } from '../../truth-proof/counter-service.ts'
+import { globalKinds } from '../chart.ts'
 import { blocksOf, hostOf, namespace, partitions, podNames, type Stage, until } from '../stage.ts'
 
 /** Starts without the namespace of Restate, and throws if its invariant is broken. Returns a line with its figures. */
@@ -61,9 +62,7 @@ export const untilServing = async (pods: readonly string[]): Promise<void> => {
 
 /** Removes Restate and the chart without waiting for either, however a day has left them. */
 export const clearStage = async (stage: Stage): Promise<void> => {
-  const global =
-    'validatingwebhookconfigurations,validatingadmissionpolicybindings,validatingadmissionpolicies,clusterrolebindings,clusterroles'
-  await stage.kubectl('delete', global, '-l', 'app.kubernetes.io/name=restate-preflight')
+  await stage.kubectl('delete', globalKinds, '-l', 'app.kubernetes.io/name=restate-preflight')
   await stage.kubectl('delete', 'statefulsets,deployments,replicasets', '--all', '--cascade=orphan')
   await stage.kubectl('delete', 'pods', '--all', '--grace-period=1', '--wait=false')
   await stage.kubectl('delete', 'namespace', namespace, '--ignore-not-found', '--timeout=5m')
