@@ -7,7 +7,7 @@ import { openDashboard } from '../chart.ts'
 import { observe } from '../observer.ts'
 import { summaryOf, violationsOf } from '../outcome.ts'
 import { register, untilSettled } from '../restate.ts'
-import { namespace, partitions, podNames, type Stage } from '../stage.ts'
+import { namespace, partitions, podNames, type Stage, until } from '../stage.ts'
 import { assertProtected, type Day, denialOf, installChartWith } from './day.ts'
 import { cluster, clusterDefinition, type ClusterSpec, objectsOf, operatorImage } from './operator-objects.ts'
 
@@ -25,6 +25,7 @@ export const operatorObjects: Day = async (stage, service) => {
   for (const pod of podNames) await kubernetes.addVolume(`storage-${pod}`)
   const reconcile = await createCluster(stage)
   assert.equal(await reconcile({ replicas: 3, config }), null)
+  await untilAdvisedToProvision(stage)
   await provisionRestate(kubernetes, { namespace, partitions })
   await installChartWith(stage, 'serve.persistence.enabled=false,guard.failurePolicy=Fail')
   await untilSettled(stage)
@@ -75,6 +76,12 @@ const createCluster = async (stage: Stage): Promise<(spec: ClusterSpec) => Promi
     )
   }
 }
+
+const untilAdvisedToProvision = (stage: Stage): Promise<void> =>
+  until('check shows how to provision the new cluster', async () => {
+    const { all } = await stage.shell(`restate-preflight check -n ${namespace} || true`)
+    return all.includes('restatectl provision')
+  })
 
 const assertAllIsRead = async (stage: Stage): Promise<void> => {
   const { stdout } = await stage.shell(`restate-preflight check -n ${namespace} -o json || true`)
