@@ -184,7 +184,10 @@ describe.skipIf(noKubernetes !== undefined)('--namespace', () => {
 
   it('reads the pods through kubectl proxy', async () => {
     const proxy = execa('kubectl', ['proxy', '--port=0'], { env, reject: false })
-    onTestFinished(async () => void (await Promise.all([proxy.kill(), proxy])))
+    onTestFinished(async () => {
+      proxy.kill()
+      await proxy
+    })
     const [line] = (await once(proxy.stdout, 'data')) as [Buffer]
     await kubernetes.run(`set -e; export KUBECONFIG=kubeconfig
       kubectl config set-cluster proxy --server http://${/\S+:\d+/.exec(String(line))?.[0]}
