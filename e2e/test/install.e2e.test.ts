@@ -7,22 +7,14 @@ import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, inject, it, vi } from 'vitest'
 import { readAction, repository, runAction } from '../src/action-runner.ts'
 import { eventually } from '../src/eventually.ts'
+import { copyRepository, installNode, installTimeoutMs, nodeVersions, runIn } from '../src/installation.ts'
 import { findingOf, fixture, type Report } from '../src/preflight.ts'
-
-/** An installation from source downloads and builds, which takes minutes on a busy machine. */
-const installTimeoutMs = 900_000
 
 let folder = ''
 let source = ''
 let cluster: LocalCluster
 
-const run = (cwd: string, command: string, ...args: readonly string[]) =>
-  execa(command, args, {
-    cwd,
-    env: { npm_config_prefer_offline: 'true', npm_config_audit: 'false' },
-    stdin: 'ignore',
-    timeout: installTimeoutMs,
-  })
+const run = (cwd: string, command: string, ...args: readonly string[]) => runIn({ cwd }, command, ...args)
 
 /** A new folder with a custom check and its configuration, and without node_modules. */
 const project = async (name: string): Promise<string> => {
@@ -43,33 +35,6 @@ const expectToCheck = async (cwd: string, command: string, ...before: readonly s
     expect(stdout, stderr).toMatch(/^\{/)
     expectCustomFinding(JSON.parse(stdout) as Report)
   }, eventually)
-}
-
-/** Commits the working tree to a new repository, so that the test includes changes that are not committed yet. */
-const copyRepository = async (copy: string): Promise<void> => {
-  const { stdout } = await run(
-    repository,
-    'git',
-    'ls-files',
-    '-z',
-    '--cached',
-    '--others',
-    '--exclude-standard',
-  )
-  for (const file of stdout.split('\0'))
-    if (file !== '' && existsSync(join(repository, file))) await cp(join(repository, file), join(copy, file))
-  await run(copy, 'git', 'init', '--quiet')
-  await run(copy, 'git', 'add', '--all')
-  const settings = ['user.name=test', 'user.email=test@example.com', 'commit.gpgsign=false']
-  await run(
-    copy,
-    'git',
-    ...settings.flatMap((setting) => ['-c', setting]),
-    'commit',
-    '--no-verify',
-    '-qm',
-    'test',
-  )
 }
 
 beforeAll(async () => {
@@ -112,7 +77,7 @@ describe('the package file, installed globally', () => {
     ['require.js', `module.exports = require('restate-preflight').defineConfig({})`],
   ])('provides the API to the configuration %s', async (name, text) => {
     await writeFile(join(folder, name), text)
-    expect((await run(folder, command(), 'config', 'validate', '--config', name)).stdout).toContain(name)
+    expect(await run(folder, command(), 'config', 'validate', '--config', name)).toContain(name)
   })
 
   it('uses the version of the API that a project has installed', async () => {
@@ -133,13 +98,18 @@ describe('the package file, installed globally', () => {
   })
 })
 
-describe('the Git repository, installed in a project', () => {
+describe('the Git repository, installed in a project with the oldest Node.js', () => {
   let cwd = ''
 
   beforeAll(async () => {
     cwd = await project('from-git')
     await writeFile(join(cwd, 'package.json'), '{ "type": "module" }')
-    await run(cwd, 'npm', 'install', `git+file://${source}`)
+    await runIn(
+      { cwd, env: await installNode(folder, nodeVersions[0]) },
+      'npm',
+      'install',
+      `git+file://${source}`,
+    )
   }, installTimeoutMs)
 
   it('checks a cluster with a custom check', async () => {
@@ -152,7 +122,7 @@ describe('the Git repository, installed in a project', () => {
       join('restate-preflight', path.replace('*', 'config-v1')),
     )
     const print = 'for (const name of process.argv.slice(1)) console.log(require.resolve(name))'
-    const files = (await run(cwd, 'node', '--input-type=commonjs', '-e', print, ...names)).stdout.split('\n')
+    const files = (await run(cwd, 'node', '--input-type=commonjs', '-e', print, ...names)).split('\n')
     expect(files).toHaveLength(names.length)
     expect(files.filter((file) => !existsSync(file.replace(/\.js$/, '.d.ts')))).toEqual([])
   })

@@ -27,12 +27,13 @@ const protoLoader = {
 
 /**
  * An `import` of a module of Node.js reads all its exports, also those that load more code on first use. For `node:http`, this is a
- * WebSocket client that takes as long to load as Node.js takes to start. As CommonJS, only the exports that we use are read.
+ * WebSocket client that takes as long to load as Node.js takes to start. As CommonJS, only the exports that we use are read,
+ * and those that an older Node.js lacks are undefined instead of an error.
  */
 const lazyExports = {
   name: 'lazy-exports',
   setup: ({ onLoad, onResolve }) => {
-    onResolve({ filter: /^node:(crypto|http|process|util)$/ }, ({ kind, path }) =>
+    onResolve({ filter: /^node:(crypto|http|module|process|sqlite|tls|util|zlib)$/ }, ({ kind, path }) =>
       kind === 'import-statement' ? { path, namespace: 'builtin' } : undefined,
     )
     onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
@@ -62,7 +63,7 @@ const program = await build({
   splitting: true,
   format: 'esm',
   platform: 'node',
-  target: 'node24',
+  target: 'node20.19',
   minifySyntax: true,
   minifyWhitespace: true,
   conditions: ['@restate-preflight/source'],
@@ -78,8 +79,19 @@ const program = await build({
   // Some dependencies are CommonJS and use what ES modules do not have.
   banner: {
     js: `import { createRequire as __createRequire } from 'node:module'
-const require = __createRequire(import.meta.url), __filename = import.meta.filename, __dirname = import.meta.dirname`,
+const require = __createRequire(import.meta.url), __filename = import.meta.filename, __dirname = import.meta.dirname
+if (parseInt(globalThis.process.versions.node) < 24) require('#older-node')`,
   },
+  metafile: true,
+  logLevel: 'warning',
+})
+
+const olderNode = await build({
+  entryPoints: ['build/older-node.cjs'],
+  outfile: 'dist/older-node.cjs',
+  bundle: true,
+  minify: true,
+  platform: 'node',
   metafile: true,
   logLevel: 'warning',
 })
@@ -101,7 +113,10 @@ const dashboard = await build({
 })
 
 await cp('../../LICENSE', 'dist/LICENSE')
-await writeFile('dist/THIRD-PARTY-LICENSES.txt', thirdPartyLicenses([program.metafile, dashboard.metafile]))
+await writeFile(
+  'dist/THIRD-PARTY-LICENSES.txt',
+  thirdPartyLicenses([program.metafile, olderNode.metafile, dashboard.metafile]),
+)
 
 // With these, editors complete and check configuration and waiver files.
 await mkdir('dist/schema')

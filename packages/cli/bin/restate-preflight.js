@@ -4,8 +4,10 @@ import module from 'node:module'
 import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
 
-if (Number(process.versions.node.split('.')[0]) < 24) {
-  console.error(`restate-preflight needs Node 24 or later; this is Node ${process.versions.node}.`)
+const [major, minor] = process.versions.node.split('.').map(Number)
+if (major < 22 && !(major === 20 && minor >= 19)) {
+  console.error(`✗ RP1041 restate-preflight needs Node.js 20.19, 22 or later; this is ${process.versions.node}.
+  → Put this in front of the command: npx --yes --package node@24`)
   process.exit(2)
 }
 
@@ -19,7 +21,7 @@ process.env.SHELL ??= '/bin/sh'
 
 // The default is a folder in /tmp, where other users could put code.
 const cache = process.env.XDG_CACHE_HOME || join(process.env.HOME, '.cache')
-if (isAbsolute(cache) && cache !== '/.cache') module.enableCompileCache(join(cache, 'restate-preflight'))
+if (isAbsolute(cache) && cache !== '/.cache') module.enableCompileCache?.(join(cache, 'restate-preflight'))
 
 const { main } = await import('../dist/program.js')
 await main(process.argv.slice(2))
@@ -28,7 +30,7 @@ process.exit()
 
 /** Prints the same line as oclif. Returns false if it cannot be written, so that the program reports the reason. */
 function printVersion() {
-  const { readFileSync, writeFileSync } = process.getBuiltinModule('node:fs')
+  const { readFileSync, writeFileSync } = module.createRequire(import.meta.url)('node:fs')
   try {
     const { name, version } = JSON.parse(readFileSync(join(import.meta.dirname, '../package.json'), 'utf8'))
     writeFileSync(1, `${name}/${version} ${process.platform}-${process.arch} node-${process.version}\n`)

@@ -1,4 +1,4 @@
-import { registerHooks } from 'node:module'
+import module from 'node:module'
 import { earlierApiUrl } from './compat/plugins.ts'
 
 /**
@@ -6,7 +6,9 @@ import { earlierApiUrl } from './compat/plugins.ts'
  * the image. They then get the API of the running command. A project that has installed the package keeps its own version.
  */
 export const provideApi = (): void => {
-  registerHooks({
+  // Before Node.js 22.15, such an import ends in RP1041.
+  if (!Object.hasOwn(module, 'registerHooks')) return
+  module.registerHooks({
     resolve: (specifier, context, nextResolve) => {
       const url = earlierApiUrl(specifier)
       if (url !== null) return { url, shortCircuit: true }

@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs'
 import { basename, extname, dirname, resolve } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
+import { unloadableOnThisNode } from '@restate-preflight/core/host'
 import { moduleName } from './config-search.ts'
 import { configLimits, type FileLimits, jsonCounter, pastLimit } from './file/limits.ts'
 import { readTextFile } from './file/read-file.ts'
@@ -47,7 +48,8 @@ export const readConfig = async (file: string, cwd: string, limitMs: number): Pr
     const label = imported.length === 0 ? source.label : `${source.label} (or a file that it imports)`
     return { value, source: { ...source, label } }
   } catch (cause) {
-    throw PreflightError.is(cause) ? cause : unreadable(file, cwd, loadFailure(file, cause), cause)
+    if (PreflightError.is(cause)) throw cause
+    throw unloadableOnThisNode(label, cause) ?? unreadable(file, cwd, loadFailure(file, cause), cause)
   }
 }
 

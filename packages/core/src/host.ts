@@ -237,3 +237,4 @@ export type { Ability, Migration, Release, SettingChange } from './versions/rele
 export { releases } from './versions/releases.ts'
 export { type StoredCalls, storedCalls } from './versions/stored-calls.ts'
 export { suspendedAfterSeconds, unseenWaitSeconds } from './outages/unseen-waits.ts'
+export { needsNewerNode, unloadableOnThisNode } from './error/older-node.ts'

@@ -119,4 +119,12 @@ export const usageErrors = {
     meaning: 'An earlier version had this feature, and it cannot be translated to a current one.',
     fix: ['Use the replacement that the message names.'],
   },
+  RP1041: {
+    title: 'Node.js is too old',
+    meaning: 'This feature needs something that only newer versions of Node.js have.',
+    fix: [
+      'Put `npx --yes --package node@24` in front of the command. It downloads Node.js 24 once, and changes nothing else.',
+      'Or install a current Node.js.',
+    ],
+  },
 } as const satisfies Readonly<Record<`RP${number}`, ErrorDefinition>>

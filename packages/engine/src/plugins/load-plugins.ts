@@ -1,9 +1,9 @@
-import { findPackageJSON, createRequire } from 'node:module'
+import { createRequire } from 'node:module'
 import { existsSync, readFileSync } from 'node:fs'
 import { basename, dirname, isAbsolute, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { PreflightError, type Plugin } from '@restate-preflight/core'
-import { pluginApiVersion, pluginDefect } from '@restate-preflight/core/host'
+import { pluginApiVersion, pluginDefect, unloadableOnThisNode } from '@restate-preflight/core/host'
 import { isVersionRange } from '../judge/applies.ts'
 import { TimeLimitReached, withTimeLimit } from '../judge/time-limit.ts'
 
@@ -114,13 +114,11 @@ const resolvePackage = (name: string, baseDir: string): string | null => {
   }
 }
 
-const findManifest = (name: string, base: string): string | null => {
-  try {
-    return findPackageJSON(name, pathToFileURL(base)) ?? null
-  } catch {
-    return null
-  }
-}
+const findManifest = (name: string, base: string): string | null =>
+  createRequire(base)
+    .resolve.paths(name)
+    ?.map((folder) => resolve(folder, name, 'package.json'))
+    .find((file) => existsSync(file)) ?? null
 
 interface Manifest {
   readonly exports?: unknown
@@ -177,7 +175,10 @@ const loadFailure = (specifier: string, file: string, cause: unknown): Preflight
   const reason = cause instanceof Error ? cause.message : String(cause)
   const line = cause instanceof Error ? lineIn(file, cause) : null
   const place = line === null ? '' : ` (${basename(file)}:${line})`
-  return new PreflightError('RP1102', `${specifier}: ${reason}${place}`, { target: specifier, cause })
+  return (
+    unloadableOnThisNode(specifier, cause) ??
+    new PreflightError('RP1102', `${specifier}: ${reason}${place}`, { target: specifier, cause })
+  )
 }
 
 /** The line of the file in the stack trace of an error, or above it, as in syntax errors. */

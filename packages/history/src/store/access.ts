@@ -1,5 +1,7 @@
 import { PreflightError } from '@restate-preflight/core'
+import { needsNewerNode } from '@restate-preflight/core/host'
 import { checkLocation, historyName, isPostgresUrl } from '../location.ts'
+import { canPack } from '../rules/pack.ts'
 import { sqliteBackend, type SqliteOptions } from '../sqlite/sqlite-backend.ts'
 import type { Backend, Queries, Session } from './database.ts'
 
@@ -19,8 +21,12 @@ export interface Access extends AsyncDisposable {
   write<T>(action: (session: Session) => Promise<T>): Promise<T>
 }
 
-/** Prepares the access to a file, or to a PostgreSQL database. */
+/**
+ * Prepares the access to a file, or to a PostgreSQL database.
+ * @throws PreflightError RP1041
+ */
 export const accessTo = (location: string, options: HistoryOptions): Access => {
+  if (!canPack()) throw needsNewerNode('A history')
   const name = historyName(location)
   let backend: Promise<Backend> | undefined
   let opened: Promise<Queries> | undefined
