@@ -1,12 +1,20 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
-import { startPostgres, whyNoPostgres } from '@restate-preflight/local-cluster'
+import {
+  developerAt,
+  serveServices,
+  startCluster,
+  startPostgres,
+  whyNoPostgres,
+} from '@restate-preflight/local-cluster'
 import { deployment, invocations, openCalls, service } from '@restate-preflight/testkit'
 import { simulate } from '@restate-preflight/testkit/simulation'
-import { describe, expect, it } from 'vitest'
+import { object } from '@restatedev/restate-sdk'
+import { describe, expect, it, vi } from 'vitest'
 import { parse } from 'yaml'
 import { chartFolder, noHelm, render } from '../src/chart.ts'
+import { eventually } from '../src/eventually.ts'
 import { runInOwnNetwork, whyNoOwnNetwork } from '../src/own-network.ts'
 import { apartFromPace, binary, preflight, problems, type Report } from '../src/preflight.ts'
 import { relay } from '../src/relay.ts'
@@ -98,6 +106,22 @@ describe('can-i gives the same answer with the same fields', () => {
   ])('for %s', (name, nodes) =>
     expectAnswer(name, ['stop', ...nodes, '--from', path('snapshot-healthy.json')]),
   )
+
+  it('for register-yes and register-no', async () => {
+    await using cluster = await startCluster({ driver: 'processes', nodes: 1 })
+    await cluster.provision({ partitions: 1 })
+    await cluster.waitUntilServing({ settled: false })
+    const node = cluster.node('n1')
+    const register = ['register', '--manifest', path('manifest.json'), '--admin-url', node.adminUrl]
+    await expectAnswer('register-yes', register)
+    const handlers = { expire: async () => undefined }
+    await using endpoint = await serveServices([object({ name: 'Cart', handlers })])
+    const developer = developerAt(node)
+    await developer.register(endpoint)
+    // The ingress learns of a new service a moment later.
+    await vi.waitFor(() => developer.send('Cart/alice/expire', { delay: '6d' }), eventually)
+    await expectAnswer('register-no', register)
+  })
 
   it('for remove-not-now', async () => {
     const services = {
