@@ -19,7 +19,7 @@ beforeAll(() => {
   })
 })
 
-const core = 'packages/core/src/fact.ts'
+const core = 'packages/core/src/facts/fact.ts'
 const wire = 'packages/wire/src/rpc.ts'
 const cluster = 'packages/cluster/src/index.ts'
 const reporters = 'packages/reporters/src/index.ts'

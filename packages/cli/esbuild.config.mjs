@@ -121,8 +121,8 @@ await writeFile(
 // With these, editors complete and check configuration and waiver files.
 await mkdir('dist/schema')
 for (const [name, file, type] of [
-  ['config', 'config.ts', 'ConfigFile'],
-  ['waivers', 'waiver-file.ts', 'WaiverFile'],
+  ['config', 'settings/config.ts', 'ConfigFile'],
+  ['waivers', 'settings/waiver-file.ts', 'WaiverFile'],
 ]) {
   const generator = createGenerator({
     path: `../core/src/${file}`,

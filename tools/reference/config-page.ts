@@ -37,7 +37,7 @@ export const configPage = (file: string, plugins: readonly Plugin[]): Promise<st
   )
   if (missing.length > 0) throw new Error(`${file}: no doc comment of ${listed(missing)}`)
   return referencePage(
-    { title: 'Configuration', from: 'packages/core/src/config.ts' },
+    { title: 'Configuration', from: 'packages/core/src/settings/config.ts' },
     'All settings of a configuration file. All of them are optional. restate-preflight uses the file that `--config` names, or the nearest one in the working directory and its parent folders. Flags and [environment variables](environment.md) override it. `restate-preflight config init` creates a configuration file, and `restate-preflight config validate` checks it.',
     'In YAML and JSON, `${NAME}` is replaced by the environment variable. Those of a cluster or of `serve` need to be set only for commands that use it. Editors can complete and validate the file with the schema `restate-preflight/dist/schema/config-v1.schema.json`.',
     'Durations may be written as `90s`, `1h30m`, `5 min`, `2d`, `2w` or `PT5M`, and sizes as `500GB`, `500G`, `500GiB` or `500Gi`. YAML may use anchors, aliases and merge keys (`<<`). Top-level keys that start with `x-` are ignored, so they can hold anchors. `$import: FILE` or a list of files includes shared settings, which the importing file overrides. Files may be UTF-8 or UTF-16. See also the [limits](limits.md#files).',

@@ -8,7 +8,7 @@ type Definition = FactDefinition<unknown>
 export const factsPage = (checks: readonly Check[], pageOf: (check: Check) => string): Promise<string> => {
   const all = Object.entries(facts) as [string, Definition][]
   return referencePage(
-    { title: 'Facts', from: 'packages/core/src/facts.ts and cost.ts' },
+    { title: 'Facts', from: 'packages/core/src/facts/facts.ts and cost.ts' },
     'A fact is a piece of data that is read from a cluster. Each check declares the facts that it needs. A run reads each of these facts once. If a fact cannot be read, it is unavailable, and its error shows the reason.',
     `Costs are for ${typicalSize.nodes} nodes and ${typicalSize.partitions} partitions, for each fact on its own. Facts that need the same request share it.`,
     markdownTable(

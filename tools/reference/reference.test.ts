@@ -78,7 +78,7 @@ describe('the fault matrix', () => {
 
 describe('the page of the configuration', () => {
   it('has the words of the validation, the default settings and the doc comments', async () => {
-    const page = await configPage(join(root, 'packages/core/src/config.ts'), await loadPlugins())
+    const page = await configPage(join(root, 'packages/core/src/settings/config.ts'), await loadPlugins())
     expect(row(page, '`failOn`')).toEqual([
       'low, medium, high, critical or never',
       '`high`',

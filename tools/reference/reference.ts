@@ -23,7 +23,7 @@ export const referencePages = async (
   const checks = plugins.flatMap(checksById)
   const pages: readonly (readonly [string, Promise<string>])[] = [
     ['cli', cliPage(commands, shared)],
-    ['configuration', configPage(join(root, 'packages/core/src/config.ts'), plugins)],
+    ['configuration', configPage(join(root, 'packages/core/src/settings/config.ts'), plugins)],
     ['environment', environmentPage(root, Object.assign({}, ...Object.values(shared)))],
     ['exit-codes', exitCodesPage()],
     ['facts', factsPage(checks, pageOf)],

@@ -2,8 +2,8 @@
  * For programs that read clusters, run checks or print reports. It may change in any release.
  * @packageDocumentation
  */
-export type { AbortCause } from './abort-cause.ts'
-export { actionText, commandOf, toAction } from './action.ts'
+export type { AbortCause } from './error/abort-cause.ts'
+export { actionText, commandOf, toAction } from './advice/action.ts'
 export { type CallChange, changeCalls, noteOnPause, stepsToMove } from './calls/call-commands.ts'
 export { type CallErrorMode, callErrorModes, withOnlyErrorCodes } from './calls/error-codes.ts'
 export {
@@ -14,15 +14,15 @@ export {
   selectionOf,
   sqlText,
 } from './calls/selection.ts'
-export { commandText, kubectl, restate } from './command.ts'
-export { capturableFacts, completeCapture, withoutFacts } from './capture.ts'
-export { docsOf, neededFacts, pluginOf } from './check.ts'
+export { commandText, kubectl, restate } from './advice/command.ts'
+export { capturableFacts, completeCapture, withoutFacts } from './snapshot/capture.ts'
+export { docsOf, neededFacts, pluginOf } from './checks/check.ts'
 export { waitingLeaders } from './cluster/leader-progress.ts'
 export { viewWithRaftLeader } from './cluster/raft.ts'
 export { type SplitPartition, splitPartitions, startsOnOneNode } from './cluster/split-logs.ts'
 export { loopingNodes, loopRestarts } from './cluster/restart-loop.ts'
-export { cautionFor, withoutDanger } from './dangerous-steps.ts'
-export { type Collector, collectorOf, type PluginFact } from './collector.ts'
+export { cautionFor, withoutDanger } from './advice/dangerous-steps.ts'
+export { type Collector, collectorOf, type PluginFact } from './checks/collector.ts'
 export {
   type AlertConfig,
   type AlertFormat,
@@ -40,16 +40,16 @@ export {
   type PolicyConfig,
   type ProfileConfig,
   type ServeConfig,
-} from './config.ts'
-export { checkCostText, costOf, requestsOf, typicalSize } from './cost.ts'
-export { deepFreeze } from './deep-freeze.ts'
+} from './settings/config.ts'
+export { checkCostText, costOf, requestsOf, typicalSize } from './facts/cost.ts'
+export { deepFreeze } from './checks/deep-freeze.ts'
 export {
   deploymentCalls,
   type DeploymentCalls,
   type DeploymentCallsRequest,
   type EndedInPeriod,
   type InheritedCalls,
-} from './deployment-calls.ts'
+} from './facts/deployment-calls.ts'
 export {
   deploymentFacts,
   type HandlerContract,
@@ -63,7 +63,7 @@ export {
   type Times,
   type TimeSetting,
   timeSettings,
-} from './deployment-facts.ts'
+} from './facts/deployment-facts.ts'
 export { errorCatalogue, errorLayers, isErrorCode } from './error/catalogue.ts'
 export { fileProblem } from './error/file-problem.ts'
 export { type LifecycleMeaning, lifecycleMeanings } from './error/lifecycle-meanings.ts'
@@ -73,7 +73,7 @@ export { evaluateCheck } from './evaluate/evaluate.ts'
 export type { EvaluationInput, Judgement, Outcome, Reading } from './evaluate/outcome.ts'
 export { outsideOf } from './evaluate/outside.ts'
 export { fileThatCreated, messageWithPlace } from './evaluate/place.ts'
-export type { DailyCount, LimitArrival } from './earlier-run-facts.ts'
+export type { DailyCount, LimitArrival } from './facts/earlier-run-facts.ts'
 export {
   compareFindings,
   compareSeverity,
@@ -82,12 +82,12 @@ export {
   isHiddenByWaiver,
   type WaivedBy,
   worstSeverity,
-} from './finding.ts'
-export { declareFact } from './fact.ts'
-export { refuseUnknownVersion } from './format-version.ts'
-export { overdueViews } from './fresh-views.ts'
-export { type Gateway, identifyingAddress, kubernetesAddress, type Passage } from './gateway.ts'
-export { derivedFacts, hostFacts, originOf, withSources } from './host-facts.ts'
+} from './checks/finding.ts'
+export { declareFact } from './facts/fact.ts'
+export { refuseUnknownVersion } from './input/format-version.ts'
+export { overdueViews } from './cluster/fresh-views.ts'
+export { type Gateway, identifyingAddress, kubernetesAddress, type Passage } from './cluster/gateway.ts'
+export { derivedFacts, hostFacts, originOf, withSources } from './facts/host-facts.ts'
 export { clusterStateTable } from './lifecycle/cluster-states.ts'
 export { lifecycleFacts } from './lifecycle/cluster-view.ts'
 export { earlierSnapshotOf, withEarlierSnapshot } from './lifecycle/earlier-snapshot.ts'
@@ -100,9 +100,9 @@ export { stateDescription, stateDiagram, statePage } from './lifecycle/state-pag
 export { clusterStates, nodeStates, type Stage } from './lifecycle/state.ts'
 export { isSilent } from './lifecycle/states-in.ts'
 export { canFollow, stageReached } from './lifecycle/transition.ts'
-export { type FindingText, inSingular, placeholdersIn, textsIn } from './message.ts'
-export { parseByteSize } from './byte-size.ts'
-export { metadataSizeLimit } from './metadata-size-limit.ts'
+export { type FindingText, inSingular, placeholdersIn, textsIn } from './checks/message.ts'
+export { parseByteSize } from './input/byte-size.ts'
+export { metadataSizeLimit } from './metadata/metadata-size-limit.ts'
 export {
   bodyVersionOf,
   type MetadataContent,
@@ -136,12 +136,12 @@ export type {
   ReplaySelection,
   Step,
   StepKind,
-} from './replay.ts'
-export { resolveOptions } from './option.ts'
+} from './facts/replay.ts'
+export { resolveOptions } from './checks/option.ts'
 export { composeCheckPage, confirmationOf } from './page/check-page.ts'
 export { composeErrorPage } from './page/error-page.ts'
 export { markdownTable } from './page/markdown-table.ts'
-export { collectorsOf, pluginApiVersion, pluginDefect } from './plugin.ts'
+export { collectorsOf, pluginApiVersion, pluginDefect } from './checks/plugin.ts'
 export {
   ageText,
   bytesText,
@@ -151,9 +151,9 @@ export {
   hourMs,
   periodText,
   secondsText,
-} from './quantities.ts'
-export { distinctSteps, maxPodsInAdvice, podsIn, stepToDiagnose } from './pod-steps.ts'
-export { fingerprintHash, renderMessage } from './render-message.ts'
+} from './words/quantities.ts'
+export { distinctSteps, maxPodsInAdvice, podsIn, stepToDiagnose } from './advice/pod-steps.ts'
+export { fingerprintHash, renderMessage } from './checks/render-message.ts'
 export {
   type CaptureNote,
   foundationFacts,
@@ -163,17 +163,17 @@ export {
   type SnapshotCost,
   snapshotFormat,
   snapshotSchemaVersion,
-} from './snapshot.ts'
-export { closedLogs } from './closed-logs.ts'
-export { canPlaceReplicas, isActiveWorker } from './quorum.ts'
-export { plainJson } from './plain-json.ts'
-export { isStandardSchema } from './standard-schema.ts'
-export { lastRefreshMs, type StoppedPartition, stoppedPartitions } from './stopped-partitions.ts'
+} from './snapshot/snapshot.ts'
+export { closedLogs } from './cluster/closed-logs.ts'
+export { canPlaceReplicas, isActiveWorker } from './cluster/quorum.ts'
+export { plainJson } from './checks/plain-json.ts'
+export { isStandardSchema } from './checks/standard-schema.ts'
+export { lastRefreshMs, type StoppedPartition, stoppedPartitions } from './cluster/stopped-partitions.ts'
 export { isAboutServices, isWithoutNodes, noFabricAddress, whyServicesAreLeftOut } from './evaluate/scope.ts'
-export { serviceFacts } from './service-facts.ts'
-export { acceptedProtocols } from './service-protocol.ts'
-export { shellWord } from './shell-word.ts'
-export type { WaiverEntry, WaiverFile } from './waiver-file.ts'
+export { serviceFacts } from './facts/service-facts.ts'
+export { acceptedProtocols } from './versions/service-protocol.ts'
+export { shellWord } from './advice/shell-word.ts'
+export type { WaiverEntry, WaiverFile } from './settings/waiver-file.ts'
 export {
   destinationOf,
   remediesFor,
@@ -190,20 +190,20 @@ export {
   type Tolerance,
   toleranceOf,
 } from './what-if/index.ts'
-export { listNodes } from './node-names.ts'
-export { minuteOf, secondOf } from './words.ts'
-export { hasUnencodedPassword, unencodedPasswordText, withoutCredentials } from './without-credentials.ts'
-export { looksLikeDatabase } from './looks-like-database.ts'
-export { jsonMeter } from './json-size.ts'
-export { askedPauseMs } from './retry-after.ts'
-export { encodingOf } from './text-encoding.ts'
-export { stuckAfterMs, stuckPartitions, stuckLeadersIn } from './stuck-leaders.ts'
-export { canCreateLogs } from './new-logs.ts'
-export { brokenPaths, hasResults, wasExamined, ingressNodes } from './broken-paths.ts'
-export { inDoubt, isInDoubt, type OtherSnapshot } from './doubt.ts'
-export { collectedAt, ofCluster, withFacts } from './with-facts.ts'
-export { type RejectedDeployment, rejectedDeployments } from './service-protocol.ts'
-export type { BrokenLogLinks } from './facts.ts'
+export { listNodes } from './words/node-names.ts'
+export { minuteOf, secondOf } from './words/words.ts'
+export { hasUnencodedPassword, unencodedPasswordText, withoutCredentials } from './words/without-credentials.ts'
+export { looksLikeDatabase } from './input/looks-like-database.ts'
+export { jsonMeter } from './input/json-size.ts'
+export { askedPauseMs } from './input/retry-after.ts'
+export { encodingOf } from './input/text-encoding.ts'
+export { stuckAfterMs, stuckPartitions, stuckLeadersIn } from './cluster/stuck-leaders.ts'
+export { canCreateLogs } from './cluster/new-logs.ts'
+export { brokenPaths, hasResults, wasExamined, ingressNodes } from './cluster/broken-paths.ts'
+export { inDoubt, isInDoubt, type OtherSnapshot } from './facts/doubt.ts'
+export { collectedAt, ofCluster, withFacts } from './snapshot/with-facts.ts'
+export { type RejectedDeployment, rejectedDeployments } from './versions/service-protocol.ts'
+export type { BrokenLogLinks } from './facts/facts.ts'
 export { errorKind, isDown, isGatewayFailure } from './error/silence.ts'
 export { outagesIn, partitionsOut } from './outages/outages-in.ts'
 export { offsetText, wrongClocks } from './cluster/clocks.ts'
@@ -212,7 +212,7 @@ export { explainsOutage, lastingHandlerOutages } from './outages/explained.ts'
 export { defaultOutageLimit, handlerOutages, handlerProblem, outageLimitFor } from './outages/handlers.ts'
 export { historyOf, isExpected } from './outages/history.ts'
 export { isProbed } from './outages/ingress.ts'
-export type { Restarts } from './restarts-fact.ts'
+export type { Restarts } from './facts/restarts-fact.ts'
 export { type LeaderPosition, leaderPositions } from './cluster/leader-progress.ts'
 export { newestView } from './cluster/newest-view.ts'
 export {

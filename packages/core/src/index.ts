@@ -2,8 +2,8 @@
  * What authors of checks use: definitions, facts, findings and the rules of quorums.
  * @packageDocumentation
  */
-export type { Action, ActionDraft, ActionText } from './action.ts'
-export { type Command, preflight, restatectl } from './command.ts'
+export type { Action, ActionDraft, ActionText } from './advice/action.ts'
+export { type Command, preflight, restatectl } from './advice/command.ts'
 export {
   type Absence,
   type Applies,
@@ -18,7 +18,7 @@ export {
   type Phase,
   type ReportFunction,
   type TextDetails,
-} from './check.ts'
+} from './checks/check.ts'
 export { backlogOf } from './cluster/leader-progress.ts'
 export {
   type AbortSignalLike,
@@ -28,10 +28,10 @@ export {
   type HttpClient,
   type HttpReply,
   type HttpRequest,
-} from './collector.ts'
-export { type Config, type ConfigFile, defineConfig } from './config.ts'
-export { derived, logWithId, type ReplicaOnNode, replicasIn } from './derived.ts'
-export type { EarlierSnapshot, RecordedHistory } from './earlier-run-facts.ts'
+} from './checks/collector.ts'
+export { type Config, type ConfigFile, defineConfig } from './settings/config.ts'
+export { derived, logWithId, type ReplicaOnNode, replicasIn } from './facts/derived.ts'
+export type { EarlierSnapshot, RecordedHistory } from './facts/earlier-run-facts.ts'
 export type { ErrorCode } from './error/catalogue.ts'
 export { type ErrorRecord, isOutOfReach, isSkipped, whyNotAsked } from './error/error-record.ts'
 export { isSilence } from './error/silence.ts'
@@ -44,7 +44,7 @@ export {
   type FactValue,
   type SubjectKind,
   type UnavailableFact,
-} from './fact.ts'
+} from './facts/fact.ts'
 export {
   type AddressContact,
   type AdvertisedContact,
@@ -53,7 +53,7 @@ export {
   type LinearizableRead,
   type MetadataDigest,
   type StoredVersions,
-} from './facts.ts'
+} from './facts/facts.ts'
 export {
   type Cause,
   clusterTarget,
@@ -64,15 +64,15 @@ export {
   type Severity,
   type Target,
   type TargetKind,
-} from './finding.ts'
-export { freshness, freshViews } from './fresh-views.ts'
-export { leadersOf } from './leaders.ts'
+} from './checks/finding.ts'
+export { freshness, freshViews } from './cluster/fresh-views.ts'
+export { leadersOf } from './cluster/leaders.ts'
 export type { ClusterState, Lifecycle, NodeLifecycle, NodeState } from './lifecycle/state.ts'
-export type { Message, MessageData, MessageValue } from './message.ts'
-export { externalMetadataStore, hasExternalMetadataStore } from './metadata-store.ts'
-export { type NamedNode, type NameOf, nodeName, nodeNames } from './node-names.ts'
-export type { OptionDeclaration, Options, OptionSchema, OptionValues } from './option.ts'
-export { definePlugin, type Plugin, type PluginDetails } from './plugin.ts'
+export type { Message, MessageData, MessageValue } from './checks/message.ts'
+export { externalMetadataStore, hasExternalMetadataStore } from './metadata/metadata-store.ts'
+export { type NamedNode, type NameOf, nodeName, nodeNames } from './words/node-names.ts'
+export type { OptionDeclaration, Options, OptionSchema, OptionValues } from './checks/option.ts'
+export { definePlugin, type Plugin, type PluginDetails } from './checks/plugin.ts'
 export {
   canStoreLogs,
   majority,
@@ -80,10 +80,10 @@ export {
   type QuorumState,
   sealMajority,
   writeQuorum,
-} from './quorum.ts'
-export { factOf, type NodeEntry, nodeKey, type Snapshot, valueOf, valuesOf } from './snapshot.ts'
-export type { StandardSchema } from './standard-schema.ts'
-export { describeVersions, type VersionInUse, versionsInUse } from './versions-in-use.ts'
+} from './cluster/quorum.ts'
+export { factOf, type NodeEntry, nodeKey, type Snapshot, valueOf, valuesOf } from './snapshot/snapshot.ts'
+export type { StandardSchema } from './checks/standard-schema.ts'
+export { describeVersions, type VersionInUse, versionsInUse } from './versions/versions-in-use.ts'
 export {
   type Answer,
   assuming,
@@ -101,5 +101,5 @@ export {
   working,
   workWithout,
 } from './what-if/index.ts'
-export { counted, list } from './words.ts'
+export { counted, list } from './words/words.ts'
 export type { Outage } from './outages/outage.ts'

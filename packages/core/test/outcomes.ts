@@ -1,9 +1,9 @@
 import { expect } from 'vitest'
-import { defineCheck, type Check, type CheckDefinition } from '../src/check.ts'
+import { defineCheck, type Check, type CheckDefinition } from '../src/checks/check.ts'
 import { errorRecord } from '../src/error/index.ts'
-import { declareFact, type Fact } from '../src/fact.ts'
+import { declareFact, type Fact } from '../src/facts/fact.ts'
 import type { Lifecycle } from '../src/lifecycle/state.ts'
-import { snapshotFormat, snapshotSchemaVersion, type Snapshot } from '../src/snapshot.ts'
+import { snapshotFormat, snapshotSchemaVersion, type Snapshot } from '../src/snapshot/snapshot.ts'
 import { evaluateCheck } from '../src/evaluate/evaluate.ts'
 import type { EvaluationInput, Outcome } from '../src/evaluate/outcome.ts'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { toAction } from '../action.ts'
-import { commandText } from '../command.ts'
+import { toAction } from '../advice/action.ts'
+import { commandText } from '../advice/command.ts'
 import { changeCalls, stepsToMove } from './call-commands.ts'
 import { type CallQuery, selectionSql } from './selection.ts'
 

@@ -3,8 +3,8 @@
  * @packageDocumentation
  */
 
-import type { ActionDraft } from '../action.ts'
-import { type Command, restate } from '../command.ts'
+import type { ActionDraft } from '../advice/action.ts'
+import { type Command, restate } from '../advice/command.ts'
 import type { InvocationStatus } from '../model/index.ts'
 import { type CallSelection, invokedStatuses, selectionSql } from './selection.ts'
 

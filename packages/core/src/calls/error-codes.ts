@@ -3,11 +3,11 @@
  * @packageDocumentation
  */
 
-import { deploymentCalls } from '../deployment-calls.ts'
-import type { FactDefinition } from '../fact.ts'
-import { facts } from '../facts.ts'
-import { factOf, type Snapshot } from '../snapshot.ts'
-import { ofCluster, withFacts } from '../with-facts.ts'
+import { deploymentCalls } from '../facts/deployment-calls.ts'
+import type { FactDefinition } from '../facts/fact.ts'
+import { facts } from '../facts/facts.ts'
+import { factOf, type Snapshot } from '../snapshot/snapshot.ts'
+import { ofCluster, withFacts } from '../snapshot/with-facts.ts'
 
 /** What is kept of the error of a call. */
 export const callErrorModes = ['text', 'code'] as const

@@ -1,5 +1,5 @@
-import { facts } from '../facts.ts'
-import { nodeKey, type Snapshot, valuesOf } from '../snapshot.ts'
+import { facts } from '../facts/facts.ts'
+import { nodeKey, type Snapshot, valuesOf } from '../snapshot/snapshot.ts'
 import { type WrongClock, wrongClocks } from './clocks.ts'
 
 /** Why the cluster may not use a node, whatever the node reports about itself. */

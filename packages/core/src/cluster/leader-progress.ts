@@ -3,10 +3,10 @@
  * @packageDocumentation
  */
 
-import { derived } from '../derived.ts'
-import { facts } from '../facts.ts'
+import { derived } from '../facts/derived.ts'
+import { facts } from '../facts/facts.ts'
 import type { ClusterStateView, ReplicaView } from '../model/index.ts'
-import { nodeKey, type Snapshot, valuesOf } from '../snapshot.ts'
+import { nodeKey, type Snapshot, valuesOf } from '../snapshot/snapshot.ts'
 import { newestView } from './newest-view.ts'
 
 /** The position of a partition leader in its log. */

@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import { freshViews } from '../fresh-views.ts'
+import { freshViews } from './fresh-views.ts'
 import type { ClusterStateView } from '../model/index.ts'
 
 /**

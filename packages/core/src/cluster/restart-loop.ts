@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import type { Restarts } from '../restarts-fact.ts'
+import type { Restarts } from '../facts/restarts-fact.ts'
 
 /** A node that restarts this often while it is watched is in a loop. */
 export const loopRestarts = 2

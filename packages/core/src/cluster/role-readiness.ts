@@ -5,7 +5,7 @@
 
 import { isOutOfReach } from '../error/error-record.ts'
 import { isSilence } from '../error/silence.ts'
-import type { Fact } from '../fact.ts'
+import type { Fact } from '../facts/fact.ts'
 import { isArriving } from '../lifecycle/states-in.ts'
 import type { NodeState } from '../lifecycle/state.ts'
 import type { Ident, RoleStatus } from '../model/index.ts'

@@ -1,5 +1,5 @@
-import { preflight } from '../command.ts'
-import type { ActionText } from '../action.ts'
+import { preflight } from '../advice/command.ts'
+import type { ActionText } from '../advice/action.ts'
 import type { ClusterState, NodeState } from '../lifecycle/state.ts'
 import type { ErrorCode } from './catalogue.ts'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { actionText, toAction } from '../action.ts'
+import { actionText, toAction } from '../advice/action.ts'
 import { clusterStates, nodeStates } from '../lifecycle/state.ts'
 import { errorCatalogue, isErrorCode, type ErrorCode } from './catalogue.ts'
 import { lifecycleMeanings } from './lifecycle-meanings.ts'

@@ -1,4 +1,4 @@
-import { toAction, type Action } from '../action.ts'
+import { toAction, type Action } from '../advice/action.ts'
 import type { ClusterState, NodeState } from '../lifecycle/state.ts'
 import { errorCatalogue, isErrorCode, type ErrorCode } from './catalogue.ts'
 import type { ErrorRecord } from './error-record.ts'

@@ -1,4 +1,4 @@
-import { toAction, type Action, type ActionText } from '../action.ts'
+import { toAction, type Action, type ActionText } from '../advice/action.ts'
 import { errorCatalogue, type ErrorCode } from './catalogue.ts'
 import type { ErrorRecord } from './error-record.ts'
 

@@ -1,4 +1,4 @@
-import type { Fact } from '../fact.ts'
+import type { Fact } from '../facts/fact.ts'
 import type { Ident } from '../model/index.ts'
 import { errorCatalogue, isErrorCode } from './catalogue.ts'
 import type { ErrorDefinition, ErrorKind } from './error-definition.ts'

@@ -14,9 +14,9 @@ import {
   tolerantOutcomeOf,
   unavailable,
 } from '../../test/outcomes.ts'
-import { defineCheck } from '../check.ts'
+import { defineCheck } from '../checks/check.ts'
 import { errorRecord } from '../error/index.ts'
-import type { Fact } from '../fact.ts'
+import type { Fact } from '../facts/fact.ts'
 
 describe('facts', () => {
   it('are the value for the cluster or the target, or a map', () => {

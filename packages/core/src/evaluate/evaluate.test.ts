@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { base, error, outcomeOf, outcomeOfJavaScript, outcomesOf, type Run } from '../../test/outcomes.ts'
-import { defineCheck } from '../check.ts'
+import { defineCheck } from '../checks/check.ts'
 
 describe('what `run` does', () => {
   it('passes if it reports nothing, and finds what it reports', () => {

@@ -1,7 +1,7 @@
-import { serverTasks } from '../action.ts'
-import type { FindingDetails, FindingDraft } from '../check.ts'
-import { severities } from '../finding.ts'
-import { placeholdersIn, textsIn, type Message } from '../message.ts'
+import { serverTasks } from '../advice/action.ts'
+import type { FindingDetails, FindingDraft } from '../checks/check.ts'
+import { severities } from '../checks/finding.ts'
+import { placeholdersIn, textsIn, type Message } from '../checks/message.ts'
 
 /** Why a finding cannot be reported; null if it can. TypeScript reports most of these mistakes, but plugins run without a type check. */
 export const mistakeIn = (

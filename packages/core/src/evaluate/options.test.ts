@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { defineCheck, type Check } from '../check.ts'
-import { declareFact } from '../fact.ts'
-import { snapshotFormat, snapshotSchemaVersion, type Snapshot } from '../snapshot.ts'
+import { defineCheck, type Check } from '../checks/check.ts'
+import { declareFact } from '../facts/fact.ts'
+import { snapshotFormat, snapshotSchemaVersion, type Snapshot } from '../snapshot/snapshot.ts'
 import { evaluateCheck } from './evaluate.ts'
 import type { EvaluationInput, Outcome } from './outcome.ts'
 

@@ -1,10 +1,10 @@
-import type { Check } from '../check.ts'
+import type { Check } from '../checks/check.ts'
 import { errorRecord } from '../error/index.ts'
-import { facts } from '../facts.ts'
-import type { Target } from '../finding.ts'
+import { facts } from '../facts/facts.ts'
+import type { Target } from '../checks/finding.ts'
 import type { NodesConfiguration } from '../model/index.ts'
-import { type NameOf, nodeNames } from '../node-names.ts'
-import { factOf, type Snapshot } from '../snapshot.ts'
+import { type NameOf, nodeNames } from '../words/node-names.ts'
+import { factOf, type Snapshot } from '../snapshot/snapshot.ts'
 import type { Outcome } from './outcome.ts'
 
 /**

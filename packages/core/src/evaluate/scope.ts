@@ -1,8 +1,8 @@
-import type { Check } from '../check.ts'
-import { collectorOf } from '../collector.ts'
+import type { Check } from '../checks/check.ts'
+import { collectorOf } from '../checks/collector.ts'
 import type { ErrorRecord } from '../error/index.ts'
-import { facts } from '../facts.ts'
-import { factOf, type Snapshot, valueOf } from '../snapshot.ts'
+import { facts } from '../facts/facts.ts'
+import { factOf, type Snapshot, valueOf } from '../snapshot/snapshot.ts'
 
 /** Whether a check reads facts from the Admin API. */
 export const isAboutServices = (check: Check): boolean =>

@@ -1,9 +1,9 @@
-import { derived } from '../derived.ts'
+import { derived } from '../facts/derived.ts'
 import { errorRecord, type ErrorRecord } from '../error/index.ts'
-import { facts } from '../facts.ts'
-import { clusterTarget, type Target, type TargetKind } from '../finding.ts'
+import { facts } from '../facts/facts.ts'
+import { clusterTarget, type Target, type TargetKind } from '../checks/finding.ts'
 import type { Logs, PartitionTable } from '../model/index.ts'
-import { factOf, type Snapshot } from '../snapshot.ts'
+import { factOf, type Snapshot } from '../snapshot/snapshot.ts'
 
 type Targets =
   | { readonly status: 'known'; readonly targets: readonly Target[] }

@@ -1,5 +1,5 @@
 import { isOutOfReach } from '../error/index.ts'
-import { facts } from '../facts.ts'
+import { facts } from '../facts/facts.ts'
 import type {
   EpochMetadata,
   Ident,
@@ -9,11 +9,11 @@ import type {
   NodesConfiguration,
   PartitionTable,
 } from '../model/index.ts'
-import { clusterSubject, type Fact, type FactDefinition } from '../fact.ts'
-import { nodeNames, type NameOf } from '../node-names.ts'
-import { factOf, valueOf, valuesOf, type NodeEntry, type Snapshot } from '../snapshot.ts'
+import { clusterSubject, type Fact, type FactDefinition } from '../facts/fact.ts'
+import { nodeNames, type NameOf } from '../words/node-names.ts'
+import { factOf, valueOf, valuesOf, type NodeEntry, type Snapshot } from '../snapshot/snapshot.ts'
 import type { ClusterStateView } from '../model/index.ts'
-import type { LinearizableRead } from '../facts.ts'
+import type { LinearizableRead } from '../facts/facts.ts'
 
 /** Time after a start or registration. Bootstraps in tests settled within 16 s. */
 export const settlingSeconds = 30

@@ -1,5 +1,5 @@
-import type { ActionText } from '../action.ts'
-import type { NodeEntry } from '../snapshot.ts'
+import type { ActionText } from '../advice/action.ts'
+import type { NodeEntry } from '../snapshot/snapshot.ts'
 import type { ClusterView } from './cluster-view.ts'
 import type { ClusterState, NodeLifecycle, NodeState, Stage } from './state.ts'
 

@@ -1,6 +1,6 @@
-import type { EarlierMetadata, PartitionPolicies } from '../earlier-run-facts.ts'
-import { facts } from '../facts.ts'
-import { valueOf, valuesOf, type Snapshot } from '../snapshot.ts'
+import type { EarlierMetadata, PartitionPolicies } from '../facts/earlier-run-facts.ts'
+import { facts } from '../facts/facts.ts'
+import { valueOf, valuesOf, type Snapshot } from '../snapshot/snapshot.ts'
 
 /**
  * The metadata that a later snapshot is compared with. Data that could not be read comes from the previous snapshot. In a healthy

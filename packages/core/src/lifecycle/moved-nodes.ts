@@ -1,6 +1,6 @@
-import { majority } from '../quorum.ts'
+import { majority } from '../cluster/quorum.ts'
 import { isMetadataMember, plainAddress, type Ident, type NodesConfiguration } from '../model/index.ts'
-import { nodeKey, type NodeEntry } from '../snapshot.ts'
+import { nodeKey, type NodeEntry } from '../snapshot/snapshot.ts'
 
 /** A node that restarted with another address, but could not register it, so the other nodes still use the old one. */
 export interface MovedNode {

@@ -1,4 +1,4 @@
-import type { NodeEntry } from '../snapshot.ts'
+import type { NodeEntry } from '../snapshot/snapshot.ts'
 import { factOfNode, type ClusterView } from './cluster-view.ts'
 import type { NodeStateDefinition } from './definition.ts'
 import { awaitingProvisioning } from './node/awaiting-provisioning.ts'

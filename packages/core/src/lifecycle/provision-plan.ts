@@ -1,5 +1,5 @@
-import { type Command, commandText, restatectl } from '../command.ts'
-import { counted } from '../words.ts'
+import { type Command, commandText, restatectl } from '../advice/command.ts'
+import { counted } from '../words/words.ts'
 import type { AnsweringNode, ReviewLine } from './review-line.ts'
 
 /** The command that provisions the cluster. It sets all options explicitly, so that it does not depend on the defaults of a node. */

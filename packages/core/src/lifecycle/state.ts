@@ -1,4 +1,4 @@
-import type { Action } from '../action.ts'
+import type { Action } from '../advice/action.ts'
 import type { Outage } from '../outages/outage.ts'
 
 /** The states of a node. */

@@ -1,4 +1,4 @@
-import type { MetadataDigest } from '../facts.ts'
+import type { MetadataDigest } from '../facts/facts.ts'
 import type {
   EpochMetadata,
   Instant,

@@ -1,5 +1,5 @@
-import type { FindingDraft } from '../check.ts'
-import { compareSeverity } from '../finding.ts'
+import type { FindingDraft } from '../checks/check.ts'
+import { compareSeverity } from '../checks/finding.ts'
 import type { HandlerOutage, Outage } from './outage.ts'
 
 /** The outages of handlers that have lasted long enough to count. */

@@ -1,7 +1,7 @@
-import { derived } from '../derived.ts'
-import { facts } from '../facts.ts'
+import { derived } from '../facts/derived.ts'
+import { facts } from '../facts/facts.ts'
 import type { FailingCalls, HandlerOutcomes, OpenCalls, Service } from '../model/index.ts'
-import { type Snapshot, valueOf } from '../snapshot.ts'
+import { type Snapshot, valueOf } from '../snapshot/snapshot.ts'
 import { type History, historyOf } from './history.ts'
 import { unseenWaitSeconds } from './unseen-waits.ts'
 

@@ -1,8 +1,8 @@
-import { brokenPaths, brokenPathText, hasResults, ingressNodes } from '../broken-paths.ts'
+import { brokenPaths, brokenPathText, hasResults, ingressNodes } from '../cluster/broken-paths.ts'
 import { isDown } from '../error/silence.ts'
-import { facts } from '../facts.ts'
-import { nodeNames } from '../node-names.ts'
-import { factOf, type Snapshot, valueOf } from '../snapshot.ts'
+import { facts } from '../facts/facts.ts'
+import { nodeNames } from '../words/node-names.ts'
+import { factOf, type Snapshot, valueOf } from '../snapshot/snapshot.ts'
 import type { IngressOutage, Outage } from './outage.ts'
 
 /** No node accepts calls: none has the role, or those that have it are down. */

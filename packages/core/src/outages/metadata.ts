@@ -1,5 +1,5 @@
-import { facts } from '../facts.ts'
-import { type Snapshot, valueOf } from '../snapshot.ts'
+import { facts } from '../facts/facts.ts'
+import { type Snapshot, valueOf } from '../snapshot/snapshot.ts'
 import type { MetadataOutage } from './outage.ts'
 
 /** The store answers reads, but none of the writes that the nodes try succeeds. Stopping a node does not end this. */

@@ -3,9 +3,9 @@
  * @packageDocumentation
  */
 
-import { facts } from '../facts.ts'
+import { facts } from '../facts/facts.ts'
 import type { ClusterState, Lifecycle } from '../lifecycle/state.ts'
-import { type Snapshot, valueOf } from '../snapshot.ts'
+import { type Snapshot, valueOf } from '../snapshot/snapshot.ts'
 import type { ClusterOutage, Outage } from './outage.ts'
 import { handlerOutages } from './handlers.ts'
 import { missingIngress, refusals, unansweredProbes } from './ingress.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { defineCheck } from '../check.ts'
-import { facts } from '../facts.ts'
+import { defineCheck } from '../checks/check.ts'
+import { facts } from '../facts/facts.ts'
 import { composeCheckPage } from './check-page.ts'
 
 const check = defineCheck({

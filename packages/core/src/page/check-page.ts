@@ -1,8 +1,8 @@
-import type { Check } from '../check.ts'
-import { checkCostText } from '../cost.ts'
-import { inSingular } from '../message.ts'
-import type { OptionDeclaration } from '../option.ts'
-import { isStandardSchema } from '../standard-schema.ts'
+import type { Check } from '../checks/check.ts'
+import { checkCostText } from '../facts/cost.ts'
+import { inSingular } from '../checks/message.ts'
+import type { OptionDeclaration } from '../checks/option.ts'
+import { isStandardSchema } from '../checks/standard-schema.ts'
 import { markdownTable } from './markdown-table.ts'
 import { withHeader } from './with-header.ts'
 

@@ -1,4 +1,4 @@
-import { declareFact } from '../fact.ts'
+import { declareFact } from '../facts/fact.ts'
 
 /** The calls that an upgrade would end or migrate. */
 export interface StoredCalls {

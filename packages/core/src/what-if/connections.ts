@@ -1,6 +1,6 @@
-import { freshness, freshViews } from '../fresh-views.ts'
+import { freshness, freshViews } from '../cluster/fresh-views.ts'
 import { isSilent } from '../lifecycle/states-in.ts'
-import { nodeKey } from '../snapshot.ts'
+import { nodeKey } from '../snapshot/snapshot.ts'
 import type { ClusterParts } from './parts-of.ts'
 
 /** Two running nodes, of which the first one cannot reach the second one. */

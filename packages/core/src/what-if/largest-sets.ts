@@ -1,4 +1,4 @@
-import { nodeKey } from '../snapshot.ts'
+import { nodeKey } from '../snapshot/snapshot.ts'
 import type { BrokenConnection } from './connections.ts'
 import type { Component } from './component.ts'
 import { runningNodes } from './tolerance.ts'

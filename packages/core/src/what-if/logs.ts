@@ -1,6 +1,6 @@
 import { logServerStatusOf, roleReadiness } from '../cluster/role-readiness.ts'
 import type { Loglet, NodesConfiguration } from '../model/index.ts'
-import { type QuorumState, sealMajority, writeQuorum } from '../quorum.ts'
+import { type QuorumState, sealMajority, writeQuorum } from '../cluster/quorum.ts'
 import type { Component, Failure, NodeSet, Readiness } from './component.ts'
 import { lastNodesetOf, type NextSegment, segmentAfter } from './next-segment.ts'
 import type { ClusterParts } from './parts-of.ts'

@@ -1,4 +1,4 @@
-import { derived } from '../derived.ts'
+import { derived } from '../facts/derived.ts'
 import {
   formatReplication,
   type Log,
@@ -8,7 +8,7 @@ import {
   type NodesConfiguration,
   type ReplicationProperty,
 } from '../model/index.ts'
-import { domainOf, isLocated, type QuorumState, writeQuorum } from '../quorum.ts'
+import { domainOf, isLocated, type QuorumState, writeQuorum } from '../cluster/quorum.ts'
 import type { NodeSet } from './component.ts'
 
 /** The next segment of a log. */

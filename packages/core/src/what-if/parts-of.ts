@@ -1,8 +1,8 @@
 import { disputesIn } from '../cluster/disputes.ts'
 import type { ErrorRecord } from '../error/error-record.ts'
-import { clusterSubject, type UnavailableFact } from '../fact.ts'
+import { clusterSubject, type UnavailableFact } from '../facts/fact.ts'
 import { isGatewayFailure } from '../error/silence.ts'
-import { facts } from '../facts.ts'
+import { facts } from '../facts/facts.ts'
 import type { Lifecycle } from '../lifecycle/state.ts'
 import type {
   ClusterStateView,
@@ -13,8 +13,8 @@ import type {
   PartitionTable,
   U64,
 } from '../model/index.ts'
-import { type NameOf, nodeNames } from '../node-names.ts'
-import { factOf, type Snapshot, valuesOf } from '../snapshot.ts'
+import { type NameOf, nodeNames } from '../words/node-names.ts'
+import { factOf, type Snapshot, valuesOf } from '../snapshot/snapshot.ts'
 import type { NodeReports } from './readiness.ts'
 
 /** The facts that the effect of stopping nodes depends on. */

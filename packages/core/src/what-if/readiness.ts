@@ -1,9 +1,9 @@
 import type { Dispute } from '../cluster/disputes.ts'
 import { readinessInRole } from '../cluster/role-readiness.ts'
 import { isHostSilent, isSilence } from '../error/silence.ts'
-import type { Fact } from '../fact.ts'
+import type { Fact } from '../facts/fact.ts'
 import type { Lifecycle } from '../lifecycle/state.ts'
-import { freshness, freshViews } from '../fresh-views.ts'
+import { freshness, freshViews } from '../cluster/fresh-views.ts'
 import type {
   ClusterStateView,
   EpochMetadata,
@@ -12,7 +12,7 @@ import type {
   NodesConfiguration,
   Role,
 } from '../model/index.ts'
-import { nodeKey } from '../snapshot.ts'
+import { nodeKey } from '../snapshot/snapshot.ts'
 import type { NodeSet, Readiness } from './component.ts'
 
 /** What nodes report about themselves and about each other. */

@@ -1,4 +1,4 @@
-import { replicasIn } from '../derived.ts'
+import { replicasIn } from '../facts/derived.ts'
 import type { ClusterStateView, EpochMetadata } from '../model/index.ts'
 import { backlogOf } from '../cluster/leader-progress.ts'
 import type { Readiness } from './component.ts'

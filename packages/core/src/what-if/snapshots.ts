@@ -1,5 +1,5 @@
-import { replicasIn } from '../derived.ts'
-import { nodeKey } from '../snapshot.ts'
+import { replicasIn } from '../facts/derived.ts'
+import { nodeKey } from '../snapshot/snapshot.ts'
 import type { ClusterParts } from './parts-of.ts'
 
 /** Where a node keeps snapshots; null if it has no repository, undefined if it does not report its settings. */

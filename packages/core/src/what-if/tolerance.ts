@@ -1,5 +1,5 @@
-import { derived } from '../derived.ts'
-import { nodeKey } from '../snapshot.ts'
+import { derived } from '../facts/derived.ts'
+import { nodeKey } from '../snapshot/snapshot.ts'
 import type { BrokenConnection } from './connections.ts'
 import { type Component, type Readiness, type Subsystem, subsystems } from './component.ts'
 import { working, workWithout } from './without.ts'

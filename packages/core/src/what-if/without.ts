@@ -1,4 +1,4 @@
-import { nodeKey } from '../snapshot.ts'
+import { nodeKey } from '../snapshot/snapshot.ts'
 import { type BrokenConnection, separations } from './connections.ts'
 import type { Component, Failure, Readiness, Subsystem } from './component.ts'
 

@@ -1,8 +1,8 @@
-import { facts } from '../../facts.ts'
-import { leadersOf } from '../../leaders.ts'
+import { facts } from '../../facts/facts.ts'
+import { leadersOf } from '../../cluster/leaders.ts'
 import type { Partition } from '../../model/index.ts'
-import { factOf } from '../../snapshot.ts'
-import { counted } from '../../words.ts'
+import { factOf } from '../../snapshot/snapshot.ts'
+import { counted } from '../../words/words.ts'
 import { secondsSince, type ClusterView } from '../cluster-view.ts'
 import type { NodeStates } from '../definition.ts'
 

@@ -1,4 +1,4 @@
-import { counted } from '../../words.ts'
+import { counted } from '../../words/words.ts'
 import type { ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition, NodeStates } from '../definition.ts'
 import { wasNotAsked } from '../node-states.ts'

@@ -1,7 +1,7 @@
 import { identOf, secondsSince, settlingSeconds, type ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 import { isArriving, keysIn } from '../states-in.ts'
-import { listNodes } from '../../node-names.ts'
+import { listNodes } from '../../words/node-names.ts'
 
 export const forming: ClusterStateDefinition = {
   state: 'forming',

@@ -1,4 +1,4 @@
-import { kubectl } from '../../command.ts'
+import { kubectl } from '../../advice/command.ts'
 import { isWithoutNodes } from '../../evaluate/scope.ts'
 import { identOf } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'

@@ -1,6 +1,6 @@
 import { isWithoutNodes } from '../../evaluate/scope.ts'
-import { facts } from '../../facts.ts'
-import { valueOf } from '../../snapshot.ts'
+import { facts } from '../../facts/facts.ts'
+import { valueOf } from '../../snapshot/snapshot.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 
 export const notExamined: ClusterStateDefinition = {

@@ -1,10 +1,10 @@
-import { restatectl } from '../../command.ts'
-import type { ActionText } from '../../action.ts'
+import { restatectl } from '../../advice/command.ts'
+import type { ActionText } from '../../advice/action.ts'
 import { cachedVersion } from '../../metadata/places.ts'
 import { identOf, type ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 import { isYoung, wasNeverRestarted } from './bootstrap.ts'
-import { list } from '../../words.ts'
+import { list } from '../../words/words.ts'
 
 export const provisioning: ClusterStateDefinition = {
   state: 'provisioning',

@@ -1,8 +1,8 @@
-import { preflight, restatectl } from '../../command.ts'
-import { counted } from '../../words.ts'
-import type { ActionDraft } from '../../action.ts'
+import { preflight, restatectl } from '../../advice/command.ts'
+import { counted } from '../../words/words.ts'
+import type { ActionDraft } from '../../advice/action.ts'
 import { plainAddress, type RegisteredNode } from '../../model/index.ts'
-import { nodeKey } from '../../snapshot.ts'
+import { nodeKey } from '../../snapshot/snapshot.ts'
 import { nodeAt, type ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 

@@ -1,7 +1,7 @@
 import type { ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 import { wasNotAsked } from '../node-states.ts'
-import { describeVersions, versionsInUse } from '../../versions-in-use.ts'
+import { describeVersions, versionsInUse } from '../../versions/versions-in-use.ts'
 import { leadersAreVouchedFor } from './bootstrap.ts'
 
 export const serving: ClusterStateDefinition = {

@@ -1,4 +1,4 @@
-import { preflight } from '../../command.ts'
+import { preflight } from '../../advice/command.ts'
 import { identOf, type ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 

@@ -1,7 +1,7 @@
 import type { ClusterStateDefinition } from '../definition.ts'
 import { reviewProvisioning } from '../provision-review.ts'
 import { isSilent, keysIn } from '../states-in.ts'
-import { listNodes } from '../../node-names.ts'
+import { listNodes } from '../../words/node-names.ts'
 
 export const unprovisioned: ClusterStateDefinition = {
   state: 'unprovisioned',

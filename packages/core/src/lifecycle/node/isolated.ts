@@ -1,5 +1,5 @@
 import { isGatewayFailure } from '../../error/silence.ts'
-import type { NodeEntry } from '../../snapshot.ts'
+import type { NodeEntry } from '../../snapshot/snapshot.ts'
 import { identOf, type ClusterView } from '../cluster-view.ts'
 import type { NodeStateDefinition } from '../definition.ts'
 import { whyOutdated } from './outdated.ts'

@@ -1,5 +1,5 @@
 import { formatNodeId } from '../../model/index.ts'
-import type { NodeEntry } from '../../snapshot.ts'
+import type { NodeEntry } from '../../snapshot/snapshot.ts'
 import { identOf, type ClusterView } from '../cluster-view.ts'
 
 /** Why the process no longer represents its node: the node was removed, or a newer process has registered. Null if it still does. */

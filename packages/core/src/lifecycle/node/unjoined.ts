@@ -1,5 +1,5 @@
-import { hasExternalMetadataStore } from '../../metadata-store.ts'
-import type { NodeEntry } from '../../snapshot.ts'
+import { hasExternalMetadataStore } from '../../metadata/metadata-store.ts'
+import type { NodeEntry } from '../../snapshot/snapshot.ts'
 import { identOf, secondsSince, type ClusterView } from '../cluster-view.ts'
 
 /** A node usually joins within a second. If it takes longer than this, something prevents it. */

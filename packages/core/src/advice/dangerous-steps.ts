@@ -1,0 +1,127 @@
+/**
+ * The one rule for advice that can destroy data or prevent a repair.
+ * @packageDocumentation
+ */
+
+import { type ActionDraft, type ActionText, commandOf, draftOf } from './action.ts'
+import { splitPartitions } from '../cluster/split-logs.ts'
+import { preflight } from './command.ts'
+import { derived } from '../facts/derived.ts'
+import { facts } from '../facts/facts.ts'
+import type { Confirmation } from '../checks/finding.ts'
+import { rejoiningSeconds } from '../lifecycle/transitions.ts'
+import { nodeNames } from '../words/node-names.ts'
+import { type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
+import { list } from '../words/words.ts'
+
+/** Why dangerous steps are withheld. */
+export interface Caution {
+  readonly kind: 'replicas-disagree' | 'logs-split' | 'not-steady' | 'not-confirmed'
+  /** A clause, such as `n2 (N2) has just started`. */
+  readonly because: string
+  /** The step that replaces them. */
+  readonly instead: ActionDraft
+}
+
+/** The finding that some steps belong to. */
+export interface Basis {
+  readonly check: string
+  readonly confirmation: Confirmation
+}
+
+/**
+ * Why dangerous steps must not be given; null if they may. It depends on the snapshot and not on other findings, so that it also holds if
+ * their checks are skipped or waived. Leave out `basis` for steps that follow from one read for certain.
+ */
+export const cautionFor = (snapshot: Snapshot, basis?: Basis): Caution | null =>
+  cautionIn(snapshot) ?? (basis === undefined ? null : unconfirmed(basis))
+
+/** The steps without the dangerous ones. What to do instead takes the place of the first of them. */
+export const withoutDanger = (
+  steps: readonly ActionText[],
+  caution: Caution | null,
+): readonly ActionText[] => {
+  if (caution === null) return steps
+  const isWithheld = (step: ActionText): boolean =>
+    draftOf(step).dangerous === true || (caution.kind === 'logs-split' && takesSnapshots(step))
+  const first = steps.findIndex(isWithheld)
+  return steps.flatMap((step, index) => (index === first ? caution.instead : isWithheld(step) ? [] : step))
+}
+
+const cautionIn = derived(
+  (snapshot: Snapshot): Caution | null =>
+    logsSplit(snapshot) ?? replicasDisagree(snapshot) ?? notSteady(snapshot),
+)
+
+const logsSplit = (snapshot: Snapshot): Caution | null => {
+  const configuration = valueOf(snapshot, facts.nodesConfiguration)
+  const table = valueOf(snapshot, facts.partitionTable)
+  const logs = valueOf(snapshot, facts.logs)
+  if (configuration === undefined || table === undefined || logs === undefined) return null
+  if (splitPartitions({ configuration, table, logs, epochs: valuesOf(snapshot, facts.epoch) }).length === 0)
+    return null
+  const because = 'the nodes have different data for the same partitions'
+  return {
+    kind: 'logs-split',
+    because,
+    instead: {
+      text: `Do not take snapshots, trim logs or change metadata yet, because ${because}. Solve that first:`,
+      command: preflight('check', 'provisioning/log-provider-replicated'),
+    },
+  }
+}
+
+const replicasDisagree = (snapshot: Snapshot): Caution | null => {
+  const isBroken = [...valuesOf(snapshot, facts.clusterState).values()].some(({ nodes }) =>
+    nodes.some(
+      (node) => node.state === 'alive' && node.partitions.some(({ brokenReason }) => brokenReason !== null),
+    ),
+  )
+  if (!isBroken) return null
+  const because = 'a replica has records that its log has lost'
+  return {
+    kind: 'replicas-disagree',
+    because,
+    instead: {
+      text: `Change nothing for this yet, because ${because}. Solve that first:`,
+      command: preflight('check', 'health/replicas-intact'),
+    },
+  }
+}
+
+const notSteady = (snapshot: Snapshot): Caution | null => {
+  const young = [...valuesOf(snapshot, facts.ident)]
+    .filter(([, { ageSeconds }]) => ageSeconds < rejoiningSeconds)
+    .map(([node]) => node)
+  const nodes = [...new Set([...young, ...valuesOf(snapshot, facts.restarts).keys()])].map(
+    nodeNames(snapshot.nodes),
+  )
+  if (nodes.length === 0) return null
+  const because = `${list(nodes)} ${nodes.length === 1 ? 'has' : 'have'} just started`
+  return {
+    kind: 'not-steady',
+    because,
+    instead: {
+      text: `Change nothing for this yet, because ${because}. Check again in a minute. If a node keeps restarting, fix that first, or leave it stopped.`,
+    },
+  }
+}
+
+const unconfirmed = ({ check, confirmation }: Basis): Caution | null => {
+  if (confirmation === 'confirmed' || confirmation === 'not-needed') return null
+  const because = 'the problem is not confirmed'
+  return {
+    kind: 'not-confirmed',
+    because,
+    instead: {
+      text: `Change nothing for this yet, because ${because}. To confirm it and get the remaining steps:`,
+      command: preflight('check', check, '--confirm', 'all'),
+    },
+  }
+}
+
+/** A snapshot is harmless unless it is taken of the wrong data: replicas start from it, and Restate trims the log after it. */
+const takesSnapshots = (step: ActionText): boolean => {
+  const command = commandOf(draftOf(step))
+  return typeof command === 'object' && command.args[0] === 'snapshots' && command.args[1] === 'create'
+}

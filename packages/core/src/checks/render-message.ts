@@ -1,0 +1,246 @@
+import { commandOf, draftOf, toAction, type Action, type ActionDraft } from '../advice/action.ts'
+import type { Command } from '../advice/command.ts'
+import { compareText } from './finding.ts'
+import {
+  placeholder,
+  placeholdersIn,
+  type FindingText,
+  type Message,
+  type MessageValue,
+  wordsIn,
+} from './message.ts'
+import type { PodView } from '../model/pods.ts'
+import type { NameOf } from '../words/node-names.ts'
+import { stepsInPods } from '../advice/pod-steps.ts'
+import { reported } from './reported.ts'
+import { shellWord } from '../advice/shell-word.ts'
+import { list, secondOf } from '../words/words.ts'
+
+type Data = { readonly [name: string]: MessageValue }
+
+/** Further values are counted, not listed. */
+const maxValues = 10
+/** Further sentences of the same kind are counted, not listed. */
+const maxSentences = 3
+
+/**
+ * The texts for one or several findings of a message. In sentences, a value that is a node ID gets the name of the node, and times are
+ * easy to read. In commands, nodes only have their ID.
+ *
+ * The summary and the details are repeated if findings differ in more than one value, so that related values stay together. The impact and
+ * the steps apply to all findings. Findings that were reported as texts keep their sentences.
+ */
+export const renderMessage = (
+  { summary, details = '', impact = '', fix = [] }: Message,
+  findings: readonly Data[],
+  nameOf: NameOf,
+  pods: readonly PodView[] = [],
+): FindingText => {
+  const byNode = inOrderOfNodes(findings, nameOf)
+  const all = byNode ?? findings
+  const order: Order = (texts) =>
+    byNode === null ? texts.toSorted((a, b) => compareText(nameOf(a), nameOf(b))) : texts
+  const render = (template: string, values: Values): string =>
+    template
+      .split(/(`[^`]*`)/)
+      .map((part, index) => (index % 2 === 0 ? fillText(part, values, nameOf) : fillCommand(part, values)))
+      .join('')
+  const isText = summary === reported.summary
+  const renderEach = (template: string): string => {
+    const groups = isText ? all.map((data) => [data]) : groupsOf(template, all)
+    const texts = groups
+      .map((group) => render(template, valuesIn(group, order)))
+      .filter((text) => text !== '')
+    const shown = firstOf(order([...new Set(texts)]), maxSentences)
+    return shown.join(texts[0]?.endsWith('.') === true ? ' ' : '; ')
+  }
+  const values = valuesIn(all, order)
+  const renderStep = (step: ActionDraft): Action => {
+    const [text, command] = [render(step.text, values), commandOf(step)]
+    if (command === undefined) return { text }
+    const filled = typeof command === 'string' ? fillCommand(command, values) : fillArguments(command, values)
+    return toAction({ text: withChoices(text, command, filled, values), command: filled })
+  }
+  const steps = fix.map(draftOf).map((step) => ({
+    action: renderStep(step),
+    tasks: step.tasks,
+    nodes: step.on === undefined ? undefined : (values(placeholdersIn(step.on)[0] ?? '') ?? [step.on]),
+  }))
+  return {
+    summary: renderEach(summary),
+    details: renderEach(details),
+    impact: isText ? renderEach(impact) : render(impact, values),
+    actions: stepsInPods(steps, pods),
+  }
+}
+
+/** The order of the values or sentences of several findings. */
+type Order = (texts: readonly string[]) => readonly string[]
+
+/**
+ * Findings about one node each, sorted by its name; null for other findings. All their values keep this order, so that the second address in
+ * a list belongs to the second node.
+ */
+const inOrderOfNodes = (all: readonly Data[], nameOf: NameOf): readonly Data[] | null => {
+  const names = all.map(({ node }) => (typeof node === 'string' ? nameOf(node) : ''))
+  if (names.includes('') || new Set(names).size < all.length) return null
+  return all
+    .map((data, index) => ({ data, name: names[index] ?? '' }))
+    .sort((a, b) => compareText(a.name, b.name))
+    .map(({ data }) => data)
+}
+
+/** Groups findings so that those in a group differ in at most one value of the text, with as few groups as possible. */
+const groupsOf = (template: string, all: readonly Data[]): readonly (readonly Data[])[] => {
+  const names = [...new Set(placeholdersIn(template))]
+  const differing = names.filter((name) => new Set(all.map((data) => keyOf(data[name]))).size > 1)
+  if (differing.length < 2) return [all]
+  const groupings = differing.map((merged) => {
+    const others = differing.filter((name) => name !== merged)
+    return [...Map.groupBy(all, (data) => others.map((name) => keyOf(data[name])).join('\n')).values()]
+  })
+  return groupings.reduce((fewest, next) => (next.length < fewest.length ? next : fewest))
+}
+
+const textsOf = (value: MessageValue | undefined): readonly string[] =>
+  value === undefined ? [] : typeof value === 'object' ? value : [String(value)]
+
+/** Lists with the same texts are equal, whatever their order. */
+const keyOf = (value: MessageValue | undefined): string => textsOf(value).toSorted(compareText).join('\t')
+
+/** Returns the values of a placeholder without duplicates; undefined if it does not exist. */
+type Values = (name: string) => readonly string[] | undefined
+
+const valuesIn = (all: readonly Data[], order: Order): Values => {
+  const known = new Map<string, readonly string[] | undefined>()
+  return (name) => {
+    if (!known.has(name)) {
+      const given = all.flatMap(({ [name]: value }) => (value === undefined ? [] : [value]))
+      known.set(name, given.length === 0 ? undefined : distinct(given, order))
+    }
+    return known.get(name)
+  }
+}
+
+/** A single value keeps its order, several values are sorted. */
+const distinct = (values: readonly MessageValue[], order: Order): readonly string[] => {
+  const texts = [...new Set(values.flatMap(textsOf))]
+  return new Set(values.map(keyOf)).size === 1 ? texts : order(texts)
+}
+
+const instant = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/
+
+const fillText = (text: string, valuesOf: Values, nameOf: NameOf): string =>
+  text.replaceAll(placeholder, (found: string, name: string, one?: string, many?: string) => {
+    const values = valuesOf(name)
+    if (values === undefined) return found
+    if (one !== undefined && many !== undefined) return values.length === 1 ? one : many
+    return values.length === 0
+      ? 'none'
+      : listed(values.map((value) => (instant.test(value) ? secondOf(value) : nameOf(value))))
+  })
+
+/**
+ * The words for the values of a placeholder. Several values are inserted next to each other, and many numbers as ranges, such as `0-3 5`. After
+ * a flag, they become a list of nodes, such as `N1,N2`, or a single range. If that is not possible, the word is `<NODE>` instead.
+ */
+const wordsFor = (name: string, values: readonly string[], flag: string | undefined): readonly string[] => {
+  const isShort = values.length > 0 && values.length <= maxValues
+  const parts = isShort && flag === undefined ? values : partsOf(values)
+  if (parts.length > 1 && flag === '--log-id') return [rangeOver(values)]
+  return parts.length === 1 || (parts.length > 0 && flag === undefined) ? parts : [choiceOf(name)]
+}
+
+/** An argument that is only a placeholder can become several arguments. */
+const fillArguments = ({ args, ...rest }: Command, valuesOf: Values): Command => ({
+  ...rest,
+  args: args.flatMap((argument, index) => {
+    const flag = [argument.split('=')[0], args[index - 1]].find((word) => word?.startsWith('--'))
+    const words = (found: string, name: string): readonly string[] => {
+      const values = valuesOf(name)
+      return values === undefined ? [found] : wordsFor(name, values, flag)
+    }
+    const [name] = placeholdersIn(argument)
+    return name !== undefined && argument === `{${name}}`
+      ? words(argument, name)
+      : argument.replaceAll(placeholder, (found: string, each: string) => words(found, each).join(' '))
+  }),
+})
+
+/** Fills a command that is text: one in a sentence, or one that a custom check gives as a string. */
+const fillCommand = (text: string, valuesOf: Values): string =>
+  text.replaceAll(placeholder, (found: string, name: string, _one, _many, offset: number) => {
+    const values = valuesOf(name)
+    if (values === undefined) return found
+    const [flag] = /--\S+(?=[ =]$)/.exec(text.slice(0, offset)) ?? []
+    const isQuoted = text.slice(0, offset).split("'").length % 2 === 0
+    return wordsFor(name, values, flag)
+      .map((word) => (isQuoted ? word.replaceAll("'", quote) : harmless(word)))
+      .join(' ')
+  })
+
+const quote = String.raw`'\''`
+
+/** Values can come from the cluster, and must not start another command when someone copies this one. */
+const harmless = (value: string): string =>
+  /[;&|$`\n<>]/.test(value.replaceAll(/<[A-Z0-9-]+>/g, '')) ? shellWord(value) : value
+
+/** `restatectl` accepts a single range of logs. What it does to the logs in between is harmless. */
+const rangeOver = (values: readonly string[]): string => {
+  const numbers = values.map(Number)
+  return `${Math.min(...numbers)}-${Math.max(...numbers)}`
+}
+
+const choiceOf = (name: string): string => `<${name.toUpperCase()}>`
+
+/** Adds to the text of a command which values to use if it does not accept all of them at once. */
+const withChoices = (
+  text: string,
+  template: Command | string,
+  filled: Command | string,
+  valuesOf: Values,
+): string => {
+  const choices = [...new Set(wordsIn(template).flatMap(placeholdersIn))].flatMap((name) => {
+    const values = valuesOf(name) ?? []
+    const isOpen = values.length > 1 && wordsIn(filled).some((word) => word.includes(choiceOf(name)))
+    return isOpen ? [`use each of ${listed(values)} as ${choiceOf(name)}`] : []
+  })
+  return choices.length === 0 ? text : `${text.replace(/:$/, '')} (${choices.join(', and ')}):`
+}
+
+/** Several values in the short forms that `restatectl` accepts; none for other texts. */
+const partsOf = (values: readonly string[]): readonly string[] => {
+  if (values.length < 2) return values
+  if (values.every((value) => /^N\d+$/.test(value))) return [values.toSorted(compareText).join(',')]
+  if (!values.every((value) => /^\d+$/.test(value))) return []
+  const numbers = values.map(Number).sort((a, b) => a - b)
+  const starts = numbers.filter((number) => !numbers.includes(number - 1))
+  const ends = numbers.filter((number) => !numbers.includes(number + 1))
+  return starts.map((start, index) => (start === ends[index] ? `${start}` : `${start}-${ends[index]}`))
+}
+
+/** `a, b and c`; `a; b, c; d` if a comma would be ambiguous. */
+const listed = (values: readonly string[]): string => {
+  const shown = firstOf(values, maxValues)
+  return values.length > 1 && values.some((value) => /[,;] | and /.test(value))
+    ? shown.join('; ')
+    : list(shown)
+}
+
+/** The first texts, and the number of further ones. */
+const firstOf = (texts: readonly string[], limit: number): readonly string[] =>
+  texts.length > limit ? [...texts.slice(0, limit), `${texts.length - limit} more`] : texts
+
+/** Ten hex digits of FNV-1a (64 bit). Short, stable and without a dependency, but not for security. */
+export const fingerprintHash = (text: string): string => {
+  let hash = 0xcbf29ce484222325n
+  for (const byte of utf8(text)) hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n)
+  return hash.toString(16).padStart(16, '0').slice(0, 10)
+}
+
+const utf8 = (text: string): readonly number[] => {
+  const escaped = encodeURIComponent(text)
+  return (escaped.match(/%[0-9A-F]{2}|[^%]/g) ?? []).map((part) =>
+    part.length === 3 ? Number.parseInt(part.slice(1), 16) : part.charCodeAt(0),
+  )
+}

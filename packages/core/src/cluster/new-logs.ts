@@ -1,0 +1,18 @@
+import type { Lifecycle } from '../lifecycle/state.ts'
+import type { Logs, NodesConfiguration } from '../model/index.ts'
+import { canStoreLogs } from './quorum.ts'
+import { nodeKey } from '../snapshot/snapshot.ts'
+
+/**
+ * Whether the nodes that are serving can store a new log. The first replica of a partition creates its log. So if a log is missing although
+ * it could be stored, no replica has started. If it could not, the replicas are waiting for it.
+ */
+export const canCreateLogs = (
+  { defaultProvider }: Logs,
+  register: NodesConfiguration,
+  lifecycle: Lifecycle,
+): boolean => {
+  if (defaultProvider.kind !== 'replicated') return true
+  const nodes = register.nodes.filter(({ id }) => lifecycle.nodes.get(nodeKey(id))?.state === 'serving')
+  return canStoreLogs({ ...register, nodes }, defaultProvider.replication)
+}

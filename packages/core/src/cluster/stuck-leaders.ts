@@ -1,0 +1,50 @@
+/**
+ * Derives from several snapshots which leaders are stuck. In one snapshot, a stuck leader and a busy one both have records to apply.
+ * @packageDocumentation
+ */
+
+import { progressOf, waitingLeaders } from './leader-progress.ts'
+import { newestView } from './newest-view.ts'
+import { inDoubt, type OtherSnapshot } from '../facts/doubt.ts'
+import type { Fact } from '../facts/fact.ts'
+import { facts } from '../facts/facts.ts'
+import { type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
+import type { StoppedPartition } from './stopped-partitions.ts'
+import { collectedAt } from '../snapshot/with-facts.ts'
+
+/** Admin nodes poll every 1.5 s. A leader that works applies something within four polls. */
+export const stuckAfterMs = 6_000
+
+/** Derives `facts.stuckLeaders` by partition. It is in doubt for partitions whose leader may still be either stuck or busy. */
+export const stuckLeadersIn = (
+  snapshot: Snapshot,
+  others: readonly OtherSnapshot[],
+): Record<string, Fact<readonly string[]>> => {
+  const comparable = others.flatMap(({ snapshot: other, isConclusive }) => {
+    const view = newestView(valuesOf(other, facts.clusterState))
+    return view === undefined ? [] : [{ view, isConclusive }]
+  })
+  const unmovedByPartition = Map.groupBy(
+    waitingLeaders(snapshot).filter((leader) =>
+      comparable.every(({ view }) => progressOf(leader, view) === 'stuck'),
+    ),
+    ({ partition }) => partition,
+  )
+  const collected = (value: readonly string[]): Fact<readonly string[]> =>
+    collectedAt(value, snapshot.endedAt)
+  const none = collected([])
+  const factFor = (partition: number): Fact<readonly string[]> => {
+    const unmoved = unmovedByPartition.get(partition) ?? []
+    if (unmoved.length === 0) return none
+    if (comparable.some(({ isConclusive }) => isConclusive)) return collected(unmoved.map(({ node }) => node))
+    return inDoubt(snapshot, `the leader of partition ${partition} may be stuck or busy`, String(partition))
+  }
+  const partitions = valueOf(snapshot, facts.partitionTable)?.partitions ?? []
+  return Object.fromEntries(partitions.map(({ id }) => [id, factFor(id)]))
+}
+
+/** The partitions with a stuck leader. Empty if the fact was not derived. */
+export const stuckPartitions = (snapshot: Snapshot): readonly StoppedPartition[] =>
+  [...valuesOf(snapshot, facts.stuckLeaders)].flatMap(([partition, nodes]) =>
+    nodes.map((node) => ({ partition: Number(partition), because: 'no-progress' as const, node })),
+  )

@@ -1,0 +1,117 @@
+/**
+ * The built-in facts about services, which are read from the Admin API.
+ * @packageDocumentation
+ */
+
+import type { FactDefinition } from './fact.ts'
+import { builtInFact, rarely, type Read, read, sized } from './fact-origin.ts'
+import type {
+  AdminApi,
+  CallOutcomes,
+  CallsWithoutSlot,
+  DeadlockedCalls,
+  Deployment,
+  FailingCalls,
+  InvocationCounts,
+  Json,
+  Service,
+  StalledCalls,
+  Subscription,
+} from '../model/index.ts'
+
+/** The requests that several facts share. All sizes are those for a few services. */
+const reads = {
+  version: read('run', 1, sized(600), 'GET /version'),
+  subscriptions: read('run', 1, sized(20), 'GET /subscriptions'),
+  counts: read('run', 1, sized(5_000), 'POST /query'),
+  /** Only if the counts show calls that may be stuck, or if there are subscriptions. */
+  details: rarely(read('run', 9, sized(1_000), 'POST /query')),
+}
+
+const adminFact = <T>(
+  id: string,
+  summary: string,
+  brief: (value: T) => Json,
+  own: readonly Read[],
+): FactDefinition<T, 'cluster'> =>
+  builtInFact<T, 'cluster'>({
+    id,
+    per: 'cluster',
+    scope: 'services',
+    summary,
+    brief,
+    reads: [reads.version, ...own],
+  })
+
+const sizeOf = (all: readonly unknown[]): Json => ({ count: all.length })
+
+const callsIn = (groups: readonly { readonly count: number }[]): Json => ({
+  calls: groups.reduce((sum, { count }) => sum + count, 0),
+})
+
+/** The part of `facts` that is about services. */
+export const serviceFacts = {
+  adminApi: adminFact<AdminApi>(
+    'admin.api',
+    'the address and version of the Admin API (GET /version)',
+    ({ address, version }) => ({ address, version }),
+    [],
+  ),
+  deployments: adminFact<readonly Deployment[]>(
+    'admin.deployments',
+    'the registered deployments (GET /deployments)',
+    sizeOf,
+    [read('run', 1, sized(2_000), 'GET /deployments')],
+  ),
+  services: adminFact<readonly Service[]>(
+    'admin.services',
+    'the latest revision of each service, with its handlers and settings (GET /services)',
+    sizeOf,
+    [read('run', 1, sized(5_000), 'GET /services')],
+  ),
+  subscriptions: adminFact<readonly Subscription[]>(
+    'admin.subscriptions',
+    'the Kafka subscriptions (GET /subscriptions)',
+    sizeOf,
+    [reads.subscriptions],
+  ),
+  invocations: adminFact<InvocationCounts>(
+    'admin.invocations',
+    'the number and age of open invocations by handler, deployment and status (POST /query)',
+    ({ open }) => callsIn(open),
+    [reads.subscriptions, reads.counts],
+  ),
+  outcomes: adminFact<CallOutcomes>(
+    'admin.outcomes',
+    'how many calls succeeded, failed for good, are retried or have not moved, by handler and deployment, and who called (POST /query)',
+    ({ handlers }) => ({
+      succeeded: handlers.reduce((sum, { recent }) => sum + recent.succeeded, 0),
+      failed: handlers.reduce((sum, { recent }) => sum + recent.failed, 0),
+    }),
+    [reads.counts, reads.details],
+  ),
+  failingCalls: adminFact<readonly FailingCalls[]>(
+    'admin.failing-calls',
+    'the invocations that are paused or retried, with their errors (POST /query)',
+    callsIn,
+    [reads.counts, reads.details],
+  ),
+  callsWithoutSlot: adminFact<readonly CallsWithoutSlot[]>(
+    'admin.calls-without-slot',
+    'the invocations that wait for a free slot of the invoker (POST /query)',
+    callsIn,
+    [reads.counts, reads.details],
+  ),
+  stalledCalls: adminFact<readonly StalledCalls[]>(
+    'admin.stalled-calls',
+    'the running invocations without progress, if others wait for their slots (POST /query)',
+    callsIn,
+    [reads.counts, reads.details],
+  ),
+  deadlockedCalls: adminFact<readonly DeadlockedCalls[]>(
+    'admin.deadlocked-calls',
+    'the invocations that wait for a key that they lock themselves (POST /query)',
+    callsIn,
+    [reads.counts, reads.details],
+  ),
+} as const

@@ -1,0 +1,241 @@
+/**
+ * `defineConfig`, and the settings of a configuration file.
+ * @packageDocumentation
+ */
+
+import type { CallErrorMode } from '../calls/error-codes.ts'
+import type { Severity } from '../checks/finding.ts'
+import type { Json } from '../model/index.ts'
+import type { Plugin } from '../checks/plugin.ts'
+
+/** `off`: no re-checks. `findings`: re-check until the verdict is certain. `all`: re-check each finding for its full settle time. */
+export const confirmModes = ['off', 'findings', 'all'] as const
+/** Which findings are re-checked before they count. */
+export type ConfirmMode = (typeof confirmModes)[number]
+
+/** Lowest severity that fails the gate. */
+export type FailOn = Exclude<Severity, 'info'> | 'never'
+/** Which unknown or failed checks make the result inconclusive. */
+export type FailOnUnknown = 'required' | 'any' | 'never'
+
+/** A duration with a unit, such as `500ms`, `3s`, `2m` or `1h`. */
+export type Duration = string
+
+/** A size such as `500GB`, `1.8TB` or `500GiB`, or a number of bytes. */
+export type ByteSize = string | number
+
+/** The settings of a YAML or JSON configuration file. All settings are optional. */
+export interface ConfigFile {
+  /** JSON schema for editors. Ignored by restate-preflight. */
+  readonly $schema?: string
+  /** Clusters by name, for `--cluster`. */
+  readonly clusters?: { readonly [name: string]: ClusterConfig }
+  /** Cluster to use if neither an address nor a cluster is given. */
+  readonly defaultCluster?: string
+  /** Additional plugins: package names, or paths relative to this file. */
+  readonly plugins?: readonly string[]
+  /** Whether to load the built-in plugins. Default true. */
+  readonly builtinPlugins?: boolean
+  /** Profiles by name. A profile with the name of a built-in profile replaces it. */
+  readonly profiles?: { readonly [name: string]: ProfileConfig }
+  /** Settings of checks by check ID: `off`, a severity, or an object. */
+  readonly checks?: { readonly [checkId: string]: 'off' | Severity | CheckConfig }
+  /** When calls count as an outage, by `Service/handler`, by `Service`, or `*` for all. With `off`, they never do. */
+  readonly outages?: { readonly [handler: string]: 'off' | OutageConfig }
+  /** What is kept of the errors of calls, which can contain payload: `text` for the first line, or `code` for only the code. */
+  readonly callErrors?: CallErrorMode
+  /** Settings of collectors by the ID of the fact that they collect. */
+  readonly collectors?: { readonly [factId: string]: CollectorConfig }
+  /** Connection timeout. */
+  readonly connectTimeout?: Duration
+  /** Timeout for each RPC. */
+  readonly rpcTimeout?: Duration
+  /** Timeout for the whole run. */
+  readonly timeout?: Duration
+  /** Maximum number of concurrent RPCs. */
+  readonly concurrency?: number
+  /** Lowest severity that fails the gate. */
+  readonly failOn?: FailOn
+  /** Which unknown checks make the result inconclusive. */
+  readonly failOnUnknown?: FailOnUnknown
+  /** Which findings to re-check before they count. */
+  readonly confirm?: ConfirmMode
+  /** How long to wait for a changing cluster to settle. With 0, it is checked immediately. Default `30s`. */
+  readonly settle?: Duration | 0
+  /** Waiver file, relative to this file. Default: waivers.yaml next to this file, if it exists. */
+  readonly waivers?: string
+  /** The database of recorded runs, for `--record`. */
+  readonly history?: HistoryConfig
+  /** Capacity of the disk that contains the data of a node, for forecasts. Clusters can have their own. */
+  readonly diskCapacity?: ByteSize
+  /** The settings of `serve`. */
+  readonly serve?: ServeConfig
+  /** Output formats of `check`: `FORMAT` or `FORMAT=FILE`. */
+  readonly output?: readonly string[]
+}
+
+/** The settings of a JavaScript or TypeScript configuration file, where plugins can also be objects. */
+export interface Config extends Omit<ConfigFile, 'plugins'> {
+  /** Additional plugins: package names, paths relative to this file, or objects. */
+  readonly plugins?: readonly (string | Plugin)[]
+}
+
+/** A named cluster. */
+export interface ClusterConfig {
+  /** Fabric addresses of one or more nodes. The other nodes are discovered. Required unless `namespace` or `adminUrl` is set. */
+  readonly addresses?: readonly string[]
+  /** The Kubernetes namespace of its pods. They are reached through port-forwards, or directly from another pod. */
+  readonly namespace?: string
+  /** The context of the kubeconfig for `namespace`. Default: the current one. */
+  readonly kubeContext?: string
+  /** URL of the Admin API. Default: it is found from the nodes. Without `addresses`, only services are examined. */
+  readonly adminUrl?: string
+  /** File with the bearer token for `adminUrl`, relative to this file. Default: the token in `RESTATE_AUTH_TOKEN`. */
+  readonly adminTokenFile?: string
+  /**
+   * Maps advertised addresses to addresses that this machine can reach, for example through a port-forward:
+   * `{ "http://10.0.0.2:5122": "http://localhost:15122" }`.
+   */
+  readonly addressMap?: { readonly [advertised: string]: string }
+  /** Whether to use only these addresses, without discovering the other nodes. Default false. */
+  readonly singleAddress?: boolean
+  /** Paths of PEM files, relative to this file. */
+  readonly tls?: {
+    readonly ca?: string
+    readonly cert?: string
+    readonly key?: string
+    /** Whether certificates of nodes may be for other hosts, as nodes accept them with `tls.allowed-subject-names`. Default false. */
+    readonly anyHost?: boolean
+  }
+  /** How calls are tried. Default: through the ingress port of each node. */
+  readonly ingress?: {
+    /** An ingress to try in addition to those of the nodes, for example `https://restate.example.com`. */
+    readonly url?: string
+    /** A bearer token for a proxy at `url`, usually from a variable: `${INGRESS_TOKEN}`. It is not sent to the nodes. */
+    readonly token?: string
+    /** Whether to send probes. Without them, calls are not examined. Default true. */
+    readonly probes?: boolean
+  }
+  /** Capacity of the disk that contains the data of a node. Default: the value for all clusters. */
+  readonly diskCapacity?: ByteSize
+  /** If several `serve` processes share a database, only those with this `--label` check this cluster. Default: any of them. */
+  readonly label?: string
+  /** The profiles with which `serve` checks this cluster, and how often. Default: `serve.schedules`. */
+  readonly schedules?: { readonly [profile: string]: Duration }
+}
+
+/** The database of recorded runs. */
+export interface HistoryConfig {
+  /** Its file, relative to this file. Default: `restate-preflight/history.db` in `$XDG_STATE_HOME` or `~/.local/state`. */
+  readonly file?: string
+  /** A PostgreSQL database instead of the file, for example `postgres://preflight@db.example.com/preflight`. */
+  readonly url?: string
+}
+
+/** The settings of `serve`. */
+export interface ServeConfig {
+  /** How often a cluster without schedules is checked. Default `1m`. */
+  readonly interval?: Duration
+  /** The profiles with which each cluster is checked, and how often: `{ default: 1m, audit: 1h }`. Default: the profile `default` at `interval`. */
+  readonly schedules?: { readonly [profile: string]: Duration }
+  /** Address of the dashboard and the HTTP endpoints. Addresses other than loopback need a token or `tls.ca`. Default `127.0.0.1:9122`. */
+  readonly listen?: string
+  /** Address of the gRPC health service. It has the same access rules. Default: not served. */
+  readonly grpc?: string
+  /** File with the token that requests need, relative to this file. `RESTATE_PREFLIGHT_TOKEN` replaces it. */
+  readonly tokenFile?: string
+  /** PEM files for HTTPS, relative to this file. With `ca`, requests need a client certificate of this CA. */
+  readonly tls?: { readonly ca?: string; readonly cert: string; readonly key: string }
+  /** Webhooks that receive a message when an incident starts, changes or ends. */
+  readonly alerts?: readonly AlertConfig[]
+  /** The address of the dashboard for links in alerts. Default: the address that it listens on. */
+  readonly url?: string
+  /** A URL that is called with GET each time all clusters have been checked, so that another service notices if `serve` stops. */
+  readonly heartbeat?: string
+}
+
+/** A webhook for alerts. */
+export interface AlertConfig {
+  /** Its URL. If it contains a secret, use an environment variable: `${SLACK_URL}`. */
+  readonly url: string
+  /** The format of the message: `json` with all details, `slack`, which Mattermost and others also support, or `alertmanager`. Default `json`. */
+  readonly format?: AlertFormat
+  /** HTTP headers of each message, for example `Authorization`. */
+  readonly headers?: { readonly [name: string]: string }
+  /** The names of the clusters whose alerts it receives. Default: all. */
+  readonly clusters?: readonly string[]
+  /** The lowest severity of the incidents that it receives. Default: all. */
+  readonly minSeverity?: Severity
+}
+
+/** The formats of alerts. */
+export const alertFormats = ['json', 'slack', 'alertmanager'] as const
+/** A format of alerts. */
+export type AlertFormat = (typeof alertFormats)[number]
+
+/** A named set of settings. */
+export interface ProfileConfig {
+  /** Profile to inherit settings from. */
+  readonly extends?: string
+  /** Checks to run: IDs, globs, plugins or `tag:NAME`. If empty or not set, all checks run. */
+  readonly select?: readonly string[]
+  /** Checks to skip: IDs, globs, plugins or `tag:NAME`. */
+  readonly skip?: readonly string[]
+  /** Checks whose findings are shown but do not count, and that are not required: IDs, globs, plugins or `tag:NAME`. A check still counts if it is selected on the command line, or if a profile that inherits this list selects or requires it. */
+  readonly advisory?: readonly string[]
+  /** Whether to run checks that read a lot of data from every node, such as its metrics (150 to 250 kB). Default false. */
+  readonly costly?: boolean
+  /** Lowest severity that fails the gate. */
+  readonly failOn?: FailOn
+  /** Which unknown checks make the result inconclusive. */
+  readonly failOnUnknown?: FailOnUnknown
+  /** Which findings to re-check before they count. */
+  readonly confirm?: ConfirmMode
+  /** How long to wait for a changing cluster to settle. With 0, it is checked immediately. Default `30s`. */
+  readonly settle?: Duration | 0
+  /** Timeout for the whole run. */
+  readonly timeout?: Duration
+  /** Additional rules of the gate. */
+  readonly policy?: PolicyConfig
+}
+
+/** Additional rules of a gate. All of them are optional. */
+export interface PolicyConfig {
+  /** Maximum number of findings with this severity or higher. */
+  readonly maxFindings?: { readonly [S in Exclude<Severity, 'info'>]?: number }
+  /** IDs or globs of checks that must not be unknown. */
+  readonly requiredChecks?: readonly string[]
+  /** Minimum share of the applicable checks that could run, from 0 to 1. */
+  readonly minCoverage?: number
+  /** Maximum age of a saved snapshot or report. */
+  readonly maxAge?: Duration
+}
+
+/** Settings of one check. */
+export interface CheckConfig {
+  /** Severity of findings with the default severity of the check. Severities that depend on the data stay. */
+  readonly severity?: Severity
+  /** Whether the result is inconclusive if the check is unknown. Default: set by the check. */
+  readonly required?: boolean
+  /** Options that the check declares. */
+  readonly options?: { readonly [name: string]: Json }
+}
+
+/** When the calls of a handler count as an outage. */
+export interface OutageConfig {
+  /** How long all of its calls must fail or stand still. Default `10s`. */
+  readonly after?: Duration
+  /** How many calls must, from 1 to 20. Default 3. It takes more if the handler has often failed before. */
+  readonly calls?: number
+}
+
+/** Settings of one collector. Its plugin receives the options, but not the content of the `tls` files. */
+export interface CollectorConfig {
+  /** Options that the collector declares. */
+  readonly options?: { readonly [name: string]: Json }
+  /** PEM files for TLS connections of the collector, relative to this file: trusted CAs, client certificate and private key. */
+  readonly tls?: { readonly ca?: string; readonly cert?: string; readonly key?: string }
+}
+
+/** Adds types to a configuration in a JavaScript or TypeScript file. Returns the configuration unchanged. */
+export const defineConfig = (config: Config): Config => config

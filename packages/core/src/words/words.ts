@@ -1,0 +1,21 @@
+/**
+ * Lists, numbers and times in sentences.
+ * @packageDocumentation
+ */
+
+import type { Instant } from '../model/index.ts'
+
+/** `1 node`, `3 nodes`. */
+export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`
+
+/** `a, b and c`, or `a, b or c`. Does not use Intl, because loading its tables takes longer than everything else here. */
+export const list = (words: readonly string[], conjunction: 'and' | 'or' = 'and'): string => {
+  const last = words.at(-1) ?? ''
+  return words.length < 2 ? last : `${words.slice(0, -1).join(', ')} ${conjunction} ${last}`
+}
+
+/** `2026-12-01 18:00 UTC`. */
+export const minuteOf = (instant: Instant): string => `${instant.slice(0, 16).replace('T', ' ')} UTC`
+
+/** `2026-12-01 18:00:12 UTC`, for times that are compared with logs. */
+export const secondOf = (instant: Instant): string => `${instant.slice(0, 19).replace('T', ' ')} UTC`
