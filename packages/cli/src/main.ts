@@ -3,11 +3,11 @@ import { settings } from '@oclif/core/settings'
 import manifest from '../package.json' with { type: 'json' }
 import type { Interfaces } from '@oclif/core'
 import { runCommandLine } from './compat/command-line.ts'
-import { exitOnUncaughtErrors, reportEarlyExit } from './unexpected-end.ts'
-import { describeError, exitCodeFor } from './errors.ts'
-import { provideApi } from './provide-api.ts'
-import { keepStreamErrors, outputFailure } from './standard-streams.ts'
-import { standardStreams } from './streams.ts'
+import { exitOnUncaughtErrors, reportEarlyExit } from './running/unexpected-end.ts'
+import { describeError, exitCodeFor } from './running/errors.ts'
+import { provideApi } from './plugins/provide-api.ts'
+import { keepStreamErrors, outputFailure } from './output/standard-streams.ts'
+import { standardStreams } from './output/streams.ts'
 
 /** Runs a command line. It never throws: errors are reported on stderr and in the exit code. */
 export const main = async (argv: readonly string[]): Promise<void> => {

@@ -3,7 +3,7 @@ import type { Message } from '@restate-preflight/core'
 import { meaningOf, parseRecording, textsIn, toAction } from '@restate-preflight/core/host'
 import { planChecks, recordedSource, type Report, runChecks } from '@restate-preflight/engine'
 import { describe, expect, it } from 'vitest'
-import { builtinPlugins } from '../src/builtin-plugins.ts'
+import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 
 /** The advice in reports on the recorded snapshots of real clusters, which `npm run record` updates. */
 const folder = new URL('./recorded/', import.meta.url)

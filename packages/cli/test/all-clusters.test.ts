@@ -6,10 +6,10 @@ import { loadConfig, type LoadedConfig, resolveSettings, type Settings } from '@
 import type { Config } from '@restate-preflight/core'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { checkAll, configuredClusters, inParallel } from '../src/all-clusters.ts'
+import { checkAll, configuredClusters, inParallel } from '../src/check/all-clusters.ts'
 import { openRecorder } from '../src/history/recorder.ts'
-import { prepare } from '../src/prepare.ts'
-import { showProgress } from '../src/progress.ts'
+import { prepare } from '../src/check/prepare.ts'
+import { showProgress } from '../src/output/progress.ts'
 import { openAll } from '../src/status/open.ts'
 
 const progress = showProgress({ isTerminal: false, width: 100, color: false })

@@ -8,7 +8,7 @@ import type { Report } from '@restate-preflight/engine'
 import { afterAll, describe, expect, it } from 'vitest'
 import { makeCapture, type CaptureChoices } from '../src/capture/make-capture.ts'
 import { writeWhole } from '../src/capture/write.ts'
-import { readRecording } from '../src/source.ts'
+import { readRecording } from '../src/connect/source.ts'
 import { judge } from './judge.ts'
 import { recordingOf, scenarios } from './scenarios.ts'
 

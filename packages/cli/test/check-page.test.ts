@@ -1,7 +1,7 @@
 import { defineCheck, definePlugin, facts } from '@restate-preflight/core'
 import { describe, expect, it } from 'vitest'
-import { builtinPlugins } from '../src/builtin-plugins.ts'
-import { checkPage, nearestHint, noSuchCheck } from '../src/check-page.ts'
+import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
+import { checkPage, nearestHint, noSuchCheck } from '../src/help/check-page.ts'
 
 const check = (id: string) =>
   defineCheck({ id, should: 'it holds', facts: { ident: facts.ident }, run: () => {} })

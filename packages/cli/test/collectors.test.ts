@@ -19,7 +19,7 @@ import {
 } from '@restate-preflight/engine'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { collecting } from '../src/own-facts.ts'
+import { collecting } from '../src/check/own-facts.ts'
 
 const examples = fileURLToPath(new URL('../../../docs/examples/', import.meta.url))
 const pem = (name: string): string =>

@@ -1,6 +1,6 @@
 import { resolveSettings } from '@restate-preflight/config'
 import { expect, it } from 'vitest'
-import { connect } from '../src/connection.ts'
+import { connect } from '../src/connect/connection.ts'
 
 it.each([
   [2, 'c1, c2'],

@@ -12,7 +12,7 @@ import type { Recording } from '@restate-preflight/core/host'
 import { afterAll, describe, expect, it } from 'vitest'
 import { makeCapture } from '../src/capture/make-capture.ts'
 import { readSide, type SideContext } from '../src/diff/side.ts'
-import { readRecording } from '../src/source.ts'
+import { readRecording } from '../src/connect/source.ts'
 import { judge } from './judge.ts'
 import { recordingOf, scenarios } from './scenarios.ts'
 

@@ -5,8 +5,8 @@ import type { Config } from '@restate-preflight/core'
 import { describe, expect, it, vi } from 'vitest'
 import { addedAfter } from '../src/compat/added-checks.ts'
 import { expectedIn, parseAnyReport } from '../src/compat/files.ts'
-import { prepare, prepareForRestart, wantedOf } from '../src/prepare.ts'
-import { withTargetFor } from '../src/with-nodes.ts'
+import { prepare, prepareForRestart, wantedOf } from '../src/check/prepare.ts'
+import { withTargetFor } from '../src/connect/with-nodes.ts'
 
 interface Use {
   readonly profile?: string

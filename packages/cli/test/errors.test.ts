@@ -4,8 +4,8 @@ import { PreflightError } from '@restate-preflight/core'
 import { errorCatalogue } from '@restate-preflight/core/host'
 import { describe, expect, it } from 'vitest'
 import { commands } from '../src/commands.ts'
-import { describeError } from '../src/errors.ts'
-import { explainedPage, explainedWords } from '../src/explained-pages.ts'
+import { describeError } from '../src/running/errors.ts'
+import { explainedPage, explainedWords } from '../src/help/explained-pages.ts'
 
 const plain = { isTerminal: false, width: 100, color: false }
 

@@ -4,7 +4,7 @@ import { isCounted } from '@restate-preflight/core/host'
 import { planChecks, recordedSource, type Report, runChecks } from '@restate-preflight/engine'
 import { cachedAt, clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
-import { builtinPlugins } from '../src/builtin-plugins.ts'
+import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 
 /** A single fault with all its consequences, as far as they are visible from outside. */
 type Fault = (builder: ClusterBuilder) => ClusterBuilder

@@ -1,7 +1,7 @@
 import { defineFact, facts } from '@restate-preflight/core'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
-import { recordingIn } from '../src/source.ts'
+import { recordingIn } from '../src/connect/source.ts'
 import { judge } from './judge.ts'
 
 const former = defineFact('services.deployments', async (): Promise<unknown> => [])

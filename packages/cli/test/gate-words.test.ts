@@ -3,7 +3,7 @@ import { gateAgain, type GatePolicy, type Report, type Waiver } from '@restate-p
 import { minuteOf, parseRecording } from '@restate-preflight/core/host'
 import { describe, expect, it } from 'vitest'
 import { passLines, refusalLines, ruleLines } from '../src/gate/gate-words.ts'
-import { policyWords } from '../src/policy-words.ts'
+import { policyWords } from '../src/settings/policy-words.ts'
 import { judge } from './judge.ts'
 
 const recorded = (scenario: string) =>

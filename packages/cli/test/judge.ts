@@ -11,7 +11,7 @@ import {
 } from '@restate-preflight/engine'
 import { facts, type Plugin, type Snapshot } from '@restate-preflight/core'
 import type { Recording } from '@restate-preflight/core/host'
-import { builtinPlugins } from '../src/builtin-plugins.ts'
+import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 
 interface JudgeOptions extends Partial<GatePolicy> {
   readonly waivers?: WaiverSet

@@ -13,7 +13,7 @@ import {
   unmovedCalls,
 } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
-import { builtinPlugins } from '../src/builtin-plugins.ts'
+import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 
 const cart = (fields: Parameters<typeof handlerOutcomes>[0] = {}) =>
   clusterBuilder()

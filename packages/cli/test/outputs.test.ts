@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { outputsForAll, parseOutputs } from '../src/outputs.ts'
+import { outputsForAll, parseOutputs } from '../src/output/outputs.ts'
 
 const formats = ['pretty', 'json'] as const
 

@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, write
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { builtinPlugins } from '../src/builtin-plugins.ts'
+import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 import { installCommands, newPlugin, type WrittenPlugin } from '../src/new-plugin/new-plugin.ts'
 import { pluginNames } from '../src/new-plugin/names.ts'
 import { filesOf, templateNames } from '../src/new-plugin/template.ts'

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { readdirSync, readFileSync, readlinkSync, statSync, symlinkSync, watch, writeFileSync } from 'node:fs'
 import { text } from 'node:stream/consumers'
 import { describe, expect, it } from 'vitest'
-import { replaceFile } from '../src/replace-file.ts'
+import { replaceFile } from '../src/output/replace-file.ts'
 import { temporaryFolder } from './folder.ts'
 
 describe('replaceFile', () => {

@@ -1,6 +1,6 @@
 import { planChecks, recordedSource, type Report, runChecks } from '@restate-preflight/engine'
 import { describe, expect, it } from 'vitest'
-import { builtinPlugins } from '../src/builtin-plugins.ts'
+import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 import { judge } from './judge.ts'
 import { recordingOf, scenarios } from './scenarios.ts'
 import { summary } from './summary.ts'

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { resolveSettings, type SettingFlags } from '@restate-preflight/config'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { tokenSourceOf, tokenVariables } from '../src/admin-token.ts'
-import { forDeployments } from '../src/for-deployments.ts'
-import type { Shell } from '../src/restate-cli.ts'
+import { tokenSourceOf, tokenVariables } from '../src/connect/admin-token.ts'
+import { forDeployments } from '../src/connect/for-deployments.ts'
+import type { Shell } from '../src/connect/restate-cli.ts'
 
 type Texts = Readonly<Record<string, string>>
 

@@ -1,9 +1,9 @@
 import { errorRecord, restatectl } from '@restate-preflight/core'
 import { changeCalls, toAction } from '@restate-preflight/core/host'
 import { describe, expect, it } from 'vitest'
-import type { ClusterFlags } from '../src/cluster-flags.ts'
+import type { ClusterFlags } from '../src/flags/cluster-flags.ts'
 import { commands } from '../src/commands.ts'
-import { completeCommand, onSameCluster } from '../src/same-cluster.ts'
+import { completeCommand, onSameCluster } from '../src/advice/same-cluster.ts'
 
 const address = 'http://10.0.0.1:5122'
 const all: ClusterFlags = {

@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib'
 import type { FileLimits } from '@restate-preflight/config'
 import { afterAll, describe, expect, it } from 'vitest'
 import { readSavedFile } from '../src/saved/read-saved-file.ts'
-import { readRecording } from '../src/source.ts'
+import { readRecording } from '../src/connect/source.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'saved-'))
 afterAll(() => rmSync(folder, { recursive: true }))

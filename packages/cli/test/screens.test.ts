@@ -3,8 +3,8 @@ import { canI, planChecks, recordedSource, systemClock } from '@restate-prefligh
 import { facts, valueOf } from '@restate-preflight/core'
 import { parseRecording } from '@restate-preflight/core/host'
 import { describe, expect, it } from 'vitest'
-import { builtinPlugins } from '../src/builtin-plugins.ts'
-import { onSameCluster } from '../src/same-cluster.ts'
+import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
+import { onSameCluster } from '../src/advice/same-cluster.ts'
 import { judge, statusOf } from './judge.ts'
 
 const plugins = await Promise.all(Object.values(builtinPlugins).map((load) => load()))

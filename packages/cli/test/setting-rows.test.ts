@@ -2,8 +2,8 @@ import { type LoadedConfig, resolveSettings } from '@restate-preflight/config'
 import { configMistakes } from '@restate-preflight/config/schema'
 import type { Config } from '@restate-preflight/core'
 import { expect, it } from 'vitest'
-import { settingRows } from '../src/setting-rows.ts'
-import type { SettingRow } from '../src/settings-table.ts'
+import { settingRows } from '../src/settings/setting-rows.ts'
+import type { SettingRow } from '../src/settings/settings-table.ts'
 
 const config: Config = {
   clusters: { shop: { addresses: ['n1:5122'], tls: { ca: 'ca.pem' }, diskCapacity: '500Gi' } },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { settingsTable } from '../src/settings-table.ts'
+import { settingsTable } from '../src/settings/settings-table.ts'
 
 describe('the table of settings', () => {
   it('keeps its columns narrow if one value is long', () => {

@@ -10,7 +10,7 @@ import {
   systemClock,
 } from '@restate-preflight/engine'
 import type { SimulatedCluster } from '@restate-preflight/testkit/simulation'
-import { builtinPlugins } from '../src/builtin-plugins.ts'
+import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 import { checksAfter } from './judge.ts'
 
 export interface SimulatedCheckOptions {

@@ -5,7 +5,7 @@ import {
   keepStreamErrors,
   outputFailure,
   writeOutputToStderr,
-} from '../src/standard-streams.ts'
+} from '../src/output/standard-streams.ts'
 
 const { stdout, stderr } = process
 const emits = [stdout.emit, stderr.emit] as const

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { traitsOf } from '../src/streams.ts'
+import { traitsOf } from '../src/output/streams.ts'
 
 const terminal = { isTTY: true, columns: 72 }
 const pipe = {}

@@ -11,7 +11,7 @@ import {
   service,
 } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
-import { onSameCluster } from '../src/same-cluster.ts'
+import { onSameCluster } from '../src/advice/same-cluster.ts'
 
 const { ciFormats, verifyForCi, verifyPretty } = await import('@restate-preflight/reporters')
 

@@ -1,7 +1,7 @@
 import type { WaitProgress, WaitStep } from '@restate-preflight/engine'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { traitsOf } from '../src/streams.ts'
-import { showWait } from '../src/wait-progress.ts'
+import { traitsOf } from '../src/output/streams.ts'
+import { showWait } from '../src/output/wait-progress.ts'
 
 const reporters = await import('@restate-preflight/reporters')
 

@@ -1,7 +1,7 @@
 import type { LoadedConfig, Settings } from '@restate-preflight/config'
 import type { PlannedCheck, PlannedCollector, Waiver } from '@restate-preflight/engine'
-import { builtinPlugins } from '../builtin-plugins.ts'
-import { prepare, waiversOf } from '../prepare.ts'
+import { builtinPlugins } from '../plugins/builtin-plugins.ts'
+import { prepare, waiversOf } from '../check/prepare.ts'
 
 export interface CustomChecks {
   readonly checks: readonly PlannedCheck[]

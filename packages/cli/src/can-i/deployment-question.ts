@@ -11,7 +11,7 @@ import { encodingOf, mebibyte, readAtMost } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { fileProblem } from '@restate-preflight/core/host'
 import { consequenceKinds, type DeploymentQuestion } from '@restate-preflight/engine'
-import { durationOf } from '../flag-values.ts'
+import { durationOf } from '../flags/flag-values.ts'
 import type { DeploymentFlags } from './deployment-flags.ts'
 import type { Subject } from './subject.ts'
 

@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib'
-import { writeOutput } from '../outputs.ts'
+import { writeOutput } from '../output/outputs.ts'
 
 /**
  * Writes a file atomically and readable only by its owner. It is compressed if the name ends in `.gz`. `-` is stdout.

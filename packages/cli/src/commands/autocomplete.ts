@@ -1,6 +1,6 @@
 import * as Args from '@oclif/core/args'
-import { PreflightCommand } from '../base-command.ts'
-import { completionScript } from '../completion-script.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { completionScript } from '../help/completion-script.ts'
 
 /** zsh has the functions for bash completion, but does not load them. */
 const zshSetup = `whence compdef >/dev/null || { autoload -Uz compinit && compinit; }

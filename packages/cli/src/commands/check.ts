@@ -3,9 +3,9 @@ import * as Flags from '@oclif/core/flags'
 import type { InferredFlags } from '@oclif/core/interfaces'
 import type { LoadedConfig } from '@restate-preflight/config'
 import { allClustersFormatNames, formatNames } from '@restate-preflight/reporters/formats'
-import { PreflightCommand } from '../base-command.ts'
-import { checkCluster } from '../check-cluster.ts'
-import { startRun } from '../command-run.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { checkCluster } from '../check/check-cluster.ts'
+import { startRun } from '../running/command-run.ts'
 import { formatsFor } from '../compat/formats.ts'
 import {
   acceptanceFlags,
@@ -16,11 +16,11 @@ import {
   judgementFlags,
   outputFlags,
   recordFlags,
-} from '../flags.ts'
-import { withTargetFor } from '../with-nodes.ts'
-import { outputsForAll, parseOutputs, writeOutput } from '../outputs.ts'
-import { prepare, waiversOf } from '../prepare.ts'
-import { readRecording } from '../source.ts'
+} from '../flags/flags.ts'
+import { withTargetFor } from '../connect/with-nodes.ts'
+import { outputsForAll, parseOutputs, writeOutput } from '../output/outputs.ts'
+import { prepare, waiversOf } from '../check/prepare.ts'
+import { readRecording } from '../connect/source.ts'
 
 export default class Check extends PreflightCommand {
   static override summary = 'Check a cluster and report problems.'
@@ -116,7 +116,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
       progress,
     })
     process.exitCode = report.gate.exitCode
-    const { sayUnwritten, writeFormats } = await import('../write-formats.ts')
+    const { sayUnwritten, writeFormats } = await import('../output/write-formats.ts')
     const context = { flags, stdout: streams.stdout, plugins, env: process.env }
     sayUnwritten(await writeFormats(outputs, run.completed(report), context), streams.stderr)
     // Last, because an error must not prevent the reports.
@@ -129,7 +129,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     flags: InferredFlags<typeof Check.flags>,
     words: readonly unknown[],
   ): Promise<void> {
-    const { checkAll, configuredClusters } = await import('../all-clusters.ts')
+    const { checkAll, configuredClusters } = await import('../check/all-clusters.ts')
     const settingsOf = (cluster?: string) => this.settingsOfWords(loaded, { ...flags, cluster }, words)
     const clusters = configuredClusters(loaded).map(settingsOf)
     // Only the connection differs between the clusters.
@@ -151,7 +151,7 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     })
     progress.done()
     process.exitCode = report.exitCode
-    const { sayUnwritten, writeAllClusters } = await import('../write-formats.ts')
+    const { sayUnwritten, writeAllClusters } = await import('../output/write-formats.ts')
     const failures = await writeAllClusters(outputs, run.completed(report), { flags, stdout: streams.stdout })
     sayUnwritten(failures, streams.stderr)
   }

@@ -1,10 +1,10 @@
 import * as Flags from '@oclif/core/flags'
 import { checkCostText } from '@restate-preflight/core/host'
-import { PreflightCommand } from '../base-command.ts'
-import { configFlags, judgementFlags, outputFlags } from '../flags.ts'
-import { parseOutputs, writeReport } from '../outputs.ts'
-import { prepare } from '../prepare.ts'
-import { standardStreams } from '../streams.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { configFlags, judgementFlags, outputFlags } from '../flags/flags.ts'
+import { parseOutputs, writeReport } from '../output/outputs.ts'
+import { prepare } from '../check/prepare.ts'
+import { standardStreams } from '../output/streams.ts'
 
 export default class ChecksList extends PreflightCommand {
   static override summary = 'List the checks of all loaded plugins.'

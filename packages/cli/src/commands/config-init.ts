@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { PreflightError } from '@restate-preflight/core'
-import { PreflightCommand } from '../base-command.ts'
-import { writeOutput } from '../outputs.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { writeOutput } from '../output/outputs.ts'
 
 const fileName = 'restate-preflight.config.yaml'
 

@@ -1,9 +1,9 @@
 import * as Args from '@oclif/core/args'
-import { PreflightCommand } from '../base-command.ts'
-import { configFlags, connectionFlags, judgementFlags, outputFlags } from '../flags.ts'
-import { parseOutputs, writeOutput } from '../outputs.ts'
-import { settingRows, shownServe, withoutSecrets } from '../setting-rows.ts'
-import { settingsTable } from '../settings-table.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { configFlags, connectionFlags, judgementFlags, outputFlags } from '../flags/flags.ts'
+import { parseOutputs, writeOutput } from '../output/outputs.ts'
+import { settingRows, shownServe, withoutSecrets } from '../settings/setting-rows.ts'
+import { settingsTable } from '../settings/settings-table.ts'
 
 export default class ConfigPrint extends PreflightCommand {
   static override summary = 'Print the effective settings and where each one comes from.'

@@ -1,12 +1,12 @@
 import { inspectConfig } from '@restate-preflight/config'
 import { counted } from '@restate-preflight/core'
-import { PreflightCommand } from '../base-command.ts'
+import { PreflightCommand } from '../running/base-command.ts'
 import { translateConfig } from '../compat/config.ts'
-import { validConfig } from '../config-problems.ts'
-import { configFlags } from '../flags.ts'
-import { policyWords } from '../policy-words.ts'
-import { prepare, waiversOf } from '../prepare.ts'
-import { keepStdoutForOutput } from '../standard-streams.ts'
+import { validConfig } from '../settings/config-problems.ts'
+import { configFlags } from '../flags/flags.ts'
+import { policyWords } from '../settings/policy-words.ts'
+import { prepare, waiversOf } from '../check/prepare.ts'
+import { keepStdoutForOutput } from '../output/standard-streams.ts'
 
 export default class ConfigValidate extends PreflightCommand {
   static override summary = 'Validate the configuration, its plugins and the options of its checks.'

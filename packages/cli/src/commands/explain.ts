@@ -1,11 +1,11 @@
 import * as Args from '@oclif/core/args'
 import { PreflightError } from '@restate-preflight/core'
-import { PreflightCommand } from '../base-command.ts'
-import { builtinPlugins } from '../builtin-plugins.ts'
-import { checkIds, checkPage, nearestHint, noSuchCheck, readablePage } from '../check-page.ts'
-import { explainedPage, explainedWords } from '../explained-pages.ts'
-import { configFlags } from '../flags.ts'
-import { prepare } from '../prepare.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { builtinPlugins } from '../plugins/builtin-plugins.ts'
+import { checkIds, checkPage, nearestHint, noSuchCheck, readablePage } from '../help/check-page.ts'
+import { explainedPage, explainedWords } from '../help/explained-pages.ts'
+import { configFlags } from '../flags/flags.ts'
+import { prepare } from '../check/prepare.ts'
 
 export default class Explain extends PreflightCommand {
   static override summary = 'Print the documentation of a check, an error code or a state.'

@@ -1,9 +1,9 @@
-import { PreflightCommand } from '../base-command.ts'
-import { configFlags, outputFlags, recordFlags } from '../flags.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { configFlags, outputFlags, recordFlags } from '../flags/flags.ts'
 import { recordedClusterFlags } from '../history/flags.ts'
 import { historySettings } from '../history/history-settings.ts'
-import { parseOutputs, writeReport } from '../outputs.ts'
-import { standardStreams } from '../streams.ts'
+import { parseOutputs, writeReport } from '../output/outputs.ts'
+import { standardStreams } from '../output/streams.ts'
 
 export default class Forecast extends PreflightCommand {
   static override summary = 'Show when a cluster reaches its limits, from recorded runs.'

@@ -12,12 +12,12 @@ import {
 } from '@restate-preflight/engine'
 import { PreflightError } from '@restate-preflight/core'
 import { formatNames, printable } from '@restate-preflight/reporters/formats'
-import { PreflightCommand } from '../base-command.ts'
-import { checkCluster } from '../check-cluster.ts'
-import { type RunFlags, startRun } from '../command-run.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { checkCluster } from '../check/check-cluster.ts'
+import { type RunFlags, startRun } from '../running/command-run.ts'
 import { expectedIn } from '../compat/files.ts'
 import { formatsFor } from '../compat/formats.ts'
-import { describeError } from '../errors.ts'
+import { describeError } from '../running/errors.ts'
 import {
   acceptanceFlags,
   configFlags,
@@ -26,16 +26,16 @@ import {
   judgementFlags,
   outputFlags,
   recordFlags,
-} from '../flags.ts'
-import { durationOf } from '../flag-values.ts'
+} from '../flags/flags.ts'
+import { durationOf } from '../flags/flag-values.ts'
 import type { RunOptions } from '../gate/run-command.ts'
-import { parseOutputs } from '../outputs.ts'
-import { prepare, waiversOf, wantedOf, type Prepared } from '../prepare.ts'
-import { onSameCluster } from '../same-cluster.ts'
-import { readReport } from '../source.ts'
-import { outputFailure } from '../standard-streams.ts'
-import { standardStreams, type Streams } from '../streams.ts'
-import { withTargetFor } from '../with-nodes.ts'
+import { parseOutputs } from '../output/outputs.ts'
+import { prepare, waiversOf, wantedOf, type Prepared } from '../check/prepare.ts'
+import { onSameCluster } from '../advice/same-cluster.ts'
+import { readReport } from '../connect/source.ts'
+import { outputFailure } from '../output/standard-streams.ts'
+import { standardStreams, type Streams } from '../output/streams.ts'
+import { withTargetFor } from '../connect/with-nodes.ts'
 
 export default class Gate extends PreflightCommand {
   static override summary = 'Run a command only if the cluster passes the gate.'
@@ -119,7 +119,7 @@ export default class Gate extends PreflightCommand {
           })
     process.exitCode = report.gate.exitCode
     if (outputs.length > 0) {
-      const { sayUnwritten, writeFormats } = await import('../write-formats.ts')
+      const { sayUnwritten, writeFormats } = await import('../output/write-formats.ts')
       const context = { flags, stdout: streams.stdout, plugins: prepared.plugins, env: process.env }
       const failures = await writeFormats(outputs, onSameCluster(report, flags, settings), context)
       sayUnwritten(failures, streams.stderr)

@@ -3,12 +3,12 @@ import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
 import { systemClock } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
-import { PreflightCommand } from '../base-command.ts'
-import { configFlags, connectionFlags } from '../flags.ts'
-import { durationOf, listenOf } from '../flag-values.ts'
-import { kubernetesOf } from '../gateway.ts'
-import { interruptible } from '../interruption.ts'
-import { prepareForRestart } from '../prepare.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { configFlags, connectionFlags } from '../flags/flags.ts'
+import { durationOf, listenOf } from '../flags/flag-values.ts'
+import { kubernetesOf } from '../connect/gateway.ts'
+import { interruptible } from '../running/interruption.ts'
+import { prepareForRestart } from '../check/prepare.ts'
 
 // The webhook sets the time for a decision.
 const { timeout: _timeout, ...nodeFlags } = connectionFlags

@@ -1,6 +1,6 @@
 import * as Args from '@oclif/core/args'
 import { counted } from '@restate-preflight/core'
-import { PreflightCommand } from '../base-command.ts'
+import { PreflightCommand } from '../running/base-command.ts'
 import { warnAboutDamage } from '../history/damage.ts'
 
 export default class HistoryCopy extends PreflightCommand {

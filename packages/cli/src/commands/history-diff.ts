@@ -1,10 +1,10 @@
 import * as Args from '@oclif/core/args'
 import { secondOf } from '@restate-preflight/core/host'
 import { type Comparable, compare, type Report } from '@restate-preflight/engine'
-import { PreflightCommand } from '../base-command.ts'
-import { configFlags, outputFlags, recordFlags } from '../flags.ts'
-import { parseOutputs, writeReport } from '../outputs.ts'
-import { standardStreams } from '../streams.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { configFlags, outputFlags, recordFlags } from '../flags/flags.ts'
+import { parseOutputs, writeReport } from '../output/outputs.ts'
+import { standardStreams } from '../output/streams.ts'
 
 export default class HistoryDiff extends PreflightCommand {
   static override summary = 'Show what changed between two recorded runs.'

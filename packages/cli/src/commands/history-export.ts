@@ -1,8 +1,8 @@
-import { PreflightCommand } from '../base-command.ts'
-import { configFlags, recordFlags } from '../flags.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { configFlags, recordFlags } from '../flags/flags.ts'
 import { recordedClusterFlags } from '../history/flags.ts'
 import { historySettings } from '../history/history-settings.ts'
-import { isStdoutLost } from '../standard-streams.ts'
+import { isStdoutLost } from '../output/standard-streams.ts'
 
 export default class HistoryExport extends PreflightCommand {
   static override summary = 'Print all recorded runs of a cluster as JSON lines.'

@@ -1,8 +1,8 @@
 import * as Args from '@oclif/core/args'
-import { PreflightCommand } from '../base-command.ts'
-import { configFlags, outputFlags, recordFlags } from '../flags.ts'
-import { parseOutputs, writeReport } from '../outputs.ts'
-import { standardStreams } from '../streams.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { configFlags, outputFlags, recordFlags } from '../flags/flags.ts'
+import { parseOutputs, writeReport } from '../output/outputs.ts'
+import { standardStreams } from '../output/streams.ts'
 
 export default class HistoryShow extends PreflightCommand {
   static override summary = 'Show the report of a recorded run.'

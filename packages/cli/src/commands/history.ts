@@ -1,13 +1,13 @@
 import * as Flags from '@oclif/core/flags'
 import { readInstant } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
-import { PreflightCommand } from '../base-command.ts'
-import { lastFlag, startOf } from '../last-flag.ts'
-import { configFlags, outputFlags, recordFlags } from '../flags.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { lastFlag, startOf } from '../flags/last-flag.ts'
+import { configFlags, outputFlags, recordFlags } from '../flags/flags.ts'
 import { recordedClusterFlags } from '../history/flags.ts'
 import { historySettings } from '../history/history-settings.ts'
-import { parseOutputs, writeReport } from '../outputs.ts'
-import { standardStreams } from '../streams.ts'
+import { parseOutputs, writeReport } from '../output/outputs.ts'
+import { standardStreams } from '../output/streams.ts'
 
 export default class History extends PreflightCommand {
   static override summary = 'Show what has happened to a cluster, from recorded runs.'

@@ -1,11 +1,11 @@
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
-import { PreflightCommand } from '../base-command.ts'
-import { startRun } from '../command-run.ts'
-import { repeatable } from '../flags.ts'
-import { endOfWatch, interruptedOr, intervalOf, metadataFlags } from '../metadata-flags.ts'
-import { parseOutputs, watchesAsJson } from '../outputs.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { startRun } from '../running/command-run.ts'
+import { repeatable } from '../flags/flags.ts'
+import { endOfWatch, interruptedOr, intervalOf, metadataFlags } from '../metadata/metadata-flags.ts'
+import { parseOutputs, watchesAsJson } from '../output/outputs.ts'
 
 export default class MetadataDiff extends PreflightCommand {
   static override summary = 'Compare the metadata in two places by node, partition and log.'
@@ -53,7 +53,7 @@ Exit codes: 0 no differences, 1 differences found, 3 some metadata could not be 
     using run = startRun(flags, settings, { prepared: null })
     const { signal } = run
     const asJson = flags.watch && watchesAsJson(outputs)
-    const { connect } = await import('../connection.ts')
+    const { connect } = await import('../connect/connection.ts')
     const { operandOf, readOperand } = await import('../metadata/operands.ts')
     if (first === undefined) {
       const { readKeys } = await import('../metadata/read-keys.ts')

@@ -2,13 +2,13 @@ import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
 import { isCachedKey, mayHoldSecrets, metadataPlaces } from '@restate-preflight/core/host'
-import { PreflightCommand } from '../base-command.ts'
-import { startRun } from '../command-run.ts'
-import { repeatable } from '../flags.ts'
-import { endOfWatch, fromFlag, interruptedOr, intervalOf, metadataFlags } from '../metadata-flags.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { startRun } from '../running/command-run.ts'
+import { repeatable } from '../flags/flags.ts'
+import { endOfWatch, fromFlag, interruptedOr, intervalOf, metadataFlags } from '../metadata/metadata-flags.ts'
 import type { GetRequest } from '../metadata/get.ts'
-import { parseOutputs, writeOutput, watchesAsJson } from '../outputs.ts'
-import { readRecording } from '../source.ts'
+import { parseOutputs, writeOutput, watchesAsJson } from '../output/outputs.ts'
+import { readRecording } from '../connect/source.ts'
 
 export default class MetadataGet extends PreflightCommand {
   static override summary = 'Show a decoded key of the metadata store.'
@@ -73,7 +73,7 @@ Exit codes: 0 the key exists and can be decoded, 1 the key does not exist or can
     const intervalMs = intervalOf(flags.interval)
     using run = startRun(flags, settings, { prepared: null })
     const { signal } = run
-    const { connect } = await import('../connection.ts')
+    const { connect } = await import('../connect/connection.ts')
     const { getExitCode, getReport, readOne } = await import('../metadata/get.ts')
     const { json, metadataGetPretty } = await import('@restate-preflight/reporters')
     if (flags.from !== undefined) {

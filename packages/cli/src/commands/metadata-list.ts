@@ -1,8 +1,8 @@
 import { exitCodes } from '@restate-preflight/engine'
-import { PreflightCommand } from '../base-command.ts'
-import { startRun } from '../command-run.ts'
-import { endOfWatch, fromFlag, interruptedOr, intervalOf, metadataFlags } from '../metadata-flags.ts'
-import { parseOutputs, watchesAsJson } from '../outputs.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { startRun } from '../running/command-run.ts'
+import { endOfWatch, fromFlag, interruptedOr, intervalOf, metadataFlags } from '../metadata/metadata-flags.ts'
+import { parseOutputs, watchesAsJson } from '../output/outputs.ts'
 
 export default class MetadataList extends PreflightCommand {
   static override summary = 'List the keys of the metadata store with their version, size and codec.'
@@ -26,7 +26,7 @@ Exit codes: 0 all keys were read and decoded, 1 a key cannot be decoded, 3 a key
     using run = startRun(flags, settings, { prepared: null })
     const { signal } = run
     if (flags.watch) {
-      const { connect } = await import('../connection.ts')
+      const { connect } = await import('../connect/connection.ts')
       const { readKeys } = await import('../metadata/read-keys.ts')
       const { watchContents } = await import('../metadata/watch-contents.ts')
       await using cluster = await connect(settings)

@@ -1,10 +1,10 @@
 import { exitCodes } from '@restate-preflight/engine'
 import { wellKnownKeys } from '@restate-preflight/core/host'
 import * as Args from '@oclif/core/args'
-import { PreflightCommand } from '../base-command.ts'
-import { startRun } from '../command-run.ts'
-import { endOfWatch, interruptedOr, intervalOf, metadataFlags } from '../metadata-flags.ts'
-import { parseOutputs, watchesAsJson } from '../outputs.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { startRun } from '../running/command-run.ts'
+import { endOfWatch, interruptedOr, intervalOf, metadataFlags } from '../metadata/metadata-flags.ts'
+import { parseOutputs, watchesAsJson } from '../output/outputs.ts'
 
 export default class MetadataVersions extends PreflightCommand {
   static override summary = 'Compare the metadata versions of the store and all node caches.'
@@ -33,7 +33,7 @@ Exit codes: 0 the store was read through at least one node, 3 it could not be re
     const keys = argv.length === 0 ? wellKnownKeys : argv.map(String)
     using run = startRun(flags, settings, { prepared: null })
     const { signal } = run
-    const { connect } = await import('../connection.ts')
+    const { connect } = await import('../connect/connection.ts')
     const { versionsReport } = await import('../metadata/versions.ts')
     await using cluster = await connect(settings)
     const compare = async () =>

@@ -1,7 +1,7 @@
-import { PreflightCommand } from '../base-command.ts'
+import { PreflightCommand } from '../running/base-command.ts'
 import { planCommand, planFlags } from '../plan/plan-command.ts'
-import { prepareForRestart } from '../prepare.ts'
-import { withNodes } from '../with-nodes.ts'
+import { prepareForRestart } from '../check/prepare.ts'
+import { withNodes } from '../connect/with-nodes.ts'
 
 export default class PlanRollingRestart extends PreflightCommand {
   static override summary = 'Plan or run a restart of all nodes, one at a time.'

@@ -1,9 +1,9 @@
 import * as Flags from '@oclif/core/flags'
-import { PreflightCommand } from '../base-command.ts'
-import { versionOf } from '../flag-values.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { versionOf } from '../flags/flag-values.ts'
 import { planCommand, planFlags } from '../plan/plan-command.ts'
-import { prepareForRestart } from '../prepare.ts'
-import { withNodes } from '../with-nodes.ts'
+import { prepareForRestart } from '../check/prepare.ts'
+import { withNodes } from '../connect/with-nodes.ts'
 
 export default class PlanUpgrade extends PreflightCommand {
   static override summary = 'Plan or run an upgrade of all nodes, one at a time.'

@@ -1,11 +1,11 @@
 import { exitCodes, loadPlugins, type PluginHost, type PluginSpecifier } from '@restate-preflight/engine'
 import type { ErrorRecord } from '@restate-preflight/core'
 import { actionsFor, actionText, collectorsOf, toErrorRecord } from '@restate-preflight/core/host'
-import { PreflightCommand } from '../base-command.ts'
-import { configFlags, outputFlags } from '../flags.ts'
-import { parseOutputs, writeReport } from '../outputs.ts'
-import { pluginHost } from '../prepare.ts'
-import { standardStreams } from '../streams.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { configFlags, outputFlags } from '../flags/flags.ts'
+import { parseOutputs, writeReport } from '../output/outputs.ts'
+import { pluginHost } from '../check/prepare.ts'
+import { standardStreams } from '../output/streams.ts'
 
 /** A plugin in the list: its properties, or the reason why it cannot be loaded. */
 interface Row {

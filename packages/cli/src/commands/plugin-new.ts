@@ -1,8 +1,8 @@
 import { dirname, join, relative } from 'node:path'
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
-import { PreflightCommand } from '../base-command.ts'
-import { builtinPlugins } from '../builtin-plugins.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { builtinPlugins } from '../plugins/builtin-plugins.ts'
 
 export default class PluginNew extends PreflightCommand {
   static override summary =

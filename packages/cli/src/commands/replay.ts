@@ -2,15 +2,15 @@ import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
 import { defaultReplayLimit, replay } from '@restate-preflight/engine'
-import { ownShell } from '../admin-token.ts'
-import { PreflightCommand } from '../base-command.ts'
-import { ciFormatNames, finishForCi } from '../ci-outputs.ts'
-import { startRun } from '../command-run.ts'
-import { countOf } from '../flag-values.ts'
-import { configFlags, connectionFlags, formatFlag, outputFlags, repeatable } from '../flags.ts'
-import { forDeployments } from '../for-deployments.ts'
-import { gatewayOf } from '../gateway.ts'
-import { parseOutputs } from '../outputs.ts'
+import { ownShell } from '../connect/admin-token.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { ciFormatNames, finishForCi } from '../output/ci-outputs.ts'
+import { startRun } from '../running/command-run.ts'
+import { countOf } from '../flags/flag-values.ts'
+import { configFlags, connectionFlags, formatFlag, outputFlags, repeatable } from '../flags/flags.ts'
+import { forDeployments } from '../connect/for-deployments.ts'
+import { gatewayOf } from '../connect/gateway.ts'
+import { parseOutputs } from '../output/outputs.ts'
 
 export default class Replay extends PreflightCommand {
   static override summary = 'Check whether new code can continue the open calls.'
@@ -73,9 +73,9 @@ Exit codes: 0 all calls can continue, 1 some cannot, 3 unknown.`
     // An empty variable in a script must not select all calls.
     if (flags.deployment?.trim() === '')
       throw new PreflightError('RP1007', 'Missing value for --deployment. Use an ID or a URL.')
-    const { copyAt, replayConnections } = await import('../replay-input.ts')
+    const { copyAt, replayConnections } = await import('../can-i/replay-input.ts')
     const { deploymentNamed } = await import('../can-i/deployment-question.ts')
-    const { adminOptionsOf } = await import('../admin-options.ts')
+    const { adminOptionsOf } = await import('../connect/admin-options.ts')
     const { replayForCi, replayPretty } = await import('@restate-preflight/reporters')
     const copy = copyAt(args.url, flags['extra-header'])
     const deployment = deploymentNamed(flags.deployment)

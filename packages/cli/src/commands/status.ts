@@ -5,18 +5,18 @@ import {
   statusExitCode,
   type StatusReport,
 } from '@restate-preflight/engine'
-import { configuredClusters } from '../all-clusters.ts'
-import { PreflightCommand } from '../base-command.ts'
-import { startRun } from '../command-run.ts'
-import { durationOf } from '../flag-values.ts'
-import { allFlag, configFlags, connectionFlags, outputFlags } from '../flags.ts'
-import { endOfWatch } from '../metadata-flags.ts'
-import { parseOutputs, watchesAsJson } from '../outputs.ts'
-import { withDefaultTimeouts } from '../default-timeouts.ts'
+import { configuredClusters } from '../check/all-clusters.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { startRun } from '../running/command-run.ts'
+import { durationOf } from '../flags/flag-values.ts'
+import { allFlag, configFlags, connectionFlags, outputFlags } from '../flags/flags.ts'
+import { endOfWatch } from '../metadata/metadata-flags.ts'
+import { parseOutputs, watchesAsJson } from '../output/outputs.ts'
+import { withDefaultTimeouts } from '../connect/default-timeouts.ts'
 import { prepareStatus } from '../status/checks.ts'
 import { openAll, openOne } from '../status/open.ts'
-import { standardStreams, type StreamTraits } from '../streams.ts'
-import { withLocalNode } from '../with-nodes.ts'
+import { standardStreams, type StreamTraits } from '../output/streams.ts'
+import { withLocalNode } from '../connect/with-nodes.ts'
 
 /** Watching ends with Ctrl-C. The timeout is the longest that Node.js supports, 24 days. A node that hangs must not delay it for long. */
 const watchDefaults = { timeoutMs: 2 ** 31 - 1, rpcTimeoutMs: 3_000 } as const

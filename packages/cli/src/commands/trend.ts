@@ -1,12 +1,12 @@
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
-import { PreflightCommand } from '../base-command.ts'
-import { configFlags, formatFlag, outputFlags, recordFlags } from '../flags.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { configFlags, formatFlag, outputFlags, recordFlags } from '../flags/flags.ts'
 import { recordedClusterFlags } from '../history/flags.ts'
 import { historySettings } from '../history/history-settings.ts'
-import { lastFlag, startOf } from '../last-flag.ts'
-import { parseOutputs, writeOutput } from '../outputs.ts'
-import { standardStreams } from '../streams.ts'
+import { lastFlag, startOf } from '../flags/last-flag.ts'
+import { parseOutputs, writeOutput } from '../output/outputs.ts'
+import { standardStreams } from '../output/streams.ts'
 
 export default class Trend extends PreflightCommand {
   static override summary = 'Show a recorded number of a cluster over time.'

@@ -1,13 +1,13 @@
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
-import { ownShell } from '../admin-token.ts'
-import { PreflightCommand } from '../base-command.ts'
-import { ciFormatNames, finishForCi } from '../ci-outputs.ts'
-import { startRun } from '../command-run.ts'
-import { countOf, durationOf } from '../flag-values.ts'
-import { configFlags, connectionFlags, formatFlag, outputFlags } from '../flags.ts'
-import { forDeployments } from '../for-deployments.ts'
-import { parseOutputs } from '../outputs.ts'
+import { ownShell } from '../connect/admin-token.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { ciFormatNames, finishForCi } from '../output/ci-outputs.ts'
+import { startRun } from '../running/command-run.ts'
+import { countOf, durationOf } from '../flags/flag-values.ts'
+import { configFlags, connectionFlags, formatFlag, outputFlags } from '../flags/flags.ts'
+import { forDeployments } from '../connect/for-deployments.ts'
+import { parseOutputs } from '../output/outputs.ts'
 
 const defaultForMs = 120_000
 const defaultMinCalls = 20
@@ -52,7 +52,7 @@ Exit codes: 0 it does no worse, 1 it does worse or does not work, 3 too few call
     const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
     const forMs = durationOf('for', flags.for, '5m') ?? defaultForMs
     const minCalls = countOf('min-calls', flags['min-calls']) ?? defaultMinCalls
-    const { verifyDeployment } = await import('../verify-deployment.ts')
+    const { verifyDeployment } = await import('../verify/verify-deployment.ts')
     const { verifyForCi, verifyPretty } = await import('@restate-preflight/reporters')
     using run = startRun(flags, settings, { prepared: null, timeoutMs: settings.timeoutMs + forMs })
     const report = await verifyDeployment(run, settings, args.deployment, {

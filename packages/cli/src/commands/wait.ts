@@ -14,15 +14,15 @@ import {
   type WaitReport,
 } from '@restate-preflight/engine'
 import { PreflightError } from '@restate-preflight/core'
-import { PreflightCommand } from '../base-command.ts'
-import { startRun } from '../command-run.ts'
-import { configFlags, connectionFlags, outputFlags, repeatable } from '../flags.ts'
-import { durationOf } from '../flag-values.ts'
-import { parseOutputs } from '../outputs.ts'
-import { withDefaultTimeouts } from '../default-timeouts.ts'
-import { prepare } from '../prepare.ts'
-import { showWait } from '../wait-progress.ts'
-import { withLocalNode } from '../with-nodes.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { startRun } from '../running/command-run.ts'
+import { configFlags, connectionFlags, outputFlags, repeatable } from '../flags/flags.ts'
+import { durationOf } from '../flags/flag-values.ts'
+import { parseOutputs } from '../output/outputs.ts'
+import { withDefaultTimeouts } from '../connect/default-timeouts.ts'
+import { prepare } from '../check/prepare.ts'
+import { showWait } from '../output/wait-progress.ts'
+import { withLocalNode } from '../connect/with-nodes.ts'
 
 /** A wait takes longer than a check, but each snapshot should be recent, so a node that hangs must not delay it for long. */
 const waitDefaults = { timeoutMs: 300_000, rpcTimeoutMs: 3_000 } as const

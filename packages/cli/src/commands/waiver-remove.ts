@@ -3,9 +3,9 @@ import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
 import { useByClock } from '@restate-preflight/engine'
 import { loadWaiverEditing } from '@restate-preflight/config'
-import { PreflightCommand } from '../base-command.ts'
-import { acceptanceFlags, configFlags } from '../flags.ts'
-import { writeOutput } from '../outputs.ts'
+import { PreflightCommand } from '../running/base-command.ts'
+import { acceptanceFlags, configFlags } from '../flags/flags.ts'
+import { writeOutput } from '../output/outputs.ts'
 import { waiverFileOf } from '../waivers/waiver-file.ts'
 
 export default class WaiverRemove extends PreflightCommand {

@@ -9,8 +9,8 @@ import {
   systemClock,
 } from '@restate-preflight/engine'
 import { canIConfigurePretty } from '@restate-preflight/reporters'
-import { type CommandRun, type RunFlags, startRun } from '../command-run.ts'
-import { parseOutputs } from '../outputs.ts'
+import { type CommandRun, type RunFlags, startRun } from '../running/command-run.ts'
+import { parseOutputs } from '../output/outputs.ts'
 import { examine } from './examine.ts'
 import { type Configuration, readConfiguration } from './read-configuration.ts'
 import { serverProgram } from './server-program.ts'

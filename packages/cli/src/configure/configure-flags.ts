@@ -1,5 +1,5 @@
 import * as Flags from '@oclif/core/flags'
-import { repeatable } from '../flags.ts'
+import { repeatable } from '../flags/flags.ts'
 
 const helpGroup = 'SETTINGS'
 

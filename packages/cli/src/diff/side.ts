@@ -11,9 +11,9 @@ import { PreflightError } from '@restate-preflight/core'
 import { secondOf, snapshotFormat, type Recording } from '@restate-preflight/core/host'
 import type { Settings } from '@restate-preflight/config'
 import { parseAnyReport } from '../compat/files.ts'
-import type { Judging } from '../judging.ts'
-import type { Progress } from '../progress.ts'
-import { openSource, readText, recordingIn, withSettings } from '../source.ts'
+import type { Judging } from '../check/judging.ts'
+import type { Progress } from '../output/progress.ts'
+import { openSource, readText, recordingIn, withSettings } from '../connect/source.ts'
 
 export interface SideContext {
   /** The settings for these addresses, or for the cluster that the user selected. */

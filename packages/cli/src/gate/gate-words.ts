@@ -2,7 +2,7 @@ import { preflight } from '@restate-preflight/core'
 import { commandText } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { caveatsOf, headlineOf, resultText } from '@restate-preflight/reporters'
-import { type ClusterFlags, preflightFlags } from '../cluster-flags.ts'
+import { type ClusterFlags, preflightFlags } from '../flags/cluster-flags.ts'
 import { printable } from '@restate-preflight/reporters/formats'
 
 /** Why the gate did not pass, in three lines. */

@@ -2,9 +2,9 @@ import type { Settings } from '@restate-preflight/config'
 import type { PlannedCollector } from '@restate-preflight/engine'
 import type { KubernetesApi } from '@restate-preflight/kubernetes'
 import type { GuardProcess } from '@restate-preflight/kubernetes/guard'
-import { connect } from '../connection.ts'
-import { showProgress } from '../progress.ts'
-import { openSource } from '../source.ts'
+import { connect } from '../connect/connection.ts'
+import { showProgress } from '../output/progress.ts'
+import { openSource } from '../connect/source.ts'
 
 /** A node that hangs is asked twice, and that must end long before the timeout of the webhook. */
 const maxReplyMs = 5_000

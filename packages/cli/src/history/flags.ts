@@ -1,4 +1,4 @@
-import { connectionFlags } from '../flags.ts'
+import { connectionFlags } from '../flags/flags.ts'
 
 /** Flags that select a cluster in the history, as they did when it was recorded. */
 export const recordedClusterFlags = {

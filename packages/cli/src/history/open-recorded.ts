@@ -13,10 +13,10 @@ import {
   type TrendQuery,
   trendReport,
 } from '@restate-preflight/history'
-import { noneSelected } from '../connection.ts'
+import { noneSelected } from '../connect/connection.ts'
 import { warnAboutDamage } from './damage.ts'
 import { historyFileOf } from './history-file.ts'
-import { addressInKubernetes } from '../gateway.ts'
+import { addressInKubernetes } from '../connect/gateway.ts'
 
 /**
  * Opens the history in the settings, only to read it.

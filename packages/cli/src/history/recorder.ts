@@ -12,8 +12,8 @@ import {
   type WatchedRun,
   withRecordedHistory,
 } from '@restate-preflight/history'
-import { describeError } from '../errors.ts'
-import type { StreamTraits } from '../streams.ts'
+import { describeError } from '../running/errors.ts'
+import type { StreamTraits } from '../output/streams.ts'
 import { warnAboutDamage } from './damage.ts'
 import { historyFileOf } from './history-file.ts'
 

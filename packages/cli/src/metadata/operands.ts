@@ -12,7 +12,7 @@ import {
 import { cachedKeys, secondOf } from '@restate-preflight/core/host'
 import { epochKey } from '@restate-preflight/core/model'
 import { contentsOfSnapshot } from '@restate-preflight/engine'
-import { readRecording } from '../source.ts'
+import { readRecording } from '../connect/source.ts'
 import { nodeNamed } from './access.ts'
 import { contentsIn, type PlaceContents } from './contents.ts'
 import { readKeys } from './read-keys.ts'

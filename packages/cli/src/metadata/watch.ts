@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { changeText, diffContent, nodesInContents, type MetadataChange } from '@restate-preflight/engine'
 import { nodeNames, type ErrorRecord, type NameOf } from '@restate-preflight/core'
 import type { MetadataContent } from '@restate-preflight/core/host'
-import { isStdoutLost } from '../standard-streams.ts'
+import { isStdoutLost } from '../output/standard-streams.ts'
 import type { PlaceContents } from './contents.ts'
 import { jsonLine, printable } from '@restate-preflight/reporters/formats'
 

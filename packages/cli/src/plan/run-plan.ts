@@ -20,9 +20,9 @@ import {
   systemClock,
 } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
-import type { CommandRun } from '../command-run.ts'
+import type { CommandRun } from '../running/command-run.ts'
 import { runCommand } from '../gate/run-command.ts'
-import type { Prepared } from '../prepare.ts'
+import type { Prepared } from '../check/prepare.ts'
 import { openState, removeState, saveState } from './state-file.ts'
 
 export interface PlanInput {

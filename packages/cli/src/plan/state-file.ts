@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { PreflightError } from '@restate-preflight/core'
 import { refuseUnknownVersion } from '@restate-preflight/core/host'
-import { orNotWritten } from '../outputs.ts'
-import { replaceFile } from '../replace-file.ts'
+import { orNotWritten } from '../output/outputs.ts'
+import { replaceFile } from '../output/replace-file.ts'
 
 /** The version of the file format. */
 const version = 1

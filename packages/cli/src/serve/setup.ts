@@ -9,10 +9,10 @@ import {
 import { withoutCredentials } from '@restate-preflight/core/host'
 import type { History } from '@restate-preflight/history'
 import type { Probe, Schedule, Setup } from '@restate-preflight/server'
-import type { Judging } from '../judging.ts'
-import { prepare, type Prepared, waiversOf } from '../prepare.ts'
+import type { Judging } from '../check/judging.ts'
+import { prepare, type Prepared, waiversOf } from '../check/prepare.ts'
 import { completerOf, scheduleOf } from './probe.ts'
-import { addressInKubernetes } from '../gateway.ts'
+import { addressInKubernetes } from '../connect/gateway.ts'
 
 export interface SetupInput {
   readonly loaded: LoadedConfig

@@ -1,9 +1,9 @@
 import type { LoadedConfig, Settings } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import type { WaiverSet } from '@restate-preflight/engine'
-import { describeError } from '../errors.ts'
-import { prepare, type Prepared, waiversOf } from '../prepare.ts'
-import type { StreamTraits } from '../streams.ts'
+import { describeError } from '../running/errors.ts'
+import { prepare, type Prepared, waiversOf } from '../check/prepare.ts'
+import type { StreamTraits } from '../output/streams.ts'
 
 /** The checks whose failures `status` shows. */
 export interface StatusChecks {

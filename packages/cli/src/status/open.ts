@@ -11,11 +11,11 @@ import {
   type StatusReport,
   runStatus,
 } from '@restate-preflight/engine'
-import { inParallel } from '../all-clusters.ts'
-import { openOrExplain } from '../open-or-explain.ts'
-import type { Progress } from '../progress.ts'
-import { openSource } from '../source.ts'
-import { judgingOf } from '../judging.ts'
+import { inParallel } from '../check/all-clusters.ts'
+import { openOrExplain } from '../connect/open-or-explain.ts'
+import type { Progress } from '../output/progress.ts'
+import { openSource } from '../connect/source.ts'
+import { judgingOf } from '../check/judging.ts'
 import type { StatusChecks } from './checks.ts'
 
 export interface StatusContext extends StatusChecks {

@@ -11,9 +11,9 @@ import {
 } from '@restate-preflight/core'
 import { actionsFor, commandOf, commandText, shellWord } from '@restate-preflight/core/host'
 import type { StatusReport } from '@restate-preflight/engine'
-import { ownShell, tokenSourceOf, tokenVariables } from './admin-token.ts'
-import { type ClusterFlags, preflightFlags, restatectlFlags } from './cluster-flags.ts'
-import { ofRestateCli } from './for-deployments.ts'
+import { ownShell, tokenSourceOf, tokenVariables } from '../connect/admin-token.ts'
+import { type ClusterFlags, preflightFlags, restatectlFlags } from '../flags/cluster-flags.ts'
+import { ofRestateCli } from '../connect/for-deployments.ts'
 import { inPod, kubectlFlags, type KubectlTarget, type Stdin } from './kubectl-command.ts'
 import { restatectlCommand } from './restatectl-command.ts'
 

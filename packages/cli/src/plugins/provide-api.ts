@@ -1,5 +1,5 @@
 import module from 'node:module'
-import { earlierApiUrl } from './compat/plugins.ts'
+import { earlierApiUrl } from '../compat/plugins.ts'
 
 /**
  * Lets plugins and configuration files import `restate-preflight` where it is not installed, for example with a global command or in

@@ -12,9 +12,9 @@ import {
 } from '@restate-preflight/core/host'
 import { exitCodes } from '@restate-preflight/engine'
 import { commandNames } from './command-names.ts'
-import { clusterFlagsIn } from './cluster-flags.ts'
-import { completeSteps } from './same-cluster.ts'
-import type { StreamTraits } from './streams.ts'
+import { clusterFlagsIn } from '../flags/cluster-flags.ts'
+import { completeSteps } from '../advice/same-cluster.ts'
+import type { StreamTraits } from '../output/streams.ts'
 import { printable } from '@restate-preflight/reporters/formats'
 
 /** The exit code for an error of a command: 2 for usage errors, 70 for bugs. */

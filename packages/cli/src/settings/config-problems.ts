@@ -12,8 +12,8 @@ import {
 import { type Config, PreflightError, type Plugin } from '@restate-preflight/core'
 import { collectorsOf } from '@restate-preflight/core/host'
 import { loadPlugins, planChecks } from '@restate-preflight/engine'
-import { formatsFor } from './compat/formats.ts'
-import { pluginHost } from './prepare.ts'
+import { formatsFor } from '../compat/formats.ts'
+import { pluginHost } from '../check/prepare.ts'
 
 /**
  * The configuration, if it is valid. This includes what other commands only check when they use it: addresses, TLS files, and the checks that

@@ -1,6 +1,6 @@
 import { appendFileSync } from 'node:fs'
 import type { CiResult } from '@restate-preflight/reporters'
-import type { CommandRun } from './command-run.ts'
+import type { CommandRun } from '../running/command-run.ts'
 import { orNotWritten, type Output, writeOutput, writeReport } from './outputs.ts'
 import type { StreamTraits } from './streams.ts'
 import { sayUnwritten } from './write-formats.ts'

@@ -26,7 +26,7 @@ const withPages = (plugin: Plugin): Plugin => ({
     const name = checkId.slice(checkId.indexOf('/') + 1)
     const folder = hasCopies
       ? copies
-      : new URL(`../../../plugins/${plugin.namespace}/src/checks/`, import.meta.url)
+      : new URL(`../../../../plugins/${plugin.namespace}/src/checks/`, import.meta.url)
     return readFile(new URL(`${name}/${name}.md`, folder), 'utf8')
   },
 })

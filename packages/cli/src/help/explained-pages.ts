@@ -11,7 +11,7 @@ import {
 
 /** The build copies the pages of the error codes next to the bundle. Without a build, those of the documentation are used. */
 const copies = new URL('./errors/', import.meta.url)
-const folder = existsSync(copies) ? copies : new URL('../../../docs/reference/errors/', import.meta.url)
+const folder = existsSync(copies) ? copies : new URL('../../../../docs/reference/errors/', import.meta.url)
 
 /** The error codes and states that have a page. */
 export const explainedWords: readonly string[] = [

@@ -1,13 +1,13 @@
 import type { Settings } from '@restate-preflight/config'
 import type { Snapshot } from '@restate-preflight/core'
-import type { ClusterFlags } from './cluster-flags.ts'
+import type { ClusterFlags } from '../flags/cluster-flags.ts'
 import { interruptible } from './interruption.ts'
-import { type Output, writeReport } from './outputs.ts'
-import type { Prepared } from './prepare.ts'
-import { type Progress, showProgress } from './progress.ts'
-import { onSameCluster, onSameClusters } from './same-cluster.ts'
-import { type OpenSource, openSource } from './source.ts'
-import { standardStreams, type Streams, type StreamTraits } from './streams.ts'
+import { type Output, writeReport } from '../output/outputs.ts'
+import type { Prepared } from '../check/prepare.ts'
+import { type Progress, showProgress } from '../output/progress.ts'
+import { onSameCluster, onSameClusters } from '../advice/same-cluster.ts'
+import { type OpenSource, openSource } from '../connect/source.ts'
+import { standardStreams, type Streams, type StreamTraits } from '../output/streams.ts'
 
 /** What every command that reads a cluster does at its start and at its end. Until it is disposed, it handles Ctrl-C and SIGTERM. */
 export interface CommandRun extends Disposable {

@@ -2,8 +2,8 @@ import { writeSync } from 'node:fs'
 import { PreflightError } from '@restate-preflight/core'
 import { exitCodes } from '@restate-preflight/engine'
 import { describeError } from './errors.ts'
-import { isCommandRunning } from './gate/run-command.ts'
-import { standardStreams } from './streams.ts'
+import { isCommandRunning } from '../gate/run-command.ts'
+import { standardStreams } from '../output/streams.ts'
 
 /**
  * Ends the process with the exit code for internal errors after an uncaught exception. The default of Node.js, 1, would mean that the

@@ -1,7 +1,7 @@
 import * as Flags from '@oclif/core/flags'
 import { abortCause, exitCodes, signalExitCode } from '@restate-preflight/engine'
-import { durationOf } from './flag-values.ts'
-import { configFlags, connectionFlags, outputFlags } from './flags.ts'
+import { durationOf } from '../flags/flag-values.ts'
+import { configFlags, connectionFlags, outputFlags } from '../flags/flags.ts'
 
 const { 'admin-url': _url, 'admin-token-file': _token, ...fabricFlags } = connectionFlags
 

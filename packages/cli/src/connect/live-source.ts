@@ -1,6 +1,6 @@
 import type { Settings } from '@restate-preflight/config'
 import { connectWithAdmin } from './connection.ts'
-import type { Progress } from './progress.ts'
+import type { Progress } from '../output/progress.ts'
 import type { OpenSource } from './source.ts'
 
 /**

@@ -9,7 +9,7 @@ import {
   withoutCredentials,
 } from '@restate-preflight/core/host'
 import type { PlannedCollector } from '@restate-preflight/engine'
-import { showProgress } from './progress.ts'
+import { showProgress } from '../output/progress.ts'
 import { openSource, type OpenSource } from './source.ts'
 
 /**

@@ -2,10 +2,10 @@ import type { LoadedConfig, Settings } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { type AllClustersReport, allClustersReport } from '@restate-preflight/engine'
 import { checkCluster, type CheckClusterInput } from './check-cluster.ts'
-import type { Recorder } from './history/recorder.ts'
-import { openOrExplain } from './open-or-explain.ts'
+import type { Recorder } from '../history/recorder.ts'
+import { openOrExplain } from '../connect/open-or-explain.ts'
 import type { Prepared } from './prepare.ts'
-import type { Progress } from './progress.ts'
+import type { Progress } from '../output/progress.ts'
 
 /**
  * The names of all clusters in the configuration.

@@ -9,13 +9,13 @@ import {
   type SnapshotSource,
   type WaiverSet,
 } from '@restate-preflight/engine'
-import type { Recorder } from './history/recorder.ts'
+import type { Recorder } from '../history/recorder.ts'
 import { type Judging, judgingOf } from './judging.ts'
-import { throughKnownNodes } from './known-nodes.ts'
-import { openOrExplain } from './open-or-explain.ts'
+import { throughKnownNodes } from '../connect/known-nodes.ts'
+import { openOrExplain } from '../connect/open-or-explain.ts'
 import type { Prepared } from './prepare.ts'
-import type { Progress } from './progress.ts'
-import type { OpenSource } from './source.ts'
+import type { Progress } from '../output/progress.ts'
+import type { OpenSource } from '../connect/source.ts'
 
 export interface CheckClusterInput extends Pick<RunInput, 'signal' | 'onPause' | 'untilPassed'> {
   readonly settings: Settings

@@ -17,11 +17,11 @@ import {
   type LoadedConfig,
   type Settings,
 } from '@restate-preflight/config'
-import { checkIds } from './check-page.ts'
-import { builtinPlugins } from './builtin-plugins.ts'
-import { withBaseline } from './compat/files.ts'
-import { translatePlugin } from './compat/plugins.ts'
-import { readText } from './source.ts'
+import { checkIds } from '../help/check-page.ts'
+import { builtinPlugins } from '../plugins/builtin-plugins.ts'
+import { withBaseline } from '../compat/files.ts'
+import { translatePlugin } from '../compat/plugins.ts'
+import { readText } from '../connect/source.ts'
 
 /** The loaded plugins, and the checks to run. */
 export interface Prepared {

@@ -10,11 +10,11 @@ import {
   type Settings,
 } from '@restate-preflight/config'
 import { printable } from '@restate-preflight/reporters/formats'
-import { meaningOf } from './check-words.ts'
-import { translateConfig } from './compat/config.ts'
-import { formatsFor } from './compat/formats.ts'
-import { blamedOnSavedFiles } from './saved/suspects.ts'
-import { keepStdoutForOutput } from './standard-streams.ts'
+import { meaningOf } from '../check/check-words.ts'
+import { translateConfig } from '../compat/config.ts'
+import { formatsFor } from '../compat/formats.ts'
+import { blamedOnSavedFiles } from '../saved/suspects.ts'
+import { keepStdoutForOutput } from '../output/standard-streams.ts'
 
 type Flags = SettingFlags & { readonly config?: string | undefined }
 

@@ -15,10 +15,10 @@ import {
   type SnapshotSource,
 } from '@restate-preflight/engine'
 import type { Settings } from '@restate-preflight/config'
-import { parseAnyReport } from './compat/files.ts'
-import { withFormerServices } from './compat/former-services.ts'
-import type { Progress } from './progress.ts'
-import { suspect } from './saved/suspects.ts'
+import { parseAnyReport } from '../compat/files.ts'
+import { withFormerServices } from '../compat/former-services.ts'
+import type { Progress } from '../output/progress.ts'
+import { suspect } from '../saved/suspects.ts'
 
 /** A source that keeps connections open until it is disposed. */
 export type OpenSource = SnapshotSource & AsyncDisposable
@@ -60,7 +60,7 @@ const openCluster = async (
   now: (() => number) | undefined,
 ): Promise<OpenSource> => {
   const live = await (await import('./live-source.ts')).openLive(settings, progress, now)
-  return collectors.length === 0 ? live : (await import('./own-facts.ts')).collecting(live, collectors, now)
+  return collectors.length === 0 ? live : (await import('../check/own-facts.ts')).collecting(live, collectors, now)
 }
 
 const openFile = async (file: string): Promise<OpenSource> => ({
@@ -82,7 +82,7 @@ export const readRecording = async (file: string): Promise<Recording> =>
 export const recordingIn = async (text: string, file: string): Promise<Recording> => {
   const recording = parseRecording(text, file)
   if (!('integrity' in recording) && recording.capture === undefined) return withFormerServices(recording)
-  const { unsealed } = await import('./capture/integrity.ts')
+  const { unsealed } = await import('../capture/integrity.ts')
   return withFormerServices(completeCapture(unsealed(recording, file)))
 }
 
@@ -97,7 +97,7 @@ export const readReport = async (file: string): Promise<Report> => parseAnyRepor
  * @throws PreflightError RP1201, RP1202 or RP1026.
  */
 export const readText = async (file: string): Promise<string> => {
-  const { readSavedFile } = await import('./saved/read-saved-file.ts')
+  const { readSavedFile } = await import('../saved/read-saved-file.ts')
   suspect(file)
   return readSavedFile(file)
 }

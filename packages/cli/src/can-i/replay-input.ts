@@ -5,8 +5,8 @@ import {
 } from '@restate-preflight/cluster/deployments'
 import { PreflightError } from '@restate-preflight/core'
 import { type ReplayInput, systemClock } from '@restate-preflight/engine'
-import { headersIn } from './can-i/deployment-question.ts'
-import type { CommandRun } from './command-run.ts'
+import { headersIn } from './deployment-question.ts'
+import type { CommandRun } from '../running/command-run.ts'
 
 /**
  * The copy of a service, with the values of `--extra-header`.

@@ -1,7 +1,7 @@
 import { nearestWord } from '@restate-preflight/config'
 import { PreflightError, type Plugin } from '@restate-preflight/core'
 import { composeCheckPage, pluginOf } from '@restate-preflight/core/host'
-import { withoutStoredHeader } from './compat/plugins.ts'
+import { withoutStoredHeader } from '../compat/plugins.ts'
 
 /** The documentation of a check, ready to print; null if no plugin has this check. */
 export const checkPage = async (plugins: readonly Plugin[], id: string): Promise<string | null> => {
