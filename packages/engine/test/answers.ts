@@ -1,9 +1,9 @@
 import { lifecycleOf } from '@restate-preflight/core/host'
 import type { ClusterBuilder } from '@restate-preflight/testkit'
-import type { Asked } from '../src/what-if/ask.ts'
-import type { Question } from '../src/what-if/question.ts'
-import { applyRules } from '../src/what-if/rules.ts'
-import { type Asking, situationOf } from '../src/what-if/situation.ts'
+import type { Asked } from '../src/can-i/nodes/ask.ts'
+import type { Question } from '../src/can-i/nodes/question.ts'
+import { applyRules } from '../src/can-i/nodes/rules.ts'
+import { type Asking, situationOf } from '../src/can-i/nodes/situation.ts'
 
 /** The answer of the rules for a recording of this cluster, unless `asking` has earlier reads. */
 export const answerFor = (

@@ -1,8 +1,8 @@
 import { defineCheck, facts, type Check, type Severity, type Snapshot } from '@restate-preflight/core'
 import { clusterBuilder, testTime, type ClusterBuilder } from '@restate-preflight/testkit'
 import type { Clock } from '../src/clock.ts'
-import type { ConfirmMode } from '../src/confirm/next-recheck.ts'
-import { runChecks } from '../src/run.ts'
+import type { ConfirmMode } from '../src/run/confirm/next-recheck.ts'
+import { runChecks } from '../src/run/run.ts'
 import type { CollectRequest, SnapshotSource } from '../src/source.ts'
 import type { WaiverSet } from '../src/waive/waiver.ts'
 

@@ -12,7 +12,7 @@ import type { Json } from '@restate-preflight/core/model'
 import type { PluginFact } from '@restate-preflight/core/host'
 import { clusterBuilder, testTime } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
-import { runChecks } from '../run.ts'
+import { runChecks } from '../run/run.ts'
 import { recordedSource, type SnapshotSource } from '../source.ts'
 import { withOwnFacts, type OpenClient } from './index.ts'
 

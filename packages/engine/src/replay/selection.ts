@@ -1,6 +1,6 @@
 import { PreflightError } from '@restate-preflight/core'
 import type { Deployment } from '@restate-preflight/core/model'
-import { shortList } from '../deployments/calls-text.ts'
+import { shortList } from '../can-i/deployments/calls-text.ts'
 
 /**
  * Refuses an address that Restate sends real calls to.

@@ -1,6 +1,6 @@
 import { type ActionText, compareText, counted, type Snapshot } from '@restate-preflight/core'
 import { actionsFor, toAction } from '@restate-preflight/core/host'
-import { shortList } from '../deployments/calls-text.ts'
+import { shortList } from '../can-i/deployments/calls-text.ts'
 import { moveSteps } from './move-steps.ts'
 import { leftReplay, type Replayed } from './outcome.ts'
 import type { ReplayResults } from './replay-calls.ts'

@@ -2,7 +2,7 @@ import { definePlugin } from '@restate-preflight/core'
 import type { ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { aged, sourceOf, testClock, young } from '../../test/runs.ts'
-import { runChecks } from '../run.ts'
+import { runChecks } from '../run/run.ts'
 import { planChecks } from '../select/plan.ts'
 import { gateOf } from './gate.ts'
 

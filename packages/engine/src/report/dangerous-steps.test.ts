@@ -3,7 +3,7 @@ import { actionText, lifecycleOf } from '@restate-preflight/core/host'
 import { type ClusterBuilder, clusterBuilder, withLocalLogs } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { aged, run, sourceOf } from '../../test/runs.ts'
-import type { ConfirmMode } from '../confirm/next-recheck.ts'
+import type { ConfirmMode } from '../run/confirm/next-recheck.ts'
 
 const custom = defineCheck({
   id: 'test/custom',

@@ -6,7 +6,7 @@ import {
   unseenWaitSeconds,
 } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
-import { countOf } from '../deployments/calls-text.ts'
+import { countOf } from '../can-i/deployments/calls-text.ts'
 import type { Share } from './comparison.ts'
 import { endedCallsIn } from './ended-calls.ts'
 import { openCallsIn, type OpenInRelease } from './open-calls.ts'

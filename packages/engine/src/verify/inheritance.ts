@@ -1,6 +1,6 @@
 import { type ActionText, counted, preflight, type Snapshot, valueOf } from '@restate-preflight/core'
 import { deploymentCalls } from '@restate-preflight/core/host'
-import { countOf, targetsOf } from '../deployments/calls-text.ts'
+import { countOf, targetsOf } from '../can-i/deployments/calls-text.ts'
 
 /** What to report about the calls that had failed before the registration, and have not recovered. */
 export const inheritanceIn = (

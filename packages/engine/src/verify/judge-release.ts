@@ -11,7 +11,7 @@ import {
   valueOf,
 } from '@restate-preflight/core'
 import { actionsFor, deploymentCalls, handlerOutages, toAction } from '@restate-preflight/core/host'
-import { callsThat, shortList } from '../deployments/calls-text.ts'
+import { callsThat, shortList } from '../can-i/deployments/calls-text.ts'
 import {
   ageSecondsOf,
   type HandlerCalls,

@@ -1,7 +1,7 @@
 import { PreflightError } from '@restate-preflight/core'
 import type { DeploymentCallsRequest } from '@restate-preflight/core/host'
 import type { Deployment, Instant, OpenCalls } from '@restate-preflight/core/model'
-import { findDeployment } from '../deployments/judge-removal.ts'
+import { findDeployment } from '../can-i/deployments/judge-removal.ts'
 
 /** A deployment, with those around it. */
 export interface Release {

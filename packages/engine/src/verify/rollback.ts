@@ -1,7 +1,7 @@
 import { type ActionText, preflight } from '@restate-preflight/core'
 import { changeCalls, restate, stepsToMove } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
-import { shortList } from '../deployments/calls-text.ts'
+import { shortList } from '../can-i/deployments/calls-text.ts'
 import type { HandlerCalls } from './handler-calls.ts'
 import type { Release } from './release.ts'
 

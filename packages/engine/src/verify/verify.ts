@@ -1,7 +1,7 @@
 import { factOf, facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import type { DeploymentCallsRequest } from '@restate-preflight/core/host'
 import { abortCause } from '../abort-cause.ts'
-import { fullRequest } from '../decide/requests.ts'
+import { fullRequest } from '../run/decide/requests.ts'
 import { type Decide, done } from '../drive/decide.ts'
 import { drive, type DriveInput } from '../drive/drive.ts'
 import { reportSchemaVersion } from '../report/report.ts'

@@ -22,7 +22,7 @@ import {
   clusterStates,
   derivedFacts,
 } from '@restate-preflight/core/host'
-import { withDerivedFacts } from '../confirm/derived-facts.ts'
+import { withDerivedFacts } from '../run/confirm/derived-facts.ts'
 import { judgeSnapshot } from '../judge/judge.ts'
 import type { PlannedCheck } from '../select/plan.ts'
 import { whyCallsWait } from './not-serving.ts'

@@ -1,6 +1,6 @@
 import type { Lifecycle, Snapshot } from '@restate-preflight/core'
 import { outagesIn, waitingLeaders } from '@restate-preflight/core/host'
-import { factsInDoubt, withDerivedFacts } from '../confirm/derived-facts.ts'
+import { factsInDoubt, withDerivedFacts } from '../run/confirm/derived-facts.ts'
 import { doubtAboutWrites } from './recent-writes.ts'
 
 /**

@@ -5,7 +5,7 @@
 
 import { factOf, facts, type Snapshot } from '@restate-preflight/core'
 import { isInDoubt, stuckAfterMs } from '@restate-preflight/core/host'
-import { withDerivedFacts } from '../confirm/derived-facts.ts'
+import { withDerivedFacts } from '../run/confirm/derived-facts.ts'
 
 /** Adds `facts.metadataWrites`, from the snapshots that `recentWrites` has kept. */
 export const withMetadataWrites = (snapshot: Snapshot, earlier: readonly Snapshot[]): Snapshot =>

@@ -2,7 +2,7 @@ import { defineCheck, facts, type Check, type Severity } from '@restate-prefligh
 import type { Waiver } from './waiver.ts'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
-import { runChecks } from '../run.ts'
+import { runChecks } from '../run/run.ts'
 
 const young = (id: string, settleMs: number, severity: Severity, limit: number): Check =>
   defineCheck({

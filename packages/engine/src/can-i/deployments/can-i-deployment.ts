@@ -1,0 +1,120 @@
+import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { neededFacts } from '@restate-preflight/core/host'
+import { abortCause } from '../../abort-cause.ts'
+import { fullRequest } from '../../run/decide/requests.ts'
+import { type Decide, done } from '../../drive/decide.ts'
+import { drive, type DriveInput } from '../../drive/drive.ts'
+import { reportSchemaVersion } from '../../report/report.ts'
+import { signalExitCode } from '../../report/verdict.ts'
+import { everyRunReads } from '../../source.ts'
+import { pauseMs } from '../../wait/backoff.ts'
+import { exitCodeOf } from '../nodes/build-can-i-report.ts'
+import { checksOfRegistry } from './custom-checks.ts'
+import type { CanIDeploymentReport } from './deployment-report.ts'
+import { judgeRegister } from './judge-register.ts'
+import { judgeRemoval, type RemovalQuestion } from './judge-removal.ts'
+import type { Judged } from './judged.ts'
+import type { RegisterQuestion } from './register-situation.ts'
+
+export type DeploymentQuestion = RegisterQuestion | RemovalQuestion
+
+/** The source must add the one of `deploymentFacts` that the question needs. */
+export interface CanIDeploymentInput extends DriveInput<Blocked> {
+  readonly tool: CanIDeploymentReport['tool']
+  readonly question: DeploymentQuestion
+  /** How long to wait until the answer is yes, in milliseconds. Default 0. */
+  readonly waitMs?: number | undefined
+}
+
+/** Why the answer is not yes, and the milliseconds that are left to wait. */
+interface Blocked {
+  readonly because: string
+  readonly leftMs: number
+}
+
+/**
+ * Whether a deployment can be registered or removed.
+ * @throws PreflightError RP1052 if the deployment to remove is not registered.
+ */
+export const canIDeployment = async (input: CanIDeploymentInput): Promise<CanIDeploymentReport> => {
+  const { tool, question, signal, clock, waitMs = 0 } = input
+  const { judged, snapshot } = await drive(
+    asking(question, { untilMs: clock.now() + waitMs, attempts: 0 }),
+    input,
+  )
+  const api = valueOf(snapshot, facts.adminApi)
+  return {
+    schemaVersion: reportSchemaVersion,
+    tool,
+    step: question.step,
+    deployment: judged.deployment,
+    run: { adminUrl: api?.address ?? snapshot.adminUrl ?? null },
+    cluster: { versions: api === undefined ? [] : [api.version] },
+    takenAt: snapshot.endedAt,
+    answer: judged.answer,
+    rule: judged.rule,
+    exitCode: signalExitCode(abortCause(signal)) ?? exitCodeOf[judged.answer],
+    because: judged.because,
+    blockers: judged.blockers,
+    accepted: judged.accepted,
+    notes: judged.notes,
+    nextSteps: judged.nextSteps,
+    unused: judged.unused,
+  }
+}
+
+interface Asked {
+  readonly judged: Judged
+  readonly snapshot: Snapshot
+}
+
+/** What is kept from one attempt of a wait to the next. */
+interface Kept {
+  readonly untilMs: number
+  readonly attempts: number
+  readonly last?: Asked
+}
+
+const requestFor = (question: DeploymentQuestion) =>
+  fullRequest([
+    ...everyRunReads,
+    facts.adminApi,
+    facts.deployments,
+    facts.services,
+    facts.subscriptions,
+    facts.invocations,
+    ...(question.step === 'register'
+      ? [facts.outcomes, ...neededFacts(checksOfRegistry(question.checks).map(({ check }) => check))]
+      : []),
+  ])
+
+/** Counting calls is expensive for the server, so a wait pauses for this multiple of the time that a read took. */
+const restFactor = 4
+
+/** Decides on the reads of one attempt, and hands over to itself for the next attempt. */
+const asking =
+  (question: DeploymentQuestion, kept: Kept): Decide<Asked, Blocked> =>
+  ({ reads }, now) => {
+    const request = requestFor(question)
+    const read = reads.at(-1)
+    if (read === undefined) return { kind: 'read', request }
+    if (kept.last !== undefined && read.isCutShort) return done(kept.last)
+    const { snapshot } = read
+    const judged =
+      question.step === 'register'
+        ? judgeRegister(snapshot, question)
+        : judgeRemoval(snapshot, question, reads.at(-2)?.snapshot)
+    const asked = { judged, snapshot }
+    if (now.isAborted) return done(asked)
+    if (judged.recheckMs !== undefined) return { kind: 'read', request, atMs: now.nowMs + judged.recheckMs }
+    const leftMs = kept.untilMs - now.nowMs
+    if (judged.answer === 'yes' || leftMs <= 0) return done(asked)
+    const restMs = Math.max(pauseMs(kept.attempts, now.random), (read.endedMs - read.startedMs) * restFactor)
+    return {
+      kind: 'read',
+      request,
+      atMs: now.nowMs + Math.min(restMs, leftMs),
+      progress: { because: judged.because, leftMs },
+      handOver: asking(question, { ...kept, attempts: kept.attempts + 1, last: asked }),
+    }
+  }

@@ -1,0 +1,104 @@
+import { counted, facts, valueOf } from '@restate-preflight/core'
+import { isLambdaVersion } from '@restate-preflight/core/host'
+import type { ReplayReport } from '../../replay/replay-report.ts'
+import { replayFact } from '../../replay/with-replay.ts'
+import { callsThat, countOf, oldestOf, shortList, targetsOf } from './calls-text.ts'
+import { errorsOf, type RegisterSituation } from './register-situation.ts'
+import { type Objection, type Rule, unread } from './ruling.ts'
+
+// At a known address, pinned calls continue on whatever code runs there. Only a replay shows whether they can.
+
+type Objections = Rule<RegisterSituation>['objections']
+
+const newAddress = 'Restore the old code at this address, and register the new code at a new one.'
+const replayFirst = 'To test the calls, start a copy of the new code, and ask again with --replay-on URL.'
+
+export const replayFails: Objections = (situation) => fromReplay(situation, 'does-not-fit')
+
+export const codeChanged: Objections = (situation) => {
+  const { known } = situation
+  if (known === undefined || known.signsOfOtherCode.length === 0 || known.pinned.length === 0) return []
+  const replay = replayOf(situation)
+  if (replay !== undefined && replay.verdict !== 'unknown') return []
+  const { id, pinned, signsOfOtherCode } = known
+  return [
+    {
+      reason: `the code at this address has changed, and ${callsThat(countOf(pinned), 'are')} pinned to it`,
+      details: [
+        `Since it was registered as ${id}, ${shortList(signsOfOtherCode)}.`,
+        `Calls of ${targetsOf(pinned)} replay their journals on the new code, and can fail with RT0016. The oldest started ${oldestOf(pinned)} ago.`,
+      ],
+      consequence: `changed-code:${id}`,
+      steps: [newAddress, ...(replay === undefined ? [replayFirst] : [])],
+    },
+  ]
+}
+
+export const codeUnknown: Objections = (situation) => {
+  const { known, snapshot, question } = situation
+  if (replayOf(situation) !== undefined) return fromReplay(situation, 'unknown')
+  if (known === undefined || known.signsOfOtherCode.length > 0 || isLambdaVersion(question.address ?? ''))
+    return []
+  const { id, pinned } = known
+  const consequence = `changed-code:${id}` as const
+  if (pinned.length === 0)
+    return errorsOf(snapshot, facts.invocations).map((error) => ({
+      ...unread('the open calls', error),
+      consequence,
+    }))
+  return [
+    {
+      reason: `${callsThat(countOf(pinned), 'are')} pinned to this address, and a manifest does not show whether its code has changed`,
+      details: [
+        `It is already registered as ${id}. If the steps of ${targetsOf(pinned)} have changed, the calls fail with RT0016.`,
+      ],
+      consequence,
+      steps: [replayFirst],
+    },
+  ]
+}
+
+/** What the answer says about a replay that does not object. */
+export const replayNotes = ({ snapshot, outcome }: RegisterSituation): readonly string[] => {
+  const replay = valueOf(snapshot, replayFact)
+  if (replay === null && outcome?.kind === 'new')
+    return ['Nothing was replayed, because open calls stay on their deployments.']
+  if (replay === null && outcome?.kind === 'not-tried')
+    return ['Nothing was replayed, because a manifest alone does not name a deployment.']
+  return replay?.verdict === 'fits' ? [`${replay.because}.`, ...limitsOf(replay)] : []
+}
+
+const replayOf = ({ snapshot }: RegisterSituation): ReplayReport | undefined =>
+  valueOf(snapshot, replayFact) ?? undefined
+
+const maxGroups = 5
+
+const fromReplay = (situation: RegisterSituation, verdict: ReplayReport['verdict']): readonly Objection[] => {
+  const replay = replayOf(situation)
+  if (replay?.verdict !== verdict || situation.known === undefined) return []
+  const { because, error, nextSteps } = replay
+  const groups = replay.groups.filter((group) => group.verdict !== 'fits')
+  const left = groups.length - maxGroups
+  return [
+    {
+      reason: because.replace(/^It /, 'it '),
+      details: [
+        ...(error === null ? [] : [`${error.code}: ${error.message}`]),
+        ...groups
+          .slice(0, maxGroups)
+          .map(
+            ({ service, handler, calls, reason }) =>
+              `${service}/${handler}, ${counted(calls.length, 'call')}: ${reason}.`,
+          ),
+        ...(left > 0 ? [`The command replay shows ${counted(left, 'more group')}.`] : []),
+        ...limitsOf(replay),
+      ],
+      consequence: `changed-code:${situation.known.id}`,
+      ...(error !== null && { error }),
+      steps: verdict === 'unknown' ? nextSteps : [newAddress],
+    },
+  ]
+}
+
+const limitsOf = ({ noStepExecuted }: ReplayReport): readonly string[] =>
+  noStepExecuted === true ? [] : ['The SDK of the copy is not tested, and may have executed steps.']

@@ -1,0 +1,55 @@
+import { type ClusterParts, leadersOf, nodeKey } from '@restate-preflight/core'
+import { viewWithRaftLeader } from '@restate-preflight/core/host'
+import type { NodeOfReport } from '../nodes/can-i-report.ts'
+import type { Question } from '../nodes/question.ts'
+
+/** A node in a plan, and what happens when it restarts. */
+export interface PlannedNode extends NodeOfReport {
+  /** Plain node ID. */
+  readonly plainId: number
+  /** Number of partitions that move to another leader. */
+  readonly leads: number
+  /** Whether the metadata store elects another leader. */
+  readonly leadsMetadata: boolean
+  readonly version: string | null
+}
+
+/**
+ * The nodes in the order in which they should restart: first those that lead few partitions, so that few leaders move twice, and the leader
+ * of the metadata store last.
+ */
+export const restartOrder = ({
+  configuration,
+  views,
+  epochs,
+  servers,
+}: ClusterParts): readonly PlannedNode[] => {
+  const leaders = [...(leadersOf(views, epochs)?.values() ?? [])]
+  const newest = viewWithRaftLeader(servers)
+  return configuration.nodes
+    .map(({ id, name, address, binaryVersion }) => ({
+      id: nodeKey(id),
+      plainId: id,
+      name,
+      address,
+      leads: leaders.filter((leader) => leader === id).length,
+      leadsMetadata: newest?.leader === id,
+      version: binaryVersion,
+    }))
+    .toSorted(
+      (a, b) =>
+        Number(a.leadsMetadata) - Number(b.leadsMetadata) || a.leads - b.leads || a.plainId - b.plainId,
+    )
+}
+
+/** The question that a plan asks before it restarts a node. */
+export const planQuestion = (
+  node: PlannedNode | undefined,
+  { to, downtimeMs }: Pick<Question, 'to' | 'downtimeMs'>,
+): Question => ({
+  step: to === undefined ? 'restart' : 'upgrade',
+  nodes: new Set(node === undefined ? [] : [node.plainId]),
+  to,
+  downtimeMs,
+  isForPlan: true,
+})

@@ -1,0 +1,62 @@
+import type { Snapshot } from '@restate-preflight/core'
+import { recheckRequest } from '../decide/requests.ts'
+import { type Decide, done, type NextRead } from '../../drive/decide.ts'
+import { ageMs } from '../sightings.ts'
+import type { JudgedPlan } from '../../judge/judge.ts'
+import type { JudgedCheck } from '../../report/judged-check.ts'
+import {
+  afterRecheck,
+  confirmedChecks,
+  type Confirming,
+  doubtsIn,
+  dueAt,
+  startConfirming,
+} from './rechecks.ts'
+import { type ConfirmPolicy, quickRecheck, recheckForFindings, recheckForLeaders } from './next-recheck.ts'
+
+export interface Confirmed {
+  readonly checks: readonly JudgedCheck[]
+  readonly rereads: readonly Snapshot[]
+}
+
+/** How many findings are re-checked, and after how many milliseconds. */
+export interface RecheckProgress {
+  readonly pending: number
+  readonly ms: number
+}
+
+/** Confirms findings without settling or starting over. `judged` is from the first read of the timeline, and the re-checks follow it. */
+export const confirming =
+  (input: ConfirmPolicy & { readonly judged: readonly JudgedPlan[] }): Decide<Confirmed, RecheckProgress> =>
+  ({ reads: [first, ...later] }, { nowMs, isAborted }) => {
+    if (first === undefined) throw new RangeError('the timeline lacks the read of the findings')
+    let state = startConfirming(first.snapshot, input.judged, (found) =>
+      ageMs(found, first.snapshot, new Map()),
+    )
+    for (const { snapshot, request } of later) {
+      if (request.recheckAfterMs === undefined) break
+      state = afterRecheck(state, { snapshot, afterMs: request.recheckAfterMs })
+    }
+    const afterMs =
+      recheckForLeaders(state, input) ?? recheckForFindings(state, input) ?? quickRecheck(state, input)
+    const isOver = afterMs === null || isAborted || state.rechecks.length < later.length
+    return isOver
+      ? done({ checks: confirmedChecks(state), rereads: state.rechecks.map(({ snapshot }) => snapshot) })
+      : recheckRead(state, afterMs, nowMs)
+  }
+
+/** The read of the re-check that is due this long after the snapshot. */
+export const recheckRead = (
+  state: Confirming,
+  afterMs: number,
+  nowMs: number,
+): Pick<NextRead<never>, 'kind' | 'request' | 'atMs'> & { readonly progress: RecheckProgress } => {
+  const due = dueAt(state, afterMs)
+  const atMs = Date.parse(state.snapshot.endedAt) + afterMs
+  return {
+    kind: 'read',
+    request: recheckRequest(state.snapshot, due, afterMs),
+    atMs,
+    progress: { pending: due.length + doubtsIn(state), ms: Math.max(atMs - nowMs, 0) },
+  }
+}

@@ -1,0 +1,70 @@
+import { type Check, facts, type FindingDraft } from '@restate-preflight/core'
+import type { FailOn } from '@restate-preflight/core/host'
+import { silentNodes } from '../sightings.ts'
+import { severityOf } from '../../report/judged-check.ts'
+import { fails } from '../../report/verdict.ts'
+import { factsInDoubt } from './derived-facts.ts'
+import {
+  type Confirming,
+  doubtsIn,
+  dueAt,
+  earlyMs,
+  pendingIn,
+  standingIn,
+  type TrackedFinding,
+} from './rechecks.ts'
+
+/**
+ * `off`: findings are not re-checked. `findings`: findings are re-checked until the result of the gate is certain. `all`: every
+ * finding is re-checked for as long as its check requires.
+ */
+export type ConfirmMode = 'off' | 'findings' | 'all'
+
+/** Which findings are worth a re-check. */
+export interface ConfirmPolicy {
+  readonly mode: ConfirmMode
+  readonly failOn: FailOn
+  /** Whether a finding may be waived later, so that it cannot decide the gate. */
+  readonly mayBeExcused: (check: Check, draft: FindingDraft) => boolean
+}
+
+/** The findings that fail the gate unless they turn out to be transient. */
+export const failingIn = (
+  confirming: Confirming,
+  { failOn, mayBeExcused }: ConfirmPolicy,
+): readonly TrackedFinding[] =>
+  standingIn(confirming).filter(
+    ({ planned, draft }) =>
+      planned.advisory !== true &&
+      fails(severityOf(planned, draft), failOn) &&
+      !mayBeExcused(planned.check, draft),
+  )
+
+/**
+ * When to re-check a leader that may be stuck or busy, in milliseconds after the snapshot; null if there is no need or no time left. Failed
+ * metadata writes are re-checked in every mode, because one read never shows them, and a healthy cluster rarely has recent ones.
+ */
+export const recheckForLeaders = (confirming: Confirming, { mode }: ConfirmPolicy): number | null => {
+  const isWanted = mode !== 'off' || factsInDoubt(confirming.snapshot).includes(facts.metadataWrites)
+  return isWanted && doubtsIn(confirming) > 0 ? (timesLeft(confirming)[0] ?? null) : null
+}
+
+/** When to re-check the findings that have not lasted their time; null if there are none, or if they cannot change the result. */
+export const recheckForFindings = (confirming: Confirming, policy: ConfirmPolicy): number | null => {
+  if (policy.mode === 'off') return null
+  const isDecided = failingIn(confirming, policy).some(({ state }) => state !== 'pending')
+  if (policy.mode === 'findings' && isDecided) return null
+  return timesLeft(confirming).find((afterMs) => dueAt(confirming, afterMs).length > 0) ?? null
+}
+
+/** When to re-check once although the gate has failed; null after another re-check, or if a silent node would make it slow. */
+export const quickRecheck = (confirming: Confirming, { mode }: ConfirmPolicy): number | null => {
+  if (mode === 'off' || confirming.rechecks.length > 0 || silentNodes(confirming.snapshot).size > 0)
+    return null
+  // While leaders and replicas move, irregularities last for a second.
+  const afterMs = pendingIn(confirming).some(({ planned }) => planned.check.transitional) ? earlyMs : 0
+  return dueAt(confirming, afterMs).length > 0 ? afterMs : null
+}
+
+const timesLeft = ({ schedule, rechecks }: Confirming): readonly number[] =>
+  schedule.filter((afterMs) => rechecks.every((recheck) => recheck.afterMs < afterMs))

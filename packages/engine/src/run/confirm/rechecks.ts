@@ -1,0 +1,180 @@
+import type { Check, FindingDraft, Snapshot, Target } from '@restate-preflight/core'
+import {
+  isInDoubt,
+  lastRefreshMs,
+  lifecycleOf,
+  neededFacts,
+  type Outcome,
+  stuckAfterMs,
+} from '@restate-preflight/core/host'
+import { withoutExplained } from '../../judge/explained.ts'
+import { draftsIn, type FoundDraft, judgeSnapshot, type JudgedPlan } from '../../judge/judge.ts'
+import { type JudgedCheck, severityOf } from '../../report/judged-check.ts'
+import { withDerivedFacts } from './derived-facts.ts'
+import { isSameFinding } from './same-finding.ts'
+
+/** The results of one snapshot, and what its re-checks have shown about them. */
+export interface Confirming {
+  /** The snapshot whose results are reported, with the facts that are derived from the re-checks. */
+  readonly snapshot: Snapshot
+  readonly judged: readonly JudgedPlan[]
+  readonly findings: readonly TrackedFinding[]
+  /** When re-checks are due, in milliseconds after the snapshot. */
+  readonly schedule: readonly number[]
+  readonly rechecks: readonly Recheck[]
+}
+
+export interface TrackedFinding extends FoundDraft {
+  readonly state: 'pending' | 'confirmed' | 'transient' | 'not-needed'
+}
+
+export interface Recheck {
+  readonly snapshot: Snapshot
+  /** When it was due, in milliseconds after the first snapshot. A recording is judged by this time, not by its timestamps. */
+  readonly afterMs: number
+}
+
+/** Most transient findings are gone after this time, so the run can end early. */
+export const earlyMs = 2_000
+
+/** Starts to confirm the findings of a snapshot. `ageMs` is how long a finding has already lasted. */
+export const startConfirming = (
+  snapshot: Snapshot,
+  judged: readonly JudgedPlan[],
+  ageMs: (found: FoundDraft) => number = () => 0,
+): Confirming => {
+  const findings = draftsIn(judged).map((found) => track(found, ageMs(found)))
+  const times = new Set(
+    findings.flatMap(({ state, planned }) => (state === 'pending' ? planned.check.settleMs : [])),
+  )
+  if (doubtsIn({ judged }) > 0) times.add(stuckAfterMs)
+  if ([...times].some((ms) => ms > earlyMs)) times.add(earlyMs)
+  return { snapshot, judged, findings, schedule: [...times].sort((a, b) => a - b), rechecks: [] }
+}
+
+/** A finding that a re-check no longer finds is transient. One that is still there after its time is confirmed. */
+export const afterRecheck = (before: Confirming, recheck: Recheck): Confirming => {
+  const { snapshot, afterMs } = recheck
+  const due = new Set(dueAt(before, afterMs))
+  const plan = [...new Set([...due].map(({ planned }) => planned))]
+  const outcomes = new Map(
+    judgeSnapshot(plan, snapshot, lifecycleOf(snapshot)).map((judged) => [judged.planned, byTarget(judged)]),
+  )
+  const findings = before.findings.map((finding): TrackedFinding => {
+    if (!due.has(finding)) return finding
+    const { planned, target, draft } = finding
+    const seen = compare(planned.check, draft, outcomes.get(planned)?.get(keyOf(target)))
+    if (seen === 'gone') return { ...finding, state: 'transient' }
+    return seen === 'there' && afterMs >= planned.check.settleMs
+      ? { ...finding, state: 'confirmed' }
+      : finding
+  })
+  const after = { ...before, findings, rechecks: [...before.rechecks, recheck] }
+  return doubtsIn(after) === 0 ? after : withDoubtsResolved(after, afterMs)
+}
+
+/** The findings that are still there. One that only shows an outage is among them while no other explains it. */
+export const standingIn = ({ findings }: Pick<Confirming, 'findings'>): readonly TrackedFinding[] =>
+  withoutExplained(findings.filter(({ state }) => state !== 'transient'))
+
+/** The findings that have not lasted their time yet. */
+export const pendingIn = (confirming: Pick<Confirming, 'findings'>): readonly TrackedFinding[] =>
+  standingIn(confirming).filter(({ state }) => state === 'pending')
+
+/** The findings that a re-check at this time looks at. Costly facts are read again only at the time of their check. */
+export const dueAt = (confirming: Confirming, afterMs: number): readonly TrackedFinding[] =>
+  pendingIn(confirming).filter(
+    ({ planned: { check } }) =>
+      check.settleMs === afterMs || !neededFacts([check]).some(({ costly }) => costly === true),
+  )
+
+/** The number of outcomes that are unknown until a later read shows whether a leader or a log server is stuck or busy. */
+export const doubtsIn = ({ judged }: Pick<Confirming, 'judged'>): number =>
+  judged.reduce((count, { judgements }) => count + judgements.filter(isDoubtful).length, 0)
+
+/** The results with the confirmation of each finding. A finding that could not be re-checked is unconfirmed, and counts. */
+export const confirmedChecks = ({ judged, findings }: Confirming): readonly JudgedCheck[] => {
+  const states = new Map(findings.map(({ draft, state }) => [draft, state]))
+  const confirmed = (draft: FindingDraft) => {
+    const state = states.get(draft) ?? 'pending'
+    return { draft, confirmation: state === 'pending' ? 'unconfirmed' : state } as const
+  }
+  const standing = new Set(standingIn({ findings }).map(({ draft }) => draft))
+  const isShown = (draft: FindingDraft) => draft.shows === undefined || standing.has(draft)
+  return judged.map(({ planned: { check, required, advisory, severity }, judgements, durationMs }) => ({
+    check,
+    // A pass must not depend on whether the run came a minute too early.
+    required: required || (advisory !== true && judgements.some(isNotKnownYet)),
+    advisory,
+    durationMs,
+    // The others are not copied, because a large cluster has millions of them.
+    judgements: judgements.map((judgement) => {
+      const { target, outcome } = judgement
+      if (outcome.kind !== 'finding') return judgement as JudgedCheck['judgements'][number]
+      const drafts = outcome.drafts.filter(isShown).map(confirmed)
+      return { target, outcome: drafts.length === 0 ? { kind: 'pass' } : { kind: 'finding', drafts } }
+    }),
+    ...(severity === undefined ? {} : { severity }),
+  }))
+}
+
+/** Whether an outcome is unknown only because a node has just started. */
+export const isNotKnownYet = ({ outcome }: { readonly outcome: Outcome }): boolean =>
+  outcome.kind === 'unknown' && outcome.error.code === 'RP6009'
+
+const track = (found: FoundDraft, ageMs: number): TrackedFinding => {
+  const { settleMs } = found.planned.check
+  if (settleMs === 0 || severityOf(found.planned, found.draft) === 'info')
+    return { ...found, state: 'not-needed' }
+  return { ...found, state: ageMs >= settleMs ? 'confirmed' : 'pending' }
+}
+
+/** Compares a finding with the later outcome of its check. `unseen` if the check could not run again. */
+const compare = (
+  check: Check,
+  draft: FindingDraft,
+  later: Outcome | undefined,
+): 'there' | 'gone' | 'unseen' => {
+  if (later === undefined || later.kind === 'unknown' || later.kind === 'error') return 'unseen'
+  if (later.kind === 'skipped' && later.outOfReach === true) return 'unseen'
+  if (later.kind !== 'finding') return 'gone'
+  return later.drafts.some((candidate) => isSameFinding(check, draft, candidate)) ? 'there' : 'gone'
+}
+
+/** Derives facts from the re-checks, and judges again what was in doubt. */
+const withDoubtsResolved = (before: Confirming, ageMs: number): Confirming => {
+  const others = before.rechecks
+    .filter((recheck) => isRefreshed(before.snapshot, recheck.snapshot))
+    .map((recheck) => ({ snapshot: recheck.snapshot, isConclusive: recheck.afterMs >= stuckAfterMs }))
+  const plan = before.judged
+    .filter(({ judgements }) => judgements.some(isDoubtful))
+    .map(({ planned }) => planned)
+  const snapshot = withDerivedFacts(before.snapshot, others, neededFacts(plan.map(({ check }) => check)))
+  const again = new Map(
+    judgeSnapshot(plan, snapshot, lifecycleOf(snapshot)).map((judged) => [judged.planned, byTarget(judged)]),
+  )
+  const judged = before.judged.map((each) => ({
+    ...each,
+    judgements: each.judgements.map((judgement) => {
+      const outcome = isDoubtful(judgement)
+        ? again.get(each.planned)?.get(keyOf(judgement.target))
+        : undefined
+      return outcome === undefined ? judgement : { ...judgement, outcome }
+    }),
+  }))
+  const known = new Map(before.findings.map((finding) => [finding.draft, finding]))
+  const findings = draftsIn(judged).map((found) => known.get(found.draft) ?? track(found, ageMs))
+  return { ...before, snapshot, judged, findings }
+}
+
+const isDoubtful = ({ outcome }: { readonly outcome: Outcome }): boolean =>
+  outcome.kind === 'unknown' && isInDoubt(outcome.error)
+
+/** Whether an admin node has asked the nodes for their state in between. The views differ by some milliseconds even if it has not. */
+const isRefreshed = (first: Snapshot, later: Snapshot): boolean =>
+  (lastRefreshMs(later) ?? 0) - (lastRefreshMs(first) ?? 0) > 500
+
+const byTarget = ({ judgements }: JudgedPlan): ReadonlyMap<string, Outcome> =>
+  new Map(judgements.map(({ target, outcome }) => [keyOf(target), outcome]))
+
+const keyOf = ({ kind, id }: Target): string => `${kind} ${id}`

@@ -1,0 +1,96 @@
+import { errorRecord, type Lifecycle, type Snapshot } from '@restate-preflight/core'
+import { confirmedChecks } from '../confirm/rechecks.ts'
+import { recheckRead, type RecheckProgress } from '../confirm/confirm.ts'
+import { type Decide, done, type Next } from '../../drive/decide.ts'
+import { foldReads } from '../../drive/fold.ts'
+import type { ConfirmedOutcome, JudgedCheck } from '../../report/judged-check.ts'
+import { silentNodes } from '../sightings.ts'
+import { fullRequest, pollRequest } from './requests.ts'
+import { firstRule, type RuleInput, settleLeftMs, type Step } from './rules.ts'
+import { type RunPlan, type Situation, situationAfter } from './situation.ts'
+
+/** The results of a run, before waivers and the gate. */
+export interface Observed {
+  /** The snapshot that was checked, with its derived facts. */
+  readonly snapshot: Snapshot
+  readonly lifecycle: Lifecycle
+  readonly checks: readonly JudgedCheck[]
+  /** The snapshot as it was read, and its re-checks. Checking them again gives the same results. */
+  readonly first: Snapshot
+  readonly rereads: readonly Snapshot[]
+}
+
+/** Why a run pauses, with the snapshot that it is checking. */
+export type Pause = { readonly snapshot: Snapshot } & (
+  | { readonly kind: 'settling'; readonly awaited: readonly string[]; readonly leftMs: number }
+  | ({ readonly kind: 'confirming' } & RecheckProgress)
+)
+
+const pollMs = 1_000
+
+/** The decision of `check`, `gate` and `serve`: applies the rules to the reads so far, and turns their step into a read or a result. */
+export const decideRun = (plan: RunPlan): Decide<Observed, Pause> => {
+  const situationIn = foldReads<Situation>((before, read) => situationAfter(before, read, plan))
+  return ({ startedMs, reads }, now) => {
+    const situation = situationIn(reads)
+    if (situation === undefined) return { kind: 'read', request: fullRequest(plan.needs) }
+    const input = { ...now, situation, plan, startedMs }
+    return carryOut(firstRule(input).step, input)
+  }
+}
+
+const carryOut = (step: Step, input: RuleInput): Next<Observed, Pause> => {
+  const { situation, plan, nowMs } = input
+  const { snapshot } = situation
+  switch (step.kind) {
+    case 'poll': {
+      const { leftMs = settleLeftMs(input) } = step
+      return {
+        kind: 'read',
+        request: pollRequest(plan.needs, snapshot),
+        atMs: nowMs + Math.min(pollMs, leftMs),
+        progress: { kind: 'settling', snapshot, awaited: step.awaited, leftMs },
+      }
+    }
+    case 'read-all':
+      return {
+        kind: 'read',
+        request: fullRequest(plan.needs, step.asksSilentNodes ? undefined : silentNodes(snapshot)),
+      }
+    case 'recheck': {
+      const read = recheckRead(situation, step.afterMs, nowMs)
+      return { ...read, progress: { ...read.progress, kind: 'confirming', snapshot } }
+    }
+    case 'start-over':
+      return { kind: 'read', request: fullRequest(plan.needs) }
+    case 'report':
+      return done(observed(situation, confirmedChecks(situation)))
+    case 'report-passes-as-unknown':
+      return done(observed(situation, confirmedChecks(situation).map(withoutPasses)))
+  }
+}
+
+const observed = (
+  { snapshot, lifecycle, read, rechecks }: Situation,
+  checks: readonly JudgedCheck[],
+): Observed => ({
+  snapshot,
+  lifecycle,
+  checks,
+  first: read.snapshot,
+  rereads: rechecks.map((recheck) => recheck.snapshot),
+})
+
+/** Turns outdated passes into unknown outcomes. Findings that count are kept. */
+const withoutPasses = (judged: JudgedCheck): JudgedCheck => ({
+  ...judged,
+  judgements: judged.judgements.map(({ target, outcome }) => ({
+    target,
+    outcome: isPass(outcome) ? { kind: 'unknown', error: errorRecord('RP6008') } : outcome,
+  })),
+})
+
+const isPass = (outcome: ConfirmedOutcome): boolean =>
+  outcome.kind === 'finding'
+    ? outcome.drafts.every(({ confirmation }) => confirmation === 'transient')
+    : outcome.kind === 'pass'

@@ -1,0 +1,46 @@
+/**
+ * What each read of a run asks for. These functions only save RPCs and time: the rules do not depend on them.
+ * @packageDocumentation
+ */
+
+import { type FactDefinition, facts, type Snapshot } from '@restate-preflight/core'
+import { neededFacts, originOf, wellKnownKeys } from '@restate-preflight/core/host'
+import { factsInDoubt } from '../confirm/derived-facts.ts'
+import type { ReadRequest } from '../../drive/timeline.ts'
+import type { FoundDraft } from '../../judge/judge.ts'
+import { silentNodes } from '../sightings.ts'
+import { everyRunReads } from '../../source.ts'
+
+type Needs = readonly FactDefinition<unknown>[]
+
+/** All facts, from all nodes except `silent`. */
+export const fullRequest = (needs: Needs, silent: ReadonlySet<string> = new Set()): ReadRequest => ({
+  needs: new Set(needs.map(({ id }) => id)),
+  silent,
+})
+
+/** While a cluster settles, costly facts and the nodes that did not answer are left out. */
+export const pollRequest = (needs: Needs, before: Snapshot): ReadRequest =>
+  fullRequest(
+    needs.filter(({ costly }) => costly !== true),
+    silentNodes(before),
+  )
+
+/** A re-check reads only what its findings depend on. */
+export const recheckRequest = (first: Snapshot, due: readonly FoundDraft[], afterMs: number): ReadRequest => {
+  const withoutEpochs = !due.some(restsOnEpochs)
+  const checks = new Set(due.map(({ planned }) => planned.check))
+  const compared = factsInDoubt(first).flatMap(({ id }) => originOf(id).compares ?? [])
+  const needs = [...everyRunReads, ...neededFacts([...checks]), ...compared].filter(
+    ({ id }) => !withoutEpochs || id !== facts.epoch.id,
+  )
+  return { ...fullRequest(needs, silentNodes(first, afterMs)), withoutEpochs, recheckAfterMs: afterMs }
+}
+
+/** Whether a finding depends on partition epochs. They are the most expensive part of a re-check. */
+const restsOnEpochs = ({ planned: { check }, draft: { evidence } }: FoundDraft): boolean =>
+  neededFacts([check]).some(({ id }) => id === facts.epoch.id) ||
+  evidence.length === 0 ||
+  evidence.some(({ fact, subject }) => fact === facts.stored.id && !clusterKeys.has(subject))
+
+const clusterKeys: ReadonlySet<string> = new Set(wellKnownKeys)

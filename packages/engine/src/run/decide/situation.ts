@@ -1,0 +1,69 @@
+import type { FactDefinition, Lifecycle } from '@restate-preflight/core'
+import { lifecycleOf } from '@restate-preflight/core/host'
+import { withDerivedFacts } from '../confirm/derived-facts.ts'
+import { afterRecheck, type Confirming, startConfirming } from '../confirm/rechecks.ts'
+import type { ConfirmPolicy } from '../confirm/next-recheck.ts'
+import type { Read } from '../../drive/timeline.ts'
+import { judgeSnapshot } from '../../judge/judge.ts'
+import { checksFor, type PlannedCheck } from '../../select/plan.ts'
+import { ageMs, type Sightings, sightingsAfter } from '../sightings.ts'
+import { type Changes, changesBetween, noChanges } from './changes.ts'
+import { type Glimpses, glimpsesAfter, withRestarts } from './restarts.ts'
+
+/** What a run is asked to do. */
+export interface RunPlan extends ConfirmPolicy {
+  readonly checks: readonly PlannedCheck[]
+  readonly needs: readonly FactDefinition<unknown>[]
+  /** How long to wait for a changing cluster, in milliseconds; 0 checks the first snapshot. */
+  readonly settleMs: number
+}
+
+/** What the reads of a run have shown so far. A round is the reads until the cluster has settled, and then their re-checks. */
+export interface Situation extends Confirming {
+  /** The read whose results are reported: the last one that is not a re-check. */
+  readonly read: Read
+  readonly lifecycle: Lifecycle
+  readonly sightings: Sightings
+  /** The processes of the nodes in all reads, also in earlier rounds. */
+  readonly glimpses: Glimpses
+  /** What differs in the last re-check. */
+  readonly changes: Changes
+  /** When each round started, the current one last. */
+  readonly roundsStartedMs: readonly number[]
+  /** Whether an earlier round ended with a leader that was falling behind. */
+  readonly wasBehind: boolean
+}
+
+/** Adds a read to the situation. */
+export const situationAfter = (before: Situation | undefined, given: Read, plan: RunPlan): Situation => {
+  const glimpses = glimpsesAfter(before?.glimpses, given.snapshot)
+  const { recheckAfterMs } = given.request
+  if (before !== undefined && recheckAfterMs !== undefined) {
+    const after = afterRecheck(before, { snapshot: given.snapshot, afterMs: recheckAfterMs })
+    return {
+      ...before,
+      ...after,
+      glimpses,
+      // The facts that are derived from re-checks can show an outage.
+      lifecycle: after.snapshot === before.snapshot ? before.lifecycle : lifecycleOf(after.snapshot),
+      changes: changesBetween(before.read.snapshot, given.snapshot),
+    }
+  }
+  const read = { ...given, snapshot: withRestarts(given.snapshot, glimpses) }
+  const sameRound = before?.rechecks.length === 0 ? before : undefined
+  // Earlier reads are not compared, because only the re-checks are recorded, and a recording must give the same result.
+  const snapshot = withDerivedFacts(read.snapshot, [], plan.needs)
+  const lifecycle = lifecycleOf(snapshot)
+  const judged = judgeSnapshot(checksFor(plan.checks, snapshot), snapshot, lifecycle)
+  const sightings = sightingsAfter(sameRound?.sightings, judged, snapshot)
+  return {
+    ...startConfirming(snapshot, judged, (found) => ageMs(found, snapshot, sightings)),
+    read,
+    lifecycle,
+    sightings,
+    glimpses,
+    changes: noChanges,
+    roundsStartedMs: sameRound?.roundsStartedMs ?? [...(before?.roundsStartedMs ?? []), read.startedMs],
+    wasBehind: before !== undefined && (before.wasBehind || before.changes.isLeaderBehind),
+  }
+}

@@ -1,0 +1,48 @@
+import type { Snapshot } from '@restate-preflight/core'
+import type { Recording } from '@restate-preflight/core/host'
+import type { PlannedCheck } from '../select/plan.ts'
+
+/** All snapshots of a run are compared with the same earlier one. Its facts are saved once, and only those that checks asked for. */
+export const recordingOf = (
+  first: Recording,
+  rereads: readonly Snapshot[],
+  compared: ReadonlySet<string>,
+): Recording => {
+  const { rereads: _replayed, previous = {}, ...snapshot } = first
+  const kept = Object.entries(previous).filter(([id]) => compared.has(id))
+  return {
+    ...snapshot,
+    ...(kept.length === 0 ? {} : { previous: Object.fromEntries(kept) }),
+    ...(rereads.length === 0 ? {} : { rereads: rereads.map(({ previous: _same, ...reread }) => reread) }),
+  }
+}
+
+/** The checked snapshot with the times and the cost of all reads of the run. */
+export const wholeRun = (first: Snapshot, all: readonly Snapshot[]): Snapshot => {
+  const endedAt =
+    all
+      .map((snapshot) => snapshot.endedAt)
+      .toSorted()
+      .at(-1) ?? first.endedAt
+  const takenAt = all.map((snapshot) => snapshot.takenAt).toSorted()[0] ?? first.takenAt
+  return {
+    ...first,
+    takenAt,
+    endedAt,
+    cost: {
+      rpcs: all.reduce((sum, { cost }) => sum + cost.rpcs, 0),
+      bytesReceived: all.reduce((sum, { cost }) => sum + cost.bytesReceived, 0),
+      durationMs: Date.parse(endedAt) - Date.parse(takenAt),
+      effects: [...new Set(all.flatMap(({ cost }) => cost.effects))].sort(),
+    },
+  }
+}
+
+/** Adds the facts whose previous values the check asks for to `compared`. */
+export const notingPrevious = (planned: PlannedCheck, compared: Set<string>): PlannedCheck => ({
+  ...planned,
+  onRead: (_, { name, previous }) => {
+    const fact = planned.check.facts[name]
+    if (previous && fact !== undefined) compared.add(fact.id)
+  },
+})

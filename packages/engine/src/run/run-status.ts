@@ -1,0 +1,22 @@
+import { isCounted } from '@restate-preflight/core/host'
+import type { StatusReport } from '../report/report.ts'
+import { fails } from '../report/verdict.ts'
+import type { RunInput } from './run-types.ts'
+import { runChecks } from './run.ts'
+
+/**
+ * The state of a cluster. It is a check that does not wait, so the two cannot contradict each other about the same reads. A recording
+ * already contains its re-checks, so they are used.
+ */
+export const runStatus = async (input: RunInput): Promise<StatusReport> => {
+  const { report } = await runChecks({
+    ...input,
+    settleMs: 0,
+    confirm: input.source.live ? 'off' : input.confirm,
+  })
+  const { schemaVersion, tool, run, scope, cluster, errors, findings } = report
+  const failures = findings
+    .filter((finding) => isCounted(finding) && fails(finding.severity, input.policy.failOn))
+    .map(({ check, severity, summary, targets }) => ({ check, severity, summary, targets }))
+  return { schemaVersion, tool, run, scope, cluster, failures, errors }
+}

@@ -1,0 +1,74 @@
+import { setImmediate } from 'node:timers/promises'
+import { neededFacts } from '@restate-preflight/core/host'
+import { systemClock } from '../clock.ts'
+import { decideRun, type Pause } from './decide/decide-run.ts'
+import { type Decide, done } from '../drive/decide.ts'
+import { drive } from '../drive/drive.ts'
+import { notingPrevious, recordingOf, wholeRun } from './recording.ts'
+import { buildReport } from '../report/build-report.ts'
+import { skipped } from '../report/judged-check.ts'
+import type { RunInput, RunResult } from './run-types.ts'
+import { everyRunReads } from '../source.ts'
+import { type NotPassed, untilPassed } from '../wait/until-passed.ts'
+import { mayBeWaivedBy } from '../waive/waiver.ts'
+
+/** Checks a cluster once, or until the gate passes. */
+export const runChecks = async (input: RunInput): Promise<RunResult> => {
+  const { source, signal, clock = systemClock } = input
+  const decide =
+    input.untilPassed === undefined
+      ? decideReport(input)
+      : untilPassed(() => decideReport(input), input.untilPassed.attemptMs)
+  const result = await drive<RunResult, Pause | NotPassed>(decide, {
+    source,
+    clock,
+    signal,
+    onProgress: (progress) => show(progress, input),
+  })
+  // Node.js reports unhandled rejections after all microtasks. A check that reports a finding too late must not pass before that.
+  await setImmediate()
+  return result
+}
+
+/** One run: timeline → decide → waive → report. */
+const decideReport = (input: RunInput): Decide<RunResult, Pause> => {
+  const { plan, policy, waivers, tool, also = [], settleMs = 0 } = input
+  const compared = new Set<string>()
+  const decide = decideRun({
+    checks: plan.planned.map((each) => notingPrevious(each, compared)),
+    needs: [...everyRunReads, ...neededFacts(plan.planned.map(({ check }) => check)), ...also],
+    settleMs,
+    mode: input.confirm,
+    failOn: policy.failOn,
+    mayBeExcused: mayBeWaivedBy(waivers?.waivers ?? []),
+  })
+  return (timeline, now) => {
+    const next = decide(timeline, now)
+    if (next.kind === 'read') return { ...next, handOver: undefined }
+    const { snapshot, lifecycle, checks, first, rereads } = next.result
+    const abortedBy = now.isAborted ? (now.interruptedBy ?? 'deadline') : null
+    const report = buildReport({
+      tool,
+      policy,
+      lifecycle,
+      waivers,
+      withStore: input.withStore === true,
+      nowMs: now.nowMs,
+      run: { id: input.runId, profile: input.profile, cluster: input.cluster, abortedBy },
+      snapshot: wholeRun(
+        snapshot,
+        timeline.reads.map((read) => read.snapshot),
+      ),
+      checks: [...checks, ...plan.left.map(({ check, reason }) => skipped(check, reason))],
+    })
+    return done({ report, recording: recordingOf(first, rereads, compared) })
+  }
+}
+
+const show = (progress: Pause | NotPassed, input: RunInput): void => {
+  if (progress.kind === 'not-passed')
+    return input.untilPassed?.onNotPassed(progress.report, progress.hasChanged)
+  input.onPause?.(progress.snapshot)
+  if (progress.kind === 'settling') input.onSettling?.(progress.awaited, progress.leftMs)
+  else input.onWait?.(progress.pending, progress.ms)
+}
