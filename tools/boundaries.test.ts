@@ -65,7 +65,7 @@ describe('imports between packages', { timeout: 60_000 }, () => {
   })
 
   it('no package may import another one by its path', async () => {
-    const text = `import * as fact from '../../../packages/core/src/fact.ts'\nexport const theirs = fact\n`
+    const text = `import * as fact from '../../../packages/core/src/facts/fact.ts'\nexport const theirs = fact\n`
     expect(await rulesBroken('plugins/health/src/plugin.ts', text)).toContain(boundary)
   })
 

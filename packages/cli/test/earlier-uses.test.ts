@@ -37,7 +37,10 @@ describe('a check that the profile lists under advisory', () => {
 
   it.each<[string, Use]>([
     ['--select has its ID', { profile: 'pre-deploy', flags: { select: [id] } }],
-    ['a variable selects its plugin', { profile: 'maintenance', env: { RESTATE_PREFLIGHT_SELECT: 'services' } }],
+    [
+      'a variable selects its plugin',
+      { profile: 'maintenance', env: { RESTATE_PREFLIGHT_SELECT: 'services' } },
+    ],
     ['--select overrides an own list', { ...own({ advisory: [id] }), flags: { select: ['services/*'] } }],
     ['a profile inherits the list and selects it', own({ select: ['health', 'tag:services'] })],
     ['a profile inherits the list and requires it', own({ policy: { requiredChecks: [id] } })],
@@ -52,7 +55,10 @@ describe('a check that the profile lists under advisory', () => {
     ['a glob selects all checks', { profile: 'pre-deploy', flags: { select: ['*/*'] } }],
     ['another check is required', own({ policy: { requiredChecks: ['services/calls-start'] } })],
     ['the same profile selects it', own({ select: [id], advisory: ['services'] })],
-    ['it is required for all profiles', { profile: 'own', file: { checks, profiles: { own: { advisory: [id] } } } }],
+    [
+      'it is required for all profiles',
+      { profile: 'own', file: { checks, profiles: { own: { advisory: [id] } } } },
+    ],
   ])('does not count if %s', async (_, use) => {
     expect(await plannedFor(use)).toMatchObject({ required: false, advisory: true })
   })

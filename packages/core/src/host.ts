@@ -192,7 +192,11 @@ export {
 } from './what-if/index.ts'
 export { listNodes } from './words/node-names.ts'
 export { minuteOf, secondOf } from './words/words.ts'
-export { hasUnencodedPassword, unencodedPasswordText, withoutCredentials } from './words/without-credentials.ts'
+export {
+  hasUnencodedPassword,
+  unencodedPasswordText,
+  withoutCredentials,
+} from './words/without-credentials.ts'
 export { looksLikeDatabase } from './input/looks-like-database.ts'
 export { jsonMeter } from './input/json-size.ts'
 export { askedPauseMs } from './input/retry-after.ts'

@@ -60,7 +60,9 @@ const openCluster = async (
   now: (() => number) | undefined,
 ): Promise<OpenSource> => {
   const live = await (await import('./live-source.ts')).openLive(settings, progress, now)
-  return collectors.length === 0 ? live : (await import('../check/own-facts.ts')).collecting(live, collectors, now)
+  return collectors.length === 0
+    ? live
+    : (await import('../check/own-facts.ts')).collecting(live, collectors, now)
 }
 
 const openFile = async (file: string): Promise<OpenSource> => ({
