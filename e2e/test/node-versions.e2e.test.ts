@@ -67,7 +67,7 @@ describe.each(nodeVersions)('the package file, with Node.js %s', (version) => {
     expect(await run('check', ...apartFromPace, ...server())).toMatchObject({ exitCode: 0, stderr: '' })
     expect(await run('gate', ...apartFromPace, ...server(), '--', 'true')).toMatchObject({ exitCode: 0 })
     expect(await run('status', ...server())).toMatchObject({ exitCode: 0, stderr: '' })
-    expect(await run('can-i', 'register', withoutAdd.url, ...server())).toMatchObject({
+    expect(await run('can-i', 'register', withoutAdd.uri, ...server())).toMatchObject({
       exitCode: 1,
       stdout: expect.stringContaining('Cart/add'),
     })

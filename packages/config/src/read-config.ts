@@ -48,8 +48,7 @@ export const readConfig = async (file: string, cwd: string, limitMs: number): Pr
     const label = imported.length === 0 ? source.label : `${source.label} (or a file that it imports)`
     return { value, source: { ...source, label } }
   } catch (cause) {
-    if (PreflightError.is(cause)) throw cause
-    throw unloadableOnThisNode(label, cause) ?? unreadable(file, cwd, loadFailure(file, cause), cause)
+    throw PreflightError.is(cause) ? cause : unreadable(file, cwd, loadFailure(file, cause), cause)
   }
 }
 
@@ -90,7 +89,8 @@ const parseFile = async (file: string, cwd: string, limitMs: number): Promise<Pa
     if ('reason' in parsed) throw unreadable(file, cwd, parsed)
     return { value: parsed.value, source }
   } catch (cause) {
-    throw PreflightError.is(cause) ? cause : unreadable(file, cwd, loadFailure(file, cause), cause)
+    if (PreflightError.is(cause)) throw cause
+    throw unloadableOnThisNode(label, cause) ?? unreadable(file, cwd, loadFailure(file, cause), cause)
   }
 }
 
