@@ -35,7 +35,7 @@ export interface Scene extends Partial<Objects> {
   readonly approvals?: readonly Entry[]
   readonly settings?: Partial<GuardSettings>
   /** What the node of the pod replies when it is asked alone. The last reply repeats. */
-  readonly replies?: readonly NodeReply[]
+  readonly replies?: readonly (NodeReply | Promise<NodeReply>)[]
   readonly signal?: AbortSignal
 }
 

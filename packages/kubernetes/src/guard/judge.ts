@@ -1,5 +1,7 @@
 import { PreflightError } from '@restate-preflight/core'
 import { canI, readMembership, type SnapshotSource } from '@restate-preflight/engine'
+import type { RestatePod } from '../restate-pods.ts'
+import { isJustApproved } from './approvals.ts'
 import type { Change } from './change.ts'
 import type { Guard } from './guard.ts'
 import { unjudgedIn, upgradeBegunBy } from './image.ts'
@@ -25,7 +27,7 @@ export interface Judgement extends Verdict {
 }
 
 /**
- * The verdict of the first rule that applies. Each group of rules needs one more read, which is only made if no earlier rule applies.
+ * The verdict of the first rule that applies. Each group of rules needs one more read, which is only awaited if no earlier rule applies.
  * Writes nothing.
  * @throws PreflightError if Kubernetes cannot be read, or when the signal fires.
  */
@@ -35,11 +37,13 @@ export const judge = async (
   readObjects: () => Promise<Objects>,
   signal: AbortSignal,
 ): Promise<Judgement> => {
-  const early =
-    judgeAlone(change) ??
-    firstVerdict(ownNodeRules, 'pod' in change ? await whyNotWorking(guard, change.pod, signal) : null)
+  const alone = judgeAlone(change)
+  if (alone !== null) return { ...alone, objects: null }
+  const reading = readObjects()
+  const fault = 'pod' in change ? await askUnlessApproved(guard, change.pod, reading, signal) : null
+  const early = firstVerdict(ownNodeRules, fault)
   if (early !== null) return { ...early, objects: null }
-  const objects = await readObjects()
+  const objects = await reading
   const seen = { ...objects, change, settings: guard.settings }
   const verdict = firstVerdict(objectRules, seen) ?? (await askRestate(guard, seen, signal))
   const wanted = change.operation === 'scale-down' ? change.after : objects.statefulSet
@@ -49,6 +53,19 @@ export const judge = async (
 
 /** The verdict that needs no read; null if there is none. It is never a denial. */
 export const judgeAlone = (change: Change): Verdict | null => firstVerdict(changeRules, change)
+
+/** A pod whose node hangs often becomes unready while the guard waits for the node. The API server then asks again, and must not wait twice. */
+const askUnlessApproved = (
+  guard: Omit<Guard, 'api'>,
+  pod: RestatePod,
+  reading: Promise<Objects>,
+  signal: AbortSignal,
+): Promise<string | null> => {
+  const asking = whyNotWorking(guard, pod, signal)
+  const unlessApproved = ({ state, readAtMs }: Objects) =>
+    isJustApproved(pod, state, readAtMs) ? null : asking
+  return Promise.race([asking, reading.then(unlessApproved, () => asking)])
+}
 
 const askRestate = async (
   guard: Omit<Guard, 'api'>,

@@ -1,6 +1,6 @@
 import { type ErrorCode, errorRecord } from '@restate-preflight/core'
 import { describe, expect, it } from 'vitest'
-import { lost, pod, podWithStatus, working } from '../../test/guard-objects.ts'
+import { entry, lost, pod, podWithStatus, working } from '../../test/guard-objects.ts'
 import {
   alone,
   evict,
@@ -94,6 +94,12 @@ describe('the only pod of a cluster that cannot be read', () => {
     ],
   ])('stays if %s', async (_, scene) => {
     await expect(verdict(scene)).resolves.toMatchObject({ outcome: 'denied' })
+  })
+
+  it('is not asked again if the API server repeats the request', async () => {
+    await expect(
+      verdict({ replies: [new Promise(() => undefined)], approvals: [entry(0, 1)] }),
+    ).resolves.toMatchObject({ rule: 'approved' })
   })
 
   it('does not count as hung because the time of the guard is over', async () => {
