@@ -24,7 +24,7 @@ const others: { readonly [name: string]: string } = {
     'set by the Helm chart, so that denials of [the guard](guard.md) name chart values instead of flags',
   HOSTNAME: 'name of the pod, for `guard --manage-webhook`; set by Kubernetes',
   RESTATE_AUTH_TOKEN:
-    'bearer token for the Admin API; see [where tokens go](../how-to/check-your-services.md#set-the-url-and-the-token)',
+    'bearer token for the Admin API; see [where tokens go](../how-to/connect-to-a-cluster.md#set-the-url-and-the-token)',
   RESTATE_HOST: "host of the Admin API for commands about deployments, as for Restate's CLI",
   RESTATE_HOST_SCHEME: '`http` (default) or `https`, for RESTATE_HOST',
   RESTATE_ENVIRONMENT: "environment of Restate's CLI, whose cluster commands about deployments use",

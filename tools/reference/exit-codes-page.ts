@@ -19,7 +19,10 @@ const meanings: { readonly [Name in keyof typeof exitCodes]: readonly [meaning: 
     'read what the cluster is waiting for',
   ],
   unsafe: ['the requested operation is not safe', 'read the reason'],
-  internal: ['internal error', 'report it, see [reporting a problem](../how-to/report-a-problem.md)'],
+  internal: [
+    'internal error',
+    'report it, see [reporting a problem](../how-to/capture-a-cluster.md#report-a-problem)',
+  ],
   interrupted: ['interrupted by Ctrl-C; the report is partial', 'run again'],
   terminated: ['interrupted by SIGTERM; the report is partial', 'run again'],
 }
@@ -35,5 +38,5 @@ export const exitCodesPage = (): Promise<string> =>
         .toSorted((a, b) => exitCodes[a] - exitCodes[b])
         .map((name) => [String(exitCodes[name]), code(name), ...meanings[name]]),
     ),
-    '`restate-preflight help COMMAND` lists the exit codes of a command. To use them in a pipeline, see [gating a deployment](../how-to/gate-a-deployment.md).',
+    '`restate-preflight help COMMAND` lists the exit codes of a command. To use them in a pipeline, see [gating a deployment](../how-to/gate-a-pipeline.md).',
   )
