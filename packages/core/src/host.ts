@@ -149,6 +149,7 @@ export {
   elapsed,
   formatDuration,
   hourMs,
+  percent,
   periodText,
   secondsText,
 } from './words/quantities.ts'
@@ -191,7 +192,8 @@ export {
   toleranceOf,
 } from './what-if/index.ts'
 export { listNodes } from './words/node-names.ts'
-export { minuteOf, secondOf } from './words/words.ts'
+export { instantOf, minuteOf, secondOf } from './words/words.ts'
+export { codeOf, isRecord, messageOf } from './words/unknown-values.ts'
 export {
   hasUnencodedPassword,
   unencodedPasswordText,

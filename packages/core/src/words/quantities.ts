@@ -14,6 +14,10 @@ export const bytesText = (bytes: number): string => {
   return `${step === 0 || amount >= 10 ? Math.round(amount) : amount.toFixed(1)} ${units[step] ?? 'GB'}`
 }
 
+/** A share of 1 as a percentage. It is rounded down, so that only the whole is 100. */
+export const percent = (share: number, decimals = 0): number =>
+  Math.floor(share * 10 ** (decimals + 2)) / 10 ** decimals
+
 /** `0.7 s`, `12.0 s`. */
 export const secondsText = (ms: number, decimals = 1): string => `${(ms / 1_000).toFixed(decimals)} s`
 
