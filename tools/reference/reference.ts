@@ -55,7 +55,7 @@ const loadCommands = async (
   const { commands } = (await load('commands.ts')) as {
     readonly commands: { readonly [id: string]: CommandClass }
   }
-  const flags = (await load('flags.ts')) as { readonly [name: string]: unknown }
+  const flags = (await load('flags/flags.ts')) as { readonly [name: string]: unknown }
   return { commands, shared: sharedFlags(flags) }
 }
 
