@@ -1,4 +1,4 @@
-/** `npm run package:check` checks the built package as users will install it. */
+/** Checks the built package as users will install it. */
 import { mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

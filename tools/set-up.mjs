@@ -1,14 +1,14 @@
 /**
- * `node tools/set-up.mjs SCRIPT[,SCRIPT…] [OPTION…]`: installs what package-lock.json pins where that has not been done,
- * then runs the named scripts of package.json in turn; the options go to the last one. It runs on any Node ≥ 20 and imports
- * nothing but Node's own modules: on a fresh clone there is nothing else yet. The scripts see the pinned Node 24, which
- * `npm ci` puts into node_modules/.bin.
+ * `node tools/set-up.mjs TASK [NAME] [--no-build] [OPTION…]`: installs what package-lock.json pins where that has not been done, runs what
+ * a task of tasks.mjs needs, and then the task with the options. `--no-build` runs only the task. It runs on any Node ≥ 20 and imports
+ * no package: on a fresh clone there is none yet. The tasks see the pinned Node 24, which `npm ci` puts into node_modules/.bin.
  */
 import { spawn } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { constants } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { tasks } from './tasks.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const installTimeoutMs = 10 * 60_000
@@ -16,31 +16,46 @@ const maxInstalls = 3
 const installedLock = 'node_modules/.package-lock.json'
 const env = { ...process.env, PATH: join(root, 'node_modules', '.bin') + delimiter + process.env.PATH }
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP']
+/** EX_USAGE. Proofs exit with 2 after a false pass. */
+const usageExitCode = 64
 
-const [names, ...options] = process.argv.slice(2)
-if (names === undefined) fail(2, 'usage: node tools/set-up.mjs SCRIPT[,SCRIPT…] [OPTION…]')
-const commands = names.split(',').map(commandOf)
-await install()
-for (const [index, command] of commands.entries()) {
-  const code = await run('sh', [
-    '-c',
-    `exec ${command} "$@"`,
-    'sh',
-    ...(index + 1 === commands.length ? options : []),
-  ])
-  if (code !== 0) process.exit(code)
+const args = process.argv.slice(2)
+const { task, options } = choose(args.filter((arg) => arg !== '--no-build'))
+if (!args.includes('--no-build')) {
+  await install()
+  for (const name of task.needs ?? []) await runTask(tasks[name], [])
+}
+await runTask(task, options)
+
+/** Exits with a list of names if the arguments name no task. */
+function choose([name, ...options]) {
+  if (!Object.hasOwn(tasks, name))
+    fail(usageExitCode, `set-up: unknown task "${name ?? ''}". Use one of: ${Object.keys(tasks).join(', ')}`)
+  const { group } = tasks[name]
+  if (group === undefined) return { task: tasks[name], options }
+  const [member = '--help', ...rest] = options
+  if (Object.hasOwn(group, member)) return { task: group[member], options: rest }
+  if (member !== '--help') fail(usageExitCode, `Unknown name "${member}".\n\n${usageOf(name, group)}`)
+  console.log(usageOf(name, group))
+  process.exit(0)
 }
 
-/**
- * One simple command, which the shell becomes (`exec`): a shell that stays between dies of Ctrl-C at once, and we would
- * report the end while the command still stops its servers.
- */
-function commandOf(name) {
-  const command = packageJson().scripts[name]
-  if (command === undefined) fail(2, `set-up: package.json has no script "${name}"`)
-  if (/[;&|\n]/u.test(command.replaceAll(/'[^']*'|"[^"]*"/gu, '')))
-    fail(2, `set-up: script "${name}" is more than one command: ${command}`)
-  return command.replace(/^exec /u, '')
+function usageOf(name, group) {
+  const width = Math.max(...Object.keys(group).map(({ length }) => length))
+  return [
+    `Usage: npm run ${name} -- NAME [--no-build] [OPTION…]`,
+    '',
+    ...Object.entries(group).map(([member, { about }]) => `  ${member.padEnd(width)}  ${about}`),
+    '',
+    '--no-build skips the installation and the build. Each file in bench/ starts with its options.',
+  ].join('\n')
+}
+
+/** Without a shell, which would die of Ctrl-C at once: we would report the end while the command still stops its servers. */
+async function runTask({ command }, options) {
+  const [program, ...words] = command.split(' ')
+  const code = await run(program, [...words, ...options])
+  if (code !== 0) process.exit(code)
 }
 
 async function install() {
@@ -87,10 +102,6 @@ function isForThisMachine({ os, cpu, libc }) {
 
 function packagesOf(file) {
   return existsSync(join(root, file)) ? readJson(file).packages : undefined
-}
-
-function packageJson() {
-  return readJson('package.json')
 }
 
 function readJson(file) {

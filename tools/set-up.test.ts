@@ -16,6 +16,18 @@ setInterval(() => {}, 1000)
 console.log('up')
 `
 
+const tasks = {
+  five: { command: 'node five.mjs' },
+  hello: { command: 'echo hello' },
+  slow: { command: 'node slow.mjs' },
+  proof: {
+    group: {
+      built: { about: 'needs a build', needs: ['hello'], command: 'node five.mjs' },
+      broken: { about: 'needs a build that fails', needs: ['five'], command: 'echo hello' },
+    },
+  },
+}
+
 let folder: string | undefined
 
 afterEach(async () => {
@@ -56,18 +68,39 @@ describe('set-up', { timeout: 20_000 }, () => {
     },
   )
 
-  it('runs scripts in turn up to the first that fails, with the options for the last', async () => {
+  it('runs what a task needs up to the first failure, and gives the options to the task', async () => {
     const root = await clone()
-    expect((await setUp(root, ['hello,five', 'x']).ended).stdout).toBe('hello\n["x"]\n')
-    expect((await setUp(root, ['five,hello', 'x']).ended).stdout).toBe('[]\n')
+    expect(await setUp(root, ['proof', 'built', 'x']).ended).toMatchObject({
+      code: 5,
+      stdout: 'hello\n["x"]\n',
+    })
+    expect(await setUp(root, ['proof', 'broken', 'x']).ended).toMatchObject({ code: 5, stdout: '[]\n' })
   })
 
-  it.each([
-    ['nothing', 'set-up: package.json has no script "nothing"\n'],
-    ['compound', 'set-up: script "compound" is more than one command: true && true\n'],
-  ])('refuses %s, which it cannot run', async (name, stderr) => {
-    const root = await clone()
-    expect(await setUp(root, [name]).ended).toEqual({ code: 2, stdout: '', stderr })
+  it('neither installs nor builds with --no-build', async () => {
+    const root = await clone({ unlocked: true })
+    const ended = await setUp(root, ['proof', 'built', '--no-build', 'x']).ended
+    expect(ended).toEqual({ code: 5, stdout: '["x"]\n', stderr: '' })
+  })
+
+  it('lists a group without installing, and fails if the name is wrong', async () => {
+    const root = await clone({ unlocked: true })
+    const { code, stdout: usage } = await setUp(root, ['proof']).ended
+    expect(code).toBe(0)
+    expect(usage).toContain('\n  built   needs a build\n  broken  needs a build that fails\n')
+    expect(await setUp(root, ['proof', 'toString']).ended).toEqual({
+      code: 64,
+      stdout: '',
+      stderr: `Unknown name "toString".\n\n${usage}`,
+    })
+  })
+
+  it('refuses an unknown task', async () => {
+    expect(await setUp(await clone(), ['nothing']).ended).toEqual({
+      code: 64,
+      stdout: '',
+      stderr: 'set-up: unknown task "nothing". Use one of: five, hello, slow, proof\n',
+    })
   })
 
   it('is not shortened by the npm and the shell around it', async () => {
@@ -85,20 +118,19 @@ async function clone({ linked = false, unlocked = false } = {}): Promise<string>
   folder = await mkdtemp(join(tmpdir(), 'set-up-'))
   await mkdir(join(folder, 'tools'))
   await copyFile(new URL('set-up.mjs', import.meta.url), join(folder, 'tools', 'set-up.mjs'))
+  await writeFile(join(folder, 'tools', 'tasks.mjs'), `export const tasks = ${JSON.stringify(tasks)}`)
   await writeFile(join(folder, 'slow.mjs'), slowScript)
+  await writeFile(
+    join(folder, 'five.mjs'),
+    'console.log(JSON.stringify(process.argv.slice(2))); process.exit(5)',
+  )
   await mkdir(join(folder, 'part'))
   await writeJson(folder, 'part/package.json', part)
   const locked = { name: 'clone', version: '0.0.0', dependencies: linked ? { part: 'file:part' } : {} }
   await writeJson(folder, 'package.json', {
     ...locked,
     ...(unlocked && { dependencies: { part: 'file:part' } }),
-    scripts: {
-      five: `node -e 'console.log(JSON.stringify(process.argv.slice(1))); process.exit(5)' --`,
-      hello: 'echo hello',
-      slow: 'node slow.mjs',
-      compound: 'true && true',
-      demo: 'exec node tools/set-up.mjs slow',
-    },
+    scripts: { demo: 'exec node tools/set-up.mjs slow' },
   })
   await writeJson(folder, 'package-lock.json', {
     name: 'clone',

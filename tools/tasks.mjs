@@ -1,0 +1,152 @@
+/**
+ * What `set-up.mjs` can run. A task has one command, whose words are separated by spaces, and `needs` lists the tasks that run before it.
+ * A group has named tasks instead, and `about` is the line that lists one.
+ */
+const source = 'node --conditions=@restate-preflight/source'
+
+const proofs = {
+  advice: {
+    about: 'runs the slow end-to-end tests, which follow the advice of checks and commands',
+    needs: ['build'],
+    command: 'node e2e/src/run-tests.ts --project proofs',
+  },
+  audits: {
+    about: 'audits a cluster 200 times while it changes',
+    needs: ['cli'],
+    command: `${source} bench/audit-proof.ts`,
+  },
+  'can-i': {
+    about: 'compares the answers of `can-i stop` with clusters that lose these nodes',
+    needs: ['cli'],
+    command: `${source} bench/can-i-proof.ts`,
+  },
+  compose: {
+    about: 'starts the Compose file with images from local files (needs Docker with Compose)',
+    needs: ['cli', 'binaries'],
+    command: `${source} bench/compose-proof.ts`,
+  },
+  deploy: {
+    about: 'asks about 44 deployments of a service in use, makes each one, and compares the results',
+    needs: ['cli', 'binaries'],
+    command: `${source} bench/deploy-proof.ts`,
+  },
+  fleet: {
+    about: 'kills a worker and PostgreSQL while three `serve` processes watch 301 clusters',
+    needs: ['cli', 'binaries'],
+    command: `${source} bench/fleet-proof.ts`,
+  },
+  fuzz: {
+    about: 'gives damaged input to the parsers for five minutes, with a new seed',
+    command: 'node bench/fuzz-proof.ts',
+  },
+  healthy: {
+    about: 'checks healthy clusters under load 20 times, and expects no findings',
+    needs: ['cli'],
+    command: `${source} bench/healthy-proof.ts`,
+  },
+  image: {
+    about: 'builds the container image and runs it (needs Docker)',
+    command: 'tools/image-proof.sh',
+  },
+  kubernetes: {
+    about: 'installs the chart on a real Kubernetes, and stops pods and machines (needs root)',
+    needs: ['cli', 'binaries'],
+    command: `${source} bench/kubernetes-proof.ts`,
+  },
+  lifecycle: {
+    about: 'bootstraps 50 clusters and polls their state',
+    command: `${source} bench/lifecycle-proof.ts`,
+  },
+  manifests: {
+    about: 'compares the answers of `can-i register --manifest` with the dry run of real servers',
+    needs: ['binaries'],
+    command: `${source} bench/manifest-proof.ts`,
+  },
+  replay: {
+    about: 'replays calls on changed handlers with each tested SDK, then resumes them there',
+    needs: ['cli', 'binaries'],
+    command: `${source} bench/replay-proof.ts`,
+  },
+  rolling: {
+    about: 'calls a service while `plan` restarts five nodes and upgrades three',
+    needs: ['cli', 'binaries'],
+    command: `${source} bench/rolling-proof.ts`,
+  },
+  truth: {
+    about: 'breaks nodes and services, and compares each verdict with what callers see',
+    needs: ['cli', 'binaries'],
+    command: `${source} bench/truth-proof.ts`,
+  },
+}
+
+const benchmarks = {
+  check: {
+    about: 'compares the time of `check` with the same reads by restatectl (needs hyperfine)',
+    needs: ['cli'],
+    command: `${source} bench/whole-check.ts`,
+  },
+  configure: {
+    about: 'measures `can-i configure` with files of 100 settings',
+    needs: ['cli', 'binaries'],
+    command: `${source} bench/configure.ts`,
+  },
+  deployments: {
+    about: 'measures the commands with 5,000 deployments',
+    needs: ['cli', 'binaries'],
+    command: `${source} bench/deployments.ts`,
+  },
+  forecasts: {
+    about: 'measures the accuracy of forecasts',
+    command: `${source} bench/forecast-coverage.ts`,
+  },
+  history: {
+    about: 'measures the space that 14 days of a cluster take',
+    needs: ['cli', 'binaries'],
+    command: `${source} bench/history-size.ts`,
+  },
+  migration: {
+    about: 'measures how long Restate 1.8 takes to migrate 100,000 calls',
+    needs: ['binaries'],
+    command: `${source} bench/migration.ts`,
+  },
+  outcomes: {
+    about: 'measures `check` with 1,000,000 completed calls',
+    needs: ['cli', 'binaries'],
+    command: `${source} bench/outcomes.ts`,
+  },
+  replay: {
+    about: 'measures `replay` with 1,000 open calls',
+    needs: ['cli', 'binaries'],
+    command: `${source} bench/replay.ts`,
+  },
+  scale: {
+    about: 'measures `check` on large simulated clusters',
+    needs: ['cli'],
+    command: `${source} bench/simulated-scale.ts`,
+  },
+  serve: {
+    about: 'measures `serve` with 50 simulated clusters',
+    needs: ['cli'],
+    command: `${source} bench/serve.ts`,
+  },
+  services: {
+    about: 'measures the queries with 100,000 invocations',
+    needs: ['cli'],
+    command: `${source} bench/services.ts`,
+  },
+}
+
+export const tasks = {
+  binaries: { command: 'node packages/local-cluster/src/install-binaries.ts' },
+  build: { command: 'nx run-many -t build' },
+  cli: { command: 'nx run restate-preflight:build' },
+  demo: { needs: ['cli'], command: `${source} tools/demo.ts` },
+  docs: { command: 'nx run @restate-preflight/docs:site' },
+  'docs:dev': { command: `${source} docs/site/dev.ts` },
+  record: { needs: ['build'], command: 'env PREFLIGHT_RECORD=1 vitest run --root e2e' },
+  release: { command: 'node tools/release.ts' },
+  test: { needs: ['binaries'], command: 'nx run workspace:everything --output-style=static' },
+  'test:long': { needs: ['binaries', 'build', 'docs'], command: 'node e2e/src/run-tests.ts --project long' },
+  proof: { group: proofs },
+  bench: { group: benchmarks },
+}
