@@ -2,7 +2,7 @@
  * Proves that an audit raises no false alarms: while settings are written and leaders change all the time, audits run in parallel,
  * and each one is compared with an earlier snapshot. None of them may have a finding of the consistency plugin that counts.
  *
- *   npm run proof:audits [-- AUDITS]      default 200; exit code 1 if a finding counted, or an audit failed or was inconclusive
+ *   npm run proof -- audits [AUDITS]      default 200; exit code 1 if a finding counted, or an audit failed or was inconclusive
  */
 import { mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

@@ -2,7 +2,7 @@
  * Proves the answers of `can-i stop`: asks for every set of nodes, then kills these nodes, calls a service on keys of all partitions and
  * reads the metadata store.
  *
- *   npm run proof:can-i [-- --clusters 3x2,roles --partitions 8 --sets 31 --jobs 1 --cli PATH]      exit code 1 after an unsafe yes,
+ *   npm run proof -- can-i [--clusters 3x2,roles --partitions 8 --sets 31 --jobs 1 --cli PATH]      exit code 1 after an unsafe yes,
  *                                                            or if more than 5% of the answers are a careful no
  *
  * The clusters are in can-i-proof/layouts.ts.

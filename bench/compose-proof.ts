@@ -2,7 +2,7 @@
  * Follows the steps for Compose in docs/how-to/run-several-workers.md, with a real cluster in a further container. The images are made from
  * the PostgreSQL, the Node.js and the build of this machine. Needs Docker with Compose, and the ports 9122 and 9123.
  *
- *   npm run proof:compose
+ *   npm run proof -- compose
  */
 import { chmod, copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

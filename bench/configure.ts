@@ -1,6 +1,6 @@
 /**
  * Measures `can-i configure` with files of 100 settings, and counts how often it runs the server.
- * `npm run bench:configure`; exit code 1 if an answer is wrong, or takes more than 10 s.
+ * `npm run bench -- configure`; exit code 1 if an answer is wrong, or takes more than 10 s.
  */
 import assert from 'node:assert/strict'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'

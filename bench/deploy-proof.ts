@@ -3,7 +3,7 @@
  * through deployments in a seeded order. Each one is asked about and then really done, whatever the answer was. `verify` follows each
  * registration, also the one that restores the usual version. Harm is observed on the server and by the callers, without restate-preflight.
  *
- *   npm run proof:deploy [-- --steps 44 --seed 1 --cli PATH]
+ *   npm run proof -- deploy [--steps 44 --seed 1 --cli PATH]
  *
  * Exit code 2 if a yes was followed by harm that could be seen before, or if `verify` passed a release with a bug. Exit code 1 if it did not
  * fail such a release within 30 s, after more than one needless no or false alarm, or if the run lacked a kind of step.

@@ -1,6 +1,6 @@
 /**
  * Measures each command that reads deployments on a real server with 5,000 of them: 500 services in 10 revisions.
- * `npm run bench:deployments`; exit code 1 if an answer is wrong, or if more than 4 connections are open at a time.
+ * `npm run bench -- deployments`; exit code 1 if an answer is wrong, or if more than 4 connections are open at a time.
  */
 import assert from 'node:assert/strict'
 import { once } from 'node:events'

@@ -3,7 +3,7 @@
  * is killed in the middle of a check, PostgreSQL crashes, a changed configuration is rolled out, and clusters fail before and
  * during that. The clock of one worker is 10 minutes ahead, and that of a later one 4 minutes behind.
  *
- *   npm run proof:fleet [-- --clusters 300 --seconds 600 --interval 60]      exit code 1 if a promise is broken
+ *   npm run proof -- fleet [--clusters 300 --seconds 600 --interval 60]      exit code 1 if a promise is broken
  */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

@@ -1,6 +1,6 @@
 /**
  * Forecasts simulated series whose growth is known, and counts how often the 80 % interval contains the time at which the limit is
- * reached. `npm run bench:forecasts`; exit code 1 if this is not the case for 75 to 85 % of the forecasts.
+ * reached. `npm run bench -- forecasts`; exit code 1 if this is not the case for 75 to 85 % of the forecasts.
  */
 import { forecast, type Sample } from '@restate-preflight/history'
 import { uniformFloat64 } from 'pure-rand/distribution/uniformFloat64'

@@ -1,7 +1,7 @@
 /**
  * Runs the property tests of the parsers (those that read the variable FUZZ) with a new seed, for much longer than `npm test` does.
  *
- *     npm run proof:fuzz -- [SECONDS_PER_PROPERTY] [SEED]
+ *     npm run proof -- fuzz [SECONDS_PER_PROPERTY] [SEED]
  */
 import { spawnSync } from 'node:child_process'
 import { randomInt } from 'node:crypto'
@@ -30,6 +30,6 @@ const failed = files.filter((file) => {
 })
 
 if (failed.length > 0) {
-  console.error(`Failed: ${failed.join(', ')}. To repeat: npm run proof:fuzz -- ${seconds} ${seed}`)
+  console.error(`Failed: ${failed.join(', ')}. To repeat: npm run proof -- fuzz ${seconds} ${seed}`)
   process.exitCode = 1
 }

@@ -2,7 +2,7 @@
  * Proves that a healthy cluster raises no false alarms: clusters of 1, 3 and 5 nodes execute calls on keys of all partitions and are
  * checked many times. No check may fail or have a finding above info.
  *
- *   npm run proof:healthy [-- --nodes 1,3,5 --runs 20 --cli PATH]      exit code 1 after a finding
+ *   npm run proof -- healthy [--nodes 1,3,5 --runs 20 --cli PATH]      exit code 1 after a finding
  */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

@@ -2,8 +2,8 @@
  * Proves that the guard of our Helm chart keeps a real Kubernetes from stopping a node that the cluster needs, and never keeps a
  * cluster down. Also follows the how-to guides for Kubernetes. Needs root.
  *
- *   npm run proof:kubernetes [-- --short]
- *   npm run proof:kubernetes -- --day NAME [--day NAME]      only these days of kubernetes-proof/days
+ *   npm run proof -- kubernetes [--short]
+ *   npm run proof -- kubernetes --day NAME [--day NAME]      only these days of kubernetes-proof/days
  *
  * The exit code is 2 if a pod stopped unsafely with the guard, and 1 for any other failure.
  */

@@ -3,7 +3,7 @@
  * polled from before the provisioning until they serve. Each state must be able to follow the previous one, and states that do not
  * occur in a healthy bootstrap are errors.
  *
- *   npm run proof:lifecycle [-- BOOTSTRAPS]      default 50; exit code 1 after a wrong state
+ *   npm run proof -- lifecycle [BOOTSTRAPS]      default 50; exit code 1 after a wrong state
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import { openCluster, parseAddresses } from '@restate-preflight/cluster'

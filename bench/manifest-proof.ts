@@ -2,7 +2,7 @@
  * Proves that `can-i register --manifest` refuses what Restate refuses, and nothing else: an endpoint serves seeded manifests, and each
  * answer is compared with the dry run of a real server of each tested version.
  *
- *   npm run proof:manifests [-- --runs 1000 --seed 1 --version 1.8.1]
+ *   npm run proof -- manifests [--runs 1000 --seed 1 --version 1.8.1]
  *
  * Exit code 1 with the smallest manifest on which they disagree.
  */

@@ -1,7 +1,7 @@
 /**
  * Measures how long a partition is unavailable while Restate 1.8 migrates its calls. The table of versions has the result.
  *
- *   npm run bench:migration [-- --calls 100000 --partitions 1]
+ *   npm run bench -- migration [--calls 100000 --partitions 1]
  *
  * Making the calls takes most of the time. They are completed, like most calls that a cluster stores.
  */

@@ -2,7 +2,7 @@
  * Measures what it costs `check` to read how calls have ended, on a real server with many completed calls, and what calls that
  * are retried add to it.
  *
- *   npm run bench:outcomes [-- --calls 1000000 --rounds 5 --data DIR]
+ *   npm run bench -- outcomes [--calls 1000000 --rounds 5 --data DIR]
  *
  * Making the calls takes most of the time. With `--data`, the server keeps them in this folder, and the next run only adds the missing ones.
  * The exit code is 1 if the budget is exceeded.

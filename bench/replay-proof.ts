@@ -2,7 +2,7 @@
  * Proves `replay`: seeded handlers keep calls open on a real server, and get seeded changes. Each call is replayed on its old and on its new
  * code, and then really resumed on the new code.
  *
- *   npm run proof:replay [-- --cases 32 --seed 1 --servers 1.8.1,1.7.12 --sdks 1.9,1.17 --cli PATH --verbose]
+ *   npm run proof -- replay [--cases 32 --seed 1 --servers 1.8.1,1.7.12 --sdks 1.9,1.17 --cli PATH --verbose]
  *
  * `--cases` is the number for each server and SDK. Exit code 2 if a replay executed a step, changed a call or printed a payload, or if a call
  * that fits failed. Exit code 1 if unchanged code or a call that succeeded was reported, or if the run had no call of either kind.

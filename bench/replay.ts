@@ -2,7 +2,7 @@
  * Measures `replay` on a real server with 1,000 open calls of 20 steps, for code that fits and for code that differs in its last step. Fails
  * if a run takes more than 30 s or 300 MB, or gives a wrong result.
  *
- *   npm run bench:replay [-- --calls 1000]
+ *   npm run bench -- replay [--calls 1000]
  */
 import assert from 'node:assert/strict'
 import { setTimeout as delay } from 'node:timers/promises'

@@ -1,7 +1,7 @@
 /**
  * Proves that plans interrupt no caller, and that an upgrade loses no call and no replica.
  *
- *   npm run proof:rolling [-- --only restart|upgrade --cli PATH]      exit code 1 if a part fails
+ *   npm run proof -- rolling [--only restart|upgrade --cli PATH]      exit code 1 if a part fails
  */
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'

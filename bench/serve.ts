@@ -1,6 +1,6 @@
 /**
  * Measures the cost of `serve` for 50 simulated clusters with three nodes each, at one check a minute, while it answers health probes as
- * fast as they come. `npm run bench:serve`; exit code 1 if a budget is exceeded.
+ * fast as they come. `npm run bench -- serve`; exit code 1 if a budget is exceeded.
  */
 import { once } from 'node:events'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'

@@ -1,6 +1,6 @@
 /**
  * Measures what services cost on a real server: their share in the time of `check`, and the reads with many invocations.
- * `npm run bench:services`; exit code 1 if a budget is exceeded. BENCH_ROUNDS and BENCH_INVOCATIONS set the sizes.
+ * `npm run bench -- services`; exit code 1 if a budget is exceeded. BENCH_ROUNDS and BENCH_INVOCATIONS set the sizes.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import { facts } from '@restate-preflight/core'

@@ -1,7 +1,7 @@
 /**
  * Measures the cost of a whole `check` on large simulated clusters, because real ones of this size do not fit on one machine. The
- * growth matters most: with four times the partitions, a check may take at most six times the CPU time. `npm run bench:scale`, or
- * `npm run bench:scale -- 200x8192` for some sizes; exit code 1 if a budget is exceeded.
+ * growth matters most: with four times the partitions, a check may take at most six times the CPU time. `npm run bench -- scale`, or
+ * `npm run bench -- scale 200x8192` for some sizes; exit code 1 if a budget is exceeded.
  */
 import { fileURLToPath } from 'node:url'
 import type { Report } from '@restate-preflight/engine'

@@ -3,8 +3,8 @@
  * and the results of the tool are compared with those of the callers. Clusters have all roles on each node, one admin node, or
  * separate roles. Healthy workloads that resemble faults run all the time.
  *
- *   npm run proof:truth [-- --seeds 1,2,3 --minutes 20 --cli PATH --out DIR]
- *   npm run proof:truth -- --seeds 1 --only endpoint-stops,blip     only these faults of services, or `services` for all of them
+ *   npm run proof -- truth [--seeds 1,2,3 --minutes 20 --cli PATH --out DIR]
+ *   npm run proof -- truth --seeds 1 --only endpoint-stops,blip     only these faults of services, or `services` for all of them
  *
  * The exit code is 1 if a result was wrong, and 2 if one of them was a false pass. The rules are in truth-proof/judgement.ts, and
  * described in docs/reference/figures.md.

@@ -1,7 +1,7 @@
 /**
  * Compares the duration of a whole `check` with the commands of restatectl that show the same facts, on the same cluster of three nodes,
  * and `--version` with the start of Node.js. They alternate, and the ratio of their medians counts, because the load of the machine varies.
- * `npm run bench`; exit code 1 if a budget is exceeded.
+ * `npm run bench -- check`; exit code 1 if a budget is exceeded.
  */
 import { fileURLToPath } from 'node:url'
 import type { Report } from '@restate-preflight/engine'

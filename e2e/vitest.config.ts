@@ -54,7 +54,7 @@ const long = files(
   'upgrade',
 )
 
-/** Neither part of `npm test` nor of CI: `npm run proof:advice`. */
+/** Neither part of `npm test` nor of CI: `npm run proof -- advice`. */
 const proofs = files(
   'advice',
   'call-advice',

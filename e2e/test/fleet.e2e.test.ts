@@ -13,7 +13,7 @@ interface Worker {
 
 const patience = { timeout: 90_000, interval: 500 }
 
-/** The steps build on each other. `npm run proof:fleet` also kills a worker, with many more clusters. */
+/** The steps build on each other. `npm run proof -- fleet` also kills a worker, with many more clusters. */
 describe.skipIf(whyNoPostgres())('two workers with one database', () => {
   stopAfterFailure()
   const stack = new AsyncDisposableStack()

@@ -70,7 +70,7 @@ describe('the recipe', () => {
     expect({ exitCode, all }).toEqual({ exitCode: 0, all: '' })
   })
 
-  // Skipped only if PostgreSQL is not installed, and never with CI=true. `npm run proof:compose` starts the containers.
+  // Skipped only if PostgreSQL is not installed, and never with CI=true. `npm run proof -- compose` starts the containers.
   it.skipIf(whyNoPostgres())('for Compose starts a worker that uses the database and the token', async () => {
     const { services } = parse(await text('compose.yaml'), { merge: true }) as {
       readonly services: Record<string, ComposeService>

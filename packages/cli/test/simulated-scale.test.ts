@@ -21,7 +21,7 @@ const largeCluster = () =>
 const besides = (findings: readonly string[]) =>
   findings.filter((finding) => !finding.includes('health/metadata-reads-are-quick'))
 
-/** `npm run bench:scale` checks larger ones. */
+/** `npm run bench -- scale` checks larger ones. */
 describe('a cluster of 30 nodes and 1,024 partitions', () => {
   it('is checked completely, with one RPC per partition', { timeout: 60_000 }, async () => {
     await using cluster = await largeCluster()

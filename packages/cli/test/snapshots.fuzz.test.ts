@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 import { blamedOnSavedFiles, suspect } from '../src/saved/suspects.ts'
 import { judge } from './judge.ts'
 
-/** `npm run proof:fuzz` sets another seed and more runs. */
+/** `npm run proof -- fuzz` sets another seed and more runs. */
 const fuzz = JSON.parse(process.env['FUZZ'] ?? '{ "seed": 1 }') as fc.Parameters<unknown>
 
 const text = readFileSync(new URL('recorded/node-killed.json', import.meta.url), 'utf8')

@@ -7,7 +7,7 @@ import { decodeText } from '../src/file/read-file.ts'
 import { configMistakes } from '../src/validation/config-schema.ts'
 import { readWaivers } from '../src/waivers/read-waivers.ts'
 
-/** `npm run proof:fuzz` sets another seed and more runs. */
+/** `npm run proof -- fuzz` sets another seed and more runs. */
 const fuzz = JSON.parse(process.env['FUZZ'] ?? '{ "seed": 1 }') as fc.Parameters<unknown>
 
 const context = { checkIds: ['health/node-alive'], nowMs: Date.parse('2026-11-24T12:00:00Z') }

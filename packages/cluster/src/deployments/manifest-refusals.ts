@@ -3,7 +3,7 @@ import * as z from 'zod/mini'
 import { schemaMistakes } from './schema-mistakes.ts'
 
 /**
- * Why a version of Restate refuses a manifest, whatever is registered, as clauses. `npm run proof:manifests` compares this with real
+ * Why a version of Restate refuses a manifest, whatever is registered, as clauses. `npm run proof -- manifests` compares this with real
  * servers.
  */
 export const refusalsOf = (json: unknown, version: string): readonly string[] => {

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { parseMetrics } from './parse-metrics.ts'
 
-/** `npm run proof:fuzz` sets another seed and more runs. */
+/** `npm run proof -- fuzz` sets another seed and more runs. */
 const fuzz = JSON.parse(process.env['FUZZ'] ?? '{ "seed": 1 }') as fc.Parameters<unknown>
 
 const wanted = new Set(['a'])

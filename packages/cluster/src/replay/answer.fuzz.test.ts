@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { answerIn } from './answer.ts'
 import { controlTypes, encodeFrames, framesIn } from './frames.ts'
 
-/** `npm run proof:fuzz` sets another seed and more runs. */
+/** `npm run proof -- fuzz` sets another seed and more runs. */
 const fuzz = {
   numRuns: 500,
   ...(JSON.parse(process.env['FUZZ'] ?? '{ "seed": 1 }') as fc.Parameters<unknown>),

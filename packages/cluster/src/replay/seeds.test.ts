@@ -4,7 +4,7 @@ import { idBytes, type Origin, seedsOf } from './seeds.ts'
 
 const call = { id: 'inv_13hT9ZGJgK0f5TFg0ldmoG6msDP2ZIyNSc', created_at: '2026-01-01T00:00:00.123Z' }
 
-// `npm run proof:replay` compares the computation with real servers.
+// `npm run proof -- replay` compares the computation with real servers.
 const [mixed, hashed] = [1958484644790493750n, 16281982081246152679n]
 
 it('decodes the bytes of an ID', () => {

@@ -43,7 +43,7 @@ export type SettingChange = { readonly name: string } & (
 export interface Migration {
   /** The feature of partitions that have migrated. */
   readonly feature: string
-  /** For one partition. `npm run bench:migration` measures it. */
+  /** For one partition. `npm run bench -- migration` measures it. */
   readonly msPer100000Calls: number
   /** Above this number of calls in a partition, Restate recommends `shortcut`. */
   readonly manyCalls: number

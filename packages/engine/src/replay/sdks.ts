@@ -1,7 +1,7 @@
 import { list, PreflightError } from '@restate-preflight/core'
 
 /**
- * The minor versions of the TypeScript SDK that pass `npm run proof:replay`. In 1.15, a call that has handled its cancellation fits, and
+ * The minor versions of the TypeScript SDK that pass `npm run proof -- replay`. In 1.15, a call that has handled its cancellation fits, and
  * then fails on any code.
  */
 export const testedSdks = ['1.9', '1.10', '1.11', '1.12', '1.14', '1.16', '1.17'] as const

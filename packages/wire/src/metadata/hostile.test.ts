@@ -9,7 +9,7 @@ import { decodeMetadataValue, type MetadataJson } from './decode-metadata-value.
 import { codecs } from './envelope.ts'
 import type { FlexValue } from './flex-value.ts'
 
-/** `npm run proof:fuzz` sets another seed and more runs. */
+/** `npm run proof -- fuzz` sets another seed and more runs. */
 const fuzz = JSON.parse(process.env['FUZZ'] ?? '{ "seed": 1 }') as fc.Parameters<unknown>
 
 describe('hostile bytes', () => {
