@@ -90,7 +90,9 @@ const parseFile = async (file: string, cwd: string, limitMs: number): Promise<Pa
     return { value: parsed.value, source }
   } catch (cause) {
     if (PreflightError.is(cause)) throw cause
-    throw unloadableOnThisNode(label, cause) ?? unreadable(file, cwd, loadFailure(file, cause), cause)
+    throw (
+      unloadableOnThisNode(process, label, cause) ?? unreadable(file, cwd, loadFailure(file, cause), cause)
+    )
   }
 }
 

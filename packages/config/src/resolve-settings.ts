@@ -212,7 +212,11 @@ export const resolveSettings = (input: SettingsInput): Settings => {
   return {
     ...Object.fromEntries(settings.map(([name, { value }]) => [name, value])),
     usesKubernetes,
-    counted: countedChecks(profileName.value, config, decided.select.origin === inProfile ? null : decided.select.value),
+    counted: countedChecks(
+      profileName.value,
+      config,
+      decided.select.origin === inProfile ? null : decided.select.value,
+    ),
     adminTls: decided.collectors.value[servicesCollector]?.tls ?? target.tls.value,
     pluginDirectory: loaded.directory,
     clusterNames: Object.keys(config.clusters ?? {}),

@@ -176,7 +176,7 @@ const loadFailure = (specifier: string, file: string, cause: unknown): Preflight
   const line = cause instanceof Error ? lineIn(file, cause) : null
   const place = line === null ? '' : ` (${basename(file)}:${line})`
   return (
-    unloadableOnThisNode(specifier, cause) ??
+    unloadableOnThisNode(process, specifier, cause) ??
     new PreflightError('RP1102', `${specifier}: ${reason}${place}`, { target: specifier, cause })
   )
 }

@@ -26,7 +26,7 @@ export interface Access extends AsyncDisposable {
  * @throws PreflightError RP1041
  */
 export const accessTo = (location: string, options: HistoryOptions): Access => {
-  if (!canPack()) throw needsNewerNode('A history')
+  if (!canPack()) throw needsNewerNode(process, 'A history')
   const name = historyName(location)
   let backend: Promise<Backend> | undefined
   let opened: Promise<Queries> | undefined

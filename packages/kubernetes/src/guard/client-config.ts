@@ -1,5 +1,8 @@
 import { X509Certificate } from 'node:crypto'
-import type { AdmissionregistrationV1WebhookClientConfig as ClientConfig, V1Pod } from '@kubernetes/client-node'
+import type {
+  AdmissionregistrationV1WebhookClientConfig as ClientConfig,
+  V1Pod,
+} from '@kubernetes/client-node'
 import type { Certificate } from './certificate.ts'
 import { selfSigned } from './self-signed.ts'
 
@@ -21,7 +24,8 @@ export const certificateOfPod = (pod: string, { service, url = '' }: ClientConfi
 
 /** Whether the API server can call this pod. */
 export const isRegistered = ({ caBundle, service }: ClientConfig, { cert }: Registration): boolean =>
-  (cert === null || certificatesIn(caBundle).includes(cert)) && (service === undefined || Boolean(service.path))
+  (cert === null || certificatesIn(caBundle).includes(cert)) &&
+  (service === undefined || Boolean(service.path))
 
 /**
  * Adds the certificate of this pod, removes those of pods that are gone, and makes the path secret. Until a rollout is complete, it keeps
