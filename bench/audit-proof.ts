@@ -8,13 +8,11 @@ import { mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
 import { isCounted } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
-import { execa } from 'execa'
+import { runCli } from '@restate-preflight/local-cluster/harness'
 
-const cli = fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url))
 /** If something changed during an audit, it waits up to 30 s for its re-check, so many of them run in parallel. */
 const sideBySide = 32
 const auditTimeoutMs = 120_000
@@ -29,10 +27,9 @@ interface Audit {
 }
 
 const check = async (address: string, ...args: readonly string[]): Promise<Report> => {
-  const { stdout, stderr } = await execa(
-    process.execPath,
-    [cli, 'check', '-s', address, '-o', 'json', '--select', 'consistency/*', ...args],
-    { reject: false, timeout: auditTimeoutMs },
+  const { stdout, stderr } = await runCli(
+    ['check', '-s', address, '-o', 'json', '--select', 'consistency/*', ...args],
+    { timeout: auditTimeoutMs },
   )
   try {
     return JSON.parse(stdout) as Report

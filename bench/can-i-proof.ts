@@ -2,7 +2,7 @@
  * Proves the answers of `can-i stop`: asks for every set of nodes, then kills these nodes, calls a service on keys of all partitions and
  * reads the metadata store.
  *
- *   npm run proof -- can-i [--clusters 3x2,roles --partitions 8 --sets 31 --jobs 1 --cli PATH]      exit code 1 after an unsafe yes,
+ *   npm run proof -- can-i [--clusters 3x2,roles --partitions 8 --sets 31 --jobs 1]      exit code 1 after an unsafe yes,
  *                                                            or if more than 5% of the answers are a careful no
  *
  * The clusters are in can-i-proof/layouts.ts.
@@ -12,17 +12,24 @@
  * metadata servers, and those that contain a set that has stopped it.
  */
 import { setTimeout as delay } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { type LocalCluster, type LocalNode, startCluster } from '@restate-preflight/local-cluster'
-import { execa } from 'execa'
-import { startObjectStore } from '../e2e/src/object-store.ts'
+import {
+  callAll,
+  type CounterService,
+  enterOwnNetwork,
+  groupOf,
+  reconnect,
+  registerService,
+  runCli,
+  serveCounter,
+  startObjectStore,
+  whyNoCuts,
+} from '@restate-preflight/local-cluster/harness'
 import { type Layout, layoutNamed, layoutNames } from './can-i-proof/layouts.ts'
-import { callAll } from './truth-proof/calls.ts'
-import { type CounterService, registerService, serveCounter } from './truth-proof/counter-service.ts'
-import { enterOwnNetwork, groupOf, reconnect } from './truth-proof/network.ts'
 
-const whyNoCuts = enterOwnNetwork()
+const noCuts = whyNoCuts()
+if (noCuts === undefined) enterOwnNetwork()
 
 const { values: options } = parseArgs({
   options: {
@@ -32,10 +39,6 @@ const { values: options } = parseArgs({
     sets: { type: 'string', default: '16' },
     /** Number of clusters that run at the same time. They mostly wait. */
     jobs: { type: 'string', default: '3' },
-    cli: {
-      type: 'string',
-      default: fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url)),
-    },
   },
 })
 /** A new leader takes 15 s at most, and a new log segment 10 s. */
@@ -72,18 +75,9 @@ const ask = async (
   nodes: readonly string[],
 ): Promise<Pick<Answer, 'answer' | 'because'>> => {
   const untilMs = performance.now() + askForMs
-  const command = [
-    options.cli,
-    'can-i',
-    'stop',
-    nodes.join(','),
-    '-s',
-    cluster.addresses.join(','),
-    '-o',
-    'json',
-  ]
+  const command = ['can-i', 'stop', nodes.join(','), '-s', cluster.addresses.join(','), '-o', 'json']
   for (;;) {
-    const { stdout, stderr } = await execa(process.execPath, command, { reject: false, timeout: 120_000 })
+    const { stdout, stderr } = await runCli(command, { timeout: 120_000 })
     if (stdout === '') throw new Error(`can-i gave no answer: ${stderr}`)
     const answer = JSON.parse(stdout) as Answer
     if (answer.answer !== 'not-now' || performance.now() > untilMs) return answer
@@ -121,11 +115,11 @@ const tryCluster = async (cluster: LocalCluster, layout: Layout): Promise<string
 
 /** After an unsafe yes: what `check` finds, and whether the cluster was only slow, for example on a busy machine. */
 const explain = async (cluster: LocalCluster, layout: Layout): Promise<void> => {
-  const command = [options.cli, 'check', '-s', cluster.addresses.join(','), '--settle', '0s']
-  const { all } = await execa(process.execPath, command, { reject: false, timeout: 120_000, all: true })
+  const command = ['check', '-s', cluster.addresses.join(','), '--settle', '0s']
+  const { stdout, stderr } = await runCli(command, { timeout: 120_000 })
   const stopped = await tryCluster(cluster, layout)
   console.log(
-    `${all}\nAt the second try, ${stopped === null ? 'everything works' : `no answer from ${stopped}`}.`,
+    `${stdout}${stderr}\nAt the second try, ${stopped === null ? 'everything works' : `no answer from ${stopped}`}.`,
   )
 }
 
@@ -155,8 +149,8 @@ const certainLoss = (
 const prove = async (shape: string, service: CounterService): Promise<readonly Answer[]> => {
   await using repository = await startObjectStore()
   const layout = layoutNamed(shape, repository)
-  if (layout.cuts === true && whyNoCuts !== undefined) {
-    console.log(`${shape} is skipped, because connections cannot be cut: ${whyNoCuts}`)
+  if (layout.cuts === true && noCuts !== undefined) {
+    console.log(`${shape} is skipped, because connections cannot be cut: ${noCuts}`)
     return []
   }
   await using cluster = await startCluster({

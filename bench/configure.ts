@@ -6,11 +6,10 @@ import assert from 'node:assert/strict'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { defaultVersion, serverBinary } from '@restate-preflight/local-cluster'
+import { runCli } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
 
-const cli = fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url))
 const server = serverBinary(defaultVersion)
 const goalMs = 10_000
 
@@ -50,8 +49,8 @@ for (const [title, mistakes, change] of cases) {
       .join('\n'),
   )
   await writeFile(runs, '')
-  const args = [cli, 'can-i', 'configure', file, '--server', counter, '-o', 'json']
-  const { stdout, durationMs } = await execa(process.execPath, args, { reject: false, cwd: folder })
+  const args = ['can-i', 'configure', file, '--server', counter, '-o', 'json']
+  const { stdout, durationMs } = await runCli(args, { cwd: folder })
   console.log(
     `${title}: ${(durationMs / 1_000).toFixed(1)} s, ${(await readFile(runs)).length} runs of the server`,
   )

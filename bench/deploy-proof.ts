@@ -3,16 +3,15 @@
  * through deployments in a seeded order. Each one is asked about and then really done, whatever the answer was. `verify` follows each
  * registration, also the one that restores the usual version. Harm is observed on the server and by the callers, without restate-preflight.
  *
- *   npm run proof -- deploy [--steps 44 --seed 1 --cli PATH]
+ *   npm run proof -- deploy [--steps 44 --seed 1]
  *
  * Exit code 2 if a yes was followed by harm that could be seen before, or if `verify` passed a release with a bug. Exit code 1 if it did not
  * fail such a release within 30 s, after more than one needless no or false alarm, or if the run lacked a kind of step.
  */
 import { createHash } from 'node:crypto'
-import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { startCluster } from '@restate-preflight/local-cluster'
-import { execa } from 'execa'
+import { runCli } from '@restate-preflight/local-cluster/harness'
 import { faulty, mild, type Operation, risky } from './deploy-proof/changes.ts'
 import { cleanUp, harmOf, refusalOf } from './deploy-proof/harm.ts'
 import { startLoad } from './deploy-proof/load.ts'
@@ -23,10 +22,6 @@ const { values: options } = parseArgs({
   options: {
     steps: { type: 'string', default: '44' },
     seed: { type: 'string', default: '1' },
-    cli: {
-      type: 'string',
-      default: fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url)),
-    },
   },
 })
 
@@ -53,8 +48,8 @@ const schedule = (steps: number) =>
 
 /** Runs the command, and returns its report. */
 const preflight = async (adminUrl: string, ...words: readonly string[]) => {
-  const args = [options.cli, ...words, '--admin-url', adminUrl, '-o', 'json']
-  const { stdout, stderr, durationMs } = await execa(process.execPath, args, { reject: false })
+  const args = [...words, '--admin-url', adminUrl, '-o', 'json']
+  const { stdout, stderr, durationMs } = await runCli(args)
   if (stdout === '') throw new Error(`${words.join(' ')}: ${stderr}`)
   return {
     ...(JSON.parse(stdout) as { exitCode: number; rule: string; because: string; handlers?: unknown }),

@@ -3,16 +3,12 @@
  * `npm run bench -- deployments`; exit code 1 if an answer is wrong, or if more than 4 connections are open at a time.
  */
 import assert from 'node:assert/strict'
-import { once } from 'node:events'
-import { type AddressInfo, connect, createServer } from 'node:net'
-import { pipeline } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
 import { developerAt, restatectlBinary, serveServices, startCluster } from '@restate-preflight/local-cluster'
+import { measureCli, startRelay } from '@restate-preflight/local-cluster/harness'
 import { service } from '@restatedev/restate-sdk'
 import { execa } from 'execa'
 
-const cli = fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url))
 const [deployments, services] = [5_000, 500]
 /** A patch is an argument of restatectl, which Linux limits to 128 KiB. */
 const batch = 250
@@ -64,23 +60,17 @@ for (let tries = 0; tries < 60 && (await registered()) < deployments; tries++) a
 assert.equal(await registered(), deployments)
 
 const connections = { open: 0, most: 0 }
-await using relay = createServer((client) => {
-  connections.most = Math.max(connections.most, ++connections.open)
-  const server = connect(Number(new URL(node.adminUrl).port), '127.0.0.1')
-  pipeline(client, server, client, () => connections.open--)
-}).listen(0, '127.0.0.1')
-await once(relay, 'listening')
-const adminUrl = `http://127.0.0.1:${(relay.address() as AddressInfo).port}`
-
-/** Makes the command print what it has used when it ends. */
-const usage = `data:text/javascript,process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))`
+await using relay = await startRelay(node.adminUrl, {
+  onConnection: (client) => {
+    connections.most = Math.max(connections.most, ++connections.open)
+    client.on('close', () => connections.open--)
+  },
+})
+const adminUrl = relay.url
 
 const measure = async (args: readonly string[], exitCode: number, text: RegExp): Promise<void> => {
   connections.most = 0
-  const result = await execa(process.execPath, ['--import', usage, cli, ...args, '--admin-url', adminUrl], {
-    reject: false,
-  })
-  const used = JSON.parse(result.stderr.split('\n').at(-1) ?? '') as NodeJS.ResourceUsage
+  const { used, ...result } = await measureCli([...args, '--admin-url', adminUrl])
   const figures = [
     `${(result.durationMs / 1_000).toFixed(1)} s`,
     `${((used.userCPUTime + used.systemCPUTime) / 1e6).toFixed(1)} s of CPU time`,

@@ -12,9 +12,8 @@ import { setTimeout } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { openHistory } from '@restate-preflight/history'
 import { startCluster, startPostgres } from '@restate-preflight/local-cluster'
+import { startReceiver, startRelay } from '@restate-preflight/local-cluster/harness'
 import { simulate } from '@restate-preflight/testkit/simulation'
-import { startReceiver } from './fleet-proof/receiver.ts'
-import { startRelay } from './fleet-proof/relay.ts'
 import { doubledRuns, type Run, waitsOf } from './fleet-proof/verdicts.ts'
 import { startWorker, type Worker } from './fleet-proof/worker.ts'
 
@@ -49,7 +48,9 @@ const names = [...simulated.keys(), 'real']
 
 let onConnection = (_port: number): void => undefined
 const relay = stack.use(
-  await startRelay(simulated.get('c0')?.addresses[0] ?? '', (port) => onConnection(port)),
+  await startRelay(simulated.get('c0')?.addresses[0] ?? '', {
+    onConnection: ({ remotePort = 0 }) => onConnection(remotePort),
+  }),
 )
 const [config, changedConfig] = [join(folder, 'config.json'), join(folder, 'changed.json')]
 const clusters = {

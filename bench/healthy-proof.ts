@@ -2,16 +2,14 @@
  * Proves that a healthy cluster raises no false alarms: clusters of 1, 3 and 5 nodes execute calls on keys of all partitions and are
  * checked many times. No check may fail or have a finding above info.
  *
- *   npm run proof -- healthy [--nodes 1,3,5 --runs 20 --cli PATH]      exit code 1 after a finding
+ *   npm run proof -- healthy [--nodes 1,3,5 --runs 20]      exit code 1 after a finding
  */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { startCluster } from '@restate-preflight/local-cluster'
-import { callAll } from './truth-proof/calls.ts'
-import { registerService, serveCounter } from './truth-proof/counter-service.ts'
+import { callAll, registerService, serveCounter } from '@restate-preflight/local-cluster/harness'
 import { randomOf } from './truth-proof/random.ts'
 import { findingsIn, runTool } from './truth-proof/tool.ts'
 
@@ -21,10 +19,6 @@ const { values: options } = parseArgs({
   options: {
     nodes: { type: 'string', default: '1,3,5' },
     runs: { type: 'string', default: '20' },
-    cli: {
-      type: 'string',
-      default: fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url)),
-    },
   },
 })
 const interruption = new AbortController()
@@ -41,13 +35,7 @@ const alarmsOf = async (nodes: number, runs: number, folder: string): Promise<nu
   await using _callers = callAll(cluster.nodes, partitions)
   let alarms = 0
   for (let run = 1; run <= runs && !signal.aborted; run++) {
-    const { exitCode, summary, beganMs, endedMs } = await runTool(
-      options.cli,
-      cluster,
-      folder,
-      randomOf(run),
-      signal,
-    )
+    const { exitCode, summary, beganMs, endedMs } = await runTool(cluster, folder, randomOf(run), signal)
     const found = (await findingsIn(folder)).filter(({ severity }) => severity !== 'info')
     if (exitCode !== 0 || found.length > 0) alarms += 1
     const took = ((endedMs - beganMs) / 1_000).toFixed(1)

@@ -8,24 +8,12 @@ import { randomUUID } from 'node:crypto'
 import { mkdtemp, readFile, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { parseArgs } from 'node:util'
 import { dayMs, type Recording } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { copyHistory, openHistory } from '@restate-preflight/history'
 import { startCluster, startPostgres } from '@restate-preflight/local-cluster'
-import { execa } from 'execa'
-import { callAll } from './truth-proof/calls.ts'
-import { registerService, serveCounter } from './truth-proof/counter-service.ts'
+import { callAll, registerService, runCli, serveCounter } from '@restate-preflight/local-cluster/harness'
 
-const { values: options } = parseArgs({
-  options: {
-    cli: {
-      type: 'string',
-      default: fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url)),
-    },
-  },
-})
 const partitions = 24
 const minutes = 14 * 24 * 60
 const limitMegabytes = 30
@@ -48,11 +36,7 @@ const realRuns = async (folder: string): Promise<readonly Run[]> => {
   const snapshot = join(folder, 'snapshot.json')
   for (const profile of [...Array.from({ length: 59 }, () => 'default'), 'audit']) {
     const flags = ['-s', cluster.addresses[0] ?? '', '-o', 'json', '--save-snapshot', snapshot]
-    const { stdout } = await execa(
-      process.execPath,
-      [options.cli, 'check', profile, ...flags, ...withoutWaits],
-      { reject: false },
-    )
+    const { stdout } = await runCli(['check', profile, ...flags, ...withoutWaits])
     runs.push({ report: JSON.parse(stdout), recording: JSON.parse(await readFile(snapshot, 'utf8')) })
   }
   return runs

@@ -8,6 +8,7 @@
  * The exit code is 2 if a pod stopped unsafely with the guard, and 1 for any other failure.
  */
 import { parseArgs } from 'node:util'
+import { serveCounter } from '@restate-preflight/local-cluster/harness'
 import {
   enterOwnNamespaces,
   restateImage,
@@ -19,7 +20,6 @@ import { clearStage } from './kubernetes-proof/days/day.ts'
 import { days } from './kubernetes-proof/days/index.ts'
 import { announce, guardLog, stageOn } from './kubernetes-proof/stage.ts'
 import { proveStops } from './kubernetes-proof/stops.ts'
-import { serveCounter } from './truth-proof/counter-service.ts'
 
 const { short: isShort, day: named } = parseArgs({
   options: { short: { type: 'boolean', default: false }, day: { type: 'string', multiple: true } },

@@ -2,12 +2,11 @@
  * Proves `replay`: seeded handlers keep calls open on a real server, and get seeded changes. Each call is replayed on its old and on its new
  * code, and then really resumed on the new code.
  *
- *   npm run proof -- replay [--cases 32 --seed 1 --servers 1.8.1,1.7.12 --sdks 1.9,1.17 --cli PATH --verbose]
+ *   npm run proof -- replay [--cases 32 --seed 1 --servers 1.8.1,1.7.12 --sdks 1.9,1.17 --verbose]
  *
  * `--cases` is the number for each server and SDK. Exit code 2 if a replay executed a step, changed a call or printed a payload, or if a call
  * that fits failed. Exit code 1 if unchanged code or a call that succeeded was reported, or if the run had no call of either kind.
  */
-import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { type ReplayGroup, type ReplayReport, testedSdks } from '@restate-preflight/engine'
 import {
@@ -16,7 +15,7 @@ import {
   serverVersions,
   startCluster,
 } from '@restate-preflight/local-cluster'
-import { execa } from 'execa'
+import { runCli } from '@restate-preflight/local-cluster/harness'
 import { openCalls, resumeCalls, rowsOf } from './replay-proof/calls.ts'
 import { serveHelper, servePrograms, worldOf } from './replay-proof/handlers.ts'
 import { casesOf, secret } from './replay-proof/programs.ts'
@@ -33,10 +32,6 @@ const { values: options } = parseArgs({
     },
     sdks: { type: 'string', default: testedSdks.join(',') },
     verbose: { type: 'boolean', default: false },
-    cli: {
-      type: 'string',
-      default: fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url)),
-    },
   },
 })
 
@@ -61,8 +56,8 @@ const totals = {
 
 /** The group of each call. */
 const replay = async (url: string, adminUrl: string): Promise<ReadonlyMap<string, ReplayGroup>> => {
-  const args = [options.cli, 'replay', url, '--admin-url', adminUrl, '--rpc-timeout', '1m', '-o', 'json']
-  const { stdout, stderr } = await execa(process.execPath, args, { reject: false })
+  const args = ['replay', url, '--admin-url', adminUrl, '--rpc-timeout', '1m', '-o', 'json']
+  const { stdout, stderr } = await runCli(args)
   if (stdout === '') throw new Error(`replay ${url}: ${stderr}`)
   if (`${stdout}${stderr}`.includes(secret)) totals.leaks++
   const { groups, error } = JSON.parse(stdout) as ReplayReport

@@ -6,17 +6,15 @@
  */
 import assert from 'node:assert/strict'
 import { setTimeout as delay } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import type { ReplayReport } from '@restate-preflight/engine'
 import { developerAt, serveServices, startCluster } from '@restate-preflight/local-cluster'
+import { measureCli } from '@restate-preflight/local-cluster/harness'
 import { type Context, service } from '@restatedev/restate-sdk'
-import { execa } from 'execa'
 
 const { values: options } = parseArgs({ options: { calls: { type: 'string', default: '1000' } } })
 const calls = Number(options.calls)
 const goal = { seconds: 30, megabytes: 300 }
-const cli = fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url))
 
 let executed = 0
 
@@ -46,9 +44,6 @@ const asleep = `SELECT id FROM sys_invocation_status WHERE status = 'suspended' 
 for (let tries = 0; tries < 300 && (await developer.sql(asleep)).length < calls; tries++) await delay(2_000)
 assert.equal((await developer.sql(asleep)).length, calls)
 
-/** Makes the command print what it has used when it ends. */
-const usage = `data:text/javascript,process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))`
-
 const measure = async (
   title: string,
   sleepName: string,
@@ -68,10 +63,7 @@ const measure = async (
     '-o',
     'json',
   ]
-  const { stdout, stderr, durationMs } = await execa(process.execPath, ['--import', usage, cli, ...args], {
-    reject: false,
-  })
-  const used = JSON.parse(stderr.split('\n').at(-1) ?? '') as NodeJS.ResourceUsage
+  const { stdout, durationMs, used } = await measureCli(args)
   const ofCopy = process.cpuUsage(cpuBefore)
   const [seconds, megabytes] = [durationMs / 1_000, (used.maxRSS * 1_024) / 1e6]
   const cpu = (microseconds: number) => `${(microseconds / 1e6).toFixed(1)} s`

@@ -1,9 +1,8 @@
 /**
  * Proves that plans interrupt no caller, and that an upgrade loses no call and no replica.
  *
- *   npm run proof -- rolling [--only restart|upgrade --cli PATH]      exit code 1 if a part fails
+ *   npm run proof -- rolling [--only restart|upgrade]      exit code 1 if a part fails
  */
-import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { proveRestart } from './rolling-proof/restart.ts'
 import { proveUpgrade } from './rolling-proof/upgrade.ts'
@@ -11,10 +10,6 @@ import { proveUpgrade } from './rolling-proof/upgrade.ts'
 const { values: options } = parseArgs({
   options: {
     only: { type: 'string' },
-    cli: {
-      type: 'string',
-      default: fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url)),
-    },
   },
 })
 
@@ -23,7 +18,7 @@ const parts = Object.entries({ restart: proveRestart, upgrade: proveUpgrade }).f
 )
 if (parts.length === 0) throw new Error(`Invalid --only: "${options.only}". Use restart or upgrade.`)
 for (const [name, prove] of parts) {
-  const hasPassed = await prove(options.cli)
+  const hasPassed = await prove()
   console.log(`${name}: ${hasPassed ? 'passed' : 'FAILED'}`)
   if (!hasPassed) process.exitCode = 1
 }

@@ -3,12 +3,9 @@
  * growth matters most: with four times the partitions, a check may take at most six times the CPU time. `npm run bench -- scale`, or
  * `npm run bench -- scale 200x8192` for some sizes; exit code 1 if a budget is exceeded.
  */
-import { fileURLToPath } from 'node:url'
 import type { Report } from '@restate-preflight/engine'
+import { measureCli } from '@restate-preflight/local-cluster/harness'
 import { simulate } from '@restate-preflight/testkit/simulation'
-import { execa } from 'execa'
-
-const cli = fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url))
 
 interface Size {
   readonly nodes: number
@@ -42,9 +39,6 @@ const sizes: readonly Size[] = [
 
 const nameOf = ({ nodes, partitions }: Size): string => `${nodes}x${partitions}`
 
-/** Prints the resources that the process has used when it exits. */
-const usage = `data:text/javascript,process.on('exit',()=>console.error(JSON.stringify(process.resourceUsage())))`
-
 /** The heap that Node.js chooses in a container of this size. With more memory, it lets garbage grow to several times the data in use. */
 const heapIn = ({ megabytes }: Size): readonly string[] => [
   `--max-old-space-size=${megabytes / 2}`,
@@ -66,15 +60,7 @@ const measure = async (size: Size, timeout: string): Promise<Measured> => {
     ),
   })
   const args = ['check', '-s', cluster.addresses[0] ?? '', '-o', 'json', '--timeout', timeout, ...patience]
-  const { stdout, stderr, durationMs } = await execa(
-    process.execPath,
-    [...heapIn(size), '--import', usage, cli, ...args],
-    {
-      reject: false,
-      timeout: 20 * 60_000,
-    },
-  )
-  const used = JSON.parse(stderr.split('\n').at(-1) ?? '') as NodeJS.ResourceUsage
+  const { stdout, durationMs, used } = await measureCli(args, heapIn(size))
   const measured = {
     size,
     report: JSON.parse(stdout) as Report,

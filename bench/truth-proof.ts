@@ -3,7 +3,7 @@
  * and the results of the tool are compared with those of the callers. Clusters have all roles on each node, one admin node, or
  * separate roles. Healthy workloads that resemble faults run all the time.
  *
- *   npm run proof -- truth [--seeds 1,2,3 --minutes 20 --cli PATH --out DIR]
+ *   npm run proof -- truth [--seeds 1,2,3 --minutes 20 --out DIR]
  *   npm run proof -- truth --seeds 1 --only endpoint-stops,blip     only these faults of services, or `services` for all of them
  *
  * The exit code is 1 if a result was wrong, and 2 if one of them was a false pass. The rules are in truth-proof/judgement.ts, and
@@ -12,12 +12,10 @@
 import { mkdir, mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { mountDisk } from '@restate-preflight/local-cluster'
-import { serveCounter } from './truth-proof/counter-service.ts'
+import { enterOwnNetwork, serveCounter, whyNoCuts } from '@restate-preflight/local-cluster/harness'
 import { layoutOf } from './truth-proof/layouts.ts'
-import { enterOwnNetwork } from './truth-proof/network.ts'
 import { randomOf } from './truth-proof/random.ts'
 import { play, type Played, type Setting } from './truth-proof/round.ts'
 import { scheduleOf } from './truth-proof/schedule.ts'
@@ -38,10 +36,6 @@ const { values: options } = parseArgs({
   options: {
     seeds: { type: 'string', default: '1,2,3' },
     minutes: { type: 'string', default: '20' },
-    cli: {
-      type: 'string',
-      default: fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url)),
-    },
     out: { type: 'string' },
     only: { type: 'string' },
   },
@@ -69,8 +63,9 @@ const asDisposable = (mounted: ReturnType<typeof mountDisk>) => ({
 })
 
 const canCutConnections = (): boolean => {
-  const reason = enterOwnNetwork()
-  if (reason !== undefined) say('note', `cut connections are skipped: ${reason}`)
+  const reason = whyNoCuts()
+  if (reason === undefined) enterOwnNetwork()
+  else say('note', `cut connections are skipped: ${reason}`)
   return reason === undefined
 }
 
@@ -121,7 +116,6 @@ const main = async (): Promise<number> => {
   const canFillDisk = canMountDisk()
   await using service = await serveCounter()
   const setting = {
-    cli: options.cli,
     partitions,
     canCut,
     service,

@@ -7,9 +7,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { developerAt, serveServices, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import { cliPath } from '@restate-preflight/local-cluster/harness'
 import { service } from '@restatedev/restate-sdk'
 import { execa } from 'execa'
 
@@ -26,7 +26,6 @@ npm run demo -- --keep          keep the cluster running until Ctrl-C
 npm run demo -- --dashboard     show the cluster in the browser while a node fails`)
   process.exit()
 }
-const cli = fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url))
 const interruption = new AbortController()
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => interruption.abort(signal))
 
@@ -44,7 +43,7 @@ const showStep = (title: string, ...lines: readonly string[]): void => {
 /** Runs the CLI like a user, and shows its output. A non-zero exit code can be expected. */
 const preflight = async (...args: readonly string[]): Promise<number> => {
   say(dim(`$ restate-preflight ${args.join(' ')}`))
-  const { exitCode = 70 } = await execa(process.execPath, [cli, ...args], {
+  const { exitCode = 70 } = await execa(process.execPath, [cliPath, ...args], {
     stdio: 'inherit',
     reject: false,
     cancelSignal: interruption.signal,
@@ -159,7 +158,7 @@ const showDashboard = async (cluster: LocalCluster): Promise<void> => {
   const signal = AbortSignal.any([interruption.signal, ending.signal])
   const serving = execa(
     process.execPath,
-    [cli, 'serve', '--config', config, '--interval', '5s', '--listen', dashboard],
+    [cliPath, 'serve', '--config', config, '--interval', '5s', '--listen', dashboard],
     // With its clean-up, execa would end this process at the first Ctrl-C, before the cluster has stopped.
     { stdio: 'inherit', cancelSignal: signal, reject: false, cleanup: false },
   )

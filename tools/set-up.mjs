@@ -20,6 +20,8 @@ const signals = ['SIGINT', 'SIGTERM', 'SIGHUP']
 const usageExitCode = 64
 
 const args = process.argv.slice(2)
+const cliAt = args.indexOf('--cli')
+if (cliAt >= 0) env.PREFLIGHT_CLI = args.splice(cliAt, 2)[1]
 const { task, options } = choose(args.filter((arg) => arg !== '--no-build'))
 if (!args.includes('--no-build')) {
   await install()
@@ -43,11 +45,12 @@ function choose([name, ...options]) {
 function usageOf(name, group) {
   const width = Math.max(...Object.keys(group).map(({ length }) => length))
   return [
-    `Usage: npm run ${name} -- NAME [--no-build] [OPTION…]`,
+    `Usage: npm run ${name} -- NAME [--no-build] [--cli PATH] [OPTION…]`,
     '',
     ...Object.entries(group).map(([member, { about }]) => `  ${member.padEnd(width)}  ${about}`),
     '',
-    '--no-build skips the installation and the build. Each file in bench/ starts with its options.',
+    '--no-build skips the installation and the build. --cli runs the bin script of another build.',
+    'Each file in bench/ starts with its options.',
   ].join('\n')
 }
 

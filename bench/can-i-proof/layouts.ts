@@ -1,8 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { LocalCluster, startCluster } from '@restate-preflight/local-cluster'
-import { type ObjectStore, snapshotSettings } from '../../e2e/src/object-store.ts'
-import { callAll } from '../truth-proof/calls.ts'
-import { cut } from '../truth-proof/network.ts'
+import { callAll, cut, type ObjectStore, snapshotSettings } from '@restate-preflight/local-cluster/harness'
 
 type NodeOptions = Exclude<Parameters<typeof startCluster>[0]['nodes'], number | undefined>[number]
 

@@ -1,7 +1,8 @@
 import type { Developer } from '@restate-preflight/local-cluster'
+import { within } from '@restate-preflight/local-cluster/harness'
 import type { Operation, Settings } from './changes.ts'
 import type { Load } from './load.ts'
-import { type Stage, within } from './stage.ts'
+import type { Stage } from './stage.ts'
 
 /** What has followed from an operation. */
 export interface Harm {

@@ -1,8 +1,8 @@
 import { type Developer, serveServices } from '@restate-preflight/local-cluster'
+import { within } from '@restate-preflight/local-cluster/harness'
 import { type Context, service, TerminalError } from '@restatedev/restate-sdk'
 import type { Random } from '../truth-proof/random.ts'
 import { type Order, outOfStock } from './cart.ts'
-import { within } from './stage.ts'
 
 /** Clients and the service `Checkout`, which keep calling. */
 export interface Load extends AsyncDisposable {

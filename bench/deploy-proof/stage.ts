@@ -1,5 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { type Developer, developerAt, type LocalNode } from '@restate-preflight/local-cluster'
+import { until } from '@restate-preflight/local-cluster/harness'
 import { type Code, type Latch, serveCart, type Version } from './cart.ts'
 
 /** A version that is registered. */
@@ -43,7 +43,9 @@ export const openStage = (node: LocalNode): Stage => {
     deploy: async () => {
       const version = await stage.serve()
       const id = await developer.register(version)
-      await until('the new version serves', async () => (await stage.serving()) === version.label)
+      await until('the new version serves', async () => (await stage.serving()) === version.label, {
+        timeoutMs: 60_000,
+      })
       last = { id, version, label: version.label, atMs: performance.now() }
       return last
     },
@@ -53,7 +55,9 @@ export const openStage = (node: LocalNode): Stage => {
       const id = await developer.send(`Cart/${key}/${handler}`)
       const status = handler === 'hold' ? 'suspended' : 'running'
       const query = `SELECT id FROM sys_invocation WHERE id = '${id}' AND status = '${status}'`
-      await until(`${handler} is ${status}`, async () => (await developer.sql(query)).length === 1)
+      await until(`${handler} is ${status}`, async () => (await developer.sql(query)).length === 1, {
+        timeoutMs: 60_000,
+      })
       return key
     },
     release: async () => {
@@ -67,18 +71,4 @@ export const openStage = (node: LocalNode): Stage => {
     [Symbol.asyncDispose]: () => versions.disposeAsync(),
   }
   return stage
-}
-
-/** Whether a condition comes true within a time. */
-export const within = async (ms: number, holds: () => Promise<boolean>): Promise<boolean> => {
-  const endMs = performance.now() + ms
-  while (!(await holds())) {
-    if (performance.now() > endMs) return false
-    await delay(200)
-  }
-  return true
-}
-
-const until = async (what: string, holds: () => Promise<boolean>): Promise<void> => {
-  if (!(await within(60_000, holds))) throw new Error(`Timed out waiting until ${what}.`)
 }

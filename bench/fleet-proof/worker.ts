@@ -1,9 +1,8 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
 import { findFreePorts } from '@restate-preflight/local-cluster'
+import { cliPath, wrongClock } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
 
-const cli = fileURLToPath(new URL('../../packages/cli/bin/restate-preflight.js', import.meta.url))
 /** Linux counts CPU time in ticks of 10 ms. */
 const ticksPerSecond = 100
 
@@ -20,18 +19,9 @@ export interface Worker extends AsyncDisposable {
   log(): string
 }
 
-/** The environment of a process whose clock is wrong. */
-export const wrongClock = (aheadMs: number): Readonly<Record<string, string>> =>
-  aheadMs === 0
-    ? {}
-    : {
-        NODE_OPTIONS: `--import=${new URL('wrong-clock.ts', import.meta.url).href}`,
-        CLOCK_AHEAD_MS: String(aheadMs),
-      }
-
 export const startWorker = async (flags: readonly string[], clockAheadMs: number): Promise<Worker> => {
   const [port] = await findFreePorts(1)
-  const running = execa(process.execPath, [cli, 'serve', ...flags, '--listen', `127.0.0.1:${port}`], {
+  const running = execa(process.execPath, [cliPath, 'serve', ...flags, '--listen', `127.0.0.1:${port}`], {
     env: wrongClock(clockAheadMs),
     reject: false,
   })

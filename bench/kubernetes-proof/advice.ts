@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import type { Action } from '@restate-preflight/core'
 import type { PlanReport, Report } from '@restate-preflight/engine'
+import { until } from '@restate-preflight/local-cluster/harness'
 import { untilSettled } from './restate.ts'
-import { namespace, type Stage, until } from './stage.ts'
+import { namespace, type Stage } from './stage.ts'
 
 /** Breaks pods, and runs the `kubectl` commands that the findings suggest, until the cluster works again. */
 export const followAdvice = async (stage: Stage): Promise<void> => {

@@ -3,8 +3,9 @@ import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { startPostgres } from '@restate-preflight/local-cluster'
+import { until } from '@restate-preflight/local-cluster/harness'
 import { hostAddress, preflightImage } from '@restate-preflight/local-cluster/kubernetes'
-import { blocksOf, namespace, root, type Stage, until } from './stage.ts'
+import { blocksOf, namespace, root, type Stage } from './stage.ts'
 
 /** What the chart creates outside of its namespace. */
 export const globalKinds =

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { Report } from '@restate-preflight/engine'
 import type { Kubernetes } from '@restate-preflight/local-cluster/kubernetes'
 import { execa } from 'execa'
-import { type Fault, startRelay } from './relay.ts'
+import { type Fault, startVpn } from './vpn.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -58,7 +58,7 @@ export const proveLaptop = async (kubernetes: Kubernetes): Promise<void> => {
 
   const { stdout: server } = await shell("kubectl config view -o jsonpath='{.clusters[0].cluster.server}'")
   const through = async (fault: Fault, count: number, flags: string): Promise<Report> => {
-    using relay = await startRelay(new URL(server), fault, count)
+    await using relay = await startVpn(server, fault, count)
     const name = '"$(kubectl config view -o jsonpath="{.clusters[0].name}")"'
     await succeeds(
       shell(

@@ -7,11 +7,11 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { setTimeout as delay } from 'node:timers/promises'
 import { getMetadata } from '@restate-preflight/local-cluster'
+import { callAll, until } from '@restate-preflight/local-cluster/harness'
 import { hostAddress } from '@restate-preflight/local-cluster/kubernetes'
-import { callAll } from '../truth-proof/calls.ts'
 import type { Handover, Outcome } from './outcome.ts'
 import { type Pod, watchPods } from './pods.ts'
-import { hostOf, namespace, partitions, podNames, type Stage, until } from './stage.ts'
+import { hostOf, namespace, partitions, podNames, type Stage } from './stage.ts'
 
 export const preStopPort = 9_000
 

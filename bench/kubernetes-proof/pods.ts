@@ -1,6 +1,7 @@
 import { createInterface } from 'node:readline'
+import { until } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
-import { namespace, podLabel, podNames, type Stage, until } from './stage.ts'
+import { namespace, podLabel, podNames, type Stage } from './stage.ts'
 
 export interface Pod {
   readonly name: string

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import type { ServerVersion } from '@restate-preflight/local-cluster'
+import { type CounterService, registerService } from '@restate-preflight/local-cluster/harness'
 import { hostAddress, installRestate } from '@restate-preflight/local-cluster/kubernetes'
-import { type CounterService, registerService } from '../truth-proof/counter-service.ts'
 import { preStopPort } from './observer.ts'
 import { hostOf, namespace, partitions, podLabel, type Stage } from './stage.ts'
 

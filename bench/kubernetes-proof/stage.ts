@@ -1,6 +1,6 @@
 import { mkdir, readdir, readFile, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
+import { cliPath } from '@restate-preflight/local-cluster/harness'
 import type { Kubernetes } from '@restate-preflight/local-cluster/kubernetes'
 import { execa, type ResultPromise } from 'execa'
 
@@ -29,7 +29,7 @@ export const stageOn = async (kubernetes: Kubernetes): Promise<Stage> => {
   const command = join(cwd, 'restate-preflight')
   const recipes = join(root, 'docs/examples/recipes')
   await mkdir(cwd)
-  await symlink(join(root, 'packages/cli/bin/restate-preflight.js'), command)
+  await symlink(cliPath, command)
   await symlink(join(root, 'charts'), join(cwd, 'charts'))
   for (const name of await readdir(recipes)) await symlink(join(recipes, name), join(cwd, name))
   const run = execa({
@@ -68,17 +68,4 @@ export const blocksOf = async (page: string, heading: string): Promise<readonly 
   const [first, ...others] = Array.from(section.matchAll(/```\w+\n(.*?)```/gs), ([, block = '']) => block)
   if (first === undefined) throw new Error(`${page} has no code below "${heading}"`)
   return [first, ...others]
-}
-
-/** Waits until a condition holds, for at most five minutes. */
-export const until = async (
-  what: string,
-  holds: () => boolean | Promise<boolean>,
-  everyMs = 250,
-): Promise<void> => {
-  const deadlineMs = performance.now() + 300_000
-  while (!(await holds())) {
-    if (performance.now() > deadlineMs) throw new Error(`Timed out waiting until ${what}`)
-    await delay(everyMs)
-  }
 }

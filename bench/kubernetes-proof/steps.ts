@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { setTimeout as delay } from 'node:timers/promises'
+import { until } from '@restate-preflight/local-cluster/harness'
 import { restateImage } from '@restate-preflight/local-cluster/kubernetes'
 import { execa } from 'execa'
 import type { Scene } from './observer.ts'
-import { namespace, podNames, type Stage, until } from './stage.ts'
+import { namespace, podNames, type Stage } from './stage.ts'
 
 /** Something that makes Kubernetes stop pods. It ends when their replacements are ready. */
 export type Step = (stage: Stage, scene: Scene) => Promise<void>

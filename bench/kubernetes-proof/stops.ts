@@ -1,5 +1,5 @@
+import type { CounterService } from '@restate-preflight/local-cluster/harness'
 import assert from 'node:assert/strict'
-import type { CounterService } from '../truth-proof/counter-service.ts'
 import { followAdvice } from './advice.ts'
 import { restartByHand } from './by-hand.ts'
 import * as chart from './chart.ts'

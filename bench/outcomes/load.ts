@@ -1,5 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { type Developer, serveEndpoint, type ServiceEndpoint } from '@restate-preflight/local-cluster'
+import { until } from '@restate-preflight/local-cluster/harness'
 import { type Context, createEndpointHandler, service } from '@restatedev/restate-sdk'
 
 /** The number of calls that `complete` makes at once. */
@@ -54,13 +54,11 @@ export const complete = async (
   { answered }: Awaited<ReturnType<typeof serveLoad>>,
 ): Promise<void> => {
   const before = answered()
-  const untilAnswered = async (count: number): Promise<void> => {
-    const deadline = Date.now() + 600_000
-    while (answered() - before < count) {
-      if (Date.now() > deadline) throw new Error(`only ${answered() - before} of ${count} calls arrived`)
-      await delay(50)
-    }
-  }
+  const untilAnswered = (count: number) =>
+    until(`${count} calls have arrived`, () => answered() - before >= count, {
+      timeoutMs: 600_000,
+      everyMs: 50,
+    })
   for (let sent = 0; sent < calls; sent += batch) {
     await untilAnswered(sent - 3 * batch)
     await developer.send('Load/fill')

@@ -1,5 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import type { Developer } from '@restate-preflight/local-cluster'
+import { within } from '@restate-preflight/local-cluster/harness'
 import type { World } from './handlers.ts'
 import { type Case, isWorkflow, secret } from './programs.ts'
 
@@ -32,7 +32,7 @@ export const openCalls = async (
         (call) => !hasArrived(call) || !['suspended', 'paused'].includes(rows.get(call.id)?.status ?? ''),
       )
     }
-    if (!(await within(async () => (await late()).length === 0)))
+    if (!(await within(180_000, async () => (await late()).length === 0)))
       throw new Error(`Not at their holds: ${JSON.stringify(await late())}`)
   }
   const isHolding = ({ service }: Opened) => worlds.some(({ holding }) => holding.has(service))
@@ -98,7 +98,7 @@ export const resumeCalls = async (
   for (const awakeable of worlds.flatMap(({ holding }) => [...holding.values()]))
     if (awakeable !== null) await developer.call(`restate/awakeables/${awakeable}/resolve`, secret)
   let [rows, last, sinceMs] = [await rowsOf(developer, calls), '', 0]
-  const hasSettled = await within(async () => {
+  const hasSettled = await within(180_000, async () => {
     rows = await rowsOf(developer, calls)
     const text = JSON.stringify([...rows.values()])
     if (text !== last) [last, sinceMs] = [text, performance.now()]
@@ -108,13 +108,4 @@ export const resumeCalls = async (
   return new Map(
     [...rows].map(([id, row]) => [id, row.completion_failure ?? row.completion_result ?? row.status]),
   )
-}
-
-const within = async (holds: () => Promise<boolean>): Promise<boolean> => {
-  const endMs = performance.now() + 180_000
-  while (!(await holds())) {
-    if (performance.now() > endMs) return false
-    await delay(300)
-  }
-  return true
 }

@@ -5,6 +5,7 @@ import {
   serveServices,
   type ServiceEndpoint,
 } from '@restate-preflight/local-cluster'
+import { until } from '@restate-preflight/local-cluster/harness'
 import { type Context, object, type ObjectContext, service } from '@restatedev/restate-sdk'
 
 /** Calls of each state that stay open until `finish`. */
@@ -56,7 +57,7 @@ export const serveOrders = async (): Promise<Orders> => {
     const sendAll = (target: (key: string) => string, options: (key: string) => object = () => ({})) =>
       Promise.all(keys.map(async (key) => ({ key, id: await developer.send(target(key), options(key)) })))
     const suspended = await sendAll((key) => `Order/${key}/wait`)
-    await until(() => awakeables.size === keys.length)
+    await until('the calls have started', () => awakeables.size === keys.length, { timeoutMs })
     const queued = await sendAll((key) => `Order/${key}/read`)
     const running = await sendAll(
       () => 'Task/work',
@@ -102,12 +103,4 @@ export const serveOrders = async (): Promise<Orders> => {
     return { count: awaited.length + scheduled.length, finish }
   }
   return { ...(await serveServices([order, task])), open }
-}
-
-const until = async (isTrue: () => boolean): Promise<void> => {
-  const deadline = Date.now() + timeoutMs
-  while (!isTrue()) {
-    if (Date.now() > deadline) throw new Error('the calls have not started')
-    await delay(100)
-  }
 }

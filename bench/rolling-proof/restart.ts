@@ -8,12 +8,18 @@
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import { type LocalCluster, serveRestarts, startCluster } from '@restate-preflight/local-cluster'
+import {
+  callAll,
+  type Callers,
+  cliPath,
+  type Pace,
+  registerService,
+  serveCounter,
+} from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
-import { callAll, type Callers, type Pace } from '../truth-proof/calls.ts'
-import { registerService, serveCounter } from '../truth-proof/counter-service.ts'
 
 /** Whether no call failed, and the metadata store kept its quorum. */
-export const proveRestart = async (cli: string): Promise<boolean> => {
+export const proveRestart = async (): Promise<boolean> => {
   await using service = await serveCounter()
   await using cluster = await startCluster({ driver: 'processes', nodes: 5, startTimeoutMs: 60_000 })
   await cluster.provision({ partitions })
@@ -21,7 +27,7 @@ export const proveRestart = async (cli: string): Promise<boolean> => {
   await cluster.waitUntilServing()
   await using restarts = await serveRestarts(cluster)
 
-  const plan = [cli, 'plan', 'rolling-restart', '-s', cluster.addresses.join(',')]
+  const plan = [cliPath, 'plan', 'rolling-restart', '-s', cluster.addresses.join(',')]
   const { stdout } = await execa(process.execPath, [...plan, '-o', 'json'], { timeout: 60_000 })
   const { nodes: order } = JSON.parse(stdout) as { readonly nodes: readonly { readonly name: string }[] }
 

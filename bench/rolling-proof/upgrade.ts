@@ -16,21 +16,20 @@ import {
   serverVersions,
   startCluster,
 } from '@restate-preflight/local-cluster'
+import { callAll, cliPath, serveCounter } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
-import { callAll } from '../truth-proof/calls.ts'
-import { serveCounter } from '../truth-proof/counter-service.ts'
 import { serveOrders } from './open-calls.ts'
 
 /** Whether both clusters reach 1.8.1 without a loss, and only the second one had blocked replicas. */
-export const proveUpgrade = async (cli: string): Promise<boolean> => {
-  const advised = await observe('following the answers', (cluster) => follow(cli, cluster, target))
+export const proveUpgrade = async (): Promise<boolean> => {
+  const advised = await observe('following the answers', (cluster) => follow(cluster, target))
   const careless = await observe('two nodes without a question', async (cluster) => {
     for (const node of cluster.nodes.slice(0, 2)) {
       await node.stopGracefully()
       await node.start({ version: target })
       await delay(20_000)
     }
-    await follow(cli, cluster, target)
+    await follow(cluster, target)
   })
   return (
     advised.losses.length === 0 &&
@@ -84,8 +83,8 @@ const observe = async (what: string, upgrade: (cluster: LocalCluster) => Promise
 }
 
 /** Runs the plan. If it is refused, first runs the plan that the refusal names. */
-const follow = async (cli: string, cluster: LocalCluster, to: string): Promise<void> => {
-  const plan = [cli, 'plan', 'upgrade', '--to', to, '-s', cluster.addresses.join(',')]
+const follow = async (cluster: LocalCluster, to: string): Promise<void> => {
+  const plan = [cliPath, 'plan', 'upgrade', '--to', to, '-s', cluster.addresses.join(',')]
   const { stdout } = await execa(process.execPath, [...plan, '-o', 'json'], {
     reject: false,
     timeout: 120_000,
@@ -98,7 +97,7 @@ const follow = async (cli: string, cluster: LocalCluster, to: string): Promise<v
     console.log(`plan upgrade --to ${to}: ${stoppedBy}`)
     const first = /plan upgrade --to (\S+)/.exec(nextSteps[0]?.command ?? '')?.[1]
     if (first === undefined) throw new Error('the refusal names no other plan')
-    await follow(cli, cluster, first)
+    await follow(cluster, first)
   }
   const version = serverVersions.find((one) => one === to)
   if (version === undefined) throw new Error(`Restate ${to} is not installed`)

@@ -1,11 +1,8 @@
 import { readFileSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
 import { openCluster, parseAddresses } from '@restate-preflight/cluster'
 import { type FactDefinition, factOf } from '@restate-preflight/core'
 import type { LocalNode } from '@restate-preflight/local-cluster'
-import { execa } from 'execa'
-
-const cli = fileURLToPath(new URL('../../packages/cli/bin/restate-preflight.js', import.meta.url))
+import { runCli } from '@restate-preflight/local-cluster/harness'
 
 /** Prints and returns the median times of `check` with and without services. Runs alternate, because the load of the machine varies. */
 export const withAndWithout = async (node: LocalNode, rounds: number): Promise<readonly [number, number]> => {
@@ -35,11 +32,16 @@ export const printRead = async (node: LocalNode, fact: FactDefinition<unknown>):
 
 /** Returns the output. Throws unless the check has passed or failed. */
 export const check = async ({ address }: LocalNode, ...args: readonly string[]): Promise<string> => {
-  const { exitCode = 70, stdout } = await execa(
-    process.execPath,
-    [cli, 'check', '-s', address, '--settle', '0', '--rpc-timeout', '1m', ...args],
-    { reject: false },
-  )
+  const { exitCode = 70, stdout } = await runCli([
+    'check',
+    '-s',
+    address,
+    '--settle',
+    '0',
+    '--rpc-timeout',
+    '1m',
+    ...args,
+  ])
   if (exitCode > 1) throw new Error(stdout)
   return stdout
 }

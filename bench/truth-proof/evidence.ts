@@ -1,7 +1,7 @@
 import { rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LocalCluster } from '@restate-preflight/local-cluster'
-import type { Callers } from './calls.ts'
+import type { Callers } from '@restate-preflight/local-cluster/harness'
 import type { Judgement, Seen } from './judgement.ts'
 import type { ToolRun } from './tool.ts'
 

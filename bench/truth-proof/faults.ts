@@ -1,7 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Disk, LocalCluster, LocalNode } from '@restate-preflight/local-cluster'
-import type { Callers } from './calls.ts'
-import { cut, reconnect } from './network.ts'
+import { type Callers, cut, reconnect } from '@restate-preflight/local-cluster/harness'
 import type { Fault } from './schedule.ts'
 
 export interface Stage {

@@ -1,7 +1,7 @@
+import type { Call, Intervention } from '@restate-preflight/local-cluster/harness'
 import { describe, expect, it } from 'vitest'
 import { judgementOf, type JudgedRun, type Seen } from './judgement.ts'
 import { haveCallersSucceeded, type Breakage, type ServiceCall } from './service-verdicts.ts'
-import type { Call, Intervention } from './verdicts.ts'
 
 /** All times are in seconds. The run lasts from 100 to 102, and is judged at 130. */
 const run = (exitCode: number | null, changes: Partial<JudgedRun> = {}): JudgedRun => ({

@@ -1,3 +1,4 @@
+import { isCalm, type Record, type Run, suspects, verdictOn } from '@restate-preflight/local-cluster/harness'
 import {
   failingHandlers,
   haveCallersSucceeded,
@@ -5,7 +6,6 @@ import {
   noticeMs,
   type ServiceRecord,
 } from './service-verdicts.ts'
-import { isCalm, suspects, verdictOn, type Record, type Run } from './verdicts.ts'
 
 export type Part = 'nodes' | 'services'
 

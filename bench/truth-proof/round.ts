@@ -1,16 +1,19 @@
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { developerAt, mountDisk, startCluster } from '@restate-preflight/local-cluster'
-import { callAll, type Callers } from './calls.ts'
-import type { CounterService } from './counter-service.ts'
+import {
+  callAll,
+  type Callers,
+  type CounterService,
+  groupOf,
+  type Intervention,
+} from '@restate-preflight/local-cluster/harness'
 import { inject, undo, type Stage } from './faults.ts'
-import { groupOf } from './network.ts'
 import { describeFault, plannedMs, warmUpMs, type Round, type Step } from './schedule.ts'
 import { callServices } from './service-calls.ts'
 import { breakServices, requestLimit, type ServiceFault, type ServiceStage } from './service-faults.ts'
 import { blipMs, type Breakage } from './service-verdicts.ts'
 import { openShop } from './shop.ts'
-import type { Intervention } from './verdicts.ts'
 import { watch, type Judged, type WatchSetting, type Watcher } from './watch.ts'
 import { serveUnusualServices } from './workloads.ts'
 

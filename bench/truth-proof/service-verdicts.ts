@@ -1,4 +1,4 @@
-import { graceMs, slowMs, type Call, type Run } from './verdicts.ts'
+import { type Call, graceMs, type Run, slowMs } from '@restate-preflight/local-cluster/harness'
 
 /** A call of a handler, as seen by the caller. */
 export interface ServiceCall {

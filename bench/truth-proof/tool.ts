@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LocalCluster } from '@restate-preflight/local-cluster'
-import { execa } from 'execa'
+import { runCli } from '@restate-preflight/local-cluster/harness'
 import type { JudgedRun } from './judgement.ts'
 import { between, type Random } from './random.ts'
 
@@ -23,7 +23,6 @@ export interface ToolRun extends JudgedRun {
  * folder.
  */
 export const runTool = async (
-  cli: string,
   { nodes }: LocalCluster,
   folder: string,
   random: Random,
@@ -43,7 +42,7 @@ export const runTool = async (
     ...(asksGate ? ['--', 'true'] : ['--save-snapshot', join(folder, 'snapshot.json')]),
   ]
   const beganMs = performance.now()
-  const result = await execute(cli, args, signal)
+  const result = await runCli(args, { timeout: deadlineMs, cancelSignal: signal })
   const endedMs = performance.now()
   const report = await reportIn(folder).catch(() => undefined)
   return {
@@ -60,25 +59,13 @@ export const runTool = async (
 }
 
 /** `gate` does not save a snapshot, so `check` takes one directly afterwards. */
-export const saveSnapshot = async (
-  cli: string,
-  addresses: string,
-  folder: string,
-  signal: AbortSignal,
-): Promise<void> => {
+export const saveSnapshot = async (addresses: string, folder: string, signal: AbortSignal): Promise<void> => {
   const file = join(folder, 'snapshot.json')
-  if (!existsSync(file)) await execute(cli, ['check', '-s', addresses, '--save-snapshot', file], signal)
-}
-
-const execute = (cli: string, args: readonly string[], signal: AbortSignal) => {
-  const [file, ...before] = /\.[cm]?js$/u.test(cli) ? [process.execPath, cli] : [cli]
-  return execa(file, [...before, ...args], {
-    reject: false,
-    stdin: 'ignore',
-    timeout: deadlineMs,
-    killSignal: 'SIGKILL',
-    cancelSignal: signal,
-  })
+  if (!existsSync(file))
+    await runCli(['check', '-s', addresses, '--save-snapshot', file], {
+      timeout: deadlineMs,
+      cancelSignal: signal,
+    })
 }
 
 interface FoundFinding {

@@ -1,16 +1,15 @@
 import { mkdir, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { answerMs, graceMs, suspects } from '@restate-preflight/local-cluster/harness'
 import { keepEvidence } from './evidence.ts'
 import type { Stage } from './faults.ts'
 import { judgementOf, type Judgement, type Seen } from './judgement.ts'
 import { between, type Random } from './random.ts'
 import { failingHandlers, haveCallersSucceeded } from './service-verdicts.ts'
 import { runTool, saveSnapshot, type ToolRun } from './tool.ts'
-import { answerMs, graceMs, suspects } from './verdicts.ts'
 
 export interface WatchSetting {
-  readonly cli: string
   /** The folder for evidence. Files of correct runs are deleted. */
   readonly out: string
   readonly random: Random
@@ -55,7 +54,7 @@ export const watch = (watched: Watched): Watcher => {
     while (!stage.signal.aborted) {
       const folder = join(setting.out, `${name}-check-${judged.length + 1}`)
       await mkdir(folder, { recursive: true })
-      const run = await runTool(setting.cli, stage.cluster, folder, setting.random, stage.signal)
+      const run = await runTool(stage.cluster, folder, setting.random, stage.signal)
       if (stage.signal.aborted) return rm(folder, { recursive: true })
       await (judging = judge(run, folder, watched).then((one) => judged.push(one)))
       const signal = AbortSignal.any([stage.signal, pause.signal])
@@ -94,7 +93,7 @@ const judge = async (run: ToolRun, folder: string, { setting, stage, seen }: Wat
   const succeeded = () => haveCallersSucceeded(run, seen, performance.now())
   const isInDoubt = run.exitCode === 0 ? notes.length > 0 : succeeded() !== 'no'
   await Promise.all([
-    isInDoubt && saveSnapshot(setting.cli, run.addresses, folder, signal),
+    isInDoubt && saveSnapshot(run.addresses, folder, signal),
     isInDoubt && run.exitCode === 0 && untilDecided(run, hung, stage, seen),
     waitWhile(() => succeeded() === 'not yet', patienceMs, signal),
   ])

@@ -1,22 +1,20 @@
 /**
  * A program that asks a real server with `--gcp-*` and `--tunnel-name`, and prints the answers as JSON. Google's metadata server and the
- * tunnel proxy of Restate Cloud are stand-ins on loopback. So that no request can reach the real ones, a test starts it in a network of its
- * own, where the hosts of Restate Cloud resolve to loopback. The arguments are the command, a folder, and the network of the test.
+ * tunnel proxy of Restate Cloud are stand-ins on loopback. So that no request can reach the real ones, it runs in a network of its
+ * own, where the hosts of Restate Cloud resolve to loopback. The arguments are the command and a folder.
  */
 import { once } from 'node:events'
-import { readlinkSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { createSecureServer } from 'node:http2'
 import { join } from 'node:path'
 import { createAuthority, serveEndpoint, startCluster } from '@restate-preflight/local-cluster'
+import { enterOwnNetwork, listen } from '@restate-preflight/local-cluster/harness'
 import { createEndpointHandler, service } from '@restatedev/restate-sdk'
 import { execa } from 'execa'
-import { listen } from './listen.ts'
 
-const [command = '', folder = '', parentNetwork] = process.argv.slice(2)
-if (parentNetwork === undefined || readlinkSync('/proc/self/ns/net') === parentNetwork)
-  throw new Error('this program must run in a network namespace of its own')
+const [command = '', folder = ''] = process.argv.slice(2)
+enterOwnNetwork()
 
 const serve = createEndpointHandler({
   services: [service({ name: 'Cart', handlers: { add: async () => undefined } })],

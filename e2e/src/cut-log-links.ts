@@ -2,8 +2,8 @@
  * A program that makes calls, cuts the worker n2 off from the log server n3 and then also from n4, and prints what `check` reports at each
  * step as JSON.
  */
-import { counterIn } from './counter.ts'
-import { cut, runAgainst, startCuttable } from './cuttable-cluster.ts'
+import { counterIn, cut } from '@restate-preflight/local-cluster/harness'
+import { runAgainst, startCuttable } from './cuttable-cluster.ts'
 
 await using cluster = await startCuttable()
 await cluster.provision({ partitions: 2, partitionReplication: 1 })
@@ -24,9 +24,9 @@ const observe = async (timeoutMs: number) => ({
 })
 
 const healthy = await observe(60_000)
-await cut(cluster, 'n2', 'n3')
+await cut(cluster.nodes, ['n2', 'n3'])
 const withQuorum = await observe(60_000)
-await cut(cluster, 'n2', 'n4')
+await cut(cluster.nodes, ['n2', 'n4'])
 const withoutQuorum = await observe(3_000)
 stop.abort()
 await calls

@@ -1,9 +1,9 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { text } from 'node:stream/consumers'
+import { startRelay } from '@restate-preflight/local-cluster/harness'
 import { deployment, failingCalls, invocations, openCalls, service } from '@restate-preflight/testkit'
 import { type SimulatedServices, simulate, type Step } from '@restate-preflight/testkit/simulation'
-import { relay } from './relay.ts'
 
 interface FixedCluster {
   readonly isProvisioned?: false
@@ -42,7 +42,7 @@ export const startFixedCluster = async (name: string): Promise<AsyncDisposable> 
   const { isProvisioned = true, steps = [], services = registered, hasFabricPort = true } = fixed
   const cluster = stack.use(await simulate({ services, from: isProvisioned ? 'serving' : 'waiting' }))
   await cluster.run([{ do: 'advance', ms: 600_000 }, ...steps])
-  if (hasFabricPort) stack.use(await relay({ port: 5122 }, cluster.node('n1').address))
+  if (hasFabricPort) stack.use(await startRelay(cluster.node('n1').address, { from: { port: 5122 } }))
   stack.use(await adminPort(cluster.adminUrl ?? '', services))
   return stack
 }

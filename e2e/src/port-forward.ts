@@ -1,5 +1,5 @@
+import { startRelay } from '@restate-preflight/local-cluster/harness'
 import { fixture } from './preflight.ts'
-import { relay } from './relay.ts'
 
 /** A way to one node for processes that have no network. */
 export interface ForwardedNode extends AsyncDisposable {
@@ -15,7 +15,7 @@ export const forwardNode = async ({
   readonly address: string
 }): Promise<ForwardedNode> => {
   const socket = fixture(`${name}-${process.pid}.sock`)
-  return { socket, ...(await relay({ path: socket }, address)) }
+  return Object.assign(await startRelay(address, { from: { path: socket } }), { socket })
 }
 
 /**

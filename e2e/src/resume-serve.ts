@@ -7,10 +7,10 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { json } from 'node:stream/consumers'
+import { enterOwnNetwork } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
-import { enterOwnNetwork } from './own-network.ts'
 
-await enterOwnNetwork()
+enterOwnNetwork()
 const [command = '', ...args] = process.argv.slice(2)
 const messages: Record<string, unknown[]> = { '/slack': [], '/alertmanager': [], '/alerts': [] }
 const stopping = new AbortController()

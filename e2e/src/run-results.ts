@@ -9,9 +9,9 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { enterOwnNetwork } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
 import { startFixedCluster } from './fixed-clusters.ts'
-import { enterOwnNetwork } from './own-network.ts'
 import { resultFiles, results } from './results-table.ts'
 
 const program = resolve(process.argv[2] ?? '')
@@ -62,7 +62,7 @@ const runAll = async (folder: string): Promise<void> => {
   }
 }
 
-await enterOwnNetwork()
+enterOwnNetwork()
 // Each command adds listeners to the process and its streams.
 for (const emitter of [process, process.stdout, process.stderr]) emitter.setMaxListeners(0)
 const folder = mkdtempSync(join(tmpdir(), 'preflight-results-'))

@@ -1,5 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import type { LocalCluster } from '@restate-preflight/local-cluster'
+import { untilNoComplaint } from '@restate-preflight/local-cluster/harness'
 import { followAdvice } from './advice.ts'
 import { recordFaults, type FaultRecord } from './fault-matrix.ts'
 import { check, problems, type Report } from './preflight.ts'
@@ -64,7 +64,7 @@ export const solve = async (
     for (const [name, sighting] of await provoke(together, look)) sightings.set(name, sighting)
   const commands = new Map<Fault, readonly string[]>()
   for (const fault of faults) commands.set(fault, await followAll(fault, sightings))
-  await until(async () => {
+  await untilNoComplaint(async () => {
     const report = await look()
     const left = faults.flatMap(({ finds }) => finds.filter((name) => findingIn(report, name) !== undefined))
     for (const fault of faults) {
@@ -73,8 +73,10 @@ export const solve = async (
       const further = await followAdvice(finding, fault.choices, fault)
       commands.set(fault, [...(commands.get(fault) ?? []), ...further])
     }
-    return left.length === 0 ? null : `not solved: ${left.join(', ')}; all: ${problems(report).join('; ')}`
-  })
+    return left.length === 0
+      ? undefined
+      : `not solved: ${left.join(', ')}; all: ${problems(report).join('; ')}`
+  }, patience)
   const records = faults.flatMap((fault) =>
     fault.finds.map((name): FaultRecord => {
       const [id = '', message = ''] = name.split(' ')
@@ -107,7 +109,7 @@ const provoke = async (
     for (const name of fault.finds) brokenAt.set(name, Date.now())
   }
   const sightings = new Map<string, Sighting>()
-  await until(async () => {
+  await untilNoComplaint(async () => {
     const report = await look()
     for (const [name, sinceMs] of brokenAt) {
       const finding = findingIn(report, name)
@@ -118,9 +120,9 @@ const provoke = async (
     }
     const missing = [...brokenAt.keys()].filter((name) => !sightings.has(name))
     return missing.length === 0
-      ? null
+      ? undefined
       : `not found: ${missing.join(', ')}; all: ${problems(report).join('; ')}`
-  })
+  }, patience)
   return sightings
 }
 
@@ -144,14 +146,5 @@ const findingIn = (report: Report, name: string): Finding | undefined =>
 const isWithheld = (finding: Finding | undefined): boolean =>
   finding?.actions.some(({ text }) => text.startsWith('Change nothing for this yet')) === true
 
-/** Repeats a step until it returns null. */
-const until = async (step: () => Promise<string | null>): Promise<void> => {
-  // Some findings appear only after five minutes.
-  const deadline = Date.now() + 330_000
-  for (;;) {
-    const complaint = await step()
-    if (complaint === null) return
-    if (Date.now() > deadline) throw new Error(complaint)
-    await delay(2_500)
-  }
-}
+/** Some findings appear only after five minutes. */
+const patience = { timeoutMs: 330_000, everyMs: 2_500 }

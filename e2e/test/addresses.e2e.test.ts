@@ -1,9 +1,9 @@
 import { dirname } from 'node:path'
 import { findFreePorts, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import { startRelay } from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
 import { check, findingOf, preflight, stepsText } from '../src/preflight.ts'
-import { relay } from '../src/relay.ts'
 import { solve } from '../src/solve.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
 
@@ -78,7 +78,9 @@ describe('a cluster whose addresses change', () => {
       await other.provision()
       await other.waitUntilServing({ settled: false })
       const { hostname, port } = new URL(n3.address)
-      await using _taken = await relay({ host: hostname, port: Number(port) }, other.addresses[0] ?? '')
+      await using _taken = await startRelay(other.addresses[0] ?? '', {
+        from: { host: hostname, port: Number(port) },
+      })
       const [first = ''] = cluster.addresses
       for (const given of [first, cluster.addresses.join(',')]) {
         // On a busy machine, a node may not answer in time.
@@ -151,7 +153,9 @@ describe('a cluster whose addresses change', () => {
               const forwards = await Promise.all(
                 moves
                   .slice(0, 2)
-                  .map(({ from, to }) => relay({ host: '127.0.0.1', port: Number(new URL(from).port) }, to)),
+                  .map(({ from, to }) =>
+                    startRelay(to, { from: { host: '127.0.0.1', port: Number(new URL(from).port) } }),
+                  ),
               )
               const waited = await preflight(['wait', '--for', 'serving', '--timeout', '2m', '-s', all])
               for (const each of forwards) await each[Symbol.asyncDispose]()

@@ -1,9 +1,13 @@
 import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { startCluster, type LocalCluster, type StartOptions } from '@restate-preflight/local-cluster'
+import {
+  type ObjectStore,
+  snapshotSettings,
+  startObjectStore,
+} from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, it } from 'vitest'
 import { fillQueue } from '../src/fill-queue.ts'
-import { snapshotSettings, startObjectStore, type ObjectStore } from '../src/object-store.ts'
 import { operatorOf } from '../src/operator.ts'
 import { solve, type Round } from '../src/solve.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'

@@ -1,36 +1,24 @@
-import { readlinkSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
-import { fileURLToPath } from 'node:url'
 import { serverVersions, startCluster, type NodeOptions } from '@restate-preflight/local-cluster'
-import { execa } from 'execa'
+import { listen, whyNoCuts } from '@restate-preflight/local-cluster/harness'
 import { describe, expect, it, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
-import { listen } from '../src/listen.ts'
+import { runInOwnNetwork, skippedFor } from '../src/own-network.ts'
 import { binary, check, findingOf, fixture, type Outcome, type Report } from '../src/preflight.ts'
 import { tokenProxy } from '../src/token-proxy.ts'
-
-const env = { PATH: `${process.env['PATH']}:/usr/sbin:/sbin`, FORCE_COLOR: undefined, NO_COLOR: '1' }
-const inOwnNetwork = ['--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh']
-
-const tried = await execa('unshare', [...inOwnNetwork, 'iptables', '-L'], { env, reject: false })
-const skipped =
-  tried.failed && process.env['CI'] !== 'true' ? ' (skipped: needs root, unshare and iptables)' : ''
 
 const cutLink = new URL('../src/cut-link.ts', import.meta.url)
 const cutLogLinks = new URL('../src/cut-log-links.ts', import.meta.url)
 
 /** What a program that cuts links has printed. */
 const seenBy = async <Seen>(file: URL, nodes: readonly NodeOptions[]): Promise<Seen> => {
-  const program = fileURLToPath(file)
-  const node = [process.execPath, '--conditions=@restate-preflight/source']
-  const args = [binary(), JSON.stringify(nodes), readlinkSync('/proc/self/ns/net')]
-  const { stdout } = await execa('unshare', [...inOwnNetwork, ...node, program, ...args], { env })
+  const { stdout } = await runInOwnNetwork(file, [binary(), JSON.stringify(nodes)])
   return JSON.parse(stdout) as Seen
 }
 
-// Skipped only if the packet filter cannot be used, which the title shows, and never with CI=true.
-describe.skipIf(skipped !== '')(`a broken link between two nodes${skipped}`, () => {
+// Skipped only if the packet filter cannot be used, and never with CI=true.
+describe.skipIf(skippedFor(whyNoCuts()))('a broken link between two nodes', () => {
   it.concurrent.each([
     ['that are not admin nodes', []],
     ['that are admin nodes', ['admin']],

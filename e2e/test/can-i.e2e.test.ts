@@ -3,11 +3,16 @@ import { mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { serveRestarts, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import {
+  type Counter,
+  counterIn,
+  type ObjectStore,
+  snapshotSettings,
+  startObjectStore,
+} from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { followAdvice } from '../src/advice.ts'
-import { counterIn, type Counter } from '../src/counter.ts'
 import { eventually } from '../src/eventually.ts'
-import { type ObjectStore, snapshotSettings, startObjectStore } from '../src/object-store.ts'
 import { check, preflight } from '../src/preflight.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
 

@@ -1,9 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { developerAt, type LocalNode, serverVersions, startCluster } from '@restate-preflight/local-cluster'
+import { counterIn, snapshotSettings, startObjectStore } from '@restate-preflight/local-cluster/harness'
 import { expect, it, vi } from 'vitest'
-import { counterIn } from '../src/counter.ts'
 import { eventually } from '../src/eventually.ts'
-import { snapshotSettings, startObjectStore } from '../src/object-store.ts'
 import { check, findingOf, preflight, problems, type Report, stepsText } from '../src/preflight.ts'
 import { solve } from '../src/solve.ts'
 

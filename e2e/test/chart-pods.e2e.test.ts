@@ -2,6 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { findFreePorts } from '@restate-preflight/local-cluster'
+import { startRelay } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { repository } from '../src/action-runner.ts'
@@ -9,7 +10,6 @@ import { chartFolder, noHelm, render, type Rendered } from '../src/chart.ts'
 import { type GuardProcess, startGuard } from '../src/guard-process.ts'
 import { createGuardedPods, type GuardedPods } from '../src/guarded-pods.ts'
 import { type Kubernetes, noKubernetes, startKubernetes } from '../src/kubernetes.ts'
-import { relay } from '../src/relay.ts'
 
 const soon = { timeout: 90_000, interval: 500 }
 
@@ -123,7 +123,11 @@ describe.skipIf((noKubernetes ?? noHelm) !== undefined)('the pods of the chart',
       return items
     }
     const route = async (index: number) =>
-      running.use(await relay({ host: '127.0.0.1', port: ports[0] }, `https://127.0.0.1:${ports[index]}`))
+      running.use(
+        await startRelay(`https://127.0.0.1:${ports[index]}`, {
+          from: { host: '127.0.0.1', port: ports[0] },
+        }),
+      )
     const isGuarded = async () =>
       (await pods.kubectl('delete pod restate-0 --dry-run=server')).includes('restate-preflight allows this')
 

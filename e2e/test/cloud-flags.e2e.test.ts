@@ -1,26 +1,16 @@
-import { readlinkSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
-import { execa } from 'execa'
+import { whyNoOwnNetwork } from '@restate-preflight/local-cluster/harness'
 import { expect, it } from 'vitest'
 import { withHost } from '../src/hosts-file.ts'
+import { runInOwnNetwork, skippedFor } from '../src/own-network.ts'
 import { binary, fixture } from '../src/preflight.ts'
 
-const env = { PATH: `${process.env['PATH']}:/usr/sbin:/sbin`, FORCE_COLOR: undefined, NO_COLOR: '1' }
-const inOwnNetwork = ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh']
-const [unshare, ...isolated] = [
-  ...(await withHost('201k0.env.eu.restate.cloud tunnel.eu.restate.cloud', ['http://127.0.0.1'])),
-  ...inOwnNetwork,
-]
+const hosts = await withHost('201k0.env.eu.restate.cloud tunnel.eu.restate.cloud', ['http://127.0.0.1'])
+const skipped = skippedFor(whyNoOwnNetwork([...hosts, 'true']))
 
-const tried = await execa(unshare, [...isolated, 'true'], { env, reject: false })
-const skipped = tried.failed && process.env['CI'] !== 'true' ? ' (skipped: needs unshare and ip)' : ''
-
-// Skipped only if there can be no network namespace, which the title shows, and never with CI=true.
-it.skipIf(skipped !== '')(`Restate understands --gcp-* and --tunnel-name${skipped}`, async () => {
-  const program = fileURLToPath(new URL('../src/cloud-flags.ts', import.meta.url))
-  const node = [process.execPath, '--conditions=@restate-preflight/source']
-  const args = [binary(), fixture(''), readlinkSync('/proc/self/ns/net')]
-  const { stdout } = await execa(unshare, [...isolated, ...node, program, ...args], { env })
+// Skipped only if there can be no network namespace, and never with CI=true.
+it.skipIf(skipped)('Restate understands --gcp-* and --tunnel-name', async () => {
+  const program = new URL('../src/cloud-flags.ts', import.meta.url)
+  const { stdout } = await runInOwnNetwork(program, [binary(), fixture('')], hosts)
   const no = (because: string, detail: string, step: string) => ({
     exitCode: 5,
     because: expect.stringContaining(because) as string,

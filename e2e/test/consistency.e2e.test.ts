@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import { until } from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { check, findingOf, fixture, isRecording, preflight, problems, type Report } from '../src/preflight.ts'
 import { solve } from '../src/solve.ts'
@@ -139,13 +140,15 @@ describe('the consistency checks on a real cluster', () => {
     const id = (await cluster.nodeIds()).get('old') ?? ''
     await run('partitions', 'placement', 'set', '0', '--replicas', `${id},N1`, '--yes')
     await run('partitions', 'leadership', 'pin', '--node', id, '0', '--yes')
-    await until(async () => leaderIn(await epoch()) === id)
+    await until('the node leads', async () => leaderIn(await epoch()) === id, { timeoutMs: 120_000 })
     await run('partitions', 'placement', 'freeze', '--reason', 'a test', '0', '--yes')
     await check(address, { scenario: 'placement-frozen' })
     // It claims the partition again, and writes back only the fields that it knows.
     await old.kill()
     await old.start()
-    await until(async () => !(await epoch()).includes('freeze'))
+    await until('the freeze has ended', async () => !(await epoch()).includes('freeze'), {
+      timeoutMs: 120_000,
+    })
     const report = await check(address, {
       scenario: 'freeze-lost',
       args: ['--since', fixture('placement-frozen.json')],
@@ -245,13 +248,6 @@ describe('the consistency checks on a real cluster', () => {
 })
 
 const leaderIn = (epoch: string): string => `N${/"node_id": \[\s*(\d+)/.exec(epoch)?.[1]}`
-
-const until = async (holds: () => Promise<boolean>): Promise<void> => {
-  for (let tries = 0; !(await holds()); tries++) {
-    if (tries > 240) throw new Error('it did not come to pass within 2 minutes')
-    await delay(500)
-  }
-}
 
 /** Writes settings and moves leaders until the signal aborts. Returns how often. */
 const moveLeaders = async (cluster: LocalCluster, signal: AbortSignal): Promise<number> => {

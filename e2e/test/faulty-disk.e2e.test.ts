@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { mountDisk, startCluster, type Disk, type LocalCluster } from '@restate-preflight/local-cluster'
+import { type Counter, counterIn } from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, it } from 'vitest'
-import { counterIn, type Counter } from '../src/counter.ts'
 import { solve } from '../src/solve.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
 

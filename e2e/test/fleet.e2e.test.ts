@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises'
 import { findFreePorts, type Postgres, startPostgres, whyNoPostgres } from '@restate-preflight/local-cluster'
+import { startReceiver } from '@restate-preflight/local-cluster/harness'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { startReceiver } from '../../bench/fleet-proof/receiver.ts'
 import { fixture, type Outcome, preflight } from '../src/preflight.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
 

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type LocalCluster, startCluster } from '@restate-preflight/local-cluster'
+import { registerService, serveCounter } from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { registerService, serveCounter } from '../../bench/truth-proof/counter-service.ts'
 import { etcd, type EtcdServer, startEtcd } from '../src/etcd.ts'
 import { eventually } from '../src/eventually.ts'
 import { check, preflight, problems } from '../src/preflight.ts'

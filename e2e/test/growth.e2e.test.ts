@@ -1,12 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import { rename, writeFile } from 'node:fs/promises'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import { type CounterService, registerService, serveCounter } from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import {
-  registerService,
-  serveCounter,
-  type CounterService,
-} from '../../bench/truth-proof/counter-service.ts'
 import { eventually } from '../src/eventually.ts'
 import { minio as program, startMinio, type MinioServer } from '../src/minio.ts'
 import { fixture } from '../src/preflight.ts'

@@ -1,6 +1,6 @@
 import { type LocalCluster, startCluster } from '@restate-preflight/local-cluster'
+import { counterIn } from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { counterIn } from '../src/counter.ts'
 import { eventually } from '../src/eventually.ts'
 import { operatorOf } from '../src/operator.ts'
 import { check, problems } from '../src/preflight.ts'

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFile, rm } from 'node:fs/promises'
-import { setTimeout as delay } from 'node:timers/promises'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import { within } from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
 import { binary, check, findingOf, fixture, isRecording, preflight, type Outcome } from '../src/preflight.ts'
@@ -78,9 +78,7 @@ const watching = async (
   let stderr = ''
   child.stdout.on('data', (chunk: Buffer) => (stdout += chunk.toString()))
   child.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()))
-  const until = async (holds: () => boolean) => {
-    for (let waited = 0; !holds() && waited < 60_000 && child.exitCode === null; waited += 50) await delay(50)
-  }
+  const until = (holds: () => boolean) => within(60_000, () => holds() || child.exitCode !== null, 50)
   await until(() => stderr.includes('watching'))
   await act()
   await until(() => stdout.includes(awaited))

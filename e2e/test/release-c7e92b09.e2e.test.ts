@@ -8,6 +8,7 @@ import {
   startPostgres,
   whyNoPostgres,
 } from '@restate-preflight/local-cluster'
+import { startRelay, whyNoOwnNetwork } from '@restate-preflight/local-cluster/harness'
 import { deployment, invocations, openCalls, service } from '@restate-preflight/testkit'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { object } from '@restatedev/restate-sdk'
@@ -15,9 +16,8 @@ import { describe, expect, it, vi } from 'vitest'
 import { parse } from 'yaml'
 import { chartFolder, noHelm, render } from '../src/chart.ts'
 import { eventually } from '../src/eventually.ts'
-import { runInOwnNetwork, whyNoOwnNetwork } from '../src/own-network.ts'
+import { runInOwnNetwork, skippedFor } from '../src/own-network.ts'
 import { apartFromPace, binary, preflight, problems, type Report } from '../src/preflight.ts'
-import { relay } from '../src/relay.ts'
 import { lostFields, release } from '../src/release.ts'
 
 const files = release('c7e92b09')
@@ -141,7 +141,7 @@ describe('can-i gives the same answer with the same fields', () => {
 })
 
 describe('the history', () => {
-  const noNetwork = whyNoOwnNetwork()
+  const noNetwork = skippedFor(whyNoOwnNetwork())
   const tables = [
     'cluster',
     'run',
@@ -175,7 +175,7 @@ describe('the history', () => {
       'quick.yaml',
       files.text('restate-preflight.config.yaml').replaceAll(/\b[12]0s/gu, '1s'),
     )
-    const { stdout } = await runInOwnNetwork('resume-serve.ts', [
+    const { stdout } = await runInOwnNetwork(new URL('../src/resume-serve.ts', import.meta.url), [
       ...['env', ...Object.entries(variables).map((pair) => pair.join('='))],
       ...[binary(), 'serve', '--config', quick, '--history', history],
     ])
@@ -192,10 +192,12 @@ describe('the history', () => {
     expect(readFileSync(path('history.db')).equals(bytes)).toBe(true)
   })
 
+  // Skipped only without a network namespace, which is printed.
   it.skipIf(noNetwork)('in SQLite is continued by serve', () =>
     expectResumed(release('c7e92b09').path('history.db'), '7ae9a694093442cf-1'),
   )
 
+  // Skipped only without PostgreSQL, which is printed.
   it.skipIf(whyNoPostgres())(
     'in PostgreSQL is read completely without permission to write, and continued by serve',
     async ({ skip }) => {
@@ -213,7 +215,7 @@ describe('the history', () => {
       await readOnly('off')
       if (noNetwork !== undefined) return skip(noNetwork)
       // A socket in the file system is reachable from every network.
-      await using _socket = await relay({ path: path('.s.PGSQL.5432') }, url)
+      await using _socket = await startRelay(url, { from: { path: path('.s.PGSQL.5432') } })
       await expectResumed(
         `postgres://${username}:${password}@localhost${pathname}?host=${path('')}`,
         '1e36d9c4e8bb337e-1',
@@ -240,6 +242,7 @@ describe('the chart', () => {
     expect(valuesIn(files.json('chart-values.schema.json')).filter((one) => !today.includes(one))).toEqual([])
   })
 
+  // Skipped only without Helm, which is printed.
   it.skipIf(noHelm)('renders the values of its time, and follows them', async () => {
     const values = parse(files.text('chart-values.yaml')) as Readonly<Record<string, object>>
     const objects = await render({

@@ -1,7 +1,7 @@
 import { createServer } from 'node:http'
+import { listen } from '@restate-preflight/local-cluster/harness'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { describe, expect, it } from 'vitest'
-import { listen } from '../src/listen.ts'
 import { fixture, preflight, problems, type Report } from '../src/preflight.ts'
 import { release } from '../src/release.ts'
 import { expectDescribed } from '../src/schemas.ts'

@@ -1,7 +1,11 @@
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import {
+  type ObjectStore,
+  snapshotSettings,
+  startObjectStore,
+} from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { followAdvice } from '../src/advice.ts'
-import { snapshotSettings, startObjectStore, type ObjectStore } from '../src/object-store.ts'
 import { check, preflight, problems, type Report } from '../src/preflight.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
 

@@ -1,16 +1,12 @@
-import { once } from 'node:events'
 import { writeFile } from 'node:fs/promises'
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { setTimeout } from 'node:timers/promises'
 import { findFreePorts, startPostgres, whyNoPostgres } from '@restate-preflight/local-cluster'
+import { type Relay, startReceiver, startRelay, wrongClock } from '@restate-preflight/local-cluster/harness'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { startReceiver } from '../../bench/fleet-proof/receiver.ts'
-import { wrongClock } from '../../bench/fleet-proof/worker.ts'
 import { alertmanager, startAlertmanager } from '../src/alertmanager.ts'
 import { fixture, preflight } from '../src/preflight.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
-import { startWebhook } from '../src/webhook.ts'
 
 const patience = { timeout: 90_000, interval: 500 }
 /** The limit of the history for a query. */
@@ -42,36 +38,12 @@ const startServe = async (name: string, config: object, clockAheadMs = 0) => {
   return { port, stop, get, text: async (path: string) => (await get(path)).text() }
 }
 
-/** A way to a database that can hang: its connections stay open, and nothing passes. */
-const startRelay = async (url: string) => {
-  const sockets = new Set<Socket>()
-  let hangs = false
-  const relay = createServer((client) => {
-    const server = connect(Number(new URL(url).port), '127.0.0.1')
-    for (const [from, to] of [
-      [client, server],
-      [server, client],
-    ] as const) {
-      sockets.add(from)
-      from.on('data', (data) => hangs || to.write(data))
-      from.on('error', () => undefined).on('close', () => to.destroy())
-    }
-  })
-  await once(relay.listen(0, '127.0.0.1'), 'listening')
-  stack.defer(() => {
-    relay.close()
-    for (const socket of sockets) socket.destroy()
-  })
-  const port = String((relay.address() as AddressInfo).port)
-  return { url: Object.assign(new URL(url), { port }).href, hang: () => void (hangs = true) }
-}
-
 /** The steps build on each other. */
 describe.skipIf(skip)(`a rolling update${skip === undefined ? '' : ` (skipped: ${skip})`}`, () => {
   stopAfterFailure()
   let shop: SimulatedCluster
   let well: SimulatedCluster
-  let database: Awaited<ReturnType<typeof startRelay>>
+  let database: Relay
   let ofOld: Awaited<ReturnType<typeof startReceiver>>
   let ofNew: typeof ofOld
   let manager: Awaited<ReturnType<typeof startAlertmanager>>
@@ -79,10 +51,10 @@ describe.skipIf(skip)(`a rolling update${skip === undefined ? '' : ` (skipped: $
   let updated: typeof old
 
   beforeAll(async () => {
-    database = await startRelay(await stack.use(await startPostgres()).createDatabase())
+    database = stack.use(await startRelay(await stack.use(await startPostgres()).createDatabase()))
     ofOld = stack.use(await startReceiver())
     ofNew = stack.use(await startReceiver())
-    manager = stack.use(await startAlertmanager(stack.use(await startWebhook()).url))
+    manager = stack.use(await startAlertmanager(stack.use(await startReceiver()).alertsUrl))
     shop = stack.use(await simulate({ seed: 1 }))
     well = stack.use(await simulate({ seed: 2 }))
     await shop.kill('n3')

@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Developer, developerAt, serveServices, startCluster } from '@restate-preflight/local-cluster'
+import { startReceiver } from '@restate-preflight/local-cluster/harness'
 import { service } from '@restatedev/restate-sdk'
 import axe from 'axe-core'
 import { execa } from 'execa'
@@ -10,7 +11,6 @@ import { browser } from '../src/browser.ts'
 import { eventually } from '../src/eventually.ts'
 import { apartFromPace, binary, fixture, preflight } from '../src/preflight.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
-import { startWebhook } from '../src/webhook.ts'
 
 /** The fields of `format: json` that are asserted. */
 interface Alert {
@@ -54,7 +54,7 @@ describe.skipIf(browser.skip !== undefined)(
 
     beforeAll(async () => {
       if (browser.skip !== undefined) return
-      const webhook = running.use(await startWebhook<Alert>())
+      const webhook = running.use(await startReceiver<Alert>())
       ;({ alerts } = webhook)
       const cluster = running.use(await startCluster({ driver: 'processes', nodes: 1 }))
       await cluster.provision({ partitions: 2 })
@@ -68,7 +68,7 @@ describe.skipIf(browser.skip !== undefined)(
           admin: { adminUrl: cluster.node('n1').adminUrl },
         },
         history: { file: fixture('serve-services.db') },
-        serve: { alerts: [{ url: webhook.url }] },
+        serve: { alerts: [{ url: webhook.alertsUrl }] },
       }
       await writeFile(config, JSON.stringify(settings))
       const args = [

@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import { startReceiver } from '@restate-preflight/local-cluster/harness'
 import axe from 'axe-core'
 import { execa } from 'execa'
 import { chromium, type Browser, type Page } from 'playwright-core'
@@ -10,7 +11,6 @@ import { eventually } from '../src/eventually.ts'
 import { apartFromPace, binary, fixture, preflight, type Report } from '../src/preflight.ts'
 import { program } from '../src/program.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
-import { startWebhook } from '../src/webhook.ts'
 
 /** The fields of `format: json` that are asserted. */
 interface Alert {
@@ -51,9 +51,9 @@ describe.skipIf(skip !== undefined)(
 
     beforeAll(async () => {
       if (browser.skip !== undefined) return
-      const webhook = helpers.use(await startWebhook<Alert>())
-      const onCall = helpers.use(await startWebhook<(typeof notified)[number]>())
-      const manager = helpers.use(await startAlertmanager(onCall.url))
+      const webhook = helpers.use(await startReceiver<Alert>())
+      const onCall = helpers.use(await startReceiver<(typeof notified)[number]>())
+      const manager = helpers.use(await startAlertmanager(onCall.alertsUrl))
       ;({ alerts } = webhook)
       ;({ active } = manager)
       notified = onCall.alerts
@@ -69,7 +69,7 @@ describe.skipIf(skip !== undefined)(
         history: { file: fixture('serve.db') },
         serve: {
           alerts: [
-            { url: webhook.url, clusters: ['shop'] },
+            { url: webhook.alertsUrl, clusters: ['shop'] },
             { url: manager.url, clusters: ['shop'], format: 'alertmanager' },
           ],
         },

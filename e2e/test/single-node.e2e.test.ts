@@ -1,6 +1,6 @@
 import { startCluster } from '@restate-preflight/local-cluster'
+import { snapshotSettings, startObjectStore } from '@restate-preflight/local-cluster/harness'
 import { it } from 'vitest'
-import { snapshotSettings, startObjectStore } from '../src/object-store.ts'
 import { solve } from '../src/solve.ts'
 
 it('the advice for single nodes solves it', async () => {

@@ -4,9 +4,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import {
+  type Counter,
+  counterIn,
+  type ObjectStore,
+  snapshotSettings,
+  startObjectStore,
+} from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { counterIn, type Counter } from '../src/counter.ts'
-import { snapshotSettings, startObjectStore, type ObjectStore } from '../src/object-store.ts'
 import { operatorOf } from '../src/operator.ts'
 import { check, problems } from '../src/preflight.ts'
 import { solve } from '../src/solve.ts'

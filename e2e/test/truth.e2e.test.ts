@@ -2,12 +2,19 @@ import { randomBytes, randomUUID } from 'node:crypto'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { startCluster, type LocalCluster, mountDisk } from '@restate-preflight/local-cluster'
+import {
+  answerMs,
+  callAll,
+  type Counter,
+  counterIn,
+  graceMs,
+  snapshotSettings,
+  startObjectStore,
+  suspects,
+  verdictOn,
+} from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { callAll } from '../../bench/truth-proof/calls.ts'
-import { answerMs, graceMs, suspects, verdictOn } from '../../bench/truth-proof/verdicts.ts'
-import { counterIn, type Counter } from '../src/counter.ts'
 import { eventually } from '../src/eventually.ts'
-import { snapshotSettings, startObjectStore } from '../src/object-store.ts'
 import { operatorOf } from '../src/operator.ts'
 import { check, findingOf, fixture, preflight, stepsText } from '../src/preflight.ts'
 import { solve } from '../src/solve.ts'

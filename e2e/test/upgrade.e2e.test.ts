@@ -8,8 +8,8 @@ import {
   type RestartService,
   type ServerVersion,
 } from '@restate-preflight/local-cluster'
+import { type Counter, counterIn } from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { counterIn, type Counter } from '../src/counter.ts'
 import { eventually } from '../src/eventually.ts'
 import { check, preflight, problems } from '../src/preflight.ts'
 import { solve } from '../src/solve.ts'

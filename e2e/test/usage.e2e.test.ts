@@ -5,9 +5,9 @@ import { createServer as createTcpServer } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
 import { readFile, writeFile } from 'node:fs/promises'
 import { findFreePorts } from '@restate-preflight/local-cluster'
+import { listen } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
 import { describe, expect, it } from 'vitest'
-import { listen } from '../src/listen.ts'
 import { binary, check, fixture, preflight } from '../src/preflight.ts'
 
 describe('a check with a wrong address', () => {

@@ -1,8 +1,9 @@
+import { until } from '@restate-preflight/local-cluster/harness'
 import assert from 'node:assert/strict'
 import { observe } from '../observer.ts'
 import { summaryOf, violationsOf } from '../outcome.ts'
 import { startRestate, untilSettled } from '../restate.ts'
-import { podNames, until } from '../stage.ts'
+import { podNames } from '../stage.ts'
 import { assertProtected, type Day, guardOnly, installChartWith, uidsOf } from './day.ts'
 
 /** The first pod of a rollout crashes at each start. The others stay and are protected, and the rollback needs no override. */
@@ -15,11 +16,9 @@ export const crashingConfiguration: Day = async (stage, service) => {
   const outcome = await observe(stage, async (scene) => {
     await stage.kubectl('set', 'env', 'statefulset/restate', 'RESTATE_ROCKSDB_TOTAL_MEMORY_SIZE=plenty')
     const restarts = ['pod/restate-2', '--ignore-not-found', '-o', 'jsonpath={..restartCount}']
-    await until(
-      'restate-2 has crashed',
-      async () => Number(await stage.kubectl('get', ...restarts)) > 0,
-      1_000,
-    )
+    await until('restate-2 has crashed', async () => Number(await stage.kubectl('get', ...restarts)) > 0, {
+      everyMs: 1_000,
+    })
     await assertProtected(stage, 'restate-1')
     await stage.kubectl('rollout', 'undo', 'statefulset/restate')
     await scene.untilReplaced(['restate-2'])

@@ -1,10 +1,9 @@
+import { callAll, type CounterService, until } from '@restate-preflight/local-cluster/harness'
 import assert from 'node:assert/strict'
 import type { StopRequest } from '@restate-preflight/local-cluster/kubernetes'
 import { execa } from 'execa'
-import { callAll } from '../../truth-proof/calls.ts'
-import type { CounterService } from '../../truth-proof/counter-service.ts'
 import { globalKinds } from '../chart.ts'
-import { blocksOf, hostOf, namespace, partitions, podNames, type Stage, until } from '../stage.ts'
+import { blocksOf, hostOf, namespace, partitions, podNames, type Stage } from '../stage.ts'
 
 /** Starts without the namespace of Restate, and throws if its invariant is broken. Returns a line with its figures. */
 export type Day = (stage: Stage, service: CounterService) => Promise<string>

@@ -1,10 +1,10 @@
 /** A machine fails without a sign. Kubernetes must be able to replace its pods, without a denial and without an override. */
+import { type CounterService, until } from '@restate-preflight/local-cluster/harness'
 import assert from 'node:assert/strict'
 import { addMachine, type Machine, restateImage } from '@restate-preflight/local-cluster/kubernetes'
-import type { CounterService } from '../../truth-proof/counter-service.ts'
 import { seconds } from '../outcome.ts'
 import { startRestate, untilSettled } from '../restate.ts'
-import { podNames, type Stage, until } from '../stage.ts'
+import { podNames, type Stage } from '../stage.ts'
 import {
   assertProtected,
   atOnceMs,
@@ -105,7 +105,7 @@ const recover = async (stage: Stage, lost: readonly string[], lose: () => Promis
       const uids = await uidsOf(stage, lost)
       return uids.filter((uid) => !before.includes(uid)).length === lost.length
     },
-    1_000,
+    { everyMs: 1_000 },
   )
   const replacedMs = performance.now() - beganMs
   await untilServing(lost)

@@ -2,10 +2,11 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { connect } from 'node:tls'
+import { until } from '@restate-preflight/local-cluster/harness'
 import { openDashboardWith, tokenOf } from '../chart.ts'
 import { seconds } from '../outcome.ts'
 import { startRestate } from '../restate.ts'
-import { blocksOf, type Stage, until } from '../stage.ts'
+import { blocksOf, type Stage } from '../stage.ts'
 import { assertProtected, type Day, denialOf, installChartWith } from './day.ts'
 
 const values = 'serve.persistence.enabled=false'
@@ -70,7 +71,7 @@ const whileProbing = async (stage: Stage, change: () => Promise<void>): Promise<
 const untilRolledOut = async (stage: Stage): Promise<void> => {
   await stage.kubectl('rollout', 'status', 'deployments', '--timeout=5m')
   const terminating = () => stage.kubectl('get', 'pods', '-o', 'jsonpath={..deletionTimestamp}')
-  await until('the old pods are gone', async () => (await terminating()) === '', 1_000)
+  await until('the old pods are gone', async () => (await terminating()) === '', { everyMs: 1_000 })
 }
 
 /** The fingerprints of what the replicas of the guard present. */

@@ -1,4 +1,4 @@
-import { setTimeout as delay } from 'node:timers/promises'
+import { untilNoComplaint } from './harness/until.ts'
 import { failed } from './restatectl.ts'
 import type { LocalCluster } from './types.ts'
 
@@ -9,20 +9,19 @@ export async function removeNode(cluster: LocalCluster, name: string, timeoutMs 
   const id = (await cluster.nodeIds()).get(name)
   if (id === undefined) throw new Error(`node ${name} is not registered`)
   const deadline = Date.now() + timeoutMs
+  const until = (step: () => Promise<string | undefined>) =>
+    untilNoComplaint(step, { timeoutMs: deadline - Date.now(), everyMs: POLL_MS })
   const accepted = (step: readonly string[]) => () => refusalOf(cluster, step)
-  await until(accepted(['nodes', 'set-worker-state', '--worker-state', 'draining', '--node', id]), deadline)
-  await until(
-    accepted(['nodes', 'set-storage-state', '--storage-state', 'read-only', '--node', id]),
-    deadline,
-  )
+  await until(accepted(['nodes', 'set-worker-state', '--worker-state', 'draining', '--node', id]))
+  await until(accepted(['nodes', 'set-storage-state', '--storage-state', 'read-only', '--node', id]))
   // `nodes remove` ignores replica sets and would remove a node that leads partitions.
-  await until(() => undrained(cluster, id), deadline)
-  await until(accepted(['metadata-server', 'remove-node', id]), deadline)
+  await until(() => undrained(cluster, id))
+  await until(accepted(['metadata-server', 'remove-node', id]))
   // It does check the logs, and removes the node only after no segment uses it.
   await until(async () => {
     await trimToLastSegments(cluster)
     return refusalOf(cluster, ['nodes', 'remove', '--node', id])
-  }, deadline)
+  })
 }
 
 /** Why a step was rejected; undefined if it succeeded, or if the node does not have the role for it. */
@@ -53,14 +52,5 @@ async function trimToLastSegments(cluster: LocalCluster): Promise<void> {
         '--yes',
       ])
     }
-  }
-}
-
-async function until(pending: () => Promise<string | undefined>, deadline: number): Promise<void> {
-  for (;;) {
-    const what = await pending()
-    if (what === undefined) return
-    if (Date.now() >= deadline) throw new Error(what)
-    await delay(POLL_MS)
   }
 }

@@ -2,7 +2,8 @@ import { execa } from 'execa'
 import { readdir } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
 import { defaultVersion, startCluster, whyNoContainers } from '../src/index.ts'
-import { answersHealth, eventually, temporaryDirectory } from './observe.ts'
+import { within } from '../src/harness/until.ts'
+import { answersHealth, temporaryDirectory } from './observe.ts'
 import { runAbandonedParent } from './run-abandoned-parent.ts'
 
 const skip = await whyNoContainers()
@@ -71,7 +72,7 @@ describe.skipIf(skip !== undefined)('the containers driver', () => {
       (error: unknown) => error,
     )
     const id = await directoryIn(base.path)
-    await eventually(async () => (await labelled(id)) !== '', 20_000)
+    await within(20_000, async () => (await labelled(id)) !== '', 50)
     abort.abort(new Error('changed my mind'))
     expect(await outcome).toEqual(new Error('changed my mind'))
     expect(await labelled(id)).toBe('')
@@ -84,7 +85,7 @@ describe.skipIf(skip !== undefined)('the containers driver', () => {
     const id = await directoryIn(base.path)
     expect(await existing(parent.made.containers)).toHaveLength(2)
     await parent.end('SIGKILL')
-    expect(await eventually(async () => (await readdir(base.path)).length === 0, 20_000)).toBe(true)
+    expect(await within(20_000, async () => (await readdir(base.path)).length === 0, 50)).toBe(true)
     expect(await existing(parent.made.containers)).toEqual([])
     expect(await labelled(id)).toBe('')
   })
@@ -106,7 +107,7 @@ async function labelled(id: string): Promise<string> {
 /** The cluster's own directory, whose name is its label. */
 async function directoryIn(path: string): Promise<string> {
   let name: string | undefined
-  await eventually(async () => (name = (await readdir(path))[0]) !== undefined, 10_000)
+  await within(10_000, async () => (name = (await readdir(path))[0]) !== undefined, 50)
   if (name === undefined) throw new Error('no directory was made')
   return name
 }

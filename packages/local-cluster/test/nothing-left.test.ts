@@ -2,7 +2,8 @@ import { readdir, readFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import { startCluster } from '../src/index.ts'
-import { eventually, processExists, temporaryDirectory } from './observe.ts'
+import { within } from '../src/harness/until.ts'
+import { processExists, temporaryDirectory } from './observe.ts'
 import { runAbandonedParent } from './run-abandoned-parent.ts'
 
 describe('nothing is left behind', { timeout: 40_000 }, () => {
@@ -20,7 +21,7 @@ describe('nothing is left behind', { timeout: 40_000 }, () => {
     abort.abort(reason)
     // A fast machine may have started it by then. In any case, nothing may be left.
     expect([reason, undefined]).toContain(await outcome)
-    expect(await eventually(async () => (await readdir(base.path)).length === 0, 5_000)).toBe(true)
+    expect(await within(5_000, async () => (await readdir(base.path)).length === 0, 50)).toBe(true)
     expect(pids.filter(processExists)).toEqual([])
   })
 
@@ -48,8 +49,8 @@ describe('nothing is left behind', { timeout: 40_000 }, () => {
       const parent = await runAbandonedParent('processes', base.path, 'running')
       expect(parent.made.pids.filter(processExists)).toHaveLength(2)
       await parent.end(signal)
-      expect(await eventually(() => !parent.made.pids.some(processExists), 5_000)).toBe(true)
-      expect(await eventually(async () => (await readdir(base.path)).length === 0, 5_000)).toBe(true)
+      expect(await within(5_000, () => !parent.made.pids.some(processExists), 50)).toBe(true)
+      expect(await within(5_000, async () => (await readdir(base.path)).length === 0, 50)).toBe(true)
     },
   )
 
@@ -59,9 +60,9 @@ describe('nothing is left behind', { timeout: 40_000 }, () => {
     await delay(ms)
     const pids = await pidsUnder(base.path)
     await parent.end('SIGKILL')
-    expect(await eventually(async () => (await readdir(base.path)).length === 0, 5_000)).toBe(true)
+    expect(await within(5_000, async () => (await readdir(base.path)).length === 0, 50)).toBe(true)
     // Dead processes may remain for a moment until init collects them.
-    expect(await eventually(() => !pids.some(processExists), 5_000)).toBe(true)
+    expect(await within(5_000, () => !pids.some(processExists), 50)).toBe(true)
     expect(await serversUnder(base.path)).toEqual([])
   })
 })

@@ -1,5 +1,4 @@
 import type { AddressInfo } from 'node:net'
-import { buildApp } from 'fauxqs'
 
 /** A server with the protocol of S3 that keeps its objects in memory, on 127.0.0.1 only. */
 export interface ObjectStore extends AsyncDisposable {
@@ -12,6 +11,8 @@ export interface ObjectStore extends AsyncDisposable {
 
 /** Starts an object store with an empty bucket. */
 export const startObjectStore = async (): Promise<ObjectStore> => {
+  // Few tests need this large package.
+  const { buildApp } = await import('fauxqs')
   // `startFauxqs` would listen on all interfaces.
   const server = buildApp({ logger: false })
   let isPaused = false

@@ -1,7 +1,6 @@
-import { once } from 'node:events'
 import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
+import { listen } from './listen.ts'
 
 /** The fields of an alert that are judged. */
 interface Alert {
@@ -14,25 +13,25 @@ interface Alert {
 const ownName = 'restate-preflight'
 
 /** Starts a webhook that accepts alerts and heartbeats. */
-export const startReceiver = async () => {
-  const alerts: Alert[] = []
+export const startReceiver = async <Received = Alert>() => {
+  const alerts: (Alert & Received)[] = []
   const heartbeats: number[] = []
   const server = createServer((request, response) => {
     text(request).then(
       (body) => {
         if (request.url === '/heartbeat') heartbeats.push(Date.now())
-        else alerts.push(...(JSON.parse(body) as { readonly alerts: readonly Alert[] }).alerts)
+        else alerts.push(...(JSON.parse(body) as { readonly alerts: typeof alerts }).alerts)
         response.end()
       },
       // The worker was killed.
       () => response.destroy(),
     )
   })
-  await once(server.listen(0, '127.0.0.1'), 'listening')
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const url = `http://${await listen(server)}`
   const different = () => [...new Map(alerts.map((alert) => [alert.id, alert])).values()]
   const opened = () => different().filter(({ change }) => change === 'opened')
   return {
+    alerts,
     alertsUrl: `${url}/alerts`,
     heartbeatUrl: `${url}/heartbeat`,
     /** The time of each one. */

@@ -1,4 +1,4 @@
-import { developerAt, serveServices } from '@restate-preflight/local-cluster'
+import { developerAt, serveServices } from '../services.ts'
 import { object, type ObjectContext } from '@restatedev/restate-sdk'
 
 /** A running service that can be registered in clusters. */
@@ -26,3 +26,22 @@ export const serveCounter = (port = 0): Promise<CounterService> => {
 /** Registers the service in a cluster. Returns the ID of the deployment. Throws if the admin API rejects it. */
 export const registerService = (adminUrl: string, service: Pick<CounterService, 'uri'>): Promise<string> =>
   developerAt({ adminUrl, ingressUrl: '' }).register(service)
+
+/** Calls `add` through the ingress of a node. Rejects unless the call succeeds. */
+export const addTo = async (
+  { ingressUrl }: { readonly ingressUrl: string },
+  key: string,
+  signal: AbortSignal,
+  input?: string,
+): Promise<void> => {
+  const response = await fetch(`${ingressUrl}/Counter/${key}/add`, {
+    method: 'POST',
+    signal,
+    ...(input !== undefined && {
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify(input),
+    }),
+  })
+  const text = await response.text()
+  if (!response.ok) throw new Error(`${response.status} ${text}`)
+}

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { LocalCluster, LocalNode } from '@restate-preflight/local-cluster'
-import { registerService, serveCounter } from '../../bench/truth-proof/counter-service.ts'
+import type { LocalCluster, LocalNode } from '../types.ts'
+import { addTo, registerService, serveCounter } from './counter-service.ts'
 
 /** Enough keys that each of a few partitions has some. */
 const keys = Array.from({ length: 24 }, (_, index) => `key-${index}`)
@@ -18,7 +18,7 @@ export const counterIn = async (cluster: LocalCluster): Promise<Counter> => {
   await registerService(cluster.nodes[0]?.adminUrl ?? '', service)
 
   const call = (node: LocalNode, key: string, timeoutMs: number, input?: string) =>
-    post(`${node.ingressUrl}/Counter/${key}/add`, timeoutMs, input)
+    addTo(node, key, AbortSignal.timeout(timeoutMs), input)
   return {
     callAll: async (through, timeoutMs) => {
       await Promise.all(keys.map((key) => call(through, key, timeoutMs)))
@@ -41,17 +41,4 @@ export const counterIn = async (cluster: LocalCluster): Promise<Counter> => {
     },
     [Symbol.asyncDispose]: () => service[Symbol.asyncDispose](),
   }
-}
-
-const post = async (url: string, timeoutMs: number, input?: string): Promise<void> => {
-  const response = await fetch(url, {
-    method: 'POST',
-    signal: AbortSignal.timeout(timeoutMs),
-    ...(input !== undefined && {
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify(input),
-    }),
-  })
-  const text = await response.text()
-  if (!response.ok) throw new Error(`POST ${url}: ${response.status} ${text}`)
 }

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { LocalNode } from '@restate-preflight/local-cluster'
+import type { LocalNode } from '../types.ts'
+import { addTo } from './counter-service.ts'
 import { partitionOf } from './partitions.ts'
 import type { Call } from './verdicts.ts'
 
@@ -127,9 +128,8 @@ export const callAll = (
 /** Resolves to undefined if the call was answered, or else to the error. */
 const send = async (node: Ingress, key: string, signal: AbortSignal): Promise<string | undefined> => {
   try {
-    const response = await fetch(`${node.ingressUrl}/Counter/${key}/add`, { method: 'POST', signal })
-    const text = await response.text()
-    return response.ok ? undefined : `${response.status} ${text}`
+    await addTo(node, key, signal)
+    return undefined
   } catch (error) {
     if (!(error instanceof Error)) return String(error)
     return error.cause instanceof Error ? `${error.message}: ${error.cause.message}` : error.message

@@ -1,11 +1,11 @@
-import { once } from 'node:events'
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import type { Socket } from 'node:net'
+import { startRelay } from '@restate-preflight/local-cluster/harness'
 
 /** What happens to a connection: it is closed, or stays open and passes nothing. */
 export type Fault = 'cut' | 'stall'
 
 /** A TCP relay in front of the API of Kubernetes, like the VPN of a laptop. */
-export interface Relay extends Disposable {
+export interface Vpn extends AsyncDisposable {
   readonly url: string
   /** Number of connections that the fault has hit. */
   readonly hits: number
@@ -15,13 +15,9 @@ export interface Relay extends Disposable {
 const busyBytes = 3_500
 
 /** Starts a relay on 127.0.0.1, in which a fault hits the first `count` port-forwards in the middle of their calls. */
-export const startRelay = async (to: URL, fault: Fault, count: number): Promise<Relay> => {
-  const sockets = new Set<Socket>()
+export const startVpn = async (to: string, fault: Fault, count: number): Promise<Vpn> => {
   let hits = 0
-  const server = createServer((client) => {
-    const api = connect(Number(to.port), to.hostname)
-    for (const socket of [client, api]) sockets.add(socket.on('error', () => undefined))
-    client.pipe(api).pipe(client)
+  const onConnection = (client: Socket, api: Socket): void => {
     client.on('data', function watch() {
       if (client.bytesRead < busyBytes) return
       client.off('data', watch)
@@ -30,16 +26,13 @@ export const startRelay = async (to: URL, fault: Fault, count: number): Promise<
       api.unpipe(client)
       if (fault === 'cut') client.resetAndDestroy()
     })
-  }).listen(0, '127.0.0.1')
-  await once(server, 'listening')
+  }
+  const relay = await startRelay(to, { onConnection })
   return {
-    url: `https://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    url: relay.url,
     get hits() {
       return hits
     },
-    [Symbol.dispose]: () => {
-      server.close()
-      for (const socket of sockets) socket.destroy()
-    },
+    [Symbol.asyncDispose]: () => relay[Symbol.asyncDispose](),
   }
 }

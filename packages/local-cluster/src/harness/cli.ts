@@ -1,0 +1,56 @@
+import { fileURLToPath } from 'node:url'
+import { execa } from 'execa'
+
+/** The built command of this checkout, or the one that `--cli` of `npm run proof` and `npm run bench` names. */
+export const cliPath: string =
+  process.env['PREFLIGHT_CLI'] ??
+  fileURLToPath(new URL('../../../cli/bin/restate-preflight.js', import.meta.url))
+
+export interface CliResult {
+  /** Undefined if a signal has ended the command. */
+  readonly exitCode?: number
+  readonly stdout: string
+  readonly stderr: string
+  readonly durationMs: number
+  readonly timedOut: boolean
+}
+
+interface CliOptions {
+  /** In milliseconds; 20 minutes by default. */
+  readonly timeout?: number
+  readonly cancelSignal?: AbortSignal
+  readonly cwd?: string
+  readonly nodeFlags?: readonly string[]
+}
+
+/** Runs the command to its end, whatever its exit code. */
+export const runCli = (
+  args: readonly string[],
+  { nodeFlags = [], ...options }: CliOptions = {},
+): Promise<CliResult> =>
+  execa(process.execPath, [...nodeFlags, cliPath, ...args], {
+    reject: false,
+    stdin: 'ignore',
+    timeout: 20 * 60_000,
+    ...options,
+  })
+
+const printUsage = `data:text/javascript,process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))`
+
+/** Runs the command, and also returns the resources that it has used. */
+export const measureCli = async (
+  args: readonly string[],
+  nodeFlags: readonly string[] = [],
+): Promise<CliResult & { readonly used: NodeJS.ResourceUsage }> => {
+  const result = await runCli(args, { nodeFlags: [...nodeFlags, '--import', printUsage] })
+  return { ...result, used: JSON.parse(result.stderr.split('\n').at(-1) ?? '') as NodeJS.ResourceUsage }
+}
+
+/** The environment of a command whose clock is wrong. */
+export const wrongClock = (aheadMs: number): Readonly<Record<string, string>> =>
+  aheadMs === 0
+    ? {}
+    : {
+        NODE_OPTIONS: `--import=${new URL('../../src/harness/wrong-clock.ts', import.meta.url).href}`,
+        CLOCK_AHEAD_MS: String(aheadMs),
+      }

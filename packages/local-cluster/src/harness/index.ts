@@ -1,0 +1,24 @@
+/** What the proofs in `bench` and the tests in `e2e` put around a real cluster. */
+export { type Pace, type Callers, callAll } from './callers.ts'
+export { cliPath, runCli, measureCli, wrongClock } from './cli.ts'
+export { type CounterService, serveCounter, registerService } from './counter-service.ts'
+export { type Counter, counterIn } from './counter.ts'
+export { whyNoCuts, groupOf, cut, reconnect } from './cut.ts'
+export { listen } from './listen.ts'
+export { type ObjectStore, startObjectStore, snapshotSettings } from './object-store.ts'
+export { whyNoOwnNetwork, enterOwnNetwork } from './own-network.ts'
+export { startReceiver } from './receiver.ts'
+export { type Relay, startRelay } from './relay.ts'
+export { within, untilNoComplaint, until } from './until.ts'
+export {
+  type Call,
+  type Intervention,
+  type Run,
+  type Record,
+  graceMs,
+  answerMs,
+  slowMs,
+  verdictOn,
+  suspects,
+  isCalm,
+} from './verdicts.ts'
