@@ -118,7 +118,7 @@ it('refuses input that would fill the heap of a pod', { timeout: 60_000 }, async
   const script = `
     import { openAdminClient } from ${JSON.stringify(import.meta.resolve('../src/admin/admin-client.ts'))}
     import { parseManifest } from ${JSON.stringify(import.meta.resolve('../src/deployments/manifest.ts'))}
-    const print = (read) => read.then(({ length }) => length, ({ code }) => code).then(console.log)
+    const print = (read) => read.then(({ length }) => String(length), ({ code }) => code).then(console.log)
     using client = await openAdminClient({ url: 'http://127.0.0.1:${server.port}', timeoutMs: 50_000 })
     for (const path of ['/5000000', '/50000']) await print(client.get(path, new AbortController().signal))
     await print(Promise.try(parseManifest, JSON.stringify({ services: Array(400_000).fill({}) }), 'manifest'))`
