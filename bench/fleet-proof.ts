@@ -174,7 +174,7 @@ say('a worker with a changed configuration has started')
 await provoke('c6')
 await until(0.8)
 const showsUpdate = (text: string) =>
-  text.includes('differs from the newer one') && text.includes('4 m behind the database')
+  text.includes('differs from the newer one') && text.includes('4 min behind the database')
 // Workers learn of each other every 2 seconds.
 await setTimeout(Math.max(updatingSince + 5_000 - Date.now(), 0))
 const notices = await ofEach('/api/notices', (response) => response.text())

@@ -113,7 +113,7 @@ describe('an Admin API that requires a token', () => {
       preflight(['can-i', 'stop', 'n1', ...both], { env }),
     ])
     expect(words(check.stdout)).toContain(
-      '✗ simulated: all calls to Cart/add fail 3 nodes · Restate 1.8.1 For 12 m. 203 calls wait. The nodes are healthy.',
+      '✗ simulated: all calls to Cart/add fail 3 nodes · Restate 1.8.1 For 12 min. 203 calls wait. The nodes are healthy.',
     )
     expect(check.stdout).toContain(`RESTATE_ADMIN_URL=${url} xargs -rn1 -P4 restate -y invocations resume`)
     expect(preDeploy.stdout).toContain('ADVISORY  All calls to Cart/add fail')

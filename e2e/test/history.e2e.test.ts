@@ -88,7 +88,7 @@ describe('a cluster whose runs are recorded', () => {
       readonly runs: readonly { readonly id: string }[]
     }
     const [before = '', , after = ''] = runs.map(({ id }) => id.slice(0, 8))
-    expect(await history('show', after)).toMatch(/health\/node-alive\n +for \d+ [sm]\n/u)
+    expect(await history('show', after)).toMatch(/health\/node-alive\n +for \d+ (?:s|min)\n/u)
     expect(await history('diff', before, after)).toContain('state serving → unreachable')
     await history('show', after, '-o', 'json')
     await history('diff', before, after, '-o', 'json')

@@ -88,7 +88,7 @@ describe.skipIf(skip)(`a rolling update${skip === undefined ? '' : ` (skipped: $
     ])
     expect(JSON.parse(await old.text('/api/notices'))).toEqual([
       expect.stringContaining(`:${old.port} differs from the newer one`),
-      expect.stringContaining(`:${updated.port} is 10 m ahead of the database`),
+      expect.stringContaining(`:${updated.port} is 10 min ahead of the database`),
     ])
   })
 

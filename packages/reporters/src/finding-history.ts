@@ -3,7 +3,7 @@ import { elapsed } from '@restate-preflight/core/host'
 
 const ordinals = ['second', 'third', 'fourth', 'fifth', 'sixth', 'seventh', 'eighth', 'ninth', 'tenth']
 
-/** `for 2 h 14 m, third time this week`; empty if recorded runs show the finding for the first time. */
+/** `for 2 h 14 min, third time this week`; empty if recorded runs show the finding for the first time. */
 export const findingHistoryText = ({ history }: Finding, now: string): string => {
   if (history === undefined) return ''
   const ms = Date.parse(now) - Date.parse(history.since)

@@ -55,7 +55,7 @@ const eventLines = (page: Page, event: HistoryEvent, { nodes, until }: HistoryRe
   )
 }
 
-/** An event as a sentence without its time: `n2 (N2) was unreachable for 4 m`. */
+/** An event as a sentence without its time: `n2 (N2) was unreachable for 4 min`. */
 export const eventText = (event: HistoryEvent, now: string, name: NameOf): string =>
   sentences[event.kind](event, now, name)
 
@@ -99,7 +99,7 @@ export const registrationText = ({
 const maxServices = 3
 
 const withDuration = (event: HistoryEvent, now: string): string =>
-  `${event.value} (${event.until === null ? 'until now' : durationOf(event, now)})`
+  `${event.value} (${event.until === null ? 'ongoing' : durationOf(event, now)})`
 
 const wasFor = (event: HistoryEvent, now: string, words = event.value): string => {
   if (event.until !== null) return `was ${words} ${durationOf(event, now)}`

@@ -49,6 +49,6 @@ it('shows what stops for how long', () => {
     stops: [{ subsystem: 'metadata', reason: 'the metadata store has no quorum', count: 1, examples: [] }],
   } as const
   expect(canIPretty({ ...report, step: 'restart', nextSteps: [], pause })).toContain(
-    '  For at most 2 m, the metadata store has no quorum.',
+    '  For at most 2 min, the metadata store has no quorum.',
   )
 })

@@ -11,8 +11,8 @@ describe('the history of a finding', () => {
     [now, 1, ''],
     [now, 2, 'second time this week'],
     ['2026-12-12T05:23:25.000Z', 1, 'for 35 s'],
-    ['2026-12-12T05:19:10.000Z', 1, 'for 4 m'],
-    ['2026-12-12T03:10:00.000Z', 3, 'for 2 h 14 m, third time this week'],
+    ['2026-12-12T05:19:10.000Z', 1, 'for 4 min'],
+    ['2026-12-12T03:10:00.000Z', 3, 'for 2 h 14 min, third time this week'],
     ['2026-12-10T05:24:00.000Z', 12, 'for 2 d, 12 times this week'],
   ])('since %s, %i times, is shown as "%s"', (since, times, text) => {
     expect(textOf(since, times)).toBe(text)

@@ -176,7 +176,7 @@ describe('a release that breaks a handler', () => {
   it('is an event before its outage, and keeps its revision after the next release', async () => {
     expect((await shownAfter(...(await runs()), await shop(0.5, 2.5))).events).toEqual([
       '12:00:30 run-1 revision 2 of Cart was registered (dp_2)',
-      '12:02:00 run-2 all calls to Cart/add fail (for at most 1 m)',
+      '12:02:00 run-2 all calls to Cart/add fail (for at most 1 min)',
       '12:02:30 run-3 revision 3 of Cart was registered (dp_3)',
     ])
   })
@@ -193,8 +193,8 @@ describe('a release that breaks a handler', () => {
       findings: [{ ...finding, targets: [], summary: `All calls to ${names} fail` }],
     })
     expect((await shownAfter(found(one, 'Cart/add'), found(two, 'Cart/add and Cart/pay'))).events).toEqual([
-      '12:00:00 run-0 all calls to Cart/add fail (until now)',
-      '12:01:00 run-1 all calls to Cart/pay fail (until now)',
+      '12:00:00 run-0 all calls to Cart/add fail (ongoing)',
+      '12:01:00 run-1 all calls to Cart/pay fail (ongoing)',
     ])
   })
 
@@ -243,7 +243,7 @@ describe('an event shows its peak', () => {
       ...healthy,
       findings: [{ ...finding, targets: [], summary: `${free}% of the disk is free`, magnitude: 100 - free }],
     }))
-    expect((await shownAfter(...runs)).events).toEqual(['12:00:00 run-0 2% of the disk is free (until now)'])
+    expect((await shownAfter(...runs)).events).toEqual(['12:00:00 run-0 2% of the disk is free (ongoing)'])
   })
 })
 

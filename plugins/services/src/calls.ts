@@ -34,7 +34,7 @@ export const countOf = (calls: readonly { readonly count: number }[]): number =>
 export const callsThat = (count: number, one: string, many: string): string =>
   `${counted(count, 'call')} ${count === 1 ? one : many}`
 
-/** The age of the oldest call: `12 m`. */
+/** The age of the oldest call: `12 min`. */
 export const oldestOf = (calls: readonly { readonly oldestSeconds: number }[]): string => {
   const seconds = calls.reduce((oldest, { oldestSeconds }) => Math.max(oldest, oldestSeconds), 0)
   return elapsed(seconds * 1_000)

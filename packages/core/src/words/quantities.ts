@@ -36,11 +36,11 @@ export const ageText = (ms: number): string => {
 /** A duration as flags accept it, in the largest unit up to hours that gives a whole number: `90s`, `2m`, `500ms`. */
 export const formatDuration = (ms: number): string => {
   const unit = [hour, minute, second].find((one) => ms % one.ms === 0)
-  return unit === undefined ? `${ms}ms` : `${ms / unit.ms}${unit.symbol}`
+  return unit === undefined ? `${ms}ms` : `${ms / unit.ms}${unit === minute ? 'm' : unit.symbol}`
 }
 
 const second = { name: 'second', symbol: 's', ms: 1_000 }
-const minute = { name: 'minute', symbol: 'm', ms: 60_000 }
+const minute = { name: 'minute', symbol: 'min', ms: 60_000 }
 const hour = { name: 'hour', symbol: 'h', ms: hourMs }
 const day = { name: 'day', symbol: 'd', ms: dayMs }
 
@@ -50,7 +50,7 @@ const roughly = (ms: number) => {
   return { amount: Math.max(0, Math.floor(ms / unit.ms)), unit }
 }
 
-/** A human-readable duration, rounded down: `2 h 14 m`, `4 m`, `35 s`. */
+/** A human-readable duration, rounded down: `2 h 14 min`, `4 min`, `35 s`. */
 export const elapsed = (ms: number): string => {
   if (!Number.isFinite(ms)) return 'an unknown time'
   const unit = elapsedUnits.find((one) => ms >= one.ms)

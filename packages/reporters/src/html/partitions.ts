@@ -35,8 +35,8 @@ const partitionLines = (partitions: PartitionsReport, stopped: number): Markup =
       : led === null
         ? 'leaders unknown because no admin node reports them'
         : led === count
-          ? 'all led'
-          : `${led} led`
+          ? 'all with a leader'
+          : `${led} with a leader`
   return html`${line(stopped === 0 && led === count && unplaced.length === 0, `${counted(count, 'partition')}, ${state}; replication ${replication ?? 'on all nodes'}`)}
   ${ids('Without a leader', leaderless)}${ids('Without a replica set', unplaced)}${ids('With a changing replica set', reconfiguring)}`
 }

@@ -108,7 +108,7 @@ const partitionLine = ({ partitions, impact }: ClusterReport): Service | null =>
         ? `${count - stoppedPartitions} of ${count} work`
         : led === null
           ? `${count}, leaders unknown`
-          : `${count} led`,
+          : `${count} with a leader`,
       copiesText(replication),
       ...(reconfiguring.length === 0
         ? []
@@ -167,7 +167,7 @@ const registeredLine = ({ services }: ClusterReport, outages: readonly OutageRep
 
 const maxProblems = 3
 
-/** `any one node · not n1 (N1) + n2 (N2) (metadata store)`. Not shown if something is broken already. */
+/** `the loss of any one node · losing n1 (N1) and n2 (N2) stops the metadata store`. Not shown if something is broken already. */
 const toleranceLine = ({ tolerance, nodes, impact }: ClusterReport): Service | null => {
   if (tolerance === null || nodes.length < 2 || impact.problem !== null) return null
   const { survives, exact } = tolerance
@@ -176,7 +176,7 @@ const toleranceLine = ({ tolerance, nodes, impact }: ClusterReport): Service | n
     name: 'survives',
     mark: survives === 0 ? warning : good,
     parts: [
-      ...(survives === 0 ? [] : [exact ? any : `at least ${any}`]),
+      ...(survives === 0 ? [] : [`${exact ? '' : 'at least '}the loss of ${any}`]),
       ...lossesOf(tolerance, namesOf(nodes)),
     ],
     details: [],
@@ -189,7 +189,9 @@ const lossesOf = ({ survives, subsystems }: Tolerance, name: (id: string) => str
   const [first] = weakest
   if (first === undefined) return []
   if (survives > 0)
-    return [`not ${(first.stoppedBy[0] ?? []).map(name).join(' + ')} (${subsystemNames[first.subsystem]})`]
+    return [
+      `losing ${list((first.stoppedBy[0] ?? []).map(name))} stops the ${subsystemNames[first.subsystem]}`,
+    ]
   const nodes = new Set(weakest.flatMap(({ stoppedBy }) => stoppedBy.flat()))
   const stopped = weakest.map(({ subsystem }) => subsystemNames[subsystem])
   return [`only with ${list([...nodes].map(name))} (${stopped.join(', ')})`]
@@ -199,7 +201,7 @@ const subsystemNames: Readonly<Record<Subsystem, string>> = {
   metadata: 'metadata store',
   logs: 'logs',
   partitions: 'partitions',
-  admin: 'admin',
+  admin: 'Admin API',
   ingress: 'ingress',
 }
 

@@ -1,7 +1,7 @@
 import { bytesText, elapsed } from '@restate-preflight/core/host'
 import type { MetricUnit } from '@restate-preflight/engine'
 
-/** A recorded number for people: `45%`, `11 MB`, `2 h 14 m`. */
+/** A recorded number for people: `45%`, `11 MB`, `2 h 14 min`. */
 export const quantity = (value: number, unit: MetricUnit): string =>
   value < 0 ? `-${texts[unit](-value)}` : texts[unit](value)
 

@@ -139,7 +139,7 @@ it('names the workers whose clock is wrong', () => {
   expect(wrongClocksAmong(workersOf(fleet.members()))).toBeNull()
   fleet.run(2, { id: 'b', tasks: [], clockAheadMs: -240_000 })
   expect(wrongClocksAmong(workersOf(fleet.members()))).toMatch(
-    /^The clock of b is 4 m behind the database\./u,
+    /^The clock of b is 4 min behind the database\./u,
   )
 })
 

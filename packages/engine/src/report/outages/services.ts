@@ -77,7 +77,7 @@ const handlersWording = (
   }
 }
 
-/** `Since revision 8 was registered 12 m ago.` */
+/** `Since revision 8 was registered 12 min ago.` */
 const beginningOf = (outages: readonly HandlerOutage[]): string => {
   const [{ release, deployment } = { release: null, deployment: null }] = outages
   if (

@@ -44,7 +44,7 @@ const summaryOf = (
 ): string | undefined => {
   const count = valueOf(snapshot, facts.services)?.length
   const outcomes = valueOf(snapshot, facts.outcomes)
-  const problems = found.length === 0 ? [] : [`Services have ${counted(found.length, 'problem')}.`]
+  const problems = found.length === 0 ? [] : [`The service checks found ${counted(found.length, 'problem')}.`]
   if (count === 0) return problems[0] ?? 'No service is registered.'
   if (count !== undefined && outcomes !== undefined)
     return [endedText(outcomes, count), ...problems].join(' ')

@@ -93,7 +93,7 @@ checkTester(callsStart, {
           targets: ['cluster'],
           severity: 'high',
           magnitude: 55,
-          data: { holders: ['Cart'], services: ['Mail'], deployments: ['dp_1'], age: '5 m' },
+          data: { holders: ['Cart'], services: ['Mail'], deployments: ['dp_1'], age: '5 min' },
         },
       ],
     },

@@ -59,7 +59,7 @@ checkTester(deploymentsAnswer, {
           data: {
             deployment: 'dp_1',
             uri: 'http://cart:9080/',
-            age: '10 m',
+            age: '10 min',
             error: 'RT0010, connection refused',
           },
         },

@@ -131,7 +131,7 @@ describe('the migration', () => {
       'n2 (N2) and n3 (N3) take over, and partitions may pause to migrate their calls',
     ])
     expect(notes[0]).toContain(
-      '8,000,000 calls, at most 4,000,000 in one partition. The longest pause is about 2 m',
+      '8,000,000 calls, at most 4,000,000 in one partition. The longest pause is about 2 min',
     )
     expect(notes.join()).not.toMatch(/about 5 s|To shorten/)
   })
@@ -164,7 +164,7 @@ describe('the migration', () => {
       unmigrated: { total: 6_000_000, largest: 6_000_000 },
     })
     expect(commandsOf(single, '1.8.1', { downtimeMs: 120_000 })[0]).toContain('--downtime 6m')
-    expect(notesOf(single, '1.8.1', { downtimeMs: 360_000 })).toContain('about 3 m')
+    expect(notesOf(single, '1.8.1', { downtimeMs: 360_000 })).toContain('about 3 min')
   })
 })
 
