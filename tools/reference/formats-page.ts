@@ -6,7 +6,7 @@ import { code, referencePage } from './page.ts'
 export const formatsPage = (): Promise<string> =>
   referencePage(
     { title: 'Formats of a report', from: 'packages/reporters/src/formats.ts' },
-    'Select formats with `restate-preflight check -o FORMAT[=FILE]`. You can repeat the flag, but only one format can be written to stdout. The exit code does not depend on the format. To find the right one, see [choose a format](../how-to/choose-a-format.md). Other commands support `pretty` and `json`, and `trend` also `svg`.',
+    'Select formats with `restate-preflight check -o FORMAT[=FILE]`. You can repeat the flag, but only one format can be written to stdout. The exit code does not depend on the format. To find the right one, see [choose a format](../how-to/choose-a-format.md). [Commands](cli.md) lists the formats of the other commands.',
     markdownTable(
       ['format', 'description', 'media type'],
       Object.entries(formats).map(([name, { description, mediaType }], index) => [

@@ -122,10 +122,12 @@ it('the page of exit codes has every code once', async () => {
     expect(row(page, String(code))?.[0]).toBe(`\`${name}\``)
 })
 
-it('the page of facts has every fact with its requests', async () => {
-  const page = await factsPage([], () => '')
+it('the page of facts has every fact with its requests and its fields', async () => {
+  const page = await factsPage(root, [], () => '')
   const sections = [...page.matchAll(/^## (.*)$/gm)].map(([, title]) => title)
-  expect(sections).toEqual(Object.values(facts).map(({ id }) => id))
+  expect(sections).toEqual([...Object.values(facts).map(({ id }) => id), 'Types'])
+  expect(row(page.slice(page.indexOf('\n## admin.services')), 'value')?.[0]).toContain('[Service](#service)')
+  expect(row(page.slice(page.indexOf('\n### Service\n')), '`isPublic`')?.[0]).toBe('boolean')
   expect(row(page.slice(page.indexOf('\n## node.metrics')), 'calls')).toEqual(['`GET /metrics`'])
 })
 

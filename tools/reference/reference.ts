@@ -26,7 +26,7 @@ export const referencePages = async (
     ['configuration', configPage(join(root, 'packages/core/src/settings/config.ts'), plugins)],
     ['environment', environmentPage(root, Object.assign({}, ...Object.values(shared)))],
     ['exit-codes', exitCodesPage()],
-    ['facts', factsPage(checks, pageOf)],
+    ['facts', factsPage(root, checks, pageOf)],
     ['fault-matrix', faultMatrixPage(join(root, 'e2e/recorded/faults'), checks, pageOf)],
     ['formats', formatsPage()],
     ['messages', messagesPage(checks, pageOf)],
