@@ -1,6 +1,6 @@
 import { openCluster, parseAddresses, parseAddressMap } from '@restate-preflight/cluster'
 import { facts, type Snapshot } from '@restate-preflight/core'
-import { capturableFacts, type Recording, withoutFacts } from '@restate-preflight/core/host'
+import { capturableFacts, type Recording } from '@restate-preflight/core/host'
 import {
   comparedWith,
   planChecks,
@@ -10,6 +10,7 @@ import {
   systemClock,
 } from '@restate-preflight/engine'
 import type { SimulatedCluster } from '@restate-preflight/testkit/simulation'
+import { withoutFacts } from '../src/capture/bound.ts'
 import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 import { checksAfter } from './judge.ts'
 

@@ -7,7 +7,6 @@ export { actionText, commandOf, toAction } from './advice/action.ts'
 export { type CallChange, changeCalls, noteOnPause, stepsToMove } from './calls/call-commands.ts'
 export { type CallErrorMode, callErrorModes, withOnlyErrorCodes } from './calls/error-codes.ts'
 export {
-  type CallPlace,
   type CallQuery,
   type CallSelection,
   invokedStatuses,
@@ -15,9 +14,9 @@ export {
   sqlText,
 } from './calls/selection.ts'
 export { commandText, kubectl, restate } from './advice/command.ts'
-export { capturableFacts, completeCapture, withoutFacts } from './snapshot/capture.ts'
-export { docsOf, neededFacts, pluginOf } from './checks/check.ts'
-export { waitingLeaders } from './cluster/leader-progress.ts'
+export { capturableFacts, completeCapture } from './snapshot/capture.ts'
+export { neededFacts, pluginOf } from './checks/check.ts'
+export { progressOf, waitingLeaders } from './cluster/leader-progress.ts'
 export { viewWithRaftLeader } from './cluster/raft.ts'
 export { type SplitPartition, splitPartitions, startsOnOneNode } from './cluster/split-logs.ts'
 export { loopingNodes, loopRestarts } from './cluster/restart-loop.ts'
@@ -54,7 +53,6 @@ export {
   deploymentFacts,
   type HandlerContract,
   type IgnoredOption,
-  isLambdaVersion,
   type Manifest,
   type Registration,
   type RegistrationOutcome,
@@ -66,7 +64,6 @@ export {
 } from './facts/deployment-facts.ts'
 export { errorCatalogue, errorLayers, isErrorCode } from './error/catalogue.ts'
 export { fileProblem } from './error/file-problem.ts'
-export { type LifecycleMeaning, lifecycleMeanings } from './error/lifecycle-meanings.ts'
 export { actionsFor, meaningOf } from './error/meaning.ts'
 export { toErrorRecord } from './error/preflight-error.ts'
 export { evaluateCheck } from './evaluate/evaluate.ts'
@@ -75,7 +72,6 @@ export { outsideOf } from './evaluate/outside.ts'
 export { fileThatCreated, messageWithPlace } from './evaluate/place.ts'
 export type { DailyCount, LimitArrival } from './facts/earlier-run-facts.ts'
 export {
-  compareFindings,
   compareSeverity,
   type Confirmation,
   isCounted,
@@ -85,7 +81,6 @@ export {
 } from './checks/finding.ts'
 export { declareFact } from './facts/fact.ts'
 export { refuseUnknownVersion } from './input/format-version.ts'
-export { overdueViews } from './cluster/fresh-views.ts'
 export { type Gateway, identifyingAddress, kubernetesAddress, type Passage } from './cluster/gateway.ts'
 export { derivedFacts, hostFacts, originOf, withSources } from './facts/host-facts.ts'
 export { clusterStateTable } from './lifecycle/cluster-states.ts'
@@ -169,7 +164,7 @@ export { closedLogs } from './cluster/closed-logs.ts'
 export { canPlaceReplicas, isActiveWorker } from './cluster/quorum.ts'
 export { plainJson } from './checks/plain-json.ts'
 export { isStandardSchema } from './checks/standard-schema.ts'
-export { lastRefreshMs, type StoppedPartition, stoppedPartitions } from './cluster/stopped-partitions.ts'
+export { type StoppedPartition, stoppedPartitions, stuckPartitions } from './cluster/stopped-partitions.ts'
 export { isAboutServices, isWithoutNodes, noFabricAddress, whyServicesAreLeftOut } from './evaluate/scope.ts'
 export { serviceFacts } from './facts/service-facts.ts'
 export { acceptedProtocols } from './versions/service-protocol.ts'
@@ -203,30 +198,22 @@ export { looksLikeDatabase } from './input/looks-like-database.ts'
 export { jsonMeter } from './input/json-size.ts'
 export { askedPauseMs } from './input/retry-after.ts'
 export { encodingOf } from './input/text-encoding.ts'
-export { stuckAfterMs, stuckPartitions, stuckLeadersIn } from './cluster/stuck-leaders.ts'
 export { canCreateLogs } from './cluster/new-logs.ts'
 export { brokenPaths, hasResults, wasExamined, ingressNodes } from './cluster/broken-paths.ts'
-export { inDoubt, isInDoubt, type OtherSnapshot } from './facts/doubt.ts'
 export { collectedAt, ofCluster, withFacts } from './snapshot/with-facts.ts'
-export { type RejectedDeployment, rejectedDeployments } from './versions/service-protocol.ts'
+export { rejectedDeployments } from './versions/service-protocol.ts'
 export type { BrokenLogLinks } from './facts/facts.ts'
 export { errorKind, isDown, isGatewayFailure } from './error/silence.ts'
-export { outagesIn, partitionsOut } from './outages/outages-in.ts'
+export { outagesIn } from './outages/outages-in.ts'
 export { offsetText, wrongClocks } from './cluster/clocks.ts'
 export { type Dispute, disputesIn } from './cluster/disputes.ts'
-export { explainsOutage, lastingHandlerOutages } from './outages/explained.ts'
 export { defaultOutageLimit, handlerOutages, handlerProblem, outageLimitFor } from './outages/handlers.ts'
 export { historyOf, isExpected } from './outages/history.ts'
 export { isProbed } from './outages/ingress.ts'
 export type { Restarts } from './facts/restarts-fact.ts'
-export { type LeaderPosition, leaderPositions } from './cluster/leader-progress.ts'
+export { leaderPositions } from './cluster/leader-progress.ts'
 export { newestView } from './cluster/newest-view.ts'
-export {
-  newestRaftConfiguration,
-  type RaftConfiguration,
-  raftConfigurations,
-  raftMembers,
-} from './cluster/raft.ts'
+export { newestRaftConfiguration, raftConfigurations, raftMembers } from './cluster/raft.ts'
 export { logServerReadiness } from './cluster/role-readiness.ts'
 export type { ClusterOutage, HandlerOutage } from './outages/outage.ts'
 export type { BrokenPath } from './outages/broken-path.ts'

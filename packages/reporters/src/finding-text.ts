@@ -1,5 +1,5 @@
 import type { Finding } from '@restate-preflight/core'
-import { actionText, docsOf } from '@restate-preflight/core/host'
+import { actionText } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { targetText } from './phrases.ts'
 import { standingText } from './standing.ts'
@@ -28,3 +28,6 @@ export const findingText = (
     ['standing', standingText(finding, report)] as const,
     ...findingTexts(finding, report),
   ].flatMap(([label, text]) => (text === '' ? [] : [`${label}: ${text}`]))
+
+/** The command that shows the documentation of a check. */
+export const docsOf = (checkId: string): string => `restate-preflight explain ${checkId}`

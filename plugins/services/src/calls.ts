@@ -1,5 +1,5 @@
-import { counted, type Lifecycle, type Severity } from '@restate-preflight/core'
-import { elapsed, type HandlerOutage, lastingHandlerOutages } from '@restate-preflight/core/host'
+import { counted, type Lifecycle, type Outage, type Severity } from '@restate-preflight/core'
+import { elapsed, type HandlerOutage } from '@restate-preflight/core/host'
 import type { Calls, Handler, Service } from '@restate-preflight/core/model'
 
 /** A check may report 100 findings. */
@@ -81,3 +81,7 @@ export const beginningOf = (outages: readonly HandlerOutage[]): string => {
     ? ''
     : `It began with revision ${release.revision}, which was registered ${elapsed(release.ageSeconds * 1_000)} ago. `
 }
+
+/** The outages of handlers that have lasted long enough to count. */
+export const lastingHandlerOutages = (outages: readonly Outage[]): readonly HandlerOutage[] =>
+  outages.filter((outage): outage is HandlerOutage => outage.kind === 'handler' && outage.hasLasted)

@@ -1,5 +1,5 @@
 import { type CheckContext, clusterSubject, facts } from '@restate-preflight/core'
-import { defaultOutageLimit, type HandlerOutage, lastingHandlerOutages } from '@restate-preflight/core/host'
+import { defaultOutageLimit, type HandlerOutage } from '@restate-preflight/core/host'
 import type {
   Calls,
   Deployment,
@@ -7,7 +7,7 @@ import type {
   InvocationCounts,
   Service,
 } from '@restate-preflight/core/model'
-import { countOf, handlerOf, serviceNamed } from './calls.ts'
+import { countOf, handlerOf, lastingHandlerOutages, serviceNamed } from './calls.ts'
 
 /** The facts of checks about failing calls. */
 export const failureFacts = {

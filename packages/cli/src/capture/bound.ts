@@ -1,5 +1,5 @@
-import { facts, PreflightError } from '@restate-preflight/core'
-import { foundationFacts, lifecycleFacts, withoutFacts, type Recording } from '@restate-preflight/core/host'
+import { facts, PreflightError, type Snapshot } from '@restate-preflight/core'
+import { foundationFacts, lifecycleFacts, type Recording } from '@restate-preflight/core/host'
 
 /**
  * Limits a capture to `maxBytes` by leaving out whole facts: first the expensive ones, then the largest, and last those that
@@ -44,3 +44,16 @@ const inOrderOfDispensability = (recording: Recording): readonly string[] => {
 const idsOf = (of: readonly { readonly id: string }[]): ReadonlySet<string> => new Set(of.map(({ id }) => id))
 
 const sizeOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value))
+
+/** Removes facts from all snapshots of a recording, and notes their IDs. When the capture is read, these facts are unavailable. */
+const withoutFacts = (recording: Recording, ids: ReadonlySet<string>): Recording => {
+  const others = (all: Snapshot['facts']): Snapshot['facts'] =>
+    Object.fromEntries(Object.entries(all).filter(([id]) => !ids.has(id)))
+  const reduced = <S extends Snapshot>(snapshot: S): S => ({
+    ...snapshot,
+    facts: others(snapshot.facts),
+    ...(snapshot.previous === undefined ? {} : { previous: others(snapshot.previous) }),
+  })
+  const { rereads } = recording
+  return { ...reduced(recording), ...(rereads === undefined ? {} : { rereads: rereads.map(reduced) }) }
+}

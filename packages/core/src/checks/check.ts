@@ -316,9 +316,6 @@ export const defineCheck = <
 /** The namespace of a check ID. */
 export const pluginOf = (checkId: string): string => checkId.slice(0, checkId.indexOf('/'))
 
-/** The command that shows the documentation of a check. */
-export const docsOf = (checkId: string): string => `restate-preflight explain ${checkId}`
-
 /** The facts that a set of checks uses, each once. */
 export const neededFacts = (checks: Iterable<Check>): readonly FactDefinition<unknown>[] => {
   const byId = new Map<string, FactDefinition<unknown>>()

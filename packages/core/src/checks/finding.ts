@@ -121,10 +121,6 @@ export type WaivedFinding = Finding & { readonly waiver: WaivedBy }
 export const isHiddenByWaiver = (finding: Finding): finding is WaivedFinding =>
   finding.waiver !== null && isCounted({ ...finding, waiver: null })
 
-/** Sorts findings by severity, highest first, then by fingerprint, so that equal inputs give equal reports. */
-export const compareFindings = (a: Finding, b: Finding): number =>
-  compareSeverity(b.severity, a.severity) || compareText(a.fingerprint, b.fingerprint)
-
 /** Compares strings by code units, but numbers inside them by value: N2 comes before N10. */
 export const compareText = (a: string, b: string): number => {
   const left = a.match(/\d+|\D+/g) ?? []

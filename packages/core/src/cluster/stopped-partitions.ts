@@ -43,13 +43,8 @@ export const stoppedPartitions = (
   })
 }
 
-/** When an admin node last asked the nodes for their state, in milliseconds since the epoch; null if none has. */
-export const lastRefreshMs = (snapshot: Snapshot): number | null => {
-  const refreshes = snapshot.nodes.flatMap(({ key }) => {
-    const fact = factOf(snapshot, facts.clusterState, key)
-    return fact.status === 'collected' && fact.value.refreshedAgoMs !== null
-      ? [Date.parse(fact.readAt) - fact.value.refreshedAgoMs]
-      : []
-  })
-  return refreshes.length === 0 ? null : Math.max(...refreshes)
-}
+/** The partitions with a stuck leader. Empty if the fact was not derived. */
+export const stuckPartitions = (snapshot: Snapshot): readonly StoppedPartition[] =>
+  [...valuesOf(snapshot, facts.stuckLeaders)].flatMap(([partition, nodes]) =>
+    nodes.map((node) => ({ partition: Number(partition), because: 'no-progress' as const, node })),
+  )

@@ -104,6 +104,3 @@ export const deploymentFacts = {
     summary: 'the number of running attempts by deployment ID (POST /query)',
   }),
 } as const
-
-/** Whether an address is the ARN of a published version of a Lambda function. Unlike an alias or `$LATEST`, its code cannot change. */
-export const isLambdaVersion = (address: string): boolean => /^arn:.*:function:[^:]+:\d+$/.test(address)

@@ -35,10 +35,6 @@ export const outagesIn = (
   ]
 }
 
-/** The IDs of the partitions that execute no calls. */
-export const partitionsOut = (outages: readonly Outage[]): ReadonlySet<number> =>
-  new Set(outages.flatMap(({ kind, partitions }) => (kind === 'partitions' ? partitions : [])))
-
 const metadataUnreadable: Outage = {
   kind: 'metadata',
   because: 'unreadable',

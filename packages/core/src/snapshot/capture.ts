@@ -18,19 +18,6 @@ export const capturableFacts: readonly FactDefinition<unknown>[] = Object.values
   ({ id }) => !id.startsWith('run.') && id !== facts.pods.id,
 )
 
-/** Removes facts from all snapshots of a recording, and notes their IDs. When the capture is read, these facts are unavailable. */
-export const withoutFacts = (recording: Recording, ids: ReadonlySet<string>): Recording => {
-  const others = (all: Snapshot['facts']): Snapshot['facts'] =>
-    Object.fromEntries(Object.entries(all).filter(([id]) => !ids.has(id)))
-  const reduced = <S extends Snapshot>(snapshot: S): S => ({
-    ...snapshot,
-    facts: others(snapshot.facts),
-    ...(snapshot.previous === undefined ? {} : { previous: others(snapshot.previous) }),
-  })
-  const { rereads } = recording
-  return { ...reduced(recording), ...(rereads === undefined ? {} : { rereads: rereads.map(reduced) }) }
-}
-
 /**
  * Adds the missing facts of a capture as unavailable, with the reason. Otherwise, a check that reads all facts of a kind would miss
  * them. Recordings that are not captures are returned unchanged.

@@ -1,5 +1,5 @@
-import type { Outage } from '@restate-preflight/core'
-import { compareSeverity, explainsOutage, isAboutServices } from '@restate-preflight/core/host'
+import type { FindingDraft, Outage } from '@restate-preflight/core'
+import { compareSeverity, isAboutServices } from '@restate-preflight/core/host'
 import type { FoundDraft } from './judge.ts'
 
 /**
@@ -17,3 +17,7 @@ export const withoutExplained = <Found extends FoundDraft>(all: readonly Found[]
     )
   return all.filter(({ draft }) => draft.shows?.every(isExplained) !== true)
 }
+
+/** Whether a finding names this outage as its consequence. One below `high` explains nothing, because it would let the run pass. */
+export const explainsOutage = ({ severity, causes = [] }: FindingDraft, outage: Outage): boolean =>
+  compareSeverity(severity, 'high') >= 0 && causes.some(({ problem }) => problem === outage.problem)

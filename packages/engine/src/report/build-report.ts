@@ -13,16 +13,15 @@ import {
 } from '@restate-preflight/core'
 import {
   type AbortCause,
-  compareFindings,
   isWithoutNodes,
   partsOf,
   pluginOf,
   podsIn,
   reviewProvisioning,
+  stuckPartitions,
   type Tolerance,
   toleranceOf,
   worstSeverity,
-  stuckPartitions,
 } from '@restate-preflight/core/host'
 import { gradeOf, markOf } from './grade.ts'
 import type { GatePolicy } from './verdict.ts'
@@ -30,7 +29,7 @@ import type { WaiverSet } from '../waive/waiver.ts'
 import { holdingIn, waiversInUse } from '../waive/waivers-in-use.ts'
 import { adviceIn } from './advice.ts'
 import { explanations } from './explanations.ts'
-import { findingsOf } from './findings.ts'
+import { compareFindings, findingsOf } from './findings.ts'
 import { gateOf } from './gate.ts'
 import { impactOf } from './impact.ts'
 import { applicableCount, judgedCount, type JudgedCheck } from './judged-check.ts'

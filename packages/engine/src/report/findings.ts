@@ -11,6 +11,7 @@ import {
 } from '@restate-preflight/core'
 import {
   cautionFor,
+  compareSeverity,
   type Confirmation,
   type FindingText,
   fingerprintHash,
@@ -185,3 +186,7 @@ const asGraveAsItsConsequences = (
     note: `${severity} because of the findings that it causes: ${checks.join(', ')}`,
   }
 }
+
+/** Sorts findings by severity, highest first, then by fingerprint, so that equal inputs give equal reports. */
+export const compareFindings = (a: Finding, b: Finding): number =>
+  compareSeverity(b.severity, a.severity) || compareText(a.fingerprint, b.fingerprint)

@@ -9,16 +9,9 @@ import {
   without,
   working,
 } from '@restate-preflight/core'
-import {
-  isWithoutNodes,
-  loopingNodes,
-  partitionsOut,
-  partsOf,
-  podsIn,
-  type Tolerance,
-} from '@restate-preflight/core/host'
+import { isWithoutNodes, loopingNodes, partsOf, podsIn, type Tolerance } from '@restate-preflight/core/host'
 import { firstHandlersWording } from './outages/services.ts'
-import { allOf } from './outages/stalled.ts'
+import { allOf, partitionsOut } from './outages/stalled.ts'
 import type { OutageReport } from './outages/outage-report.ts'
 import type { Cluster, Impact } from './report.ts'
 import type { Observations } from './scope/examination.ts'

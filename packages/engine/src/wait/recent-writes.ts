@@ -4,8 +4,9 @@
  */
 
 import { factOf, facts, type Snapshot } from '@restate-preflight/core'
-import { isInDoubt, stuckAfterMs } from '@restate-preflight/core/host'
 import { withDerivedFacts } from '../run/confirm/derived-facts.ts'
+import { isInDoubt } from '../run/confirm/doubt.ts'
+import { stuckAfterMs } from '../run/confirm/stuck-leaders.ts'
 
 /** Adds `facts.metadataWrites`, from the snapshots that `recentWrites` has kept. */
 export const withMetadataWrites = (snapshot: Snapshot, earlier: readonly Snapshot[]): Snapshot =>

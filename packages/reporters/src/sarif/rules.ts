@@ -1,5 +1,5 @@
 import type { Report } from '@restate-preflight/engine'
-import { docsOf } from '@restate-preflight/core/host'
+import { docsOf } from '../finding-text.ts'
 import { messageOf } from './message.ts'
 
 /** A rule for each check that ran. Rules with findings include the documentation of the check. */

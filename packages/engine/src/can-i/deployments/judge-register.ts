@@ -1,11 +1,16 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { elapsed, isLambdaVersion } from '@restate-preflight/core/host'
+import { elapsed } from '@restate-preflight/core/host'
 import { callsThat, countOf, shortList } from './calls-text.ts'
 import { changeNotes, pairsOf } from './changes.ts'
 import type { Judged } from './judged.ts'
 import { replayNotes } from './pinned-code.ts'
 import { registerRules } from './register-rules.ts'
-import { type RegisterQuestion, type RegisterSituation, registerSituation } from './register-situation.ts'
+import {
+  isLambdaVersion,
+  type RegisterQuestion,
+  registerSituation,
+  type RegisterSituation,
+} from './register-situation.ts'
 import { applyRules, type Consent } from './ruling.ts'
 import { lostSettings } from './settings.ts'
 

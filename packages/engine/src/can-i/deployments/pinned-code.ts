@@ -1,9 +1,8 @@
 import { counted, facts, valueOf } from '@restate-preflight/core'
-import { isLambdaVersion } from '@restate-preflight/core/host'
 import type { ReplayReport } from '../../replay/replay-report.ts'
 import { replayFact } from '../../replay/with-replay.ts'
 import { callsThat, countOf, oldestOf, shortList, targetsOf } from './calls-text.ts'
-import { errorsOf, type RegisterSituation } from './register-situation.ts'
+import { errorsOf, isLambdaVersion, type RegisterSituation } from './register-situation.ts'
 import { type Objection, type Rule, unread } from './ruling.ts'
 
 // At a known address, pinned calls continue on whatever code runs there. Only a replay shows whether they can.

@@ -3,7 +3,6 @@ import {
   dayMs,
   deploymentFacts,
   type IgnoredOption,
-  isLambdaVersion,
   type Manifest,
   type Registration,
   type RegistrationOutcome,
@@ -138,3 +137,6 @@ export const errorsOf = (snapshot: Snapshot, fact: Parameters<typeof factOf>[1])
   const read = factOf(snapshot, fact)
   return read.status === 'unavailable' ? [read.error] : []
 }
+
+/** Whether an address is the ARN of a published version of a Lambda function. Unlike an alias or `$LATEST`, its code cannot change. */
+export const isLambdaVersion = (address: string): boolean => /^arn:.*:function:[^:]+:\d+$/.test(address)

@@ -1,8 +1,8 @@
 import { counted, type Snapshot } from '@restate-preflight/core'
-import { compareFindings, lifecycleOf, neededFacts } from '@restate-preflight/core/host'
+import { lifecycleOf, neededFacts } from '@restate-preflight/core/host'
 import { withoutExplained } from '../../judge/explained.ts'
 import { draftsIn, judgeSnapshot } from '../../judge/judge.ts'
-import { findingsOf } from '../../report/findings.ts'
+import { compareFindings, findingsOf } from '../../report/findings.ts'
 import type { PlannedCheck } from '../../select/plan.ts'
 import type { SnapshotSource } from '../../source.ts'
 

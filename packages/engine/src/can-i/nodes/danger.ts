@@ -7,19 +7,12 @@ import {
   type Snapshot,
   type Target,
 } from '@restate-preflight/core'
-import {
-  cautionFor,
-  compareFindings,
-  isSilent,
-  lifecycleOf,
-  neededFacts,
-  toAction,
-} from '@restate-preflight/core/host'
+import { cautionFor, isSilent, lifecycleOf, neededFacts, toAction } from '@restate-preflight/core/host'
 import { confirming, type RecheckProgress } from '../../run/confirm/confirm.ts'
 import { done, type Done, type Moment, type NextRead } from '../../drive/decide.ts'
 import type { Timeline } from '../../drive/timeline.ts'
 import { judgeSnapshot, type JudgedPlan } from '../../judge/judge.ts'
-import { findingsOf } from '../../report/findings.ts'
+import { compareFindings, findingsOf } from '../../report/findings.ts'
 import type { JudgedCheck } from '../../report/judged-check.ts'
 import { checksFor, type PlannedCheck } from '../../select/plan.ts'
 import { type Judged, noDetails } from './question.ts'

@@ -1,5 +1,5 @@
 import { type ClusterParts, counted, facts, leadersOf, valueOf, valuesOf } from '@restate-preflight/core'
-import { overdueViews } from '@restate-preflight/core/host'
+import { overdueViews } from '../../run/overdue-views.ts'
 import { mayStopInOutage } from './calls.ts'
 import { outagesSoFar } from './progress.ts'
 import type { ClusterReading } from './danger.ts'

@@ -4,7 +4,8 @@
  */
 
 import { factOf, facts, hasExternalMetadataStore, preflight, valueOf } from '@restate-preflight/core'
-import { isInDoubt, toAction } from '@restate-preflight/core/host'
+import { toAction } from '@restate-preflight/core/host'
+import { isInDoubt } from '../../run/confirm/doubt.ts'
 import { compared, progressPauseMs } from './progress.ts'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'

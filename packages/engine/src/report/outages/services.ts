@@ -2,13 +2,13 @@ import { counted, type FindingDraft, list, nodeNames } from '@restate-preflight/
 import {
   compareSeverity,
   elapsed,
-  explainsOutage,
   type HandlerOutage,
   handlerProblem,
   isAboutServices,
   listNodes,
   renderMessage,
 } from '@restate-preflight/core/host'
+import { explainsOutage } from '../../judge/explained.ts'
 import type { Observations } from '../scope/examination.ts'
 import { draftsOf } from '../scope/services.ts'
 import type { OutageReport, Wording } from './outage-report.ts'

@@ -1,5 +1,4 @@
 import type { Outage } from '@restate-preflight/core'
-import { partitionsOut } from '@restate-preflight/core/host'
 import type { Cluster } from '../report.ts'
 import type { Wording } from './outage-report.ts'
 import { reasonOf } from './silent-nodes.ts'
@@ -54,3 +53,7 @@ const ownReason = (count: number, outages: readonly Outage[]): string => {
   if (reasons.has('no-leader')) return isOne ? 'it has no leader' : 'they have no leader'
   return isOne ? 'its log does not accept writes' : 'their logs do not accept writes'
 }
+
+/** The IDs of the partitions that execute no calls. */
+export const partitionsOut = (outages: readonly Outage[]): ReadonlySet<number> =>
+  new Set(outages.flatMap(({ kind, partitions }) => (kind === 'partitions' ? partitions : [])))

@@ -5,16 +5,11 @@
  */
 
 import { clusterSubject, type FactDefinition, facts, type Snapshot } from '@restate-preflight/core'
-import {
-  derivedFacts,
-  isInDoubt,
-  type OtherSnapshot,
-  stuckAfterMs,
-  stuckLeadersIn,
-  withFacts,
-} from '@restate-preflight/core/host'
+import { derivedFacts, withFacts } from '@restate-preflight/core/host'
 import { brokenLogLinksIn } from '../../log-links/broken-log-links.ts'
+import { isInDoubt, type OtherSnapshot } from './doubt.ts'
 import { metadataWritesIn } from './metadata-writes.ts'
+import { stuckAfterMs, stuckLeadersIn } from './stuck-leaders.ts'
 
 /** Adds all derived facts. `agoMs` is how long before the snapshot another one was read. */
 export const comparedWithEarlier = (

@@ -5,8 +5,9 @@
  */
 
 import { type Fact, factOf, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { collectedAt, inDoubt, type OtherSnapshot } from '@restate-preflight/core/host'
+import { collectedAt } from '@restate-preflight/core/host'
 import type { MetadataWrites, WritesOfNode } from '@restate-preflight/core/model'
+import { inDoubt, type OtherSnapshot } from './doubt.ts'
 
 /** Derives `facts.metadataWrites`. It is in doubt while a node that has had failures has recently tried to write. */
 export const metadataWritesIn = (

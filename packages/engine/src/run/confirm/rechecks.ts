@@ -1,17 +1,19 @@
-import type { Check, FindingDraft, Snapshot, Target } from '@restate-preflight/core'
 import {
-  isInDoubt,
-  lastRefreshMs,
-  lifecycleOf,
-  neededFacts,
-  type Outcome,
-  stuckAfterMs,
-} from '@restate-preflight/core/host'
+  type Check,
+  factOf,
+  facts,
+  type FindingDraft,
+  type Snapshot,
+  type Target,
+} from '@restate-preflight/core'
+import { lifecycleOf, neededFacts, type Outcome } from '@restate-preflight/core/host'
 import { withoutExplained } from '../../judge/explained.ts'
 import { draftsIn, type FoundDraft, judgeSnapshot, type JudgedPlan } from '../../judge/judge.ts'
 import { type JudgedCheck, severityOf } from '../../report/judged-check.ts'
 import { withDerivedFacts } from './derived-facts.ts'
+import { isInDoubt } from './doubt.ts'
 import { isSameFinding } from './same-finding.ts'
+import { stuckAfterMs } from './stuck-leaders.ts'
 
 /** The results of one snapshot, and what its re-checks have shown about them. */
 export interface Confirming {
@@ -178,3 +180,14 @@ const byTarget = ({ judgements }: JudgedPlan): ReadonlyMap<string, Outcome> =>
   new Map(judgements.map(({ target, outcome }) => [keyOf(target), outcome]))
 
 const keyOf = ({ kind, id }: Target): string => `${kind} ${id}`
+
+/** When an admin node last asked the nodes for their state, in milliseconds since the epoch; null if none has. */
+const lastRefreshMs = (snapshot: Snapshot): number | null => {
+  const refreshes = snapshot.nodes.flatMap(({ key }) => {
+    const fact = factOf(snapshot, facts.clusterState, key)
+    return fact.status === 'collected' && fact.value.refreshedAgoMs !== null
+      ? [Date.parse(fact.readAt) - fact.value.refreshedAgoMs]
+      : []
+  })
+  return refreshes.length === 0 ? null : Math.max(...refreshes)
+}

@@ -1,8 +1,9 @@
 import { type ErrorRecord, type Lifecycle, nodeNames } from '@restate-preflight/core'
-import { errorKind, isAboutServices, overdueViews } from '@restate-preflight/core/host'
+import { errorKind, isAboutServices } from '@restate-preflight/core/host'
 import { isNotKnownYet } from '../confirm/rechecks.ts'
 import type { JudgedPlan } from '../../judge/judge.ts'
 import { severityOf } from '../../report/judged-check.ts'
+import { overdueViews } from '../overdue-views.ts'
 import type { Situation } from './situation.ts'
 
 /**

@@ -1,6 +1,14 @@
 import { defineCheck, facts } from '@restate-preflight/core'
-import { changeCalls, elapsed, lastingHandlerOutages, restate } from '@restate-preflight/core/host'
-import { callsThat, explaining, findingsBy, handlerOf, oldestOf, serviceNamed } from '../../calls.ts'
+import { changeCalls, elapsed, restate } from '@restate-preflight/core/host'
+import {
+  callsThat,
+  explaining,
+  findingsBy,
+  handlerOf,
+  lastingHandlerOutages,
+  oldestOf,
+  serviceNamed,
+} from '../../calls.ts'
 import { chosen, stepToKill } from '../../steps.ts'
 
 const listThem = {

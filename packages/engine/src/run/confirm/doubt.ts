@@ -3,9 +3,7 @@
  * @packageDocumentation
  */
 
-import { errorRecord, type ErrorRecord } from '../error/index.ts'
-import type { Fact } from './fact.ts'
-import type { Snapshot } from '../snapshot/snapshot.ts'
+import { errorRecord, type ErrorRecord, type Fact, type Snapshot } from '@restate-preflight/core'
 
 /** A snapshot to compare with. */
 export interface OtherSnapshot {

@@ -3,14 +3,9 @@
  * @packageDocumentation
  */
 
-import { progressOf, waitingLeaders } from './leader-progress.ts'
-import { newestView } from './newest-view.ts'
-import { inDoubt, type OtherSnapshot } from '../facts/doubt.ts'
-import type { Fact } from '../facts/fact.ts'
-import { facts } from '../facts/facts.ts'
-import { type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
-import type { StoppedPartition } from './stopped-partitions.ts'
-import { collectedAt } from '../snapshot/with-facts.ts'
+import { type Fact, facts, type Snapshot, valueOf, valuesOf } from '@restate-preflight/core'
+import { collectedAt, newestView, progressOf, waitingLeaders } from '@restate-preflight/core/host'
+import { inDoubt, type OtherSnapshot } from './doubt.ts'
 
 /** Admin nodes poll every 1.5 s. A leader that works applies something within four polls. */
 export const stuckAfterMs = 6_000
@@ -42,9 +37,3 @@ export const stuckLeadersIn = (
   const partitions = valueOf(snapshot, facts.partitionTable)?.partitions ?? []
   return Object.fromEntries(partitions.map(({ id }) => [id, factFor(id)]))
 }
-
-/** The partitions with a stuck leader. Empty if the fact was not derived. */
-export const stuckPartitions = (snapshot: Snapshot): readonly StoppedPartition[] =>
-  [...valuesOf(snapshot, facts.stuckLeaders)].flatMap(([partition, nodes]) =>
-    nodes.map((node) => ({ partition: Number(partition), because: 'no-progress' as const, node })),
-  )
