@@ -1,4 +1,4 @@
-import { releases } from '@restate-preflight/core/host'
+import { releases } from '@restate-preflight/core/helpers'
 import { serverVersions } from '@restate-preflight/local-cluster'
 import { expect, it } from 'vitest'
 

@@ -1,5 +1,6 @@
 import { errorRecord, restatectl } from '@restate-preflight/core'
-import { changeCalls, toAction } from '@restate-preflight/core/host'
+import { changeCalls } from '@restate-preflight/core/helpers'
+import { toAction } from '@restate-preflight/core/host'
 import { describe, expect, it } from 'vitest'
 import type { ClusterFlags } from '../src/flags/cluster-flags.ts'
 import { commands } from '../src/commands.ts'

@@ -1,11 +1,11 @@
 import { resolve } from 'node:path'
 import { type Config, PreflightError } from '@restate-preflight/core'
+import { parseByteSize } from '@restate-preflight/core/helpers'
 import {
+  type ByteSize,
   type ClusterConfig,
   confirmModes,
-  type ByteSize,
   type Duration,
-  parseByteSize,
   type PolicyConfig,
 } from '@restate-preflight/core/host'
 import type { PolicyRules } from '@restate-preflight/engine'

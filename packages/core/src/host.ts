@@ -2,26 +2,128 @@
  * For programs that read clusters, run checks or print reports. It may change in any release.
  * @packageDocumentation
  */
-export type { AbortCause } from './error/abort-cause.ts'
 export { actionText, commandOf, toAction } from './advice/action.ts'
-export { type CallChange, changeCalls, noteOnPause, stepsToMove } from './calls/call-commands.ts'
-export { type CallErrorMode, callErrorModes, withOnlyErrorCodes } from './calls/error-codes.ts'
-export {
-  type CallQuery,
-  type CallSelection,
-  invokedStatuses,
-  selectionOf,
-  sqlText,
-} from './calls/selection.ts'
-export { commandText, kubectl, restate } from './advice/command.ts'
-export { capturableFacts, completeCapture } from './snapshot/capture.ts'
-export { neededFacts, pluginOf } from './checks/check.ts'
-export { progressOf, waitingLeaders } from './cluster/leader-progress.ts'
-export { viewWithRaftLeader } from './cluster/raft.ts'
-export { type SplitPartition, splitPartitions, startsOnOneNode } from './cluster/split-logs.ts'
-export { loopingNodes, loopRestarts } from './cluster/restart-loop.ts'
+export { commandText } from './advice/command.ts'
 export { cautionFor, withoutDanger } from './advice/dangerous-steps.ts'
+export { distinctSteps, maxPodsInAdvice, podsIn, stepToDiagnose } from './advice/pod-steps.ts'
+export { shellWord } from './advice/shell-word.ts'
+export { type CallErrorMode, callErrorModes, withOnlyErrorCodes } from './calls/error-codes.ts'
+export { sqlText } from './calls/selection.ts'
+export { neededFacts, pluginOf } from './checks/check.ts'
 export { type Collector, collectorOf, type PluginFact } from './checks/collector.ts'
+export { deepFreeze } from './checks/deep-freeze.ts'
+export {
+  compareSeverity,
+  type Confirmation,
+  isCounted,
+  isHiddenByWaiver,
+  type WaivedBy,
+  worstSeverity,
+} from './checks/finding.ts'
+export { type FindingText, inSingular, placeholdersIn, textsIn } from './checks/message.ts'
+export { resolveOptions } from './checks/option.ts'
+export { plainJson } from './checks/plain-json.ts'
+export { collectorsOf, pluginApiVersion, pluginDefect } from './checks/plugin.ts'
+export { fingerprintHash, renderMessage } from './checks/render-message.ts'
+export { isStandardSchema } from './checks/standard-schema.ts'
+export { hasResults } from './cluster/broken-paths.ts'
+export { closedLogs } from './cluster/closed-logs.ts'
+export { type Dispute, disputesIn } from './cluster/disputes.ts'
+export { type Gateway, identifyingAddress, kubernetesAddress, type Passage } from './cluster/gateway.ts'
+export { progressOf, waitingLeaders } from './cluster/leader-progress.ts'
+export { canPlaceReplicas, isActiveWorker } from './cluster/quorum.ts'
+export { viewWithRaftLeader } from './cluster/raft.ts'
+export { loopRestarts } from './cluster/restart-loop.ts'
+export { type StoppedPartition, stoppedPartitions, stuckPartitions } from './cluster/stopped-partitions.ts'
+export type { AbortCause } from './error/abort-cause.ts'
+export { errorCatalogue, errorLayers, isErrorCode } from './error/catalogue.ts'
+export { fileProblem } from './error/file-problem.ts'
+export { actionsFor, meaningOf } from './error/meaning.ts'
+export { needsNewerNode, unloadableOnThisNode } from './error/older-node.ts'
+export { toErrorRecord } from './error/preflight-error.ts'
+export { errorKind, isDown } from './error/silence.ts'
+export { evaluateCheck } from './evaluate/evaluate.ts'
+export type { EvaluationInput, Judgement, Outcome, Reading } from './evaluate/outcome.ts'
+export { outsideOf } from './evaluate/outside.ts'
+export { fileThatCreated, messageWithPlace } from './evaluate/place.ts'
+export { isAboutServices, isWithoutNodes, noFabricAddress, whyServicesAreLeftOut } from './evaluate/scope.ts'
+export { checkCostText, costOf, requestsOf, typicalSize } from './facts/cost.ts'
+export {
+  type DeploymentCalls,
+  deploymentCalls,
+  type DeploymentCallsRequest,
+  type EndedInPeriod,
+  type InheritedCalls,
+} from './facts/deployment-calls.ts'
+export {
+  deploymentFacts,
+  type HandlerContract,
+  type IgnoredOption,
+  type Manifest,
+  type Registration,
+  type RegistrationOutcome,
+  type Retries,
+  type ServiceContract,
+  type Times,
+  type TimeSetting,
+  timeSettings,
+} from './facts/deployment-facts.ts'
+export type { LimitArrival } from './facts/earlier-run-facts.ts'
+export { declareFact } from './facts/fact.ts'
+export type { BrokenLogLinks } from './facts/facts.ts'
+export { derivedFacts, hostFacts, originOf, withSources } from './facts/host-facts.ts'
+export type {
+  Journal,
+  JournalRead,
+  PinnedCall,
+  ReplayAnswer,
+  Replayer,
+  ReplaySelection,
+  Step,
+  StepKind,
+} from './facts/replay.ts'
+export type { Restarts } from './facts/restarts-fact.ts'
+export { serviceFacts } from './facts/service-facts.ts'
+export { refuseUnknownVersion } from './input/format-version.ts'
+export { jsonMeter } from './input/json-size.ts'
+export { looksLikeDatabase } from './input/looks-like-database.ts'
+export { askedPauseMs } from './input/retry-after.ts'
+export { encodingOf } from './input/text-encoding.ts'
+export { clusterStateTable } from './lifecycle/cluster-states.ts'
+export { lifecycleFacts } from './lifecycle/cluster-view.ts'
+export { earlierSnapshotOf, withEarlierSnapshot } from './lifecycle/earlier-snapshot.ts'
+export { lifecycleOf } from './lifecycle/lifecycle-of.ts'
+export { nodeStateTable } from './lifecycle/node-states.ts'
+export { type ProvisionReview, reviewProvisioning } from './lifecycle/provision-review.ts'
+export { type ReviewLine, reviewTopics } from './lifecycle/review-line.ts'
+export { stateDescription, stateDiagram, statePage } from './lifecycle/state-page.ts'
+export { clusterStates, nodeStates, type Stage } from './lifecycle/state.ts'
+export { canFollow, stageReached } from './lifecycle/transition.ts'
+export {
+  bodyVersionOf,
+  type MetadataContent,
+  type MetadataObject,
+  type MetadataSummary,
+  modifiedAtOf,
+} from './metadata/content.ts'
+export { type CachedKey, cachedVersionNames, keysOf, wellKnownKeys } from './metadata/places.ts'
+export {
+  type MetadataAt,
+  type MetadataNode,
+  metadataPlaces,
+  type MetadataReading,
+  type VersionCell,
+} from './metadata/reading.ts'
+export { mayHoldSecrets } from './metadata/secret-keys.ts'
+export type { BrokenPath } from './outages/broken-path.ts'
+export { handlerOutages, handlerProblem, outageLimitFor } from './outages/handlers.ts'
+export { isProbed } from './outages/ingress.ts'
+export type { ClusterOutage } from './outages/outage.ts'
+export { outagesIn } from './outages/outages-in.ts'
+export { suspendedAfterSeconds, unseenWaitSeconds } from './outages/unseen-waits.ts'
+export { composeCheckPage, confirmationOf } from './page/check-page.ts'
+export { composeErrorPage } from './page/error-page.ts'
+export { markdownTable } from './page/markdown-table.ts'
 export {
   type AlertConfig,
   type AlertFormat,
@@ -40,103 +142,37 @@ export {
   type ProfileConfig,
   type ServeConfig,
 } from './settings/config.ts'
-export { checkCostText, costOf, requestsOf, typicalSize } from './facts/cost.ts'
-export { deepFreeze } from './checks/deep-freeze.ts'
+export type { WaiverEntry, WaiverFile } from './settings/waiver-file.ts'
+export { capturableFacts, completeCapture } from './snapshot/capture.ts'
 export {
-  deploymentCalls,
-  type DeploymentCalls,
-  type DeploymentCallsRequest,
-  type EndedInPeriod,
-  type InheritedCalls,
-} from './facts/deployment-calls.ts'
+  type CaptureNote,
+  foundationFacts,
+  parseRecording,
+  type Recording,
+  type Redaction,
+  type SnapshotCost,
+  snapshotFormat,
+  snapshotSchemaVersion,
+} from './snapshot/snapshot.ts'
+export { collectedAt, ofCluster, withFacts } from './snapshot/with-facts.ts'
+export { firstWith, releasesBetween } from './versions/lookup.ts'
+export type { Migration, Release, SettingChange } from './versions/release.ts'
+export { acceptedProtocols } from './versions/service-protocol.ts'
+export { storedCalls, type StoredCalls } from './versions/stored-calls.ts'
 export {
-  deploymentFacts,
-  type HandlerContract,
-  type IgnoredOption,
-  type Manifest,
-  type Registration,
-  type RegistrationOutcome,
-  type Retries,
-  type ServiceContract,
-  type Times,
-  type TimeSetting,
-  timeSettings,
-} from './facts/deployment-facts.ts'
-export { errorCatalogue, errorLayers, isErrorCode } from './error/catalogue.ts'
-export { fileProblem } from './error/file-problem.ts'
-export { actionsFor, meaningOf } from './error/meaning.ts'
-export { toErrorRecord } from './error/preflight-error.ts'
-export { evaluateCheck } from './evaluate/evaluate.ts'
-export type { EvaluationInput, Judgement, Outcome, Reading } from './evaluate/outcome.ts'
-export { outsideOf } from './evaluate/outside.ts'
-export { fileThatCreated, messageWithPlace } from './evaluate/place.ts'
-export type { DailyCount, LimitArrival } from './facts/earlier-run-facts.ts'
-export {
-  compareSeverity,
-  type Confirmation,
-  isCounted,
-  isHiddenByWaiver,
-  type WaivedBy,
-  worstSeverity,
-} from './checks/finding.ts'
-export { declareFact } from './facts/fact.ts'
-export { refuseUnknownVersion } from './input/format-version.ts'
-export { type Gateway, identifyingAddress, kubernetesAddress, type Passage } from './cluster/gateway.ts'
-export { derivedFacts, hostFacts, originOf, withSources } from './facts/host-facts.ts'
-export { clusterStateTable } from './lifecycle/cluster-states.ts'
-export { lifecycleFacts } from './lifecycle/cluster-view.ts'
-export { earlierSnapshotOf, withEarlierSnapshot } from './lifecycle/earlier-snapshot.ts'
-export { lifecycleOf } from './lifecycle/lifecycle-of.ts'
-export { movedNodes } from './lifecycle/moved-nodes.ts'
-export { nodeStateTable } from './lifecycle/node-states.ts'
-export { type ProvisionReview, reviewProvisioning } from './lifecycle/provision-review.ts'
-export { type ReviewLine, reviewTopics } from './lifecycle/review-line.ts'
-export { stateDescription, stateDiagram, statePage } from './lifecycle/state-page.ts'
-export { clusterStates, nodeStates, type Stage } from './lifecycle/state.ts'
-export { isSilent } from './lifecycle/states-in.ts'
-export { canFollow, stageReached } from './lifecycle/transition.ts'
-export { type FindingText, inSingular, placeholdersIn, textsIn } from './checks/message.ts'
-export { parseByteSize } from './input/byte-size.ts'
-export { metadataSizeLimit } from './metadata/metadata-size-limit.ts'
-export {
-  bodyVersionOf,
-  type MetadataContent,
-  type MetadataObject,
-  type MetadataSummary,
-  modifiedAtOf,
-} from './metadata/content.ts'
-export {
-  type CachedKey,
-  cachedKeys,
-  cachedVersion,
-  cachedVersionNames,
-  isCachedKey,
-  keysOf,
-  wellKnownKeys,
-} from './metadata/places.ts'
-export {
-  type MetadataAt,
-  type MetadataNode,
-  metadataPlaces,
-  type MetadataReading,
-  type VersionCell,
-} from './metadata/reading.ts'
-export { mayHoldSecrets } from './metadata/secret-keys.ts'
-export type {
-  Journal,
-  JournalRead,
-  PinnedCall,
-  ReplayAnswer,
-  Replayer,
-  ReplaySelection,
-  Step,
-  StepKind,
-} from './facts/replay.ts'
-export { resolveOptions } from './checks/option.ts'
-export { composeCheckPage, confirmationOf } from './page/check-page.ts'
-export { composeErrorPage } from './page/error-page.ts'
-export { markdownTable } from './page/markdown-table.ts'
-export { collectorsOf, pluginApiVersion, pluginDefect } from './checks/plugin.ts'
+  beforeStep,
+  brokenBeside,
+  destinationOf,
+  isHidden,
+  type LargestSets,
+  largestSets,
+  partsOf,
+  runningNodes,
+  spareLogServer,
+  type Tolerance,
+  toleranceOf,
+} from './what-if/index.ts'
+export { listNodes } from './words/node-names.ts'
 export {
   ageText,
   bytesText,
@@ -148,86 +184,10 @@ export {
   periodText,
   secondsText,
 } from './words/quantities.ts'
-export { distinctSteps, maxPodsInAdvice, podsIn, stepToDiagnose } from './advice/pod-steps.ts'
-export { fingerprintHash, renderMessage } from './checks/render-message.ts'
-export {
-  type CaptureNote,
-  foundationFacts,
-  parseRecording,
-  type Recording,
-  type Redaction,
-  type SnapshotCost,
-  snapshotFormat,
-  snapshotSchemaVersion,
-} from './snapshot/snapshot.ts'
-export { closedLogs } from './cluster/closed-logs.ts'
-export { canPlaceReplicas, isActiveWorker } from './cluster/quorum.ts'
-export { plainJson } from './checks/plain-json.ts'
-export { isStandardSchema } from './checks/standard-schema.ts'
-export { type StoppedPartition, stoppedPartitions, stuckPartitions } from './cluster/stopped-partitions.ts'
-export { isAboutServices, isWithoutNodes, noFabricAddress, whyServicesAreLeftOut } from './evaluate/scope.ts'
-export { serviceFacts } from './facts/service-facts.ts'
-export { acceptedProtocols } from './versions/service-protocol.ts'
-export { shellWord } from './advice/shell-word.ts'
-export type { WaiverEntry, WaiverFile } from './settings/waiver-file.ts'
-export {
-  destinationOf,
-  remediesFor,
-  beforeStep,
-  brokenBeside,
-  isHidden,
-  type LargestSets,
-  largestSets,
-  partsOf,
-  runningNodes,
-  segmentAfter,
-  spareLogServer,
-  unfreezeElections,
-  type Tolerance,
-  toleranceOf,
-} from './what-if/index.ts'
-export { listNodes } from './words/node-names.ts'
-export { instantOf, minuteOf, secondOf } from './words/words.ts'
 export { codeOf, isRecord, messageOf } from './words/unknown-values.ts'
 export {
   hasUnencodedPassword,
   unencodedPasswordText,
   withoutCredentials,
 } from './words/without-credentials.ts'
-export { looksLikeDatabase } from './input/looks-like-database.ts'
-export { jsonMeter } from './input/json-size.ts'
-export { askedPauseMs } from './input/retry-after.ts'
-export { encodingOf } from './input/text-encoding.ts'
-export { canCreateLogs } from './cluster/new-logs.ts'
-export { brokenPaths, hasResults, wasExamined, ingressNodes } from './cluster/broken-paths.ts'
-export { collectedAt, ofCluster, withFacts } from './snapshot/with-facts.ts'
-export { rejectedDeployments } from './versions/service-protocol.ts'
-export type { BrokenLogLinks } from './facts/facts.ts'
-export { errorKind, isDown, isGatewayFailure } from './error/silence.ts'
-export { outagesIn } from './outages/outages-in.ts'
-export { offsetText, wrongClocks } from './cluster/clocks.ts'
-export { type Dispute, disputesIn } from './cluster/disputes.ts'
-export { defaultOutageLimit, handlerOutages, handlerProblem, outageLimitFor } from './outages/handlers.ts'
-export { historyOf, isExpected } from './outages/history.ts'
-export { isProbed } from './outages/ingress.ts'
-export type { Restarts } from './facts/restarts-fact.ts'
-export { leaderPositions } from './cluster/leader-progress.ts'
-export { newestView } from './cluster/newest-view.ts'
-export { newestRaftConfiguration, raftConfigurations, raftMembers } from './cluster/raft.ts'
-export { logServerReadiness } from './cluster/role-readiness.ts'
-export type { ClusterOutage, HandlerOutage } from './outages/outage.ts'
-export type { BrokenPath } from './outages/broken-path.ts'
-export {
-  firstWith,
-  hasAbility,
-  isBefore,
-  minorOf,
-  releasesBetween,
-  releasesOfMinor,
-  versionsWith,
-} from './versions/lookup.ts'
-export type { Ability, Migration, Release, SettingChange } from './versions/release.ts'
-export { releases } from './versions/releases.ts'
-export { type StoredCalls, storedCalls } from './versions/stored-calls.ts'
-export { suspendedAfterSeconds, unseenWaitSeconds } from './outages/unseen-waits.ts'
-export { needsNewerNode, unloadableOnThisNode } from './error/older-node.ts'
+export { instantOf, minuteOf, secondOf } from './words/words.ts'

@@ -1,5 +1,5 @@
 import { type Cause, clusterTarget, type Lifecycle, nodeKey } from '@restate-preflight/core'
-import { isSilent as isSilentState } from '@restate-preflight/core/host'
+import { isSilent as isSilentState } from '@restate-preflight/core/helpers'
 
 /** The node is down or cut off, or the cluster does not count it as alive. */
 export const nodeIsDown = (node: string): Cause => ({

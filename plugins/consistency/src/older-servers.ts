@@ -1,5 +1,5 @@
 import { nodeKey, type Target, type NameOf } from '@restate-preflight/core'
-import { type Ability, hasAbility } from '@restate-preflight/core/host'
+import { type Ability, hasAbility } from '@restate-preflight/core/helpers'
 import type { NodesConfiguration, RegisteredNode } from '@restate-preflight/core/model'
 
 /** The registered nodes whose server lacks an ability, and so rewrites metadata without what it does not know. */

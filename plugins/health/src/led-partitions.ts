@@ -1,5 +1,5 @@
 import { nodeKey, type Target } from '@restate-preflight/core'
-import { newestView } from '@restate-preflight/core/host'
+import { newestView } from '@restate-preflight/core/helpers'
 import type { ClusterStateView, ReplicaView } from '@restate-preflight/core/model'
 import type { Endings } from './silence.ts'
 

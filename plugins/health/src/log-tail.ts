@@ -11,7 +11,7 @@ import {
   type Target,
   type NameOf,
 } from '@restate-preflight/core'
-import { listNodes, logServerReadiness } from '@restate-preflight/core/host'
+import { listNodes, logServerReadiness } from '@restate-preflight/core/helpers'
 import type {
   Ident,
   Log,

@@ -1,10 +1,5 @@
 import { type ErrorRecord, type Fact, isSilence, type NameOf } from '@restate-preflight/core'
 import type { Ident } from '@restate-preflight/core/model'
-import { errorCatalogue, isErrorCode } from '@restate-preflight/core/host'
-
-/** A short name of an error: `connection refused (RP2101)`. */
-export const errorName = ({ code, message }: ErrorRecord): string =>
-  isErrorCode(code) ? `${errorCatalogue[code].title} (${code})` : message
 
 /** The context functions needed to end an evaluation with a reason. */
 export interface Endings {

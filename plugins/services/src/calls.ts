@@ -1,5 +1,5 @@
 import { counted, type Lifecycle, type Outage, type Severity } from '@restate-preflight/core'
-import { elapsed, type HandlerOutage } from '@restate-preflight/core/host'
+import { elapsed, type HandlerOutage } from '@restate-preflight/core/helpers'
 import type { Calls, Handler, Service } from '@restate-preflight/core/model'
 
 /** A check may report 100 findings. */

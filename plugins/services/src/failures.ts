@@ -1,5 +1,5 @@
 import { type CheckContext, clusterSubject, facts } from '@restate-preflight/core'
-import { defaultOutageLimit, type HandlerOutage } from '@restate-preflight/core/host'
+import { defaultOutageLimit, type HandlerOutage } from '@restate-preflight/core/helpers'
 import type {
   Calls,
   Deployment,

@@ -6,7 +6,7 @@ import {
   invokedStatuses,
   selectionOf,
   stepsToMove,
-} from '@restate-preflight/core/host'
+} from '@restate-preflight/core/helpers'
 import type { Calls, FailingCalls, InvocationCounts, InvocationStatus } from '@restate-preflight/core/model'
 import { countOf } from './calls.ts'
 

@@ -1,5 +1,6 @@
 import { facts } from '@restate-preflight/core'
-import { type CallChange, type CallSelection, changeCalls, commandText } from '@restate-preflight/core/host'
+import { type CallChange, type CallSelection, changeCalls } from '@restate-preflight/core/helpers'
+import { commandText } from '@restate-preflight/core/host'
 import type { FailingCalls, HandlerOutcomes, InvocationCounts } from '@restate-preflight/core/model'
 import {
   type ClusterBuilder,

@@ -1,5 +1,5 @@
 import type { Command } from '@restate-preflight/core'
-import { kubectl } from '@restate-preflight/core/host'
+import { kubectl } from '@restate-preflight/core/helpers'
 
 /** What kubectl needs to reach a cluster. It has its own defaults for what is null. */
 export interface KubectlTarget {

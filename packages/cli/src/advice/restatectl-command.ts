@@ -1,5 +1,5 @@
 import type { Command } from '@restate-preflight/core'
-import { type Ability, hasAbility } from '@restate-preflight/core/host'
+import { type Ability, hasAbility } from '@restate-preflight/core/helpers'
 
 /**
  * Translates a command for the restatectl version of a cluster. Returns null if that version has no equivalent, usually because its servers

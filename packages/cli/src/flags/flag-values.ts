@@ -1,6 +1,6 @@
 import { type Listen, parseDuration, parseListen, parsePeriod } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
-import { parseByteSize } from '@restate-preflight/core/host'
+import { parseByteSize } from '@restate-preflight/core/helpers'
 import { isVersion } from '@restate-preflight/engine'
 
 /**

@@ -9,7 +9,8 @@ import {
   PreflightError,
   type Snapshot,
 } from '@restate-preflight/core'
-import { cachedKeys, secondOf } from '@restate-preflight/core/host'
+import { cachedKeys } from '@restate-preflight/core/helpers'
+import { secondOf } from '@restate-preflight/core/host'
 import { epochKey } from '@restate-preflight/core/model'
 import { contentsOfSnapshot } from '@restate-preflight/engine'
 import { readRecording } from '../connect/source.ts'

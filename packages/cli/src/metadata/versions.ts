@@ -1,6 +1,7 @@
 import type { ReaderNode, MetadataReader } from '@restate-preflight/cluster'
 import { nodeKey, type ErrorRecord } from '@restate-preflight/core'
-import { isCachedKey, type VersionCell } from '@restate-preflight/core/host'
+import { isCachedKey } from '@restate-preflight/core/helpers'
+import type { VersionCell } from '@restate-preflight/core/host'
 import {
   cachedVersionOf,
   compareVersions,

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { compareText, type facts, PreflightError, type FactValue } from '@restate-preflight/core'
-import { hasAbility, type serviceFacts } from '@restate-preflight/core/host'
+import { hasAbility } from '@restate-preflight/core/helpers'
+import type { serviceFacts } from '@restate-preflight/core/host'
 import type { AdminApi, InvocationStatus } from '@restate-preflight/core/model'
 import type { AdminClient } from './admin-client.ts'
 import {

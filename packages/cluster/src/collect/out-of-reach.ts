@@ -1,6 +1,7 @@
 import { errorRecord, nodeNames, type ErrorRecord, type NameOf } from '@restate-preflight/core'
+import { isGatewayFailure } from '@restate-preflight/core/helpers'
 import type { NodeView } from '@restate-preflight/core/model'
-import { errorCatalogue, isErrorCode, isGatewayFailure } from '@restate-preflight/core/host'
+import { errorCatalogue, isErrorCode } from '@restate-preflight/core/host'
 import { rpcs, toClusterStateView } from '@restate-preflight/wire'
 import type { Member, Membership } from '../assemble/members.ts'
 import { mapReply } from '../transport/reply.ts'

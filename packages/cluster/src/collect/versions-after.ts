@@ -1,5 +1,6 @@
 import type { StoredVersions } from '@restate-preflight/core'
-import { cachedKeys, cachedVersion, type CachedKey } from '@restate-preflight/core/host'
+import { cachedKeys, cachedVersion } from '@restate-preflight/core/helpers'
+import type { CachedKey } from '@restate-preflight/core/host'
 import type { MetadataValue } from '@restate-preflight/core/model'
 import type { Reply } from '../transport/reply.ts'
 import type { Versioned } from './collected.ts'

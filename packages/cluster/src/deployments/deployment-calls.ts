@@ -1,10 +1,6 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import {
-  type DeploymentCalls,
-  type DeploymentCallsRequest,
-  hasAbility,
-  sqlText,
-} from '@restate-preflight/core/host'
+import { hasAbility } from '@restate-preflight/core/helpers'
+import { type DeploymentCalls, type DeploymentCallsRequest, sqlText } from '@restate-preflight/core/host'
 import type { AdminApi } from '@restate-preflight/core/model'
 import type { AdminClient } from '../admin/admin-client.ts'
 import { errorText } from '../admin/error-text.ts'

@@ -1,5 +1,5 @@
-import { hasAbility, releasesOfMinor } from '@restate-preflight/core/host'
 import * as z from 'zod/mini'
+import { hasAbility, releasesOfMinor } from '@restate-preflight/core/helpers'
 import { schemaMistakes } from './schema-mistakes.ts'
 
 /**

@@ -1,6 +1,6 @@
 import { unescape } from 'node:querystring'
-import { hasAbility } from '@restate-preflight/core/host'
 import * as z from 'zod/mini'
+import { hasAbility } from '@restate-preflight/core/helpers'
 import { isEcmaPattern, isPattern } from './patterns.ts'
 
 /**

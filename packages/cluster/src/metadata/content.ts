@@ -1,10 +1,10 @@
+import { isCachedKey } from '@restate-preflight/core/helpers'
 import type { Decoded } from '@restate-preflight/core/model'
 import {
   bodyVersionOf,
-  isCachedKey,
-  modifiedAtOf,
   type MetadataContent,
   type MetadataObject,
+  modifiedAtOf,
 } from '@restate-preflight/core/host'
 import { codecName, decodeMetadataValue, type DecodedValue } from '@restate-preflight/wire'
 import { decoders } from '../collect/decoding.ts'

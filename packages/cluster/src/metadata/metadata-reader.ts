@@ -1,16 +1,12 @@
 import { errorRecord, type ErrorRecord, factOf, facts, nodeKey, type Snapshot } from '@restate-preflight/core'
+import { isCachedKey } from '@restate-preflight/core/helpers'
 import {
   formatNodeId,
   plainAddress,
   type Ident,
   type MetadataServerView,
 } from '@restate-preflight/core/model'
-import {
-  isCachedKey,
-  type MetadataAt,
-  type MetadataNode,
-  type VersionCell,
-} from '@restate-preflight/core/host'
+import type { MetadataAt, MetadataNode, VersionCell } from '@restate-preflight/core/host'
 import { rpcs, toIdent, type VersionedValue } from '@restate-preflight/wire'
 import { assemble } from '../assemble/assemble.ts'
 import { membersOf, type Member } from '../assemble/members.ts'

@@ -11,13 +11,8 @@ import {
   type Fact,
   type Snapshot,
 } from '@restate-preflight/core'
-import {
-  ingressNodes,
-  lifecycleOf,
-  stoppedPartitions,
-  ofCluster,
-  withFacts,
-} from '@restate-preflight/core/host'
+import { ingressNodes } from '@restate-preflight/core/helpers'
+import { lifecycleOf, ofCluster, stoppedPartitions, withFacts } from '@restate-preflight/core/host'
 import type { CallProbes, IngressProbes, ProbedPartition } from '@restate-preflight/core/model'
 import { unavailable } from '../assemble/fact-of-reply.ts'
 import { openListener } from '../listener-address.ts'

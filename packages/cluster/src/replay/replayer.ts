@@ -1,5 +1,6 @@
 import { facts, PreflightError, type Snapshot, valueOf } from '@restate-preflight/core'
-import { hasAbility, type JournalRead, type PinnedCall, type Replayer } from '@restate-preflight/core/host'
+import { hasAbility } from '@restate-preflight/core/helpers'
+import type { JournalRead, PinnedCall, Replayer } from '@restate-preflight/core/host'
 import { openAdminClient } from '../admin/admin-client.ts'
 import { rowsOf } from '../admin/read-services.ts'
 import type { Candidate } from '../deployments/candidate.ts'

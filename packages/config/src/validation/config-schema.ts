@@ -1,21 +1,21 @@
 import { type Config, severities } from '@restate-preflight/core'
+import { parseByteSize } from '@restate-preflight/core/helpers'
 import {
   type AlertConfig,
   alertFormats,
+  callErrorModes,
   type CheckConfig,
   type ClusterConfig,
   type CollectorConfig,
-  callErrorModes,
   confirmModes,
+  hasUnencodedPassword,
   type HistoryConfig,
+  looksLikeDatabase,
   type OutageConfig,
-  parseByteSize,
   pluginDefect,
   type PolicyConfig,
   type ProfileConfig,
   type ServeConfig,
-  hasUnencodedPassword,
-  looksLikeDatabase,
   unencodedPasswordText,
 } from '@restate-preflight/core/host'
 import * as z from 'zod/mini'

@@ -31,3 +31,7 @@ export const meaningOf = (code: ErrorCode, situation?: Situation): ErrorMeaning 
 /** How to fix an error, in steps: its own, or those of its code in the situation. */
 export const actionsFor = ({ code, actions }: ErrorRecord, situation?: Situation): readonly Action[] =>
   actions ?? (isErrorCode(code) ? meaningOf(code, situation).actions : [])
+
+/** A short name of an error: `connection refused (RP2101)`. */
+export const errorName = ({ code, message }: ErrorRecord): string =>
+  isErrorCode(code) ? `${errorCatalogue[code].title} (${code})` : message

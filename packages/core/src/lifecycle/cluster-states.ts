@@ -10,6 +10,8 @@ import { serving } from './cluster/serving.ts'
 import { split } from './cluster/split.ts'
 import { unprovisioned } from './cluster/unprovisioned.ts'
 import type { ClusterStateDefinition } from './definition.ts'
+import type { ClusterState, Stage } from './state.ts'
+import { canFollow } from './transition.ts'
 
 /**
  * The states of a cluster in the order in which they are tested. The first one that applies is the state of the cluster, and the last
@@ -28,3 +30,7 @@ export const clusterStateTable: readonly ClusterStateDefinition[] = [
   reconfiguring,
   serving,
 ]
+
+/** Whether a cluster in the state `before` can later be in the state `after`. `reached` is from `facts.earlierSnapshot`. */
+export const clusterCanBecome = (before: ClusterState, after: ClusterState, reached?: Stage): boolean =>
+  canFollow(clusterStateTable, before, after, reached)

@@ -12,7 +12,8 @@ import { shuttingDown } from './node/shutting-down.ts'
 import { starting } from './node/starting.ts'
 import { unreachable } from './node/unreachable.ts'
 import { zombie } from './node/zombie.ts'
-import type { NodeLifecycle } from './state.ts'
+import type { NodeLifecycle, NodeState, Stage } from './state.ts'
+import { canFollow } from './transition.ts'
 
 /**
  * The states of a node in the order in which they are tested. The first one that applies is the state of the node, and the last one
@@ -46,3 +47,7 @@ export const wasNotAsked = (view: ClusterView, { key }: NodeEntry): boolean => {
   const fact = factOfNode(view, key)
   return fact?.status === 'unavailable' && fact.error.code === 'RP6005'
 }
+
+/** Whether a node in the state `before` can later be in the state `after`. `reached` is from `facts.earlierSnapshot`. */
+export const nodeCanBecome = (before: NodeState, after: NodeState, reached?: Stage): boolean =>
+  canFollow(nodeStateTable, before, after, reached)

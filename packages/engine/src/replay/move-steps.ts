@@ -1,5 +1,6 @@
 import { type ActionText, counted, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { invokedStatuses, type PinnedCall, stepsToMove } from '@restate-preflight/core/host'
+import { invokedStatuses, stepsToMove } from '@restate-preflight/core/helpers'
+import type { PinnedCall } from '@restate-preflight/core/host'
 
 /** Above this number, a query is shorter than the IDs. */
 const maxIds = 10

@@ -9,7 +9,8 @@ import {
   without,
   working,
 } from '@restate-preflight/core'
-import { isWithoutNodes, loopingNodes, partsOf, podsIn, type Tolerance } from '@restate-preflight/core/host'
+import { loopingNodes } from '@restate-preflight/core/helpers'
+import { isWithoutNodes, partsOf, podsIn, type Tolerance } from '@restate-preflight/core/host'
 import { firstHandlersWording } from './outages/services.ts'
 import { allOf, partitionsOut } from './outages/stalled.ts'
 import type { OutageReport } from './outages/outage-report.ts'

@@ -1,4 +1,4 @@
-import type { HandlerOutage } from '@restate-preflight/core/host'
+import type { HandlerOutage } from '@restate-preflight/core/helpers'
 import { clearChance, doubtfulChance, hasRisen, pValueOf, type Share } from './comparison.ts'
 import type { HandlerCalls } from './handler-calls.ts'
 import type { VerifiedHandler } from './verify-report.ts'

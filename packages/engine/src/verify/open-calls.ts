@@ -1,4 +1,5 @@
-import { historyOf, invokedStatuses, isExpected, type outageLimitFor } from '@restate-preflight/core/host'
+import { historyOf, invokedStatuses, isExpected } from '@restate-preflight/core/helpers'
+import type { outageLimitFor } from '@restate-preflight/core/host'
 import {
   durationSteps,
   type FailingCalls,

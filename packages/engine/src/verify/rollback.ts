@@ -1,5 +1,5 @@
 import { type ActionText, preflight } from '@restate-preflight/core'
-import { changeCalls, restate, stepsToMove } from '@restate-preflight/core/host'
+import { changeCalls, restate, stepsToMove } from '@restate-preflight/core/helpers'
 import type { Instant } from '@restate-preflight/core/model'
 import { shortList } from '../can-i/deployments/calls-text.ts'
 import type { HandlerCalls } from './handler-calls.ts'

@@ -1,5 +1,6 @@
 import { facts, type Snapshot, valueOf, valuesOf } from '@restate-preflight/core'
-import { hourMs, metadataSizeLimit } from '@restate-preflight/core/host'
+import { metadataSizeLimit } from '@restate-preflight/core/helpers'
+import { hourMs } from '@restate-preflight/core/host'
 import { type ForecastReport, type LimitForecast, reportSchemaVersion } from '@restate-preflight/engine'
 import { type MetricId, metrics, subjectsIn } from '../metrics/metrics.ts'
 import type { History, RecordedCluster, Sample } from '../store/history.ts'

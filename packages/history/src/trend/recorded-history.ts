@@ -1,10 +1,9 @@
 import { facts, type NodeState, type RecordedHistory, type Snapshot } from '@restate-preflight/core'
+import { type DailyCount, isSilent } from '@restate-preflight/core/helpers'
 import {
   collectedAt,
-  type DailyCount,
   dayMs,
   hourMs,
-  isSilent,
   type LimitArrival,
   ofCluster,
   withFacts,

@@ -1,5 +1,5 @@
 import type { V1StatefulSet } from '@kubernetes/client-node'
-import { isSilent } from '@restate-preflight/core/host'
+import { isSilent } from '@restate-preflight/core/helpers'
 import type { CanIReport } from '@restate-preflight/engine'
 import { stateOf } from '../gateway/pod-view.ts'
 import { isJustApproved } from './approvals.ts'

@@ -7,13 +7,8 @@ import {
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
-import {
-  changeCalls,
-  deploymentFacts,
-  invokedStatuses,
-  selectionOf,
-  stepsToMove,
-} from '@restate-preflight/core/host'
+import { changeCalls, invokedStatuses, selectionOf, stepsToMove } from '@restate-preflight/core/helpers'
+import { deploymentFacts } from '@restate-preflight/core/host'
 import type { Deployment, OpenCalls } from '@restate-preflight/core/model'
 import { callsThat, countOf, oldestOf, shortList, targetsOf } from './calls-text.ts'
 import type { Judged } from './judged.ts'

@@ -1,5 +1,6 @@
 import { type ActionText, facts, valueOf } from '@restate-preflight/core'
-import { firstWith, hasAbility, type IgnoredOption, minorOf } from '@restate-preflight/core/host'
+import { hasAbility, minorOf } from '@restate-preflight/core/helpers'
+import { firstWith, type IgnoredOption } from '@restate-preflight/core/host'
 import { shortList } from './calls-text.ts'
 import type { RegisterSituation } from './register-situation.ts'
 import type { Objection } from './ruling.ts'

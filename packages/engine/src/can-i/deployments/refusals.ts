@@ -1,5 +1,6 @@
 import { facts, valueOf } from '@restate-preflight/core'
-import { acceptedProtocols, hasAbility } from '@restate-preflight/core/host'
+import { hasAbility } from '@restate-preflight/core/helpers'
+import { acceptedProtocols } from '@restate-preflight/core/host'
 import { typeChangeText } from './breaking-changes.ts'
 import { shortList } from './calls-text.ts'
 import type { RegisterSituation } from './register-situation.ts'

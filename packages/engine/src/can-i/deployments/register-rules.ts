@@ -1,5 +1,6 @@
 import { type ActionText, counted, facts, valueOf } from '@restate-preflight/core'
-import { changeCalls, deploymentFacts, elapsed, selectionOf } from '@restate-preflight/core/host'
+import { changeCalls, selectionOf } from '@restate-preflight/core/helpers'
+import { deploymentFacts, elapsed } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
 import { callsThat, countOf, shortList } from './calls-text.ts'
 import { summaryOf } from './custom-checks.ts'

@@ -7,7 +7,8 @@ import {
   type Snapshot,
   type Target,
 } from '@restate-preflight/core'
-import { cautionFor, isSilent, lifecycleOf, neededFacts, toAction } from '@restate-preflight/core/host'
+import { isSilent } from '@restate-preflight/core/helpers'
+import { cautionFor, lifecycleOf, neededFacts, toAction } from '@restate-preflight/core/host'
 import { confirming, type RecheckProgress } from '../../run/confirm/confirm.ts'
 import { done, type Done, type Moment, type NextRead } from '../../drive/decide.ts'
 import type { Timeline } from '../../drive/timeline.ts'

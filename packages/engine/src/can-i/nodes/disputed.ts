@@ -1,5 +1,6 @@
 import { type NameOf, preflight } from '@restate-preflight/core'
-import { type Dispute, listNodes, offsetText, toAction } from '@restate-preflight/core/host'
+import { offsetText } from '@restate-preflight/core/helpers'
+import { type Dispute, listNodes, toAction } from '@restate-preflight/core/host'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
 import { viewPauseMs } from './steadiness.ts'

@@ -11,7 +11,8 @@ import {
   restatectl,
   workWithout,
 } from '@restate-preflight/core'
-import { brokenBeside, isSilent, listNodes, toAction } from '@restate-preflight/core/host'
+import { isSilent } from '@restate-preflight/core/helpers'
+import { brokenBeside, listNodes, toAction } from '@restate-preflight/core/host'
 import type { Blocker } from './can-i-report.ts'
 import { blockerOf } from './loss-text.ts'
 import { acceptPause } from './pause.ts'

@@ -7,7 +7,8 @@ import {
   nodeKey,
   preflight,
 } from '@restate-preflight/core'
-import { isSilent, remediesFor, toAction } from '@restate-preflight/core/host'
+import { isSilent, remediesFor } from '@restate-preflight/core/helpers'
+import { toAction } from '@restate-preflight/core/host'
 import { isMetadataMember } from '@restate-preflight/core/model'
 import { acceptPause } from './pause.ts'
 import { sameQuestion } from './question.ts'

@@ -1,5 +1,6 @@
 import { type Action, type ActionDraft, preflight, type Snapshot } from '@restate-preflight/core'
-import { commandText, formatDuration, kubectl, podsIn, toAction } from '@restate-preflight/core/host'
+import { kubectl } from '@restate-preflight/core/helpers'
+import { commandText, formatDuration, podsIn, toAction } from '@restate-preflight/core/host'
 import type { KubernetesPlace } from '@restate-preflight/core/model'
 import type { Question } from './question.ts'
 

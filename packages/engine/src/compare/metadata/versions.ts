@@ -1,6 +1,7 @@
 import type { ErrorRecord } from '@restate-preflight/core'
+import { cachedVersion, isCachedKey } from '@restate-preflight/core/helpers'
 import type { Ident } from '@restate-preflight/core/model'
-import { cachedVersion, isCachedKey, type VersionCell } from '@restate-preflight/core/host'
+import type { VersionCell } from '@restate-preflight/core/host'
 
 /** How a version relates to the newest version in the store. */
 export type VersionRelation = 'same' | 'behind' | 'ahead' | 'unknown'

@@ -1,8 +1,8 @@
 import { counted, type FindingDraft, list, nodeNames } from '@restate-preflight/core'
+import type { HandlerOutage } from '@restate-preflight/core/helpers'
 import {
   compareSeverity,
   elapsed,
-  type HandlerOutage,
   handlerProblem,
   isAboutServices,
   listNodes,

@@ -11,7 +11,8 @@ import {
   valueOf,
   valuesOf,
 } from '@restate-preflight/core'
-import { newestRaftConfiguration, raftMembers, viewWithRaftLeader } from '@restate-preflight/core/host'
+import { newestRaftConfiguration, raftMembers } from '@restate-preflight/core/helpers'
+import { viewWithRaftLeader } from '@restate-preflight/core/host'
 import type { MetadataServerStatus, MetadataServerView, U64 } from '@restate-preflight/core/model'
 
 /** The Raft group of the metadata store, as its servers report it. The view of a server can be up to 5 s old. */

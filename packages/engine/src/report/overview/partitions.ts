@@ -7,7 +7,8 @@ import {
   valueOf,
   valuesOf,
 } from '@restate-preflight/core'
-import { newestView, type StoppedPartition, stoppedPartitions } from '@restate-preflight/core/host'
+import { newestView } from '@restate-preflight/core/helpers'
+import { type StoppedPartition, stoppedPartitions } from '@restate-preflight/core/host'
 import { formatReplication } from '@restate-preflight/core/model'
 
 /** Statistics of the partitions. Lists have at most 100 items. */

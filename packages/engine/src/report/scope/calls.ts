@@ -1,5 +1,6 @@
 import { counted, factOf, facts, list, nodeNames, valueOf, type Snapshot } from '@restate-preflight/core'
-import { hasResults, listNodes, wasExamined } from '@restate-preflight/core/host'
+import { wasExamined } from '@restate-preflight/core/helpers'
+import { hasResults, listNodes } from '@restate-preflight/core/host'
 import type { CallProbes, IngressProbes } from '@restate-preflight/core/model'
 import { type Examination, notExamined, type Observations } from './examination.ts'
 

@@ -4,7 +4,8 @@
  */
 
 import { type Fact, facts, type Snapshot, valueOf, valuesOf } from '@restate-preflight/core'
-import { collectedAt, newestView, progressOf, waitingLeaders } from '@restate-preflight/core/host'
+import { newestView } from '@restate-preflight/core/helpers'
+import { collectedAt, progressOf, waitingLeaders } from '@restate-preflight/core/host'
 import { inDoubt, type OtherSnapshot } from './doubt.ts'
 
 /** Admin nodes poll every 1.5 s. A leader that works applies something within four polls. */

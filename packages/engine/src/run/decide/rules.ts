@@ -1,5 +1,5 @@
 import { facts, type Snapshot, valuesOf } from '@restate-preflight/core'
-import { isSilent, loopingNodes } from '@restate-preflight/core/host'
+import { isSilent, loopingNodes } from '@restate-preflight/core/helpers'
 import { failingIn, quickRecheck, recheckForFindings, recheckForLeaders } from '../confirm/next-recheck.ts'
 import type { Moment } from '../../drive/decide.ts'
 import { overdueViews } from '../overdue-views.ts'

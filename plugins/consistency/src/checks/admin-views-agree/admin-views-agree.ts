@@ -8,9 +8,9 @@ import {
   restatectl,
   type Target,
 } from '@restate-preflight/core'
+import { listNodes } from '@restate-preflight/core/helpers'
 import type { ClusterStateView, NodesConfiguration } from '@restate-preflight/core/model'
 import { callsHang, isSilent, isStray, nodeIsDown } from '../../causes.ts'
-import { listNodes } from '@restate-preflight/core/host'
 
 export const adminViewsAgree = defineCheck({
   id: 'consistency/admin-views-agree',

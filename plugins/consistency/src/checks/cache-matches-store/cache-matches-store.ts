@@ -1,5 +1,5 @@
 import { defineCheck, facts, type Fact, restatectl, type Target } from '@restate-preflight/core'
-import { cachedKeys, cachedVersion } from '@restate-preflight/core/host'
+import { cachedKeys, cachedVersion } from '@restate-preflight/core/helpers'
 import type { DecodeFailure } from '@restate-preflight/core/model'
 import { ifAllAreDown } from '../../causes.ts'
 import { isRegistered, notRegistered } from '../../registered.ts'

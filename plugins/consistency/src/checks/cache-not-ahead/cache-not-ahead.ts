@@ -1,5 +1,5 @@
 import { defineCheck, facts, restatectl } from '@restate-preflight/core'
-import { cachedKeys, cachedVersion } from '@restate-preflight/core/host'
+import { cachedKeys, cachedVersion } from '@restate-preflight/core/helpers'
 import { envelopeIsWrong } from '../../causes.ts'
 import { isRegistered, notRegistered } from '../../registered.ts'
 

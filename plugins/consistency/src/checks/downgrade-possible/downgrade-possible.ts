@@ -1,5 +1,5 @@
 import { defineCheck, facts, freshness, freshViews, versionsInUse } from '@restate-preflight/core'
-import { hasAbility, isBefore, minorOf, releases, releasesOfMinor } from '@restate-preflight/core/host'
+import { hasAbility, isBefore, minorOf, releases, releasesOfMinor } from '@restate-preflight/core/helpers'
 import { nodesWithout } from '../../older-servers.ts'
 
 export const downgradePossible = defineCheck({

@@ -1,5 +1,5 @@
 import { defineCheck, facts, freshness, nodeKey, restatectl, type Target } from '@restate-preflight/core'
-import { wrongClocks } from '@restate-preflight/core/host'
+import { wrongClocks } from '@restate-preflight/core/helpers'
 import type { ClusterStateView, NodeView } from '@restate-preflight/core/model'
 import { clockIsWrong, ifAllAreDown, isSilent } from '../../causes.ts'
 

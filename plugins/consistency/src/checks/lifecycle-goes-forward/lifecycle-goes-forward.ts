@@ -1,5 +1,5 @@
 import { defineCheck, facts, restatectl } from '@restate-preflight/core'
-import { canFollow, clusterStateTable, nodeStateTable } from '@restate-preflight/core/host'
+import { clusterCanBecome, nodeCanBecome } from '@restate-preflight/core/helpers'
 import { isOtherCluster } from '../../other-cluster.ts'
 
 export const lifecycleGoesForward = defineCheck({
@@ -71,7 +71,7 @@ export const lifecycleGoesForward = defineCheck({
     const earlier = given.value
     const earlierAt = earlier.takenAt
     const { state: after, because } = lifecycle
-    if (!canFollow(clusterStateTable, earlier.state, after, earlier.reached)) {
+    if (!clusterCanBecome(earlier.state, after, earlier.reached)) {
       report('cluster-went-back', { before: earlier.state, after, because, earlierAt })
     }
     const register = look('register')
@@ -97,7 +97,7 @@ export const lifecycleGoesForward = defineCheck({
       const state = lifecycle.nodes.get(key)?.state
       if (before === undefined || state === undefined) continue
       const details = { severity: 'high', targets: [target, { kind: 'node', id: key }] } as const
-      if (!canFollow(nodeStateTable, before.state, state, before.reached)) {
+      if (!nodeCanBecome(before.state, state, before.reached)) {
         report('node-went-back', { node: key, before: before.state, after: state, earlierAt }, details)
       }
       const generation = configuration?.nodes.find((node) => node.id === id)?.currentGeneration.generation

@@ -8,7 +8,7 @@ import {
   preflight,
   restatectl,
 } from '@restate-preflight/core'
-import { segmentAfter, listNodes } from '@restate-preflight/core/host'
+import { listNodes, segmentAfter } from '@restate-preflight/core/helpers'
 import type { Loglet, Logs, NodesConfiguration } from '@restate-preflight/core/model'
 import { isNotLocated } from '../../causes.ts'
 import { logsCannotBeReplicated, logShortfall } from '../../shortfall.ts'

@@ -8,7 +8,7 @@ import {
   whyNotAsked,
   type Target,
 } from '@restate-preflight/core'
-import { newestRaftConfiguration } from '@restate-preflight/core/host'
+import { newestRaftConfiguration } from '@restate-preflight/core/helpers'
 import { isMetadataMember } from '@restate-preflight/core/model'
 
 export const membersMatchNodesConfig = defineCheck({

@@ -13,7 +13,7 @@ import {
   type Target,
   type NameOf,
 } from '@restate-preflight/core'
-import { newestRaftConfiguration } from '@restate-preflight/core/host'
+import { newestRaftConfiguration } from '@restate-preflight/core/helpers'
 import { formatReplication, type RegisteredNode } from '@restate-preflight/core/model'
 import { demandedPlaces, placeOf, placesOf, type WideScope } from '../../locations.ts'
 import { logShortfall, partitionShortfall } from '../../shortfall.ts'

@@ -7,11 +7,11 @@ import {
   restatectl,
   type Target,
 } from '@restate-preflight/core'
+import { canCreateLogs } from '@restate-preflight/core/helpers'
 import type { PartitionTable } from '@restate-preflight/core/model'
 import { isNotLocated } from '../../causes.ts'
 import { unlocatedServers } from '../../locations.ts'
 import { logsCannotBeReplicated, logShortfall } from '../../shortfall.ts'
-import { canCreateLogs } from '@restate-preflight/core/host'
 
 export const partitionHasLog = defineCheck({
   id: 'consistency/partition-has-log',

@@ -10,7 +10,7 @@ import {
   whyNotAsked,
   type NameOf,
 } from '@restate-preflight/core'
-import { newestRaftConfiguration, raftConfigurations } from '@restate-preflight/core/host'
+import { newestRaftConfiguration, raftConfigurations } from '@restate-preflight/core/helpers'
 import { causesOfDifference } from '../../split-clusters.ts'
 
 export const raftMembersAgree = defineCheck({

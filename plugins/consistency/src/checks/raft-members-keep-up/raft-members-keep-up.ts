@@ -1,5 +1,5 @@
 import { defineCheck, facts, nodeKey, preflight, restatectl } from '@restate-preflight/core'
-import { newestRaftConfiguration } from '@restate-preflight/core/host'
+import { newestRaftConfiguration } from '@restate-preflight/core/helpers'
 import type { MetadataServerView } from '@restate-preflight/core/model'
 import { isRegistered, notRegistered } from '../../registered.ts'
 import { ifAllAreDown } from '../../causes.ts'

@@ -6,7 +6,7 @@ import {
   restatectl,
   type Target,
 } from '@restate-preflight/core'
-import { newestRaftConfiguration } from '@restate-preflight/core/host'
+import { newestRaftConfiguration } from '@restate-preflight/core/helpers'
 import { strangersIn, usesOfNodes } from './uses.ts'
 
 export const removedNodesUnused = defineCheck({

@@ -7,7 +7,7 @@ import {
   preflight,
   restatectl,
 } from '@restate-preflight/core'
-import { isCachedKey } from '@restate-preflight/core/host'
+import { isCachedKey } from '@restate-preflight/core/helpers'
 import { causesOfDifference } from '../../split-clusters.ts'
 import { undecoded } from '../../undecoded.ts'
 

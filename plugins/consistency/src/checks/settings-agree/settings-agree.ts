@@ -6,6 +6,7 @@ import {
   nodeKey,
   restatectl,
 } from '@restate-preflight/core'
+import { listNodes, versionsWith } from '@restate-preflight/core/helpers'
 import {
   settingNames,
   type NodeSettings,
@@ -14,7 +15,6 @@ import {
 } from '@restate-preflight/core/model'
 import { isSilent } from '../../causes.ts'
 import { severities } from './severities.ts'
-import { listNodes, versionsWith } from '@restate-preflight/core/host'
 
 export const settingsAgree = defineCheck({
   id: 'consistency/settings-agree',

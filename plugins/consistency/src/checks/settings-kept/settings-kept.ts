@@ -1,5 +1,5 @@
 import { defineCheck, facts, nodeKey } from '@restate-preflight/core'
-import { versionsWith, releases } from '@restate-preflight/core/host'
+import { releases, versionsWith } from '@restate-preflight/core/helpers'
 import {
   settingKinds,
   settingNames,

@@ -1,5 +1,5 @@
 import { defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
-import { versionsWith } from '@restate-preflight/core/host'
+import { versionsWith } from '@restate-preflight/core/helpers'
 import { isSilent } from '../../causes.ts'
 
 export const tlsAdvertised = defineCheck({

@@ -6,7 +6,7 @@ import {
   preflight,
   versionsInUse,
 } from '@restate-preflight/core'
-import { isBefore, minorOf } from '@restate-preflight/core/host'
+import { isBefore, minorOf } from '@restate-preflight/core/helpers'
 import { nodeTargets } from '../../older-servers.ts'
 
 export const versionsAgree = defineCheck({

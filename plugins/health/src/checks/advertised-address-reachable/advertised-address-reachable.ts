@@ -8,9 +8,10 @@ import {
   whyNotAsked,
   isSilence,
 } from '@restate-preflight/core'
+import { errorName } from '@restate-preflight/core/helpers'
 import { formatNodeId, plainAddress, type ClusterStateView } from '@restate-preflight/core/model'
 import { registrationOf } from '../../registration.ts'
-import { answerOf, errorName } from '../../silence.ts'
+import { answerOf } from '../../silence.ts'
 
 export const advertisedAddressReachable = defineCheck({
   id: 'health/advertised-address-reachable',

@@ -7,7 +7,7 @@ import {
   replicasIn,
   restatectl,
 } from '@restate-preflight/core'
-import { newestView } from '@restate-preflight/core/host'
+import { newestView } from '@restate-preflight/core/helpers'
 import type { PartitionTable } from '@restate-preflight/core/model'
 
 export const archivedRecordsTrimmed = defineCheck({

@@ -1,5 +1,5 @@
 import { defineCheck, facts, type Cause, type Lifecycle, type Target } from '@restate-preflight/core'
-import { brokenPaths, wasExamined, wrongClocks } from '@restate-preflight/core/host'
+import { brokenPaths, wasExamined, wrongClocks } from '@restate-preflight/core/helpers'
 import type { IngressProbes, NodeClock } from '@restate-preflight/core/model'
 import { clockIsWrong, nodeIsDown } from '../../causes.ts'
 

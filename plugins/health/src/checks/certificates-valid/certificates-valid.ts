@@ -1,5 +1,5 @@
 import { defineCheck, facts, isSilence, type CertificateValidity } from '@restate-preflight/core'
-import { dayMs, periodText } from '@restate-preflight/core/host'
+import { dayMs, periodText } from '@restate-preflight/core/helpers'
 
 const hidden =
   'No other node and no client can open a connection to {node}. Open connections still work, so the problem can remain hidden until a node restarts.'

@@ -1,5 +1,5 @@
 import { defineCheck, facts, type ErrorRecord } from '@restate-preflight/core'
-import { formatDuration, offsetText, wrongClocks } from '@restate-preflight/core/host'
+import { formatDuration, offsetText, wrongClocks } from '@restate-preflight/core/helpers'
 
 export const clocksAgree = defineCheck({
   id: 'health/clocks-agree',

@@ -1,5 +1,5 @@
 import { defineCheck, facts } from '@restate-preflight/core'
-import { bytesText, parseByteSize, versionsWith } from '@restate-preflight/core/host'
+import { bytesText, parseByteSize, versionsWith } from '@restate-preflight/core/helpers'
 import { answerOf } from '../../silence.ts'
 
 export const databaseMemoryFits = defineCheck({

@@ -1,5 +1,5 @@
 import { defineCheck, facts, nodeKey, type Cause, type Lifecycle, restatectl } from '@restate-preflight/core'
-import { wrongClocks } from '@restate-preflight/core/host'
+import { wrongClocks } from '@restate-preflight/core/helpers'
 import { clockIsWrong, nodeIsDown } from '../../causes.ts'
 import { registrationOf } from '../../registration.ts'
 import { answerOf } from '../../silence.ts'

@@ -1,5 +1,5 @@
 import { defineCheck, facts, isSilence, type Target } from '@restate-preflight/core'
-import { ingressNodes } from '@restate-preflight/core/host'
+import { ingressNodes } from '@restate-preflight/core/helpers'
 import { nodeIsDown } from '../../causes.ts'
 
 export const ingressAvailable = defineCheck({

@@ -1,5 +1,5 @@
 import { defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
-import { versionsWith } from '@restate-preflight/core/host'
+import { versionsWith } from '@restate-preflight/core/helpers'
 import type { EpochMetadata, NodesConfiguration } from '@restate-preflight/core/model'
 import { allEpochs } from '../../all-epochs.ts'
 

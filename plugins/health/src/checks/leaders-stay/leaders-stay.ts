@@ -1,5 +1,5 @@
 import { defineCheck, facts, preflight } from '@restate-preflight/core'
-import type { DailyCount } from '@restate-preflight/core/host'
+import type { DailyCount } from '@restate-preflight/core/helpers'
 import { recordedIn } from '../../recorded.ts'
 
 export const leadersStay = defineCheck({

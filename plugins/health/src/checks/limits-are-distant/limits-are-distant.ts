@@ -1,5 +1,5 @@
 import { counted, defineCheck, facts, preflight } from '@restate-preflight/core'
-import { dayMs } from '@restate-preflight/core/host'
+import { dayMs } from '@restate-preflight/core/helpers'
 import { recordedIn } from '../../recorded.ts'
 
 export const limitsAreDistant = defineCheck({

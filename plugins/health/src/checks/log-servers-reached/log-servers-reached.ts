@@ -1,5 +1,5 @@
 import { compareText, defineCheck, facts, restatectl, type Target } from '@restate-preflight/core'
-import { versionsWith } from '@restate-preflight/core/host'
+import { versionsWith } from '@restate-preflight/core/helpers'
 
 const checkNetwork = 'Check the network from {sequencer} to the fabric port of {server}.'
 const checkAddress = {

@@ -9,7 +9,7 @@ import {
   isSilence,
   restatectl,
 } from '@restate-preflight/core'
-import { isSilent } from '@restate-preflight/core/host'
+import { isSilent } from '@restate-preflight/core/helpers'
 import { metadataHasNoQuorum, nodeIsDown } from '../../causes.ts'
 import { doNotProvision } from '../../metadata-members.ts'
 import { registrationOf } from '../../registration.ts'

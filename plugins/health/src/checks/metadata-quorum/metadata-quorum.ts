@@ -7,7 +7,7 @@ import {
   isSilence,
   nodeKey,
 } from '@restate-preflight/core'
-import { movedNodes, raftMembers } from '@restate-preflight/core/host'
+import { movedNodes, raftMembers } from '@restate-preflight/core/helpers'
 import type { MetadataServerView } from '@restate-preflight/core/model'
 import { doNotProvision } from '../../metadata-members.ts'
 import { nodeIsDown } from '../../causes.ts'

@@ -1,5 +1,5 @@
 import { defineCheck, facts, preflight, restatectl } from '@restate-preflight/core'
-import { bytesText } from '@restate-preflight/core/host'
+import { bytesText } from '@restate-preflight/core/helpers'
 import { answerOf } from '../../silence.ts'
 
 /** Separate from `metadata-log-trimmed`, because sizes are only in the metrics, which are large. */

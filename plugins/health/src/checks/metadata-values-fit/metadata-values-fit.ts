@@ -1,5 +1,5 @@
 import { defineCheck, facts } from '@restate-preflight/core'
-import { bytesText, metadataSizeLimit } from '@restate-preflight/core/host'
+import { bytesText, metadataSizeLimit } from '@restate-preflight/core/helpers'
 
 export const metadataValuesFit = defineCheck({
   id: 'health/metadata-values-fit',

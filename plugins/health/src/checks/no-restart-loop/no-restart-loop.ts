@@ -1,5 +1,5 @@
 import { counted, defineCheck, facts, preflight } from '@restate-preflight/core'
-import { loopingNodes } from '@restate-preflight/core/host'
+import { loopingNodes } from '@restate-preflight/core/helpers'
 import { storageIsLost } from '../../causes.ts'
 
 export const noRestartLoop = defineCheck({

@@ -8,10 +8,9 @@ import {
   preflight,
   restatectl,
 } from '@restate-preflight/core'
-import { isGatewayFailure } from '@restate-preflight/core/host'
+import { errorName, isGatewayFailure } from '@restate-preflight/core/helpers'
 import { addressIsWrong, metadataHasNoQuorum, processIsOutdated, storageIsLost } from '../../causes.ts'
 import { registrationOf } from '../../registration.ts'
-import { errorName } from '../../silence.ts'
 
 const start = { text: 'Start restate-server on {node}.', tasks: ['start'], on: '{node}' } as const
 

@@ -11,7 +11,7 @@ import {
   isSilence,
   type NameOf,
 } from '@restate-preflight/core'
-import { raftMembers } from '@restate-preflight/core/host'
+import { raftMembers } from '@restate-preflight/core/helpers'
 import type { MetadataServerView } from '@restate-preflight/core/model'
 import { doNotProvision } from '../../metadata-members.ts'
 import { metadataHasNoQuorum, nodeIsDown } from '../../causes.ts'

@@ -1,5 +1,5 @@
 import { nodeKey, replicasIn, type Cause, type Lifecycle } from '@restate-preflight/core'
-import { isSilent } from '@restate-preflight/core/host'
+import { isSilent } from '@restate-preflight/core/helpers'
 import type { ClusterStateView, EpochMetadata } from '@restate-preflight/core/model'
 import { metadataHasNoQuorum, nodeIsDown } from '../../causes.ts'
 

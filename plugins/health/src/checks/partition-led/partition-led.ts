@@ -10,11 +10,11 @@ import {
   isSilence,
   restatectl,
 } from '@restate-preflight/core'
+import { canCreateLogs } from '@restate-preflight/core/helpers'
 import { epochKey, freezeReason, type ClusterStateView } from '@restate-preflight/core/model'
 import { hasNoPlace, hasNoReplicas, logIsMissing, nodeIsDown } from '../../causes.ts'
 import { claimsOf, newestClaimants } from './claims.ts'
 import { causesOfLoss } from './causes-of-loss.ts'
-import { canCreateLogs } from '@restate-preflight/core/host'
 import { stepsToStart } from './start-steps.ts'
 
 export const partitionLed = defineCheck({

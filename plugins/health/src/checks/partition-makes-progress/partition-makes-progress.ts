@@ -1,5 +1,5 @@
 import { defineCheck, facts, freshness, restatectl } from '@restate-preflight/core'
-import { leaderPositions, newestView } from '@restate-preflight/core/host'
+import { leaderPositions, newestView } from '@restate-preflight/core/helpers'
 
 export const partitionMakesProgress = defineCheck({
   id: 'health/partition-makes-progress',

@@ -11,7 +11,7 @@ import {
   without,
   working,
 } from '@restate-preflight/core'
-import { kubectl } from '@restate-preflight/core/host'
+import { kubectl } from '@restate-preflight/core/helpers'
 import type { PodView } from '@restate-preflight/core/model'
 
 const moveOnePod = {

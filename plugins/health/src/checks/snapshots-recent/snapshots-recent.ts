@@ -1,5 +1,5 @@
 import { defineCheck, facts, freshness, restatectl } from '@restate-preflight/core'
-import { periodText, versionsWith } from '@restate-preflight/core/host'
+import { periodText, versionsWith } from '@restate-preflight/core/helpers'
 import type { ReplicaView } from '@restate-preflight/core/model'
 import { isLed, partitionsOf } from '../../led-partitions.ts'
 import { answerOf } from '../../silence.ts'

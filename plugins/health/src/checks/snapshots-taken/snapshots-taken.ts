@@ -1,5 +1,5 @@
 import { defineCheck, facts, freshness, replicasIn, restatectl } from '@restate-preflight/core'
-import { versionsWith } from '@restate-preflight/core/host'
+import { versionsWith } from '@restate-preflight/core/helpers'
 import type { ClusterStateView, ReplicaView } from '@restate-preflight/core/model'
 import { partitionsOf } from '../../led-partitions.ts'
 import { answerOf } from '../../silence.ts'

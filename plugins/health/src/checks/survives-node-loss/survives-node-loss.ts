@@ -17,7 +17,7 @@ import {
   working,
   workWithout,
 } from '@restate-preflight/core'
-import { remediesFor, unfreezeElections } from '@restate-preflight/core/host'
+import { remediesFor, unfreezeElections } from '@restate-preflight/core/helpers'
 import type { PartitionTable } from '@restate-preflight/core/model'
 import {
   adminViewsDiffer,

@@ -8,7 +8,7 @@ import {
   replicasIn,
   restatectl,
 } from '@restate-preflight/core'
-import { newestView } from '@restate-preflight/core/host'
+import { newestView } from '@restate-preflight/core/helpers'
 import type { ClusterStateView, NodeSettings } from '@restate-preflight/core/model'
 
 export const trimmedLogsHaveSnapshots = defineCheck({

@@ -1,5 +1,5 @@
 import { defineCheck, facts, type Cause } from '@restate-preflight/core'
-import { isGatewayFailure } from '@restate-preflight/core/host'
+import { isGatewayFailure } from '@restate-preflight/core/helpers'
 
 /** Errors of a run that ended before it asked the address, or that did not ask it. They say nothing about the address. */
 const notAsked = new Set(['RP1210', 'RP1211', 'RP3006', 'RP6001', 'RP6002', 'RP6003', 'RP6005', 'RP6006'])

@@ -1,5 +1,5 @@
 import { defineCheck, facts, nodeKey } from '@restate-preflight/core'
-import { versionsWith } from '@restate-preflight/core/host'
+import { versionsWith } from '@restate-preflight/core/helpers'
 
 export const autoProvisionLimited = defineCheck({
   id: 'provisioning/auto-provision-limited',

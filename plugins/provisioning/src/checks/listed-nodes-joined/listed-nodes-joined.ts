@@ -1,5 +1,5 @@
 import { clusterTarget, counted, defineCheck, facts, isSilence, preflight } from '@restate-preflight/core'
-import { versionsWith } from '@restate-preflight/core/host'
+import { versionsWith } from '@restate-preflight/core/helpers'
 
 export const listedNodesJoined = defineCheck({
   id: 'provisioning/listed-nodes-joined',

@@ -7,7 +7,7 @@ import {
   preflight,
   restatectl,
 } from '@restate-preflight/core'
-import { type SplitPartition, splitPartitions, startsOnOneNode } from '@restate-preflight/core/host'
+import { type SplitPartition, splitPartitions, startsOnOneNode } from '@restate-preflight/core/helpers'
 
 export const logProviderReplicated = defineCheck({
   id: 'provisioning/log-provider-replicated',

@@ -1,5 +1,5 @@
 import { defineCheck, facts, restatectl } from '@restate-preflight/core'
-import { cachedVersion } from '@restate-preflight/core/host'
+import { cachedVersion } from '@restate-preflight/core/helpers'
 import { metadataKeys, type MetadataKey } from '@restate-preflight/core/model'
 
 export const provisioningComplete = defineCheck({

@@ -1,5 +1,5 @@
 import { canStoreLogs, defineCheck, facts, list, restatectl } from '@restate-preflight/core'
-import { versionsWith } from '@restate-preflight/core/host'
+import { versionsWith } from '@restate-preflight/core/helpers'
 import {
   formatReplication,
   locationScopes,

@@ -1,5 +1,5 @@
 import { counted, defineCheck, facts } from '@restate-preflight/core'
-import { changeCalls, elapsed, noteOnPause, restate } from '@restate-preflight/core/host'
+import { changeCalls, elapsed, noteOnPause, restate } from '@restate-preflight/core/helpers'
 import type { Calls, OpenCalls, StalledCalls } from '@restate-preflight/core/model'
 import {
   callsThat,

@@ -5,7 +5,7 @@ import {
   type HandlerOutage,
   historyOf,
   isExpected,
-} from '@restate-preflight/core/host'
+} from '@restate-preflight/core/helpers'
 import type { FailingCalls } from '@restate-preflight/core/model'
 import {
   beginningOf,

@@ -1,5 +1,5 @@
 import { preflight } from '@restate-preflight/core'
-import { restate } from '@restate-preflight/core/host'
+import { restate } from '@restate-preflight/core/helpers'
 
 const describe = restate('invocations', 'describe', '{example}')
 

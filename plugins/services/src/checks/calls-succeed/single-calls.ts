@@ -1,5 +1,5 @@
 import type { ActionText } from '@restate-preflight/core'
-import { changeCalls } from '@restate-preflight/core/host'
+import { changeCalls } from '@restate-preflight/core/helpers'
 import type { FailingCalls } from '@restate-preflight/core/model'
 import { countOf } from '../../calls.ts'
 import { type FailureFacts, isOnEarlierDeployment } from '../../failures.ts'

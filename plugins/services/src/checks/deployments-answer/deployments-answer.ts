@@ -1,5 +1,5 @@
 import { defineCheck } from '@restate-preflight/core'
-import { restate } from '@restate-preflight/core/host'
+import { restate } from '@restate-preflight/core/helpers'
 import type { FailingCalls } from '@restate-preflight/core/model'
 import {
   beginningOf,

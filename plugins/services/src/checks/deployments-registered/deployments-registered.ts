@@ -1,5 +1,5 @@
 import { defineCheck, facts } from '@restate-preflight/core'
-import { invokedStatuses, restate, stepsToMove } from '@restate-preflight/core/host'
+import { invokedStatuses, restate, stepsToMove } from '@restate-preflight/core/helpers'
 import {
   callsThat,
   explaining,

@@ -1,5 +1,5 @@
 import { defineCheck, facts } from '@restate-preflight/core'
-import { changeCalls, elapsed, restate } from '@restate-preflight/core/host'
+import { changeCalls, elapsed, restate } from '@restate-preflight/core/helpers'
 import {
   callsThat,
   explaining,

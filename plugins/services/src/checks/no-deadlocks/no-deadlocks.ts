@@ -1,5 +1,5 @@
 import { counted, defineCheck, facts } from '@restate-preflight/core'
-import { changeCalls } from '@restate-preflight/core/host'
+import { changeCalls } from '@restate-preflight/core/helpers'
 import { callsThat, explaining, findingsBy, oldestOf, secondsOption, standstillsOf } from '../../calls.ts'
 
 const change = 'Change the handler, so that it sends a one-way message or calls a shared handler.'

@@ -1,5 +1,5 @@
 import { defineCheck, facts } from '@restate-preflight/core'
-import { rejectedDeployments, restate } from '@restate-preflight/core/host'
+import { rejectedDeployments, restate } from '@restate-preflight/core/helpers'
 import { reportable } from '../../calls.ts'
 
 export const protocolSupported = defineCheck({

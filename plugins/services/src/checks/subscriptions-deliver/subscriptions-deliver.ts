@@ -1,5 +1,5 @@
 import { defineCheck, facts } from '@restate-preflight/core'
-import { restate } from '@restate-preflight/core/host'
+import { restate } from '@restate-preflight/core/helpers'
 import { handlerOf, reportable } from '../../calls.ts'
 
 export const subscriptionsDeliver = defineCheck({

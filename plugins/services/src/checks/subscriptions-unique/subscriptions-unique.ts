@@ -1,5 +1,5 @@
 import { compareText, defineCheck, facts } from '@restate-preflight/core'
-import { restate } from '@restate-preflight/core/host'
+import { restate } from '@restate-preflight/core/helpers'
 import type { Subscription } from '@restate-preflight/core/model'
 import { reportable } from '../../calls.ts'
 

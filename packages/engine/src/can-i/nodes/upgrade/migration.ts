@@ -1,12 +1,6 @@
 import { factOf, valueOf, versionsInUse } from '@restate-preflight/core'
-import {
-  elapsed,
-  formatDuration,
-  type Migration,
-  minorOf,
-  storedCalls,
-  toAction,
-} from '@restate-preflight/core/host'
+import { minorOf } from '@restate-preflight/core/helpers'
+import { elapsed, formatDuration, type Migration, storedCalls, toAction } from '@restate-preflight/core/host'
 import type { NodesConfiguration } from '@restate-preflight/core/model'
 import { type Judged, noDetails, sameQuestion } from '../question.ts'
 import type { Modelled } from '../situation.ts'

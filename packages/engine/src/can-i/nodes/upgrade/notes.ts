@@ -1,4 +1,4 @@
-import { isBefore, releases, releasesOfMinor } from '@restate-preflight/core/host'
+import { isBefore, releases, releasesOfMinor } from '@restate-preflight/core/helpers'
 import type { Judged, Question } from '../question.ts'
 import type { Modelled } from '../situation.ts'
 import { migrationNotes } from './migration.ts'

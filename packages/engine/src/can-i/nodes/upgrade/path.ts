@@ -1,12 +1,6 @@
 import { type ClusterParts, describeVersions, list, preflight, versionsInUse } from '@restate-preflight/core'
-import {
-  isBefore,
-  minorOf,
-  type Release,
-  releasesBetween,
-  releasesOfMinor,
-  toAction,
-} from '@restate-preflight/core/host'
+import { isBefore, minorOf, releasesOfMinor } from '@restate-preflight/core/helpers'
+import { type Release, releasesBetween, toAction } from '@restate-preflight/core/host'
 import type { NodesConfiguration, RegisteredNode } from '@restate-preflight/core/model'
 import { parse } from 'semver'
 import type { Judged } from '../question.ts'

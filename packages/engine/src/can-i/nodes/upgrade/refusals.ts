@@ -1,12 +1,6 @@
 import { counted, factOf, facts, list, type Snapshot, valueOf } from '@restate-preflight/core'
-import {
-  changeCalls,
-  rejectedDeployments,
-  restate,
-  type StoredCalls,
-  storedCalls,
-  toAction,
-} from '@restate-preflight/core/host'
+import { changeCalls, rejectedDeployments, restate } from '@restate-preflight/core/helpers'
+import { storedCalls, type StoredCalls, toAction } from '@restate-preflight/core/host'
 import { type Judged, noDetails, sameQuestion } from '../question.ts'
 import type { Modelled } from '../situation.ts'
 import { endedProtocol, mayHaveEndedCalls, whyUncounted } from './ended-calls.ts'

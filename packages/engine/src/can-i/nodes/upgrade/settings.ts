@@ -1,5 +1,6 @@
 import { facts, list, nodeKey, valueOf } from '@restate-preflight/core'
-import { isBefore, listNodes, minorOf, type Release, type SettingChange } from '@restate-preflight/core/host'
+import { isBefore, minorOf } from '@restate-preflight/core/helpers'
+import { listNodes, type Release, type SettingChange } from '@restate-preflight/core/host'
 import type { Modelled } from '../situation.ts'
 
 /** The settings of the older nodes that lose their effect or change their meaning with a version, and what to use instead. */

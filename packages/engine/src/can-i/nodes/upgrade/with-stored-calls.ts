@@ -1,5 +1,6 @@
 import { type Fact, factOf, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { hasAbility, ofCluster, type StoredCalls, storedCalls, withFacts } from '@restate-preflight/core/host'
+import { hasAbility } from '@restate-preflight/core/helpers'
+import { ofCluster, storedCalls, type StoredCalls, withFacts } from '@restate-preflight/core/host'
 import type { SnapshotSource } from '../../../source.ts'
 import type { Question } from '../question.ts'
 import { endedProtocol, mayHaveEndedCalls } from './ended-calls.ts'

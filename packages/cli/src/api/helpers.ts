@@ -1,0 +1,2 @@
+/** The functions that the built-in checks share. */
+export * from '@restate-preflight/core/helpers'
