@@ -194,6 +194,19 @@ export default defineConfig(
     },
   },
   {
+    files: ['plugins/*/src/**/*.ts'],
+    ignores: tests,
+    rules: {
+      '@typescript-eslint/no-restricted-imports': [
+        'error',
+        {
+          name: '@restate-preflight/core/host',
+          message: 'Built-in checks use the API of custom checks. Export what they need from core/helpers.',
+        },
+      ],
+    },
+  },
+  {
     // Where vitest, oclif, or the host that loads a plugin by name asks for a default export.
     files: [
       '**/vitest.config.ts',

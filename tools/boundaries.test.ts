@@ -64,6 +64,13 @@ describe('imports between packages', { timeout: 60_000 }, () => {
     expect(broken.map((rules) => rules.includes('no-restricted-imports'))).toEqual(broken.map(() => true))
   })
 
+  it.each([plugin, 'plugins/health/src/causes.ts'])('%s may only import the public API', async (file) => {
+    expect(await rulesBroken(file, imports('core/host'))).toEqual([
+      '@typescript-eslint/no-restricted-imports',
+    ])
+    expect(await rulesBroken(file, imports('core/helpers'))).toEqual([])
+  })
+
   it('no package may import another one by its path', async () => {
     const text = `import * as fact from '../../../packages/core/src/facts/fact.ts'\nexport const theirs = fact\n`
     expect(await rulesBroken('plugins/health/src/plugin.ts', text)).toContain(boundary)

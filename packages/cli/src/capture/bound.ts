@@ -46,7 +46,7 @@ const idsOf = (of: readonly { readonly id: string }[]): ReadonlySet<string> => n
 const sizeOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value))
 
 /** Removes facts from all snapshots of a recording, and notes their IDs. When the capture is read, these facts are unavailable. */
-const withoutFacts = (recording: Recording, ids: ReadonlySet<string>): Recording => {
+export const withoutFacts = (recording: Recording, ids: ReadonlySet<string>): Recording => {
   const others = (all: Snapshot['facts']): Snapshot['facts'] =>
     Object.fromEntries(Object.entries(all).filter(([id]) => !ids.has(id)))
   const reduced = <S extends Snapshot>(snapshot: S): S => ({

@@ -2,7 +2,7 @@ import { derived } from '../facts/derived.ts'
 import { facts } from '../facts/facts.ts'
 import type { FailingCalls, HandlerOutcomes, OpenCalls, Service } from '../model/index.ts'
 import { type Snapshot, valueOf } from '../snapshot/snapshot.ts'
-import { type History, historyOf } from './history.ts'
+import { handlerHistory, type HandlerHistory } from './history.ts'
 import { unseenWaitSeconds } from './unseen-waits.ts'
 
 /** What the facts show about one handler. New calls go to the latest deployment, so only its calls show whether the handler works now. */
@@ -29,7 +29,7 @@ export interface HandlerRecord {
   readonly showsSuccesses: boolean
   /** For how long a running call may only be waiting, without a sign of it. */
   readonly unseenWaitSeconds: number
-  readonly history: History
+  readonly history: HandlerHistory
 }
 
 /** The handlers with calls that fail, have failed last, or have not moved. */
@@ -65,7 +65,7 @@ export const troubledHandlers = (snapshot: Snapshot): readonly HandlerRecord[] =
     const [own, any] = [lastSuccessIn(current), lastSuccessIn(all)]
     const failures = (failingBy.get(key) ?? []).filter(isCurrent)
     const open = openBy.get(key) ?? []
-    const history = historyOf(all)
+    const history = handlerHistory(all)
     // Snapshots of older versions only have the last success of each service.
     const ofService = invocations.succeeded.find((one) => one.service === service)?.lastSeconds ?? Infinity
     const sinceSuccess = all.length === 0 ? ofService : own < Infinity ? own : Math.max(any, deployedSeconds)

@@ -1,7 +1,7 @@
 import { durationSteps, type FailingCalls, type HandlerOutcomes } from '../model/index.ts'
 
 /** How a handler did before, on all deployments, as far as Restate retains its calls. */
-export interface History {
+export interface HandlerHistory {
   readonly succeeded: number
   /** The calls that failed for good and were followed by a success, so that their errors are probably intended. */
   readonly failed: number
@@ -15,7 +15,7 @@ export interface History {
 }
 
 /** The history of one handler, from its outcomes. */
-export const historyOf = (all: readonly HandlerOutcomes[]): History => {
+export const handlerHistory = (all: readonly HandlerOutcomes[]): HandlerHistory => {
   const sum = (countIn: (outcomes: HandlerOutcomes) => number): number =>
     all.reduce((total, outcomes) => total + countIn(outcomes), 0)
   const succeeded = sum(({ retained }) => retained.succeeded)
@@ -37,9 +37,9 @@ export const historyOf = (all: readonly HandlerOutcomes[]): History => {
 export const firstCallSeconds = 600
 
 /** Whether calls poll by retries, and have not done so for more than twice as long as any success took. */
-export const isExpected = (
+export const isUsualPolling = (
   { isPolling, oldestSeconds }: FailingCalls,
-  { succeeded, longestSeconds }: History,
+  { succeeded, longestSeconds }: HandlerHistory,
 ): boolean => isPolling === true && oldestSeconds < (succeeded === 0 ? firstCallSeconds : 2 * longestSeconds)
 
 /** How often a row of bad calls may be chance, and still count. */

@@ -5,7 +5,7 @@
 
 import { durationSteps, type FailingCalls, type UnmovedCalls } from '../model/index.ts'
 import type { HandlerRecord } from './handler-record.ts'
-import { firstCallSeconds, isExpected, isUnusual } from './history.ts'
+import { firstCallSeconds, isUnusual, isUsualPolling } from './history.ts'
 import type { HandlerOutage } from './outage.ts'
 
 /** What one sign shows. */
@@ -110,7 +110,7 @@ const unmoved: Reader = (record, surroundings) => {
 
 /** While other calls succeed, at least a fifth has kept failing for more than 10 s, and further ones begin to. */
 const partlyRetried: Reader = (record, { minCalls }) => {
-  const failing = record.failing.filter((calls) => !isExpected(calls, record.history))
+  const failing = record.failing.filter((calls) => !isUsualPolling(calls, record.history))
   const [oldest] = failing.toSorted((a, b) => b.oldestSeconds - a.oldestSeconds)
   const stuck = record.current.reduce((sum, { lately }) => sum + lately.retried, 0)
   const succeeded = record.current.reduce((sum, { lately }) => sum + lately.succeeded, 0)
@@ -143,7 +143,7 @@ const failuresSince = (
   quietSeconds: number,
 ): readonly { readonly calls: FailingCalls; readonly seconds: number }[] =>
   record.failing
-    .filter((calls) => !isExpected(calls, record.history))
+    .filter((calls) => !isUsualPolling(calls, record.history))
     .flatMap((calls) => {
       const { newestSeconds, oldestSeconds, count, status } = calls
       // A call without a pin moves to a new deployment with its next attempt, so its error may be that of the old one.
@@ -173,7 +173,7 @@ const failureSign = (
 
 /** Whether nothing is at work that these calls could wait for. */
 const cannotMove = ({ state }: UnmovedCalls, { siblings, isAnyCallRunning }: Surroundings): boolean => {
-  if (siblings.some((one) => one.failing.some((calls) => isExpected(calls, one.history)))) return false
+  if (siblings.some((one) => one.failing.some((calls) => isUsualPolling(calls, one.history)))) return false
   return state === 'behind-failure' || (state === 'unstarted' && !isAnyCallRunning)
 }
 

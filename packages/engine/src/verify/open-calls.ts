@@ -1,4 +1,4 @@
-import { historyOf, invokedStatuses, isExpected } from '@restate-preflight/core/helpers'
+import { handlerHistory, invokedStatuses, isUsualPolling } from '@restate-preflight/core/helpers'
 import type { outageLimitFor } from '@restate-preflight/core/host'
 import {
   durationSteps,
@@ -59,12 +59,12 @@ export const openCallsIn = (
   { pins, previous, ageSeconds }: Whereabouts,
 ): OpenInRelease => {
   const { open, failing, outcomes, limit } = facts
-  const history = historyOf(outcomes)
+  const history = handlerHistory(outcomes)
   const isOwn = ({ deployment }: Pinned): boolean => pins.includes(deployment)
   const unexpected = limit.isOff
     ? []
     : failing.filter(
-        (calls) => calls.reason !== null && calls.failedOn === undefined && !isExpected(calls, history),
+        (calls) => calls.reason !== null && calls.failedOn === undefined && !isUsualPolling(calls, history),
       )
   const retries = unexpected.filter(isOwn).flatMap((calls) => begunWithin(calls, ageSeconds))
   const started = open.filter((calls) => isOwn(calls) && calls.minIdleSeconds <= ageSeconds)

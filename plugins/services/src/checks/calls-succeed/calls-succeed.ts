@@ -2,9 +2,9 @@ import { type CheckContext, defineCheck } from '@restate-preflight/core'
 import {
   defaultOutageLimit,
   elapsed,
+  handlerHistory,
   type HandlerOutage,
-  historyOf,
-  isExpected,
+  isUsualPolling,
 } from '@restate-preflight/core/helpers'
 import type { FailingCalls } from '@restate-preflight/core/model'
 import {
@@ -124,11 +124,11 @@ const reportSingleCalls = (
   const retried = Map.groupBy(outages.filter(isRetried), ({ deployment }) => deployment)
   const outcomes = look('outcomes')
   const known = outcomes.status === 'collected' ? outcomes.value.handlers : []
-  const historyFor = (calls: FailingCalls) => historyOf(known.filter((one) => isAmong(calls, [one])))
+  const historyFor = (calls: FailingCalls) => handlerHistory(known.filter((one) => isAmong(calls, [one])))
   const hasLasted = (calls: FailingCalls): boolean =>
     calls.status === 'paused' ||
     ((calls.oldestSeconds >= options.maxSeconds || isLeftBehind(calls, facts)) &&
-      !isExpected(calls, historyFor(calls)))
+      !isUsualPolling(calls, historyFor(calls)))
   const stuck = failing.filter((calls) => {
     const cause = causeOf(calls, facts)
     const isInOutage =
