@@ -14,8 +14,11 @@ export interface AdminClient extends Disposable {
 }
 
 /** Creates a client. The first request opens a connection. */
-export const openAdminClient = async (endpoint: AdminEndpoint): Promise<AdminClient> => {
-  const exchange = await openExchange(endpoint)
+export const openAdminClient = (endpoint: AdminEndpoint): Promise<AdminClient> =>
+  Promise.resolve(clientOf(endpoint))
+
+const clientOf = (endpoint: AdminEndpoint): AdminClient => {
+  const exchange = openExchange(endpoint)
   const cost = { requests: 0, bytes: 0 }
   const json = async (path: string, body: object | undefined, signal: AbortSignal): Promise<unknown> => {
     cost.requests += 1

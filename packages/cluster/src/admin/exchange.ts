@@ -1,10 +1,10 @@
-import { once } from 'node:events'
-import { Agent, request, type IncomingMessage } from 'node:http'
-import type { Socket } from 'node:net'
+import type { IncomingMessage } from 'node:http'
+import { urlToHttpOptions } from 'node:url'
 import { PreflightError } from '@restate-preflight/core'
-import { formatDuration, type Passage } from '@restate-preflight/core/host'
-import { classifyConnection } from '../errors/connection.ts'
+import { codeOf, formatDuration, type Passage } from '@restate-preflight/core/host'
+import { classifyConnection, diagnosisOf } from '../errors/connection.ts'
 import { readBody } from '../http/body.ts'
+import { openAgent, request } from '../http/request.ts'
 import { jsonFitsInMemory, tooLargeForMemory } from '../memory.ts'
 import { tlsOptions, type TlsMaterial } from '../tls.ts'
 import { notePause, sitOutPause } from './pauses.ts'
@@ -47,8 +47,8 @@ export interface Exchange extends Disposable {
 const maxConnections = 4
 const maxMiB = 64
 
-/** Opens connections on demand, and keeps them for further requests. `undici` is not used, because loading it takes longer than these requests. */
-export const openExchange = async (endpoint: AdminEndpoint): Promise<Exchange> => {
+/** Opens connections on demand, and keeps them for further requests. */
+export const openExchange = (endpoint: AdminEndpoint): Exchange => {
   const {
     url,
     socketPath,
@@ -60,10 +60,11 @@ export const openExchange = async (endpoint: AdminEndpoint): Promise<Exchange> =
     timeoutMs = 13_000,
   } = endpoint
   // The timeout closes idle connections before a proxy does.
-  const pool = { keepAlive: true, maxSockets: maxConnections, timeout: 4_000 }
-  const agent = url.startsWith('https:')
-    ? new (await import('node:https')).Agent({ ...pool, ...tlsOptions(tls) })
-    : new Agent(pool)
+  const agent = openAgent(url.startsWith('https:'), {
+    maxSockets: maxConnections,
+    timeout: 4_000,
+    ...tlsOptions(tls),
+  })
   // Without `accept`, queries are answered in a binary format.
   const headers = {
     accept: 'application/json',
@@ -72,43 +73,44 @@ export const openExchange = async (endpoint: AdminEndpoint): Promise<Exchange> =
     ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
   }
   const entrance = passage === undefined ? { socketPath } : { hostname: passage.host, port: passage.port }
-  const attempt = async (path: string, body: object | undefined, signal: AbortSignal, late: AbortSignal) => {
+  const attempt = async (path: string, body: object | undefined, signal: AbortSignal, endsAt: number) => {
     const method = methodOf(body)
     const what = `${method} ${url}${path}`
-    const deadline = AbortSignal.any([signal, late])
-    const sent = request(`${url}${path}`, { ...entrance, method, headers, agent, signal: deadline })
-    let used: Socket | undefined
-    sent.once('socket', (socket) => {
-      used = socket
-      if (socket.connecting) limitConnecting(socket, connectTimeoutMs, url)
-    })
-    // An error after the response has begun also ends its body, where it is handled.
-    sent.on('error', () => undefined)
-    let hasBegun = false
-    try {
-      const [response] = (await once(sent.end(JSON.stringify(body)), 'response')) as [IncomingMessage]
-      hasBegun = true
-      const { statusCode: status = 0, headers: received } = response
-      const text = await textOf(response, what, url)
-      return { status, location: received.location, retryAfter: received['retry-after'], text }
-    } catch (error) {
-      if (PreflightError.is(error)) throw error
-      if (signal.aborted) throw endedEarly(signal, what, url)
-      if (!deadline.aborted) throw hasBegun ? brokeOff(what, url) : connectionFailure(url, error)
-      if (used?.bytesWritten === 0) throw notConnected(url, timeoutMs)
-      throw new PreflightError('RP2423', `${what}: no response within ${formatDuration(timeoutMs)}`, {
-        target: url,
-      })
-    }
+    const result = await request(
+      {
+        ...urlToHttpOptions(new URL(url + path)),
+        ...entrance,
+        method,
+        headers,
+        agent,
+        body: JSON.stringify(body),
+      },
+      {
+        timeoutMs: endsAt - performance.now(),
+        connect: { timeoutMs: connectTimeoutMs, includesTls: false },
+        signal,
+      },
+      async (response) => ({
+        status: response.statusCode ?? 0,
+        location: response.headers.location,
+        retryAfter: response.headers['retry-after'],
+        text: await textOf(response, what, url),
+      }),
+    )
+    if (result.ok) return result.value
+    if (PreflightError.is(result.error)) throw result.error
+    if (signal.aborted) throw endedEarly(signal, what, url)
+    if (result.exceeded === 'connect') throw notConnected(url, connectTimeoutMs)
+    if (result.exceeded === 'request') throw notAnswered(what, url, timeoutMs)
+    throw result.phase === 'reading' ? brokeOff(what, url) : connectionFailure(url, result.error)
   }
   return {
     send: async (path, body, signal) => {
-      const late = AbortSignal.timeout(timeoutMs)
       const endsAt = performance.now() + timeoutMs
       for (;;) {
         const leftMs = await sitOutPause(socketPath ?? url, endsAt, signal)
         if (leftMs > 0) throw paused(`${methodOf(body)} ${url}${path}`, url, leftMs)
-        const { retryAfter, ...reply } = await attempt(path, body, signal, late)
+        const { retryAfter, ...reply } = await attempt(path, body, signal, endsAt)
         if (!notePause(socketPath ?? url, reply.status, retryAfter)) return reply
       }
     },
@@ -125,13 +127,8 @@ const paused = (what: string, target: string, leftMs: number): PreflightError =>
   })
 }
 
-const limitConnecting = (socket: Socket, ms: number, url: string): void => {
-  // If this process was busy, the timer fires before the event of a connection that was made in time.
-  const giveUp = () => socket.connecting && socket.destroy(notConnected(url, ms))
-  const timer = setTimeout(() => setImmediate(giveUp), ms)
-  const stop = () => clearTimeout(timer)
-  socket.once('connect', stop).once('close', stop)
-}
+const notAnswered = (what: string, target: string, ms: number): PreflightError =>
+  new PreflightError('RP2423', `${what}: no response within ${formatDuration(ms)}`, { target })
 
 const notConnected = (url: string, ms: number): PreflightError =>
   new PreflightError('RP2420', `${url}: no connection within ${formatDuration(ms)}`, { target: url })
@@ -155,15 +152,13 @@ const textOf = async (response: IncomingMessage, what: string, target: string): 
 }
 
 const connectionFailure = (url: string, cause: unknown): PreflightError => {
-  const { code = '', message: text } = cause as NodeJS.ErrnoException
-  if (code.startsWith('HPE_'))
+  if (codeOf(cause).startsWith('HPE_'))
     return new PreflightError('RP2422', `${url}: the response is not HTTP/1.1`, { target: url, cause })
-  const isTls = /TLS|SSL|CERT|ISSUER|SIGN|INVALID_CA|EPROTO/.test(code)
-  const stage = isTls ? 'tls' : /ENOTFOUND|ENODATA|EAI_/.test(code) ? 'dns' : 'tcp'
-  const { message, layers } = classifyConnection(url, {
-    stage,
-    passed: [],
-    obstacle: { kind: 'error', code, text },
+  const diagnosis = diagnosisOf(cause)
+  const { message, layers } = classifyConnection(url, diagnosis)
+  return new PreflightError(diagnosis.stage === 'tls' ? 'RP2421' : 'RP2420', message, {
+    target: url,
+    layers,
+    cause,
   })
-  return new PreflightError(isTls ? 'RP2421' : 'RP2420', message, { target: url, layers, cause })
 }

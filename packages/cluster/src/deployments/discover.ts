@@ -20,17 +20,14 @@ export const discover = async (
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<UncheckedManifest> => {
-  const { address, shown, headers, useHttp1 = false } = candidate
+  const { address, shown, headers } = candidate
   const failure = (reason: string) =>
     new PreflightError('RP4030', withoutSecrets(reason, candidate), { target: shown })
   if (address.startsWith('arn:')) throw failure('only Restate can call a Lambda function')
-  const { origin, pathname, protocol } = new URL(address)
+  const { origin, pathname } = new URL(address)
   const path = `${pathname.replace(/\/$/, '')}/discover`
   const client = new Client(origin, {
-    allowH2: !useHttp1,
-    h2Options: { useH2c: !useHttp1 && protocol === 'http:' },
-    connectTimeout: timeoutMs,
-    connect: alsoTrusting(candidate.ca),
+    ...clientOptions(candidate, timeoutMs),
     maxResponseSize: maxMiB * 2 ** 20,
   })
   const timeout = AbortSignal.timeout(timeoutMs)
@@ -57,6 +54,17 @@ export const discover = async (
     await client.destroy()
   }
 }
+
+/** How this machine connects to a service. Without TLS, the HTTP version is not negotiated. */
+export const clientOptions = (
+  { address, ca, useHttp1 = false }: Candidate,
+  timeoutMs: number,
+): Client.Options => ({
+  allowH2: !useHttp1,
+  h2Options: { useH2c: !useHttp1 && new URL(address).protocol === 'http:' },
+  connectTimeout: timeoutMs,
+  connect: alsoTrusting(ca),
+})
 
 /** If all addresses of a host fail, the error has only a code. */
 const reasonOf = (error: unknown): string => {

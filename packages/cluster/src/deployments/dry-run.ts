@@ -17,7 +17,7 @@ export const dryRun = async (
   candidate: Candidate,
   signal: AbortSignal,
 ): Promise<DryRun> => {
-  using exchange = await openExchange(endpoint)
+  using exchange = openExchange(endpoint)
   const reply = await exchange.send('/deployments', bodyOf(candidate), signal)
   const hidden = (text: string) => withoutSecrets(text, candidate, endpoint.token)
   const refusal = refusalIn(reply, hidden)

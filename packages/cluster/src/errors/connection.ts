@@ -1,5 +1,5 @@
 import { errorRecord, type ErrorCode, type ErrorRecord } from '@restate-preflight/core'
-import { secondOf } from '@restate-preflight/core/host'
+import { codeOf, messageOf, secondOf } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
 
 /** The stage of a connection attempt. */
@@ -55,6 +55,17 @@ export const classifyConnection = (url: string, diagnosis: Diagnosis): ErrorReco
     layers: [url, ...diagnosis.passed, failedLayer],
     failedLayer,
   })
+}
+
+/** The diagnosis for an error of an HTTP client. Only its code shows the layer that failed. */
+export const diagnosisOf = (error: unknown): Diagnosis => {
+  const code = codeOf(error)
+  return { stage: stageOf(code), passed: [], obstacle: { kind: 'error', code, text: messageOf(error) } }
+}
+
+const stageOf = (code: string): Stage => {
+  if (/ENOTFOUND|ENODATA|EAI_/.test(code)) return 'dns'
+  return /TLS|SSL|CERT|ISSUER|SIGN|INVALID_CA|EPROTO/.test(code) ? 'tls' : 'tcp'
 }
 
 const stageNames: Readonly<Record<Stage, string>> = {

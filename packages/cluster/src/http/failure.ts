@@ -1,5 +1,5 @@
 import { PreflightError, type ErrorCode } from '@restate-preflight/core'
-import { classifyConnection, type Stage } from '../errors/connection.ts'
+import { classifyConnection, diagnosisOf } from '../errors/connection.ts'
 
 interface Failure {
   readonly fact: string
@@ -16,11 +16,7 @@ interface Failure {
 export const failureOf = ({ fact, what, target, timeoutMs, error, timedOut }: Failure): PreflightError => {
   if (PreflightError.is(error)) return error
   if (timedOut) return failure('RP5007', fact, what, target, `no response within ${timeoutMs} ms`, error)
-  const { code, layers } = classifyConnection(target, {
-    stage: stageOf(codeOf(rootOf(error))),
-    passed: [],
-    obstacle: { kind: 'error', code: codeOf(rootOf(error)), text: messageOf(rootOf(error)) },
-  })
+  const { code, layers } = classifyConnection(target, diagnosisOf(rootOf(error)))
   return failure(
     untrusted.includes(code) ? 'RP5009' : 'RP5007',
     fact,
@@ -65,13 +61,3 @@ const failure = (
 /** fetch wraps the error of the operating system or OpenSSL. */
 const rootOf = (error: unknown): unknown =>
   error instanceof Error && error.cause instanceof Error ? rootOf(error.cause) : error
-
-const codeOf = (error: unknown): string =>
-  error instanceof Error && 'code' in error ? String(error.code) : ''
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
-
-const stageOf = (code: string): Stage => {
-  if (/ENOTFOUND|ENODATA|EAI_/.test(code)) return 'dns'
-  return /TLS|SSL|CERT|ISSUER|SIGN|INVALID_CA/.test(code) ? 'tls' : 'tcp'
-}

@@ -1,7 +1,7 @@
-import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
-import type { Passage } from '@restate-preflight/core/host'
+import { codeOf, type Passage } from '@restate-preflight/core/host'
 import type { Address } from '../address.ts'
+import { type FailedRequest, openAgent, request } from '../http/request.ts'
 import { alsoTrusting, tlsOptions, type TlsMaterial } from '../tls.ts'
 
 /** Where requests to an ingress go. */
@@ -39,57 +39,21 @@ const maxBodyLength = 4_096
 export const openIngressClient = (endpoint: IngressEndpoint, limits: ClientLimits): IngressClient => {
   const { address, pathPrefix = '', token, tls = {} } = endpoint
   const isTls = address.scheme === 'https'
-  // An `import` of these modules also loads the WebSocket client of Node.js, which takes 25 ms.
-  const { Agent, get } = isTls
-    ? process.getBuiltinModule('node:https')
-    : process.getBuiltinModule('node:http')
-  const agent = new Agent({ keepAlive: true, ...(isTls && { ...tlsOptions(tls), ...alsoTrusting(tls.ca) }) })
+  const agent = openAgent(isTls, isTls ? { ...tlsOptions(tls), ...alsoTrusting(tls.ca) } : {})
   const { host, port } = endpoint.passage ?? address
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` }
+  const target = { protocol: isTls ? 'https:' : 'http:', host, port, socketPath: address.socketPath }
+  const connect = { timeoutMs: limits.connectMs, includesTls: true }
   return {
     get: async (path) => {
-      let isConnected = false
-      let isLate = false
-      const request = get({
-        host,
-        port,
-        socketPath: address.socketPath,
-        path: pathPrefix + path,
-        agent,
-        headers,
-        signal: limits.signal,
-      })
-      request.once('socket', (socket) => {
-        if (request.reusedSocket) isConnected = true
-        else socket.once(isTls ? 'secureConnect' : 'connect', () => (isConnected = true))
-      })
-      const giveUp = () => {
-        isLate = true
-        request.destroy()
-      }
-      const cancels = [after(limits.answerMs, giveUp), after(limits.connectMs, () => isConnected || giveUp())]
-      try {
-        const [response] = (await once(request, 'response')) as [IncomingMessage]
-        // After the response has begun, its stream reports the errors.
-        request.on('error', () => undefined)
-        return { kind: 'response', status: response.statusCode ?? 0, body: await startOf(response) }
-      } catch (error) {
-        return failureOf(error, { isConnected, isLate })
-      } finally {
-        for (const cancel of cancels) cancel()
-      }
+      const result = await request(
+        { ...target, path: pathPrefix + path, agent, headers },
+        { timeoutMs: limits.answerMs, connect, signal: limits.signal },
+        async (response) => ({ status: response.statusCode ?? 0, body: await startOf(response) }),
+      )
+      return result.ok ? { kind: 'response', ...result.value } : failureOf(result)
     },
     [Symbol.dispose]: () => agent.destroy(),
-  }
-}
-
-/** If this process was busy, data may have arrived in time. It is read before the function runs. */
-const after = (ms: number, run: () => unknown): (() => void) => {
-  let immediate: NodeJS.Immediate | undefined
-  const timer = setTimeout(() => (immediate = setImmediate(run)), ms)
-  return () => {
-    clearTimeout(timer)
-    clearImmediate(immediate)
   }
 }
 
@@ -102,13 +66,7 @@ const startOf = async (response: IncomingMessage): Promise<string> => {
   return body
 }
 
-const failureOf = (
-  error: unknown,
-  { isConnected, isLate }: Readonly<Record<'isConnected' | 'isLate', boolean>>,
-): IngressResponse => {
-  if (isConnected) return { kind: isLate ? 'silent' : 'broken' }
-  return {
-    kind: 'closed',
-    cause: isLate ? 'ETIMEDOUT' : ((error as NodeJS.ErrnoException).code ?? 'unknown'),
-  }
+const failureOf = ({ phase, exceeded, error }: FailedRequest): IngressResponse => {
+  if (phase !== 'connecting') return { kind: exceeded === null ? 'broken' : 'silent' }
+  return { kind: 'closed', cause: exceeded === null ? codeOf(error) || 'unknown' : 'ETIMEDOUT' }
 }

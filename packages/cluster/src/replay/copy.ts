@@ -7,9 +7,8 @@ import {
 } from '@restate-preflight/core/host'
 import { Client, Pool } from 'undici'
 import { type Candidate, withoutSecrets } from '../deployments/candidate.ts'
-import { discover } from '../deployments/discover.ts'
+import { clientOptions, discover } from '../deployments/discover.ts'
 import { readBody } from '../http/body.ts'
-import { alsoTrusting } from '../tls.ts'
 import { answerIn } from './answer.ts'
 
 /** The copy of a service. It gets neither the token nor the client certificate for the cluster. Redirects are not followed. */
@@ -27,7 +26,7 @@ export interface Copy extends AsyncDisposable {
 const maxMiB = 32
 
 export const openCopy = (candidate: Candidate, timeoutMs: number, signal: AbortSignal): Copy => {
-  const { origin, pathname, protocol: scheme } = new URL(candidate.address)
+  const { origin, pathname } = new URL(candidate.address)
   let pool: Pool | undefined
   // This ends all requests, also those that still connect.
   const end = () => void pool?.destroy()
@@ -35,12 +34,7 @@ export const openCopy = (candidate: Candidate, timeoutMs: number, signal: AbortS
   return {
     discover: async () => {
       const { manifest, useHttp1 } = await discoverWithEitherHttp(candidate, timeoutMs, signal)
-      const options = {
-        allowH2: !useHttp1,
-        h2Options: { useH2c: !useHttp1 && scheme === 'http:' },
-        connectTimeout: timeoutMs,
-        connect: alsoTrusting(candidate.ca),
-      }
+      const options = clientOptions({ ...candidate, useHttp1 }, timeoutMs)
       // A pool ignores `h2Options` when it connects.
       pool = new Pool(origin, { factory: () => new Client(origin, options) })
       return manifest

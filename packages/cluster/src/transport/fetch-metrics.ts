@@ -1,18 +1,14 @@
-import { once } from 'node:events'
-import { get as getHttp, type IncomingMessage } from 'node:http'
-import { get as getHttps } from 'node:https'
+import type { IncomingMessage } from 'node:http'
 import { errorRecord, type ErrorCode } from '@restate-preflight/core'
 import type { Address } from '../address.ts'
+import { type OutgoingRequest, request } from '../http/request.ts'
 import { tlsOptionsFor, type TlsMaterial } from '../tls.ts'
 import type { CallLimits, CallOutcome } from './call.ts'
 
 /** More than twenty times the current size. */
 const maxBytes = 4 << 20
 
-/**
- * Fetches the metrics of a node from its fabric port over HTTP/1.1. Never rejects. Does not use `fetch`, which does not support
- * client certificates.
- */
+/** Fetches the metrics of a node from its fabric port. Never rejects. */
 export const fetchMetrics = async (
   address: Address,
   tls: TlsMaterial,
@@ -23,40 +19,51 @@ export const fetchMetrics = async (
     error: errorRecord(code, { target: url, message, layers: [url, 'GET /metrics'] }),
   })
   const startedAt = performance.now()
-  const late = AbortSignal.timeout(Math.max(1, Math.ceil(deadline - startedAt)))
-  try {
-    const get = address.scheme === 'https' ? getHttps : getHttp
-    const { socketPath, ip } = address
-    const request = get(`${socketPath === undefined ? address.url : 'http://localhost'}/metrics`, {
-      ...tlsOptionsFor(address, tls),
-      ...(socketPath === undefined ? {} : { socketPath }),
-      ...(ip === undefined ? {} : { hostname: ip, headers: { host: new URL(address.url).host } }),
-      agent: false,
-      signal: AbortSignal.any([signal, late]),
-    })
-    const [response] = (await once(request, 'response')) as [IncomingMessage]
-    const chunks: Buffer[] = []
-    let size = 0
-    for await (const chunk of response as AsyncIterable<Buffer>) {
-      chunks.push(chunk)
-      size += chunk.length
-      if (size > maxBytes)
-        return failed(
-          'RP3003',
-          `the reply of ${url} to GET /metrics exceeds the limit of ${maxBytes / 2 ** 20} MiB`,
-        )
-    }
-    received(size)
-    const { statusCode } = response
-    if (statusCode === 200) return { ok: true, value: Buffer.concat(chunks).toString('utf8') }
-    return failed(
-      statusCode === 404 ? 'RP3002' : 'RP2303',
-      `${url} answers GET /metrics with HTTP status ${statusCode}`,
-    )
-  } catch {
+  const result = await request(requestTo(address, tls), { timeoutMs: deadline - startedAt, signal }, read)
+  if (!result.ok) {
     const waitedMs = Math.round(performance.now() - startedAt)
-    return late.aborted
-      ? failed('RP3001', `${url} accepted GET /metrics but did not answer within ${waitedMs} ms`)
-      : failed('RP2104', `${url} closed the connection before it answered GET /metrics`)
+    return result.exceeded === null
+      ? failed('RP2104', `${url} closed the connection before it answered GET /metrics`)
+      : failed('RP3001', `${url} accepted GET /metrics but did not answer within ${waitedMs} ms`)
   }
+  if (result.value === null)
+    return failed(
+      'RP3003',
+      `the reply of ${url} to GET /metrics exceeds the limit of ${maxBytes / 2 ** 20} MiB`,
+    )
+  const { status, bytes } = result.value
+  received(bytes.length)
+  if (status === 200) return { ok: true, value: bytes.toString('utf8') }
+  return failed(
+    status === 404 ? 'RP3002' : 'RP2303',
+    `${url} answers GET /metrics with HTTP status ${status}`,
+  )
+}
+
+const requestTo = (address: Address, tls: TlsMaterial): OutgoingRequest => {
+  const { url, scheme, host, port, socketPath, ip } = address
+  return {
+    protocol: `${scheme}:`,
+    host: ip ?? host,
+    port,
+    path: '/metrics',
+    ...tlsOptionsFor(address, tls),
+    ...(ip === undefined ? {} : { headers: { host: URL.parse(url)?.host ?? host } }),
+    socketPath,
+    agent: false,
+  }
+}
+
+/** Null if the body exceeds the limit. */
+const read = async (
+  response: IncomingMessage,
+): Promise<{ readonly status: number; readonly bytes: Buffer } | null> => {
+  const chunks: Buffer[] = []
+  let size = 0
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    chunks.push(chunk)
+    size += chunk.length
+    if (size > maxBytes) return null
+  }
+  return { status: response.statusCode ?? 0, bytes: Buffer.concat(chunks) }
 }
