@@ -1,8 +1,7 @@
-import { builtinProfiles, defaultSettings, type Mistake } from '@restate-preflight/config'
+import { builtinProfiles, type Mistake, settingRows } from '@restate-preflight/config'
 import { configMistakes } from '@restate-preflight/config/schema'
 import type { Plugin } from '@restate-preflight/core'
 import {
-  formatDuration,
   bytesText,
   costOf,
   foundationFacts,
@@ -182,12 +181,10 @@ const wordsOf = ({ reason }: Mistake): readonly string[] => {
 
 /** From the settings of a run, or else from the doc comment. */
 const defaultOf = ({ path, property }: Key): string => {
-  const defaults: { readonly [name: string]: unknown } = defaultSettings
-  const plain = defaults[path]
-  const duration = defaults[`${path}Ms`]
-  if (typeof duration === 'number') return code(formatDuration(duration))
+  const [, row] = settingRows.find(([, { keys }]) => keys.some((key) => key === path)) ?? []
+  const plain = row?.type.toConfig?.(row.default) ?? row?.default
   if (Array.isArray(plain)) return plain.length === 0 ? 'none' : code(plain.join(', '))
-  if (plain !== undefined && plain !== null) return code(String(plain))
+  if (plain !== undefined && typeof plain !== 'object') return code(String(plain))
   const [, said] = /Default ([^.]*)\./.exec(property.meaning) ?? []
   return said === undefined ? 'none' : code(said)
 }

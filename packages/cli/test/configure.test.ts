@@ -1,4 +1,4 @@
-import { defaultSettings, type Settings } from '@restate-preflight/config'
+import { type Settings, settingTable } from '@restate-preflight/config'
 import { describe, expect, it } from 'vitest'
 import { subjectOf } from '../src/can-i/subject.ts'
 import { namesNodes } from '../src/configure/answer-about-configuration.ts'
@@ -177,7 +177,12 @@ describe('the server program', () => {
 
 describe('the arguments of can-i configure', () => {
   const settingsWith = (addresses: string, more: Partial<Settings> = {}) =>
-    ({ ...defaultSettings, usesKubernetes: false, origins: { addresses }, ...more }) as Settings
+    ({
+      addresses: settingTable.addresses.default,
+      usesKubernetes: false,
+      origins: { addresses },
+      ...more,
+    }) as Settings
 
   it('name no cluster by default', () => {
     expect(namesNodes({}, settingsWith('default'))).toBe(false)

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import type { ClusterConfig } from '@restate-preflight/core/host'
-import { firstOf, said, type Layer, type Sourced, type textReader } from './layers.ts'
+import { firstSet, said, type Layer, type Sourced, type TextReader } from './layers.ts'
 import type { LoadedConfig } from './load-config.ts'
 import { asText } from './parse-text.ts'
 import type { SettingFlags } from './settings.ts'
@@ -19,7 +19,7 @@ interface AdminInput {
   readonly hasTarget: boolean
   readonly flags: SettingFlags
   readonly loaded: LoadedConfig
-  readonly reader: ReturnType<typeof textReader>
+  readonly reader: TextReader
 }
 
 interface AdminSettings {
@@ -52,8 +52,8 @@ export const adminSettings = ({
       ? resolve(loaded.directory, adminTokenFile)
       : undefined
   return {
-    adminUrl: firstOf<string | null>([given, said(adminUrl, inCluster), ofCollector, ofShell], null),
-    adminTokenFile: firstOf<string | null>(
+    adminUrl: firstSet<string | null>([given, said(adminUrl, inCluster), ofCollector, ofShell], null),
+    adminTokenFile: firstSet<string | null>(
       [
         reader.flag('admin-token-file', flags['admin-token-file'], asText),
         reader.variable(['RESTATE_PREFLIGHT_ADMIN_TOKEN_FILE'], asText),

@@ -12,7 +12,7 @@ export {
 } from './load-config.ts'
 export { nearestWord } from './nearest-word.ts'
 export { builtinProfiles, profileNames } from './profiles.ts'
-export { resolveSettings, type SettingsInput } from './resolve-settings.ts'
+export { resolveSettings } from './resolve-settings.ts'
 export {
   schedulesOf,
   serveDefaults,
@@ -21,7 +21,14 @@ export {
   serveSettings,
   type Webhook,
 } from './serve-settings.ts'
-export { defaultSettings, type SettingFlags, type Settings } from './settings.ts'
+export { type SettingRow, settingTable } from './setting-table.ts'
+export {
+  type RowName,
+  type SettingFlags,
+  settingRows,
+  type Settings,
+  type SettingsInput,
+} from './settings.ts'
 export {
   loadWaiverEditing,
   loadWaivers,

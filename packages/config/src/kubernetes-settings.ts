@@ -1,5 +1,5 @@
 import type { ClusterConfig } from '@restate-preflight/core/host'
-import { firstOf, said, type Layer, type Parse, type Sourced, type textReader } from './layers.ts'
+import { firstSet, said, type Layer, type Parse, type Sourced, type TextReader } from './layers.ts'
 import { asText } from './parse-text.ts'
 import type { SettingFlags } from './settings.ts'
 import { shown } from './validation/mistake.ts'
@@ -19,7 +19,7 @@ interface KubernetesInput {
   readonly given: Layer<string>
   readonly cluster: Layer<ClusterConfig>
   readonly flags: SettingFlags
-  readonly reader: ReturnType<typeof textReader>
+  readonly reader: TextReader
 }
 
 /** The namespace and the context. The variable for the context only applies to clusters that have a namespace. */
@@ -33,8 +33,8 @@ export const kubernetesSettings = ({
   const namespace = given ?? said(cluster?.value.namespace, inCluster)
   const contextVariable = reader.variable(['RESTATE_PREFLIGHT_KUBE_CONTEXT'], asText)
   return {
-    namespace: firstOf<string | null>([namespace], null),
-    kubeContext: firstOf<string | null>(
+    namespace: firstSet<string | null>([namespace], null),
+    kubeContext: firstSet<string | null>(
       [
         reader.flag('kube-context', flags['kube-context'], asText),
         namespace && contextVariable,

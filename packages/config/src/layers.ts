@@ -22,12 +22,18 @@ export type Parse<T> = (text: string) => Parsed<T>
 export type Layer<T> = Sourced<T> | undefined
 
 /** The first value that is set. */
-export const firstOf = <T>(layers: readonly Layer<T>[], fallback: T): Sourced<T> =>
+export const firstSet = <T>(layers: readonly Layer<T>[], fallback: T): Sourced<T> =>
   layers.find((layer) => layer !== undefined) ?? { value: fallback, origin: 'default' }
 
 /** A value that does not need parsing. */
 export const said = <T>(value: T | undefined, origin: string): Layer<T> =>
   value === undefined ? undefined : { value, origin }
+
+/** The variable for a flag: `fail-on` has `RESTATE_PREFLIGHT_FAIL_ON`. */
+export const variableOf = (flag: string): string =>
+  `RESTATE_PREFLIGHT_${flag.replaceAll('-', '_').toUpperCase()}`
+
+export type TextReader = ReturnType<typeof textReader>
 
 /** Parses flags and environment variables, and collects all errors. */
 export const textReader = (env: Environment) => {

@@ -2,8 +2,7 @@ import * as Args from '@oclif/core/args'
 import { PreflightCommand } from '../running/base-command.ts'
 import { configFlags, connectionFlags, judgementFlags, outputFlags } from '../flags/flags.ts'
 import { parseOutputs, writeOutput } from '../output/outputs.ts'
-import { settingRows, shownServe, withoutSecrets } from '../settings/setting-rows.ts'
-import { settingsTable } from '../settings/settings-table.ts'
+import { inColumns, printedSettings, shownServe, withoutSecrets } from '../settings/printed-settings.ts'
 
 export default class ConfigPrint extends PreflightCommand {
   static override summary = 'Print the effective settings and where each one comes from.'
@@ -32,7 +31,7 @@ export default class ConfigPrint extends PreflightCommand {
       `configuration: ${loaded.file ?? 'none found, using defaults'}`,
       `profile: ${settings.profile} (${origins.profile})`,
       '',
-      settingsTable(settingRows(settings, loaded)),
+      inColumns(printedSettings(settings, loaded)),
     ].join('\n')
     const json = { file: loaded.file, settings: values, origins, serve: shownServe(loaded.config) }
     for (const { format, file } of outputs) {

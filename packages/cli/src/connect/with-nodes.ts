@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { defaultSettings, type Settings } from '@restate-preflight/config'
+import { type Settings, settingTable } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { collectorsOf, isAboutServices } from '@restate-preflight/core/host'
 import type { Plan } from '@restate-preflight/engine'
@@ -11,7 +11,7 @@ import type { Plan } from '@restate-preflight/engine'
  */
 export const withNodes = (settings: Settings): Settings => {
   if (!hasOnlyAdminApi(settings)) return settings
-  if (isFromShell(settings)) return { ...settings, addresses: defaultSettings.addresses, adminUrl: null }
+  if (isFromShell(settings)) return { ...settings, addresses: settingTable.addresses.default, adminUrl: null }
   throw new PreflightError('RP1047', 'This command needs the nodes, but only the Admin API was given.')
 }
 
@@ -33,7 +33,7 @@ export const withTargetFor = async ({ planned }: Plan, settings: Settings): Prom
 export const withLocalNode = async (settings: Settings): Promise<Settings> => {
   const isLocal = /^(?:http:\/\/)?(?:localhost|127\.0\.0\.1|\[::1\]):9070\/?$/i.test(settings.adminUrl ?? '')
   return isLocal && hasOnlyAdminApi(settings) && isFromShell(settings) && (await hasLocalNode(settings))
-    ? { ...settings, addresses: defaultSettings.addresses }
+    ? { ...settings, addresses: settingTable.addresses.default }
     : settings
 }
 
@@ -44,7 +44,7 @@ const isFromShell = ({ origins }: Settings): boolean => origins.adminUrl === 'en
 
 /** A port that does not answer in time belongs to a node that hangs. */
 const hasLocalNode = async ({ connectTimeoutMs }: Settings): Promise<boolean> => {
-  const { hostname, port } = new URL(defaultSettings.addresses[0])
+  const { hostname, port } = new URL(settingTable.addresses.default[0])
   const signal = AbortSignal.timeout(connectTimeoutMs)
   const socket = connect(Number(port), hostname)
   try {

@@ -1,24 +1,24 @@
-import { parseArgs } from 'node:util'
-import type { SettingFlags } from '@restate-preflight/config'
+import { parseArgs, type ParseArgsOptionDescriptor } from 'node:util'
+import { type SettingFlags, type SettingRow, settingRows, type Settings } from '@restate-preflight/config'
 import { withoutCredentials } from '@restate-preflight/core/host'
+import { configFlags, connectionFlags } from './flags.ts'
 
 /** The flags with which a user selects a cluster. */
-export type ClusterFlags = Pick<
-  SettingFlags,
-  'cluster' | 'address' | 'namespace' | 'kube-context' | 'single-address' | TlsFlag | AdminFlag
-> & {
+export type ClusterFlags = SettingFlags<{ readonly repeatInAdvice: string }> & {
   readonly config?: string | undefined
 }
 
-type TlsFlag = (typeof tlsFlags)[number]
-type AdminFlag = (typeof adminFlags)[number]
 type FlagName = keyof ClusterFlags
 
+const definitions = { ...configFlags, ...connectionFlags }
+
+const repeatedFor = (source: SettingRow['repeatInAdvice']): readonly FlagName[] =>
+  settingRows.flatMap(([, { flag, repeatInAdvice }]) => (repeatInAdvice === source ? (flag as FlagName) : []))
+
 const tlsFlags = ['tls-ca', 'tls-cert', 'tls-key'] as const
-const ofRecords = ['config', 'cluster', 'address', 'namespace', 'kube-context'] as const
-const ofNodes = [...ofRecords, 'single-address', ...tlsFlags] as const
-const adminFlags = ['admin-url', 'admin-token-file'] as const
-const ofClusters = [...ofNodes, ...adminFlags] as const
+const ofRecords = ['config', ...repeatedFor('history')] as const
+const ofNodes = [...ofRecords, ...repeatedFor('nodes'), ...tlsFlags] as const
+const ofClusters = [...ofNodes, ...repeatedFor('admin')] as const
 
 /** The flags of the commands that reports and errors mention, by their first two words or their first one. Other commands need none. */
 const flagsOfCommands: ReadonlyMap<string, readonly FlagName[]> = new Map<string, readonly FlagName[]>([
@@ -51,18 +51,25 @@ export const restatectlFlags = (args: readonly string[], flags: ClusterFlags): r
   return names.flatMap((name) => missingFlag(args, name, flags[name]))
 }
 
-const shortFlags: { readonly [Name in FlagName]?: string } = {
-  address: '-s',
-  namespace: '-n',
-  'single-address': '-S',
-}
+/** The flags that reach the cluster in the settings without a configuration. */
+export const clusterFlagsFor = (settings: Settings): ClusterFlags => ({
+  ...Object.fromEntries(
+    settingRows
+      .filter(([name, { repeatInAdvice }]) => repeatInAdvice !== undefined && name !== 'cluster')
+      .map(([name, { flag = '' }]) => [flag, settings[name] ?? undefined]),
+  ),
+  'tls-ca': settings.tls.ca,
+  'tls-cert': settings.tls.cert,
+  'tls-key': settings.tls.key,
+})
 
 const missingFlag = (
   args: readonly string[],
   name: FlagName,
   value: ClusterFlags[FlagName],
 ): readonly string[] => {
-  const flag = shortFlags[name] ?? `--${name}`
+  const { char } = definitions[name]
+  const flag = char === undefined ? `--${name}` : `-${char}`
   if (value === undefined || value === false || String(value) === '' || args.includes(flag)) return []
   return value === true
     ? [flag]
@@ -71,23 +78,17 @@ const missingFlag = (
 
 /** The flags in the arguments of a command that has failed. Those without a value are left out. */
 export const clusterFlagsIn = (argv: readonly string[]): ClusterFlags => {
-  const { values } = parseArgs({ args: [...argv], options: parsedFlags, strict: false })
+  const options = Object.fromEntries(ofClusters.map((name) => [name, optionOf(name)]))
+  const { values } = parseArgs({ args: [...argv], options, strict: false })
   const isValid = ([name, value]: readonly [string, unknown]) =>
-    name === 'single-address' || [value].flat().every((one) => typeof one === 'string')
+    options[name]?.type === 'boolean' || [value].flat().every((one) => typeof one === 'string')
   return Object.fromEntries(Object.entries(values).filter(isValid))
 }
 
-const text = { type: 'string' } as const
-const parsedFlags = {
-  config: text,
-  cluster: text,
-  address: { type: 'string', short: 's', multiple: true },
-  'single-address': { type: 'boolean', short: 'S' },
-  namespace: { type: 'string', short: 'n' },
-  'kube-context': text,
-  'admin-url': text,
-  'admin-token-file': text,
-  'tls-ca': text,
-  'tls-cert': text,
-  'tls-key': text,
-} as const satisfies { readonly [Name in keyof ClusterFlags]: unknown }
+const optionOf = (name: FlagName): ParseArgsOptionDescriptor => {
+  const flag = definitions[name]
+  const short = flag.char === undefined ? {} : { short: flag.char }
+  return flag.type === 'boolean'
+    ? { type: 'boolean', ...short }
+    : { type: 'string', multiple: flag.multiple === true, ...short }
+}

@@ -6,7 +6,7 @@ import type { Report, StatusReport } from '@restate-preflight/engine'
 import { type History, historyReader } from '@restate-preflight/history'
 import type { Schedule } from '@restate-preflight/server'
 import { checkCluster } from '../check/check-cluster.ts'
-import type { ClusterFlags } from '../flags/cluster-flags.ts'
+import { clusterFlagsFor } from '../flags/cluster-flags.ts'
 import { recorderIn } from '../history/recorder.ts'
 import type { Judging } from '../check/judging.ts'
 import { limitedSignal } from '../running/limited-signal.ts'
@@ -82,31 +82,8 @@ const variantOf = ({ settings, loaded, prepared, selection, tool }: ScheduleInpu
   )
 }
 
-/** Makes the commands in a report reach the cluster in the settings. */
+/** Makes the commands in a report reach the cluster in the settings. Readers of the dashboard may not have the configuration. */
 export const completerOf =
   (settings: Settings) =>
   <R extends Report | StatusReport>(report: R): R =>
-    onSameCluster(report, flagsFor(settings), settings)
-
-/** Readers of the dashboard may not have the configuration. */
-const flagsFor = ({
-  addresses,
-  namespace,
-  kubeContext,
-  adminUrl,
-  adminTokenFile,
-  singleAddress,
-  tls,
-}: Settings): {
-  readonly [Name in Exclude<keyof ClusterFlags, 'config' | 'cluster'>]: ClusterFlags[Name]
-} => ({
-  namespace: namespace ?? undefined,
-  'kube-context': kubeContext ?? undefined,
-  'admin-url': adminUrl ?? undefined,
-  'admin-token-file': adminTokenFile ?? undefined,
-  address: addresses,
-  'single-address': singleAddress,
-  'tls-ca': tls.ca,
-  'tls-cert': tls.cert,
-  'tls-key': tls.key,
-})
+    onSameCluster(report, clusterFlagsFor(settings), settings)

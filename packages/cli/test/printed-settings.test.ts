@@ -1,9 +1,8 @@
 import { type LoadedConfig, resolveSettings } from '@restate-preflight/config'
 import { configMistakes } from '@restate-preflight/config/schema'
 import type { Config } from '@restate-preflight/core'
-import { expect, it } from 'vitest'
-import { settingRows } from '../src/settings/setting-rows.ts'
-import type { SettingRow } from '../src/settings/settings-table.ts'
+import { describe, expect, it } from 'vitest'
+import { inColumns, type PrintedSetting, printedSettings } from '../src/settings/printed-settings.ts'
 
 const config: Config = {
   clusters: { shop: { addresses: ['n1:5122'], tls: { ca: 'ca.pem' }, diskCapacity: '500Gi' } },
@@ -14,7 +13,7 @@ const config: Config = {
 }
 
 const loaded: LoadedConfig = { config, file: '/a.yaml', directory: '/', origin: 'flag', source: null }
-const rows: readonly SettingRow[] = settingRows(
+const rows: readonly PrintedSetting[] = printedSettings(
   resolveSettings({ flags: { timeout: '1m30s' }, env: {}, config: loaded }),
   loaded,
 )
@@ -42,4 +41,24 @@ it('config print shows only keys and values that a configuration accepts', () =>
   }
   expect(written).toMatchObject({ clusters: { shop: { tls: { ca: '/ca.pem', anyHost: false } } }, settle: 0 })
   expect(configMistakes(written)).toEqual([])
+})
+
+describe('the table of settings', () => {
+  it('keeps its columns narrow if one value is long', () => {
+    const plugins = JSON.stringify(['@acme/preflight-storage', '@acme/preflight-network'])
+    expect(
+      inColumns([
+        ['failOn', '"high"', 'default'],
+        ['plugins', plugins, 'file a.yaml'],
+        ['timeoutMs', '120000', 'default'],
+      ]),
+    ).toBe(
+      [
+        'failOn     "high"  default',
+        `plugins    ${plugins}  file a.yaml`,
+        'timeoutMs  120000  default',
+        '',
+      ].join('\n'),
+    )
+  })
 })
