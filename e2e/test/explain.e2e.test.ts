@@ -20,12 +20,19 @@ describe('explain', () => {
   it('prints the page of a check', async () => {
     const explained = await explain('health/metadata-quorum')
     expect(explained).toMatchObject({ exitCode: 0, stderr: '' })
-    expect(explained.stdout).toMatch(/^# health\/metadata-quorum\n[^#]*\| severity /)
+    expect(explained.stdout).toMatch(/^# health\/metadata-quorum\n[^#]*\nseverity /)
   })
 
   it('prints the page of a check whose plugin is not in the configuration', async () => {
     const { stdout } = await explain('services/deployments-answer')
     expect(stdout).toMatch(/^# services\/deployments-answer\n/)
+  })
+
+  it('prints a page of the reference without the markup of its tables', async () => {
+    const { exitCode, stdout } = await explain('limits')
+    expect(exitCode).toBe(0)
+    expect(stdout).toMatch(/^# Limits/)
+    expect(stdout).not.toMatch(/^\|/m)
   })
 
   it('explains the error that was just printed', async () => {
@@ -51,6 +58,8 @@ describe('explain', () => {
     ['RP9999', 'RP1009', 'There is no page for "RP9999".'],
     ['health/node-alvie', 'RP1002', 'Did you mean "health/node-alive"?'],
     ['metadata-quorum', 'RP1009', 'Did you mean "health/metadata-quorum"?'],
+    ['compat', 'RP1009', 'Did you mean "compatibility"?'],
+    ['../limits', 'RP1002', 'There is no check'],
     ['toString', 'RP1009', 'There is no page for "toString".'],
   ])('rejects %s with %s', async (word, code, hint) => {
     const { exitCode, stdout, stderr } = await explain(word)
@@ -63,5 +72,6 @@ describe('explain', () => {
     const { exitCode, stderr } = await explain()
     expect(exitCode).toBe(2)
     expect(stderr).toContain('RP1007')
+    expect(stderr).toContain('    limits\n')
   })
 })

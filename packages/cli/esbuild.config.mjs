@@ -148,7 +148,8 @@ await cp(
 )
 
 // The hand-written text of the pages. `explain` adds the headers.
-await cp('../../docs/reference/errors', 'dist/errors', { recursive: true })
+for await (const page of glob(['*.md', 'errors/*.md'], { cwd: '../../docs/reference' }))
+  await cp(`../../docs/reference/${page}`, `dist/reference/${page}`)
 for (const plugin of ['provisioning', 'health', 'consistency', 'services'])
   await cp(`../../plugins/${plugin}/src/checks`, 'dist/checks', {
     recursive: true,

@@ -3,7 +3,7 @@ import { PreflightError, type Plugin } from '@restate-preflight/core'
 import { composeCheckPage, pluginOf } from '@restate-preflight/core/host'
 import { withoutStoredHeader } from '../compat/plugins.ts'
 
-/** The documentation of a check, ready to print; null if no plugin has this check. */
+/** The documentation of a check as Markdown; null if no plugin has this check. */
 export const checkPage = async (plugins: readonly Plugin[], id: string): Promise<string | null> => {
   const check = plugins.flatMap(({ checks }) => checks).find((each) => each.id === id)
   if (check === undefined) return null
@@ -24,9 +24,12 @@ export const noSuchCheck = (id: string, known: readonly string[]): PreflightErro
 
 /** ` Did you mean "health/node-alive"?`, or an empty string. The second part of a check ID is enough for a suggestion. */
 export const nearestHint = (word: string, known: readonly string[]): string => {
-  const nearest = known.find((each) => each.endsWith(`/${word}`)) ?? nearestWord(word, known)
-  return nearest === null ? '' : ` Did you mean "${nearest}"?`
+  const nearest =
+    known.find((each) => each.endsWith(`/${word}`)) ??
+    nearestWord(word, known) ??
+    known.find((each) => each.startsWith(word))
+  return nearest === undefined ? '' : ` Did you mean "${nearest}"?`
 }
 
-/** Removes comments, which a terminal would show. */
-export const readablePage = (page: string): string => `${page.replaceAll(/^<!--.*-->\n+/gm, '').trim()}\n`
+/** Removes comments, which not every viewer hides. */
+const readablePage = (page: string): string => `${page.replaceAll(/^<!--.*-->\n+/gm, '').trim()}\n`

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
+import { readdir, readFile } from 'node:fs/promises'
 import {
   composeErrorPage,
   errorCatalogue,
@@ -9,9 +9,9 @@ import {
   nodeStates,
 } from '@restate-preflight/core/host'
 
-/** The build copies the pages of the error codes next to the bundle. Without a build, those of the documentation are used. */
-const copies = new URL('./errors/', import.meta.url)
-const folder = existsSync(copies) ? copies : new URL('../../../../docs/reference/errors/', import.meta.url)
+/** The build copies the pages of the reference next to the bundle. Without a build, those of the documentation are used. */
+const copies = new URL('./reference/', import.meta.url)
+const folder = existsSync(copies) ? copies : new URL('../../../../docs/reference/', import.meta.url)
 
 /** The error codes and states that have a page. */
 export const explainedWords: readonly string[] = [
@@ -21,5 +21,13 @@ export const explainedWords: readonly string[] = [
 /** The page of an error code or state as Markdown. */
 export const explainedPage = async (word: string): Promise<string> =>
   isErrorCode(word)
-    ? composeErrorPage(word, await readFile(new URL(`${word}.md`, folder), 'utf8'))
+    ? composeErrorPage(word, await readFile(new URL(`errors/${word}.md`, folder), 'utf8'))
     : statePage(word)
+
+/** The names of the pages of the reference, such as `configuration`. */
+export const referenceNames = async (): Promise<readonly string[]> =>
+  (await readdir(folder)).flatMap((file) => /^(.+)\.md$/.exec(file)?.[1] ?? []).toSorted()
+
+/** A page of `referenceNames` as Markdown. */
+export const referencePage = (name: string): Promise<string> =>
+  readFile(new URL(`${name}.md`, folder), 'utf8')

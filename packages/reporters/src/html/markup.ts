@@ -1,6 +1,6 @@
 import { escapeXml } from '../xml.ts'
 
-/** Escaped HTML. Only `html` creates it. */
+/** Escaped HTML. Only `html` and `manualHtml` create it. */
 export interface Markup {
   readonly markup: string
 }
