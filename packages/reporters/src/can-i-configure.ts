@@ -1,6 +1,7 @@
 import { counted } from '@restate-preflight/core'
 import type { CanIConfigureReport, SettingProblem } from '@restate-preflight/engine'
-import { answers } from './can-i.ts'
+import { answerForCi, answers } from './answers.ts'
+import type { CiResult } from './ci.ts'
 import { hanging, wrap } from './pretty/layout.ts'
 import { type Block, joinBlocks, pageOf, steps, textWidth, title } from './pretty/page.ts'
 import { printable } from './pretty/printable.ts'
@@ -35,6 +36,16 @@ export const canIConfigurePretty = (original: CanIConfigureReport, options: Repo
     some(notes, 'note', (note) => indented('  • ', note)),
   ])
 }
+
+/** The answer about a configuration for the CI formats. */
+export const canIConfigureForCi = (report: CanIConfigureReport): CiResult =>
+  answerForCi(report, [
+    ...report.blockers.flatMap((problem) =>
+      problem.reason === report.because ? problem.details : [sentenceOf(problem), ...problem.details],
+    ),
+    ...report.accepted.map((problem) => `Accepted: ${sentenceOf(problem)}`),
+    ...report.notes,
+  ])
 
 /** Starts with `FILE:LINE:`, which editors and terminals turn into a link. */
 const sentenceOf = ({ key, file, line, reason }: SettingProblem): string => {

@@ -1,6 +1,7 @@
 import { counted } from '@restate-preflight/core'
 import type { CanIDeploymentReport } from '@restate-preflight/engine'
-import { answers } from './can-i.ts'
+import { answerForCi, answers } from './answers.ts'
+import type { CiResult } from './ci.ts'
 import { clusterLine } from './cluster-line.ts'
 import { hanging, wrap } from './pretty/layout.ts'
 import { joinBlocks, pageOf, steps, textWidth, title, type Block } from './pretty/page.ts'
@@ -42,3 +43,15 @@ export const canIDeploymentPretty = (
     clusterLine(printable(original)).flatMap(sentence).map(page.style.faint),
   ])
 }
+
+/** The answer about a deployment for the CI formats. */
+export const canIDeploymentForCi = (report: CanIDeploymentReport): CiResult =>
+  answerForCi(report, [
+    ...report.blockers.flatMap(({ reason, details }, index) =>
+      index === 0 ? details : [`Also, ${reason}.`, ...details],
+    ),
+    ...report.accepted.map(({ reason }) => `Accepted: ${reason}.`),
+    ...(report.unused ?? []).map(({ id, address }) => `${id} ${address}`),
+    ...report.notes,
+    ...clusterLine(report),
+  ])

@@ -1,19 +1,13 @@
 import { compareText, list, nodeName } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
 import type { CanIReport } from '@restate-preflight/engine'
+import { answerForCi, answers } from './answers.ts'
+import type { CiResult } from './ci.ts'
 import { hanging, wrap } from './pretty/layout.ts'
 import { joinBlocks, pageOf, steps, textWidth, title, type Block, type Page } from './pretty/page.ts'
 import { printable } from './pretty/printable.ts'
 import { namesOf } from './node-names.ts'
 import type { ReporterOptions } from './reporter.ts'
-import type { Tone } from './pretty/style.ts'
-
-export const answers: Readonly<Record<CanIReport['answer'], { glyph: string; word: string; tone: Tone }>> = {
-  yes: { glyph: '✓', word: 'Yes', tone: 'good' },
-  no: { glyph: '✗', word: 'No', tone: 'bad' },
-  'not-now': { glyph: '…', word: 'Not now', tone: 'notice' },
-  unknown: { glyph: '?', word: 'Unknown', tone: 'warning' },
-}
 
 /** Further blockers are only in the JSON report. */
 const maxBlockers = 4
@@ -25,23 +19,35 @@ export const canIPretty = (original: CanIReport, options: ReporterOptions = {}):
   const { glyph, word, tone } = answers[report.answer]
   const sentence = (text: string): Block => wrap(text, textWidth(page) - 2).map((line) => `  ${line}`)
   return joinBlocks([
-    // Without nodes, only the largest sets were asked for.
-    report.nodes.length === 0 && report.largest !== null && report.answer === 'yes'
+    isOnlyAboutLargest(report)
       ? []
       : [
           ...title(page, `${page.style[tone](glyph)} `, `${word}: ${aboutNodes(report)}${report.because}.`),
-          ...report.blockers.slice(1, maxBlockers).flatMap(({ reason }) => sentence(`Also, ${reason}.`)),
-          ...pauseOf(report).flatMap(sentence),
-          ...report.notes.flatMap(sentence),
-          ...(report.waitFor.length === 0
-            ? []
-            : sentence(`Waiting for ${report.waitFor.join(', and for ')}.`)),
-          ...report.alreadyBroken.flatMap(({ reason }) => sentence(`Already broken: ${reason}.`)),
+          ...detailsOf(report).flatMap(sentence),
           ...steps(page, report.nextSteps, 2),
         ],
     largestLines(page, report),
   ])
 }
+
+/** The answer about nodes for the CI formats. */
+export const canIForCi = (report: CanIReport): CiResult =>
+  answerForCi({ ...report, because: aboutNodes(report) + report.because }, [
+    ...detailsOf(report),
+    ...largestTexts(report),
+  ])
+
+/** Without nodes, only the largest sets were asked for. */
+const isOnlyAboutLargest = ({ nodes, largest, answer }: CanIReport): boolean =>
+  nodes.length === 0 && largest !== null && answer === 'yes'
+
+const detailsOf = (report: CanIReport): readonly string[] => [
+  ...report.blockers.slice(1, maxBlockers).map(({ reason }) => `Also, ${reason}.`),
+  ...pauseOf(report),
+  ...report.notes,
+  ...(report.waitFor.length === 0 ? [] : [`Waiting for ${report.waitFor.join(', and for ')}.`]),
+  ...report.alreadyBroken.map(({ reason }) => `Already broken: ${reason}.`),
+]
 
 const verbs: Readonly<Record<CanIReport['step'], string>> = {
   stop: 'stop',
@@ -67,7 +73,13 @@ const pauseOf = ({ pause }: CanIReport): readonly string[] =>
     ? []
     : pause.stops.slice(0, maxBlockers).map(({ reason }) => `For at most ${elapsed(pause.maxMs)}, ${reason}.`)
 
-const largestLines = (page: Page, { largest, cluster }: CanIReport): Block => {
+const largestLines = (page: Page, report: CanIReport): Block =>
+  largestTexts(report).flatMap((text, index) =>
+    index === 0 ? wrap(text, textWidth(page)) : hanging('  • ', wrap(text, textWidth(page) - 4)),
+  )
+
+/** A sentence, followed by the sets. */
+const largestTexts = ({ largest, cluster }: CanIReport): readonly string[] => {
   if (largest === null) return []
   const { sets, count, exact } = largest
   const size = sets[0]?.length ?? 0
@@ -76,12 +88,7 @@ const largestLines = (page: Page, { largest, cluster }: CanIReport): Block => {
     ? ''
     : ' There may be larger sets, because a cluster of this size has too many to try all.'
   return [
-    ...wrap(
-      `${size === 1 ? 'Only one node can stop at a time' : `At most ${size} nodes can stop together`}${count > sets.length ? `, in ${count} ways, for example` : ''}:${bound}`,
-      textWidth(page),
-    ),
-    ...sets.flatMap((set) =>
-      hanging('  • ', wrap(set.map(namesOf(cluster.nodes)).join(' + '), textWidth(page) - 4)),
-    ),
+    `${size === 1 ? 'Only one node can stop at a time' : `At most ${size} nodes can stop together`}${count > sets.length ? `, in ${count} ways, for example` : ''}:${bound}`,
+    ...sets.map((set) => set.map(namesOf(cluster.nodes)).join(' + ')),
   ]
 }

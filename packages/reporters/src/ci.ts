@@ -85,6 +85,9 @@ const markdown = (original: CiResult): string => {
   const blocks = [
     `## ${glyphs[result]} ${safe(headline)}`,
     ...details.slice(0, maxRows).map(safe),
+    details.length > maxRows
+      ? `To see ${counted(details.length - maxRows, 'more line')}, use \`-o json\`.`
+      : '',
     rows.length === 0 ? '' : table(['', 'handler', 'result'], rows),
     left === 0 ? '' : `To see ${counted(left, 'more handler')}, use \`-o json\`.`,
     // A shortened command could not be copied.

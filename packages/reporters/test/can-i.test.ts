@@ -1,6 +1,6 @@
 import type { CanIReport } from '@restate-preflight/engine'
 import { expect, it } from 'vitest'
-import { canIPretty } from '../src/index.ts'
+import { canIDeploymentForCi, canIForCi, canIPretty, ciFormats } from '../src/index.ts'
 
 const nodes = ['N1', 'N2'].map((id) => ({ id, name: null, address: `http://${id.toLowerCase()}:5122` }))
 
@@ -50,5 +50,46 @@ it('shows what stops for how long', () => {
   } as const
   expect(canIPretty({ ...report, step: 'restart', nextSteps: [], pause })).toContain(
     '  For at most 2 min, the metadata store has no quorum.',
+  )
+})
+
+it.each([
+  ['yes', 'passed', 'Yes: N2 can be removed; why'],
+  ['no', 'failed', 'No: N2 cannot be removed; why'],
+  ['not-now', 'failed', 'Not now: N2 cannot be removed yet; why'],
+  ['unknown', 'inconclusive', 'Unknown: N2 may be needed; why'],
+] as const)('the answer %s is %s in CI', (answer, result, headline) => {
+  expect(canIForCi({ ...report, answer, because: 'why', notes: ['A note.'] })).toMatchObject({
+    command: 'can-i remove',
+    result,
+    headline,
+    details: ['A note.'],
+    nextSteps: report.nextSteps,
+  })
+})
+
+it('the answer about a deployment names each reason once in CI', () => {
+  const blockers = ['calls run', 'calls sleep'].map((reason) => ({
+    rule: 'calls',
+    consequence: null,
+    reason,
+    details: [],
+    callers: [],
+    error: null,
+  }))
+  const result = canIDeploymentForCi({
+    ...report,
+    step: 'remove-deployment',
+    deployment: { id: 'dp_1', address: null },
+    run: { adminUrl: null },
+    answer: 'not-now',
+    because: 'calls run',
+    blockers,
+    accepted: [],
+    nextSteps: [],
+    unused: null,
+  })
+  expect(ciFormats.github(result)).toBe(
+    '::error title=restate-preflight can-i remove deployment::Not now: calls run%0AAlso, calls sleep.\n',
   )
 })

@@ -7,12 +7,13 @@ import {
   systemClock,
   withReplay,
 } from '@restate-preflight/engine'
-import { canIDeploymentPretty } from '@restate-preflight/reporters'
+import { canIDeploymentForCi, canIDeploymentPretty } from '@restate-preflight/reporters'
 import { adminOptionsOf } from '../connect/admin-options.ts'
 import type { ClusterFlags } from '../flags/cluster-flags.ts'
 import { startRun } from '../running/command-run.ts'
 import { durationOf } from '../flags/flag-values.ts'
 import { gatewayOf } from '../connect/gateway.ts'
+import { ciFormatNames, finishForCi } from '../output/ci-outputs.ts'
 import { parseOutputs } from '../output/outputs.ts'
 import { copyAt, replayConnections } from './replay-input.ts'
 import { customChecksOf } from './custom-checks.ts'
@@ -38,7 +39,7 @@ export const answerAboutDeployment = async (
   const { question, reads } = deploymentQuestion(subject, flags, settings.adminUrl)
   const replayOn = flags['replay-on']
   const copy = replayOn === undefined ? undefined : copyAt(replayOn, flags['extra-header'])
-  const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
+  const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
   const waitMs = durationOf('wait', flags.wait, '5m') ?? 0
   const custom = question.step === 'register' ? await customChecksOf(loaded, settings) : null
   using run = startRun(flags, settings, { prepared: custom, timeoutMs: settings.timeoutMs + waitMs })
@@ -60,5 +61,10 @@ export const answerAboutDeployment = async (
     clock: systemClock,
     onProgress: ({ because, leftMs }) => run.progress.blocked(because, leftMs),
   })
-  run.finish(report, { outputs, exitCode: report.exitCode, pretty: canIDeploymentPretty })
+  await finishForCi(run, report, {
+    outputs,
+    exitCode: report.exitCode,
+    pretty: (shown, style) => canIDeploymentPretty(shown, { ...style, verbose: flags.verbose }),
+    ci: canIDeploymentForCi,
+  })
 }

@@ -8,10 +8,11 @@ import { startRun } from '../running/command-run.ts'
 import { registerFlags, removalFlags } from '../can-i/deployment-flags.ts'
 import { subjectOf } from '../can-i/subject.ts'
 import { configureFlags } from '../configure/configure-flags.ts'
-import { configFlags, connectionFlags, outputFlags } from '../flags/flags.ts'
+import { configFlags, connectionFlags, formatFlag, outputFlags } from '../flags/flags.ts'
 import { durationOf, versionOf } from '../flags/flag-values.ts'
 import { forDeployments } from '../connect/for-deployments.ts'
 import { kubernetesOf } from '../connect/gateway.ts'
+import { ciFormatNames, finishForCi } from '../output/ci-outputs.ts'
 import { parseOutputs } from '../output/outputs.ts'
 import { prepareForRestart } from '../check/prepare.ts'
 import { withNodes } from '../connect/with-nodes.ts'
@@ -81,7 +82,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     ...registerFlags,
     ...removalFlags,
     ...configureFlags,
-    output: outputFlags.output,
+    output: formatFlag(ciFormatNames),
     verbose: outputFlags.verbose,
     'no-color': outputFlags['no-color'],
   }
@@ -117,7 +118,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
     const to = flags.to === undefined ? undefined : versionOf('to', flags.to)
     const settings = withNodes(given)
     const prepared = await prepareForRestart(loaded, settings)
-    const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
+    const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
     const waitMs = durationOf('wait', flags.wait, '5m') ?? 0
     using run = startRun(flags, settings, { prepared, timeoutMs: settings.timeoutMs + waitMs })
     const { signal, progress } = run
@@ -142,7 +143,13 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
       onWait: progress.waiting,
       onAnswer: ({ because }, leftMs) => progress.blocked(because, leftMs),
     })
-    const { canIPretty } = await import('@restate-preflight/reporters')
-    run.finish(report, { outputs, exitCode: report.exitCode, pretty: canIPretty, snapshot })
+    const { canIForCi, canIPretty } = await import('@restate-preflight/reporters')
+    await finishForCi(run, report, {
+      outputs,
+      exitCode: report.exitCode,
+      pretty: canIPretty,
+      ci: canIForCi,
+      snapshot,
+    })
   }
 }

@@ -8,8 +8,9 @@ import {
   settingProblem,
   systemClock,
 } from '@restate-preflight/engine'
-import { canIConfigurePretty } from '@restate-preflight/reporters'
+import { canIConfigureForCi, canIConfigurePretty } from '@restate-preflight/reporters'
 import { type CommandRun, type RunFlags, startRun } from '../running/command-run.ts'
+import { ciFormatNames, finishForCi } from '../output/ci-outputs.ts'
 import { parseOutputs } from '../output/outputs.ts'
 import { examine } from './examine.ts'
 import { type Configuration, readConfiguration } from './read-configuration.ts'
@@ -36,7 +37,7 @@ export const answerAboutConfiguration = async (
   if (names.length > 1) throw usage(`can-i configure takes one TOML file, but ${names.length} were given.`)
   if (server.trim() === '') throw usage('--server is empty. Name the program, for example ./restate-server.')
   const hasCluster = namesNodes(flags, settings)
-  const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
+  const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
   const configuration = readConfiguration(names[0], envFiles)
   const count = configuration.settings.filter((setting) => !isEmptyTable(setting)).length
   using run = startRun(flags, settings, { prepared: null })
@@ -56,7 +57,12 @@ export const answerAboutConfiguration = async (
     signal: run.signal,
     clock: systemClock,
   })
-  run.finish(report, { outputs, exitCode: report.exitCode, pretty: canIConfigurePretty })
+  await finishForCi(run, report, {
+    outputs,
+    exitCode: report.exitCode,
+    pretty: (shown, style) => canIConfigurePretty(shown, { ...style, verbose: flags.verbose === true }),
+    ci: canIConfigureForCi,
+  })
 }
 
 /**

@@ -1,4 +1,5 @@
 import { appendFileSync } from 'node:fs'
+import type { Snapshot } from '@restate-preflight/core'
 import type { CiResult } from '@restate-preflight/reporters'
 import type { CommandRun } from '../running/command-run.ts'
 import { orNotWritten, type Output, writeOutput, writeReport } from './outputs.ts'
@@ -13,18 +14,19 @@ interface End<Report> {
   readonly exitCode: number
   readonly pretty: (report: Report, style: StreamTraits) => string
   readonly ci: (report: Report) => CiResult
+  readonly snapshot?: Snapshot
 }
 
 /** Like `run.finish`, with the CI formats. A format that cannot be written does not prevent the others. */
 export const finishForCi = async <Report extends object>(
   run: CommandRun,
   original: Report,
-  { outputs, exitCode, pretty, ci }: End<Report>,
+  { outputs, exitCode, pretty, ci, snapshot }: End<Report>,
 ): Promise<void> => {
   const { ciFormats } = await import('@restate-preflight/reporters')
   run.progress.done()
   process.exitCode = exitCode
-  const report = run.completed(original)
+  const report = run.completed(original, snapshot)
   const summary = process.env['GITHUB_STEP_SUMMARY'] ?? ''
   for (const { format, file } of outputs) {
     try {
