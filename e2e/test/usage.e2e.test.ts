@@ -147,12 +147,33 @@ describe('help and version', () => {
   it('are available', async () => {
     const help = await preflight(['--help'])
     expect(help.exitCode).toBe(0)
-    expect(help.stdout).toContain('check')
+    expect(help.stdout).toContain('CHECK A CLUSTER\n  check ')
     const version = await preflight(['--version'])
     expect(version).toMatchObject({ exitCode: 0 })
     expect(version.stdout).toMatch(/restate-preflight\/\d+\.\d+\.\d+/)
     // The launcher prints the first one, and oclif the second one.
     expect((await preflight(['version'])).stdout).toBe(version.stdout)
+  })
+
+  it('start with five tasks', async () => {
+    const { exitCode, stdout } = await preflight([])
+    expect(exitCode).toBe(0)
+    expect(stdout.match(/\?\n {2}\$ restate-preflight /g)).toHaveLength(5)
+  })
+
+  it('show only the flags of one question of can-i', async () => {
+    const { stdout } = await preflight(['can-i', 'remove', 'deployment', '--help'])
+    expect(stdout.match(/(?<=^ {2}(?:-\w, )?)--[\w-]+/gm)).toEqual([
+      '--admin-url',
+      '--unused',
+      '--wait',
+      '--output',
+    ])
+    expect(stdout).toMatch(/--unused +list all/)
+  })
+
+  it('are not shown for checks, which lists the checks', async () => {
+    expect((await preflight(['checks'])).stdout).toContain('health/node-alive')
   })
 
   it('are also available through npx', async () => {

@@ -190,4 +190,4 @@ export {
   unencodedPasswordText,
   withoutCredentials,
 } from './words/without-credentials.ts'
-export { instantOf, minuteOf, secondOf } from './words/words.ts'
+export { capitalized, instantOf, minuteOf, secondOf } from './words/words.ts'

@@ -18,7 +18,7 @@ import { prepareForRestart } from '../check/prepare.ts'
 import { withNodes } from '../connect/with-nodes.ts'
 
 export default class CanI extends PreflightCommand {
-  static override summary = 'Check whether a deployment, a node or the settings can be changed safely.'
+  static override summary = 'Check whether a deployment, node or setting can change safely.'
   static override description = `register URL|ARN checks whether Restate accepts a service deployment, and whether it would break recent callers or waiting calls, or reset settings. remove deployment ID|URL checks whether calls still need a deployment. Both need only the Admin API.
 
 stop, restart, remove and upgrade NODE… compute what would stop working without the nodes: the metadata store, logs, partitions, the admin API and the ingress.
@@ -72,7 +72,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
         'for restart and upgrade: accept that calls wait until the nodes are back, for at most this time',
       helpValue: 'TIME',
     }),
-    to: Flags.string({ description: 'the new version, for upgrade', helpValue: 'VERSION' }),
+    to: Flags.string({ description: 'for upgrade: the new version', helpValue: 'VERSION' }),
     max: Flags.boolean({ description: 'show the largest sets of nodes that can stop together' }),
     from: Flags.string({
       description: 'use this saved snapshot instead of a cluster',

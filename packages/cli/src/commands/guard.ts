@@ -14,7 +14,7 @@ import { prepareForRestart } from '../check/prepare.ts'
 const { timeout: _timeout, ...nodeFlags } = connectionFlags
 
 export default class Guard extends PreflightCommand {
-  static override summary = 'Let Kubernetes stop a pod of Restate only if the cluster can do without it.'
+  static override summary = 'Let Kubernetes stop a pod of Restate only if that is safe.'
   static override description = `Runs a validating admission webhook. It answers evictions and deletions of the pods of one StatefulSet with \`can-i stop\`, and a lower number of replicas with \`can-i remove\`. Drains and rollouts wait until the answer is yes. A pod that has ended, has lost its machine or hangs may always go. To stop a pod anyway, annotate it with restate-preflight/allow-stop=true.
 
 The guard runs in the Kubernetes cluster, and connects to the pods directly. Ctrl-C or SIGTERM stops it with exit code 0.`

@@ -1,6 +1,5 @@
 import * as Args from '@oclif/core/args'
 import { Command } from '@oclif/core/command'
-import { Help as OclifHelp } from '@oclif/core/help'
 
 export default class Help extends Command {
   static override summary = 'Show help for a command.'
@@ -11,6 +10,7 @@ export default class Help extends Command {
 
   override async run(): Promise<void> {
     const { argv } = await this.parse(Help)
-    await new OclifHelp(this.config, this.config.pjson.oclif.helpOptions ?? {}).showHelp(argv.map(String))
+    const { TaskHelp } = await import('../help/task-help.ts')
+    await new TaskHelp(this.config).showHelp(argv.map(String))
   }
 }

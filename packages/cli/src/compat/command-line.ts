@@ -1,6 +1,6 @@
 import type { Interfaces } from '@oclif/core'
-import { run } from '@oclif/core/run'
 import { PreflightError } from '@restate-preflight/core'
+import { dispatch } from '../running/dispatch.ts'
 import { gateOnOf, taken, useWaivers, withoutWaiverChecks, withUnit } from './earlier-settings.ts'
 import { deprecated, removed } from './notice.ts'
 
@@ -18,7 +18,7 @@ export const runCommandLine = async (
   if (name === 'baseline write' || name === 'baseline show' || name === 'waiver prune') {
     const { earlierCommands } = await import('./commands.ts')
     await earlierCommands[name].run(words.slice(2), root)
-  } else await run([...words], root)
+  } else await dispatch(words, root)
 }
 
 /** The current form of a command line. The words after `--` belong to another program, and stay as they are. */

@@ -21,6 +21,9 @@ export const list = (words: readonly string[], conjunction: 'and' | 'or' = 'and'
   return words.length < 2 ? last : `${words.slice(0, -1).join(', ')} ${conjunction} ${last}`
 }
 
+/** A text as the start of a sentence. */
+export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
+
 /** Converts milliseconds since 1970 to `2026-12-01T18:00:12.000Z`. */
 export const instantOf = (ms: number): Instant => new Date(ms).toISOString()
 

@@ -1,0 +1,124 @@
+import type { Command } from '@oclif/core/command'
+import { Help } from '@oclif/core/help'
+import { capitalized } from '@restate-preflight/core/host'
+import { type QuestionHelp, questionIn, questions } from './questions.ts'
+import { commandGroups, firstTasks } from './tasks.ts'
+
+const exitCodes = 'can-i changes nothing. Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.'
+
+/** The help of oclif, with the commands grouped by task and a page for each question of `can-i`. */
+export class TaskHelp extends Help {
+  /** The screen of the bare command. */
+  showWelcome(): void {
+    const { bin } = this.config
+    this.print(
+      'Checks a Restate cluster, and whether a change to it is safe.',
+      ...firstTasks.map(([question, words]) => this.section(question, `$ ${bin} ${words}`)),
+      this.list('To reach a cluster on another machine, add one of these:', [
+        ['--admin-url http://HOST:9070', 'the Admin API, which is enough for services'],
+        ['--address HOST:5122', 'any node, on the port that restatectl uses'],
+        ['--namespace NAME', 'the pods in Kubernetes'],
+      ]),
+      `All commands: ${bin} --help`,
+    )
+  }
+
+  override async showHelp(argv: string[]): Promise<void> {
+    if (argv.find((word) => !word.startsWith('-')) !== 'can-i') return super.showHelp(argv)
+    const command = this.config.findCommand('can-i', { must: true })
+    const question = questionIn(argv)
+    if (question === undefined) this.showQuestions(command)
+    else this.showQuestion(command, question)
+  }
+
+  protected override showRootHelp(): Promise<void> {
+    const { bin } = this.config
+    const width = Math.max(
+      ...Object.values(commandGroups)
+        .flat()
+        .map(({ length }) => length),
+    )
+    const summaryOf = (name: string): string =>
+      this.config.findCommand(name)?.summary ??
+      `${capitalized(this.config.findTopic(name)?.description ?? '')}.`
+    this.print(
+      this.formatRoot(),
+      ...Object.entries(commandGroups).map(([task, names]) =>
+        this.list(
+          task,
+          names.map((name) => [name.padEnd(width), summaryOf(name)]),
+        ),
+      ),
+      `Flags and examples: ${bin} COMMAND --help`,
+    )
+    return Promise.resolve()
+  }
+
+  private showQuestions(command: Command.Loadable): void {
+    const { bin } = this.config
+    const shared = Object.values(command.flags).filter(
+      ({ name }) => !questions.some(({ flags }) => flags.includes(name)),
+    )
+    this.print(
+      this.wrap(command.summary ?? ''),
+      this.section('USAGE', `$ ${bin} can-i QUESTION [FLAGS]`),
+      this.list(
+        'QUESTIONS',
+        questions.map(({ name, operands, summary }) => [`${name} ${operands}`, summary]),
+      ),
+      this.list(
+        'FLAGS OF ALL QUESTIONS',
+        shared.map((flag) => [labelOf(flag), flag.description ?? '']),
+      ),
+      `${exitCodes}\nMore flags and examples: ${bin} can-i QUESTION --help`,
+    )
+  }
+
+  private showQuestion(command: Command.Loadable, question: QuestionHelp): void {
+    const { bin } = this.config
+    const { name, operands, summary, examples } = question
+    const start = `$ ${bin} can-i ${name}`
+    const flags = [...question.connection, ...question.flags, 'output'].flatMap(
+      (flag) => command.flags[flag] ?? [],
+    )
+    this.print(
+      summary,
+      this.section('USAGE', `${start} ${operands} [FLAGS]`),
+      this.section('EXAMPLES', examples.map((words) => `${start} ${words}`).join('\n')),
+      this.list(
+        'FLAGS',
+        flags.map((flag) => [labelOf(flag), descriptionFor(name, flag)]),
+      ),
+      `${exitCodes}\nFlags of all questions: ${bin} can-i --help`,
+    )
+  }
+
+  /** The list of oclif needs three lines for every row as soon as one label is long. Here, only that label gets its own line. */
+  private list(title: string, rows: readonly (readonly [label: string, text: string])[]): string {
+    const width =
+      Math.max(...rows.map(([{ length }]) => length).filter((length) => length <= maxLabelWidth)) + 2
+    const lines = rows.map(([label, text]) => {
+      const body = this.indent(this.wrap(text, width + this.indentSpacing), width)
+      return label.length > maxLabelWidth ? `${label}\n${body}` : label + body.slice(label.length)
+    })
+    return this.section(title, lines.join('\n'))
+  }
+
+  private print(...blocks: readonly string[]): void {
+    this.log(blocks.join('\n\n'))
+  }
+}
+
+const maxLabelWidth = 28
+
+const labelOf = (flag: Command.Flag.Cached): string => {
+  const long =
+    flag.type === 'option'
+      ? `--${flag.name} ${String(flag.helpValue)}`
+      : `--${flag.allowNo ? '[no-]' : ''}${flag.name}`
+  return flag.char === undefined ? long : `-${flag.char}, ${long}`
+}
+
+/** Of `for register: a consequence; for configure: a key`, the part about one question. */
+const descriptionFor = (question: string, { description = '' }: Command.Flag.Cached): string =>
+  new RegExp(`for [a-z ]*${question}[a-z ]*: (.*?)(?:; for |$)`).exec(description)?.[1] ?? description

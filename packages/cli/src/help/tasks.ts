@@ -1,0 +1,22 @@
+import type { commandNames } from '../running/command-names.ts'
+
+/** What people come for, each with a command line. The bare command shows these. */
+export const firstTasks = [
+  ['Do my cluster and its services work?', 'check'],
+  ['Can I register this version of a service?', 'can-i register http://localhost:9080'],
+  ['Does the new version do worse than the one before?', 'verify'],
+  ['Can I restart this node?', 'can-i restart n2'],
+  ['How do I get a dashboard and alerts?', 'serve'],
+] as const
+
+type FirstWord<Name> = Name extends `${infer Topic} ${string}` ? Topic : Name
+
+/** The commands and topics by task. A command can serve several tasks. */
+export const commandGroups: Readonly<Record<string, readonly FirstWord<(typeof commandNames)[number]>[]>> = {
+  'CHECK A CLUSTER': ['check', 'status', 'wait', 'gate'],
+  'DEPLOY A SERVICE': ['can-i', 'replay', 'verify'],
+  'RESTART OR UPGRADE NODES': ['can-i', 'plan', 'guard'],
+  'WATCH OVER TIME': ['serve', 'history', 'trend', 'forecast'],
+  'INVESTIGATE A PROBLEM': ['explain', 'capture', 'diff', 'metadata'],
+  'SET UP': ['config', 'checks', 'waiver', 'plugin', 'autocomplete', 'help', 'version'],
+}
