@@ -141,6 +141,45 @@ describe('an unknown flag', () => {
   })
 })
 
+describe('a URL in the wrong place', () => {
+  const noCheck = (target: string) =>
+    new PreflightError('RP1002', `No check matches "${target}".`, { target })
+  const usage = (message: string) => new PreflightError('RP1007', message)
+
+  it.each([
+    ['check http://a:9070', noCheck('http://a:9070'), ['check --admin-url http://a:9070']],
+    ['check a:5122', noCheck('a:5122'), ['check --address a:5122']],
+    [
+      'check http://a',
+      noCheck('http://a'),
+      ['check --admin-url http://a', 'check --address http://a', 'can-i register http://a'],
+    ],
+    ['http://a:9080', new CLIError('command http://a:9080 not found'), ['can-i register http://a:9080']],
+    ['status a:9070', new CLIError('command status:a:9070 not found'), ['status --admin-url a:9070']],
+    [
+      'can-i remove http://a:9080',
+      usage('Unknown node "http://a:9080".'),
+      ['can-i remove deployment http://a:9080'],
+    ],
+    [
+      'can-i remove http://a --admin-url http://b',
+      new PreflightError('RP1047', 'No nodes.'),
+      ['can-i remove deployment http://a --admin-url http://b'],
+    ],
+    ['can-i remove a:5122', usage('Unknown node "a:5122".'), ['can-i --help']],
+    ['status x -s a:5122', new CLIError('command status:x not found'), ['status --help']],
+  ])('in %s gets its commands', (line, error, expected) => {
+    expect(describeError(error, line.split(' '), plain).match(/(?<=`restate-preflight )[^`]+/g)).toEqual(
+      expected,
+    )
+  })
+
+  it('is shown without its password', () => {
+    const url = 'http://me:secret@a:9070'
+    expect(describeError(noCheck(url), ['check', url], plain)).not.toContain('secret')
+  })
+})
+
 describe('explain', () => {
   it.each(explainedWords)('has a page for %s', async (word) => {
     expect(await explainedPage(word)).toContain(`# ${word}`)

@@ -11,6 +11,7 @@ import {
   withoutCredentials,
 } from '@restate-preflight/core/host'
 import { exitCodes } from '@restate-preflight/engine'
+import { withUrlAdvice } from './misplaced-url.ts'
 import { commandNames } from './command-names.ts'
 import { clusterFlagsIn } from '../flags/cluster-flags.ts'
 import { completeSteps } from '../advice/same-cluster.ts'
@@ -28,7 +29,7 @@ export const exitCodeFor = (error: unknown): number => {
 
 /** The error message for stderr: code, title, what happened, and what to do. */
 export const describeError = (error: unknown, argv: readonly string[], { color }: StreamTraits): string => {
-  const record = isUsage(error) ? usageRecord(error) : toErrorRecord(error)
+  const record = withUrlAdvice(isUsage(error) ? usageRecord(error) : toErrorRecord(error), argv)
   const paint = (code: number, text: string) => (color ? `\u001b[${code}m${text}\u001b[0m` : text)
   const actions =
     record.code === 'RP1007' && record.actions === undefined ? [helpFor(argv)] : actionsFor(record)

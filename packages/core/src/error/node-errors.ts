@@ -96,7 +96,10 @@ export const nodeErrors = {
     title: 'not the fabric port',
     kind: 'connection-failed',
     meaning: 'The port belongs to another HTTP service, not to the fabric port of a Restate node.',
-    fix: ['Use the fabric port (default: 5122), not the ingress port (8080) or the admin port (9070).'],
+    fix: [
+      'Use the fabric port (default: 5122), not the ingress port (8080) or the admin port (9070).',
+      'If this machine can only reach the admin port, pass it with --admin-url instead.',
+    ],
   },
   RP3001: {
     title: 'connected, but no answer',

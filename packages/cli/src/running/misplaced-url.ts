@@ -1,0 +1,75 @@
+import { type Action, type ErrorRecord, preflight } from '@restate-preflight/core'
+import { toAction, withoutCredentials } from '@restate-preflight/core/host'
+
+/** If a URL among the arguments has caused the error, the error with the command that was probably meant. */
+export const withUrlAdvice = (record: ErrorRecord, argv: readonly string[]): ErrorRecord => {
+  const own = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv
+  const url = own.find((word, index) => isAddress(word) && !urlFlags.includes(argv[index - 1] ?? ''))
+  if (url === undefined) return record
+  const shown = withoutCredentials(url)
+  const [command = ''] = argv
+  if (command === 'can-i') return aboutDeployment(record, argv, url)
+  const isCause =
+    record.code === 'RP1002'
+      ? record.target === url
+      : /^(?:Unknown command|Unexpected argument)/.test(record.message)
+  if (!isCause || !(command === url || clusterCommands.includes(command))) return record
+  return {
+    ...record,
+    message: `${shown} is an address, which ${command === url ? 'is not a command' : `${command} does not take as an argument`}.`,
+    actions: stepsFor(command === url ? 'check' : command, shown),
+  }
+}
+
+const isAddress = (word: string): boolean => /^(?:https?:\/\/\S+|[\w.-]+:\d{4,5})$/i.test(word)
+
+const urlFlags = ['-s', '--address', '--admin-url', '--replay-on']
+
+/** The commands that take both an Admin API and nodes. */
+const clusterCommands = ['check', 'status', 'gate', 'wait', 'capture', 'serve']
+
+const aboutDeployment = (record: ErrorRecord, argv: readonly string[], url: string): ErrorRecord => {
+  const isTakenForNode = record.code === 'RP1047' || record.message.startsWith(`Unknown node "${url}"`)
+  const shown = withoutCredentials(url)
+  const withStep = (step: Action): ErrorRecord => ({
+    ...record,
+    message: record.message.replace(url, shown),
+    actions: [step],
+  })
+  if (record.message.startsWith(`Unknown step for can-i: "${url}"`)) return withStep(registration(shown))
+  if (!argv.includes('remove') || !isTakenForNode || portOf(url) === '5122') return record
+  return withStep(
+    toAction({
+      text: 'If it is a service deployment:',
+      command: preflight('can-i', 'remove', 'deployment', withScheme(shown)),
+    }),
+  )
+}
+
+/** A default port shows what the address is. For another port, each possibility gets a step. */
+const stepsFor = (command: string, url: string): readonly Action[] => {
+  // These commands are incomplete without their other arguments.
+  const withFlag = (text: string, flag: string): Action =>
+    toAction(
+      command === 'gate' || command === 'wait'
+        ? `${text}, write \`${flag} ${url}\`.`
+        : { text: `${text}:`, command: preflight(command, flag, url) },
+    )
+  const steps = new Map([
+    ['9070', withFlag('If it is the Admin API', '--admin-url')],
+    ['5122', withFlag('If it is a node', '--address')],
+    ['9080', registration(url)],
+  ])
+  const known = steps.get(portOf(url))
+  return known === undefined ? [...steps.values()] : [known]
+}
+
+const registration = (url: string): Action =>
+  toAction({
+    text: 'If it is a service deployment:',
+    command: preflight('can-i', 'register', withScheme(url)),
+  })
+
+const portOf = (url: string): string => /:(\d+)(?:\/|$)/.exec(url)?.[1] ?? ''
+
+const withScheme = (url: string): string => (url.includes('://') ? url : `http://${url}`)
