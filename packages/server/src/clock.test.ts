@@ -2,7 +2,7 @@ import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { startReceiver, webhookAt } from '../test/receiver.ts'
 import { failing, reportOf } from '../test/reports.ts'
-import { eventually, probeOf, settings, started, workplace } from '../test/serving.ts'
+import { eventually, explain, probeOf, settings, started, workplace } from '../test/serving.ts'
 import { serveClock } from './clock.ts'
 
 it('follows the database, whatever happens to the clock of the machine', async () => {
@@ -25,6 +25,7 @@ it('sends alerts and keeps its health when the clock of a single process is set'
     isPaused ? Promise.reject(new Error('paused')) : reportOf('shop', cluster),
   )
   await using server = await started(history, {
+    explain,
     probes: [probe],
     settings: { ...settings, alerts: [webhookAt(receiver.url)] },
   })

@@ -2,7 +2,7 @@ import { credentials, makeGenericClientConstructor, Metadata } from '@grpc/grpc-
 import { service } from 'grpc-health-check'
 import { expect, it, vi } from 'vitest'
 import { failing, reportOf } from '../test/reports.ts'
-import { probeOf, settings, started, workplace } from '../test/serving.ts'
+import { explain, probeOf, settings, started, workplace } from '../test/serving.ts'
 
 const HealthClient = makeGenericClientConstructor(service, 'Health')
 
@@ -27,6 +27,7 @@ const grpcStatus = async (address: string, name: string, token = 'secret'): Prom
 it('checks clusters and serves their health by HTTP and gRPC', { timeout: 20_000 }, async () => {
   const { history } = workplace()
   await using server = await started(history, {
+    explain,
     probes: [
       probeOf('shop', history, () => reportOf('shop')),
       probeOf('mail', history, () => reportOf('mail', failing())),
@@ -62,7 +63,7 @@ it('waits for a running check when it stops, and ignores its result', { timeout:
     calls.push('end')
     return reportOf('shop', failing())
   })
-  const server = await started(history, { probes: [probe], settings })
+  const server = await started(history, { explain, probes: [probe], settings })
   await vi.waitFor(() => expect(calls).toEqual(['start']), { timeout: 10_000 })
   await server[Symbol.asyncDispose]()
   expect(calls).toEqual(['start', 'end'])
@@ -71,8 +72,8 @@ it('waits for a running check when it stops, and ignores its result', { timeout:
 
 it('reports an address that is in use', async () => {
   const { history } = workplace()
-  await using server = await started(history, { probes: [], settings })
+  await using server = await started(history, { explain, probes: [], settings })
   const port = Number(new URL(server.url).port)
-  const setup = { probes: [], settings: { ...settings, listen: { host: '127.0.0.1', port } } }
+  const setup = { explain, probes: [], settings: { ...settings, listen: { host: '127.0.0.1', port } } }
   await expect(started(history, setup)).rejects.toMatchObject({ code: 'RP1025' })
 })

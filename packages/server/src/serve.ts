@@ -100,6 +100,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
     pageRecords: patientRecords(records, patience),
     workers: () => workersOf(members),
     assets,
+    explain: (check) => setup.explain(check),
     metrics: await metricsOf(live, self),
     notices: () => noticesOf({ self, receivers, outbox, memory, patience }),
     canWork: () => isConnected,

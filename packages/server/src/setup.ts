@@ -6,6 +6,8 @@ import type { WatchedRun } from '@restate-preflight/history'
 export interface Setup {
   readonly probes: readonly Probe[]
   readonly settings: ServeSettings
+  /** The documentation of a check as Markdown; null for an unknown check. */
+  readonly explain: (check: string) => Promise<string | null>
 }
 
 /** A cluster that is checked regularly. */

@@ -21,6 +21,8 @@ export const settings: ServeSettings = {
   labels: [],
 }
 
+export const explain: Setup['explain'] = async () => null
+
 export const eventually = <T>(assert: () => T | Promise<T>): Promise<T> =>
   vi.waitFor(assert, { timeout: 20_000 })
 

@@ -11,6 +11,7 @@ import type { History } from '@restate-preflight/history'
 import type { Probe, Schedule, Setup } from '@restate-preflight/server'
 import type { Judging } from '../check/judging.ts'
 import { prepare, type Prepared, waiversOf } from '../check/prepare.ts'
+import { checkPage } from '../help/check-page.ts'
 import { completerOf, scheduleOf } from './probe.ts'
 import { addressInKubernetes } from '../connect/gateway.ts'
 
@@ -85,7 +86,8 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
   }
   const probes: Probe[] = []
   for (const name of isOne ? [flags.cluster] : names) probes.push(await probeOf(name))
-  return { probes, settings }
+  const plugins = [...plans.values()].flatMap((plan) => plan.plugins)
+  return { probes, settings, explain: (check) => checkPage(plugins, check) }
 }
 
 /** Identifies a cluster that has no name. */

@@ -59,8 +59,8 @@ const severityTable = (findings: readonly Finding[]): Markup => {
   )
 }
 
-/** A finding with its history, its texts and its evidence. */
-export const findingArticle = (finding: Finding, report: Report): Markup => {
+/** A finding with its history, its texts and its evidence. `checkUrl` is the page of its check. */
+export const findingArticle = (finding: Finding, report: Report, checkUrl?: string): Markup => {
   const { severity, check, summary, evidence } = finding
   const { glyph: sign, tone } = severityMarks[severity]
   const counts = standingOf(finding) === 'counted'
@@ -74,10 +74,14 @@ export const findingArticle = (finding: Finding, report: Report): Markup => {
   const standing = standingText(finding, report)
   const history = findingHistoryText(finding, report.run.endedAt)
   const since = history === '' ? null : html`<p class="faint">${history}</p>`
+  const id =
+    checkUrl === undefined
+      ? html`<span class="id">${check}</span>`
+      : html`<a class="id" href="${checkUrl}">${check}</a>`
   return html`<article class="finding ${counts ? tone : ''}">
     <h3>
       <span class="chip ${counts ? tone : 'faint'}">${glyph(sign)} ${severity}</span>
-      <span class="id">${check}</span>
+      ${id}
     </h3>
     <p class="summary">${prose(summary)}</p>
     ${since}${counts ? rows : html`<p class="faint">Does not count: ${prose(standing)}</p>`}

@@ -24,10 +24,12 @@ export const registeredSection = ({
 const row = ({ name, deployment, calls }: ServiceReport): Markup =>
   html`<tr>
     <th scope="row">${name}</th>
-    <td>${calls.waiting}</td>
-    <td>${calls.longestWaitSeconds === null ? '' : elapsed(calls.longestWaitSeconds * 1_000)}</td>
-    <td class="${calls.paused === 0 ? '' : 'warning'}">${calls.paused}</td>
-    <td>${calls.running}</td>
-    <td>${calls.sleeping}</td>
+    <td data-label="waiting">${calls.waiting}</td>
+    <td data-label="longest wait">${waitText(calls.longestWaitSeconds)}</td>
+    <td data-label="paused" class="${calls.paused === 0 ? '' : 'warning'}">${calls.paused}</td>
+    <td data-label="running">${calls.running}</td>
+    <td data-label="sleeping">${calls.sleeping}</td>
     <td><code>${deployment}</code></td>
   </tr>`
+
+const waitText = (seconds: number | null): string => (seconds === null ? '' : elapsed(seconds * 1_000))

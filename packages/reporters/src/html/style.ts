@@ -76,10 +76,12 @@ summary { cursor: pointer; color: var(--link) }
 footer { margin-top: 3rem; padding-top: 1rem; border-top: 1px solid var(--line); color: var(--faint); font-size: .9rem }
 @media (max-width: 40rem) {
   .hero { grid-template-columns: 1fr; padding: 1rem } .grade { justify-self: start }
-  /* These tables contain prose, so on narrow screens the cells are stacked. */
-  :is(#gaps, #checks) :is(table, caption, tbody, tr, tbody th, td) { display: block; white-space: normal }
-  :is(#gaps, #checks) :is(tbody th, td) { border: 0; padding: .1rem 0 } :is(#gaps, #checks) tr { border-top: 1px solid var(--line); padding: .3rem 0 }
-  :is(#gaps, #checks) thead { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }
+  /* These tables are too wide for narrow screens, so the cells are stacked. */
+  :is(#gaps, #checks, #registered) :is(table, caption, tbody, tr, tbody th, td) { display: block; white-space: normal }
+  :is(#gaps, #checks, #registered) :is(tbody th, td) { border: 0; padding: .1rem 0 } :is(#gaps, #checks, #registered) tr { border-top: 1px solid var(--line); padding: .3rem 0 }
+  :is(#gaps, #checks, #registered) thead { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }
+  #registered tbody tr { display: flex; flex-wrap: wrap; column-gap: .9rem } #registered tbody th { width: 100% }
+  #registered td:empty { display: none } td[data-label]::before { content: attr(data-label) " "; color: var(--faint) }
   #gaps td.awaited::before { content: "required: " }
   .finding dl, .facts { grid-template-columns: 1fr; gap: 0 } .finding dd, .facts dd { margin-bottom: .4rem } }
 @media print {

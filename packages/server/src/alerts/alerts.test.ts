@@ -7,7 +7,7 @@ import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { expect, it, vi } from 'vitest'
 import { startReceiver, webhookAt } from '../../test/receiver.ts'
 import { failing, reportOf } from '../../test/reports.ts'
-import { eventually, probeOf, settings, started, workplace } from '../../test/serving.ts'
+import { eventually, explain, probeOf, settings, started, workplace } from '../../test/serving.ts'
 import { localScheduler } from '../schedule.ts'
 import type { SchedulerHost } from '../serve.ts'
 import type { Setup } from '../setup.ts'
@@ -20,6 +20,7 @@ const setupOf = (
   clusters: Record<string, ClusterBuilder>,
   alerts: readonly Webhook[],
 ): Setup => ({
+  explain,
   probes: Object.keys(clusters).map((name) => probeOf(name, history, () => reportOf(name, clusters[name]))),
   settings: { ...settings, alerts },
 })
@@ -96,6 +97,7 @@ it('reports a cluster whose checks do not end, and sends no heartbeat until they
     1_500,
   )
   await using _server = await started(history, {
+    explain,
     probes: [probe],
     settings: { ...settings, alerts: [webhookAt(receiver.url)], heartbeat: `${heart.url}/ping` },
   })

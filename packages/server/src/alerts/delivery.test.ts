@@ -183,6 +183,7 @@ it('formats messages for Slack, in which names stay text', () => {
       'Calls to their keys wait.',
       '\u2022 n3 (N3) does not answer',
       'Fix: Start [it] (x).',
+      'Runbook: http://preflight/checks/test/alive',
       'critical \u00b7 profile default \u00b7 duration 5 min \u00b7 http://preflight/clusters/shop',
     ].join('\n'),
   })

@@ -1,6 +1,7 @@
 import type { Severity } from '@restate-preflight/core'
 import { type AlertFormat, elapsed, hourMs } from '@restate-preflight/core/host'
 import { printable } from '@restate-preflight/reporters/formats'
+import { checkPath } from '../dashboard/paths.ts'
 import { waiverText } from '../waivers.ts'
 import { type Alert, changeWords, titleOf } from './alert.ts'
 
@@ -21,6 +22,7 @@ const slackText = (alert: Alert): string => {
     ...stateOf(alert),
     ...details(alert).map((line) => `\u2022 ${line}`),
     ...(fix === null ? [] : [`Fix: ${fix}`]),
+    ...runbookOf(alert),
     `${severity} \u00b7 profile ${profile} \u00b7 duration ${elapsed(durationSeconds * 1_000)} \u00b7 ${link}`,
   ]
   // https://docs.slack.dev/messaging/formatting-message-text#escaping
@@ -28,6 +30,12 @@ const slackText = (alert: Alert): string => {
   // Other chats that take this format also render the links of Markdown.
   return escaped.replaceAll('](', '] (')
 }
+
+/** The page of the first finding's check, on the dashboard that the alert links to. */
+const runbookOf = ({ status, findings: [first], link }: Alert): readonly string[] =>
+  status === 'resolved' || first === undefined
+    ? []
+    : [`Runbook: ${link.replace(/\/clusters\/[^/]*$/u, '')}${checkPath(first.check)}`]
 
 /** How things are now, as far as the title does not show it. */
 const stateOf = (alert: Alert): readonly string[] => [

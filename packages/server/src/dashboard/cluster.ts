@@ -20,7 +20,7 @@ import type { Timeline } from '../timeline.ts'
 import { type AlertList, alertsSection } from './alerts.ts'
 import type { Page } from './document.ts'
 import { checkedAt, markOf } from './overview.ts'
-import { clusterPath, runPath } from './paths.ts'
+import { checkPath, clusterPath, runPath } from './paths.ts'
 import { age } from './time.ts'
 import { timelineSection } from './timeline.ts'
 import { trendsSection } from './trends.ts'
@@ -53,6 +53,7 @@ export const clusterPage = ({ cluster, summary, timeline, alerts, last }: Cluste
           sizeOf(report.cluster) || null,
           checkedAt(summary),
           html`<a href="${clusterPath(name)}/report">latest report</a>`,
+          uiLink(report),
         ]
   return {
     title: answer,
@@ -76,6 +77,13 @@ export const clusterPage = ({ cluster, summary, timeline, alerts, last }: Cluste
       ${alerts === null ? null : alertsSection(alerts, name)}
       ${timeline === null ? null : trendsSection(timeline.trends)}`,
   }
+}
+
+/** The admin port also serves the UI, except in Restate Cloud. A browser cannot reach the address of a pod. */
+const uiLink = ({ run: { adminUrl = '', kubernetes } }: Report): Markup | null => {
+  const url = /^https?:/u.test(adminUrl) && kubernetes === undefined ? URL.parse(adminUrl) : null
+  if (url === null || url.hostname.endsWith('.restate.cloud')) return null
+  return html`<a href="${url.origin}${url.pathname.replace(/\/$/u, '')}/ui/">Restate UI</a>`
 }
 
 /** What the cluster does now. During a check, this can be newer than the report. */
@@ -110,7 +118,7 @@ const maxFindings = 20
 /** Waived findings are shown. Others that do not count, for example because another one causes them, are collapsed. */
 const findingsSection = (report: Report, isChanging: boolean): Markup => {
   const articles = (findings: readonly Finding[]) =>
-    findings.slice(0, maxFindings).map((finding) => findingArticle(finding, report))
+    findings.slice(0, maxFindings).map((finding) => findingArticle(finding, report, checkPath(finding.check)))
   const shown = [...report.findings.filter(isCounted), ...report.findings.filter(isHiddenByWaiver)]
   const others = report.findings.filter((finding) => !shown.includes(finding))
   const steps = shown.length === 0 ? stepsOf(report) : null

@@ -243,3 +243,16 @@ it('names the problem of an audit in the title', async () => {
     '<title>shop (audit): The cluster was degraded</title>',
   )
 })
+
+it.each([
+  ['http://n1:9070', 'http://n1:9070/ui/'],
+  ['https://***@proxy/restate', 'https://proxy/restate/ui/'],
+  ['https://a.env.us.restate.cloud:9070', undefined],
+  ['unix:/run/admin.sock', undefined],
+  [undefined, undefined],
+])('links the Admin API %s to the UI at %s', async (adminUrl, expected) => {
+  const { cluster, ...rest } = await clusterOf('shop')
+  const report = { ...cluster.report, run: { ...cluster.report.run, adminUrl } }
+  const page = clusterPage({ ...rest, cluster: { ...cluster, report } })
+  expect(/href="([^"]*)">Restate UI/u.exec(page)?.[1]).toBe(expected)
+})

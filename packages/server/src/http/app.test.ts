@@ -37,11 +37,19 @@ const appOf = async (options: Partial<AppInput> = {}, ageMs = 0) => {
     token: null,
     hasClientCertificates: false,
     assets,
+    explain: async (id) => (id === 'test/alive' ? '# test/alive' : null),
     ...options,
   })
   return async (path: string, headers: Readonly<Record<string, string>> = {}) =>
     app.request(new URL(path, 'http://localhost'), { headers })
 }
+
+it('links a finding to the page of its check', async () => {
+  const get = await appOf()
+  expect(await (await get('/clusters/mail')).text()).toContain('href="/checks/test/alive"')
+  expect(await (await get('/checks/test/alive')).text()).toContain('<h1>test/alive</h1>')
+  expect((await get('/checks/test/other')).status).toBe(404)
+})
 
 it('lists all clusters, worst first', async () => {
   const get = await appOf()

@@ -8,10 +8,11 @@ import { clusterPage } from '../dashboard/cluster.ts'
 import { documentOf, missingPage, type Page } from '../dashboard/document.ts'
 import { overviewPage } from '../dashboard/overview.ts'
 import type { LiveCluster, LiveClusters } from '../live.ts'
+import type { Setup } from '../setup.ts'
 import type { ClusterSummary } from '../summary.ts'
 import { positionIn, type Records, timelinePageIn } from './records.ts'
 
-export interface DashboardInput {
+export interface DashboardInput extends Pick<Setup, 'explain'> {
   readonly live: LiveClusters
   readonly summarize: (cluster: LiveCluster) => ClusterSummary
   readonly records: Records
@@ -25,7 +26,7 @@ export interface DashboardInput {
 const limits = { events: 12, latestAlerts: 5, alerts: 50 }
 
 /** The pages of the dashboard. */
-export const dashboard = ({ live, summarize, records, notices, assets }: DashboardInput): Hono => {
+export const dashboard = ({ live, summarize, records, notices, assets, explain }: DashboardInput): Hono => {
   const read = (name: string) => readFileSync(join(assets, name), 'utf8')
   const files = {
     'dashboard.js': { type: 'text/javascript', text: read('dashboard.js') },
@@ -50,6 +51,13 @@ export const dashboard = ({ live, summarize, records, notices, assets }: Dashboa
     const list = await records.alerts(cluster, positionIn(before), limits.alerts)
     if (list === null) return context.html(shown(missingPage('The history cannot be read')), 503)
     return context.html(shown(alertsPage(list, cluster)))
+  })
+  app.get('/checks/:id{.+}', async (context) => {
+    const id = context.req.param('id')
+    const markdown = await explain(id)
+    if (markdown === null) return context.html(shown(missingPage('No loaded plugin has this check')), 404)
+    const { checkPage } = await import('../dashboard/check.ts')
+    return context.html(shown(checkPage(id, markdown)))
   })
   app.get('/clusters/:name', async (context) => {
     const cluster = live.get(context.req.param('name'))
