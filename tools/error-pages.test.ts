@@ -68,8 +68,6 @@ describe('the pages of error codes', () => {
         .replace('What to do', 'How it appears')
         .replace('## -', '## What to do'),
     )
-    expect(found()).toEqual([
-      'RP2104.md: the headings must be in this order: How it appears, What to do, Related checks',
-    ])
+    expect(found()).toEqual(['RP2104.md: the headings must be in this order: How it appears, What to do'])
   })
 })

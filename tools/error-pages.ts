@@ -3,8 +3,8 @@ import { contentOf, headingsOf, titleProblems } from '@restate-preflight/testkit
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 
-const headings = ['How it appears', 'What to do', 'Related checks'] as const
-const furtherHeadings = ["In the node's log"] as const
+const headings = ['How it appears', 'What to do'] as const
+const furtherHeadings = ["In the node's log", 'Related checks'] as const
 
 /**
  * The problems with the hand-written pages of error codes; empty if there are none. The page of each code is `CODE.md` in `folder`.
