@@ -30,10 +30,13 @@ it('core exports at most 125 names for authors of checks', () => {
   expect(names.length).toBeLessThanOrEqual(125)
 })
 
-it('the page of the plugin API has every property of a check', () => {
+it('the page of the plugin API has every property of a check that is not deprecated', () => {
   const check = defineCheck({ id: 'acme/any', should: 'any', facts: {}, run: () => {} })
   const [, section = ''] = /^## Checks$([^]*?)^## /m.exec(page) ?? []
-  const missing = Object.keys(check).filter((name) => !section.includes(`\`${name}\``))
+  const deprecated = readFileSync(join(root, 'docs/reference/compatibility.md'), 'utf8')
+  const missing = Object.keys(check).filter(
+    (name) => !section.includes(`\`${name}\``) && !deprecated.includes(`\`${name}\` of a check`),
+  )
   expect(missing).toEqual([])
 })
 
