@@ -42,6 +42,7 @@ export const sourcesOfPages = (): ReadonlyMap<string, string> =>
       return [`reference/checks/${plugin}/${check}.md`, file] as const
     }),
     ['contributing.md', 'CONTRIBUTING.md'],
+    ['changelog.md', 'CHANGELOG.md'],
   ])
 
 /** The page for a linked file that is not a page itself. */

@@ -4,6 +4,7 @@ import { apiPages } from './api.ts'
 import { hrefsOf, localLink } from './links.ts'
 import { pageText } from './page-text.ts'
 import { isFolder, linkedFile, pageOfFile, root, sections, sourcesOfPages, staged } from './places.ts'
+import { guidesByReader } from './readers.ts'
 
 /** The title of a page and other data for navigation. */
 export interface Page {
@@ -152,8 +153,15 @@ const pluginPages = (pages: readonly Page[]): ReadonlyMap<string, string> => {
 
 const indexPage = ({ folder, title, lead }: (typeof sections)[number], pages: readonly Page[]): string => {
   const own = pages.filter(({ path }) => path.startsWith(`${folder}/`) && path.split('/').length === 2)
-  return ['---\neditLink: false\n---', `# ${title}`, lead, ...own.map(listed)].join('\n\n')
+  const list = folder === 'how-to' ? listedByReader() : own.map(listed)
+  return ['---\neditLink: false\n---', `# ${title}`, lead, ...list].join('\n\n')
 }
+
+const listedByReader = (): readonly string[] =>
+  guidesByReader().flatMap(({ text, items }) => [
+    `## ${text}`,
+    items.map((item) => `- [${item.text}](${item.link}.md)`).join('\n'),
+  ])
 
 const listed = ({ title, path, lead }: Page): string => `- [${title}](/${path})${linkless(lead)}`
 
