@@ -38,5 +38,5 @@ export const exitCodesPage = (): Promise<string> =>
         .toSorted((a, b) => exitCodes[a] - exitCodes[b])
         .map((name) => [String(exitCodes[name]), code(name), ...meanings[name]]),
     ),
-    '`restate-preflight help COMMAND` lists the exit codes of a command. To use them in a pipeline, see [gating a deployment](../how-to/gate-a-pipeline.md).',
+    '`restate-preflight help COMMAND` lists the exit codes of a command. To use them in a pipeline, see [gating a pipeline](../how-to/gate-a-pipeline.md).',
   )

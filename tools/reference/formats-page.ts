@@ -3,10 +3,10 @@ import { markdownTable } from '@restate-preflight/core/host'
 import { code, referencePage } from './page.ts'
 
 /** `docs/reference/formats.md`: the formats of `check -o`. */
-export const formatsPage = (): Promise<string> =>
+export const formatsPage = (schemas: readonly string[]): Promise<string> =>
   referencePage(
     { title: 'Formats of a report', from: 'packages/reporters/src/formats.ts' },
-    'Select formats with `restate-preflight check -o FORMAT[=FILE]`. You can repeat the flag, but only one format can be written to stdout. The exit code does not depend on the format. To find the right one, see [choose a format](../how-to/choose-a-format.md). [Commands](cli.md) lists the formats of the other commands.',
+    'Select formats with `restate-preflight check -o FORMAT[=FILE]`. You can repeat the flag, but only one format can be written to stdout. The exit code does not depend on the format. For examples, see [CI and monitoring](../how-to/choose-a-format.md). [Commands](cli.md) lists the formats of the other commands.',
     markdownTable(
       ['format', 'description', 'media type'],
       Object.entries(formats).map(([name, { description, mediaType }], index) => [
@@ -15,4 +15,6 @@ export const formatsPage = (): Promise<string> =>
         code(mediaType),
       ]),
     ),
+    '## JSON',
+    `The fields of each schema: ${schemas.map((name) => `[${name}](schema-${name}.md)`).join(', ')}.`,
   )

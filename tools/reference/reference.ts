@@ -28,7 +28,7 @@ export const referencePages = async (
     ['exit-codes', exitCodesPage()],
     ['facts', factsPage(root, checks, pageOf)],
     ['fault-matrix', faultMatrixPage(join(root, 'e2e/recorded/faults'), checks, pageOf)],
-    ['formats', formatsPage()],
+    ['formats', formatsPage([...reportSchemas().keys()])],
     ['messages', messagesPage(checks, pageOf)],
     ['metadata-fields', metadataFieldsPage(root)],
     ...[...reportSchemas()].map(([name, schema]) => [`schema-${name}`, schemaPage(name, schema)] as const),
