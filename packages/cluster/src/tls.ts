@@ -1,7 +1,7 @@
 import { isIP } from 'node:net'
 import { checkServerIdentity, createSecureContext, getCACertificates, type PeerCertificate } from 'node:tls'
 import { PreflightError } from '@restate-preflight/core'
-import { fileProblem } from '@restate-preflight/core/host'
+import { fileProblem, messageOf } from '@restate-preflight/core/host'
 import type { Address } from './address.ts'
 import { readText } from './read-text.ts'
 
@@ -81,7 +81,7 @@ const checkPair = (material: TlsMaterial, { cert = '', key = '' }: TlsPaths, pre
   try {
     createSecureContext(tlsOptions(material))
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause)
+    const reason = messageOf(cause)
     throw new PreflightError('RP1008', `${prefix}cert ${cert} and ${prefix}key ${key}: ${reason}`, {
       target: cert,
       cause,

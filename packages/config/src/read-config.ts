@@ -1,13 +1,12 @@
 import { statSync } from 'node:fs'
 import { basename, extname, dirname, resolve } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
-import { unloadableOnThisNode } from '@restate-preflight/core/host'
+import { isRecord, unloadableOnThisNode } from '@restate-preflight/core/host'
 import { moduleName } from './config-search.ts'
 import { configLimits, type FileLimits, jsonCounter, pastLimit } from './file/limits.ts'
 import { readTextFile } from './file/read-file.ts'
 import { loadModule } from './load-module.ts'
 import { jsonFailure, loadFailure, type ParseFailure } from './position/parse-failure.ts'
-import { isRecord } from './validation/mistake.ts'
 import { type ConfigSource, formatPosition, shortPath } from './validation/refusal.ts'
 
 /** The content of a configuration file, before it is validated. */

@@ -1,9 +1,9 @@
 import { type Check, type Config, type Options, PreflightError } from '@restate-preflight/core'
-import { type Collector, isStandardSchema, resolveOptions } from '@restate-preflight/core/host'
+import { type Collector, isRecord, isStandardSchema, resolveOptions } from '@restate-preflight/core/host'
 import { matchesPattern } from '@restate-preflight/engine'
 import { servicesCollector } from './admin-settings.ts'
 import type { LoadedConfig } from './load-config.ts'
-import { isRecord, shown, suggestion, type Mistake } from './validation/mistake.ts'
+import { shown, suggestion, type Mistake } from './validation/mistake.ts'
 import { maxListed, refusalOf } from './validation/refusal.ts'
 
 /** An object with options: a check or a collector. */

@@ -1,5 +1,6 @@
+import { isRecord } from '@restate-preflight/core/host'
 import type { Environment } from './config-search.ts'
-import { isRecord, type Mistake, type Path } from './validation/mistake.ts'
+import type { Mistake, Path } from './validation/mistake.ts'
 
 interface Expanded {
   readonly value: unknown

@@ -3,6 +3,7 @@ import { homedir } from 'node:os'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js'
 import { PreflightError } from '@restate-preflight/core'
+import { messageOf } from '@restate-preflight/core/host'
 import type { LoginProgram } from './login.ts'
 
 /** Where the API of Kubernetes is, and how to log in. */
@@ -50,7 +51,7 @@ const readKubeconfig = (file: string): KubeConfig => {
     return config
   } catch (cause) {
     // The following lines of a YAML error quote the file, which contains secrets.
-    const [reason] = (cause instanceof Error ? cause.message : String(cause)).split('\n')
+    const [reason] = messageOf(cause).split('\n')
     throw new PreflightError('RP1061', `Cannot read the kubeconfig ${file}: ${reason}.`, { cause })
   }
 }

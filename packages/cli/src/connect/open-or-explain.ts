@@ -1,6 +1,7 @@
 import type { Settings } from '@restate-preflight/config'
 import { clusterSubject, type ErrorRecord, PreflightError, type Snapshot } from '@restate-preflight/core'
 import {
+  instantOf,
   kubernetesAddress,
   snapshotFormat,
   snapshotSchemaVersion,
@@ -34,7 +35,7 @@ export const openOrExplain = async (
     return {
       live: false,
       collect: async ({ needs }) => ({
-        ...unreadSnapshot(addresses, [...needs], record, new Date(now()).toISOString()),
+        ...unreadSnapshot(addresses, [...needs], record, instantOf(now())),
         ...(settings.adminUrl === null ? {} : { adminUrl: withoutCredentials(settings.adminUrl) }),
       }),
       [Symbol.asyncDispose]: async () => {},

@@ -8,7 +8,7 @@ import { homedir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { parseEnv } from 'node:util'
 import { PreflightError } from '@restate-preflight/core'
-import { fileProblem } from '@restate-preflight/core/host'
+import { codeOf, fileProblem } from '@restate-preflight/core/host'
 import { getStaticTOMLValue, ParseError, parseTOML } from 'toml-eslint-parser'
 
 /** The Admin API and the token that `restate` uses without further arguments. */
@@ -117,7 +117,7 @@ const textOf = (file: string): string | undefined => {
     if (!status.isFile()) return undefined
     if (status.size <= maxBytes) return readFileSync(file, 'utf8').replace(/^\ufeff/, '')
   } catch (error) {
-    if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined
+    if (['ENOENT', 'ENOTDIR'].includes(codeOf(error))) return undefined
     throw unusable(file, fileProblem(error))
   }
   throw unusable(file, 'it is larger than 1 MiB')

@@ -1,4 +1,5 @@
 import { compareText } from '@restate-preflight/core'
+import { instantOf } from '@restate-preflight/core/host'
 import type { Deployment, Handler, Service, Subscription } from '@restate-preflight/core/model'
 import { base62Digits } from '../probes/invocation-id.ts'
 
@@ -120,5 +121,5 @@ const createdAtOf = (id: string): string | undefined => {
     (sum, shift) => sum * 256 + Number((value >> shift) & 255n),
     0,
   )
-  return new Date(ms).toISOString()
+  return instantOf(ms)
 }

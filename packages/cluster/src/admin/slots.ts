@@ -1,3 +1,4 @@
+import { instantOf } from '@restate-preflight/core/host'
 import type { CallsWithoutSlot, StalledCalls } from '@restate-preflight/core/model'
 import type { HandlerRow } from './counts.ts'
 import { type Waits, withEndedWaits } from './ended-waits.ts'
@@ -41,7 +42,7 @@ const stalledIn = (row: StalledRow): StalledCalls => ({
   deployment: row.deployment ?? null,
   count: row.count,
   example: row.example,
-  since: new Date(utcMs(row.since)).toISOString(),
+  since: instantOf(utcMs(row.since)),
   idleSeconds: secondsSince(row.since, row.now),
   isWaiting: row.waits === true,
 })

@@ -26,7 +26,7 @@ export const settingsFact = (
   const warning = reply.value.warnings.find(({ node }) => node === key)?.message
   const { url } = via.session.address
   return unavailable(
-    errorRecord(warning === undefined ? 'RP4099' : codeOf(warning), {
+    errorRecord(warning === undefined ? 'RP4099' : codeOfWarning(warning), {
       target: key,
       ...(warning !== undefined && isBrokenOff(warning)
         ? { fix: `Try again. If the error persists, check ${named} and its network connection.` }
@@ -48,7 +48,7 @@ const maxLength = 300
 const dataFusionAdvice = /[.\s]*This issue was likely caused by a bug in DataFusion[^]*/
 
 /** Nodes without the table, because of their version or configuration, cannot scan it. */
-const codeOf = (warning: string): ErrorCode => {
+const codeOfWarning = (warning: string): ErrorCode => {
   if (isBrokenOff(warning)) return 'RP4012'
   return /remote scanner/i.test(warning)
     ? 'RP3002'

@@ -1,6 +1,11 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { hasAbility } from '@restate-preflight/core/helpers'
-import { type DeploymentCalls, type DeploymentCallsRequest, sqlText } from '@restate-preflight/core/host'
+import {
+  type DeploymentCalls,
+  type DeploymentCallsRequest,
+  instantOf,
+  sqlText,
+} from '@restate-preflight/core/host'
 import type { AdminApi } from '@restate-preflight/core/model'
 import type { AdminClient } from '../admin/admin-client.ts'
 import { errorText } from '../admin/error-text.ts'
@@ -65,7 +70,7 @@ const readCalls = async (
         service,
         handler,
         deployment,
-        lastAt: new Date(lastMs).toISOString(),
+        lastAt: instantOf(lastMs),
         succeeded,
         failed,
         errors: errors.flatMap((error) => (error === null ? [] : errorText(error))),

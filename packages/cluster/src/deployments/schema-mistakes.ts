@@ -1,6 +1,7 @@
 import { unescape } from 'node:querystring'
 import * as z from 'zod/mini'
 import { hasAbility } from '@restate-preflight/core/helpers'
+import { isRecord } from '@restate-preflight/core/host'
 import { isEcmaPattern, isPattern } from './patterns.ts'
 
 /**
@@ -161,7 +162,4 @@ const patternsIn = (schema: unknown): readonly string[] => {
   return [...(typeof pattern === 'string' ? [pattern] : []), ...Object.keys(objectIn(patternProperties))]
 }
 
-const objectIn = (value: unknown): Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? (value as Record<string, unknown>)
-    : {}
+const objectIn = (value: unknown): Readonly<Record<string, unknown>> => (isRecord(value) ? value : {})

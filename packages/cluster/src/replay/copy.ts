@@ -2,6 +2,7 @@ import { PreflightError } from '@restate-preflight/core'
 import {
   formatDuration,
   type Manifest,
+  messageOf,
   type PinnedCall,
   type ReplayAnswer,
 } from '@restate-preflight/core/host'
@@ -88,7 +89,7 @@ const discoverWithEitherHttp = async (candidate: Candidate, timeoutMs: number, s
     try {
       return { manifest: await discover({ ...candidate, useHttp1 }, timeoutMs, signal), useHttp1 }
     } catch (error) {
-      reasons.push(withoutSecrets((error as Error).message, candidate))
+      reasons.push(withoutSecrets(messageOf(error), candidate))
     }
   }
   const reason = reasons.find((text) => /HTTP \d{3}|manifest/.test(text)) ?? reasons[0] ?? ''

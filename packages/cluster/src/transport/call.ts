@@ -1,4 +1,5 @@
 import { errorRecord, type ErrorRecord } from '@restate-preflight/core'
+import { messageOf } from '@restate-preflight/core/host'
 import type { Rpc } from '@restate-preflight/wire'
 import { classifyCall } from '../errors/classify.ts'
 import { fitsInMemory } from '../memory.ts'
@@ -50,7 +51,7 @@ export const callStreaming = async <Q, A>(
     const value = messages.map((bytes) => rpc.deserialize(bytes, fits))
     return { ok: true, value, ...(date !== null && { date }) }
   } catch (error) {
-    return undecodable(url, rpc, error instanceof Error ? error.message : String(error))
+    return undecodable(url, rpc, messageOf(error))
   }
 }
 

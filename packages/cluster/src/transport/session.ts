@@ -1,5 +1,4 @@
 import { errorRecord, type ErrorRecord } from '@restate-preflight/core'
-import type { Instant } from '@restate-preflight/core/model'
 import { type AbortCause, errorKind, type Passage } from '@restate-preflight/core/host'
 import { rpcs, type QueryName, type Rpc, type RpcEffect } from '@restate-preflight/wire'
 import type { Address } from '../address.ts'
@@ -109,12 +108,12 @@ export const openSession = (address: Address, options: SessionOptions): Session 
     ask: (connection: Connection, limits: CallLimits) => Promise<CallOutcome<A>>,
   ): Promise<Reply<A>> => {
     const startedAt = performance.now()
-    let askedAt = instant(options.now)
+    let askedAt = options.now().toISOString()
     const refuse = (error: ErrorRecord): Reply<never> => ({
       ok: false,
       error,
       askedAt,
-      gaveUpAt: instant(options.now),
+      gaveUpAt: options.now().toISOString(),
     })
     const reached = await (connected ??= connect(signal))
     if (signal.aborted) return refuse(endOfRun(signal))
@@ -126,7 +125,7 @@ export const openSession = (address: Address, options: SessionOptions): Session 
       meter.sent(effect)
       const sentAt = performance.now()
       // Time in our own queue does not count as silence of the node.
-      if (sentAt - queuedAt >= 1) askedAt = instant(options.now)
+      if (sentAt - queuedAt >= 1) askedAt = options.now().toISOString()
       const yielding = setTimeout(leave, silentTurnMs)
       const limits = {
         url: address.url,
@@ -141,7 +140,7 @@ export const openSession = (address: Address, options: SessionOptions): Session 
       clearTimeout(yielding)
       if (outcome.ok) {
         const tookMs = Math.round((performance.now() - sentAt) * 10) / 10
-        return { ...outcome, askedAt, readAt: instant(options.now), tookMs }
+        return { ...outcome, askedAt, readAt: options.now().toISOString(), tookMs }
       }
       if (outcome.error.code === 'RP3001') isSilent = true
       const error = signal.aborted ? outcome.error : await explained(outcome.error, passage, signal)
@@ -188,8 +187,6 @@ const seenFrom = ({ url }: Address, error: ErrorRecord): ErrorRecord => ({
 
 /** A call that waits this long gives its place to others, so that a few hung nodes do not delay all calls. */
 const silentTurnMs = 1_000
-
-const instant = (now: () => Date): Instant => now().toISOString()
 
 /** Why the run ended. The reason is a timeout error of the host or of `AbortSignal.timeout`; everything else is an interruption. */
 export const endOfRun = ({ reason }: AbortSignal): ErrorRecord =>

@@ -1,4 +1,4 @@
-import { isRecord } from '../validation/mistake.ts'
+import { isRecord } from '@restate-preflight/core/host'
 
 /** Removes the top-level keys that start with `x-`. As in Compose files, they are a place for YAML anchors. */
 export const withoutExtensions = (value: unknown): unknown =>

@@ -1,4 +1,4 @@
-import { fileProblem } from '@restate-preflight/core/host'
+import { fileProblem, messageOf } from '@restate-preflight/core/host'
 import type { Position } from './positions.ts'
 
 export interface ParseFailure {
@@ -19,8 +19,6 @@ export const jsonFailure = (text: string, cause: unknown): ParseFailure => ({
   reason: messageOf(cause).replace(/ (?:in JSON )?at position \d+.*$/s, ''),
   position: positionAt(text, brokenOffset(text)),
 })
-
-const messageOf = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause))
 
 const stackPosition = (file: string, cause: unknown): Position | null => {
   const stack = cause instanceof Error ? (cause.stack ?? '') : ''

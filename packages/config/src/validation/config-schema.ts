@@ -10,6 +10,7 @@ import {
   confirmModes,
   hasUnencodedPassword,
   type HistoryConfig,
+  isRecord,
   looksLikeDatabase,
   type OutageConfig,
   pluginDefect,
@@ -22,7 +23,7 @@ import * as z from 'zod/mini'
 import { durationWords, parseDuration, parseWait, waitWords } from '../duration.ts'
 import { parseListen } from '../listen.ts'
 import { failOnUnknownWords, failOnWords, maxConcurrency } from '../parse-text.ts'
-import { isRecord, type Mistake } from './mistake.ts'
+import type { Mistake } from './mistake.ts'
 import { nameMistakes } from './names.ts'
 import { accepted, acceptedText, filledList, mistakesIn, settings, table } from './schema.ts'
 import { isLabel, labelWords } from '../label.ts'

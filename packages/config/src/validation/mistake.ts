@@ -38,6 +38,3 @@ export const suggestion = (word: unknown, words: Iterable<string>): string => {
 /** `"hgih" is not low or high (did you mean "high"?)`. */
 export const notOneOf = (value: unknown, words: readonly string[]): string =>
   `${shown(value)} is not ${list(words, 'or')}${suggestion(value, words)}`
-
-export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)

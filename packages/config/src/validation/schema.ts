@@ -1,7 +1,8 @@
 // The parts that the schemas of configurations and waivers are built from. Import this file only from modules that are loaded on
 // demand, so that a run without these files does not load zod.
+import { isRecord } from '@restate-preflight/core/host'
 import * as z from 'zod/mini'
-import { isRecord, type Mistake, notOneOf, type Path, shown, suggestion } from './mistake.ts'
+import { type Mistake, notOneOf, type Path, shown, suggestion } from './mistake.ts'
 
 /** All errors in a value; empty if it matches the schema. */
 export const mistakesIn = (schema: z.ZodMiniType, value: unknown): readonly Mistake[] =>

@@ -1,4 +1,5 @@
-import { isRecord, type Mistake, type Path } from './mistake.ts'
+import { isRecord } from '@restate-preflight/core/host'
+import type { Mistake, Path } from './mistake.ts'
 import { formatPath } from './refusal.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { dayMs } from '@restate-preflight/core/host'
+import { dayMs, instantOf } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
 import { shown } from '../validation/mistake.ts'
 
@@ -16,8 +16,7 @@ const time =
 export const readInstant = (value: unknown): ReadInstant => {
   if (typeof value !== 'string') return { ok: false, reason: `${shown(value)} is not a time; ${form}` }
   const text = value.trim()
-  if (day.test(text) && isRealDay(text))
-    return { ok: true, value: new Date(Date.parse(text) + dayMs).toISOString() }
+  if (day.test(text) && isRealDay(text)) return { ok: true, value: instantOf(Date.parse(text) + dayMs) }
   const [, date = '', clock, utc, hours, minutes = '00'] = time.exec(text) ?? []
   const ms = Date.parse(`${date}T${clock}${hours === undefined ? 'Z' : `${hours}:${minutes}`}`)
   if (!isRealDay(date) || Number.isNaN(ms))
@@ -27,7 +26,7 @@ export const readInstant = (value: unknown): ReadInstant => {
       ok: false,
       reason: `${shown(value)} is not a time in UTC; the time zone is missing: for UTC, use "${date}T${clock}Z"`,
     }
-  return { ok: true, value: new Date(ms).toISOString() }
+  return { ok: true, value: instantOf(ms) }
 }
 
 const form = 'use a value such as 2026-12-24 or 2026-12-24T18:00:00Z'

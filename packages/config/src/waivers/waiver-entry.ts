@@ -1,8 +1,8 @@
 import { matchesPattern, type Waiver } from '@restate-preflight/engine'
 import { severities, type Severity, type Target, type TargetKind } from '@restate-preflight/core'
-import { dayMs, type WaiverEntry } from '@restate-preflight/core/host'
+import { dayMs, instantOf, isRecord, type WaiverEntry } from '@restate-preflight/core/host'
 import * as z from 'zod/mini'
-import { isRecord, type Mistake, shown, suggestion } from '../validation/mistake.ts'
+import { type Mistake, shown, suggestion } from '../validation/mistake.ts'
 import { accepted, acceptedText, filledList, mistakesIn, settings } from '../validation/schema.ts'
 import { readInstant } from './instant.ts'
 
@@ -89,7 +89,7 @@ export const waiverOf = (value: Readonly<Record<string, unknown>>): Waiver => {
     owner: optional('owner'),
     ticket: optional('ticket'),
     createdAt: time('created'),
-    expiresAt: time('expires') ?? new Date(0).toISOString(),
+    expiresAt: time('expires') ?? instantOf(0),
     maxMagnitude: typeof value['maxMagnitude'] === 'number' ? value['maxMagnitude'] : null,
     severity: severities.find((severity): severity is Severity => severity === value['severity']) ?? null,
     cluster: optional('cluster'),
@@ -131,7 +131,7 @@ const timeMistakes = (
   if (created !== undefined && fromMs > nowMs + clockSkewMs)
     return [{ path: ['created'], reason: `${shown(created)} is in the future` }]
   if (!until.ok || Date.parse(until.value) <= fromMs + longestDays * dayMs) return []
-  const latest = new Date(fromMs + longestDays * dayMs).toISOString().replace(/\.\d+/, '')
+  const latest = instantOf(fromMs + longestDays * dayMs).replace(/\.\d+/, '')
   return [
     {
       path: ['expires'],

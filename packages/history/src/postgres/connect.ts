@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { homedir, userInfo } from 'node:os'
 import { join } from 'node:path'
+import { messageOf } from '@restate-preflight/core/host'
 import pg from 'pg'
 import { passwordIn } from './password-file.ts'
 import { encryptionsFor } from './tls.ts'
@@ -145,4 +146,4 @@ const suitable = async (client: pg.Client, session: Session): Promise<pg.Client>
 
 /** If a name has several addresses, there is an error for each of them. */
 const reasonOf = (error: unknown): string =>
-  error instanceof AggregateError ? reasonOf(error.errors[0]) : (error as Error).message
+  error instanceof AggregateError ? reasonOf(error.errors[0]) : messageOf(error)

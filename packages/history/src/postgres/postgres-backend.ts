@@ -1,4 +1,5 @@
 import { PreflightError } from '@restate-preflight/core'
+import { messageOf } from '@restate-preflight/core/host'
 import { Kysely, PostgresDialect, type PostgresPool, type PostgresPoolClient, sql } from 'kysely'
 import pg from 'pg'
 import { historyName } from '../location.ts'
@@ -30,7 +31,7 @@ export const postgresBackend = (url: string, { readOnly }: OpenOptions): Backend
     },
     serialize,
     isGone: (cause) => cause instanceof pg.DatabaseError && cause.code === undefinedTable,
-    errorOf: (cause) => new PreflightError('RP1242', `${name}: ${reasonOf(cause)}`, { target: name }),
+    errorOf: (cause) => new PreflightError('RP1242', `${name}: ${messageOf(cause)}`, { target: name }),
   }
 }
 
@@ -113,5 +114,3 @@ const clientOf = (client: pg.PoolClient): PostgresPoolClient => {
 /** PostgreSQL refuses text with a null character, and names of nodes can contain anything. */
 const storable = (value: unknown): unknown =>
   typeof value === 'string' ? value.replaceAll('\0', '\uFFFD') : value
-
-const reasonOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))

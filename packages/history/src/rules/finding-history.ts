@@ -1,5 +1,5 @@
 import type { Finding } from '@restate-preflight/core'
-import { dayMs } from '@restate-preflight/core/host'
+import { dayMs, instantOf } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { subjectsOf } from './observations.ts'
 import type { Period } from './period.ts'
@@ -28,7 +28,7 @@ const withHistory = (
   return {
     ...finding,
     history: {
-      since: new Date(since).toISOString(),
+      since: instantOf(since),
       timesInWeek: Math.max(...known.map((own) => own.length)),
     },
   }

@@ -2,6 +2,7 @@ import { closeSync, existsSync, mkdirSync, openSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { PreflightError } from '@restate-preflight/core'
+import { messageOf } from '@restate-preflight/core/host'
 import { Kysely, sql } from 'kysely'
 import type { Backend, Queries } from '../store/database.ts'
 import { checkedVersion, noHistoryAt, type OpenOptions } from '../store/schema-version.ts'
@@ -29,7 +30,7 @@ export const sqliteBackend = (file: string, options: SqliteOptions): Backend => 
   // An open file keeps its tables, even if it is deleted.
   isGone: () => false,
   errorOf: (cause) => {
-    const message = `${file}: ${cause instanceof Error ? cause.message : String(cause)}`
+    const message = `${file}: ${messageOf(cause)}`
     const code = resultCodeOf(cause)
     return new PreflightError(code === 'damaged' ? 'RP1222' : 'RP1221', message, {
       target: file,

@@ -1,5 +1,5 @@
 import type { Snapshot } from '@restate-preflight/core'
-import { isCounted, type Recording } from '@restate-preflight/core/host'
+import { instantOf, isCounted, type Recording } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { numbersOf } from '../metrics/metrics.ts'
 import { weekMs, withFindingHistory } from '../rules/finding-history.ts'
@@ -67,7 +67,7 @@ const historyIn = (access: Access, { now = Date.now }: HistoryOptions): History 
       let page = await read((session) => runsAfter(session, id, undefined))
       while (page.length > 0) {
         for (const { at, numbers, report, ...run } of page)
-          yield { ...run, endedAt: new Date(at).toISOString(), numbers, report }
+          yield { ...run, endedAt: instantOf(at), numbers, report }
         const last = page.at(-1)
         page = await read((session) => runsAfter(session, id, last))
       }

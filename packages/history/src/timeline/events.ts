@@ -1,3 +1,4 @@
+import { instantOf } from '@restate-preflight/core/host'
 import type { HistoryEvent, HistoryEventKind } from '@restate-preflight/engine'
 import { registrationIn } from '../rules/call-observations.ts'
 import type { Period, PeriodKind } from '../rules/period.ts'
@@ -88,9 +89,9 @@ const eventOf = (kind: HistoryEventKind, period: Period, value: string): Change 
   node: nodeOf(period),
   value,
   before: null,
-  since: instant(period.since),
-  lastSeenAt: instant(period.until),
-  until: period.ended === null ? null : instant(period.ended),
+  since: instantOf(period.since),
+  lastSeenAt: instantOf(period.until),
+  until: period.ended === null ? null : instantOf(period.ended),
   runAt: period.since,
 })
 
@@ -110,5 +111,3 @@ const mergedFindings = (events: readonly Change[]): readonly Change[] => [
     ]),
   ).values(),
 ]
-
-export const instant = (ms: number): string => new Date(ms).toISOString()

@@ -1,8 +1,9 @@
 import { compareText } from '@restate-preflight/core'
+import { instantOf } from '@restate-preflight/core/host'
 import { type HistoryReport, reportSchemaVersion } from '@restate-preflight/engine'
 import type { History, RecordedCluster } from '../store/history.ts'
 import type { Period } from '../rules/period.ts'
-import { type Change, eventsOf, instant } from './events.ts'
+import { type Change, eventsOf } from './events.ts'
 import { nameIn } from './names.ts'
 
 const maxEvents = 100
@@ -37,16 +38,16 @@ export const historyReport = async (
   return {
     schemaVersion: reportSchemaVersion,
     cluster: nameIn(periods.filter(({ kind }) => kind === 'cluster')) ?? cluster.name,
-    from: instant(Math.max(from, cluster.firstRunAt)),
-    until: instant(cluster.lastRunAt),
-    before: before === Infinity ? null : instant(before),
+    from: instantOf(Math.max(from, cluster.firstRunAt)),
+    until: instantOf(cluster.lastRunAt),
+    before: before === Infinity ? null : instantOf(before),
     nodes: nodesOf(periods),
     events: events.map(({ runAt, ...event }) => ({ ...event, run: runsAt.get(runAt) ?? null })),
     omitted: all.length - events.length,
     runs: runs
       .slice(0, runCount)
       .toReversed()
-      .map(({ at, ...run }) => ({ ...run, endedAt: instant(at) })),
+      .map(({ at, ...run }) => ({ ...run, endedAt: instantOf(at) })),
     hasEarlierRuns: runs.length > runCount,
   }
 }

@@ -1,10 +1,9 @@
 import { facts, type Snapshot, valueOf, valuesOf } from '@restate-preflight/core'
 import { metadataSizeLimit } from '@restate-preflight/core/helpers'
-import { hourMs } from '@restate-preflight/core/host'
+import { hourMs, instantOf } from '@restate-preflight/core/host'
 import { type ForecastReport, type LimitForecast, reportSchemaVersion } from '@restate-preflight/engine'
 import { type MetricId, metrics, subjectsIn } from '../metrics/metrics.ts'
 import type { History, RecordedCluster, Sample } from '../store/history.ts'
-import { instant } from '../timeline/events.ts'
 import { namesSince } from '../timeline/names.ts'
 import { type Forecast, forecast, forecastMs } from './forecast.ts'
 import { samplesOf } from './samples-of.ts'
@@ -70,7 +69,7 @@ export const forecastReport = async (
   return {
     schemaVersion: reportSchemaVersion,
     cluster: names.cluster,
-    until: instant(cluster.lastRunAt),
+    until: instantOf(cluster.lastRunAt),
     forecasts: [...others.toSorted((a, b) => rankOf(a) - rankOf(b)), ...fastest(ofLogs)],
   }
 }
@@ -92,9 +91,9 @@ const untilExpiry = ({ at, value }: Sample): Forecast => {
 
 const arrivalOf = ({ limitReached }: Forecast): LimitForecast['limitReached'] =>
   limitReached && {
-    at: instant(limitReached.at),
-    earliest: instant(limitReached.earliest),
-    latest: limitReached.latest === null ? null : instant(limitReached.latest),
+    at: instantOf(limitReached.at),
+    earliest: instantOf(limitReached.earliest),
+    latest: limitReached.latest === null ? null : instantOf(limitReached.latest),
   }
 
 /** The first to reach its limit first, then those that do not, then those without enough data. */

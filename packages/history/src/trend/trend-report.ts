@@ -1,5 +1,5 @@
 import { compareText, PreflightError } from '@restate-preflight/core'
-import { dayMs } from '@restate-preflight/core/host'
+import { dayMs, instantOf } from '@restate-preflight/core/host'
 import {
   reportSchemaVersion,
   type TrendReport,
@@ -9,7 +9,6 @@ import {
 import { max, min } from 'simple-statistics'
 import { type MetricInfo, numberKey, subjectsIn } from '../metrics/metrics.ts'
 import type { History, RecordedCluster, RecordedNumbers, Sample } from '../store/history.ts'
-import { instant } from '../timeline/events.ts'
 import { namesSince } from '../timeline/names.ts'
 import { changePoints } from './change-points.ts'
 import { mediansPer } from './medians.ts'
@@ -61,8 +60,8 @@ export const trendReport = async (
     schemaVersion: reportSchemaVersion,
     cluster: names.cluster,
     metric: { id: metric.id, title: metric.title, unit: metric.unit },
-    from: instant(from),
-    until: instant(cluster.lastRunAt),
+    from: instantOf(from),
+    until: instantOf(cluster.lastRunAt),
     series,
   }
 }
@@ -115,7 +114,7 @@ const seriesOf = (samples: readonly Sample[]): Omit<TrendSeries, keyof Subject> 
     minimum: min(values),
     maximum: max(values),
     latest: values.at(-1) ?? 0,
-    changedAt: changePoints(samples, Math.min(dayMs, lengthMs / 4)).map(instant),
-    samples: shown.map(({ at, value }) => ({ at: instant(at), value })),
+    changedAt: changePoints(samples, Math.min(dayMs, lengthMs / 4)).map(instantOf),
+    samples: shown.map(({ at, value }) => ({ at: instantOf(at), value })),
   }
 }

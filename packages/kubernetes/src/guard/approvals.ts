@@ -1,3 +1,4 @@
+import { instantOf } from '@restate-preflight/core/host'
 import type { Membership } from '@restate-preflight/engine'
 import type { RestatePod } from '../restate-pods.ts'
 import type { GuardSettings } from './guard.ts'
@@ -22,7 +23,7 @@ export interface ApprovalFacts extends Pick<Objects, 'readAtMs' | 'state' | 'pod
  */
 export const approvalAfter = (approval: Entry, facts: ApprovalFacts): Entry | null => {
   const { readAtMs, pods, statefulSet, settings, membership } = facts
-  const { servesAt = new Date(readAtMs).toISOString(), ...notServing } = approval
+  const { servesAt = instantOf(readAtMs), ...notServing } = approval
   const ageMs = readAtMs - Date.parse(approval.at)
   if (ageMs >= settings.approvalTimeoutMs) return null
   const pod = pods.find(({ name }) => name === approval.pod)

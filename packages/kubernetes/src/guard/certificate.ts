@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createSecureContext } from 'node:tls'
 import { PreflightError } from '@restate-preflight/core'
-import { fileProblem } from '@restate-preflight/core/host'
+import { fileProblem, messageOf } from '@restate-preflight/core/host'
 
 /** The certificate of the webhook with its key, in PEM format. */
 export interface Certificate {
@@ -33,7 +33,7 @@ export const readCertificate = async (directory: string, nowMs: number): Promise
     createSecureContext({ cert, key })
     return { cert, key, expiresAt: parsed.validToDate }
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause)
+    const reason = messageOf(cause)
     throw new PreflightError('RP1270', `Cannot use tls.crt and tls.key in ${directory}: ${reason}.`, {
       cause,
     })

@@ -1,5 +1,5 @@
 import type { ErrorRecord } from '@restate-preflight/core'
-import { toErrorRecord } from '@restate-preflight/core/host'
+import { instantOf, toErrorRecord } from '@restate-preflight/core/host'
 import type { RestatePod } from '../restate-pods.ts'
 import type { AdmissionRequest } from './admission.ts'
 import { isJustApproved } from './approvals.ts'
@@ -103,5 +103,5 @@ const podToRemember = (change: Change | null, { isDryRun }: Attempt): RestatePod
 export const entryFor = ({ clock }: Guard, { name, uid }: RestatePod): Entry => ({
   pod: name,
   uid,
-  at: new Date(clock.now()).toISOString(),
+  at: instantOf(clock.now()),
 })

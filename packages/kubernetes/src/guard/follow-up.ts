@@ -1,3 +1,4 @@
+import { instantOf } from '@restate-preflight/core/host'
 import { readMembership } from '@restate-preflight/engine'
 import { approvalAfter } from './approvals.ts'
 import { annotations, type Guard } from './guard.ts'
@@ -87,7 +88,7 @@ const annotate = ({ api, settings, clock }: Guard, name: string, signal: AbortSi
     resource: 'pods',
     namespace: settings.namespace,
     name,
-    body: { metadata: { annotations: { [annotations.retryAt]: new Date(clock.now()).toISOString() } } },
+    body: { metadata: { annotations: { [annotations.retryAt]: instantOf(clock.now()) } } },
     signal,
   })
 

@@ -1,3 +1,4 @@
+import { instantOf } from '@restate-preflight/core/host'
 import type { Rule, RuleBook } from '@restate-preflight/core/model'
 import type { BilrostMessage } from './bilrost.ts'
 import { entries, record, text, type Read } from './cursor.ts'
@@ -16,7 +17,7 @@ const rule: Read<Omit<Rule, 'pattern'>> = record((fields) => ({
   concurrency: fields.optional('limits', limits),
   description: fields.optional('description', text),
   isDisabled: fields.optional('disabled', (value) => value === true) ?? false,
-  lastModifiedAt: fields.optional('last_modified', unixMillis) ?? new Date(0).toISOString(),
+  lastModifiedAt: fields.optional('last_modified', unixMillis) ?? instantOf(0),
 }))
 
 const limits: Read<number | null> = record((fields) => fields.optional('concurrency', u32))

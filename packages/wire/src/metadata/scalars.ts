@@ -1,3 +1,4 @@
+import { instantOf } from '@restate-preflight/core/host'
 import type { GenerationalNodeId, Instant, ReplicationProperty, U64 } from '@restate-preflight/core/model'
 import { Mismatch, pair, text, type Read } from './cursor.ts'
 import { describe, isList, isMap, type FlexValue } from './flex-value.ts'
@@ -84,7 +85,7 @@ const maxInstantMs = 8_640_000_000_000_000n
 
 const instant = (unixMs: bigint): Instant => {
   if (unixMs > maxInstantMs) throw new Mismatch('expected a time, found a number beyond the calendar')
-  return new Date(Number(unixMs)).toISOString()
+  return instantOf(Number(unixMs))
 }
 
 const u64Of = (value: FlexValue): bigint => {

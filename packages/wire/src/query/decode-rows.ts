@@ -1,3 +1,4 @@
+import { messageOf } from '@restate-preflight/core/host'
 import { type QueryLimits, queryLimits } from './queries.ts'
 import { requireTextTable } from './table-shape.ts'
 
@@ -39,7 +40,7 @@ export const decodeRows = async (
     )
     return { ok: true, rows }
   } catch (error) {
-    return refused(error instanceof Error ? error.message : String(error))
+    return refused(messageOf(error))
   }
 }
 
