@@ -33,7 +33,7 @@ export const listenerAddress = (
 }
 
 /** An ingress or Admin API, and the way to it if it is behind a gateway. */
-export interface Listener {
+export interface ListenerRoute {
   readonly address: Address
   readonly way: Way
 }
@@ -45,7 +45,7 @@ export const openListener = async (
   server: 'ingress' | 'admin',
   { addressMap = new Map(), gateway }: Pick<ClusterOptions, 'addressMap' | 'gateway'>,
   signal: AbortSignal,
-): Promise<Listener | null> => {
+): Promise<ListenerRoute | null> => {
   const address = listenerAddress(snapshot, key, server, addressMap)
   if (address === null) return null
   const isDirect = address.socketPath !== undefined || [...addressMap.values()].includes(address)

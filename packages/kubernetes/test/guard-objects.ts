@@ -1,6 +1,6 @@
 import type { V1Pod, V1PodStatus, V1StatefulSet } from '@kubernetes/client-node'
 import type { GuardSettings } from '../src/guard/guard.ts'
-import type { Entry } from '../src/guard/state.ts'
+import type { PodEntry } from '../src/guard/state.ts'
 import { type RestatePod, restatePodOf } from '../src/restate-pods.ts'
 
 export const nowMs = Date.parse('2026-01-05T12:00:00Z')
@@ -12,7 +12,7 @@ export const settings: GuardSettings = {
   mode: 'enforce',
   singleNode: 'deny',
   approvalTimeoutMs: 600_000,
-  settleMs: 15_000,
+  minServingMs: 15_000,
   usesChart: false,
 }
 
@@ -66,7 +66,7 @@ export const pod = (
 export const podWithStatus = (status: V1PodStatus): RestatePod => pod(0, {}, status)
 
 /** The entry for the first pod with this ordinal. */
-export const entry = (ordinal: number, secondsAgo = 0): Entry => ({
+export const entry = (ordinal: number, secondsAgo = 0): PodEntry => ({
   pod: `restate-${ordinal}`,
   uid: `restate-${ordinal}-first`,
   at: new Date(nowMs - secondsAgo * 1_000).toISOString(),

@@ -7,9 +7,9 @@ import {
 } from '@restate-preflight/testkit'
 import type { Change } from '../src/guard/change.ts'
 import type { Guard, GuardSettings, NodeReply } from '../src/guard/guard.ts'
-import { judge, type Judgement } from '../src/guard/judge.ts'
+import { judge, type VerdictWithObjects } from '../src/guard/judge.ts'
 import type { Objects } from '../src/guard/objects.ts'
-import { emptyState, type Entry } from '../src/guard/state.ts'
+import { emptyState, type PodEntry } from '../src/guard/state.ts'
 import type { RestatePod } from '../src/restate-pods.ts'
 import { nowMs, pod, podWithImage, settings, statefulSet, statefulSetWithImage } from './guard-objects.ts'
 
@@ -32,7 +32,7 @@ export const scale = (from: number, to: number, annotations = {}): Change => ({
 export interface Scene extends Partial<Objects> {
   readonly change?: Change
   readonly restate?: ClusterBuilder
-  readonly approvals?: readonly Entry[]
+  readonly approvals?: readonly PodEntry[]
   readonly settings?: Partial<GuardSettings>
   /** What the node of the pod replies when it is asked alone. The last reply repeats. */
   readonly replies?: readonly (NodeReply | Promise<NodeReply>)[]
@@ -55,7 +55,11 @@ export const guardIn = ({ restate = cluster(), ...scene }: Scene): Omit<Guard, '
 }
 
 /** By default, restate-0 is evicted. */
-export const verdictIn = ({ change = evict(), approvals = [], ...scene }: Scene): Promise<Judgement> => {
+export const verdictIn = ({
+  change = evict(),
+  approvals = [],
+  ...scene
+}: Scene): Promise<VerdictWithObjects> => {
   const objects: Objects = {
     readAtMs: nowMs,
     state: { ...emptyState, approvals },

@@ -1,4 +1,4 @@
-import type { History, Pause, Period } from '@restate-preflight/history'
+import type { History, RunGap, Period } from '@restate-preflight/history'
 
 /** How long a cluster could execute calls, as seen by its checks. */
 export interface Availability {
@@ -31,7 +31,7 @@ export const availabilityIn = async (
   history: History,
   cluster: number,
   from: number,
-  pauses: readonly Pause[],
+  pauses: readonly RunGap[],
 ): Promise<Availability | null> => {
   const stopped = await history.series(cluster, { metric: 'partitions-stopped', subject: null, from })
   const stalledAt = new Set(stopped.filter(({ value }) => value > 0).map(({ at }) => at))
@@ -47,7 +47,7 @@ export const availabilityIn = async (
 /** Each reading counts until the next one. Pauses count as neither available nor unavailable. */
 export const availabilityOf = (
   readings: readonly Reading[],
-  pauses: readonly Pause[],
+  pauses: readonly RunGap[],
 ): Availability | null => {
   const pausedAt = new Set(pauses.map(({ since }) => since))
   let [checkedMs, unavailableMs] = [0, 0]

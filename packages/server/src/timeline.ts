@@ -6,7 +6,7 @@ import {
   historyReport,
   type MetricId,
   metrics,
-  type Pause,
+  type RunGap,
   type Period,
   type RecordedCluster,
   registrationsIn,
@@ -132,7 +132,7 @@ const pausesIn = async (
   history: History,
   { id, lastRunAt }: RecordedCluster,
   { from, now, maxPauseMs }: Span,
-): Promise<readonly Pause[]> => [
+): Promise<readonly RunGap[]> => [
   ...(await history.pauses(id, { from, longerThanMs: maxPauseMs })),
   ...(now - lastRunAt > maxPauseMs ? [{ since: lastRunAt, until: now }] : []),
 ]
@@ -169,7 +169,7 @@ const pastIn = async (
   { report }: LiveCluster,
   { id, firstRunAt, lastRunAt }: RecordedCluster,
   from: number,
-  pauses: readonly Pause[],
+  pauses: readonly RunGap[],
 ): Promise<Past> => ({
   from: instant(Math.max(from, firstRunAt)),
   until: instant(lastRunAt),
@@ -197,6 +197,6 @@ const pastIn = async (
 
 const durationOf = ({ since, until, ended }: Period): Interval => intervalOf({ since, until: ended ?? until })
 
-const intervalOf = ({ since, until }: Pause): Interval => ({ since: instant(since), until: instant(until) })
+const intervalOf = ({ since, until }: RunGap): Interval => ({ since: instant(since), until: instant(until) })
 
 const instant = (ms: number): string => new Date(ms).toISOString()

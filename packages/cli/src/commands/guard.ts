@@ -102,7 +102,7 @@ The guard runs in the Kubernetes cluster, and connects to the pods directly. Ctr
         'Missing certificate. Use --cert-dir, or --manage-webhook to create one.',
       )
     const approvalTimeoutMs = approvalTimeoutOf(flags['approval-timeout'])
-    const settleMs = durationOf('settle', flags.settle, '15s') ?? 15_000
+    const minServingMs = durationOf('settle', flags.settle, '15s') ?? 15_000
     const shutdownDelayMs = durationOf('shutdown-delay', flags['shutdown-delay'], '5s') ?? 5_000
     const webhook = listenOf('listen', flags.listen ?? '0.0.0.0:9443')
     const status = listenOf('metrics-listen', flags['metrics-listen'] ?? '0.0.0.0:9123')
@@ -119,7 +119,7 @@ The guard runs in the Kubernetes cluster, and connects to the pods directly. Ctr
         mode,
         singleNode: flags['single-node'] ?? 'deny',
         approvalTimeoutMs,
-        settleMs,
+        minServingMs,
         webhook: flags.webhook,
         usesChart: process.env['RESTATE_PREFLIGHT_HELM_RELEASE'] !== undefined,
       },

@@ -18,13 +18,13 @@ import { bodyOf } from '../collect/decoding.ts'
 import { mostTelling, type StoreRead } from '../collect/read-through-any.ts'
 import type { Reply } from '../transport/reply.ts'
 import { digestOf, factOfReply, notRead, unavailable, undecodable } from './fact-of-reply.ts'
-import { newest, type Membership } from './members.ts'
+import { newest, type SnapshotMembers } from './members.ts'
 import { writeCountsFact } from './write-counts.ts'
 
 type Put = (fact: FactDefinition<unknown>, subject: string, value: Fact<unknown>) => void
 
 /** The facts about the cluster, its metadata keys and its partitions, and those that an admin node has queried. */
-export const putClusterFacts = (collected: AllCollected, membership: Membership, put: Put): void => {
+export const putClusterFacts = (collected: AllCollected, membership: SnapshotMembers, put: Put): void => {
   const wanted: Put = (fact, subject, value) => {
     if (collected.plan.wants(fact)) put(fact, subject, value)
   }
@@ -92,18 +92,18 @@ const orAsTable = <T>(
 /** A read through a node of another cluster is not used. */
 const ownRead = <T>(
   read: StoreRead<MetadataValue<T> | null> | undefined,
-  { own }: Membership,
+  { own }: SnapshotMembers,
 ): StoreRead<MetadataValue<T> | null> | undefined =>
   read === undefined || read.via === null || own.includes(read.via.contact) ? read : undefined
 
-const keyOf = (via: Route | null, membership: Membership): string | null =>
+const keyOf = (via: Route | null, membership: SnapshotMembers): string | null =>
   via === null ? null : membership.keyOf(via.contact)
 
 const storedFact = <T extends { readonly version: number }>(
   key: string,
   read: AnyRead<T> | undefined,
   collected: Collected,
-  membership: Membership,
+  membership: SnapshotMembers,
 ): Fact<MetadataDigest | null> => {
   if (read === undefined) return notRead(key, collected)
   const { reply, via } = read
@@ -118,7 +118,7 @@ const epochFact = (
   id: number,
   read: AnyRead<EpochMetadata> | undefined,
   collected: Collected,
-  membership: Membership,
+  membership: SnapshotMembers,
 ): Fact<EpochMetadata | null> => {
   const key = epochKey(id)
   if (read === undefined) return notRead(key, collected)
@@ -137,7 +137,7 @@ const effectiveFact = <T extends { readonly version: number }>(
   read: AnyRead<T> | undefined,
   cache: 'cachedNodes' | 'cachedPartitionTable' | 'cachedLogs',
   collected: Collected,
-  membership: Membership,
+  membership: SnapshotMembers,
 ): Fact<T> => {
   const stored = read?.reply.ok === true ? bodyOf(read.reply.value) : undefined
   if (read?.reply.ok === true && stored !== undefined) {
@@ -158,7 +158,7 @@ const noValue = (
   read: AnyRead<unknown> | undefined,
   cache: keyof NodeReplies,
   collected: Collected,
-  membership: Membership,
+  membership: SnapshotMembers,
 ): Fact<never> => {
   if (read?.reply.ok === true) {
     const { askedAt, readAt, value } = read.reply

@@ -8,7 +8,7 @@ import { bodyOfReply } from '../collect/collection.ts'
 import { contactsOfOthers } from './other-cluster.ts'
 
 /** A node of the snapshot, and the contact that its facts were read through. */
-export interface Member {
+export interface SnapshotMember {
   readonly entry: NodeEntry
   /** Null for a registered node without an answer. */
   readonly contact: Contact | null
@@ -17,8 +17,8 @@ export interface Member {
   readonly advertised: Contact | null
 }
 
-export interface Membership {
-  readonly members: readonly Member[]
+export interface SnapshotMembers {
+  readonly members: readonly SnapshotMember[]
   /** The contacts that belong to the cluster of the snapshot. */
   readonly own: readonly Contact[]
   /** Contacts at the address of a registered node that belong to another cluster, with the error of that node. */
@@ -33,7 +33,7 @@ export interface Membership {
  * to another cluster with its own node IDs, so their key is their address. A cluster that was found only because it reuses the
  * address of a registered node is ignored.
  */
-export const membersOf = (collected: Pick<Collected, 'contacts' | 'nodesConfiguration'>): Membership => {
+export const membersOf = (collected: Pick<Collected, 'contacts' | 'nodesConfiguration'>): SnapshotMembers => {
   const { contacts } = collected
   const sharing = ownContacts(contacts)
   const stored = storedConfiguration(collected, sharing)
@@ -75,7 +75,7 @@ export const membersOf = (collected: Pick<Collected, 'contacts' | 'nodesConfigur
 
   const registered = nodes
     .toSorted((a, b) => a.id - b.id)
-    .map((node): Member => {
+    .map((node): SnapshotMember => {
       const url = addressOf(node)?.url
       const contact = best(node.id, url)
       const advertised = contacts.find(({ session }) => session.address.url === url) ?? null
@@ -99,7 +99,7 @@ export const membersOf = (collected: Pick<Collected, 'contacts' | 'nodesConfigur
     return contact.replies.ident?.ok === true && !contact.identOnly && (id === null || !known.has(id))
   })
   const others = new Map(
-    strangers.map((contact): [string, Member] => [
+    strangers.map((contact): [string, SnapshotMember] => [
       keyOf(contact),
       {
         contact,
@@ -126,14 +126,14 @@ const strangerEntry = ({ session, replies }: Contact, key: string, id: number | 
   registered: false,
 })
 
-const byIdThenAddress = (a: Member, b: Member): number =>
+const byIdThenAddress = (a: SnapshotMember, b: SnapshotMember): number =>
   (a.entry.id ?? Number.POSITIVE_INFINITY) - (b.entry.id ?? Number.POSITIVE_INFINITY) ||
   compareText(a.entry.address, b.entry.address)
 
 const storedConfiguration = (
   collected: Pick<Collected, 'nodesConfiguration'>,
   own: readonly Contact[],
-): Membership['stored'] => {
+): SnapshotMembers['stored'] => {
   const reads = own.flatMap((via) => {
     const reply = via.replies.linearizableRead
     return reply === undefined ? [] : [{ reply, via: via.proxy }]
@@ -152,7 +152,7 @@ const storedConfiguration = (
 }
 
 const effectiveConfiguration = (
-  stored: Membership['stored'],
+  stored: SnapshotMembers['stored'],
   own: readonly Contact[],
 ): NodesConfiguration | undefined =>
   bodyOfReply(stored?.reply) ??

@@ -14,15 +14,15 @@ import type { Collected } from '../collect/collected.ts'
 import type { NodeReplies } from '../collect/contact.ts'
 import type { Reply } from '../transport/reply.ts'
 import { digestOf, factOfReply, unavailable, undecodable } from './fact-of-reply.ts'
-import type { Member, Membership } from './members.ts'
+import type { SnapshotMember, SnapshotMembers } from './members.ts'
 
 type Put = (fact: FactDefinition<unknown>, subject: string, value: Fact<unknown>) => void
 
 /** The facts that a node reports about itself, and which node answers on its advertised address. */
 export const putNodeFacts = (
   collected: Collected,
-  membership: Pick<Membership, 'members' | 'ofOthers'>,
-  member: Member,
+  membership: Pick<SnapshotMembers, 'members' | 'ofOthers'>,
+  member: SnapshotMember,
   put: Put,
 ): void => {
   const { entry, contact } = member
@@ -155,10 +155,10 @@ const linearizable = (
 }
 
 /** If a node without the role answers, the fact is absent, not unavailable. */
-const isAbsent = (fact: Fact<unknown>, role: NodeFact['role'], member: Member): boolean =>
+const isAbsent = (fact: Fact<unknown>, role: NodeFact['role'], member: SnapshotMember): boolean =>
   fact.status === 'unavailable' && fact.error.code === 'RP3002' && hasRole(role, member) === false
 
-const hasRole = (role: NodeFact['role'], { contact, registered }: Member): boolean | undefined => {
+const hasRole = (role: NodeFact['role'], { contact, registered }: SnapshotMember): boolean | undefined => {
   if (role === null) return true
   const ident = contact?.replies.ident
   const roles = ident?.ok === true ? ident.value.roles : registered?.roles
@@ -168,8 +168,8 @@ const hasRole = (role: NodeFact['role'], { contact, registered }: Member): boole
 /** Why no facts of a registered node were read. */
 const reasonOf = (
   collected: Collected,
-  { members, ofOthers }: Pick<Membership, 'members' | 'ofOthers'>,
-  { entry, contact, advertised }: Member,
+  { members, ofOthers }: Pick<SnapshotMembers, 'members' | 'ofOthers'>,
+  { entry, contact, advertised }: SnapshotMember,
 ): ErrorRecord => {
   const failed = contact?.replies.ident
   if (failed?.ok === false) return failed.error
@@ -200,8 +200,8 @@ const reasonOf = (
 
 const advertisedFact = (
   collected: Collected,
-  membership: Pick<Membership, 'members' | 'ofOthers'>,
-  member: Member,
+  membership: Pick<SnapshotMembers, 'members' | 'ofOthers'>,
+  member: SnapshotMember,
 ): Fact<unknown> => {
   const { advertised, entry } = member
   const ident = advertised?.replies.ident

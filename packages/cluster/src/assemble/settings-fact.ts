@@ -4,13 +4,13 @@ import type { Collected } from '../collect/collected.ts'
 import type { SettingsRead } from '../collect/settings.ts'
 import { isBrokenOff, peerTexts } from '../errors/services.ts'
 import { factOfReply, unavailable } from './fact-of-reply.ts'
-import type { Membership } from './members.ts'
+import type { SnapshotMembers } from './members.ts'
 
 /** The settings of a registered node, or why they are unknown. */
 export const settingsFact = (
   settings: SettingsRead | undefined,
   { startedAt, endedAt }: Pick<Collected, 'startedAt' | 'endedAt'>,
-  { keyOf, own }: Pick<Membership, 'keyOf' | 'own'>,
+  { keyOf, own }: Pick<SnapshotMembers, 'keyOf' | 'own'>,
   { id, name }: RegisteredNode,
 ): Fact<NodeSettings> => {
   const key = nodeKey(id)

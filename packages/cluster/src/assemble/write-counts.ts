@@ -3,9 +3,9 @@ import { collectedAt } from '@restate-preflight/core/host'
 import type { WritesOfNode } from '@restate-preflight/core/model'
 import type { Collected } from '../collect/collected.ts'
 import { factOfReply, unavailable } from './fact-of-reply.ts'
-import type { Membership } from './members.ts'
+import type { SnapshotMembers } from './members.ts'
 
-type Members = Pick<Membership, 'members'>
+type Members = Pick<SnapshotMembers, 'members'>
 
 /** Whether the counts are read. Restate's own store needs its quorum for reads too, so reads show whether it works. */
 export const needsWriteCounts = ({ members }: Members): boolean =>

@@ -2,7 +2,7 @@ import { clusterSubject, type Fact, type FactDefinition, facts } from '@restate-
 import type { PartitionTable } from '@restate-preflight/core/model'
 import type { QueryName } from '@restate-preflight/wire'
 import { factOfReply, notRead } from '../assemble/fact-of-reply.ts'
-import type { Membership } from '../assemble/members.ts'
+import type { SnapshotMembers } from '../assemble/members.ts'
 import { settingsFact } from '../assemble/settings-fact.ts'
 import type { QueryAnswer } from '../transport/query.ts'
 import { mapReply, type Reply } from '../transport/reply.ts'
@@ -25,7 +25,7 @@ type AdminRead = (assembly: Assembly) => readonly (readonly [subject: string, fa
 
 interface Assembly {
   readonly collected: Collected
-  readonly membership: Membership
+  readonly membership: SnapshotMembers
   /** From the store or a cache. */
   readonly partitions: PartitionTable['partitions']
   /** Whether the partition table and the logs were read through nodes of this cluster. */

@@ -10,12 +10,12 @@ import type {
 import type { SnapshotCost } from '@restate-preflight/core/host'
 import type { Address } from '../address.ts'
 import type { Contact } from './contact.ts'
-import type { Plan } from './plan.ts'
+import type { RequestPlan } from './plan.ts'
 import type { StoreRead } from './read-through-any.ts'
 
 /** The raw results of a collection. */
 export interface Collected {
-  readonly plan: Plan
+  readonly plan: RequestPlan
   readonly startedAt: string
   readonly endedAt: string
   readonly addresses: readonly Address[]

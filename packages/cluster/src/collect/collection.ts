@@ -5,15 +5,15 @@ import type { Reply } from '../transport/reply.ts'
 import type { CallContext, Session } from '../transport/session.ts'
 import type { Contact } from './contact.ts'
 import { bodyOf } from './decoding.ts'
-import type { Plan } from './plan.ts'
+import type { RequestPlan } from './plan.ts'
 import type { StoreRead } from './read-through-any.ts'
-import type { Changes, TaskGroup } from './signals.ts'
+import type { ChangeNotifier, TaskGroup } from './signals.ts'
 
 /** The input of a collection. */
 export interface CollectContext {
   readonly addresses: readonly Address[]
   readonly singleAddress: boolean
-  readonly plan: Plan
+  readonly plan: RequestPlan
   readonly signal: AbortSignal
   readonly now: () => Date
   readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>
@@ -32,7 +32,7 @@ export interface Collection {
   readonly contacts: Map<string, Contact>
   readonly skipped: Map<string, ErrorRecord>
   /** Notified after each reply. */
-  readonly changes: Changes
+  readonly changes: ChangeNotifier
   readonly tasks: TaskGroup
   /** What was read from the metadata store so far. */
   readonly store: StoreReads

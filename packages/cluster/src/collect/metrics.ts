@@ -1,6 +1,6 @@
 import { errorRecord, facts } from '@restate-preflight/core'
 import type { NodeMetrics } from '@restate-preflight/core/model'
-import type { Membership } from '../assemble/members.ts'
+import type { SnapshotMembers } from '../assemble/members.ts'
 import { needsWriteCounts } from '../assemble/write-counts.ts'
 import { nodeMetricsOf } from '../metrics/node-metrics.ts'
 import type { Reply } from '../transport/reply.ts'
@@ -20,7 +20,7 @@ export const readMetrics = async (contact: Contact, { call }: Asking): Promise<R
 /** Fetches the metrics that turn out to be needed or wrong once the members of the cluster are known. */
 export const completeMetrics = async (
   collection: Pick<Collection, 'call' | 'context'>,
-  membership: Pick<Membership, 'members'>,
+  membership: Pick<SnapshotMembers, 'members'>,
 ): Promise<void> => {
   if (collection.context.plan.wants(facts.writeCounts) && needsWriteCounts(membership))
     await Promise.all(
@@ -39,7 +39,7 @@ const maxReads = 10
  */
 const correctMetrics = async (
   collection: Asking,
-  { members }: Pick<Membership, 'members'>,
+  { members }: Pick<SnapshotMembers, 'members'>,
 ): Promise<void> => {
   await Promise.all(
     members.map(async ({ contact, registered }) => {

@@ -3,7 +3,7 @@ import { isGatewayFailure } from '@restate-preflight/core/helpers'
 import type { NodeView } from '@restate-preflight/core/model'
 import { errorCatalogue, isErrorCode } from '@restate-preflight/core/host'
 import { rpcs, toClusterStateView } from '@restate-preflight/wire'
-import type { Member, Membership } from '../assemble/members.ts'
+import type { SnapshotMember, SnapshotMembers } from '../assemble/members.ts'
 import { mapReply } from '../transport/reply.ts'
 import type { Collection } from './collection.ts'
 import type { Contact } from './contact.ts'
@@ -16,7 +16,7 @@ import type { Contact } from './contact.ts'
  */
 export const findOutOfReach = async (
   { context, largeCall }: Pick<Collection, 'context' | 'largeCall'>,
-  { members, own, ofOthers }: Pick<Membership, 'members' | 'own' | 'ofOthers'>,
+  { members, own, ofOthers }: Pick<SnapshotMembers, 'members' | 'own' | 'ofOthers'>,
 ): Promise<ReadonlyMap<string, ErrorRecord>> => {
   const unreached = members.flatMap((member) => unreachedOf(member, ofOthers))
   const nameOf = nodeNames(members.map(({ entry }) => entry))
@@ -67,8 +67,8 @@ interface Unreached {
 
 /** Undefined for a node that answers, hangs or was not asked. */
 const unreachedOf = (
-  { entry, contact, advertised, registered }: Member,
-  ofOthers: Membership['ofOthers'],
+  { entry, contact, advertised, registered }: SnapshotMember,
+  ofOthers: SnapshotMembers['ofOthers'],
 ): readonly Unreached[] => {
   const taken = advertised === null ? undefined : ofOthers.get(advertised)
   const there = advertised?.replies.ident

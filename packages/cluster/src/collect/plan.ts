@@ -3,7 +3,7 @@ import { laterKeys, type LaterKey } from '@restate-preflight/core/model'
 import { foundationFacts, withSources } from '@restate-preflight/core/host'
 
 /** The requests that the wanted facts need. */
-export interface Plan {
+export interface RequestPlan {
   /** Whether the snapshot will contain this fact. */
   wants(fact: FactDefinition<unknown>): boolean
   /** Requests to every node. */
@@ -34,7 +34,7 @@ export interface NodeQuestions {
 }
 
 /** `needs` are fact IDs; undefined stands for all facts except expensive ones. The basic facts of every snapshot are always read. */
-export const planFor = (needs: ReadonlySet<string> | undefined, withoutEpochs = false): Plan => {
+export const planFor = (needs: ReadonlySet<string> | undefined, withoutEpochs = false): RequestPlan => {
   const implied = withSources([...foundationFacts.map(({ id }) => id), ...(needs ?? [])])
   const wants = (fact: FactDefinition<unknown>) =>
     (needs === undefined && fact.costly !== true) || implied.has(fact.id)

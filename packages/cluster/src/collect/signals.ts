@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises'
 
 /** Notifies waiting tasks about changes. */
-export interface Changes {
+export interface ChangeNotifier {
   notify(): void
   /** Number of changes so far. */
   count(): number
@@ -9,7 +9,7 @@ export interface Changes {
   until<T>(read: () => T | undefined): Promise<T>
 }
 
-export const createChanges = (): Changes => {
+export const createChanges = (): ChangeNotifier => {
   let waiting: (() => void)[] = []
   let count = 0
   return {

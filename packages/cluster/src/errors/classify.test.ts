@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { classifyCall, type CallFailure } from './classify.ts'
-import { classifyConnection, type Obstacle, type Stage } from './connection.ts'
+import { classifyConnection, type Obstacle, type ConnectionStage } from './connection.ts'
 
 const asked = 'http://10.0.0.1:5122'
 const failure = (status: number, details: string, more: Partial<CallFailure> = {}): CallFailure => ({
@@ -131,7 +131,7 @@ describe('classifyCall', () => {
 
 describe('classifyConnection', () => {
   const error = (code: string): Obstacle => ({ kind: 'error', code, text: code })
-  it.each<[Stage, Obstacle, string]>([
+  it.each<[ConnectionStage, Obstacle, string]>([
     ['dns', error('ENOTFOUND'), 'RP2001'],
     ['dns', error('EAI_AGAIN'), 'RP2002'],
     ['dns', { kind: 'silence', waitedMs: 3000 }, 'RP2002'],

@@ -3,12 +3,12 @@ import { codeOf, messageOf, secondOf } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
 
 /** The stage of a connection attempt. */
-export type Stage = 'dns' | 'tcp' | 'socket' | 'tls' | 'http2'
+export type ConnectionStage = 'dns' | 'tcp' | 'socket' | 'tls' | 'http2'
 
 /** The result of connecting to a node layer by layer. */
 export interface Diagnosis {
   /** The layer that failed. */
-  readonly stage: Stage
+  readonly stage: ConnectionStage
   /** The layers that worked, as text, outermost first. */
   readonly passed: readonly string[]
   readonly obstacle: Obstacle
@@ -47,7 +47,7 @@ export type Obstacle =
 
 /** The error of the catalogue for a failed connection. */
 export const classifyConnection = (url: string, diagnosis: Diagnosis): ErrorRecord => {
-  const { code, what } = verdictOf(diagnosis)
+  const { code, what } = explanationOf(diagnosis)
   const failedLayer = `${stageNames[diagnosis.stage]}: ${what}`
   return errorRecord(code, {
     target: url,
@@ -63,12 +63,12 @@ export const diagnosisOf = (error: unknown): Diagnosis => {
   return { stage: stageOf(code), passed: [], obstacle: { kind: 'error', code, text: messageOf(error) } }
 }
 
-const stageOf = (code: string): Stage => {
+const stageOf = (code: string): ConnectionStage => {
   if (/ENOTFOUND|ENODATA|EAI_/.test(code)) return 'dns'
   return /TLS|SSL|CERT|ISSUER|SIGN|INVALID_CA|EPROTO/.test(code) ? 'tls' : 'tcp'
 }
 
-const stageNames: Readonly<Record<Stage, string>> = {
+const stageNames: Readonly<Record<ConnectionStage, string>> = {
   dns: 'DNS',
   tcp: 'TCP',
   socket: 'Unix socket',
@@ -76,12 +76,12 @@ const stageNames: Readonly<Record<Stage, string>> = {
   http2: 'HTTP/2',
 }
 
-interface Verdict {
+interface Explanation {
   readonly code: ErrorCode
   readonly what: string
 }
 
-const verdictOf = ({ stage, obstacle }: Diagnosis): Verdict => {
+const explanationOf = ({ stage, obstacle }: Diagnosis): Explanation => {
   switch (obstacle.kind) {
     case 'silence':
       return silence(stage, obstacle.waitedMs)
@@ -96,23 +96,23 @@ const verdictOf = ({ stage, obstacle }: Diagnosis): Verdict => {
   }
 }
 
-const silence = (stage: Stage, waitedMs: number): Verdict => {
+const silence = (stage: ConnectionStage, waitedMs: number): Explanation => {
   const ms = Math.round(waitedMs)
   if (stage === 'dns') return { code: 'RP2002', what: `the DNS server did not answer within ${ms} ms` }
   if (stage === 'tcp' || stage === 'socket') return { code: 'RP2103', what: `no connection within ${ms} ms` }
   return { code: 'RP3001', what: `it accepted the connection but did not answer within ${ms} ms` }
 }
 
-const foreign: Readonly<Record<'http1' | 'tls' | 'plaintext' | 'other', Verdict>> = {
+const foreign: Readonly<Record<'http1' | 'tls' | 'plaintext' | 'other', Explanation>> = {
   http1: { code: 'RP2301', what: 'it supports HTTP/1, but not HTTP/2' },
   other: { code: 'RP2301', what: 'it does not support HTTP/2' },
   tls: { code: 'RP2206', what: 'it requires TLS, but the address starts with http://' },
   plaintext: { code: 'RP2201', what: 'it does not use TLS, but the address starts with https://' },
 }
 
-type Failure = Extract<Obstacle, { readonly kind: 'error' }>
+type ErrorObstacle = Extract<Obstacle, { readonly kind: 'error' }>
 
-const fromCode = (stage: Stage, { code, text, certificate }: Failure): Verdict => {
+const fromCode = (stage: ConnectionStage, { code, text, certificate }: ErrorObstacle): Explanation => {
   const known = codes.find(({ pattern }) => pattern.test(code) || pattern.test(text))
   if (known !== undefined) {
     const detail = certificate === undefined ? undefined : certificateDetails[known.code]?.(certificate)
@@ -131,7 +131,7 @@ const certificateDetails: { readonly [Code in ErrorCode]?: (certificate: SeenCer
   RP2204: ({ validFrom, validTo }) => `it is valid from ${secondOf(validFrom)} to ${secondOf(validTo)}`,
 }
 
-const codes: readonly (Verdict & { readonly pattern: RegExp })[] = [
+const codes: readonly (Explanation & { readonly pattern: RegExp })[] = [
   { pattern: /ENOTFOUND|ENODATA/, code: 'RP2001', what: 'host name not found' },
   {
     pattern: /EAI_AGAIN|EAI_FAIL|ESERVFAIL|ETIMEOUT\b/,

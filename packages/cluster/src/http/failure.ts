@@ -1,7 +1,7 @@
 import { PreflightError, type ErrorCode } from '@restate-preflight/core'
 import { classifyConnection, diagnosisOf } from '../errors/connection.ts'
 
-interface Failure {
+interface FailedFetch {
   readonly fact: string
   /** The request: `GET http://a/b`. */
   readonly what: string
@@ -13,7 +13,14 @@ interface Failure {
 }
 
 /** RP5007 if there was no response, with the layer that failed; RP5009 if client or server is not trusted. */
-export const failureOf = ({ fact, what, target, timeoutMs, error, timedOut }: Failure): PreflightError => {
+export const failureOf = ({
+  fact,
+  what,
+  target,
+  timeoutMs,
+  error,
+  timedOut,
+}: FailedFetch): PreflightError => {
   if (PreflightError.is(error)) return error
   if (timedOut) return failure('RP5007', fact, what, target, `no response within ${timeoutMs} ms`, error)
   const { code, layers } = classifyConnection(target, diagnosisOf(rootOf(error)))

@@ -9,7 +9,7 @@ import {
 import type { MetadataAt, MetadataNode, VersionCell } from '@restate-preflight/core/host'
 import { rpcs, toIdent, type VersionedValue } from '@restate-preflight/wire'
 import { assemble } from '../assemble/assemble.ts'
-import { membersOf, type Member } from '../assemble/members.ts'
+import { membersOf, type SnapshotMember } from '../assemble/members.ts'
 import type { AllCollected } from '../collect/admin-readers.ts'
 import type { Contact, Route } from '../collect/contact.ts'
 import { mostTelling, readThroughAny } from '../collect/read-through-any.ts'
@@ -173,7 +173,7 @@ const readFromCluster = async (
   return { ok: false, askedAt: reply.askedAt, gaveUpAt: configuration.readAt, error: errorRecord('RP4001') }
 }
 
-const nodeOf = ({ entry, contact }: Member, snapshot: Snapshot): ReaderNode => {
+const nodeOf = ({ entry, contact }: SnapshotMember, snapshot: Snapshot): ReaderNode => {
   const { key, name, address } = entry
   const { ident, metadataServer } = contact?.replies ?? {}
   const known = factOf(snapshot, facts.ident, key)

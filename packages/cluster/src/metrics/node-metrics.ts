@@ -8,7 +8,7 @@ import type {
   WriteCounts,
 } from '@restate-preflight/core/model'
 import type { Reply } from '../transport/reply.ts'
-import { parseMetrics, type Sample } from './parse-metrics.ts'
+import { parseMetrics, type MetricLine } from './parse-metrics.ts'
 
 /** Parses the metrics in a reply. A text in another format becomes an error. */
 export const nodeMetricsOf = (reply: Reply<string>, url: string): Reply<NodeMetrics> => {
@@ -66,7 +66,7 @@ export const toNodeMetrics = (text: string): NodeMetrics | null => {
   const samples = parseMetrics(text, wanted)
   if (samples === null) return null
   const byName = Map.groupBy(samples, ({ name }) => name)
-  const all = (name: string): readonly Sample[] => byName.get(name) ?? []
+  const all = (name: string): readonly MetricLine[] => byName.get(name) ?? []
   return {
     bytes: Buffer.byteLength(text),
     databases: databasesIn(all),
@@ -90,31 +90,31 @@ export const toNodeMetrics = (text: string): NodeMetrics | null => {
   }
 }
 
-type Samples = (name: string) => readonly Sample[]
+type Samples = (name: string) => readonly MetricLine[]
 
 /** JSON does not support NaN and infinity, and they have no meaning here. */
 const finite = (value: number | undefined): number | null =>
   value !== undefined && Number.isFinite(value) ? value : null
 
-const numbers = (samples: readonly Sample[]): readonly number[] =>
+const numbers = (samples: readonly MetricLine[]): readonly number[] =>
   samples.flatMap(({ value }) => finite(value) ?? [])
 
-const single = (samples: readonly Sample[]): number | null => numbers(samples)[0] ?? null
+const single = (samples: readonly MetricLine[]): number | null => numbers(samples)[0] ?? null
 
 /** Version 1.6 repeats the values of a database for each column family. */
-const greatest = (samples: readonly Sample[]): number | null => {
+const greatest = (samples: readonly MetricLine[]): number | null => {
   const values = numbers(samples)
   return values.length === 0 ? null : Math.max(...values)
 }
 
 /** The sum of the values of all column families. */
-const total = (samples: readonly Sample[]): number | null => {
+const total = (samples: readonly MetricLine[]): number | null => {
   const values = numbers(samples)
   return values.length === 0 ? null : values.reduce((sum, value) => sum + value, 0)
 }
 
 const databasesIn = (all: Samples): readonly DatabaseMetrics[] | null => {
-  const database = ({ labels }: Sample): string => labels.get('db') ?? 'unknown'
+  const database = ({ labels }: MetricLine): string => labels.get('db') ?? 'unknown'
   const ofDatabases = [
     names.writeStopped,
     names.delayedWrites,

@@ -1,5 +1,5 @@
 /** A line of the metrics. */
-export interface Sample {
+export interface MetricLine {
   readonly name: string
   readonly labels: ReadonlyMap<string, string>
   /** Can be NaN or infinite. */
@@ -10,9 +10,9 @@ export interface Sample {
  * Parses the wanted metrics in the Prometheus text format, version 0.0.4; null for another format. An invalid line is omitted, so
  * that its metric is missing instead of zero. See docs/adr/0008 for why we have our own parser.
  */
-export const parseMetrics = (text: string, wanted: ReadonlySet<string>): readonly Sample[] | null => {
+export const parseMetrics = (text: string, wanted: ReadonlySet<string>): readonly MetricLine[] | null => {
   if (!firstLine.test(text)) return null
-  const samples: Sample[] = []
+  const samples: MetricLine[] = []
   for (let start = 0; start < text.length;) {
     const newline = text.indexOf('\n', start)
     const end = newline < 0 ? text.length : newline
@@ -39,7 +39,7 @@ const labelPattern = /\s*([a-zA-Z_]\w*)\s*=\s*"((?:[^"\\]|\\.)*)"\s*(,|(?=\}))/y
 /** The value, and an optional timestamp. */
 const valuePattern = /^[ \t]+(\S+)(?:[ \t]+-?\d+)?[ \t\r]*$/
 
-const sampleOf = (name: string, rest: string): Sample | null => {
+const sampleOf = (name: string, rest: string): MetricLine | null => {
   const labels = new Map<string, string>()
   let position = 0
   if (rest.startsWith('{')) {

@@ -9,14 +9,14 @@ import { openCopy } from './copy.ts'
 import { entriesIn, type EntryRow, withoutJournals } from './entries.ts'
 import { replayQueries } from './queries.ts'
 import { requestBody, type Start } from './request.ts'
-import { idPattern, type Origin, seedsOf } from './seeds.ts'
+import { idPattern, type SeedInput, seedsOf } from './seeds.ts'
 
 /** A replayer with open connections. */
 export interface OpenReplayer extends Replayer, AsyncDisposable {}
 
 type CallRow = Omit<PinnedCall, 'sequence' | 'isInvoked'> &
   Start &
-  Origin & { readonly is_invoked: boolean; readonly count: number }
+  SeedInput & { readonly is_invoked: boolean; readonly count: number }
 
 interface Size {
   readonly entries: number
@@ -58,12 +58,12 @@ export const openReplayer = async (
     return bytes > limit.bytes ? `the journal is larger than ${limit.bytes / 2 ** 20} MiB` : undefined
   }
 
-  const originsOf = async (calls: readonly Origin[]): Promise<ReadonlyMap<string, Origin>> => {
-    const stored = new Map<string, Origin>()
+  const originsOf = async (calls: readonly SeedInput[]): Promise<ReadonlyMap<string, SeedInput>> => {
+    const stored = new Map<string, SeedInput>()
     for (let restarts = 0, last = calls; restarts < maxRestarts; restarts++) {
       const ids = last.flatMap(({ restarted_from: id }) => id ?? [])
       if (ids.length === 0) break
-      last = await rows<Origin>(replayQueries.origins(ids))
+      last = await rows<SeedInput>(replayQueries.origins(ids))
       for (const origin of last) stored.set(origin.id, origin)
     }
     return stored

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { invocationIdFor } from '../probes/invocation-id.ts'
-import { idBytes, type Origin, seedsOf } from './seeds.ts'
+import { idBytes, type SeedInput, seedsOf } from './seeds.ts'
 
 const call = { id: 'inv_13hT9ZGJgK0f5TFg0ldmoG6msDP2ZIyNSc', created_at: '2026-01-01T00:00:00.123Z' }
 
@@ -26,7 +26,7 @@ it.each([
 })
 
 it('adds the seeds that a restarted call can have inherited, as far as they are stored', () => {
-  const restarted: Origin = { ...call, id: invocationIdFor(1n), restarted_from: call.id }
+  const restarted: SeedInput = { ...call, id: invocationIdFor(1n), restarted_from: call.id }
   expect(seedsOf(restarted, new Map([[call.id, call]]))).toMatchObject({
     likely: [expect.anything(), mixed],
     isComplete: true,

@@ -2,7 +2,7 @@ import type { Journal } from '@restate-preflight/core/host'
 import { base62Digits } from '../probes/invocation-id.ts'
 
 /** What the seed of a call depends on. */
-export interface Origin {
+export interface SeedInput {
   readonly id: string
   readonly created_at: string
   readonly created_using_restate_version?: string
@@ -13,7 +13,7 @@ export interface Origin {
  * The seeds that Restate may have given to a call. Up to 1.7 it hashes the ID, unless an experimental option is set. Since 1.8 it mixes
  * the ID with the time of creation, and a call that is restarted with a part of its journal inherits the seed.
  */
-export const seedsOf = (call: Origin, stored: ReadonlyMap<string, Origin>): Journal['seeds'] => {
+export const seedsOf = (call: SeedInput, stored: ReadonlyMap<string, SeedInput>): Journal['seeds'] => {
   const chain = new Set([call])
   for (const { restarted_from: id = '' } of chain) {
     const origin = stored.get(id)

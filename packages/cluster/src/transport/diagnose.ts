@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises'
 import { connect as connectTcp, isIP, type Socket } from 'node:net'
 import { connect as connectTls, type TLSSocket } from 'node:tls'
 import type { Address } from '../address.ts'
-import type { Diagnosis, Obstacle, SeenCertificate, Stage } from '../errors/connection.ts'
+import type { Diagnosis, Obstacle, SeenCertificate, ConnectionStage } from '../errors/connection.ts'
 import { tlsOptionsFor, type TlsMaterial } from '../tls.ts'
 
 /**
@@ -65,7 +65,7 @@ const connect = async (
   signal: AbortSignal,
 ): Promise<Diagnosis> => {
   const { host, port, socketPath, ip } = address
-  const stop = (stage: Stage, obstacle: Obstacle): Diagnosis => ({ stage, passed, obstacle, ip })
+  const stop = (stage: ConnectionStage, obstacle: Obstacle): Diagnosis => ({ stage, passed, obstacle, ip })
   const opened = socketPath === undefined ? 'tcp' : 'socket'
   const tcp = await openTcp(address, signal)
   if (tcp === undefined) return stop(opened, silence())
@@ -84,7 +84,7 @@ const connect = async (
   }
 }
 
-type Stop = (stage: Stage, obstacle: Obstacle) => Diagnosis
+type Stop = (stage: ConnectionStage, obstacle: Obstacle) => Diagnosis
 
 const throughPlaintext = async (
   tcp: Socket,

@@ -10,7 +10,7 @@ import { waiverMistakes, waiverOf, type WaiverContext } from './waiver-entry.ts'
 import { type Document, isMap, isNode, isSeq, type LineCounter } from 'yaml'
 
 /** A parsed waiver file, with its text for changes. */
-export interface WaiverFile extends WaiverSet {
+export interface ParsedWaivers extends WaiverSet {
   readonly document: Document
 }
 
@@ -24,7 +24,7 @@ const maxWaivers = 1_000
  * Parses a waiver file.
  * @throws PreflightError RP1014 with the errors in it, RP1026 if it exceeds a limit, RP1225 if its format is newer.
  */
-export const readWaivers = (text: string, file: string, context: WaiverContext): WaiverFile => {
+export const readWaivers = (text: string, file: string, context: WaiverContext): ParsedWaivers => {
   const parsed = parseYaml(text, file, waiverLimits)
   if ('reason' in parsed) throw notWaivers(file, parsed.reason, parsed.position?.line)
   const { document, lines } = parsed

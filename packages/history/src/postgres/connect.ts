@@ -43,10 +43,10 @@ interface Server {
 }
 
 /** A condition in SQL, and what to report if it does not hold. Null accepts any server. */
-type Session = readonly [condition: string, otherwise: string] | null
+type StoreContext = readonly [condition: string, otherwise: string] | null
 
-const standby: Session = ['pg_is_in_recovery()', 'the server is not a standby']
-const sessions = new Map<string, readonly Session[]>([
+const standby: StoreContext = ['pg_is_in_recovery()', 'the server is not a standby']
+const sessions = new Map<string, readonly StoreContext[]>([
   ['any', [null]],
   ['read-write', [[`current_setting('transaction_read_only') = 'off'`, 'the session is read-only']]],
   ['read-only', [[`current_setting('transaction_read_only') = 'on'`, 'the session is not read-only']]],
@@ -132,7 +132,7 @@ const knownToPg: ReadonlySet<string> = new Set([
   'idle_in_transaction_session_timeout',
 ])
 
-const suitable = async (client: pg.Client, session: Session): Promise<pg.Client> => {
+const suitable = async (client: pg.Client, session: StoreContext): Promise<pg.Client> => {
   if (session === null) return client
   const [condition, otherwise] = session
   try {

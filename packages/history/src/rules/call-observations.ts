@@ -12,10 +12,10 @@ import {
   type RegistrationReport,
   type Report,
 } from '@restate-preflight/engine'
-import type { Observation } from './period.ts'
+import type { SubjectState } from './period.ts'
 import { parsed } from './pack.ts'
 
-export const callObservationsOf = (report: Report): readonly Observation[] => [
+export const callObservationsOf = (report: Report): readonly SubjectState[] => [
   // Of several outages with one key, the last observation is kept.
   ...outagesInReport(report)
     .slice(0, maxOutages)
@@ -43,17 +43,17 @@ export const wouldShowOutage = (key: string, { scope }: Report): boolean => {
 }
 
 /** The registration in the label of a period of the kind `deployment`. */
-export const registrationIn = ({ label }: Observation): RegistrationReport | null => parsed(label)
+export const registrationIn = ({ label }: SubjectState): RegistrationReport | null => parsed(label)
 
 /** The service in the subject of a period of the kind `outage`; null if it names none. */
-export const serviceIn = ({ subject }: Observation): string | null =>
+export const serviceIn = ({ subject }: SubjectState): string | null =>
   /^\w+ ([^/]+)/.exec(subject)?.[1] ?? null
 
 const maxOutages = 100
 /** PostgreSQL limits the size of index entries. */
 const maxKeyLength = 500
 
-const observation = (kind: Observation['kind'], subject: string, label: string): Observation => ({
+const observation = (kind: SubjectState['kind'], subject: string, label: string): SubjectState => ({
   kind,
   subject,
   value: '',

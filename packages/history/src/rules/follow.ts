@@ -1,6 +1,6 @@
 import type { Report } from '@restate-preflight/engine'
 import { isOver, observationsOf } from './observations.ts'
-import type { Observation, Period } from './period.ts'
+import type { SubjectState, Period } from './period.ts'
 
 /** The times of the recorded runs next to a new one; null if there is none. Usually, there is no later one. */
 export interface Neighbors {
@@ -45,13 +45,13 @@ export const follow = (around: readonly Period[], report: Report, neighbors: Nei
 }
 
 /** The label of the peak, or else the latest one. Once a service has a later deployment, runs no longer show which revision this one was. */
-const descriptionOf = (period: Period, { label, magnitude }: Observation): Partial<Period> => {
+const descriptionOf = (period: Period, { label, magnitude }: SubjectState): Partial<Period> => {
   const isSmaller = period.label !== '' && (magnitude ?? 0) < (period.magnitude ?? 0)
   if (period.kind === 'deployment' || label === '' || isSmaller) return {}
   return magnitude === undefined ? { label } : { label, magnitude }
 }
 
-const bySubject = <T extends Observation>(all: readonly T[]): ReadonlyMap<string, T> =>
+const bySubject = <T extends SubjectState>(all: readonly T[]): ReadonlyMap<string, T> =>
   new Map(all.map((one) => [`${one.kind} ${one.subject}`, one]))
 
 /** If later runs showed the value again, they become a period of their own. */

@@ -2,10 +2,10 @@ import { type Finding, isSkipped } from '@restate-preflight/core'
 import { isCounted } from '@restate-preflight/core/host'
 import { type NodeReport, outagesInReport, type Report } from '@restate-preflight/engine'
 import { callObservationsOf, wouldShowOutage } from './call-observations.ts'
-import type { Observation, PeriodKind } from './period.ts'
+import type { SubjectState, PeriodKind } from './period.ts'
 
 /** All observations of a run. */
-export const observationsOf = (report: Report): readonly Observation[] => {
+export const observationsOf = (report: Report): readonly SubjectState[] => {
   const { cluster, findings } = report
   const { lifecycle, metadata, nodes, fingerprint } = cluster
   const leader = metadata?.leader ?? null
@@ -18,7 +18,7 @@ export const observationsOf = (report: Report): readonly Observation[] => {
       ? []
       : [{ kind: 'fingerprint', subject: '', value: fingerprint, label: '' } as const]),
     ...(leader === null ? [] : [{ kind: 'metadata-leader', subject: '', value: leader, label: '' } as const]),
-    ...nodes.filter(wasAsked).flatMap(({ id, name, state, generation, version }): readonly Observation[] => {
+    ...nodes.filter(wasAsked).flatMap(({ id, name, state, generation, version }): readonly SubjectState[] => {
       const about = { subject: id, label: name ?? '' }
       return [
         { kind: 'node', value: state, ...about },

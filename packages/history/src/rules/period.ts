@@ -20,7 +20,7 @@ export interface Period {
 }
 
 /** What one run shows about a subject. */
-export interface Observation {
+export interface SubjectState {
   readonly kind: PeriodKind
   /** The node ID; empty for the cluster. For a finding, `CHECK/MESSAGE#KEY NODE`. For others, see `call-observations.ts`. */
   readonly subject: string

@@ -3,7 +3,7 @@ import { needsNewerNode } from '@restate-preflight/core/host'
 import { checkLocation, historyName, isPostgresUrl } from '../location.ts'
 import { canPack } from '../rules/pack.ts'
 import { sqliteBackend, type SqliteOptions } from '../sqlite/sqlite-backend.ts'
-import type { Backend, Queries, Session } from './database.ts'
+import type { Backend, Queries, StoreContext } from './database.ts'
 
 export interface HistoryOptions extends SqliteOptions {
   /** Receives RP1240 for each damaged value that is skipped. */
@@ -16,9 +16,9 @@ export interface HistoryOptions extends SqliteOptions {
 export interface Access extends AsyncDisposable {
   /** The file, or the URL without its password. */
   readonly name: string
-  read<T>(action: (session: Session) => Promise<T>): Promise<T>
+  read<T>(action: (session: StoreContext) => Promise<T>): Promise<T>
   /** Applies all changes of the action or none. */
-  write<T>(action: (session: Session) => Promise<T>): Promise<T>
+  write<T>(action: (session: StoreContext) => Promise<T>): Promise<T>
 }
 
 /**
@@ -52,7 +52,7 @@ export const accessTo = (location: string, options: HistoryOptions): Access => {
       throw PreflightError.is(error) ? error : kind.errorOf(error)
     }
   }
-  const sessionOf = (db: Queries, { serialize }: Backend): Session => ({
+  const sessionOf = (db: Queries, { serialize }: Backend): StoreContext => ({
     db,
     serialize: (key) => serialize(db, key),
     damaged: (what) => options.onDamage?.(damageOf(name, what)),

@@ -2,7 +2,7 @@ import type { Report } from '@restate-preflight/engine'
 import { sql } from 'kysely'
 import { parsed } from '../rules/pack.ts'
 import type { Access } from './access.ts'
-import type { Queries, Session, Tables } from './database.ts'
+import type { Queries, StoreContext, Tables } from './database.ts'
 import type { Decision, FleetParts, NewAlert, StoredAlert, Watch, WatchedRun } from './watch.ts'
 
 /** Per cluster. A limit by number does not depend on a clock. */
@@ -70,7 +70,7 @@ export const watchIn = ({ read, write }: Access): Watch => ({
 
 /** Makes a new run the last one of its schedule, and changes the alert state. The order of recording counts, because clocks can be wrong. */
 export const watchRun = async (
-  session: Session,
+  session: StoreContext,
   { cluster, schedule, decide }: WatchedRun,
   report: Report,
 ): Promise<void> => {
@@ -86,7 +86,7 @@ export const watchRun = async (
 }
 
 const changeState = async (
-  { db, serialize, damaged }: Session,
+  { db, serialize, damaged }: StoreContext,
   cluster: string,
   decide: (state: unknown, fleet: FleetParts) => Decision,
 ): Promise<void> => {
@@ -113,7 +113,7 @@ const saveState = async (db: Queries, cluster: string, state: string): Promise<v
 }
 
 const changeFleet = async <Parts extends FleetParts>(
-  { db, serialize }: Session,
+  { db, serialize }: StoreContext,
   change: (fleet: FleetParts) => Parts,
 ): Promise<Parts> => {
   await serialize('fleet')
@@ -184,7 +184,7 @@ const removeFromOutbox = async (
 }
 
 const alertOf = (
-  { damaged }: Session,
+  { damaged }: StoreContext,
   row: Omit<StoredAlert, 'body'> & { readonly body: string },
 ): StoredAlert | null => {
   const body = parsed(row.body)

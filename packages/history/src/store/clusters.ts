@@ -2,7 +2,7 @@ import type { Report } from '@restate-preflight/engine'
 import { toleranceMs } from '../rules/clock.ts'
 import { type Identity, matchOf } from '../rules/identity.ts'
 import { parsed } from '../rules/pack.ts'
-import type { Queries, Session } from './database.ts'
+import type { Queries, StoreContext } from './database.ts'
 import type { RecordedCluster } from './history.ts'
 
 /** The ID of the cluster that runs with this identity belong to. */
@@ -20,7 +20,7 @@ export const clusterIdOf = async (db: Queries, identity: Identity): Promise<numb
 
 /** Creates or updates a cluster, and returns its ID. Until the transaction ends, no other one records a run of it. */
 export const saveCluster = async (
-  { db, serialize }: Session,
+  { db, serialize }: StoreContext,
   identity: Identity,
   addresses: readonly string[],
 ): Promise<number> => {

@@ -3,7 +3,7 @@ import { parsed } from '../rules/pack.ts'
 import { type Access, accessTo, type HistoryOptions } from './access.ts'
 import { addAlert, clusterStates } from './alerts.ts'
 import { recordedClusters, saveCluster } from './clusters.ts'
-import type { Session } from './database.ts'
+import type { StoreContext } from './database.ts'
 import type { RecordedCluster } from './history.ts'
 import { latestOf, saveLatest } from './latest.ts'
 import { followRun, periodsOf, savePeriods } from './periods.ts'
@@ -42,7 +42,7 @@ const copyCluster = async (
 ): Promise<CopiedCluster> => {
   const stored = await source.read((session) => readCluster(session, cluster.id))
   /** Each step is a short transaction, so that other processes can record runs in the meantime. */
-  const step = <T>(action: (session: Session, id: number) => Promise<T>) =>
+  const step = <T>(action: (session: StoreContext, id: number) => Promise<T>) =>
     target.write(async (session) =>
       action(session, await saveCluster(session, stored.identity, cluster.addresses)),
     )
@@ -65,7 +65,7 @@ const copyCluster = async (
   return { name: cluster.name, added, known }
 }
 
-const readCluster = async (session: Session, id: number) => {
+const readCluster = async (session: StoreContext, id: number) => {
   const { db } = session
   return {
     identity: await db.selectFrom('cluster').selectAll().where('id', '=', id).executeTakeFirstOrThrow(),
@@ -80,7 +80,7 @@ const readCluster = async (session: Session, id: number) => {
  * Returns that time: later runs have to be followed like new ones.
  */
 const saveSummaries = async (
-  { db }: Session,
+  { db }: StoreContext,
   cluster: number,
   { periods, hours, snapshot }: Awaited<ReturnType<typeof readCluster>>,
 ): Promise<number> => {

@@ -19,7 +19,7 @@ export interface Backend {
 export type Queries = Kysely<Tables>
 
 /** What the functions of the store work with. */
-export interface Session {
+export interface StoreContext {
   readonly db: Queries
   /** Makes other transactions with the same key wait until this one has ended. */
   readonly serialize: (key: string) => Promise<void>

@@ -1,6 +1,6 @@
 import { sql } from 'kysely'
 import type { Queries } from './database.ts'
-import type { Failure, FailuresQuery } from './history.ts'
+import type { FailingSpan, FailuresQuery } from './history.ts'
 
 /** The times in which the runs of a profile kept failing, and that end after `from`, the earliest first. */
 export const failuresOf = async (
@@ -8,7 +8,7 @@ export const failuresOf = async (
   cluster: number,
   { from, profile }: FailuresQuery,
   until: number,
-): Promise<readonly Failure[]> => {
+): Promise<readonly FailingSpan[]> => {
   const runs = db.selectFrom('run').where('cluster', '=', cluster).where('profile', '=', profile)
   const before = await runs
     .select('at')
@@ -27,7 +27,7 @@ export const failuresOf = async (
     .where('until', '>=', from)
     .orderBy('since')
     .execute()
-  const failures: Failure[] = []
+  const failures: FailingSpan[] = []
   for (const row of rows) {
     const continued = failures.at(-1)?.until === row.since ? failures.pop() : undefined
     failures.push({ since: (continued ?? row).since, until: row.until })

@@ -23,9 +23,9 @@ export interface History extends AsyncDisposable {
   /** The newest runs first. `before` continues an earlier list. */
   runs(cluster: number, query: RunsQuery): Promise<readonly RecordedRun[]>
   /** The times in which no run was recorded, the earliest first. */
-  pauses(cluster: number, query: PausesQuery): Promise<readonly Pause[]>
+  pauses(cluster: number, query: PausesQuery): Promise<readonly RunGap[]>
   /** The times in which the runs of a profile failed, the earliest first. */
-  failures(cluster: number, query: FailuresQuery): Promise<readonly Failure[]>
+  failures(cluster: number, query: FailuresQuery): Promise<readonly FailingSpan[]>
   /** The IDs of the runs that ended at these times and still have their report. */
   runsAt(cluster: number, times: readonly number[]): Promise<ReadonlyMap<number, string>>
   /**
@@ -116,7 +116,7 @@ export interface RunsQuery {
 }
 
 /** The time between two runs. */
-export interface Pause {
+export interface RunGap {
   readonly since: number
   readonly until: number
 }
@@ -127,7 +127,7 @@ export interface PausesQuery {
 }
 
 /** From a run that failed until the next one that did not, or until the last run. */
-export interface Failure {
+export interface FailingSpan {
   readonly since: number
   readonly until: number
 }

@@ -1,7 +1,7 @@
 import type { Snapshot } from '@restate-preflight/core'
 import { supersedes } from '../rules/clock.ts'
 import { packQuickly, parsed, unpack } from '../rules/pack.ts'
-import type { Queries, Session } from './database.ts'
+import type { Queries, StoreContext } from './database.ts'
 
 /** Keeps the snapshot that the next run is compared with, unless a later run has left one. */
 export const saveLatest = async (
@@ -33,7 +33,7 @@ export const replaceLatest = async (
 }
 
 /** The snapshot of the last run; null if there is none, or it is damaged. */
-export const latestOf = async ({ db, damaged }: Session, cluster: number): Promise<Snapshot | null> => {
+export const latestOf = async ({ db, damaged }: StoreContext, cluster: number): Promise<Snapshot | null> => {
   const stored = await db
     .selectFrom('latest')
     .select('recording')

@@ -8,7 +8,7 @@ import { samplesOf } from '../trend/samples-of.ts'
 import { type Access, accessTo, damageOf, type HistoryOptions } from './access.ts'
 import { watchIn, watchRun } from './alerts.ts'
 import { addressesIn, clusterIdOf, recordedClusters, saveCluster } from './clusters.ts'
-import type { Queries, Session } from './database.ts'
+import type { Queries, StoreContext } from './database.ts'
 import type { History, NewRun, RecordedCluster } from './history.ts'
 import { addToHour, hourlyNumbersOf } from './hours.ts'
 import { latestOf, replaceLatest, saveLatest } from './latest.ts'
@@ -83,7 +83,7 @@ const historyIn = (access: Access, { now = Date.now }: HistoryOptions): History 
   }
 }
 
-const record = async (session: Session, { report, recording, watched }: NewRun): Promise<Report> => {
+const record = async (session: StoreContext, { report, recording, watched }: NewRun): Promise<Report> => {
   const { db } = session
   const run = {
     id: report.run.id,

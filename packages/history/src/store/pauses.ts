@@ -1,7 +1,7 @@
 import { hourMs } from '@restate-preflight/core/host'
 import { sql } from 'kysely'
 import type { Queries } from './database.ts'
-import type { Pause, PausesQuery } from './history.ts'
+import type { RunGap, PausesQuery } from './history.ts'
 
 /** Of the runs without a report, only one an hour is kept. */
 const maxDistanceOfOldRunsMs = 2 * hourMs
@@ -12,7 +12,7 @@ export const pausesOf = async (
   cluster: number,
   { from, longerThanMs }: PausesQuery,
   until: number,
-): Promise<readonly Pause[]> => {
+): Promise<readonly RunGap[]> => {
   const runs = db.selectFrom('run').where('cluster', '=', cluster)
   const before = await runs
     .select('at')

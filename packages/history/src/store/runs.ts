@@ -5,7 +5,7 @@ import { hourOf } from '../rules/clock.ts'
 import { changesOf, type NumberChanges, readerOf, withChanges } from '../rules/number-changes.ts'
 import { pack, parsed, unpack } from '../rules/pack.ts'
 import { reportIn, reportText } from '../rules/report-text.ts'
-import type { Queries, Session } from './database.ts'
+import type { Queries, StoreContext } from './database.ts'
 import type { Numbers, NumbersQuery, RecordedNumbers, RecordedRun, RunsQuery } from './history.ts'
 
 /** A run with everything that is stored of it. */
@@ -98,7 +98,7 @@ export const runsAt = async (
 
 /** The only run whose ID starts like this. */
 export const findRun = async (
-  session: Session,
+  session: StoreContext,
   id: string,
 ): Promise<{ readonly cluster: number; readonly run: WholeRun } | undefined> => {
   const [found, other] = await storedRuns(session.db)
@@ -113,7 +113,7 @@ export const findRun = async (
 
 /** The runs that follow another one, the earliest first. */
 export const runsAfter = async (
-  session: Session,
+  session: StoreContext,
   cluster: number,
   after: RecordedRun | undefined,
 ): Promise<readonly WholeRun[]> => {
@@ -140,7 +140,7 @@ const storedRuns = (db: Queries) =>
 
 type StoredRun = Awaited<ReturnType<ReturnType<typeof storedRuns>['execute']>>[number]
 
-const wholeRunOf = ({ damaged }: Session, stored: StoredRun): WholeRun => {
+const wholeRunOf = ({ damaged }: StoreContext, stored: StoredRun): WholeRun => {
   const { id, at, profile, verdict, state, findings } = stored
   const report = reportOf(stored)
   const numbers = numbersOf(stored)

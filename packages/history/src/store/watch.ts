@@ -19,7 +19,7 @@ export interface Watch {
   /** Removes alerts from the outbox of a receiver. */
   delivered(receiver: string, positions: readonly number[]): Promise<void>
   /** Notes that an attempt to send alerts has failed. They stay in the outbox. */
-  failed(receiver: string, positions: readonly number[], failure: Failure): Promise<void>
+  failed(receiver: string, positions: readonly number[], failure: FailedDelivery): Promise<void>
 }
 
 /** What changes together with a run of `serve`. */
@@ -64,10 +64,10 @@ export interface StoredAlert {
 export interface PendingAlert extends StoredAlert {
   /** Number of failed attempts. */
   readonly attempts: number
-  readonly failure: Failure | null
+  readonly failure: FailedDelivery | null
 }
 
-export interface Failure {
+export interface FailedDelivery {
   readonly error: string
   /** When to try again. */
   readonly retryAt: number

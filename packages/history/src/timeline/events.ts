@@ -4,17 +4,17 @@ import { registrationIn } from '../rules/call-observations.ts'
 import type { Period, PeriodKind } from '../rules/period.ts'
 
 /** An event with the time of the first run that showed it, instead of the ID. */
-export type Change = Omit<HistoryEvent, 'run'> & { readonly runAt: number }
+export type TimedEvent = Omit<HistoryEvent, 'run'> & { readonly runAt: number }
 
 /**
  * The events in the given periods, in the order in which they began: states other than `serving`, outages, findings, deployments that were
  * registered after `from`, and changes of everything else. What only repeats an event of the same run is left out: a finding about a node
  * whose state has changed, and an outage that the state of the cluster names.
  */
-export const eventsOf = (periods: readonly Period[], from: number): readonly Change[] => {
+export const eventsOf = (periods: readonly Period[], from: number): readonly TimedEvent[] => {
   const latest = new Map<string, Period>()
   const troubled = new Set<string>()
-  const events: Change[] = []
+  const events: TimedEvent[] = []
   for (const period of periods.toSorted(byStartAndKind)) {
     const { kind, subject, value, since } = period
     if (kind === 'services' || kind === 'deployment' || kind === 'peak') continue
@@ -40,7 +40,7 @@ export const eventsOf = (periods: readonly Period[], from: number): readonly Cha
 }
 
 /** The registrations after `from`. One that the clock of the server dates after the first run that showed it gets the time of that run. */
-export const registrationsIn = (periods: readonly Period[], from: number): readonly Change[] =>
+export const registrationsIn = (periods: readonly Period[], from: number): readonly TimedEvent[] =>
   [
     ...Map.groupBy(
       periods.filter(({ kind }) => kind === 'deployment'),
@@ -84,7 +84,7 @@ const kinds: readonly PeriodKind[] = [
 const byStartAndKind = (a: Period, b: Period): number =>
   a.since - b.since || kinds.indexOf(a.kind) - kinds.indexOf(b.kind)
 
-const eventOf = (kind: HistoryEventKind, period: Period, value: string): Change => ({
+const eventOf = (kind: HistoryEventKind, period: Period, value: string): TimedEvent => ({
   kind,
   node: nodeOf(period),
   value,
@@ -101,7 +101,7 @@ const nodeOf = ({ kind, subject }: Period): string | null => {
 }
 
 /** A finding about several nodes has a period for each of them. */
-const mergedFindings = (events: readonly Change[]): readonly Change[] => [
+const mergedFindings = (events: readonly TimedEvent[]): readonly TimedEvent[] => [
   ...new Map(
     events.map((event) => [
       event.kind === 'finding' || event.kind === 'outage'

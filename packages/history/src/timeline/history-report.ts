@@ -3,7 +3,7 @@ import { instantOf } from '@restate-preflight/core/host'
 import { type HistoryReport, reportSchemaVersion } from '@restate-preflight/engine'
 import type { History, RecordedCluster } from '../store/history.ts'
 import type { Period } from '../rules/period.ts'
-import { type Change, eventsOf } from './events.ts'
+import { type TimedEvent, eventsOf } from './events.ts'
 import { nameIn } from './names.ts'
 
 const maxEvents = 100
@@ -53,7 +53,7 @@ export const historyReport = async (
 }
 
 /** The events of one run stay together, because the next page starts before their time. */
-const lastOf = (events: readonly Change[], count: number): readonly Change[] => {
+const lastOf = (events: readonly TimedEvent[], count: number): readonly TimedEvent[] => {
   const first = events.at(-count)?.since ?? ''
   return events.filter(({ since }) => since >= first)
 }

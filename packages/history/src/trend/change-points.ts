@@ -28,13 +28,13 @@ export const changePoints = (samples: readonly Sample[], windowMs: number): read
   return changes.length === 0 ? [] : sudden(changes, windowMs)
 }
 
-interface Change {
+interface TimedEvent {
   readonly at: number
   readonly by: number
 }
 
 /** The largest unusual changes, at least `distanceMs` apart. */
-const sudden = (changes: readonly Change[], distanceMs: number): readonly number[] => {
+const sudden = (changes: readonly TimedEvent[], distanceMs: number): readonly number[] => {
   const increases = changes.map(({ by }) => by)
   const usual = median(increases)
   const limit = unusual * mean(increases.map((by) => Math.abs(by - usual)))

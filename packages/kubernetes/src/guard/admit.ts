@@ -3,7 +3,7 @@ import { toErrorRecord } from '@restate-preflight/core/host'
 import type { Admission, AdmissionRequest } from './admission.ts'
 import { callerCheck } from './callers.ts'
 import { attemptIn } from './change.ts'
-import { decide, decideFromRequest, type Decision, entryFor } from './decide.ts'
+import { decide, decideFromRequest, type GuardDecision, entryFor } from './decide.ts'
 import { eventRecorder } from './events.ts'
 import type { Guard } from './guard.ts'
 import type { GuardMetrics } from './metrics.ts'
@@ -35,7 +35,7 @@ export const admitter = (guard: Guard, { metrics, log, onError }: Observers): Ad
       .then(() => void recording.delete(done))
     recording.add(done)
   }
-  const record = (decision: Decision, tookMs: number): void => {
+  const record = (decision: GuardDecision, tookMs: number): void => {
     const { attempt, change, result, rule, outcome, message, errors } = decision
     const { operation, name, isDryRun } = attempt
     errors.forEach(onError)
@@ -70,7 +70,7 @@ export const admitter = (guard: Guard, { metrics, log, onError }: Observers): Ad
   }
 }
 
-const admissionOf = (decision: Decision | null): Admission => {
+const admissionOf = (decision: GuardDecision | null): Admission => {
   if (decision === null) return { isAllowed: true, warning: null }
   const { result, message, attempt } = decision
   if (result === 'denied') return { isAllowed: false, message }

@@ -4,7 +4,7 @@ import type { RestatePod } from '../restate-pods.ts'
 import type { GuardSettings } from './guard.ts'
 import type { Objects } from './objects.ts'
 import { nodeOf } from './pod-nodes.ts'
-import type { Entry, State } from './state.ts'
+import type { PodEntry, State } from './state.ts'
 import { isReplica } from './stateful-set.ts'
 
 /** The API server ends a request after 34 s. A pod that is not terminating by then stays, for example because another webhook objected. */
@@ -12,7 +12,7 @@ const unusedMs = 45_000
 
 /** What decides whether an approval has ended. */
 export interface ApprovalFacts extends Pick<Objects, 'readAtMs' | 'state' | 'pods' | 'statefulSet'> {
-  readonly settings: Pick<GuardSettings, 'approvalTimeoutMs' | 'settleMs'>
+  readonly settings: Pick<GuardSettings, 'approvalTimeoutMs' | 'minServingMs'>
   /** Read after the pods; null if Restate was not read. */
   readonly membership: Membership | null
 }
@@ -21,7 +21,7 @@ export interface ApprovalFacts extends Pick<Objects, 'readAtMs' | 'state' | 'pod
  * The approval after these reads; null if its pod no longer counts as down. A new pod is Ready long before its node has joined, so only
  * Restate can end an approval. Whether that node has also caught up is part of each answer of `can-i`.
  */
-export const approvalAfter = (approval: Entry, facts: ApprovalFacts): Entry | null => {
+export const approvalAfter = (approval: PodEntry, facts: ApprovalFacts): PodEntry | null => {
   const { readAtMs, pods, statefulSet, settings, membership } = facts
   const { servesAt = instantOf(readAtMs), ...notServing } = approval
   const ageMs = readAtMs - Date.parse(approval.at)
@@ -34,7 +34,7 @@ export const approvalAfter = (approval: Entry, facts: ApprovalFacts): Entry | nu
     pod?.running === true && membership !== null ? nodeOf(pod.name, { pods, membership }) : undefined
   if (node?.state !== 'serving') return notServing
   // Restate now moves leaders and logs back in bursts, and `can-i` can say yes between two of them.
-  return readAtMs - Date.parse(servesAt) < settings.settleMs ? { ...approval, servesAt } : null
+  return readAtMs - Date.parse(servesAt) < settings.minServingMs ? { ...approval, servesAt } : null
 }
 
 /** A decision rests on reads that are about this old anyway. */

@@ -7,7 +7,7 @@ import type { Certificate } from './certificate.ts'
 import { selfSigned } from './self-signed.ts'
 
 /** What one pod of the guard wants the API server to know. */
-export interface Registration {
+export interface WebhookRegistration {
   readonly pod: string
   /** Its own certificate; null if another program, such as cert-manager, fills `caBundle`. */
   readonly cert: string | null
@@ -23,7 +23,7 @@ export const certificateOfPod = (pod: string, { service, url = '' }: ClientConfi
   )
 
 /** Whether the API server can call this pod. */
-export const isRegistered = ({ caBundle, service }: ClientConfig, { cert }: Registration): boolean =>
+export const isRegistered = ({ caBundle, service }: ClientConfig, { cert }: WebhookRegistration): boolean =>
   (cert === null || certificatesIn(caBundle).includes(cert)) &&
   (service === undefined || Boolean(service.path))
 
@@ -34,7 +34,7 @@ export const isRegistered = ({ caBundle, service }: ClientConfig, { cert }: Regi
  */
 export const withRegistration = (
   config: ClientConfig,
-  { pod, cert, secretPath }: Registration,
+  { pod, cert, secretPath }: WebhookRegistration,
   pods: readonly V1Pod[],
 ): ClientConfig => {
   const living = pods.filter(({ status }) => !['Failed', 'Succeeded'].includes(status?.phase ?? ''))

@@ -7,12 +7,12 @@ import { type Attempt, type Change, claimedChange, readChange } from './change.t
 import type { Guard, GuardSettings } from './guard.ts'
 import { judge, judgeAlone } from './judge.ts'
 import { readObjects } from './objects.ts'
-import { type Entry, type State, withApproval } from './state.ts'
+import { type PodEntry, type State, withApproval } from './state.ts'
 import { changeState } from './state-store.ts'
-import { deniedByError, type Verdict, withOverrides } from './verdict.ts'
+import { deniedByError, type GuardVerdict, withOverrides } from './verdict.ts'
 
 /** The result of an attempt. */
-export interface Decision extends Verdict {
+export interface GuardDecision extends GuardVerdict {
   readonly attempt: Attempt
   /** Null if its object was not read. */
   readonly change: Change | null
@@ -31,13 +31,13 @@ export const decide = async (
   attempt: Attempt,
   request: AdmissionRequest,
   signal: AbortSignal,
-): Promise<Decision | null> => {
+): Promise<GuardDecision | null> => {
   const claimed = claimedChange(attempt, request)
   const exemption = claimed && judgeAlone(claimed)
   if (exemption?.outcome === 'exempt')
     return { ...exemption, attempt, change: null, result: 'allowed', errors: [] }
   let change: Change | null = null
-  let decision: Decision
+  let decision: GuardDecision
   try {
     change = await readChange(guard, attempt, request, signal)
     if (change === null) return null
@@ -62,7 +62,7 @@ export const decideFromRequest = (
   attempt: Attempt,
   request: AdmissionRequest,
   thrown: unknown,
-): Decision => {
+): GuardDecision => {
   const error = toErrorRecord(thrown)
   const claimed = claimedChange(attempt, request)
   const held = attempt.operation === 'scale-down' ? { replicas: undefined } : 'pod'
@@ -70,7 +70,7 @@ export const decideFromRequest = (
   return { ...verdict, attempt, change: null, result: resultOf(verdict, settings), errors: [error] }
 }
 
-const resultOf = ({ outcome }: Verdict, { mode }: GuardSettings): Decision['result'] => {
+const resultOf = ({ outcome }: GuardVerdict, { mode }: GuardSettings): GuardDecision['result'] => {
   if (outcome !== 'denied') return 'allowed'
   return mode === 'warn' ? 'warned' : 'denied'
 }
@@ -84,7 +84,7 @@ const judgeInTurn = async (
   change: Change,
   attempt: Attempt,
   signal: AbortSignal,
-): Promise<Verdict> => {
+): Promise<GuardVerdict> => {
   const pod = podToRemember(change, attempt)
   for (;;) {
     const { objects, ...verdict } = await judge(guard, change, () => readObjects(guard, signal), signal)
@@ -100,7 +100,7 @@ const podToRemember = (change: Change | null, { isDryRun }: Attempt): RestatePod
   change === null || isDryRun || change.operation === 'scale-down' ? null : change.pod
 
 /** An entry of the state for a decision that is made now. */
-export const entryFor = ({ clock }: Guard, { name, uid }: RestatePod): Entry => ({
+export const entryFor = ({ clock }: Guard, { name, uid }: RestatePod): PodEntry => ({
   pod: name,
   uid,
   at: instantOf(clock.now()),

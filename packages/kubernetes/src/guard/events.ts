@@ -1,6 +1,6 @@
 import { hostname } from 'node:os'
 import type { CoreV1Event } from '@kubernetes/client-node'
-import type { Decision } from './decide.ts'
+import type { GuardDecision } from './decide.ts'
 import type { Guard } from './guard.ts'
 
 /** A drain asks every 5 s, which would push all other events out of `kubectl describe`. */
@@ -9,7 +9,7 @@ const repeatAfterMs = 60_000
 /** Returns a function that records a decision as an event of its pod or StatefulSet. It throws PreflightError RP2501 to RP2504. */
 export const eventRecorder = ({ api, settings: { namespace }, clock }: Guard) => {
   const recent = new Map<string, number>()
-  return async (decision: Decision): Promise<void> => {
+  return async (decision: GuardDecision): Promise<void> => {
     const nowMs = clock.now()
     for (const [key, atMs] of recent) if (nowMs - atMs >= repeatAfterMs) recent.delete(key)
     const event = eventOf(decision, namespace)
@@ -23,7 +23,10 @@ export const eventRecorder = ({ api, settings: { namespace }, clock }: Guard) =>
   }
 }
 
-const eventOf = ({ attempt, change, result, rule, message }: Decision, namespace: string): CoreV1Event => {
+const eventOf = (
+  { attempt, change, result, rule, message }: GuardDecision,
+  namespace: string,
+): CoreV1Event => {
   const { operation, name, user } = attempt
   const isScaleDown = operation === 'scale-down'
   const uid = change?.operation === 'scale-down' ? change.before.metadata?.uid : change?.pod.uid

@@ -5,7 +5,7 @@ import { annotations, type Guard } from './guard.ts'
 import { judge } from './judge.ts'
 import { type Objects, readObjects } from './objects.ts'
 import { fabricAddressesOf } from './pod-nodes.ts'
-import { type Entry, type State, type Updates, withUpdates, withWaiting } from './state.ts'
+import { type PodEntry, type State, type Updates, withUpdates, withWaiting } from './state.ts'
 import { changeState, readState } from './state-store.ts'
 import { wantsToDelete } from './stateful-set.ts'
 
@@ -25,7 +25,7 @@ export const followUp = async (guard: Guard, signal: AbortSignal): Promise<Follo
   const first = await readState(guard, signal)
   if (first.approvals.length + first.waiting.length === 0) return { state: first, retried: [] }
   const objects = await readObjects(guard, signal)
-  const waiting: [Entry, null][] = []
+  const waiting: [PodEntry, null][] = []
   const retried: string[] = []
   for (const entry of objects.state.waiting) {
     const result = await retryIfAllowed(guard, entry, objects, signal)
@@ -51,7 +51,7 @@ export const pauseAfter = ({ waiting }: State, nowMs: number): number => {
 
 const retryIfAllowed = async (
   guard: Guard,
-  entry: Entry,
+  entry: PodEntry,
   objects: Objects,
   signal: AbortSignal,
 ): Promise<'retried' | 'denied' | 'not-wanted'> => {
@@ -100,7 +100,7 @@ const changedApprovals = async (
 ): Promise<Updates['approvals']> => {
   const { settings, clock } = guard
   const { pods, state } = objects
-  const hasSuccessor = ({ pod, uid }: Entry) =>
+  const hasSuccessor = ({ pod, uid }: PodEntry) =>
     pods.some((one) => one.name === pod && one.uid !== uid && one.running)
   await using source = state.approvals.some(hasSuccessor)
     ? await guard.openCluster(fabricAddressesOf(pods))

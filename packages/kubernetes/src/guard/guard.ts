@@ -15,7 +15,7 @@ export interface GuardSettings {
   /** How long an approved pod counts as down at most, in milliseconds. */
   readonly approvalTimeoutMs: number
   /** How long the node of an approved pod must serve again before it counts, in milliseconds. */
-  readonly settleMs: number
+  readonly minServingMs: number
   /** The name of the ValidatingWebhookConfiguration. Without it, every caller counts as the API server. */
   readonly webhook?: string | undefined
   /** Whether the Helm chart runs the guard, so that its users set values instead of flags. */

@@ -14,15 +14,15 @@ import {
   nodeRules,
   objectRules,
   ownNodeRules,
-  type Rule,
+  type GuardRule,
   type WithObjects,
 } from './rules.ts'
 import { silentNodesIn } from './silent-nodes.ts'
-import { allowed, type Verdict, withOverrides } from './verdict.ts'
+import { allowed, type GuardVerdict, withOverrides } from './verdict.ts'
 import { whyNotWorking } from './voluntary.ts'
 
 /** A verdict, and the objects that it rests on; null if it needed none. */
-export interface Judgement extends Verdict {
+export interface VerdictWithObjects extends GuardVerdict {
   readonly objects: Objects | null
 }
 
@@ -36,7 +36,7 @@ export const judge = async (
   change: Change,
   readObjects: () => Promise<Objects>,
   signal: AbortSignal,
-): Promise<Judgement> => {
+): Promise<VerdictWithObjects> => {
   const alone = judgeAlone(change)
   if (alone !== null) return { ...alone, objects: null }
   const reading = readObjects()
@@ -52,7 +52,7 @@ export const judge = async (
 }
 
 /** The verdict that needs no read; null if there is none. It is never a denial. */
-export const judgeAlone = (change: Change): Verdict | null => firstVerdict(changeRules, change)
+export const judgeAlone = (change: Change): GuardVerdict | null => firstVerdict(changeRules, change)
 
 /** A pod whose node hangs often becomes unready while the guard waits for the node. The API server then asks again, and must not wait twice. */
 const askUnlessApproved = (
@@ -71,7 +71,7 @@ const askRestate = async (
   guard: Omit<Guard, 'api'>,
   known: WithObjects,
   signal: AbortSignal,
-): Promise<Verdict> => {
+): Promise<GuardVerdict> => {
   await using source = await guard.openCluster(fabricAddressesOf(known.pods))
   const seen = { ...known, membership: await readMembership({ source, clock: guard.clock, signal }) }
   const silent = silentNodesIn(seen.membership)
@@ -88,7 +88,7 @@ const askCanI = async (
   source: SnapshotSource,
   seen: WithNodes,
   signal: AbortSignal,
-): Promise<Verdict> => {
+): Promise<GuardVerdict> => {
   const question = questionFor(seen)
   const { step, nodes: names, alreadyDown } = question
   const downtimeMs = step === 'restart' ? settings.approvalTimeoutMs : undefined
@@ -114,7 +114,7 @@ const askCanI = async (
   )
 }
 
-const firstVerdict = <Seen>(rules: readonly Rule<Seen>[], seen: Seen): Verdict | null => {
+const firstVerdict = <Seen>(rules: readonly GuardRule<Seen>[], seen: Seen): GuardVerdict | null => {
   for (const rule of rules) {
     const judged = rule.judge(seen)
     if (judged !== null) return { ...judged, rule: rule.name }

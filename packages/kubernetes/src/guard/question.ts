@@ -14,7 +14,7 @@ export interface WithNodes extends Objects {
 }
 
 /** What `can-i` is asked about a change. */
-export interface Question {
+export interface GuardQuestion {
   readonly step: 'stop' | 'restart' | 'remove'
   /** Names of registered nodes. */
   readonly nodes: readonly string[]
@@ -33,7 +33,7 @@ export const leavingPods = (seen: WithNodes): readonly string[] => {
     : [change.pod.name]
 }
 
-export const questionFor = (seen: WithNodes): Question => {
+export const questionFor = (seen: WithNodes): GuardQuestion => {
   const nodes = registeredIn(leavingPods(seen), seen)
   const alreadyDown = registeredIn(stoppingPods(seen), seen).filter((name) => !nodes.includes(name))
   if (isRemoval(seen.change, seen)) return { step: 'remove', nodes, alreadyDown }

@@ -22,11 +22,11 @@ import {
   verdictIn,
 } from '../../test/guard-scenes.ts'
 import { answerRules, changeRules, nodeRules, objectRules, ownNodeRules } from './rules.ts'
-import type { Entry } from './state.ts'
+import type { PodEntry } from './state.ts'
 
 const terminating = { deletionTimestamp: new Date(nowMs) }
 const second = { uid: 'second' }
-const served = (seconds: number): Entry => ({ ...entry(1, 100), servesAt: entry(1, seconds).at })
+const served = (seconds: number): PodEntry => ({ ...entry(1, 100), servesAt: entry(1, seconds).at })
 const allowStop = (value: string) => ({ annotations: { 'restate-preflight/allow-stop': value } })
 const allowReplicas = (value: string) => ({ 'restate-preflight/allow-replicas': value })
 const budget = (disruptionsAllowed: number, app = 'restate'): V1PodDisruptionBudget => ({

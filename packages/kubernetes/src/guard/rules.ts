@@ -10,19 +10,19 @@ import { nodeOf, podNamesIn } from './pod-nodes.ts'
 import {
   isRemoval,
   leavingPods,
-  type Question,
+  type GuardQuestion,
   questionFor,
   registeredIn,
   type WithNodes,
 } from './question.ts'
 import { hasLostOwner, ordinalOf } from './stateful-set.ts'
-import { allowed, choose, denied, deniedBy, type Judged } from './verdict.ts'
+import { allowed, choose, denied, deniedBy, type RuleResult } from './verdict.ts'
 import { whyCleanedUp } from './voluntary.ts'
 
-export interface Rule<Seen> {
+export interface GuardRule<Seen> {
   readonly name: string
   /** Null if the rule does not apply. */
-  readonly judge: (seen: Seen) => Judged | null
+  readonly judge: (seen: Seen) => RuleResult | null
 }
 
 /** A change, with what Kubernetes shows. */
@@ -30,12 +30,12 @@ export type WithObjects = Omit<WithNodes, 'membership'>
 
 /** A change, with the answer of `can-i`. */
 export interface WithAnswer extends WithNodes {
-  readonly question: Question
+  readonly question: GuardQuestion
   readonly report: CanIReport
 }
 
 /** The rules that need only the changed object, and so also work if nothing else can be read. */
-export const changeRules: readonly Rule<Change>[] = [
+export const changeRules: readonly GuardRule<Change>[] = [
   {
     name: 'terminating',
     judge: (change) =>
@@ -72,12 +72,12 @@ export const changeRules: readonly Rule<Change>[] = [
 ]
 
 /** The rules that need the node of the pod, and no other. They get the reason why it does not work. */
-export const ownNodeRules: readonly Rule<string | null>[] = [
+export const ownNodeRules: readonly GuardRule<string | null>[] = [
   { name: 'not-working', judge: (because) => (because === null ? null : allowed('anyway', because)) },
 ]
 
 /** The rules that need other objects of Kubernetes. */
-export const objectRules: readonly Rule<WithObjects>[] = [
+export const objectRules: readonly GuardRule<WithObjects>[] = [
   {
     name: 'cleanup',
     judge: ({ change, isNamespaceDeleted, statefulSet }) => {
@@ -110,7 +110,7 @@ export const objectRules: readonly Rule<WithObjects>[] = [
 ]
 
 /** The rules that need the nodes of the cluster. */
-export const nodeRules: readonly Rule<WithNodes>[] = [
+export const nodeRules: readonly GuardRule<WithNodes>[] = [
   {
     name: 'not-provisioned',
     // The nodes that the guard cannot reach may form a cluster, so the pod must say so itself.
@@ -152,7 +152,7 @@ export const nodeRules: readonly Rule<WithNodes>[] = [
 ]
 
 /** The rules that need the answer of `can-i`. If none of them objects, the change is safe. */
-export const answerRules: readonly Rule<WithAnswer>[] = [
+export const answerRules: readonly GuardRule<WithAnswer>[] = [
   {
     name: 'upgrade',
     judge: ({ report }) =>
@@ -189,7 +189,7 @@ export const answerRules: readonly Rule<WithAnswer>[] = [
   },
 ]
 
-const replicasAllowed = (statefulSet: V1StatefulSet | null): Judged | null => {
+const replicasAllowed = (statefulSet: V1StatefulSet | null): RuleResult | null => {
   const replicas = String(statefulSet?.spec?.replicas)
   return statefulSet?.metadata?.annotations?.[annotations.allowReplicas] === replicas
     ? allowed('anyway', `the StatefulSet has the annotation ${annotations.allowReplicas}=${replicas}`)

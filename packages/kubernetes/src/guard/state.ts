@@ -17,7 +17,7 @@ const stateSchema = z.object({
 })
 
 /** A pod, and when the guard decided about it. The UID distinguishes it from its successor with the same name. */
-export type Entry = Readonly<z.infer<typeof entrySchema>>
+export type PodEntry = Readonly<z.infer<typeof entrySchema>>
 
 /** What all replicas of the guard share. */
 export interface State {
@@ -25,9 +25,9 @@ export interface State {
   /** Counts approvals. A decision only stands if this has not changed since its reads began. */
   readonly sequence: number
   /** Pods that were allowed to stop. */
-  readonly approvals: readonly Entry[]
+  readonly approvals: readonly PodEntry[]
   /** Pods whose deletion was denied. */
-  readonly waiting: readonly Entry[]
+  readonly waiting: readonly PodEntry[]
 }
 
 export const emptyState: State = { version: 1, sequence: 0, approvals: [], waiting: [] }
@@ -44,20 +44,22 @@ export const parseState = (text: string, name: string): State => {
   }
 }
 
-export const withApproval = (state: State, entry: Entry): State => ({
+export const withApproval = (state: State, entry: PodEntry): State => ({
   ...state,
   sequence: state.sequence + 1,
   approvals: [...others(state.approvals, entry), entry],
   waiting: others(state.waiting, entry),
 })
 
-export const withWaiting = (state: State, entry: Entry): State => ({
+export const withWaiting = (state: State, entry: PodEntry): State => ({
   ...state,
   waiting: [...others(state.waiting, entry), entry],
 })
 
 /** What became of entries: their new value, or null if they have ended. */
-export type Updates = Readonly<Record<'approvals' | 'waiting', readonly (readonly [Entry, Entry | null])[]>>
+export type Updates = Readonly<
+  Record<'approvals' | 'waiting', readonly (readonly [PodEntry, PodEntry | null])[]>
+>
 
 /** Changes and removes entries, unless a later decision has replaced them. */
 export const withUpdates = (state: State, updates: Updates): State => {
@@ -70,5 +72,5 @@ export const withUpdates = (state: State, updates: Updates): State => {
   return { ...state, approvals: updated('approvals'), waiting: updated('waiting') }
 }
 
-const others = (entries: readonly Entry[], { pod }: Entry): readonly Entry[] =>
+const others = (entries: readonly PodEntry[], { pod }: PodEntry): readonly PodEntry[] =>
   entries.filter((entry) => entry.pod !== pod)

@@ -1,10 +1,10 @@
 import { type Answer, type ErrorRecord, list } from '@restate-preflight/core'
 import type { CanIReport } from '@restate-preflight/engine'
 import { annotations, type GuardSettings } from './guard.ts'
-import type { Question } from './question.ts'
+import type { GuardQuestion } from './question.ts'
 
 /** What a rule decides. */
-export interface Judged {
+export interface RuleResult {
   /**
    * - `exempt`: allowed, and there is nothing to protect or remember.
    * - `anyway`: allowed whatever other pods do, and remembered if possible.
@@ -21,22 +21,22 @@ export interface Judged {
 }
 
 /** A decision, with the name of the rule that made it. */
-export interface Verdict extends Judged {
+export interface GuardVerdict extends RuleResult {
   readonly rule: string
 }
 
 type Refusal = Exclude<Answer, 'yes'>
 
 export const allowed = (
-  outcome: Exclude<Judged['outcome'], 'denied'>,
+  outcome: Exclude<RuleResult['outcome'], 'denied'>,
   because: string,
   ...more: readonly string[]
-): Judged => ({
+): RuleResult => ({
   outcome,
   message: [`Yes: ${sentence(because)}`, ...more].join(' '),
 })
 
-export const denied = (answer: Refusal, because: string, ...more: readonly string[]): Judged => ({
+export const denied = (answer: Refusal, because: string, ...more: readonly string[]): RuleResult => ({
   outcome: 'denied',
   isTemporary: answer === 'not-now',
   message: [`${headings[answer]}: ${sentence(because)}`, ...more].join(' '),
@@ -45,9 +45,9 @@ export const denied = (answer: Refusal, because: string, ...more: readonly strin
 /** The denial for an answer of `can-i`. */
 export const deniedBy = (
   { answer, rule, because, waitFor, notes }: CanIReport & { readonly answer: Refusal },
-  { step, nodes, alreadyDown }: Question,
+  { step, nodes, alreadyDown }: GuardQuestion,
   { namespace }: GuardSettings,
-): Judged => {
+): RuleResult => {
   if (step === 'remove') {
     const details = `For the next steps, run \`restate-preflight can-i remove ${nodes.join(' ')} -n ${namespace}\`.`
     return denied(answer, because, details)
@@ -61,7 +61,7 @@ export const deniedBy = (
 }
 
 /** The denial if a read or write has failed. */
-export const deniedByError = ({ code, message }: ErrorRecord): Verdict => ({
+export const deniedByError = ({ code, message }: ErrorRecord): GuardVerdict => ({
   ...denied('unknown', `${message.replace(/\.$/, '')} (${code})`),
   rule: 'error',
 })
@@ -70,7 +70,7 @@ export const deniedByError = ({ code, message }: ErrorRecord): Verdict => ({
 export type Held = 'pod' | { readonly replicas: number | undefined }
 
 /** Ends a denial with the ways to override it. All denials pass through here. */
-export const withOverrides = (verdict: Verdict, held: Held, settings: GuardSettings): Verdict => {
+export const withOverrides = (verdict: GuardVerdict, held: Held, settings: GuardSettings): GuardVerdict => {
   if (verdict.outcome !== 'denied') return verdict
   const annotate =
     held === 'pod'
