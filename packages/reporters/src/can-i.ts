@@ -31,11 +31,17 @@ export const canIPretty = (original: CanIReport, options: ReporterOptions = {}):
 }
 
 /** The answer about nodes for the CI formats. */
-export const canIForCi = (report: CanIReport): CiResult =>
-  answerForCi({ ...report, because: aboutNodes(report) + report.because }, [
+export const canIForCi = (report: CanIReport): CiResult => {
+  const largest = largestTexts(report)
+  const result = answerForCi({ ...report, because: aboutNodes(report) + report.because }, [
     ...detailsOf(report),
-    ...largestTexts(report),
+    ...largest,
   ])
+  const [sentence = '', ...sets] = largest
+  return isOnlyAboutLargest(report)
+    ? { ...result, headline: sentence.replace(/[.:]$/, ''), details: sets }
+    : result
+}
 
 /** Without nodes, only the largest sets were asked for. */
 const isOnlyAboutLargest = ({ nodes, largest, answer }: CanIReport): boolean =>

@@ -68,6 +68,14 @@ it.each([
   })
 })
 
+it('the largest sets are the answer in CI if no node was named', () => {
+  const largest = { sets: [['N1'], ['N2']], count: 2, exact: true }
+  expect(canIForCi({ ...report, nodes: [], largest })).toMatchObject({
+    headline: 'Only one node can stop at a time',
+    details: ['N1', 'N2'],
+  })
+})
+
 it('the answer about a deployment names each reason once in CI', () => {
   const blockers = ['calls run', 'calls sleep'].map((reason) => ({
     rule: 'calls',
