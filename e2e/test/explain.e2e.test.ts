@@ -72,6 +72,6 @@ describe('explain', () => {
     const { exitCode, stderr } = await explain()
     expect(exitCode).toBe(2)
     expect(stderr).toContain('RP1007')
-    expect(stderr).toContain('    limits\n')
+    expect(stderr).toContain(' limits,')
   })
 })

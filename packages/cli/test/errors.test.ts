@@ -5,7 +5,7 @@ import { errorCatalogue } from '@restate-preflight/core/host'
 import { describe, expect, it } from 'vitest'
 import { commands } from '../src/commands.ts'
 import { describeError } from '../src/running/errors.ts'
-import { explainedPage, explainedWords } from '../src/help/explained-pages.ts'
+import { explainedPage, explainedWords, referencePage } from '../src/help/explained-pages.ts'
 
 const plain = { isTerminal: false, width: 100, color: false }
 
@@ -183,6 +183,10 @@ describe('a URL in the wrong place', () => {
 describe('explain', () => {
   it.each(explainedWords)('has a page for %s', async (word) => {
     expect(await explainedPage(word)).toContain(`# ${word}`)
+  })
+
+  it('names the command for a link to another topic', async () => {
+    expect(await referencePage('configuration')).toContain(' (`explain limits`)')
   })
 
   it('starts the page of each code with its title and meaning', async () => {

@@ -41,7 +41,7 @@ export default class Explain extends PreflightCommand {
     if (word === undefined)
       throw new PreflightError(
         'RP1007',
-        `Name a check, an error code, a state or one of these topics:\n  ${topics.join('\n  ')}`,
+        `Name a check, an error code, a state or one of these topics:\n${inLines(topics)}`,
       )
     const known = explainedWords.find((each) => each.toLowerCase() === word.toLowerCase())
     if (known !== undefined) return explainedPage(known)
@@ -57,6 +57,12 @@ export default class Explain extends PreflightCommand {
     throw word.includes('/') ? noSuchCheck(word, all) : nothingToExplain(word, all)
   }
 }
+
+const inLines = (words: readonly string[]): string =>
+  words
+    .join(', ')
+    .replaceAll(/(.{1,76})(?: |$)/g, '$1\n')
+    .trimEnd()
 
 const nothingToExplain = (word: string, known: readonly string[]): PreflightError =>
   new PreflightError('RP1009', `There is no page for "${word}".${nearestHint(word, known)}`, { target: word })

@@ -28,6 +28,8 @@ export const explainedPage = async (word: string): Promise<string> =>
 export const referenceNames = async (): Promise<readonly string[]> =>
   (await readdir(folder)).flatMap((file) => /^(.+)\.md$/.exec(file)?.[1] ?? []).toSorted()
 
-/** A page of `referenceNames` as Markdown. */
-export const referencePage = (name: string): Promise<string> =>
-  readFile(new URL(`${name}.md`, folder), 'utf8')
+/** A page of `referenceNames` as Markdown. Outside of tables, a link to another one names the command that prints it. */
+export const referencePage = async (name: string): Promise<string> =>
+  (await readFile(new URL(`${name}.md`, folder), 'utf8')).replaceAll(/^[^|\n].*/gm, (line) =>
+    line.replaceAll(/\]\((?:\.\/)?([\w-]+)\.md[^)]*\)/g, '$& (`explain $1`)'),
+  )

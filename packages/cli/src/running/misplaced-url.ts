@@ -16,7 +16,7 @@ export const withUrlAdvice = (record: ErrorRecord, argv: readonly string[]): Err
   if (!isCause || !(command === url || clusterCommands.includes(command))) return record
   return {
     ...record,
-    message: `${shown} is an address, which ${command === url ? 'is not a command' : `${command} does not take as an argument`}.`,
+    message: `Unexpected address: ${shown}`,
     actions: stepsFor(command === url ? 'check' : command, shown),
   }
 }
