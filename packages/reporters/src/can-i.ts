@@ -1,4 +1,4 @@
-import { compareText, list, nodeName } from '@restate-preflight/core'
+import { agree, compareText, list, nodeName } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
 import type { CanIReport } from '@restate-preflight/engine'
 import { answerForCi, answers } from './answers.ts'
@@ -94,7 +94,7 @@ const largestTexts = ({ largest, cluster }: CanIReport): readonly string[] => {
     ? ''
     : ' There may be larger sets, because a cluster of this size has too many to try all.'
   return [
-    `${size === 1 ? 'Only one node can stop at a time' : `At most ${size} nodes can stop together`}${count > sets.length ? `, in ${count} ways, for example` : ''}:${bound}`,
+    `${agree(size, 'Only one node can stop at a time', `At most ${size} nodes can stop together`)}${count > sets.length ? `, in ${count} ways, for example` : ''}:${bound}`,
     ...sets.map((set) => set.map(namesOf(cluster.nodes)).join(' + ')),
   ]
 }

@@ -1,4 +1,4 @@
-import { type ClusterState, counted, list, type NameOf, type NodeState } from '@restate-preflight/core'
+import { agree, type ClusterState, counted, list, type NameOf, type NodeState } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
 import type {
   HistoryEvent,
@@ -93,7 +93,7 @@ export const registrationText = ({
   const rest = count > named.length ? [counted(count - named.length, 'more service')] : []
   return count === 0
     ? `${deployment} was registered`
-    : `${list([...named, ...rest])} ${count === 1 ? 'was' : 'were'} registered (${deployment})`
+    : `${list([...named, ...rest])} ${agree(count, 'was', 'were')} registered (${deployment})`
 }
 
 const maxServices = 3

@@ -1,5 +1,5 @@
 import type { Grade, Report, Verdict } from '@restate-preflight/engine'
-import type { Target } from '@restate-preflight/core'
+import { agree, type Target } from '@restate-preflight/core'
 import { namesIn } from './node-names.ts'
 import { listed } from './pretty/layout.ts'
 
@@ -11,11 +11,6 @@ export const gradeText = ({ letter, score, wouldBe }: Grade): string => {
   if (letter !== null) return `grade ${letter} ${score}`
   return wouldBe === null ? 'grade withheld' : `grade withheld (at best ${wouldBe.letter} ${wouldBe.score})`
 }
-
-export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
-
-/** Rounded down, so that only full coverage is shown as 100%. */
-export const percent = (share: number): number => Math.floor(share * 100)
 
 /** The symbols of the verdicts. */
 export const verdictGlyphs: Readonly<Record<Verdict, string>> = {
@@ -36,7 +31,7 @@ export const targetText = (targets: readonly Target[], report: Pick<Report, 'clu
     .filter(([kind]) => kind !== 'cluster')
     .map(([kind, own]) => {
       const ids = own.map(({ id }) => (kind === 'node' ? name(id) : id))
-      return `${nouns[kind][own.length === 1 ? 0 : 1]} ${listed(ids)}`
+      return `${agree(own.length, ...nouns[kind])} ${listed(ids)}`
     })
     .join('; ')
 }

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto'
+import { messageOf } from '@restate-preflight/core/host'
 import type { Scheduler, Task } from './task.ts'
 
 /** The time between the first starts of two checks, unless there are too many for the interval. */
@@ -32,7 +33,7 @@ export const localScheduler = ({ signal, log, random = Math.random }: SchedulerI
     await tasks
       .get(key)
       ?.run({ id: randomUUID(), signal })
-      .catch((error: unknown) => log(`${key}: ${error instanceof Error ? error.message : String(error)}`))
+      .catch((error: unknown) => log(`${key}: ${messageOf(error)}`))
     running.delete(key)
     const intervalMs = tasks.get(key)?.intervalMs
     if (intervalMs !== undefined) plan(key, intervalMs - ((performance.now() - startedAt) % intervalMs))

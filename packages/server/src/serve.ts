@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { hostname } from 'node:os'
+import { instantOf } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import type { FleetParts, History } from '@restate-preflight/history'
 import type { Alert } from './alerts/alert.ts'
@@ -141,7 +142,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
       problem && `The database is not available, so this process checks no cluster: ${problem}`,
     )
     if ((problem === null) === (outage === null)) return
-    const alert = databaseAlert(problem, outage, watching().url, new Date(clock.now()).toISOString())
+    const alert = databaseAlert(problem, outage, watching().url, instantOf(clock.now()))
     outage = problem === null ? null : alert
     watchedSince = performance.now()
     log(`${alert.answer}${problem === null ? '' : `: ${problem}`}`)

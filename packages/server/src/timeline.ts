@@ -1,4 +1,4 @@
-import { identifyingAddress } from '@restate-preflight/core/host'
+import { identifyingAddress, instantOf } from '@restate-preflight/core/host'
 import { type HistoryReport, isServiceOutage, type RegistrationReport } from '@restate-preflight/engine'
 import {
   type History,
@@ -171,8 +171,8 @@ const pastIn = async (
   from: number,
   pauses: readonly RunGap[],
 ): Promise<Past> => ({
-  from: instant(Math.max(from, firstRunAt)),
-  until: instant(lastRunAt),
+  from: instantOf(Math.max(from, firstRunAt)),
+  until: instantOf(lastRunAt),
   pauses: pauses.map(intervalOf),
   failures:
     report === null
@@ -188,15 +188,16 @@ const pastIn = async (
     ({ subject, value, since, until, ended }) => ({
       node: subject || null,
       state: value,
-      since: instant(since),
-      lastSeenAt: instant(until),
-      until: ended === null ? null : instant(ended),
+      since: instantOf(since),
+      lastSeenAt: instantOf(until),
+      until: ended === null ? null : instantOf(ended),
     }),
   ),
 })
 
 const durationOf = ({ since, until, ended }: Period): Interval => intervalOf({ since, until: ended ?? until })
 
-const intervalOf = ({ since, until }: RunGap): Interval => ({ since: instant(since), until: instant(until) })
-
-const instant = (ms: number): string => new Date(ms).toISOString()
+const intervalOf = ({ since, until }: RunGap): Interval => ({
+  since: instantOf(since),
+  until: instantOf(until),
+})

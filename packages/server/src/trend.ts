@@ -1,3 +1,4 @@
+import { instantOf } from '@restate-preflight/core/host'
 import type { MetricInfo, Sample } from '@restate-preflight/history'
 
 /** A recorded number over time, as shown in a small chart. */
@@ -23,7 +24,7 @@ export const trendOf = ({ id, title, unit }: MetricInfo, samples: readonly Sampl
     id,
     title,
     unit: unit === 'total' ? 'per second' : unit,
-    points: [...highest].map(({ at, value }) => ({ at: new Date(at).toISOString(), value })),
+    points: [...highest].map(({ at, value }) => ({ at: instantOf(at), value })),
   }
 }
 

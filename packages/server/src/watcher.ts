@@ -1,4 +1,4 @@
-import { toErrorRecord } from '@restate-preflight/core/host'
+import { instantOf, messageOf, toErrorRecord } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import type { History } from '@restate-preflight/history'
 import { type EarlierAlerts, stateFromEarlier } from './alerts/earlier-file.ts'
@@ -64,7 +64,7 @@ export const checkOnce = async (
     })
   } catch (error) {
     self.count('check_failures', probe.name)
-    return log(`${probe.name}: the check failed: ${error instanceof Error ? error.message : String(error)}`)
+    return log(`${probe.name}: the check failed: ${messageOf(error)}`)
   }
   // An interrupted check says nothing about the cluster.
   if (turn.signal.aborted) return
@@ -107,12 +107,12 @@ export const reportOutdated = async (
   for (const probe of probes) {
     const maxAgeMs = maxAgeIn(watching.outlines(), probe.key)
     if (Math.min(live.ageOf(probe.name), watchedMs) <= maxAgeMs) continue
-    const checkedAt = live.get(probe.name)?.report?.run.endedAt ?? instant(clock.now() - watchedMs)
+    const checkedAt = live.get(probe.name)?.report?.run.endedAt ?? instantOf(clock.now() - watchedMs)
     await change(watching, probe.key, (state, outlines) => {
       const profiles = profilesIn(outlines, probe.key)
       const [first] = profiles
       if (first === undefined) return unchanged(state)
-      const times = { checkedAt, now: instant(clock.now()), maxAgeMs }
+      const times = { checkedAt, now: instantOf(clock.now()), maxAgeMs }
       return whenOutdated(state ?? noIncidents, watchedOf(watching, probe, first, profiles), times)
     })
     // Open pages show that the result is outdated.
@@ -132,7 +132,7 @@ export const removalCloser = (watching: () => Watching): (() => Promise<void>) =
         await change(watching(), key, (state, all) =>
           clustersIn(all).has(key)
             ? unchanged(state)
-            : onlyProfiles(state ?? noIncidents, [], instant(clock.now())),
+            : onlyProfiles(state ?? noIncidents, [], instantOf(clock.now())),
         )
         seen.delete(key)
       }
@@ -177,8 +177,6 @@ const watchedOf = (
   profiles,
   link: `${url}/clusters/${encodeURIComponent(name)}`,
 })
-
-const instant = (ms: number): string => new Date(ms).toISOString()
 
 const noteRecording = ({ self, log }: Watching, failure: unknown): void => {
   if (failure !== undefined) self.count('history_failures')

@@ -1,6 +1,6 @@
 import { readAtMost } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
-import type { Redaction } from '@restate-preflight/core/host'
+import { messageOf, type Redaction } from '@restate-preflight/core/host'
 import { createHash, createHmac, randomBytes } from 'node:crypto'
 import type { Naming } from '@restate-preflight/engine'
 
@@ -55,7 +55,7 @@ const readKey = (file: string): Buffer => {
     if (key === null) throw new Error('the file exceeds the limit of 1 MiB')
     if (key.length >= minKeyBytes) return key
   } catch (cause) {
-    throw refused(cause instanceof Error ? cause.message : String(cause), cause)
+    throw refused(messageOf(cause), cause)
   }
   throw refused(`a redaction key needs at least ${minKeyBytes} bytes`)
 }

@@ -1,5 +1,5 @@
 import { exitCodes, loadPlugins, type PluginHost, type PluginSpecifier } from '@restate-preflight/engine'
-import type { ErrorRecord } from '@restate-preflight/core'
+import { counted, type ErrorRecord } from '@restate-preflight/core'
 import { actionsFor, actionText, collectorsOf, toErrorRecord } from '@restate-preflight/core/host'
 import { PreflightCommand } from '../running/base-command.ts'
 import { configFlags, outputFlags } from '../flags/flags.ts'
@@ -80,7 +80,7 @@ const linesOf = (rows: readonly Row[]): string => {
       if (error !== null)
         return `${head}  ✗ ${error.code} ${error.message}\n${' '.repeat(width + 17)}→ ${actionsFor(error).map(actionText).join(' ')}\n`
       const alias = name === specifier ? '' : `${name} `
-      return `${head}  ${alias}${version}, ${checks.length} ${checks.length === 1 ? 'check' : 'checks'} in ${namespace}/${facts.length === 0 ? '' : `, collects ${facts.join(', ')}`}\n`
+      return `${head}  ${alias}${version}, ${counted(checks.length, 'check')} in ${namespace}/${facts.length === 0 ? '' : `, collects ${facts.join(', ')}`}\n`
     })
     .join('')
 }

@@ -1,7 +1,6 @@
 import { type Finding, PreflightError, severities } from '@restate-preflight/core'
-import { refuseUnknownVersion, worstSeverity } from '@restate-preflight/core/host'
+import { isRecord, refuseUnknownVersion, worstSeverity } from '@restate-preflight/core/host'
 import type { Report, Waiver } from '@restate-preflight/engine'
-import { isRecord } from './is-record.ts'
 
 const format = 'restate-preflight/baseline'
 

@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path'
+import { isRecord } from '@restate-preflight/core/host'
 import { gateOnOf, taken, useWaivers, withoutWaiverChecks, withUnit } from './earlier-settings.ts'
-import { isRecord } from './is-record.ts'
 import { deprecated, removed } from './notice.ts'
 
 interface Source {

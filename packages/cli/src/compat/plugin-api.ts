@@ -3,7 +3,7 @@
  * They return these unchanged, and `adaptPlugin` translates them when the plugin is loaded.
  */
 import * as core from '@restate-preflight/core'
-import { isRecord } from './is-record.ts'
+import { isRecord } from '@restate-preflight/core/host'
 
 export * from '@restate-preflight/core'
 export * from '@restate-preflight/core/model'

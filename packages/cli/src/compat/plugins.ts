@@ -1,4 +1,4 @@
-import { isRecord } from './is-record.ts'
+import { isRecord } from '@restate-preflight/core/host'
 import type { EarlierPlugin } from './plugin-adapter.ts'
 
 /** The current form of a loaded plugin. Anything that is not an earlier plugin stays as it is, and is validated later. */

@@ -1,8 +1,8 @@
 import type { Action, Finding } from '@restate-preflight/core'
+import { isRecord } from '@restate-preflight/core/host'
 import { type Report, reportSchemaVersion } from '@restate-preflight/engine'
 import { knownInBaseline } from './baseline.ts'
 import { gatesOnNew } from './earlier-settings.ts'
-import { isRecord } from './is-record.ts'
 
 interface FindingV1 extends Omit<Finding, 'key' | 'summary' | 'details' | 'actions' | 'waiver'> {
   readonly symptom: string

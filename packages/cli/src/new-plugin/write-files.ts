@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, rmdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
+import { codeOf, messageOf } from '@restate-preflight/core/host'
 import type { Files } from './template.ts'
 
 /** Files that a new folder may already contain, because `git init` is often run first. */
@@ -27,7 +28,7 @@ export const writeFiles = (folder: string, files: Files): void => {
     attempt([...begun], (path) => rmSync(path, { recursive: true, force: true }))
     // Keeps files that another process has created in the meantime.
     attempt(missing, rmdirSync)
-    throw new PreflightError('RP1124', `${folder} cannot be written: ${reasonOf(cause)}`, {
+    throw new PreflightError('RP1124', `${folder} cannot be written: ${messageOf(cause)}`, {
       target: folder,
       cause,
     })
@@ -52,7 +53,7 @@ const namesIn = (folder: string): readonly string[] => {
     if (code === 'ENOENT') return []
     if (code === 'ENOTDIR')
       throw new PreflightError('RP1123', `${folder} is not a folder`, { target: folder, cause })
-    throw new PreflightError('RP1124', `${folder} cannot be read: ${reasonOf(cause)}`, {
+    throw new PreflightError('RP1124', `${folder} cannot be read: ${messageOf(cause)}`, {
       target: folder,
       cause,
     })
@@ -73,8 +74,3 @@ const attempt = (paths: readonly string[], remove: (path: string) => void): void
     }
   }
 }
-
-const codeOf = (error: unknown): string | null =>
-  error instanceof Error && 'code' in error ? String(error.code) : null
-
-const reasonOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))

@@ -1,3 +1,4 @@
+import { agree } from '@restate-preflight/core'
 import { secondsText } from '@restate-preflight/core/host'
 import { printable } from '@restate-preflight/reporters/formats'
 import type { StreamTraits } from './streams.ts'
@@ -75,7 +76,7 @@ export const showProgress = (
     },
     waiting: (findings, ms) => {
       until = performance.now() + ms
-      const what = findings === 1 ? 'a finding' : `${findings} findings`
+      const what = agree(findings, 'a finding', `${findings} findings`)
       start(() => `checking ${what} again in ${secondsLeft()}`)
     },
     showing: start,

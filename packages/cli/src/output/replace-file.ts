@@ -1,5 +1,6 @@
 import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { codeOf } from '@restate-preflight/core/host'
 import writeFileAtomic from 'write-file-atomic'
 
 /**
@@ -21,5 +22,4 @@ export const replaceFile = (file: string, content: string | Uint8Array, mode?: n
 
 const refusals = ['EACCES', 'EPERM', 'EBUSY', 'EXDEV', 'EROFS']
 
-const isRefusal = (error: unknown): boolean =>
-  error instanceof Error && 'code' in error && refusals.includes(String(error.code))
+const isRefusal = (error: unknown): boolean => refusals.includes(codeOf(error))

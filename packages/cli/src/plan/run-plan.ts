@@ -1,4 +1,5 @@
 import {
+  agree,
   facts,
   list,
   nodeName,
@@ -118,7 +119,7 @@ export const runPlan = async (
 
 /** Shows which nodes are skipped, in case the file is left over from an earlier restart. */
 export const continuation = (stateFile: string, done: readonly string[]): string =>
-  `… continuing: ${list(done)} ${done.length === 1 ? 'is' : 'are'} done according to ${stateFile}. To start again, delete this file.`
+  `… continuing: ${list(done)} ${agree(done.length, 'is', 'are')} done according to ${stateFile}. To start again, delete this file.`
 
 const exitCodeOf = (answer: string | undefined): number => {
   switch (answer) {

@@ -1,4 +1,5 @@
 import module from 'node:module'
+import { codeOf } from '@restate-preflight/core/host'
 import { earlierApiUrl } from '../compat/plugins.ts'
 
 /**
@@ -29,6 +30,4 @@ const ownPackage = /^restate-preflight(?:\/|$)/
 
 /** `import` and `require` use different codes. */
 const isNotFound = (error: unknown): boolean =>
-  error instanceof Error &&
-  'code' in error &&
-  (error.code === 'ERR_MODULE_NOT_FOUND' || error.code === 'MODULE_NOT_FOUND')
+  ['ERR_MODULE_NOT_FOUND', 'MODULE_NOT_FOUND'].includes(codeOf(error))

@@ -1,5 +1,6 @@
 import { parsePeriod, readInstant } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
+import { instantOf } from '@restate-preflight/core/host'
 
 interface ExpiryFlags {
   readonly for?: string | undefined
@@ -22,5 +23,5 @@ export const expiryOf = ({ for: period, until }: ExpiryFlags, nowMs: number): st
   const ms = parsePeriod(period)
   if (ms === null)
     throw new PreflightError('RP1007', `Invalid duration for --for: "${period}". Use a value such as 7d.`)
-  return new Date(nowMs + ms).toISOString().replace(/\.\d+/, '')
+  return instantOf(nowMs + ms).replace(/\.\d+/, '')
 }

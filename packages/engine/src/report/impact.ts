@@ -1,4 +1,5 @@
 import {
+  agree,
   compareText,
   componentsOf,
   facts,
@@ -10,7 +11,7 @@ import {
   working,
 } from '@restate-preflight/core'
 import { loopingNodes } from '@restate-preflight/core/helpers'
-import { isWithoutNodes, partsOf, podsIn, type Tolerance } from '@restate-preflight/core/host'
+import { capitalized, isWithoutNodes, partsOf, podsIn, type Tolerance } from '@restate-preflight/core/host'
 import { firstHandlersWording } from './outages/services.ts'
 import { allOf, partitionsOut } from './outages/stalled.ts'
 import type { OutageReport } from './outages/outage-report.ts'
@@ -56,7 +57,7 @@ const loopIn = (snapshot: Snapshot): string | undefined => {
     .sort(compareText)
   return names.length === 0
     ? undefined
-    : `${list(names)} ${names.length === 1 ? 'restarts' : 'restart'} in a loop`
+    : `${list(names)} ${agree(names.length, 'restarts', 'restart')} in a loop`
 }
 
 const workingText = (
@@ -76,7 +77,7 @@ const workingText = (
 const leadersText = (partitions: Cluster['partitions']): string =>
   partitions?.led == null
     ? 'It is unknown whether all partitions have a leader.'
-    : `${capitalized(allOf(partitions.count))} ${partitions.count === 1 ? 'has' : 'have'} a leader.`
+    : `${capitalized(allOf(partitions.count))} ${agree(partitions.count, 'has', 'have')} a leader.`
 
 /** What the next failure means for callers. */
 const nextFailure = ({ survives, subsystems }: Tolerance, machines: readonly string[]): string => {
@@ -92,7 +93,7 @@ const nextFailure = ({ survives, subsystems }: Tolerance, machines: readonly str
         : `one of ${machines.length} Kubernetes nodes`
     return `Survives the loss of one pod, but stops if ${machine} fails.`
   }
-  return survives === 1 ? 'Survives the loss of any one node.' : `Survives the loss of any ${survives} nodes.`
+  return agree(survives, 'Survives the loss of any one node.', `Survives the loss of any ${survives} nodes.`)
 }
 
 /** The Kubernetes nodes that run so many pods that calls stop without them. */
@@ -111,5 +112,3 @@ const fatalMachines = ({ snapshot, lifecycle }: Observations): readonly string[]
     return machine !== null && without(needed, stopped).answer === 'no' ? machine : []
   })
 }
-
-const capitalized = (text: string): string => text.slice(0, 1).toUpperCase() + text.slice(1)

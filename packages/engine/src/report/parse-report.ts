@@ -1,4 +1,5 @@
 import { PreflightError } from '@restate-preflight/core'
+import { isRecord } from '@restate-preflight/core/host'
 import { reportSchemaVersion, type Report } from './report.ts'
 
 /**
@@ -65,9 +66,6 @@ const isReport = (value: unknown): value is Report => {
     )
   )
 }
-
-const isRecord = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 const hasTexts = (value: unknown, fields: readonly string[]): value is Record<string, unknown> =>
   isRecord(value) && fields.every((field) => typeof value[field] === 'string')

@@ -1,5 +1,5 @@
 import { counted, severities, type Finding, type Severity } from '@restate-preflight/core'
-import { compareSeverity, isHiddenByWaiver, minuteOf } from '@restate-preflight/core/host'
+import { compareSeverity, isHiddenByWaiver, minuteOf, percent } from '@restate-preflight/core/host'
 import type { PolicyRules, Verdict } from './verdict.ts'
 import { matchesPattern } from '../select/matches-pattern.ts'
 import { firstNames } from './first-names.ts'
@@ -113,12 +113,9 @@ const minCoverage = ({ coverage }: Evidence, { minCoverage: limit }: PolicyRules
           actual: coverage,
           held: coverage >= limit,
           breaks: 'inconclusive',
-          reason: `coverage ${percent(coverage)} % (minimum: ${percent(limit)} %)`,
+          reason: `coverage ${percent(coverage, 1)} % (minimum: ${percent(limit, 1)} %)`,
         },
       ]
-
-/** Rounded down, so that a value below the limit never looks sufficient. */
-const percent = (share: number): number => Math.floor(share * 1_000) / 10
 
 /** Tolerated clock difference between the machine of the snapshot and this one. */
 const clockSkewMs = 60_000

@@ -1,8 +1,8 @@
 import { counted } from '@restate-preflight/core'
 import type { Grade, Report, Verdict } from '@restate-preflight/engine'
-import { actionText, secondOf } from '@restate-preflight/core/host'
+import { actionText, percent, secondOf } from '@restate-preflight/core/host'
 import { headlineOf } from '../headline.ts'
-import { gradeText, percent, shownVerdict, verdictGlyphs } from '../phrases.ts'
+import { gradeText, shownVerdict, verdictGlyphs } from '../phrases.ts'
 import { stateMarks } from '../pretty/header.ts'
 import { glyph, html, prose, type Markup } from './markup.ts'
 

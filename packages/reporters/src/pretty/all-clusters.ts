@@ -1,4 +1,4 @@
-import { counted } from '@restate-preflight/core'
+import { agree, counted } from '@restate-preflight/core'
 import type { AllClustersReport, AllClustersStatus, Report, StatusReport } from '@restate-preflight/engine'
 import { answerOf } from '../headline.ts'
 import type { ReporterOptions } from '../reporter.ts'
@@ -72,7 +72,7 @@ const screenOf = (rows: readonly Row[], options: ReporterOptions): string => {
 
 const attentionText = (problems: number): string => {
   if (problems === 0) return 'no problems'
-  return problems === 1 ? '1 needs attention' : `${problems} need attention`
+  return agree(problems, '1 needs attention', `${problems} need attention`)
 }
 
 const nameOf = ({ run }: StatusReport): string => run.cluster ?? ''

@@ -1,5 +1,5 @@
 import { isIncomplete, type Report } from '@restate-preflight/engine'
-import { counted, type ErrorRecord, isOutOfReach, nodeName } from '@restate-preflight/core'
+import { agree, counted, type ErrorRecord, isOutOfReach, nodeName } from '@restate-preflight/core'
 import { standingOf } from '../standing.ts'
 import { listed, wrap } from './layout.ts'
 import { outcomeMarks } from './marks.ts'
@@ -22,8 +22,8 @@ export const outOfReachLines = (page: Page, { checks, cluster }: Report): Block 
   const [first] = away
   if (first?.error == null) return []
   const left = checks.filter(({ outOfReach = [] }) => outOfReach.length > 0)
-  const them = away.length === 1 ? 'it' : 'them'
-  const text = `This machine cannot reach ${listed(away.map(nodeName))}. The cluster sees ${them} as alive. ${counted(left.length, 'check')} ${left.length === 1 ? 'does' : 'do'} not cover ${them}${page.verbose ? `: ${left.map(({ id }) => id).join(', ')}` : ''}.`
+  const them = agree(away.length, 'it', 'them')
+  const text = `This machine cannot reach ${listed(away.map(nodeName))}. The cluster sees ${them} as alive. ${counted(left.length, 'check')} ${agree(left.length, 'does', 'do')} not cover ${them}${page.verbose ? `: ${left.map(({ id }) => id).join(', ')}` : ''}.`
   const reasons = new Set(away.flatMap(({ error }) => error?.failedLayer ?? []))
   return [
     ...wrap(text, textWidth(page)),
@@ -44,14 +44,14 @@ export const hiddenText = (report: Report): string => {
       ...(gaps === 0 ? [] : [`${counted(gaps, 'check')} could not run`]),
       ...(folded === 0
         ? []
-        : [`${counted(folded, 'more finding')} ${folded === 1 ? 'follows' : 'follow'} from this`]),
+        : [`${counted(folded, 'more finding')} ${agree(folded, 'follows', 'follow')} from this`]),
     ].join(' and ') + (folded === 0 && gaps > 0 && unexplained === 0 ? ' because of this' : ''),
     transient === 0
       ? ''
-      : `${counted(transient, 'finding')} ${transient === 1 ? 'was' : 'were'} gone on the re-check`,
+      : `${counted(transient, 'finding')} ${agree(transient, 'was', 'were')} gone on the re-check`,
   ].filter((sentence) => sentence !== '')
   const hidden = gaps + folded + transient
-  return hidden === 0 ? '' : `${sentences.join('. ')} (-v lists ${hidden === 1 ? 'it' : 'them'}).`
+  return hidden === 0 ? '' : `${sentences.join('. ')} (-v lists ${agree(hidden, 'it', 'them')}).`
 }
 
 const unexplainedIn = ({ checks }: Report): readonly ErrorRecord[] =>

@@ -1,3 +1,5 @@
+import { firstOf, list } from '@restate-preflight/core'
+
 const escape = String.fromCharCode(27)
 const colours = new RegExp(`${escape}\\[[0-9;]*m`, 'g')
 
@@ -51,6 +53,4 @@ export const hanging = (head: string, lines: readonly string[]): readonly string
 
 /** At most `limit` items, and the number of further ones. */
 export const listed = (items: readonly string[], limit = 10): string =>
-  items.length > limit
-    ? `${items.slice(0, limit).join(', ')} and ${items.length - limit} more`
-    : items.join(', ')
+  items.length > limit ? list(firstOf(items, limit)) : items.join(', ')

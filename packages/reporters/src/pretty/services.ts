@@ -1,4 +1,5 @@
 import {
+  agree,
   counted,
   hasExternalMetadataStore,
   isSkipped,
@@ -113,7 +114,7 @@ const partitionLine = ({ partitions, impact }: ClusterReport): Service | null =>
       ...(reconfiguring.length === 0
         ? []
         : [
-            `moving replicas of ${reconfiguring.length === 1 ? 'partition' : 'partitions'} ${listed(reconfiguring.map(String))}`,
+            `moving replicas of ${agree(reconfiguring.length, 'partition', 'partitions')} ${listed(reconfiguring.map(String))}`,
           ]),
     ],
     details: [
@@ -171,7 +172,7 @@ const maxProblems = 3
 const toleranceLine = ({ tolerance, nodes, impact }: ClusterReport): Service | null => {
   if (tolerance === null || nodes.length < 2 || impact.problem !== null) return null
   const { survives, exact } = tolerance
-  const any = survives === 1 ? 'any one node' : `any ${survives} nodes`
+  const any = agree(survives, 'any one node', `any ${survives} nodes`)
   return {
     name: 'survives',
     mark: survives === 0 ? warning : good,

@@ -1,3 +1,4 @@
+import { capitalized } from '@restate-preflight/core/host'
 import type { StatusReport } from '@restate-preflight/engine'
 import { withNamedServers } from '../node-names.ts'
 import { clusterTitle } from '../phrases.ts'
@@ -43,5 +44,3 @@ export const statusPretty = (original: StatusReport, options: ReporterOptions = 
     nodes.length === 0 ? errorLines(page, report.errors, 2) : steps(page, lifecycle.nextSteps),
   ])
 }
-
-const capitalized = (text: string): string => text.slice(0, 1).toUpperCase() + text.slice(1)

@@ -1,5 +1,5 @@
 import type { Severity } from '@restate-preflight/core'
-import { type AlertFormat, elapsed, hourMs } from '@restate-preflight/core/host'
+import { type AlertFormat, elapsed, hourMs, instantOf } from '@restate-preflight/core/host'
 import { printable } from '@restate-preflight/reporters/formats'
 import { checkPath } from '../dashboard/paths.ts'
 import { waiverText } from '../waivers.ts'
@@ -60,7 +60,7 @@ const marginMs = 5_000
  */
 const postableAlerts = (alert: Alert, now: number): readonly object[] => {
   const { cluster, profile, incident, revision, previousSeverity, since, changedAt } = alert
-  const past = new Date(now - marginMs).toISOString()
+  const past = instantOf(now - marginMs)
   const postable = (number: number, severity: Severity, endsAt: string) => ({
     labels: {
       alertname: 'RestatePreflightIncident',
@@ -81,7 +81,7 @@ const postableAlerts = (alert: Alert, now: number): readonly object[] => {
     endsAt,
     generatorURL: alert.link,
   })
-  const expiry = new Date(now + alertmanagerLifetimeMs).toISOString()
+  const expiry = instantOf(now + alertmanagerLifetimeMs)
   return [
     ...(previousSeverity === null
       ? []

@@ -1,4 +1,4 @@
-import { counted, type Finding } from '@restate-preflight/core'
+import { agree, counted, type Finding } from '@restate-preflight/core'
 import type { Report, StatusReport } from '@restate-preflight/engine'
 import { actionText, isCounted, isHiddenByWaiver } from '@restate-preflight/core/host'
 import type { Headline } from '@restate-preflight/reporters'
@@ -131,7 +131,7 @@ const findingsSection = (report: Report, isChanging: boolean): Markup => {
       ? null
       : html`<details id="others">
           <summary>
-            ${counted(others.length, 'finding')} that ${others.length === 1 ? 'does' : 'do'} not count
+            ${counted(others.length, 'finding')} that ${agree(others.length, 'does', 'do')} not count
           </summary>
           ${articles(others)}
         </details>`,

@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { getRequestListener } from '@hono/node-server'
 import type { Listen } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
+import { messageOf } from '@restate-preflight/core/host'
 import type { Hono } from 'hono'
 
 /** The content of PEM files. With `ca`, clients need a certificate. */
@@ -51,7 +52,7 @@ const buffersOf = (tls: TlsFiles): Readonly<Record<string, Buffer>> =>
   Object.fromEntries(Object.entries(tls).map(([name, bytes]) => [name, Buffer.from(bytes as Uint8Array)]))
 
 export const unavailable = (host: string, port: number, cause: unknown): PreflightError =>
-  new PreflightError('RP1025', `${host}:${port}: ${cause instanceof Error ? cause.message : String(cause)}`, {
+  new PreflightError('RP1025', `${host}:${port}: ${messageOf(cause)}`, {
     target: `${host}:${port}`,
     cause,
   })

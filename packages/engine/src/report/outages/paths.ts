@@ -1,4 +1,4 @@
-import { counted, facts, list, type Outage, type Snapshot, valueOf } from '@restate-preflight/core'
+import { agree, counted, facts, list, type Outage, type Snapshot, valueOf } from '@restate-preflight/core'
 import type { BrokenPath } from '@restate-preflight/core/host'
 import { ingressNames } from '../scope/calls.ts'
 import type { Wording } from './outage-report.ts'
@@ -12,7 +12,7 @@ export const brokenPathsWording = (
   const left = outages.length - 2
   const others = [
     ...outages.slice(1, 2).map((other) => other.problem),
-    ...(left > 0 ? [`${counted(left, 'more path')} ${left === 1 ? 'is' : 'are'} broken`] : []),
+    ...(left > 0 ? [`${counted(left, 'more path')} ${agree(left, 'is', 'are')} broken`] : []),
   ]
   return {
     problem,
@@ -46,13 +46,13 @@ const effectOf = (path: BrokenPath, snapshot: Snapshot): string => {
   const { ingresses = [], partitions = [] } = valueOf(snapshot, facts.probes) ?? {}
   const total = valueOf(snapshot, facts.partitionTable)?.partitions.length ?? partitions.length
   if (path.part === 'partition')
-    return length < total ? `Calls to ${length === 1 ? 'its' : 'their'} keys wait.` : 'All calls wait.'
+    return length < total ? `Calls to ${agree(length, 'its', 'their')} keys wait.` : 'All calls wait.'
   const own = ingresses.filter(({ node }) => node === path.ingress)
   const working = ingresses.filter(({ answered }) => path.partitions.every((id) => answered.includes(id)))
   return [
-    `${length} of ${counted(total, 'partition')} ${length === 1 ? 'does' : 'do'} not answer through ${ingressNames(own, snapshot)}.`,
+    `${length} of ${counted(total, 'partition')} ${agree(length, 'does', 'do')} not answer through ${ingressNames(own, snapshot)}.`,
     ...(working.length === 0
       ? []
-      : [`${length === 1 ? 'It answers' : 'They answer'} through ${ingressNames(working, snapshot)}.`]),
+      : [`${agree(length, 'It answers', 'They answer')} through ${ingressNames(working, snapshot)}.`]),
   ].join(' ')
 }

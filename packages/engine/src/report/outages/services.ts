@@ -1,9 +1,10 @@
-import { counted, type FindingDraft, list, nodeNames } from '@restate-preflight/core'
+import { agree, counted, type FindingDraft, list, nodeNames } from '@restate-preflight/core'
 import type { HandlerOutage } from '@restate-preflight/core/helpers'
 import {
   compareSeverity,
   elapsed,
   handlerProblem,
+  instantOf,
   isAboutServices,
   listNodes,
   renderMessage,
@@ -25,7 +26,7 @@ export const serviceOutages = (observations: Observations): readonly OutageRepor
       kind: outage.kind,
       ...handlersWording([outage], drafts, observations),
       since: Number.isFinite(outage.seconds)
-        ? new Date(Date.parse(observations.snapshot.endedAt) - outage.seconds * 1_000).toISOString()
+        ? instantOf(Date.parse(observations.snapshot.endedAt) - outage.seconds * 1_000)
         : null,
       service: outage.service,
       handler: outage.handler,
@@ -94,7 +95,7 @@ const callsOf = (outages: readonly HandlerOutage[]): string => {
     outages.reduce((sum, { because, calls }) => sum + ((because === 'failed') === hasEnded ? calls : 0), 0)
   const [waiting, failed] = [total(false), total(true)]
   const clauses = [
-    ...(waiting === 0 ? [] : [`${counted(waiting, 'call')} ${waiting === 1 ? 'waits' : 'wait'}`]),
+    ...(waiting === 0 ? [] : [`${counted(waiting, 'call')} ${agree(waiting, 'waits', 'wait')}`]),
     ...(failed === 0 ? [] : [`${counted(failed, 'call')} ended with an error`]),
   ]
   return `${clauses.join(', and ')}.`

@@ -1,4 +1,4 @@
-import { compareText, list, nodeName, type NodeState } from '@restate-preflight/core'
+import { compareText, firstOf, list, nodeName, type NodeState } from '@restate-preflight/core'
 import type { NodeReport } from '../report.ts'
 
 /** `n1 (N2) hangs and n3 (N3) is unreachable`; null if no node is the cause. */
@@ -14,9 +14,8 @@ export const reasonOf = (nodes: readonly NodeReport[], causes: ReadonlySet<strin
 const maxNames = 3
 
 const namesOf = (nodes: readonly NodeReport[]): string => {
-  const left = nodes.length - maxNames
   const names = nodes.map(nodeName).toSorted(compareText)
-  return list([...names.slice(0, maxNames), ...(left > 0 ? [`${left} more`] : [])])
+  return list(firstOf(names, maxNames))
 }
 
 const verbOf = (state: NodeState, isOne: boolean): string => {

@@ -1,4 +1,4 @@
-import type { Outage } from '@restate-preflight/core'
+import { agree, type Outage } from '@restate-preflight/core'
 import type { Cluster } from '../report.ts'
 import type { Wording } from './outage-report.ts'
 import { reasonOf } from './silent-nodes.ts'
@@ -13,7 +13,7 @@ export const stalledWording = (
   const isPart = count < (partitions?.count ?? count)
   const who = isPart ? `${count} of ${partitions?.count} partitions` : allOf(count)
   return {
-    problem: `${who} ${count === 1 ? 'is' : 'are'} stalled because ${reasonOf(nodes, causes) ?? ownReason(count, outages)}`,
+    problem: `${who} ${agree(count, 'is', 'are')} stalled because ${reasonOf(nodes, causes) ?? ownReason(count, outages)}`,
     effect: [
       isPart ? 'Calls to their keys wait.' : 'All calls wait.',
       ...(metadata?.quorum.reached === false ? ['The metadata store has no quorum.'] : []),
@@ -35,7 +35,7 @@ export const unreachedLogsWording = (
     effect:
       count === total
         ? 'No partition can write to its log. All calls wait.'
-        : `${count} of ${total} partitions cannot write to ${count === 1 ? 'its log. Calls to its' : 'their logs. Calls to their'} keys wait.`,
+        : `${count} of ${total} partitions cannot write to ${agree(count, 'its log. Calls to its', 'their logs. Calls to their')} keys wait.`,
     nodes: [...new Set(outages.flatMap(({ nodes }) => nodes))],
   }
 }

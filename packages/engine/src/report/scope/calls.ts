@@ -1,4 +1,14 @@
-import { counted, factOf, facts, list, nodeNames, valueOf, type Snapshot } from '@restate-preflight/core'
+import {
+  agree,
+  counted,
+  factOf,
+  facts,
+  firstOf,
+  list,
+  nodeNames,
+  type Snapshot,
+  valueOf,
+} from '@restate-preflight/core'
 import { wasExamined } from '@restate-preflight/core/helpers'
 import { hasResults, listNodes } from '@restate-preflight/core/host'
 import type { CallProbes, IngressProbes } from '@restate-preflight/core/model'
@@ -27,8 +37,7 @@ const maxListed = 3
 
 const reasonsOf = (ingresses: readonly IngressProbes[]): string => {
   const reasons = [...new Set(ingresses.flatMap(({ error }) => error?.message ?? []))]
-  const left = reasons.length - maxListed
-  return list([...reasons.slice(0, maxListed), ...(left > 0 ? [`${left} more`] : [])])
+  return list(firstOf(reasons, maxListed))
 }
 
 const leftOutOf = ({ ingresses, leftOut }: CallProbes, snapshot: Snapshot): string => {
@@ -53,8 +62,8 @@ const summaryOf = (tried: readonly IngressProbes[], total: number): string | und
     count < total
       ? `${count} of ${total} partitions`
       : (['The only partition', 'Both partitions'][total - 1] ?? `All ${total} partitions`)
-  const through = tried.length === 1 ? '1 ingress' : `${tried.length} ingresses`
-  return `${who} ${count === 1 ? 'answers' : 'answer'} through ${through}.`
+  const through = agree(tried.length, '1 ingress', `${tried.length} ingresses`)
+  return `${who} ${agree(count, 'answers', 'answer')} through ${through}.`
 }
 
 /** `n1 (N2) and the configured ingress`, or their number. */

@@ -1,4 +1,4 @@
-import { counted, factOf, facts, type FindingDraft, valueOf } from '@restate-preflight/core'
+import { agree, counted, factOf, facts, type FindingDraft, valueOf } from '@restate-preflight/core'
 import { isAboutServices, whyServicesAreLeftOut } from '@restate-preflight/core/host'
 import type { CallOutcomes } from '@restate-preflight/core/model'
 import { endedIn } from '../overview/services.ts'
@@ -52,17 +52,17 @@ const summaryOf = (
   // A run with only some checks does not read all of these.
   if (count === undefined || !isComplete || stuck.some((fact) => valueOf(snapshot, fact) === undefined))
     return problems[0]
-  return problems[0] ?? `${counted(count, 'service')} ${count === 1 ? 'has' : 'have'} no stuck calls.`
+  return problems[0] ?? `${counted(count, 'service')} ${agree(count, 'has', 'have')} no stuck calls.`
 }
 
 const endedText = ({ handlers, windowSeconds }: CallOutcomes, services: number): string => {
   const { succeeded, failed } = endedIn(handlers)
   const window = `in the last ${Math.round(windowSeconds / 60)} min`
-  const calls = (count: number) => `${withSeparators(count)} ${count === 1 ? 'call' : 'calls'}`
+  const calls = (count: number) => `${withSeparators(count)} ${agree(count, 'call', 'calls')}`
   if (succeeded > 0)
     return `${calls(succeeded)} succeeded ${window}${failed === 0 ? '' : `, and ${withSeparators(failed)} ended with an error`}.`
   if (failed > 0) return `No call has succeeded ${window}, and ${withSeparators(failed)} ended with an error.`
-  const who = services === 1 ? 'the service was' : `the ${services} services were`
+  const who = agree(services, 'the service was', `the ${services} services were`)
   return `No call has ended ${window}, so ${who} not seen at work.`
 }
 
