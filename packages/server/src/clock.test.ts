@@ -2,7 +2,7 @@ import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { startReceiver, webhookAt } from '../test/receiver.ts'
 import { failing, reportOf } from '../test/reports.ts'
-import { eventually, explain, probeOf, settings, started, workplace } from '../test/serving.ts'
+import { eventually, explain, watchedClusterOf, settings, started, workplace } from '../test/serving.ts'
 import { serveClock } from './clock.ts'
 
 it('follows the database, whatever happens to the clock of the machine', async () => {
@@ -21,12 +21,12 @@ it('sends alerts and keeps its health when the clock of a single process is set'
   onTestFinished(() => void vi.useRealTimers())
   let cluster = clusterBuilder()
   let isPaused = false
-  const probe = probeOf('shop', history, () =>
+  const watched = watchedClusterOf('shop', history, () =>
     isPaused ? Promise.reject(new Error('paused')) : reportOf('shop', cluster),
   )
   await using server = await started(history, {
     explain,
-    probes: [probe],
+    clusters: [watched],
     settings: { ...settings, alerts: [webhookAt(receiver.url)] },
   })
   const health = async () => (await fetch(`${server.url}/health/shop`)).status

@@ -2,7 +2,7 @@ import { credentials, makeGenericClientConstructor, Metadata } from '@grpc/grpc-
 import { service } from 'grpc-health-check'
 import { expect, it, vi } from 'vitest'
 import { failing, reportOf } from '../test/reports.ts'
-import { explain, probeOf, settings, started, workplace } from '../test/serving.ts'
+import { explain, watchedClusterOf, settings, started, workplace } from '../test/serving.ts'
 
 const HealthClient = makeGenericClientConstructor(service, 'Health')
 
@@ -28,10 +28,10 @@ it('checks clusters and serves their health by HTTP and gRPC', { timeout: 20_000
   const { history } = workplace()
   await using server = await started(history, {
     explain,
-    probes: [
-      probeOf('shop', history, () => reportOf('shop')),
-      probeOf('mail', history, () => reportOf('mail', failing())),
-      probeOf('broken', history, () => Promise.reject(new Error('out of order'))),
+    clusters: [
+      watchedClusterOf('shop', history, () => reportOf('shop')),
+      watchedClusterOf('mail', history, () => reportOf('mail', failing())),
+      watchedClusterOf('broken', history, () => Promise.reject(new Error('out of order'))),
     ],
     settings: { ...settings, token: 'secret', grpc: settings.listen },
   })
@@ -57,13 +57,13 @@ it('checks clusters and serves their health by HTTP and gRPC', { timeout: 20_000
 it('waits for a running check when it stops, and ignores its result', { timeout: 20_000 }, async () => {
   const calls: string[] = []
   const { history } = workplace()
-  const probe = probeOf('shop', history, async (signal) => {
+  const cluster = watchedClusterOf('shop', history, async (signal) => {
     calls.push('start')
     await new Promise((resolve) => signal.addEventListener('abort', resolve))
     calls.push('end')
     return reportOf('shop', failing())
   })
-  const server = await started(history, { explain, probes: [probe], settings })
+  const server = await started(history, { explain, clusters: [cluster], settings })
   await vi.waitFor(() => expect(calls).toEqual(['start']), { timeout: 10_000 })
   await server[Symbol.asyncDispose]()
   expect(calls).toEqual(['start', 'end'])
@@ -72,8 +72,8 @@ it('waits for a running check when it stops, and ignores its result', { timeout:
 
 it('reports an address that is in use', async () => {
   const { history } = workplace()
-  await using server = await started(history, { explain, probes: [], settings })
+  await using server = await started(history, { explain, clusters: [], settings })
   const port = Number(new URL(server.url).port)
-  const setup = { explain, probes: [], settings: { ...settings, listen: { host: '127.0.0.1', port } } }
+  const setup = { explain, clusters: [], settings: { ...settings, listen: { host: '127.0.0.1', port } } }
   await expect(started(history, setup)).rejects.toMatchObject({ code: 'RP1025' })
 })

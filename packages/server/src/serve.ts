@@ -73,25 +73,25 @@ export const serve = async (input: ServeInput): Promise<void> => {
   const earlierAlerts = readEarlierAlerts(input.earlierAlertsFile)
   let { setup } = input
   let receivers = receiversOf(setup.settings.alerts)
-  let outline = outlineOf(setup.probes, receivers)
+  let outline = outlineOf(setup.clusters, receivers)
   let members: readonly Member[] = []
   let watchedSince = performance.now()
   const isShared = input.sharedScheduler !== undefined
   let isConnected = !isShared
   const self = selfReport()
-  const live = liveClusters(setup.probes.map(({ name }) => name))
+  const live = liveClusters(setup.clusters.map(({ name }) => name))
   const [stored, memory] = [storedOutbox(history.watch), memoryOutbox()]
   const outbox = joinedOutbox(stored, memory)
-  const probeOf = (name: string) => setup.probes.find((probe) => probe.name === name)
+  const watchedClusterOf = (name: string) => setup.clusters.find((watched) => watched.name === name)
   const outlines = (fleet?: FleetParts): Outlines => [
     ...new Set((isShared && fleet ? membersIn(fleet) : members).map(({ configuration }) => configuration)),
     outline,
   ]
   const summarize = (cluster: LiveCluster) => {
     const now = Date.parse(cluster.report?.run.endedAt ?? '') + live.ageOf(cluster.name)
-    return summaryOf(cluster, maxAgeIn(outlines(), probeOf(cluster.name)?.key ?? ''), now)
+    return summaryOf(cluster, maxAgeIn(outlines(), watchedClusterOf(cluster.name)?.key ?? ''), now)
   }
-  const records = recordsIn(history, probeOf, clock.now)
+  const records = recordsIn(history, watchedClusterOf, clock.now)
   const patience: Patience = isShared ? patienceWith(() => history.watch.now()) : (read) => read()
 
   const app = createApp({
@@ -149,9 +149,9 @@ export const serve = async (input: ServeInput): Promise<void> => {
     for (const { id } of receivers) memory.add(id, alert)
   }
   const showRecorded: SchedulerHost['showRecorded'] = (cluster, schedule, report, ageMs) => {
-    const probe = setup.probes.find(({ key }) => key === cluster)
-    if (probe?.schedules.some(({ profile }) => profile === schedule) === true)
-      show({ live, log }, probe, schedule, probe.complete(report), ageMs)
+    const watched = setup.clusters.find(({ key }) => key === cluster)
+    if (watched?.schedules.some(({ profile }) => profile === schedule) === true)
+      show({ live, log }, watched, schedule, watched.complete(report), ageMs)
   }
   const closeRemoved = removalCloser(watching)
   const onMembers: SchedulerHost['onMembers'] = (current) => {
@@ -187,10 +187,10 @@ export const serve = async (input: ServeInput): Promise<void> => {
   const apply = async (next: Setup) => {
     setup = next
     receivers = receiversOf(next.settings.alerts)
-    outline = outlineOf(next.probes, receivers)
+    outline = outlineOf(next.clusters, receivers)
     watchedSince = performance.now()
     live.keep(
-      next.probes.map(({ name, schedules }) => ({
+      next.clusters.map(({ name, schedules }) => ({
         name,
         others: schedules.slice(1).map(({ profile }) => profile),
       })),

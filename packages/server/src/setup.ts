@@ -4,14 +4,14 @@ import type { WatchedRun } from '@restate-preflight/history'
 
 /** What a configuration asks `serve` to do. It is replaced when the configuration changes. */
 export interface Setup {
-  readonly probes: readonly Probe[]
+  readonly clusters: readonly WatchedCluster[]
   readonly settings: ServeSettings
   /** The documentation of a check as Markdown; null for an unknown check. */
   readonly explain: (check: string) => Promise<string | null>
 }
 
 /** A cluster that is checked regularly. */
-export interface Probe {
+export interface WatchedCluster {
   /** Its name in the configuration, or `default`. */
   readonly name: string
   /** Its name in the history. Clusters that are selected by their address have that instead. */
@@ -48,5 +48,5 @@ export interface CheckRequest {
 }
 
 /** The age from which the last result of a cluster is outdated, because its checks no longer end. */
-export const maxAgeOf = ({ schedules: [{ intervalMs, timeoutMs }] }: Probe): number =>
+export const maxAgeOf = ({ schedules: [{ intervalMs, timeoutMs }] }: WatchedCluster): number =>
   2 * intervalMs + timeoutMs

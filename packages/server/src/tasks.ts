@@ -20,26 +20,29 @@ const graceMs = 30_000
 /** All recurring work of a setup, except for the delivery of alerts. `watchedMs` is the time since it was applied, or since an outage of the database. */
 export const watchTasks = (
   watching: Watching,
-  { probes, settings }: Setup,
+  { clusters, settings }: Setup,
   watchedMs: () => number,
 ): readonly Task[] => {
-  const shortestMs = Math.min(settings.intervalMs, ...probes.map(({ schedules }) => schedules[0].intervalMs))
+  const shortestMs = Math.min(
+    settings.intervalMs,
+    ...clusters.map(({ schedules }) => schedules[0].intervalMs),
+  )
   const tickMs = Math.min(shortestMs / 2, 10_000)
   // Workers with other clusters have tasks of their own.
-  const clusters = stableId(...probes.map(({ key }) => key))
+  const clustersId = stableId(...clusters.map(({ key }) => key))
   return [
-    ...probes.flatMap((probe) =>
-      probe.schedules.map((schedule): Task => ({
-        key: checkKey(probe.key, schedule.profile),
+    ...clusters.flatMap((cluster) =>
+      cluster.schedules.map((schedule): Task => ({
+        key: checkKey(cluster.key, schedule.profile),
         kind: 'check',
         intervalMs: schedule.intervalMs,
         timeoutMs: schedule.timeoutMs + graceMs,
-        label: probe.label,
+        label: cluster.label,
         variant: schedule.variant,
-        run: (turn) => checkOnce(watching, probe, schedule, turn),
+        run: (turn) => checkOnce(watching, cluster, schedule, turn),
       })),
     ),
-    service(`outdated ${clusters}`, tickMs, () => reportOutdated(watching, probes, watchedMs())),
+    service(`outdated ${clustersId}`, tickMs, () => reportOutdated(watching, clusters, watchedMs())),
     ...(settings.heartbeat === null
       ? []
       : [

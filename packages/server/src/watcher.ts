@@ -11,13 +11,13 @@ import {
   type Watched,
   whenOutdated,
 } from './alerts/incidents.ts'
-import type { Ledger, Step } from './alerts/ledger.ts'
+import type { Ledger, AlertUpdate } from './alerts/ledger.ts'
 import type { Receiver } from './alerts/receivers.ts'
 import type { ServeClock } from './clock.ts'
 import { clustersIn, maxAgeIn, type Outlines, profilesIn } from './fleet/outline.ts'
 import type { LiveClusters } from './live.ts'
 import type { SelfReport } from './self-report.ts'
-import type { Probe, Schedule } from './setup.ts'
+import type { WatchedCluster, Schedule } from './setup.ts'
 import { answerIn } from './summary.ts'
 import type { Turn } from './task.ts'
 
@@ -41,12 +41,12 @@ export interface Watching extends Ledger {
 /** Checks a cluster once, records the run with its alerts, and shows it. Rejects if another process has to repeat it. */
 export const checkOnce = async (
   watching: Watching,
-  probe: Probe,
+  cluster: WatchedCluster,
   schedule: Schedule,
   turn: Turn,
 ): Promise<void> => {
   const { live, self, log } = watching
-  const entry = watching.entryFor(probe.key)
+  const entry = watching.entryFor(cluster.key)
   const failures: unknown[] = []
   let report: Report
   try {
@@ -54,37 +54,37 @@ export const checkOnce = async (
       runId: turn.id,
       signal: turn.signal,
       watched: {
-        cluster: probe.key,
+        cluster: cluster.key,
         schedule: schedule.profile,
         decide: (stored, recorded, fleet) =>
-          entry.decide(stored, fleet, stepAfter(watching, probe, schedule, probe.complete(recorded))),
+          entry.decide(stored, fleet, updateAfter(watching, cluster, schedule, cluster.complete(recorded))),
       },
-      onStatus: (status) => live.update(probe.name, { status }),
+      onStatus: (status) => live.update(cluster.name, { status }),
       onUnrecorded: (error) => failures.push(error),
     })
   } catch (error) {
-    self.count('check_failures', probe.name)
-    return log(`${probe.name}: the check failed: ${messageOf(error)}`)
+    self.count('check_failures', cluster.name)
+    return log(`${cluster.name}: the check failed: ${messageOf(error)}`)
   }
   // An interrupted check says nothing about the cluster.
   if (turn.signal.aborted) return
   const [failure] = failures
   noteRecording(watching, failure)
   if (failures.length > 0 && watching.isShared) throw failure
-  show(watching, probe, schedule.profile, report)
+  show(watching, cluster, schedule.profile, report)
   if (failures.length === 0) entry.saved()
-  else entry.keepInMemory(stepAfter(watching, probe, schedule, report))
+  else entry.keepInMemory(updateAfter(watching, cluster, schedule, report))
 }
 
 /** Makes a report the latest result of a schedule. */
 export const show = (
   { live, log }: Pick<Watching, 'live' | 'log'>,
-  probe: Probe,
+  cluster: WatchedCluster,
   profile: string,
   report: Report,
   ageMs = 0,
 ): void => {
-  const { name, schedules } = probe
+  const { name, schedules } = cluster
   const isFirst = profile === schedules[0].profile
   const { report: first = null, others = [] } = live.get(name) ?? {}
   const before = isFirst ? first : others.find(({ run }) => run.profile === profile)
@@ -100,23 +100,23 @@ export const show = (
 /** Reports the clusters whose checks no longer end. `watchedMs` is the time in which this process could have received a result. */
 export const reportOutdated = async (
   watching: Watching,
-  probes: readonly Probe[],
+  clusters: readonly WatchedCluster[],
   watchedMs: number,
 ): Promise<void> => {
   const { live, clock } = watching
-  for (const probe of probes) {
-    const maxAgeMs = maxAgeIn(watching.outlines(), probe.key)
-    if (Math.min(live.ageOf(probe.name), watchedMs) <= maxAgeMs) continue
-    const checkedAt = live.get(probe.name)?.report?.run.endedAt ?? instantOf(clock.now() - watchedMs)
-    await change(watching, probe.key, (state, outlines) => {
-      const profiles = profilesIn(outlines, probe.key)
+  for (const cluster of clusters) {
+    const maxAgeMs = maxAgeIn(watching.outlines(), cluster.key)
+    if (Math.min(live.ageOf(cluster.name), watchedMs) <= maxAgeMs) continue
+    const checkedAt = live.get(cluster.name)?.report?.run.endedAt ?? instantOf(clock.now() - watchedMs)
+    await change(watching, cluster.key, (state, outlines) => {
+      const profiles = profilesIn(outlines, cluster.key)
       const [first] = profiles
       if (first === undefined) return unchanged(state)
       const times = { checkedAt, now: instantOf(clock.now()), maxAgeMs }
-      return whenOutdated(state ?? noIncidents, watchedOf(watching, probe, first, profiles), times)
+      return whenOutdated(state ?? noIncidents, watchedOf(watching, cluster, first, profiles), times)
     })
     // Open pages show that the result is outdated.
-    live.update(probe.name, {})
+    live.update(cluster.name, {})
   }
 }
 
@@ -142,25 +142,29 @@ export const removalCloser = (watching: () => Watching): (() => Promise<void>) =
   }
 }
 
-const change = async ({ history, entryFor, isShared }: Watching, key: string, step: Step): Promise<void> => {
+const change = async (
+  { history, entryFor, isShared }: Watching,
+  key: string,
+  update: AlertUpdate,
+): Promise<void> => {
   const entry = entryFor(key)
   try {
-    await history.watch.change(key, (stored, fleet) => entry.decide(stored, fleet, step))
+    await history.watch.change(key, (stored, fleet) => entry.decide(stored, fleet, update))
     entry.saved()
   } catch (error) {
     if (isShared) throw error
-    entry.keepInMemory(step)
+    entry.keepInMemory(update)
   }
 }
 
-const stepAfter =
-  (watching: Watching, probe: Probe, { profile }: Schedule, report: Report): Step =>
+const updateAfter =
+  (watching: Watching, cluster: WatchedCluster, { profile }: Schedule, report: Report): AlertUpdate =>
   (state, outlines) => {
-    const profiles = profilesIn(outlines, probe.key)
+    const profiles = profilesIn(outlines, cluster.key)
     // The cluster or the schedule was removed during its check.
     if (!profiles.includes(profile)) return unchanged(state)
-    const watched = watchedOf(watching, probe, profile, profiles)
-    const received = watching.receivers.map(({ id }) => watching.earlierAlerts[id]?.[probe.key])
+    const watched = watchedOf(watching, cluster, profile, profiles)
+    const received = watching.receivers.map(({ id }) => watching.earlierAlerts[id]?.[cluster.key])
     return afterRun(state ?? stateFromEarlier(received, watched, report), watched, report)
   }
 
@@ -168,7 +172,7 @@ const unchanged = (state: AlertState | null): Transition => ({ state: state ?? n
 
 const watchedOf = (
   { url }: Watching,
-  { name }: Probe,
+  { name }: WatchedCluster,
   profile: string,
   profiles: readonly string[],
 ): Watched => ({

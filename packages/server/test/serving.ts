@@ -7,7 +7,7 @@ import { type History, historyAt } from '@restate-preflight/history'
 import { expect, onTestFinished, vi } from 'vitest'
 import { serveClock } from '../src/clock.ts'
 import { serve, type ServeInput } from '../src/serve.ts'
-import type { Probe, Setup } from '../src/setup.ts'
+import type { WatchedCluster, Setup } from '../src/setup.ts'
 
 export const settings: ServeSettings = {
   intervalMs: 200,
@@ -40,12 +40,12 @@ export const workplace = () => {
 }
 
 /** A cluster whose checks return the reports of a function, and are recorded like real ones. */
-export const probeOf = (
+export const watchedClusterOf = (
   name: string,
   history: History,
   read: (signal: AbortSignal) => Promise<Report>,
   timeoutMs = 60_000,
-): Probe => ({
+): WatchedCluster => ({
   name,
   key: name,
   label: null,

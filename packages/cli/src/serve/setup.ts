@@ -8,11 +8,11 @@ import {
 } from '@restate-preflight/config'
 import { withoutCredentials } from '@restate-preflight/core/host'
 import type { History } from '@restate-preflight/history'
-import type { Probe, Schedule, Setup } from '@restate-preflight/server'
+import type { WatchedCluster, Schedule, Setup } from '@restate-preflight/server'
 import type { Judging } from '../check/judging.ts'
 import { prepare, type Prepared, waiversOf } from '../check/prepare.ts'
 import { checkPage } from '../help/check-page.ts'
-import { completerOf, scheduleOf } from './probe.ts'
+import { completerOf, scheduleOf } from './schedule.ts'
 import { addressInKubernetes } from '../connect/gateway.ts'
 
 export interface SetupInput {
@@ -54,7 +54,7 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
     plans.set(own.profile, prepared)
     return prepared
   }
-  const probeOf = async (cluster: string | undefined): Promise<Probe> => {
+  const watchedClusterOf = async (cluster: string | undefined): Promise<WatchedCluster> => {
     const common = settingsOf(cluster)
     const configured =
       input.hasSelection || flags.interval !== undefined ? [] : schedulesOf(loaded.config, common.cluster)
@@ -84,10 +84,10 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
       complete: completerOf(common),
     }
   }
-  const probes: Probe[] = []
-  for (const name of isOne ? [flags.cluster] : names) probes.push(await probeOf(name))
+  const clusters: WatchedCluster[] = []
+  for (const name of isOne ? [flags.cluster] : names) clusters.push(await watchedClusterOf(name))
   const plugins = [...plans.values()].flatMap((plan) => plan.plugins)
-  return { probes, settings, explain: (check) => checkPage(plugins, check) }
+  return { clusters, settings, explain: (check) => checkPage(plugins, check) }
 }
 
 /** Identifies a cluster that has no name. */

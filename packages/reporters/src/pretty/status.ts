@@ -12,7 +12,7 @@ import { joinBlocks, pageOf, steps } from './page.ts'
 import { printable } from './printable.ts'
 import { registrationLines } from './registration.ts'
 import { reviewLines } from './review.ts'
-import { serviceLines } from './services.ts'
+import { subsystemLines } from './subsystems.ts'
 
 /**
  * The state of the cluster, the impact on callers, its nodes, and the next steps. With `problemsOnly`, the text is empty for a
@@ -36,7 +36,7 @@ export const statusPretty = (original: StatusReport, options: ReporterOptions = 
       isUntroubled(report) ? '' : effect,
     ),
     nodeLines(page, problemsOnly ? nodes.filter(({ state }) => state !== 'serving') : nodes),
-    serviceLines(page, report),
+    subsystemLines(page, report),
     failureLines(page, report),
     ...storeLines(page, withNamedServers(report)),
     registrationLines(page, nodes),

@@ -1,6 +1,6 @@
 import type { Report } from '@restate-preflight/engine'
 import { docsOf } from '../finding-text.ts'
-import { messageOf } from './message.ts'
+import { sarifMessage } from './message.ts'
 
 /** A rule for each check that ran. Rules with findings include the documentation of the check. */
 export const rulesOf = ({ checks }: Report, pages: ReadonlyMap<string, string> = new Map()) =>
@@ -12,9 +12,9 @@ export const rulesOf = ({ checks }: Report, pages: ReadonlyMap<string, string> =
       return {
         id,
         name: id,
-        shortDescription: messageOf(summary),
-        fullDescription: messageOf(`Expected condition: ${summary}.`),
-        help: { text: page ?? messageOf(`${summary}. ${more}`).text, markdown: page ?? more },
+        shortDescription: sarifMessage(summary),
+        fullDescription: sarifMessage(`Expected condition: ${summary}.`),
+        help: { text: page ?? sarifMessage(`${summary}. ${more}`).text, markdown: page ?? more },
         properties: { tags: ['restate', plugin] },
       }
     })

@@ -10,7 +10,7 @@ import { resultText } from '../result.ts'
 import { countedFirst, standingOf, standingText } from '../standing.ts'
 import { suitesOf } from '../test-case.ts'
 import { clusterPart, locationOf } from './location.ts'
-import { messageOf } from './message.ts'
+import { sarifMessage } from './message.ts'
 import { rulesOf } from './rules.ts'
 
 /** GitHub accepts 25,000 results for each run and shows 5,000. */
@@ -86,7 +86,7 @@ const resultOf = (finding: Finding, report: Report, indexOf: ReadonlyMap<string,
     ruleIndex: indexOf.get(check) ?? -1,
     kind: 'fail',
     level: levels[severity],
-    message: messageOf(findingText(finding, report).join('\n')),
+    message: sarifMessage(findingText(finding, report).join('\n')),
     locations: [locationOf(finding, report)],
     // GitHub only uses the first fingerprint, which must end with a colon and a number.
     partialFingerprints: {
@@ -105,19 +105,19 @@ const notifications = (report: Report, indexOf: ReadonlyMap<string, number>, lef
     .filter(({ check }) => isIncomplete(check))
     .map(({ check, result }) => ({
       level: result === 'error' ? 'error' : 'warning',
-      message: messageOf(`${check.id} is unknown: ${check.reason ?? 'no reason given'}`),
+      message: sarifMessage(`${check.id} is unknown: ${check.reason ?? 'no reason given'}`),
       associatedRule: { id: check.id, index: indexOf.get(check.id) ?? -1 },
     }))
   const errors = report.errors.map(({ code, message, actions = [] }) => ({
     level: 'error',
-    message: messageOf([`${code} ${message}`, ...actions.map(actionText)].join('\n')),
+    message: sarifMessage([`${code} ${message}`, ...actions.map(actionText)].join('\n')),
     descriptor: { id: code },
   }))
   const notCounted = report.findings
     .filter((finding) => !isAlert(finding))
     .map((finding) => ({
       level: 'note',
-      message: messageOf(`${finding.summary} (${standingText(finding, report)})`),
+      message: sarifMessage(`${finding.summary} (${standingText(finding, report)})`),
       associatedRule: { id: finding.check, index: indexOf.get(finding.check) ?? -1 },
     }))
   const all = [...unknown, ...errors, ...notCounted]

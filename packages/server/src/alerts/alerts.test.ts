@@ -7,7 +7,7 @@ import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { expect, it, vi } from 'vitest'
 import { startReceiver, webhookAt } from '../../test/receiver.ts'
 import { failing, reportOf } from '../../test/reports.ts'
-import { eventually, explain, probeOf, settings, started, workplace } from '../../test/serving.ts'
+import { eventually, explain, watchedClusterOf, settings, started, workplace } from '../../test/serving.ts'
 import { localScheduler } from '../schedule.ts'
 import type { SchedulerHost } from '../serve.ts'
 import type { Setup } from '../setup.ts'
@@ -21,7 +21,9 @@ const setupOf = (
   alerts: readonly Webhook[],
 ): Setup => ({
   explain,
-  probes: Object.keys(clusters).map((name) => probeOf(name, history, () => reportOf(name, clusters[name]))),
+  clusters: Object.keys(clusters).map((name) =>
+    watchedClusterOf(name, history, () => reportOf(name, clusters[name])),
+  ),
   settings: { ...settings, alerts },
 })
 
@@ -90,7 +92,7 @@ it('reports a cluster whose checks do not end, and sends no heartbeat until they
   await using receiver = await startReceiver()
   await using heart = await startReceiver()
   let works = false
-  const probe = probeOf(
+  const cluster = watchedClusterOf(
     'shop',
     history,
     () => (works ? reportOf('shop') : Promise.reject(new Error('out of order'))),
@@ -98,7 +100,7 @@ it('reports a cluster whose checks do not end, and sends no heartbeat until they
   )
   await using _server = await started(history, {
     explain,
-    probes: [probe],
+    clusters: [cluster],
     settings: { ...settings, alerts: [webhookAt(receiver.url)], heartbeat: `${heart.url}/ping` },
   })
   await eventually(() =>

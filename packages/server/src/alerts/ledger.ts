@@ -4,7 +4,7 @@ import { type Alert, changeWords, titleOf } from './alert.ts'
 import { type AlertState, alertStateIn, type Transition } from './incidents.ts'
 
 /** Computes the next state of a cluster. Its state is null if it has none yet. */
-export type Step = (state: AlertState | null, outlines: Outlines) => Transition
+export type AlertUpdate = (state: AlertState | null, outlines: Outlines) => Transition
 
 /** The alert states of all clusters. */
 export interface Ledger {
@@ -16,11 +16,11 @@ export interface Ledger {
 /** One change of the alert state of a cluster. */
 export interface Entry {
   /** Called by the history, in its transaction. */
-  decide(stored: unknown, fleet: FleetParts, step: Step): Decision
+  decide(stored: unknown, fleet: FleetParts, update: AlertUpdate): Decision
   /** Call it once the transaction has been committed. */
   saved(): void
   /** Decides in memory instead, and sends the alerts from there. The next entry that is saved continues from this state. */
-  keepInMemory(step: Step): void
+  keepInMemory(update: AlertUpdate): void
 }
 
 interface LedgerInput {
@@ -63,18 +63,18 @@ export const alertLedger = async ({ watch, outlines, sendFromMemory, log }: Ledg
   const entryFor: Ledger['entryFor'] = (cluster) => {
     let decided: Transition | undefined
     return {
-      decide: (stored, fleet, step) => {
+      decide: (stored, fleet, update) => {
         const all = outlines(fleet)
         const { state = null, unsaved = null } = remembered.get(cluster) ?? {}
-        decided = step(unsaved === null ? alertStateIn(stored) : state, all)
+        decided = update(unsaved === null ? alertStateIn(stored) : state, all)
         return { state: decided.state, alerts: [...(unsaved ?? []), ...addressed(decided, all)] }
       },
       saved: () => {
         if (decided !== undefined) remember(cluster, decided, null)
       },
-      keepInMemory: (step) => {
+      keepInMemory: (update) => {
         const { state = null, unsaved = null } = remembered.get(cluster) ?? {}
-        const transition = step(state, outlines())
+        const transition = update(state, outlines())
         const alerts = addressed(transition, outlines())
         for (const { body, receivers } of alerts)
           for (const receiver of receivers) sendFromMemory(receiver, body)

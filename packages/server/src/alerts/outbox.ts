@@ -6,7 +6,7 @@ export interface Outbox {
   /** The oldest first. */
   waiting(receiver: string): Promise<readonly Waiting[]>
   /** Notes the result of an attempt: null if the alerts were accepted. Alerts of other outboxes are ignored. */
-  settle(receiver: string, alerts: readonly Waiting[], failure: Failure | null): Promise<void>
+  settle(receiver: string, alerts: readonly Waiting[], failure: DeliveryFailure | null): Promise<void>
 }
 
 export interface Waiting {
@@ -15,10 +15,10 @@ export interface Waiting {
   readonly position: number | null
   /** Number of failed attempts. */
   readonly attempts: number
-  readonly failure: Failure | null
+  readonly failure: DeliveryFailure | null
 }
 
-interface Failure {
+interface DeliveryFailure {
   readonly error: string
   readonly retryAt: number
 }

@@ -11,7 +11,7 @@ import {
   prose,
   registeredSection,
   section,
-  servicesOf,
+  subsystemsOf,
   sizeOf,
 } from '@restate-preflight/reporters/page'
 import type { LiveCluster } from '../live.ts'
@@ -69,7 +69,7 @@ export const clusterPage = ({ cluster, summary, timeline, alerts, last }: Cluste
         </div>
       </header>
       <div class="columns">
-        ${current === null ? null : servicesSection(current)}
+        ${current === null ? null : subsystemsSection(current)}
         ${timeline === null ? null : timelineSection(timeline, summary, report, last)}
       </div>
       ${report === null ? null : findingsSection(report, summary.changing)}
@@ -95,14 +95,14 @@ const headlineIn = ({ summary, report, status }: Results): Headline => {
     : currentHeadline(summary, report)
 }
 
-const servicesSection = (report: StatusReport): Markup | null => {
-  const services = servicesOf(report)
-  if (services.length === 0) return null
+const subsystemsSection = (report: StatusReport): Markup | null => {
+  const subsystems = subsystemsOf(report)
+  if (subsystems.length === 0) return null
   return section(
     'services',
     'What works',
     html`<dl class="services">
-      ${services.map(
+      ${subsystems.map(
         ({ name, mark, parts }) =>
           html`<div>
             <dt><span class="${mark.tone}">${glyph(mark.glyph)}</span> ${name}</dt>

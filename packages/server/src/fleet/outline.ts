@@ -1,6 +1,6 @@
 import type { Severity } from '@restate-preflight/core'
 import { type Receiver, wants } from '../alerts/receivers.ts'
-import { maxAgeOf, type Probe } from '../setup.ts'
+import { maxAgeOf, type WatchedCluster } from '../setup.ts'
 
 /** What other workers have to know about a configuration. It is stored, so it has no addresses and no secrets. */
 export interface Outline {
@@ -18,11 +18,11 @@ interface OutlinedCluster {
 /** The configurations of all workers. Where they differ, the first one counts. */
 export type Outlines = readonly Outline[]
 
-export const outlineOf = (probes: readonly Probe[], receivers: readonly Receiver[]): Outline => ({
-  clusters: probes.map((probe) => ({
-    key: probe.key,
-    profiles: probe.schedules.map(({ profile }) => profile),
-    maxAgeMs: maxAgeOf(probe),
+export const outlineOf = (clusters: readonly WatchedCluster[], receivers: readonly Receiver[]): Outline => ({
+  clusters: clusters.map((cluster) => ({
+    key: cluster.key,
+    profiles: cluster.schedules.map(({ profile }) => profile),
+    maxAgeMs: maxAgeOf(cluster),
   })),
   receivers: receivers.map(({ id, clusters, minSeverity }) => ({ id, clusters, minSeverity })),
 })

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { type History, openHistory } from '@restate-preflight/history'
 import { expect, it } from 'vitest'
 import { failing, reportOf } from '../../test/reports.ts'
-import { probeOf, workplace } from '../../test/serving.ts'
+import { watchedClusterOf, workplace } from '../../test/serving.ts'
 import { liveClusters } from '../live.ts'
 import { selfReport } from '../self-report.ts'
 import { summaryOf } from '../summary.ts'
@@ -16,7 +16,7 @@ const maxAgeMs = 60_000
 const assets = join(import.meta.dirname, '../../test/assets')
 
 const recordsOf = (history: History) =>
-  recordsIn(history, (name) => probeOf(name, history, () => reportOf(name)))
+  recordsIn(history, (name) => watchedClusterOf(name, history, () => reportOf(name)))
 
 /** The endpoints for `shop`, which works, `mail`, which fails, and `new`, which has not been checked. */
 const appOf = async (options: Partial<AppInput> = {}, ageMs = 0) => {

@@ -6,7 +6,7 @@ import type { History } from '@restate-preflight/history'
 import type { Alert } from '../alerts/alert.ts'
 import type { AlertList } from '../dashboard/alerts.ts'
 import type { LiveCluster } from '../live.ts'
-import { maxAgeOf, type Probe } from '../setup.ts'
+import { maxAgeOf, type WatchedCluster } from '../setup.ts'
 import { type Past, pastOf, type Timeline, timelineOf } from '../timeline.ts'
 
 /** What pages and API read from the history. If it cannot be read, they still show the last check, and a notice has the reason. */
@@ -42,13 +42,13 @@ export const positionIn = (before: string | undefined): number | undefined =>
 
 export const recordsIn = (
   history: History,
-  probeOf: (cluster: string) => Probe | undefined,
+  watchedClusterOf: (cluster: string) => WatchedCluster | undefined,
   time: () => number = Date.now,
 ): Records => {
   const spanOf = ({ name }: LiveCluster, periodMs: number) => {
-    const probe = probeOf(name)
+    const watched = watchedClusterOf(name)
     const now = time()
-    return { from: now - periodMs, now, maxPauseMs: probe === undefined ? dayMs : maxAgeOf(probe) }
+    return { from: now - periodMs, now, maxPauseMs: watched === undefined ? dayMs : maxAgeOf(watched) }
   }
   /** Each result replaces the object of its cluster. So the overview only reads the history of the clusters that have changed. */
   const pasts = new WeakMap<LiveCluster, Past>()
@@ -62,13 +62,13 @@ export const recordsIn = (
     timeline: (cluster, { periodMs, ...page }) =>
       timelineOf(history, cluster, spanOf(cluster, periodMs), page).catch(unreadable),
     report: async (cluster, run) => {
-      const probe = probeOf(cluster)
+      const watched = watchedClusterOf(cluster)
       const report = await history.report(run).catch(unreadable)
       const isOwn = report !== null && (report.run.cluster ?? cluster) === cluster
-      return probe !== undefined && isOwn ? probe.complete(report) : null
+      return watched !== undefined && isOwn ? watched.complete(report) : null
     },
     alerts: async (cluster, before, limit) => {
-      const key = cluster === undefined ? undefined : (probeOf(cluster)?.key ?? cluster)
+      const key = cluster === undefined ? undefined : (watchedClusterOf(cluster)?.key ?? cluster)
       const stored = await history.watch.alerts({ cluster: key, before, limit: limit + 1 }).catch(unreadable)
       return (
         stored && {

@@ -19,9 +19,9 @@ import { namesOf } from '../node-names.ts'
 import { hanging, listed, padEnd, wrapParts } from './layout.ts'
 import type { Block, Mark, Page } from './page.ts'
 
-/** A line for each part of `servicesOf`. Logs are shown only if some cannot be written to, or with -v. Services are shown only with a problem, because the first lines report that they work. */
-export const serviceLines = (page: Page, report: StatusReport): Block =>
-  servicesOf(report).flatMap(({ name, mark, parts, details }) =>
+/** A line for each part of `subsystemsOf`. Logs are shown only if some cannot be written to, or with -v. Services are shown only with a problem, because the first lines report that they work. */
+export const subsystemLines = (page: Page, report: StatusReport): Block =>
+  subsystemsOf(report).flatMap(({ name, mark, parts, details }) =>
     mark === good && (name === 'services' || (name === 'logs' && !page.verbose))
       ? []
       : hanging(
@@ -31,13 +31,13 @@ export const serviceLines = (page: Page, report: StatusReport): Block =>
   )
 
 /** The metadata store, the partitions, the logs, a failing ingress, the services, and what the cluster survives, as far as they are known. */
-export const servicesOf = (report: Pick<StatusReport, 'cluster' | 'scope'>): readonly Service[] => {
+export const subsystemsOf = (report: Pick<StatusReport, 'cluster' | 'scope'>): readonly SubsystemLine[] => {
   const outages = outagesInReport(report)
   // Without the checks of services, their counts do not show that they work.
   const cluster =
     report.scope?.services.status === 'examined' ? report.cluster : { ...report.cluster, services: undefined }
   return [metadataLine, partitionLine, logLine, ingressLine, registeredLine, toleranceLine].flatMap(
-    (serviceIn) => serviceIn(cluster, outages) ?? [],
+    (lineOf) => lineOf(cluster, outages) ?? [],
   )
 }
 
@@ -49,7 +49,7 @@ const bad = { glyph: '✗', tone: 'bad' } as const
 const nameWidth = 10
 
 /** A part of the cluster, and how it works. */
-export interface Service {
+export interface SubsystemLine {
   readonly name: string
   readonly mark: Pick<Mark, 'glyph' | 'tone'>
   readonly parts: readonly string[]
@@ -57,7 +57,7 @@ export interface Service {
   readonly details: readonly string[]
 }
 
-const metadataLine = (cluster: ClusterReport, outages: readonly OutageReport[]): Service | null => {
+const metadataLine = (cluster: ClusterReport, outages: readonly OutageReport[]): SubsystemLine | null => {
   const { metadata, nodes, partitions, lifecycle } = cluster
   const isOut = outages.some(({ kind }) => kind === 'metadata')
   if (metadata === null) {
@@ -97,7 +97,7 @@ const metadataLine = (cluster: ClusterReport, outages: readonly OutageReport[]):
   }
 }
 
-const partitionLine = ({ partitions, impact }: ClusterReport): Service | null => {
+const partitionLine = ({ partitions, impact }: ClusterReport): SubsystemLine | null => {
   if (partitions === null) return null
   const { count, led, leaderless, reconfiguring, unplaced, replication } = partitions
   const { stoppedPartitions } = impact
@@ -124,7 +124,7 @@ const partitionLine = ({ partitions, impact }: ClusterReport): Service | null =>
   }
 }
 
-const logLine = ({ logs }: ClusterReport): Service | null => {
+const logLine = ({ logs }: ClusterReport): SubsystemLine | null => {
   if (logs === null) return null
   const { count, provider, replication, nodesets, withoutWriteQuorum: closed } = logs
   return {
@@ -141,13 +141,16 @@ const logLine = ({ logs }: ClusterReport): Service | null => {
 }
 
 /** Only shown during an outage, because the first lines of a report name the ingresses that work. */
-const ingressLine = (_: ClusterReport, outages: readonly OutageReport[]): Service | null => {
+const ingressLine = (_: ClusterReport, outages: readonly OutageReport[]): SubsystemLine | null => {
   const problems = outages.filter(({ kind }) => kind === 'ingress').map(({ problem }) => problem)
   return problems.length === 0 ? null : { name: 'ingress', mark: bad, parts: problems, details: [] }
 }
 
 /** `3 registered · all calls to Cart/add fail · 203 calls wait`. */
-const registeredLine = ({ services }: ClusterReport, outages: readonly OutageReport[]): Service | null => {
+const registeredLine = (
+  { services }: ClusterReport,
+  outages: readonly OutageReport[],
+): SubsystemLine | null => {
   const problems = outages.filter(isServiceOutage).map(({ problem }) => problem)
   if (services === undefined && problems.length === 0) return null
   const { waiting = 0, paused = 0 } = services?.calls ?? {}
@@ -169,7 +172,7 @@ const registeredLine = ({ services }: ClusterReport, outages: readonly OutageRep
 const maxProblems = 3
 
 /** `the loss of any one node · losing n1 (N1) and n2 (N2) stops the metadata store`. Not shown if something is broken already. */
-const toleranceLine = ({ tolerance, nodes, impact }: ClusterReport): Service | null => {
+const toleranceLine = ({ tolerance, nodes, impact }: ClusterReport): SubsystemLine | null => {
   if (tolerance === null || nodes.length < 2 || impact.problem !== null) return null
   const { survives, exact } = tolerance
   const any = agree(survives, 'any one node', `any ${survives} nodes`)
