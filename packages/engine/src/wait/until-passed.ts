@@ -1,8 +1,8 @@
 import { type Decide, done, type Moment, type Next } from '../drive/decide.ts'
+import { repeatUntil } from '../drive/repeat-until.ts'
 import type { Timeline } from '../drive/timeline.ts'
 import type { Report } from '../report/report.ts'
 import type { RunResult } from '../run/run-types.ts'
-import { pauseMs, type Streak, streakAfter } from './backoff.ts'
 
 /** The pause after an attempt that did not pass. */
 export interface NotPassed {
@@ -19,30 +19,21 @@ export interface NotPassed {
 export const untilPassed = <Progress>(
   newAttempt: () => Decide<RunResult, Progress>,
   attemptMs: number,
-  last?: { readonly result: RunResult; readonly streak: Streak },
-): Decide<RunResult, Progress | NotPassed> => {
-  const attempt = newAttempt()
-  return (timeline, now) => {
-    const next = within(timeline.startedMs + attemptMs, attempt, timeline, now)
-    if (next.kind === 'read') return next
-    const { result } = next
-    const { gate, cluster, run } = result.report
-    // An aborted attempt is incomplete, so the previous one is more useful.
-    if (now.isAborted) return done(run.aborted ? (last?.result ?? result) : result)
-    if (gate.passed) return next
-    const streak = streakAfter(last?.streak, [gate.reasons, cluster.lifecycle.state])
-    const atMs = now.nowMs + pauseMs(streak.unchangedCount, now.random)
-    const handOver = untilPassed(newAttempt, attemptMs, { result, streak })
-    const first = handOver({ startedMs: atMs, reads: [] }, now)
-    if (first.kind === 'done') return first
-    return {
-      ...first,
-      atMs,
-      progress: { kind: 'not-passed', report: result.report, hasChanged: streak.unchangedCount === 0 },
-      handOver,
-    }
-  }
-}
+): Decide<RunResult, Progress | NotPassed> =>
+  repeatUntil<RunResult, Progress | NotPassed>({
+    attempt: (previous) => {
+      const attempt = newAttempt()
+      return (timeline, now) => {
+        const next = within(timeline.startedMs + attemptMs, attempt, timeline, now)
+        // An aborted attempt is incomplete, so the previous one is more useful.
+        const isIncomplete = next.kind === 'done' && now.isAborted && next.result.report.run.aborted
+        return isIncomplete && previous !== undefined ? done(previous.result) : next
+      }
+    },
+    isDone: ({ report }) => report.gate.passed,
+    stateOf: ({ report }) => [report.gate.reasons, report.cluster.lifecycle.state],
+    progressOf: ({ report }, { hasChanged }) => ({ kind: 'not-passed', report, hasChanged }),
+  })
 
 /** An attempt that needs no more reads is complete, even if the run was aborted afterwards. */
 const within = <Progress>(

@@ -12,7 +12,7 @@ import { drive } from '../drive/drive.ts'
 import type { Read } from '../drive/timeline.ts'
 import type { WaitReport, WaitState, WaitStep } from '../report/wait-report.ts'
 import type { SnapshotSource } from '../source.ts'
-import { pauseMs, type Streak, streakAfter } from './backoff.ts'
+import { pauseMs, type Streak, streakAfter } from '../drive/backoff.ts'
 import { judgeCondition, needsOf, type Condition, type ConditionOutcome } from './condition.ts'
 import { recentWrites, withMetadataWrites } from './recent-writes.ts'
 

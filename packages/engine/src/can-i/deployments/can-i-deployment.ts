@@ -1,13 +1,13 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { neededFacts } from '@restate-preflight/core/host'
 import { abortCause } from '../../abort-cause.ts'
+import { repeatUntil } from '../../drive/repeat-until.ts'
 import { fullRequest } from '../../run/decide/requests.ts'
 import { type Decide, done } from '../../drive/decide.ts'
 import { drive, type DriveInput } from '../../drive/drive.ts'
 import { reportSchemaVersion } from '../../report/report.ts'
 import { signalExitCode } from '../../report/verdict.ts'
 import { everyRunReads } from '../../source.ts'
-import { pauseMs } from '../../wait/backoff.ts'
 import { exitCodeOf } from '../nodes/build-can-i-report.ts'
 import { checksOfRegistry } from './custom-checks.ts'
 import type { CanIDeploymentReport } from './deployment-report.ts'
@@ -39,7 +39,13 @@ interface Blocked {
 export const canIDeployment = async (input: CanIDeploymentInput): Promise<CanIDeploymentReport> => {
   const { tool, question, signal, clock, waitMs = 0 } = input
   const { judged, snapshot } = await drive(
-    asking(question, { untilMs: clock.now() + waitMs, attempts: 0 }),
+    repeatUntil<Asked, Blocked>({
+      attempt: (previous) => asking(question, previous?.result),
+      isDone: (asked) => asked.judged.answer === 'yes',
+      untilMs: clock.now() + waitMs,
+      progressOf: (asked, { leftMs }) => ({ because: asked.judged.because, leftMs }),
+      restFactor,
+    }),
     input,
   )
   const api = valueOf(snapshot, facts.adminApi)
@@ -68,13 +74,6 @@ interface Asked {
   readonly snapshot: Snapshot
 }
 
-/** What is kept from one attempt of a wait to the next. */
-interface Kept {
-  readonly untilMs: number
-  readonly attempts: number
-  readonly last?: Asked
-}
-
 const requestFor = (question: DeploymentQuestion) =>
   fullRequest([
     ...everyRunReads,
@@ -91,30 +90,20 @@ const requestFor = (question: DeploymentQuestion) =>
 /** Counting calls is expensive for the server, so a wait pauses for this multiple of the time that a read took. */
 const restFactor = 4
 
-/** Decides on the reads of one attempt, and hands over to itself for the next attempt. */
+/** Decides on the reads of one attempt. `last` is the answer of the previous one. */
 const asking =
-  (question: DeploymentQuestion, kept: Kept): Decide<Asked, Blocked> =>
+  (question: DeploymentQuestion, last: Asked | undefined): Decide<Asked> =>
   ({ reads }, now) => {
     const request = requestFor(question)
     const read = reads.at(-1)
     if (read === undefined) return { kind: 'read', request }
-    if (kept.last !== undefined && read.isCutShort) return done(kept.last)
+    if (last !== undefined && read.isCutShort) return done(last)
     const { snapshot } = read
     const judged =
       question.step === 'register'
         ? judgeRegister(snapshot, question)
         : judgeRemoval(snapshot, question, reads.at(-2)?.snapshot)
-    const asked = { judged, snapshot }
-    if (now.isAborted) return done(asked)
-    if (judged.recheckMs !== undefined) return { kind: 'read', request, atMs: now.nowMs + judged.recheckMs }
-    const leftMs = kept.untilMs - now.nowMs
-    if (judged.answer === 'yes' || leftMs <= 0) return done(asked)
-    const restMs = Math.max(pauseMs(kept.attempts, now.random), (read.endedMs - read.startedMs) * restFactor)
-    return {
-      kind: 'read',
-      request,
-      atMs: now.nowMs + Math.min(restMs, leftMs),
-      progress: { because: judged.because, leftMs },
-      handOver: asking(question, { ...kept, attempts: kept.attempts + 1, last: asked }),
-    }
+    return now.isAborted || judged.recheckMs === undefined
+      ? done({ judged, snapshot })
+      : { kind: 'read', request, atMs: now.nowMs + judged.recheckMs }
   }

@@ -1,5 +1,6 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { derivedFacts, neededFacts } from '@restate-preflight/core/host'
+import { repeatUntil } from '../../drive/repeat-until.ts'
 import type { RecheckProgress } from '../../run/confirm/confirm.ts'
 import { fullRequest } from '../../run/decide/requests.ts'
 import { type Decide, done, type Moment, type Next } from '../../drive/decide.ts'
@@ -8,7 +9,6 @@ import type { Read, ReadRequest } from '../../drive/timeline.ts'
 import type { PlannedCheck } from '../../select/plan.ts'
 import { silentNodes } from '../../run/sightings.ts'
 import { everyRunReads } from '../../source.ts'
-import { pauseMs } from '../../wait/backoff.ts'
 import { type ClusterReading, guarding, guardsAmong } from './danger.ts'
 import type { Judged, Question } from './question.ts'
 import { applyRules, type Ruling } from './rules.ts'
@@ -38,8 +38,21 @@ export interface Asked extends Ruling {
 /** Reads the cluster until the rules have an answer that needs no further read. Waits for a yes if asked to. */
 export const askCluster = (input: AskInput): Promise<Asked> => {
   const startedMs = input.clock.now()
-  const start = { untilMs: startedMs + input.waitMs, attempts: 0, startedMs, earlier: [] }
-  return drive(asking(input, start), {
+  const untilMs = startedMs + input.waitMs
+  const untilYes = repeatUntil<Asked, Progress>({
+    attempt: (previous) =>
+      asking(input, {
+        untilMs,
+        last: previous?.result,
+        question: previous && resolvedQuestion(previous.result.situation),
+        startedMs: previous?.pausedUntilMs ?? startedMs,
+        earlier: [],
+      }),
+    isDone: ({ answer }, { isLive }) => answer === 'yes' || !isLive,
+    untilMs,
+    progressOf: (judged, { leftMs }) => ({ judged, leftMs }),
+  })
+  return drive(untilYes, {
     ...input,
     source:
       input.to === undefined
@@ -57,9 +70,8 @@ type Progress = RecheckProgress | { readonly judged: Judged; readonly leftMs: nu
 /** What is kept from one read to the next. An attempt is the reads that lead to one answer, and a wait has many attempts. */
 interface Kept {
   readonly untilMs: number
-  readonly attempts: number
   /** The answer of the previous attempt. */
-  readonly last?: Asked
+  readonly last: Asked | undefined
   /** Known as soon as a read has the nodes configuration. */
   readonly question?: Question | undefined
   /** When this attempt began, and its reads so far. */
@@ -78,7 +90,8 @@ const asking =
   (input: AskInput, kept: Kept): Decide<Asked, Progress> =>
   (timeline, now) => {
     const [read] = timeline.reads
-    if (read === undefined) return { kind: 'read', request: requestFor(input.checks) }
+    if (read === undefined)
+      return { kind: 'read', request: requestFor(input.checks), deadlineMs: deadlineOf(kept) }
     if (kept.last !== undefined && (now.isAborted || timeline.reads.some(({ isCutShort }) => isCutShort)))
       return done(kept.last)
     const guarded = guarding(input.checks, read.snapshot, timeline, now)
@@ -92,37 +105,28 @@ const asking =
       startedMs: kept.startedMs,
       hasWaited: input.waitMs > 0 && (!now.isLive || now.nowMs >= kept.untilMs),
     })
-    const isResolved = valueOf(read.snapshot, facts.nodesConfiguration) !== undefined
     return after({ ...applyRules(situation), situation }, input, now, {
       ...kept,
-      question: isResolved ? question : undefined,
+      question: resolvedQuestion(situation),
       earlier: [...kept.earlier, { ...reading, endedMs: read.endedMs }],
     })
   }
 
-/** Ends with this answer, reads again because its rule asks for it, or starts the next attempt. */
+const resolvedQuestion = ({ snapshot, question }: Situation): Question | undefined =>
+  valueOf(snapshot, facts.nodesConfiguration) === undefined ? undefined : question
+
+/** Ends the attempt with this answer, or reads again because its rule asks for it. */
 const after = (asked: Asked, input: AskInput, now: Moment, kept: Kept): Next<Asked, Progress> => {
-  const { recheckMs, answer, situation } = asked
-  if (now.isAborted || !now.isLive) return done(asked)
+  const { recheckMs, situation } = asked
+  if (now.isAborted || !now.isLive || recheckMs === undefined || kept.earlier.length >= maxReads)
+    return done(asked)
   const leftMs = kept.untilMs - now.nowMs
-  if (recheckMs !== undefined && kept.earlier.length < maxReads)
-    return {
-      kind: 'read',
-      request: requestFor(input.checks, silentNodes(situation.snapshot)),
-      atMs: recheckMs === 0 ? undefined : now.nowMs + Math.min(recheckMs, leftMs > 0 ? leftMs : Infinity),
-      deadlineMs: deadlineOf(kept),
-      handOver: asking(input, kept),
-    }
-  if (answer === 'yes' || leftMs <= 0) return done(asked)
-  const atMs = now.nowMs + Math.min(pauseMs(kept.attempts, now.random), leftMs)
-  const next = { ...kept, attempts: kept.attempts + 1, last: asked, startedMs: atMs, earlier: [] }
   return {
     kind: 'read',
-    request: requestFor(input.checks),
-    atMs,
-    deadlineMs: deadlineOf(next),
-    progress: { judged: asked, leftMs },
-    handOver: asking(input, next),
+    request: requestFor(input.checks, silentNodes(situation.snapshot)),
+    atMs: recheckMs === 0 ? undefined : now.nowMs + Math.min(recheckMs, leftMs > 0 ? leftMs : Infinity),
+    deadlineMs: deadlineOf(kept),
+    handOver: asking(input, kept),
   }
 }
 

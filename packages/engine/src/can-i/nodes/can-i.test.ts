@@ -1,3 +1,4 @@
+import { facts } from '@restate-preflight/core'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { fiveNodes } from '../../../test/five-nodes.ts'
@@ -17,6 +18,18 @@ const answerOf = async (builder: ClusterBuilder, node: string, input: Partial<Ca
   })
   return report
 }
+
+it.each(['stop', 'upgrade'] as const)(
+  'allows %s for a Kubernetes node without pods of the cluster',
+  async (step) => {
+    const builder = clusterBuilder().set(facts.pods, { pods: [], error: null })
+    expect(await answerOf(builder, '', { step, nodes: { names: [], kubeNode: 'w9' } })).toMatchObject({
+      answer: 'yes',
+      rule: 'others-take-over',
+      because: 'no node of this cluster runs on w9',
+    })
+  },
+)
 
 it('names the node that a word was taken for, and the other one that it could mean', async () => {
   const { nodes, notes } = await answerOf(clusterBuilder({ names: ['n1', 'n3', 'n2'] }), 'N2')

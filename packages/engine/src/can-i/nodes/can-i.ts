@@ -38,11 +38,8 @@ export const canI = async (
     questionFor: (snapshot) => questionIn(snapshot, input),
   })
   const report = buildCanIReport(asked, { tool, abortedBy: abortCause(signal) })
-  const { kubeNode } = input.nodes
-  const isFree = kubeNode !== undefined && report.answer === 'yes' && report.nodes.length === 0
-  const because = isFree ? `no node of this cluster runs on ${kubeNode}` : report.because
   return {
-    report: { ...report, because, notes: [...report.notes, ...notes()] },
+    report: { ...report, notes: [...report.notes, ...notes()] },
     snapshot: asked.situation.snapshot,
   }
 }
@@ -57,6 +54,7 @@ const questionIn = (
   return {
     step,
     nodes,
+    kubeNode: words.kubeNode,
     ambiguities,
     alreadyDown: nodesMatching(snapshot, alreadyDown).difference(nodes),
     to,

@@ -8,6 +8,8 @@ export interface Question {
   readonly step: Step
   /** Plain node IDs. */
   readonly nodes: ReadonlySet<number>
+  /** The Kubernetes node that was asked about. It may run none of the nodes. */
+  readonly kubeNode?: string | undefined
   /** Other nodes that count as down even if they answer. Default: none. */
   readonly alreadyDown?: ReadonlySet<number>
   /** Warnings about words that could also mean other nodes. Default: none. */

@@ -49,6 +49,18 @@ const unlessPaused = (own: readonly Rule<Modelled>[]): readonly Rule<Modelled>[]
     judge: (situation) => (isPauseAccepted(situation) ? null : judge(situation)),
   }))
 
+/** Rules that say yes. For a Kubernetes node without nodes of this cluster, that is their reason. */
+const namingFreeKubeNode = (own: readonly Rule<Modelled>[]): readonly Rule<Modelled>[] =>
+  own.map(({ name, judge }) => ({
+    name,
+    judge: (situation) => {
+      const judged = judge(situation)
+      const { kubeNode, nodes } = situation.question
+      if (judged === null || kubeNode === undefined || nodes.size > 0) return judged
+      return { ...judged, because: `no node of this cluster runs on ${kubeNode}` }
+    },
+  }))
+
 const metadataUnread = (situation: Situation): Judged | null =>
   'unread' in situation
     ? {
@@ -98,8 +110,10 @@ export const rules: readonly Rule<Situation>[] = [
     { name: 'placement-moving', judge: steadiness.placementMoving },
     // After the rules about leaders, because calls cannot be read while a partition has none.
     { name: 'calls-unread', judge: callsUnread },
-    { name: 'nothing-left-on-node', judge: removal.nothingLeftOnNode },
-    { name: 'pause-accepted', judge: withUpgradeNotes(pauseAccepted) },
-    { name: 'others-take-over', judge: withUpgradeNotes(othersTakeOver) },
+    ...namingFreeKubeNode([
+      { name: 'nothing-left-on-node', judge: removal.nothingLeftOnNode },
+      { name: 'pause-accepted', judge: withUpgradeNotes(pauseAccepted) },
+      { name: 'others-take-over', judge: withUpgradeNotes(othersTakeOver) },
+    ]),
   ]),
 ]

@@ -1,9 +1,9 @@
 import { componentsOf, facts, list, nodeKey, nodeName, type Snapshot, valueOf } from '@restate-preflight/core'
-import { lifecycleOf, partsOf, secondsText } from '@restate-preflight/core/host'
+import { lifecycleOf, partsOf } from '@restate-preflight/core/host'
 import type { RegisteredNode } from '@restate-preflight/core/model'
 import { type Decide, done } from '../../drive/decide.ts'
+import { repeatUntil } from '../../drive/repeat-until.ts'
 import type { ReadRequest } from '../../drive/timeline.ts'
-import { pauseMs } from '../../wait/backoff.ts'
 import { whyCallsWait } from '../../wait/not-serving.ts'
 import type { PlannedNode } from './rolling-plan.ts'
 
@@ -22,29 +22,23 @@ export interface Wait {
 }
 
 /** Reads until nothing is missing, or the time is over. */
-export const untilNothingMissing =
-  (
-    wait: Wait,
-    attempts = 0,
-    before?: Snapshot,
-  ): Decide<Awaited, { readonly because: string; readonly leftMs: number }> =>
-  ({ reads: [read] }, { nowMs, isAborted, random }) => {
-    const { request, missingIn, startedMs, maxMs } = wait
-    if (read === undefined) return { kind: 'read', request }
-    const { snapshot } = read
-    const missing = missingIn(snapshot, before)
-    const leftMs = startedMs + maxMs - nowMs
-    if (missing === null) return done({ snapshot, missing })
-    if (isAborted || leftMs <= 0)
-      return done({ snapshot, missing: `${missing} (waited ${secondsText(maxMs)})` })
-    return {
-      kind: 'read',
-      request,
-      atMs: nowMs + Math.min(pauseMs(attempts, random), leftMs),
-      progress: { because: missing, leftMs },
-      handOver: untilNothingMissing(wait, attempts + 1, snapshot),
-    }
-  }
+export const untilNothingMissing = ({
+  request,
+  missingIn,
+  startedMs,
+  maxMs,
+}: Wait): Decide<Awaited, { readonly because: string; readonly leftMs: number }> =>
+  repeatUntil({
+    attempt:
+      (previous) =>
+      ({ reads: [read] }) =>
+        read === undefined
+          ? { kind: 'read', request }
+          : done({ snapshot: read.snapshot, missing: missingIn(read.snapshot, previous?.result.snapshot) }),
+    isDone: ({ missing }) => missing === null,
+    untilMs: startedMs + maxMs,
+    progressOf: ({ missing }, { leftMs }) => ({ because: missing ?? '', leftMs }),
+  })
 
 /** Why a node is not back in a generation after `before`, with the version `to`; null if it is. */
 export const whyNotBack = (

@@ -1,5 +1,5 @@
 import { nodeName, type Snapshot } from '@restate-preflight/core'
-import { derivedFacts, lifecycleOf, partsOf } from '@restate-preflight/core/host'
+import { derivedFacts, lifecycleOf, partsOf, secondsText } from '@restate-preflight/core/host'
 import { fullRequest } from '../../run/decide/requests.ts'
 import { drive } from '../../drive/drive.ts'
 import { everyRunReads } from '../../source.ts'
@@ -142,8 +142,8 @@ const whyNotNext = (
   return away ?? (left.length === 0 && mustServe.length > 0 ? whyNotReady(snapshot, mustServe, before) : null)
 }
 
-const waitUntil = (input: RollInput, maxMs: number, missingIn: Wait['missingIn']): Promise<Awaited> =>
-  drive(
+const waitUntil = async (input: RollInput, maxMs: number, missingIn: Wait['missingIn']): Promise<Awaited> => {
+  const { snapshot, missing } = await drive(
     untilNothingMissing({
       request: fullRequest([...everyRunReads, ...derivedFacts]),
       missingIn,
@@ -155,3 +155,5 @@ const waitUntil = (input: RollInput, maxMs: number, missingIn: Wait['missingIn']
       onProgress: ({ because, leftMs }) => input.onEvent({ kind: 'waiting', because, leftMs }),
     },
   )
+  return { snapshot, missing: missing === null ? null : `${missing} (waited ${secondsText(maxMs)})` }
+}

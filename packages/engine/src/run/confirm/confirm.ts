@@ -12,7 +12,7 @@ import {
   dueAt,
   startConfirming,
 } from './rechecks.ts'
-import { type ConfirmPolicy, quickRecheck, recheckForFindings, recheckForLeaders } from './next-recheck.ts'
+import { type ConfirmPolicy, recheckRules } from './next-recheck.ts'
 
 export interface Confirmed {
   readonly checks: readonly JudgedCheck[]
@@ -37,9 +37,8 @@ export const confirming =
       if (request.recheckAfterMs === undefined) break
       state = afterRecheck(state, { snapshot, afterMs: request.recheckAfterMs })
     }
-    const afterMs =
-      recheckForLeaders(state, input) ?? recheckForFindings(state, input) ?? quickRecheck(state, input)
-    const isOver = afterMs === null || isAborted || state.rechecks.length < later.length
+    const afterMs = recheckRules.map((rule) => rule.afterMs(state, input)).find((ms) => ms !== null)
+    const isOver = afterMs === undefined || isAborted || state.rechecks.length < later.length
     return isOver
       ? done({ checks: confirmedChecks(state), rereads: state.rechecks.map(({ snapshot }) => snapshot) })
       : recheckRead(state, afterMs, nowMs)

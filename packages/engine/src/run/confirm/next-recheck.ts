@@ -44,13 +44,13 @@ export const failingIn = (
  * When to re-check a leader that may be stuck or busy, in milliseconds after the snapshot; null if there is no need or no time left. Failed
  * metadata writes are re-checked in every mode, because one read never shows them, and a healthy cluster rarely has recent ones.
  */
-export const recheckForLeaders = (confirming: Confirming, { mode }: ConfirmPolicy): number | null => {
+const recheckForLeaders = (confirming: Confirming, { mode }: ConfirmPolicy): number | null => {
   const isWanted = mode !== 'off' || factsInDoubt(confirming.snapshot).includes(facts.metadataWrites)
   return isWanted && doubtsIn(confirming) > 0 ? (timesLeft(confirming)[0] ?? null) : null
 }
 
 /** When to re-check the findings that have not lasted their time; null if there are none, or if they cannot change the result. */
-export const recheckForFindings = (confirming: Confirming, policy: ConfirmPolicy): number | null => {
+const recheckForFindings = (confirming: Confirming, policy: ConfirmPolicy): number | null => {
   if (policy.mode === 'off') return null
   const isDecided = failingIn(confirming, policy).some(({ state }) => state !== 'pending')
   if (policy.mode === 'findings' && isDecided) return null
@@ -58,13 +58,22 @@ export const recheckForFindings = (confirming: Confirming, policy: ConfirmPolicy
 }
 
 /** When to re-check once although the gate has failed; null after another re-check, or if a silent node would make it slow. */
-export const quickRecheck = (confirming: Confirming, { mode }: ConfirmPolicy): number | null => {
+const quickRecheck = (confirming: Confirming, { mode }: ConfirmPolicy): number | null => {
   if (mode === 'off' || confirming.rechecks.length > 0 || silentNodes(confirming.snapshot).size > 0)
     return null
   // While leaders and replicas move, irregularities last for a second.
   const afterMs = pendingIn(confirming).some(({ planned }) => planned.check.transitional) ? earlyMs : 0
   return dueAt(confirming, afterMs).length > 0 ? afterMs : null
 }
+
+/** The reasons for a re-check, in the order in which a run and `can-i` try them. */
+export const recheckRules = [
+  // Also if the gate has failed, because the report names the partitions that execute no calls.
+  { name: 'leader-in-doubt', afterMs: recheckForLeaders },
+  { name: 'finding-too-young', afterMs: recheckForFindings },
+  // Drops momentary findings from a report that fails for another reason.
+  { name: 'quick-recheck', afterMs: quickRecheck },
+] as const
 
 const timesLeft = ({ schedule, rechecks }: Confirming): readonly number[] =>
   schedule.filter((afterMs) => rechecks.every((recheck) => recheck.afterMs < afterMs))

@@ -1,6 +1,6 @@
 import { facts, type Snapshot, valuesOf } from '@restate-preflight/core'
 import { isSilent, loopingNodes } from '@restate-preflight/core/helpers'
-import { failingIn, quickRecheck, recheckForFindings, recheckForLeaders } from '../confirm/next-recheck.ts'
+import { failingIn, recheckRules } from '../confirm/next-recheck.ts'
 import type { Moment } from '../../drive/decide.ts'
 import { overdueViews } from '../overdue-views.ts'
 import { awaitedIn, notKnownYet } from './awaited.ts'
@@ -86,20 +86,10 @@ export const rules = [
       return isPartial ? { kind: 'read-all', asksSilentNodes } : null
     },
   },
-  {
-    // Also if the gate has failed, because the report names the partitions that execute no calls.
-    name: 'leader-in-doubt',
-    step: ({ situation, plan }) => recheck(recheckForLeaders(situation, plan)),
-  },
-  {
-    name: 'finding-too-young',
-    step: ({ situation, plan }) => recheck(recheckForFindings(situation, plan)),
-  },
-  {
-    // Drops momentary findings from a report that fails for another reason.
-    name: 'quick-recheck',
-    step: ({ situation, plan }) => recheck(quickRecheck(situation, plan)),
-  },
+  ...recheckRules.map(({ name, afterMs }) => ({
+    name,
+    step: ({ situation, plan }: RuleInput) => recheck(afterMs(situation, plan)),
+  })),
   {
     name: 'failure-stands',
     step: ({ situation, plan }) => (failingIn(situation, plan).length > 0 ? report : null),
