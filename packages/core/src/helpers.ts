@@ -35,4 +35,4 @@ export { remediesFor, segmentAfter, unfreezeElections } from './what-if/index.ts
 export { listNodes } from './words/node-names.ts'
 export { bytesText, dayMs, elapsed, formatDuration, periodText } from './words/quantities.ts'
 export { isRecord } from './words/unknown-values.ts'
-export { instantOf } from './words/words.ts'
+export { firstOf, instantOf } from './words/words.ts'

@@ -1,7 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { PreflightError } from '@restate-preflight/core'
-import { completeCapture, deepFreeze, parseRecording, type Recording } from '@restate-preflight/core/host'
+import {
+  completeCapture,
+  deepFreeze,
+  messageOf,
+  parseRecording,
+  type Recording,
+} from '@restate-preflight/core/host'
 
 /** A capture with 65,535 partitions has about 100 MB of JSON. */
 const maxBytes = 512 * 2 ** 20
@@ -21,7 +27,7 @@ const textOf = (file: string | URL, source: string): string => {
     const bytes = readFileSync(file)
     return isGzip(bytes) ? gunzipSync(bytes, { maxOutputLength: maxBytes }).toString() : bytes.toString()
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause)
+    const reason = messageOf(cause)
     throw new PreflightError('RP1201', `${source}: ${reason}`, { target: source, cause })
   }
 }

@@ -1,5 +1,5 @@
 import type { Snapshot } from '@restate-preflight/core'
-import { dayMs } from '@restate-preflight/core/host'
+import { dayMs, instantOf } from '@restate-preflight/core/host'
 
 /** A change to a snapshot that does not change the state of the cluster. */
 export interface Variation {
@@ -77,5 +77,5 @@ const further: Change = (value, key) =>
 
 const dayLater: Change = (value) =>
   typeof value === 'string' && /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z$/.test(value)
-    ? new Date(Date.parse(value) + dayMs).toISOString()
+    ? instantOf(Date.parse(value) + dayMs)
     : value

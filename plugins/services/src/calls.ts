@@ -1,4 +1,4 @@
-import { counted, type Lifecycle, type Outage, type Severity } from '@restate-preflight/core'
+import { agree, counted, type Lifecycle, type Outage, type Severity } from '@restate-preflight/core'
 import { elapsed, type HandlerOutage } from '@restate-preflight/core/helpers'
 import type { Calls, Handler, Service } from '@restate-preflight/core/model'
 
@@ -32,7 +32,7 @@ export const countOf = (calls: readonly { readonly count: number }[]): number =>
 
 /** `1 call waits`, `24 calls wait`. */
 export const callsThat = (count: number, one: string, many: string): string =>
-  `${counted(count, 'call')} ${count === 1 ? one : many}`
+  `${counted(count, 'call')} ${agree(count, one, many)}`
 
 /** The age of the oldest call: `12 min`. */
 export const oldestOf = (calls: readonly { readonly oldestSeconds: number }[]): string => {

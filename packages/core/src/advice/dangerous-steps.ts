@@ -12,7 +12,7 @@ import type { Confirmation } from '../checks/finding.ts'
 import { rejoiningSeconds } from '../lifecycle/transitions.ts'
 import { nodeNames } from '../words/node-names.ts'
 import { type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
-import { list } from '../words/words.ts'
+import { agree, list } from '../words/words.ts'
 
 /** Why dangerous steps are withheld. */
 export interface Caution {
@@ -97,7 +97,7 @@ const notSteady = (snapshot: Snapshot): Caution | null => {
     nodeNames(snapshot.nodes),
   )
   if (nodes.length === 0) return null
-  const because = `${list(nodes)} ${nodes.length === 1 ? 'has' : 'have'} just started`
+  const because = `${list(nodes)} ${agree(nodes.length, 'has', 'have')} just started`
   return {
     kind: 'not-steady',
     because,

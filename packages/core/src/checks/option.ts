@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 
+import { messageOf } from '../words/unknown-values.ts'
 import { isAsynchronous } from './asynchronous.ts'
 import { PreflightError } from '../error/index.ts'
 import {
@@ -127,7 +128,7 @@ const validate = (schema: StandardSchema, configured: Configured): StandardResul
     // A schema may store or change its input.
     result = ask({ ...configured })
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause)
+    const reason = messageOf(cause)
     throw new PreflightError('RP1107', `the option schema (${vendor}) threw an exception: ${reason}`, {
       cause,
     })

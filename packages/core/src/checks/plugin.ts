@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 
+import { isRecord } from '../words/unknown-values.ts'
 import type { Check } from './check.ts'
 import { collectorOf, type Collector } from './collector.ts'
 import { severities } from './finding.ts'
@@ -173,9 +174,6 @@ function appliesToSomething(value: unknown): boolean {
 }
 
 const isMessage = (value: unknown): boolean => isRecord(value) && isText(value['summary'])
-
-const isRecord = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 const maxShown = 60
 

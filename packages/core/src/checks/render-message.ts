@@ -14,7 +14,7 @@ import type { NameOf } from '../words/node-names.ts'
 import { stepsInPods } from '../advice/pod-steps.ts'
 import { reported } from './reported.ts'
 import { shellWord } from '../advice/shell-word.ts'
-import { list, secondOf } from '../words/words.ts'
+import { firstOf, list, secondOf } from '../words/words.ts'
 
 type Data = { readonly [name: string]: MessageValue }
 
@@ -226,10 +226,6 @@ const listed = (values: readonly string[]): string => {
     ? shown.join('; ')
     : list(shown)
 }
-
-/** The first texts, and the number of further ones. */
-const firstOf = (texts: readonly string[], limit: number): readonly string[] =>
-  texts.length > limit ? [...texts.slice(0, limit), `${texts.length - limit} more`] : texts
 
 /** Ten hex digits of FNV-1a (64 bit). Short, stable and without a dependency, but not for security. */
 export const fingerprintHash = (text: string): string => {

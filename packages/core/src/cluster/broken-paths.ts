@@ -8,7 +8,7 @@ import type { CallProbes, IngressProbes, NodesConfiguration } from '../model/ind
 import type { NameOf } from '../words/node-names.ts'
 import type { BrokenPath, Path } from '../outages/broken-path.ts'
 import { nodeKey } from '../snapshot/snapshot.ts'
-import { counted } from '../words/words.ts'
+import { agree, counted } from '../words/words.ts'
 
 /** Explains each unanswered probe by one broken part. Partitions come first, then ingresses, then links. */
 export const brokenPaths = derived(({ partitions, ingresses }: CallProbes): readonly BrokenPath[] => {
@@ -45,7 +45,7 @@ export const brokenPathText = (path: BrokenPath, nameOf: NameOf, total: number):
     case 'partition': {
       const { length } = path.partitions
       const led = path.leader === null ? '' : `, led by ${nameOf(path.leader)},`
-      return `${length} of ${counted(total, 'partition')}${led} ${length === 1 ? 'does' : 'do'} not answer`
+      return `${length} of ${counted(total, 'partition')}${led} ${agree(length, 'does', 'do')} not answer`
     }
   }
 }

@@ -1,3 +1,5 @@
+import { codeOf } from '../words/unknown-values.ts'
+
 const problems: Readonly<Record<string, string>> = {
   ENOENT: 'file not found',
   ENOTDIR: 'a part of the path is not a folder',
@@ -11,6 +13,5 @@ const problems: Readonly<Record<string, string>> = {
 /** Why a file could not be read or written, without the system call and the path of the original message. */
 export const fileProblem = (error: unknown): string => {
   if (!(error instanceof Error)) return String(error)
-  const known = 'code' in error ? problems[String(error.code)] : undefined
-  return known ?? error.message.replace(/, \w+(?: '.*)?$/su, '')
+  return problems[codeOf(error)] ?? error.message.replace(/, \w+(?: '.*)?$/su, '')
 }

@@ -1,4 +1,5 @@
 import { toAction, type Action, type ActionText } from '../advice/action.ts'
+import { messageOf } from '../words/unknown-values.ts'
 import { errorCatalogue, type ErrorCode } from './catalogue.ts'
 import type { ErrorRecord } from './error-record.ts'
 
@@ -63,6 +64,6 @@ export const toErrorRecord = (thrown: unknown): ErrorRecord => {
     const { code, layers, target, message, actions } = thrown
     return { code, layers, target, message, ...(actions === undefined ? {} : { actions }) }
   }
-  const message = thrown instanceof Error ? thrown.message : String(thrown)
+  const message = messageOf(thrown)
   return errorRecord('RP9001', { message })
 }

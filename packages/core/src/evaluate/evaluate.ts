@@ -7,6 +7,7 @@ import { deepFreeze } from '../checks/deep-freeze.ts'
 import type { Target } from '../checks/finding.ts'
 import type { Lifecycle } from '../lifecycle/state.ts'
 import { resolveOptions } from '../checks/option.ts'
+import { messageOf } from '../words/unknown-values.ts'
 import { contextFile, contextFor } from './context.ts'
 import type { EvaluationInput, Judgement, Outcome } from './outcome.ts'
 import { messageWithPlace } from './place.ts'
@@ -58,7 +59,7 @@ const optionsOf = (
     const reason = `its options are invalid: ${[...problem.path, problem.reason].join(': ')}`
     return { outcome: failed('RP7001', check, reason) }
   } catch (thrown) {
-    return { outcome: failed('RP7001', check, thrown instanceof Error ? thrown.message : String(thrown)) }
+    return { outcome: failed('RP7001', check, messageOf(thrown)) }
   }
 }
 

@@ -2,6 +2,7 @@ import { serverTasks } from '../advice/action.ts'
 import type { FindingDetails, FindingDraft } from '../checks/check.ts'
 import { severities } from '../checks/finding.ts'
 import { placeholdersIn, textsIn, type Message } from '../checks/message.ts'
+import { isRecord } from '../words/unknown-values.ts'
 
 /** Why a finding cannot be reported; null if it can. TypeScript reports most of these mistakes, but plugins run without a type check. */
 export const mistakeIn = (
@@ -40,8 +41,6 @@ const shown = (value: unknown): string => {
 type Test = readonly [accepts: (value: unknown) => boolean, allowed: string]
 
 const isText = (value: unknown): value is string => typeof value === 'string'
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null
 const isMessageValue = (value: unknown): boolean =>
   isText(value) || typeof value === 'number' || (Array.isArray(value) && value.every(isText))
 const isTarget = (value: unknown): boolean => isRecord(value) && isText(value['kind']) && isText(value['id'])

@@ -7,6 +7,7 @@ import type {
   NodesConfiguration,
   PartitionTable,
 } from '../model/index.ts'
+import { isRecord } from '../words/unknown-values.ts'
 
 /** A decoded metadata value by kind. `plain` is a value without a typed decoder, as a tree. */
 export type MetadataObject =
@@ -53,9 +54,6 @@ export const modifiedAtOf = (object: MetadataObject): Instant | null => {
 /** The version in a body; null if it has none. */
 export const bodyVersionOf = ({ kind, value }: MetadataObject): number | null => {
   if (kind !== 'plain') return value.version
-  const version = isObject(value) ? value['version'] : null
+  const version = isRecord(value) ? value['version'] : null
   return typeof version === 'number' ? version : null
 }
-
-const isObject = (value: Json): value is { readonly [key: string]: Json } =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)

@@ -3,14 +3,13 @@
  * @packageDocumentation
  */
 
+import { isRecord } from '../words/unknown-values.ts'
+
 /** The path to the first part of a value that is invalid, starting at the value; null if there is none. */
 type Shape = (value: unknown) => readonly string[] | null
 
 /** The first invalid or missing part of a recording, such as `nodes.0`; null if there is none. */
 export const recordingDefect = (value: unknown): string | null => recording(value)?.join('.') ?? null
-
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 const satisfying =
   (holds: (value: unknown) => boolean): Shape =>

@@ -8,6 +8,7 @@ import { clusterSubject, type Fact, type FactDefinition, type FactValue } from '
 import { facts } from '../facts/facts.ts'
 import type { Instant, KubernetesPlace } from '../model/index.ts'
 import { nodeNames } from '../words/node-names.ts'
+import { isRecord } from '../words/unknown-values.ts'
 import { recordingDefect } from './snapshot-shape.ts'
 
 /** The format name in a snapshot file. */
@@ -160,9 +161,6 @@ const parseJson = (text: string, source: string): unknown => {
     throw new PreflightError('RP1202', `${source} is not valid JSON`, { target: source, cause })
   }
 }
-
-const isRecord = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** The facts that every snapshot contains, whatever the checks need. */
 export const foundationFacts: readonly FactDefinition<unknown>[] = [

@@ -1,5 +1,5 @@
 import { compareText } from '../checks/finding.ts'
-import { list } from '../words/words.ts'
+import { agree, list } from '../words/words.ts'
 import type { NodesConfiguration, RegisteredNode } from '../model/index.ts'
 import type { NameOf } from '../words/node-names.ts'
 
@@ -20,7 +20,7 @@ export const describeVersions = (versions: readonly VersionInUse[], nameOf: Name
   versions
     .map(({ version, nodes }) => {
       const who = nodes.length > maxNamed ? `${nodes.length} nodes` : list(nodes.map(({ id }) => nameOf(id)))
-      return `${who} ${nodes.length === 1 ? 'runs' : 'run'} ${version}`
+      return `${who} ${agree(nodes.length, 'runs', 'run')} ${version}`
     })
     .join(', ')
 

@@ -1,6 +1,7 @@
 import { logServerStatusOf, roleReadiness } from '../cluster/role-readiness.ts'
 import type { Loglet, NodesConfiguration } from '../model/index.ts'
 import { type QuorumState, sealMajority, writeQuorum } from '../cluster/quorum.ts'
+import { agree } from '../words/words.ts'
 import type { Component, Failure, NodeSet, Readiness } from './component.ts'
 import { lastNodesetOf, type NextSegment, segmentAfter } from './next-segment.ts'
 import type { ClusterParts } from './parts-of.ts'
@@ -175,7 +176,7 @@ const unreadable = (
 
 const tooFew = ({ has, needs, scope }: Omit<QuorumState, 'reached'>): Failure => ({
   kind: 'too-few-log-servers',
-  detail: `${has} ${scope === 'node' ? '' : `${scope}${has === 1 ? '' : 's'} `}left, ${needs} needed`,
+  detail: `${has} ${scope === 'node' ? '' : `${scope}${agree(has, '', 's')} `}left, ${needs} needed`,
 })
 
 /** Logs that are not replicated. The metadata does not say on which node they are, so they need all of them. */

@@ -4,6 +4,7 @@ import { freshness, freshViews } from '../cluster/fresh-views.ts'
 import { leadersOf } from '../cluster/leaders.ts'
 import type { Json } from '../model/index.ts'
 import { canPlaceReplicas, isActiveWorker, sealMajority } from '../cluster/quorum.ts'
+import { isRecord } from '../words/unknown-values.ts'
 import type { Component, Failure, NodeSet, Readiness } from './component.ts'
 import type { ClusterParts } from './parts-of.ts'
 import { nodesInRole } from './readiness.ts'
@@ -119,5 +120,4 @@ const canRead = (
 const maxReplay = 1_000_000n
 
 /** `{"freeze": {"reason": …}}` */
-const isFrozen = (policy: Json): boolean =>
-  typeof policy === 'object' && policy !== null && !Array.isArray(policy) && 'freeze' in policy
+const isFrozen = (policy: Json): boolean => isRecord(policy) && 'freeze' in policy

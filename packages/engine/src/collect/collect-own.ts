@@ -18,6 +18,8 @@ import type { Json } from '@restate-preflight/core/model'
 import {
   type Collector,
   fileThatCreated,
+  instantOf,
+  messageOf,
   messageWithPlace,
   plainJson,
   resolveOptions,
@@ -67,7 +69,7 @@ export const collectOwn = async (
   { snapshot, signal, openClient, now }: Surroundings,
 ): Promise<CollectedOwn> => {
   const { id, per } = collector.fact
-  const askedAt = new Date(now()).toISOString()
+  const askedAt = instantOf(now())
   const subjects = subjectsOf(per, snapshot)
   const limitMs = Math.min(collector.timeoutMs, mostMs)
   const atOnceMs = Math.min(limitMs, synchronousMs)
@@ -100,7 +102,7 @@ export const collectOwn = async (
   const failure = await within(limitMs, signal, ending, id, run)
   const redactText = opened?.redactText ?? ((text: string) => text.slice(0, maxReasonLength))
   await opened?.[Symbol.asyncDispose]()
-  const gaveUpAt = new Date(now()).toISOString()
+  const gaveUpAt = instantOf(now())
   const missing = failure ?? record('RP5006', id, `${id} has no value`)
   const bySubject = Object.fromEntries(
     subjects.map((subject): [string, Fact<Json>] => {
@@ -217,8 +219,6 @@ const reasonOf = (id: string, error: unknown): ErrorRecord => {
 }
 
 const thisFile = fileThatCreated(new Error('here'))
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
 const record = (code: ErrorCode, id: string, message: string): ErrorRecord =>
   errorRecord(code, { target: id, message, layers: [`collector ${id}`] })

@@ -1,5 +1,5 @@
 import type { Snapshot } from '@restate-preflight/core'
-import { withFacts } from '@restate-preflight/core/host'
+import { instantOf, withFacts } from '@restate-preflight/core/host'
 import type { PlannedCollector } from '../plugins/planned-collector.ts'
 import type { CollectRequest, SnapshotSource } from '../source.ts'
 import { collectOwn, type OpenClient } from './collect-own.ts'
@@ -40,7 +40,7 @@ const withCollected = async (
   )
   const endedMs = own.now()
   return withFacts(snapshot, Object.fromEntries(collected.map(({ fact, bySubject }) => [fact, bySubject])), {
-    endedAt: new Date(endedMs).toISOString(),
+    endedAt: instantOf(endedMs),
     durationMs: endedMs - startedMs,
     effects: ['http-read'],
   })

@@ -1,4 +1,4 @@
-import { type NameOf, nodeNames } from '@restate-preflight/core'
+import { agree, type NameOf, nodeNames } from '@restate-preflight/core'
 import { diffContents, type MetadataContents } from './metadata/diff.ts'
 import { isNumberedAddress, isTokenAddress, withoutTokens } from '../redact/tokens.ts'
 import { reportSchemaVersion, type Report } from '../report/report.ts'
@@ -68,7 +68,7 @@ const withoutMetadata = (...sides: readonly Comparable[]): readonly string[] => 
   return without.length === 0
     ? []
     : [
-        `the metadata in detail, because ${without.join(' and ')} ${without.length === 1 ? 'does' : 'do'} not contain it`,
+        `the metadata in detail, because ${without.join(' and ')} ${agree(without.length, 'does', 'do')} not contain it`,
       ]
 }
 

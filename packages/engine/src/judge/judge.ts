@@ -6,7 +6,7 @@ import {
   type Snapshot,
   type Target,
 } from '@restate-preflight/core'
-import { evaluateCheck, type Judgement } from '@restate-preflight/core/host'
+import { evaluateCheck, type Judgement, messageOf } from '@restate-preflight/core/host'
 import { outsideFor } from './applies.ts'
 import type { PlannedCheck } from '../select/plan.ts'
 import { TimeLimitReached, withTimeLimit } from './time-limit.ts'
@@ -76,7 +76,7 @@ const evaluateWithin = (
     return withTimeLimit(limitMs, () => evaluateCheck(check, input))
   } catch (error) {
     const code = error instanceof TimeLimitReached ? 'RP7002' : 'RP7001'
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = messageOf(error)
     const record = errorRecord(code, {
       target: check.id,
       message: `${check.id}: ${reason}`,

@@ -1,4 +1,5 @@
 import { Script } from 'node:vm'
+import { codeOf } from '@restate-preflight/core/host'
 
 /** Thrown by `withTimeLimit` when the limit is reached. */
 export class TimeLimitReached extends Error {
@@ -31,5 +32,4 @@ export const withTimeLimit = <T>(limitMs: number, action: () => T): T => {
   }
 }
 
-const isTimeout = (error: unknown): boolean =>
-  error instanceof Error && 'code' in error && error.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT'
+const isTimeout = (error: unknown): boolean => codeOf(error) === 'ERR_SCRIPT_EXECUTION_TIMEOUT'

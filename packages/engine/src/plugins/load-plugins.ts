@@ -3,7 +3,14 @@ import { existsSync, readFileSync } from 'node:fs'
 import { basename, dirname, isAbsolute, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { PreflightError, type Plugin } from '@restate-preflight/core'
-import { pluginApiVersion, pluginDefect, unloadableOnThisNode } from '@restate-preflight/core/host'
+import {
+  codeOf,
+  isRecord,
+  messageOf,
+  pluginApiVersion,
+  pluginDefect,
+  unloadableOnThisNode,
+} from '@restate-preflight/core/host'
 import { isVersionRange } from '../judge/applies.ts'
 import { TimeLimitReached, withTimeLimit } from '../judge/time-limit.ts'
 
@@ -165,14 +172,13 @@ const importWithin = async (
   }
 }
 
-const isAsyncModule = (error: unknown): boolean =>
-  error instanceof Error && 'code' in error && error.code === 'ERR_REQUIRE_ASYNC_MODULE'
+const isAsyncModule = (error: unknown): boolean => codeOf(error) === 'ERR_REQUIRE_ASYNC_MODULE'
 
 const tooSlow = (specifier: string, limitMs: number): PreflightError =>
   new PreflightError('RP1103', `${specifier} was not loaded within ${limitMs} ms`, { target: specifier })
 
 const loadFailure = (specifier: string, file: string, cause: unknown): PreflightError => {
-  const reason = cause instanceof Error ? cause.message : String(cause)
+  const reason = messageOf(cause)
   const line = cause instanceof Error ? lineIn(file, cause) : null
   const place = line === null ? '' : ` (${basename(file)}:${line})`
   return (
@@ -186,6 +192,3 @@ const lineIn = (file: string, { stack = '' }: Error): string | null => {
   const [, ...found] = stack.split(`${file}:`)
   return found.flatMap((rest) => /^\d+/.exec(rest) ?? [])[0] ?? null
 }
-
-const isRecord = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null

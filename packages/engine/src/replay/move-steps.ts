@@ -1,4 +1,4 @@
-import { type ActionText, counted, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { type ActionText, agree, counted, facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { invokedStatuses, stepsToMove } from '@restate-preflight/core/helpers'
 import type { PinnedCall } from '@restate-preflight/core/host'
 
@@ -30,7 +30,7 @@ export const moveSteps = (
     }
     return [false, true].flatMap((isInvoked) => {
       const ids = calls.filter((call) => call.isInvoked === isInvoked).map(({ id }) => id)
-      const what = `${counted(ids.length, isInvoked ? 'running call' : 'suspended or paused call')} that ${ids.length === 1 ? 'fits' : 'fit'}`
+      const what = `${counted(ids.length, isInvoked ? 'running call' : 'suspended or paused call')} that ${agree(ids.length, 'fits', 'fit')}`
       const statuses = isInvoked ? invokedStatuses : (['suspended', 'paused'] as const)
       return ids.length === 0 ? [] : stepsToMove(purpose(what), { ids, statuses }, target)
     })

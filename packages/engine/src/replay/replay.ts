@@ -1,5 +1,5 @@
 import { type ErrorRecord, factOf, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { type Replayer, toErrorRecord } from '@restate-preflight/core/host'
+import { instantOf, type Replayer, toErrorRecord } from '@restate-preflight/core/host'
 import { abortCause } from '../abort-cause.ts'
 import type { Clock } from '../clock.ts'
 import { fullRequest } from '../run/decide/requests.ts'
@@ -57,7 +57,7 @@ export const replayIn = async (snapshot: Snapshot, input: ReplayInput): Promise<
     tool,
     run: {
       adminUrl: api?.address ?? null,
-      startedAt: new Date(startedMs).toISOString(),
+      startedAt: instantOf(startedMs),
       durationMs: clock.now() - startedMs,
     },
     cluster: { versions: api === undefined ? [] : [api.version] },

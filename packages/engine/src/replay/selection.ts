@@ -1,4 +1,4 @@
-import { PreflightError } from '@restate-preflight/core'
+import { agree, PreflightError } from '@restate-preflight/core'
 import type { Deployment } from '@restate-preflight/core/model'
 import { shortList } from '../can-i/deployments/calls-text.ts'
 
@@ -36,6 +36,6 @@ export const requireServices = (names: readonly string[], deployments: readonly 
   const missing = names.find((name) => !known.has(name))
   if (missing === undefined) return
   const hint =
-    known.size === 0 ? '' : ` Use ${known.size === 1 ? '' : 'one of '}${shortList([...known].sort())}.`
+    known.size === 0 ? '' : ` Use ${agree(known.size, '', 'one of ')}${shortList([...known].sort())}.`
   throw new PreflightError('RP1007', `Invalid value for --service: "${missing}" is not registered.${hint}`)
 }

@@ -1,4 +1,4 @@
-import { type ActionText, compareText, counted, type Snapshot } from '@restate-preflight/core'
+import { type ActionText, agree, compareText, counted, type Snapshot } from '@restate-preflight/core'
 import { actionsFor, toAction } from '@restate-preflight/core/host'
 import { shortList } from '../can-i/deployments/calls-text.ts'
 import { moveSteps } from './move-steps.ts'
@@ -102,7 +102,7 @@ const headline = (verdict: ReplayVerdict, calls: Summary['calls'], subject: stri
   if (verdict === 'unknown')
     return `It is not known whether ${unknown === 0 ? 'the open calls' : `${unknown} of ${all}`} can continue on this code`
   if (open === 0) return `There are no open calls of ${subject} to replay`
-  return `${fit === 1 ? 'The' : 'All'} ${all} can continue on this code`
+  return `${agree(fit, 'The', 'All')} ${all} can continue on this code`
 }
 
 const isUntested = ({ manifest, replayed, error }: ReplayResults): boolean =>

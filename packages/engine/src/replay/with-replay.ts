@@ -1,5 +1,12 @@
 import { type Snapshot, valueOf } from '@restate-preflight/core'
-import { collectedAt, declareFact, deploymentFacts, ofCluster, withFacts } from '@restate-preflight/core/host'
+import {
+  collectedAt,
+  declareFact,
+  deploymentFacts,
+  instantOf,
+  ofCluster,
+  withFacts,
+} from '@restate-preflight/core/host'
 import type { ReplayReport } from './replay-report.ts'
 import { replayIn, type ReplayInput } from './replay.ts'
 
@@ -18,8 +25,5 @@ export const withReplay = async (snapshot: Snapshot, input: ReplayInput): Promis
   const { outcome } = valueOf(snapshot, deploymentFacts.registration) ?? {}
   const report =
     outcome?.kind === 'known' ? await replayIn(snapshot, { ...input, deployment: outcome.deployment }) : null
-  return withFacts(
-    snapshot,
-    ofCluster(replayFact, collectedAt(report, new Date(input.clock.now()).toISOString())),
-  )
+  return withFacts(snapshot, ofCluster(replayFact, collectedAt(report, instantOf(input.clock.now()))))
 }

@@ -23,6 +23,7 @@ import {
   toleranceOf,
   worstSeverity,
 } from '@restate-preflight/core/host'
+import { firstReasons } from './first-names.ts'
 import { gradeOf, markOf } from './grade.ts'
 import type { GatePolicy } from './verdict.ts'
 import type { WaiverSet } from '../waive/waiver.ts'
@@ -210,11 +211,8 @@ const reasonOf = ({ judgements }: JudgedCheck): string | null => {
     )
   const skips = judgements.flatMap(({ outcome }) => (outcome.kind === 'skipped' ? [outcome.reason] : []))
   const reasons = [...messages('error'), ...messages('unknown')]
-  const distinct = [
-    ...new Set(reasons.length > 0 ? reasons : skips.length === judgements.length ? skips : []),
-  ]
-  if (distinct.length === 0) return null
-  return distinct.slice(0, 3).join('; ') + (distinct.length > 3 ? `; and ${distinct.length - 3} more` : '')
+  const shown = reasons.length > 0 ? reasons : skips.length === judgements.length ? skips : []
+  return shown.length === 0 ? null : firstReasons(shown)
 }
 
 /** Also counts targets that this machine cannot reach, so that a limit for the coverage notices them. */

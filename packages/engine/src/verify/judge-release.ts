@@ -1,5 +1,6 @@
 import {
   type ActionText,
+  agree,
   counted,
   type ErrorRecord,
   type FactDefinition,
@@ -125,7 +126,7 @@ export const judgeRelease = (snapshot: Snapshot, release: Release, minCalls: num
   if (calls < minCalls)
     return inconclusive(
       'too-few-calls',
-      `only ${calls} of ${counted(minCalls, 'call')} ${calls === 1 ? 'has' : 'have'} ended`,
+      `only ${calls} of ${counted(minCalls, 'call')} ${agree(calls, 'has', 'have')} ended`,
     )
 
   const rare = all.filter(({ lastMinute, succeeded, after, minFailures }) => {
@@ -149,7 +150,7 @@ export const judgeRelease = (snapshot: Snapshot, release: Release, minCalls: num
     ].map(toAction),
     waitsFor:
       rare.length > 0 && isOver !== true && ageSecondsOf(snapshot, release) < graceSeconds
-        ? `${targetsOf(rare)} ${rare.length === 1 ? 'has' : 'have'} had few calls`
+        ? `${targetsOf(rare)} ${agree(rare.length, 'has', 'have')} had few calls`
         : null,
   }
 }
@@ -182,9 +183,11 @@ const targetsOf = (places: readonly Place[]): string =>
 const doesWorse = (worse: readonly VerifiedHandler[]): string => {
   const services = [...new Set(worse.map(({ service }) => service))]
   const revision = worse[0]?.after.revision ?? NaN
-  return services.length === 1
-    ? `${list(services)}, revision ${revision}, does worse than revision ${revision - 1}`
-    : `${shortList(services)} do worse than their previous revisions`
+  return agree(
+    services.length,
+    `${list(services)}, revision ${revision}, does worse than revision ${revision - 1}`,
+    `${shortList(services)} do worse than their previous revisions`,
+  )
 }
 
 const doesNotWork = (failing: readonly VerifiedHandler[]): string => {

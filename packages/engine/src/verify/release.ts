@@ -1,5 +1,5 @@
 import { PreflightError } from '@restate-preflight/core'
-import type { DeploymentCallsRequest } from '@restate-preflight/core/host'
+import { type DeploymentCallsRequest, instantOf } from '@restate-preflight/core/host'
 import type { Deployment, Instant, OpenCalls } from '@restate-preflight/core/model'
 import { findDeployment } from '../can-i/deployments/judge-removal.ts'
 
@@ -36,7 +36,7 @@ export const releaseIn = (all: readonly Deployment[], word: string | null): Rele
     later: all.find((one, at) => at > index && one.services.includes(name)),
   }))
   const minutesBefore = (minutes: number): Instant =>
-    new Date(Date.parse(deployment.createdAt) - minutes * 60_000).toISOString()
+    instantOf(Date.parse(deployment.createdAt) - minutes * 60_000)
   const latest = new Map(all.flatMap((one) => one.services.map((name) => [name, one.id])))
   const inUse = new Set(latest.values())
   return {

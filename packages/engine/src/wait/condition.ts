@@ -22,6 +22,7 @@ import {
   clusterStates,
   derivedFacts,
 } from '@restate-preflight/core/host'
+import { firstReasons } from '../report/first-names.ts'
 import { withDerivedFacts } from '../run/confirm/derived-facts.ts'
 import { judgeSnapshot } from '../judge/judge.ts'
 import type { PlannedCheck } from '../select/plan.ts'
@@ -201,11 +202,6 @@ const judgeCheck = (
         return [`${target.kind} ${nameOf(target.id)}: ${outcome.error.code} ${outcome.error.message}`]
     }
   })
-  const shown = [...new Set(reasons)]
-  const more = shown.length > 3 ? `; and ${shown.length - 3} more` : ''
-  return {
-    met: shown.length === 0,
-    because: shown.length === 0 ? 'it passes' : `${shown.slice(0, 3).join('; ')}${more}`,
-    hopeless: null,
-  }
+  const met = reasons.length === 0
+  return { met, because: met ? 'it passes' : firstReasons(reasons), hopeless: null }
 }

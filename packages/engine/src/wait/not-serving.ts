@@ -1,4 +1,4 @@
-import type { Lifecycle, Snapshot } from '@restate-preflight/core'
+import { agree, type Lifecycle, type Snapshot } from '@restate-preflight/core'
 import { outagesIn, waitingLeaders } from '@restate-preflight/core/host'
 import { factsInDoubt, withDerivedFacts } from '../run/confirm/derived-facts.ts'
 import { doubtAboutWrites } from './recent-writes.ts'
@@ -20,7 +20,7 @@ export const whyCallsWait = (
       .map(({ partition }) => partition),
   )
   if (idle.size > 0)
-    return `no progress yet in ${idle.size === 1 ? 'partition' : 'partitions'} ${[...idle].join(', ')}`
+    return `no progress yet in ${agree(idle.size, 'partition', 'partitions')} ${[...idle].join(', ')}`
   const compared = withDerivedFacts(
     snapshot,
     before === undefined ? [] : [{ snapshot: before, isConclusive: true }],

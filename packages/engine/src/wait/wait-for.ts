@@ -2,6 +2,7 @@ import { type ClusterState, facts, type Lifecycle, type Snapshot, valueOf } from
 import {
   canFollow,
   clusterStateTable,
+  instantOf,
   lifecycleOf,
   secondsText,
   stageReached,
@@ -197,8 +198,8 @@ const outcomeOf = (
     met: outcomes[index]?.met ?? false,
     because: outcomes[index]?.because ?? '',
   })),
-  startedAt: new Date(startedMs).toISOString(),
-  endedAt: new Date(nowMs).toISOString(),
+  startedAt: instantOf(startedMs),
+  endedAt: instantOf(nowMs),
   durationMs: nowMs - startedMs,
   cluster: {
     name: valueOf(snapshot, facts.nodesConfiguration)?.clusterName ?? null,

@@ -1,3 +1,4 @@
+import { agree } from '../../words/words.ts'
 import { identOf, secondsSince, settlingSeconds, type ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 import { isArriving, keysIn } from '../states-in.ts'
@@ -36,7 +37,7 @@ export const forming: ClusterStateDefinition = {
     const pending = [...new Set([...(served.length === 0 ? arriving : newcomers), ...joinsStore])]
     if (pending.length === 0) return null
     return {
-      because: `${listNodes(pending, view.nameOf)} ${pending.length === 1 ? 'has' : 'have'} not fully joined yet`,
+      because: `${listNodes(pending, view.nameOf)} ${agree(pending.length, 'has', 'have')} not fully joined yet`,
       waitsFor: [
         ...Map.groupBy(pending, (key) =>
           joinsStore.includes(key)

@@ -4,7 +4,7 @@ import { cachedVersion } from '../../metadata/places.ts'
 import { identOf, type ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 import { isYoung, wasNeverRestarted } from './bootstrap.ts'
-import { list } from '../../words/words.ts'
+import { agree, list } from '../../words/words.ts'
 
 export const provisioning: ClusterStateDefinition = {
   state: 'provisioning',
@@ -21,7 +21,7 @@ export const provisioning: ClusterStateDefinition = {
     const isNew = view.nodesConfiguration !== undefined && !view.absentKeys.includes('nodes_config')
     if (missing.length === 0 || !isNew) return null
     return {
-      because: `${list(missing)} ${missing.length === 1 ? 'does' : 'do'} not exist in the metadata store yet`,
+      because: `${list(missing)} ${agree(missing.length, 'does', 'do')} not exist in the metadata store yet`,
       waitsFor: missing.map((key) => `${key} to be written`),
     }
   },

@@ -1,3 +1,4 @@
+import { agree } from '../../words/words.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 import { reviewProvisioning } from '../provision-review.ts'
 import { isSilent, keysIn } from '../states-in.ts'
@@ -19,7 +20,7 @@ export const unprovisioned: ClusterStateDefinition = {
     if (waiting.length === 0 || view.nodesConfiguration !== undefined) return null
     if (!rest.every((key) => nodes.get(key)?.state === 'booting')) return null
     return {
-      because: `${listNodes(waiting, view.nameOf)} ${waiting.length === 1 ? 'is' : 'are'} waiting to be provisioned, and no node belongs to a cluster`,
+      because: `${listNodes(waiting, view.nameOf)} ${agree(waiting.length, 'is', 'are')} waiting to be provisioned, and no node belongs to a cluster`,
       waitsFor: ['the cluster to be provisioned'],
     }
   },

@@ -1,5 +1,13 @@
-import { type ActionText, type Answer, counted, facts, valueOf, versionsInUse } from '@restate-preflight/core'
-import { shellWord, toAction } from '@restate-preflight/core/host'
+import {
+  type ActionText,
+  agree,
+  type Answer,
+  counted,
+  facts,
+  valueOf,
+  versionsInUse,
+} from '@restate-preflight/core'
+import { instantOf, shellWord, toAction } from '@restate-preflight/core/host'
 import { abortCause } from '../../abort-cause.ts'
 import type { Clock } from '../../clock.ts'
 import { fullRequest } from '../../run/decide/requests.ts'
@@ -60,7 +68,7 @@ export const canIConfigure = async (input: CanIConfigureInput): Promise<CanIConf
               .map((inUse) => inUse.version)
               .toReversed(),
           },
-    takenAt: new Date(input.clock.now()).toISOString(),
+    takenAt: instantOf(input.clock.now()),
     answer,
     rule: first?.rule ?? 'settings-read',
     exitCode: signalExitCode(abortCause(signal)) ?? exitCodeOf[answer],
@@ -118,7 +126,7 @@ const becauseOf = (
       const unread = accepted.filter(isIgnored).length
       if (unread > 0) return `${restate} reads ${share(settings - unread)}, and the rest is accepted`
       if (settings === 0) return `there are no settings, so ${restate} uses its defaults`
-      return `${restate} reads ${settings === 1 ? 'the setting' : `all ${settings} settings`}`
+      return `${restate} reads ${agree(settings, 'the setting', `all ${settings} settings`)}`
     }
     case 'file-refused':
       return `${restate} would not start with ${first.file ?? 'these files'}`

@@ -1,4 +1,5 @@
 import { type ActionText, factOf, facts, list, type Snapshot, valueOf } from '@restate-preflight/core'
+import { firstOf } from '@restate-preflight/core/helpers'
 import { actionsFor, lifecycleOf } from '@restate-preflight/core/host'
 import {
   formatReplication,
@@ -65,7 +66,7 @@ const otherNodeName = (
 ): SettingProblem[] => {
   const setting = applied.get('node-name')
   const names = nodes.map(({ name }) => name)
-  const known = list(names.length > 8 ? [...names.slice(0, 7), `${names.length - 7} more`] : names)
+  const known = list(names.length > 8 ? firstOf(names, 7) : names)
   if (setting !== undefined)
     return [
       settingProblem('cut-off-from-data', `the cluster has no node with the name "${setting.value}"`, {

@@ -1,4 +1,5 @@
-import { counted, list } from '@restate-preflight/core'
+import { agree, counted, list } from '@restate-preflight/core'
+import { firstOf } from '@restate-preflight/core/helpers'
 import { elapsed } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
 
@@ -8,7 +9,7 @@ export const countOf = (calls: readonly Pick<OpenCalls, 'count'>[]): number =>
 /** `1 call needs`, `41 scheduled calls need`. `verb` is in the plural. */
 export const callsThat = (count: number, verb: string, noun = 'call'): string => {
   const singular = verb === 'are' ? 'is' : `${verb}s`
-  return `${counted(count, noun)} ${count === 1 ? singular : verb}`
+  return `${counted(count, noun)} ${agree(count, singular, verb)}`
 }
 
 /** `2 h`: the age of the oldest call. */
@@ -23,6 +24,4 @@ const maxListed = 3
 
 /** `a, b, c and 2 more`. */
 export const shortList = (words: readonly string[]): string =>
-  list(
-    words.length > maxListed + 1 ? [...words.slice(0, maxListed), `${words.length - maxListed} more`] : words,
-  )
+  list(words.length > maxListed + 1 ? firstOf(words, maxListed) : words)

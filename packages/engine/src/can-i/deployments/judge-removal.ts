@@ -1,5 +1,6 @@
 import {
   type ActionText,
+  agree,
   counted,
   facts,
   preflight,
@@ -7,13 +8,19 @@ import {
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
-import { changeCalls, invokedStatuses, selectionOf, stepsToMove } from '@restate-preflight/core/helpers'
+import {
+  changeCalls,
+  invokedStatuses,
+  restate,
+  selectionOf,
+  stepsToMove,
+} from '@restate-preflight/core/helpers'
 import { deploymentFacts } from '@restate-preflight/core/host'
 import type { Deployment, OpenCalls } from '@restate-preflight/core/model'
 import { callsThat, countOf, oldestOf, shortList, targetsOf } from './calls-text.ts'
 import type { Judged } from './judged.ts'
 import { errorsOf } from './register-situation.ts'
-import { applyRules, restate, type Rule, unread } from './ruling.ts'
+import { applyRules, type Rule, unread } from './ruling.ts'
 
 export interface RemovalQuestion {
   readonly step: 'remove-deployment'
@@ -155,11 +162,11 @@ const callsNeedIt: Objections = ({ use }) => {
   const age =
     pinned.length === 0
       ? ''
-      : `, ${count === 1 ? '' : 'the oldest '}for ${oldestOf(pinned)} (${targetsOf(pinned)})`
+      : `, ${agree(count, '', 'the oldest ')}for ${oldestOf(pinned)} (${targetsOf(pinned)})`
   const paused = pinned.filter(({ status }) => status === 'paused')
   return [
     {
-      reason: `${counted(count, 'call')} still ${count === 1 ? 'runs' : 'run'} on ${id}${age}`,
+      reason: `${counted(count, 'call')} still ${agree(count, 'runs', 'run')} on ${id}${age}`,
       details:
         paused.length === 0
           ? []
@@ -179,7 +186,7 @@ const callsNeedIt: Objections = ({ use }) => {
 
 const stepsForPaused = (deployment: string, paused: readonly OpenCalls[]): readonly ActionText[] => {
   const selection = selectionOf(paused, { places: [{ deployment }], statuses: ['paused'] })
-  const calls = countOf(paused) === 1 ? 'the paused call' : `the ${countOf(paused)} paused calls`
+  const calls = agree(countOf(paused), 'the paused call', `the ${countOf(paused)} paused calls`)
   return [
     {
       text: `Fix the cause on this deployment, and resume ${calls}:`,
@@ -197,8 +204,11 @@ const replayStep = (deployment: string): ActionText => ({
 /** Restate does not show whether a call will end. */
 const moveSteps = (deployment: string, pinned: readonly OpenCalls[]): readonly ActionText[] => {
   const isResting = pinned.every(({ status }) => !invokedStatuses.includes(status))
-  const calls =
-    countOf(pinned) === 1 ? 'the call, move it' : `the ${counted(countOf(pinned), 'call')}, move them`
+  const calls = agree(
+    countOf(pinned),
+    'the call, move it',
+    `the ${counted(countOf(pinned), 'call')}, move them`,
+  )
   return stepsToMove(
     `Waiting does not end a call that loops or keeps failing. If the latest deployment can replay ${calls} there`,
     selectionOf(pinned, {

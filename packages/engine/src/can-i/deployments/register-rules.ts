@@ -1,5 +1,5 @@
-import { type ActionText, counted, facts, valueOf } from '@restate-preflight/core'
-import { changeCalls, selectionOf } from '@restate-preflight/core/helpers'
+import { type ActionText, agree, counted, facts, valueOf } from '@restate-preflight/core'
+import { changeCalls, restate, selectionOf } from '@restate-preflight/core/helpers'
 import { deploymentFacts, elapsed } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
 import { callsThat, countOf, shortList } from './calls-text.ts'
@@ -9,7 +9,7 @@ import { codeChanged, codeUnknown, replayFails } from './pinned-code.ts'
 import { endpointUnreachable, restateRefuses } from './refusals.ts'
 import { errorsOf, type RegisterSituation } from './register-situation.ts'
 import { killedCalls } from './retries.ts'
-import { type Objection, restate, type Rule, unread } from './ruling.ts'
+import { type Objection, type Rule, unread } from './ruling.ts'
 import { lostSettings } from './settings.ts'
 import { callerName, callersText, together } from './uses.ts'
 
@@ -32,12 +32,12 @@ const handlerStillNeeded: Objections = ({ removed, waiting, snapshot }) =>
     const count = countOf(calls)
     const dueSeconds = calls.flatMap(({ lastDueInSeconds }) => lastDueInSeconds ?? [])
     const noun = dueSeconds.length === calls.length ? 'scheduled call' : 'waiting call'
-    const due = `${count === 1 ? 'It' : 'The last one'} is due in ${elapsed(Math.max(...dueSeconds) * 1_000)}. `
+    const due = `${agree(count, 'It', 'The last one')} is due in ${elapsed(Math.max(...dueSeconds) * 1_000)}. `
     return [
       {
         reason: `${callsThat(count, 'need', noun)} the handler ${target}, which this version removes`,
         details: [
-          `${dueSeconds.length === 0 ? '' : due}${count === 1 ? 'It' : 'They'} would fail with RT0012.`,
+          `${dueSeconds.length === 0 ? '' : due}${agree(count, 'It', 'They')} would fail with RT0012.`,
         ],
         consequence: `stuck-calls:${target}`,
         steps: [cancelStep(calls, valueOf(snapshot, facts.invocations)?.now)],
@@ -46,7 +46,7 @@ const handlerStillNeeded: Objections = ({ removed, waiting, snapshot }) =>
   })
 
 const cancelStep = (calls: readonly OpenCalls[], asOf: string | undefined): ActionText => ({
-  text: `Keep the handler until ${countOf(calls) === 1 ? 'this call has ended, or cancel it' : 'these calls have ended, or cancel them'}:`,
+  text: `Keep the handler until ${agree(countOf(calls), 'this call has ended, or cancel it', 'these calls have ended, or cancel them')}:`,
   command: changeCalls(
     'cancel',
     selectionOf(calls, { places: calls, statuses: calls.map(({ status }) => status), asOf }),

@@ -1,4 +1,4 @@
-import type { ActionText, Answer, Command, ErrorRecord } from '@restate-preflight/core'
+import type { ActionText, Answer, ErrorRecord } from '@restate-preflight/core'
 import { actionsFor, timeSettings, toAction } from '@restate-preflight/core/host'
 import type { CanIDeploymentReport, DeploymentBlocker } from './deployment-report.ts'
 
@@ -101,6 +101,3 @@ export const unread = (what: string, error: ErrorRecord): Objection => ({
   error,
   steps: actionsFor(error),
 })
-
-/** A command of Restate's CLI. */
-export const restate = (...args: readonly string[]): Command => ({ program: 'restate', args })

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { isRecord } from '@restate-preflight/core/host'
 import type { Json } from '@restate-preflight/core/model'
 
 /** Clauses that describe which inputs of the old JSON schema the new one rejects. Without a schema, every input is allowed. */
@@ -218,8 +219,7 @@ const typeOf = (value: Json): string => {
   return Number.isInteger(value) ? 'integer' : typeof value
 }
 
-const objectOf = (value: Json | undefined): Schema =>
-  typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Schema) : {}
+const objectOf = (value: Json | undefined): Schema => (isRecord(value) ? (value as Schema) : {})
 
 const partsOf = (value: Json | undefined): readonly Json[] =>
   value === undefined ? [] : Array.isArray(value) ? (value as readonly Json[]) : [value]

@@ -1,4 +1,5 @@
-import { counted, facts, list, type Snapshot, valueOf } from '@restate-preflight/core'
+import { agree, counted, facts, list, type Snapshot, valueOf } from '@restate-preflight/core'
+import { firstOf } from '@restate-preflight/core/helpers'
 import { elapsed } from '@restate-preflight/core/host'
 import type { Caller } from '@restate-preflight/core/model'
 
@@ -65,12 +66,11 @@ const maxCallers = 10
 
 /** `Callers: the service Checkout (75 calls, the last 1 s ago).` */
 export const callersText = (uses: readonly Use[]): string => {
-  const more = uses.length > maxCallers ? [`${uses.length - maxCallers} more`] : []
-  const shown = uses.slice(0, maxCallers).map((use) => `${callerName(use)} (${callsText(use)})`)
-  return `${uses.length === 1 ? 'Caller' : 'Callers'}: ${list([...shown, ...more])}.`
+  const callers = uses.map((use) => `${callerName(use)} (${callsText(use)})`)
+  return `${agree(uses.length, 'Caller', 'Callers')}: ${list(firstOf(callers, maxCallers))}.`
 }
 
 const callsText = ({ count, lastSeconds }: Use): string =>
   lastSeconds === null
     ? 'no recent event'
-    : `${counted(count, 'call')}, ${count === 1 ? '' : 'the last '}${elapsed(lastSeconds * 1_000)} ago`
+    : `${counted(count, 'call')}, ${agree(count, '', 'the last ')}${elapsed(lastSeconds * 1_000)} ago`

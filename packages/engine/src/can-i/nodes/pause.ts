@@ -1,4 +1,4 @@
-import type { Action } from '@restate-preflight/core'
+import { type Action, agree } from '@restate-preflight/core'
 import { listNodes, toAction } from '@restate-preflight/core/host'
 import { blockerOf } from './loss-text.ts'
 import { type Judged, noDetails, sameQuestion } from './question.ts'
@@ -15,7 +15,7 @@ export const pauseAccepted = (situation: Modelled): Judged | null => {
   return {
     ...noDetails,
     answer: 'yes',
-    because: `everything continues when ${listNodes(nodes, parts.nameOf)} ${nodes.size === 1 ? 'is' : 'are'} back`,
+    because: `everything continues when ${listNodes(nodes, parts.nameOf)} ${agree(nodes.size, 'is', 'are')} back`,
     pause: {
       maxMs: downtimeMs,
       stops: withoutRepository.effect.blockers.map((loss) => blockerOf(loss, 'now')),

@@ -1,7 +1,8 @@
 import {
   type ActionDraft,
-  type Command,
+  agree,
   type ClusterParts,
+  type Command,
   counted,
   list,
   nodeKey,
@@ -59,7 +60,7 @@ export const remainsOn = (
   const voting = own
     .filter((node) => members.has(node.id) || isMetadataMember(node))
     .map(({ id }) => nodeKey(id))
-  const has = own.length === 1 ? 'has' : 'have'
+  const has = agree(own.length, 'has', 'have')
   const active = own.filter(isActiveWorker)
   const writable = own.filter(({ storageState }) => storageState === 'read-write')
   const needsForce = writable.some(({ roles }) => !roles.includes('log-server'))
@@ -82,7 +83,7 @@ export const remainsOn = (
       ),
       ...(active.length > 0 && partitions.length === 0 ? [canGet('partitions')] : []),
       ...(writable.length > 0 && written.length + older.length === 0 ? [canGet('logs')] : []),
-      ...found('metadata', voting, `still ${voting.length === 1 ? 'votes' : 'vote'} in the metadata store`),
+      ...found('metadata', voting, `still ${agree(voting.length, 'votes', 'vote')} in the metadata store`),
     ].map((blocker) => ({
       ...blocker,
       reason: `${list(own.map(({ id }) => nameOf(id)))} ${blocker.reason}`,

@@ -1,4 +1,5 @@
 import {
+  agree,
   canStoreLogs,
   type ClusterParts,
   counted,
@@ -51,7 +52,7 @@ export const snapshotsMissing = ({ parts, question }: Modelled): Judged | null =
   return {
     ...noDetails,
     answer: 'no',
-    because: `the removal requires snapshots, but ${list(unable)} ${unable.length === 1 ? 'has' : 'have'} no snapshot destination`,
+    because: `the removal requires snapshots, but ${list(unable)} ${agree(unable.length, 'has', 'have')} no snapshot destination`,
     nextSteps: [
       toAction({
         text: 'Set `destination` and `snapshot-interval` in the section `[worker.snapshots]` of the configuration, and restart the workers one at a time. Then ask again:',
@@ -122,7 +123,7 @@ const fewNodesLeft = ({ configuration }: ClusterParts, leaving: ReadonlySet<numb
   const staying = configuration.nodes.length - leaving.size
   return staying < 3
     ? [
-        `Afterwards, ${counted(staying, 'node')} ${staying === 1 ? 'is' : 'are'} left, and none of them can stop.`,
+        `Afterwards, ${counted(staying, 'node')} ${agree(staying, 'is', 'are')} left, and none of them can stop.`,
       ]
     : []
 }

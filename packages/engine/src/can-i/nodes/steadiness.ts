@@ -1,4 +1,12 @@
-import { type ClusterParts, counted, facts, leadersOf, valueOf, valuesOf } from '@restate-preflight/core'
+import {
+  agree,
+  type ClusterParts,
+  counted,
+  facts,
+  leadersOf,
+  valueOf,
+  valuesOf,
+} from '@restate-preflight/core'
 import { overdueViews } from '../../run/overdue-views.ts'
 import { mayStopInOutage } from './calls.ts'
 import { outagesSoFar } from './progress.ts'
@@ -25,7 +33,7 @@ export const leadersChanging = (situation: Modelled): Judged | null => {
   return {
     ...notNow(
       situation,
-      `${partitions} ${changing.length === 1 ? 'has' : 'have'} no steady leader`,
+      `${partitions} ${agree(changing.length, 'has', 'have')} no steady leader`,
       viewPauseMs,
     ),
     waitFor: ['all partitions to have a leader that stays'],

@@ -1,4 +1,5 @@
 import {
+  agree,
   brokenConnections,
   compareText,
   counted,
@@ -7,8 +8,8 @@ import {
   list,
   type NameOf,
   nodeKey,
-  type Subsystem,
   restatectl,
+  type Subsystem,
   workWithout,
 } from '@restate-preflight/core'
 import { isSilent } from '@restate-preflight/core/helpers'
@@ -148,7 +149,7 @@ const withLosses = (situation: Modelled): Judged => {
     because: blockers[0]?.reason ?? '',
     blockers,
     alreadyBroken: alreadyBrokenIn(situation),
-    notes: down.length === 0 ? [] : [`${list(down)} ${down.length === 1 ? 'is' : 'are'} already down.`],
+    notes: down.length === 0 ? [] : [`${list(down)} ${agree(down.length, 'is', 'are')} already down.`],
   }
 }
 

@@ -1,5 +1,6 @@
 import {
   type Action,
+  agree,
   type ClusterParts,
   compareText,
   list,
@@ -61,7 +62,7 @@ const repairOfRunningNode = ({ parts, lifecycle, question }: Modelled): Action |
     .map(({ id }) => nameOf(id))
   if (cutOff.length > 0)
     return findOutWhy(
-      `${list(cutOff)} ${cutOff.length === 1 ? 'runs, but is' : 'run, but are'} cut off from the other nodes. Find out why:`,
+      `${list(cutOff)} ${agree(cutOff.length, 'runs, but is', 'run, but are')} cut off from the other nodes. Find out why:`,
     )
   const failed = failedNodes(parts).filter(isOther).map(nameOf)
   if (failed.length > 0)

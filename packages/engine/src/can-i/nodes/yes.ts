@@ -1,4 +1,5 @@
 import {
+  agree,
   assuming,
   brokenConnections,
   componentsOf,
@@ -45,12 +46,12 @@ const claimFor = (situation: Modelled, isBroken: boolean): string => {
   const { parts, components, areDown } = situation
   const { nodes } = situation.question
   if (nodes.size === 0) return 'no node was named'
-  if (areDown) return `${listNodes(nodes, parts.nameOf)} ${nodes.size === 1 ? 'is' : 'are'} already down`
+  if (areDown) return `${listNodes(nodes, parts.nameOf)} ${agree(nodes.size, 'is', 'are')} already down`
   if (isBroken) return 'something is broken already, but nothing else stops'
   const left = runningNodes(components).filter((id) => !nodes.has(id))
   const others = left.length > maxNamed ? `the other ${left.length} nodes` : listNodes(left, parts.nameOf)
   if (slowMigration(situation) !== null)
-    return `${others} ${left.length === 1 ? 'takes' : 'take'} over, and partitions may pause to migrate their calls`
+    return `${others} ${agree(left.length, 'takes', 'take')} over, and partitions may pause to migrate their calls`
   return callsNotTried(situation) === null
     ? `everything keeps working on ${others}`
     : `logs and partitions stay available on ${others}`
@@ -71,12 +72,12 @@ const consequences = (situation: Modelled): readonly string[] => {
     externalStoreNote(situation),
     after.survives > 0 || nodes.size === 0
       ? null
-      : `Until ${away} ${nodes.size === 1 ? 'is' : 'are'} back, no other node can stop safely.`,
+      : `Until ${away} ${agree(nodes.size, 'is', 'are')} back, no other node can stop safely.`,
   ].filter((note) => note !== null)
 }
 
 const leadersMove = (situation: Modelled, count: number): string => {
-  const moving = `${counted(count, 'partition')} ${count === 1 ? 'moves' : 'move'} to another leader`
+  const moving = `${counted(count, 'partition')} ${agree(count, 'moves', 'move')} to another leader`
   const migration = slowMigration(situation)
   const time = isUnjudged(situation.question) ? '' : ' (about 5 s)'
   return migration === null

@@ -1,4 +1,13 @@
-import { componentsOf, facts, list, nodeKey, nodeName, type Snapshot, valueOf } from '@restate-preflight/core'
+import {
+  agree,
+  componentsOf,
+  facts,
+  list,
+  nodeKey,
+  nodeName,
+  type Snapshot,
+  valueOf,
+} from '@restate-preflight/core'
 import { lifecycleOf, partsOf } from '@restate-preflight/core/host'
 import type { RegisteredNode } from '@restate-preflight/core/model'
 import { type Decide, done } from '../../drive/decide.ts'
@@ -71,7 +80,7 @@ export const whyNotReady = (
     components.some((own) => own.uses.has(id) && ['arriving', 'down'].includes(own.nodes.get(id) ?? '')),
   )
   if (late.length > 0)
-    return `${list(late.map(nodeName))} ${late.length === 1 ? 'is' : 'are'} not ready to serve`
+    return `${list(late.map(nodeName))} ${agree(late.length, 'is', 'are')} not ready to serve`
   return whyCallsWait(snapshot, lifecycle, before)
 }
 

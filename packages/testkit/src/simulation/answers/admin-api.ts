@@ -1,3 +1,4 @@
+import { instantOf } from '@restate-preflight/core/host'
 import type {
   CallOutcomes,
   Calls,
@@ -97,7 +98,7 @@ export const adminRows = (
 ): readonly object[] | undefined => {
   const { failingCalls = [], callsWithoutSlot = [], deadlockedCalls = [] } = shown
   const { open = [], delivering = [] } = shown.invocations ?? {}
-  const ago = (seconds: number): string => new Date(nowMs - seconds * 1_000).toISOString()
+  const ago = (seconds: number): string => instantOf(nowMs - seconds * 1_000)
   const now = ago(0)
   const columnsOf = ({ service, handler, deployment, count, example }: Calls) => ({
     service,

@@ -1,4 +1,5 @@
 import { Metadata, Server, type ServerWritableStream } from '@grpc/grpc-js'
+import { messageOf } from '@restate-preflight/core/host'
 import { codes, refusal, type Answer } from '../answers/answer.ts'
 
 /** Answers the encoded request of an RPC. */
@@ -20,7 +21,7 @@ const answerOf = (handler: RpcHandler, call: Call): Answer<Uint8Array> => {
   try {
     return handler(call.getPath(), call.request)
   } catch (error) {
-    return refusal(codes.internal, error instanceof Error ? error.message : String(error))
+    return refusal(codes.internal, messageOf(error))
   }
 }
 

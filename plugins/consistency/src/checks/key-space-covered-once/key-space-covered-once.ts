@@ -1,5 +1,6 @@
 import {
   type ActionText,
+  agree,
   defineCheck,
   facts,
   preflight,
@@ -131,7 +132,7 @@ const byStart = (a: { readonly start: bigint; readonly id: number }, b: typeof a
   a.start < b.start ? -1 : a.start > b.start ? 1 : a.id - b.id
 
 const describe = ({ kind, from, to, ids }: Fault): string => {
-  const owners = `partition${ids.length === 1 ? '' : 's'} ${ids.join(' and ')}`
+  const owners = `partition${agree(ids.length, '', 's')} ${ids.join(' and ')}`
   if (kind === 'inverted-range') return `${from} to ${to} (${owners})`
   const percent = (100 * Number(to - from + 1n)) / Number(lastKey + 1n)
   const share = `${percent < 0.01 ? 'less than 0.01' : Number(percent.toFixed(2))}% of all keys`

@@ -1,14 +1,15 @@
 import {
+  agree,
   compareText,
   defineCheck,
   externalMetadataStore,
   facts,
   hasExternalMetadataStore,
   list,
+  type NameOf,
   preflight,
   restatectl,
   whyNotAsked,
-  type NameOf,
 } from '@restate-preflight/core'
 import { newestRaftConfiguration, raftConfigurations } from '@restate-preflight/core/helpers'
 import { causesOfDifference } from '../../split-clusters.ts'
@@ -76,7 +77,7 @@ export const raftMembersAgree = defineCheck({
       if (byMembers.size === 1) continue
       const holders = [...byMembers].map(
         ([members, holding]) =>
-          `${nodesOf(holding, nameOf)} ${holding.length === 1 ? 'has' : 'have'} ${members}`,
+          `${nodesOf(holding, nameOf)} ${agree(holding.length, 'has', 'have')} ${members}`,
       )
       const follows = causesOfDifference(
         held.map(([node, { members }]) => ({ node, content: describeMembers(members, nameOf) })),

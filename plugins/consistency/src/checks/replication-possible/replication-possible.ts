@@ -1,4 +1,5 @@
 import { counted, defineCheck, facts, list, type NameOf, restatectl } from '@restate-preflight/core'
+import { firstOf } from '@restate-preflight/core/helpers'
 import { formatReplication, locationScopes } from '@restate-preflight/core/model'
 import { isNotLocated } from '../../causes.ts'
 import { placeOf, unlocatedServers } from '../../locations.ts'
@@ -88,19 +89,16 @@ const maxNamed = 10
 
 const dataOf = (shortfall: Shortfall, nameOf: NameOf) => {
   const { replication, nodes, scope, needs, has } = shortfall
-  const named = nodes
-    .slice(0, maxNamed)
-    .map(({ id, location }) =>
-      scope === 'node'
-        ? nameOf(id)
-        : `${nameOf(id)} ${location === '' ? 'without a location' : `in ${location}`}`,
-    )
-  const others = nodes.length > maxNamed ? [`${nodes.length - maxNamed} more`] : []
+  const named = nodes.map(({ id, location }) =>
+    scope === 'node'
+      ? nameOf(id)
+      : `${nameOf(id)} ${location === '' ? 'without a location' : `in ${location}`}`,
+  )
   return {
     replication: formatReplication(replication),
     needs: counted(needs, scope),
     has: has === 0 ? 'none' : `only ${has}`,
-    nodes: nodes.length === 0 ? 'no node has this role' : list([...named, ...others]),
+    nodes: nodes.length === 0 ? 'no node has this role' : list(firstOf(named, maxNamed)),
     where:
       scope === 'node'
         ? `, until there are at least ${needs}`

@@ -1,4 +1,5 @@
 import {
+  agree,
   compareText,
   defineCheck,
   facts,
@@ -77,7 +78,7 @@ export const sameVersionSameBody = defineCheck({
       const byDigest = Map.groupBy(held, ({ digest }) => digest)
       const holders = [...byDigest].map(([digest, holding]) => {
         const places = holding.map(({ place }) => nameOf(place))
-        return `${list(places)} ${places.length === 1 ? 'has' : 'have'} content ${digest.slice(0, 12)}`
+        return `${list(places)} ${agree(places.length, 'has', 'have')} content ${digest.slice(0, 12)}`
       })
       const onNodes = held
         .filter(({ place }) => place !== theStore)

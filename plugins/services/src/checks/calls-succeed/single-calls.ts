@@ -1,5 +1,5 @@
 import type { ActionText } from '@restate-preflight/core'
-import { changeCalls } from '@restate-preflight/core/helpers'
+import { changeCalls, instantOf } from '@restate-preflight/core/helpers'
 import type { FailingCalls } from '@restate-preflight/core/model'
 import { countOf } from '../../calls.ts'
 import { type FailureFacts, isOnEarlierDeployment } from '../../failures.ts'
@@ -91,7 +91,7 @@ const failingFor = (seconds: number, { selection }: Chosen): Chosen => ({
   selection:
     'ids' in selection || selection.asOf == null
       ? selection
-      : { ...selection, asOf: new Date(Date.parse(selection.asOf) - seconds * 1_000 + 50).toISOString() },
+      : { ...selection, asOf: instantOf(Date.parse(selection.asOf) - seconds * 1_000 + 50) },
   named: `the calls that have failed for ${seconds} s or more`,
   them: 'them',
 })

@@ -1,4 +1,4 @@
-import { counted, defineCheck, facts } from '@restate-preflight/core'
+import { agree, counted, defineCheck, facts } from '@restate-preflight/core'
 import { changeCalls } from '@restate-preflight/core/helpers'
 import { callsThat, explaining, findingsBy, oldestOf, secondsOption, standstillsOf } from '../../calls.ts'
 
@@ -36,7 +36,7 @@ export const noDeadlocks = defineCheck({
       const waiting = all.reduce((sum, { queued }) => sum + queued, count)
       const ids = all.flatMap(({ example, ids: own = [example] }) => own)
       const cancel = {
-        text: `Cancel ${ids.length === 1 ? 'the call that locks its key' : `the ${ids.length} calls that lock their keys`}. Then run this check again, because the next call of a key can do the same:`,
+        text: `Cancel ${agree(ids.length, 'the call that locks its key', `the ${ids.length} calls that lock their keys`)}. Then run this check again, because the next call of a key can do the same:`,
         command: changeCalls('cancel', { ids }),
       }
       report(

@@ -1,4 +1,4 @@
-import { factOf, valueOf, versionsInUse } from '@restate-preflight/core'
+import { agree, factOf, valueOf, versionsInUse } from '@restate-preflight/core'
 import { minorOf } from '@restate-preflight/core/helpers'
 import { elapsed, formatDuration, type Migration, storedCalls, toAction } from '@restate-preflight/core/host'
 import type { NodesConfiguration } from '@restate-preflight/core/model'
@@ -47,7 +47,7 @@ export const migrationNotes = (situation: Modelled, to: string): readonly string
   const { total, largest } = calls.value.unmigrated
   if (total === 0) return []
   const estimate = estimateText(estimateMs(situation, migration) ?? 0)
-  const counts = `${grouped(total)} ${total === 1 ? 'call' : 'calls'}, at most ${grouped(largest)} in one partition`
+  const counts = `${grouped(total)} ${agree(total, 'call', 'calls')}, at most ${grouped(largest)} in one partition`
   return [
     `${what} To migrate: ${counts}. The longest pause is ${estimate} (${rate}).`,
     ...(largest > manyCalls ? [shortcut] : []),

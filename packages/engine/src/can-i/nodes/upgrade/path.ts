@@ -1,4 +1,11 @@
-import { type ClusterParts, describeVersions, list, preflight, versionsInUse } from '@restate-preflight/core'
+import {
+  agree,
+  type ClusterParts,
+  describeVersions,
+  list,
+  preflight,
+  versionsInUse,
+} from '@restate-preflight/core'
 import { isBefore, minorOf, releasesOfMinor } from '@restate-preflight/core/helpers'
 import { type Release, releasesBetween, toAction } from '@restate-preflight/core/host'
 import type { NodesConfiguration, RegisteredNode } from '@restate-preflight/core/model'
@@ -41,7 +48,7 @@ const downgradeRefusal = (
   if (nodes.length === 0) return null
   const names = list(nodes.map(({ id }) => nameOf(id)))
   return {
-    because: `${names} already ${nodes.length === 1 ? 'runs' : 'run'} ${oldestOf(nodes)}, which is newer than ${to}`,
+    because: `${names} already ${agree(nodes.length, 'runs', 'run')} ${oldestOf(nodes)}, which is newer than ${to}`,
     nextSteps: [],
   }
 }
@@ -55,7 +62,7 @@ const gapRefusal = ({ configuration, nameOf }: ClusterParts, to: string): Refusa
   const silent = nodes.filter(({ binaryVersion }) => binaryVersion === null).map(({ id }) => nameOf(id))
   const who =
     oldest === null
-      ? `${list(silent)} ${silent.length === 1 ? 'runs' : 'run'} a version before ${unreported}`
+      ? `${list(silent)} ${agree(silent.length, 'runs', 'run')} a version before ${unreported}`
       : describeVersions(versionsInUse({ ...configuration, nodes }), nameOf)
   const why =
     oldest !== null && minorOf(oldest, 1) === minorOf(to)

@@ -1,4 +1,4 @@
-import { counted, factOf, facts, list, type Snapshot, valueOf } from '@restate-preflight/core'
+import { agree, counted, factOf, facts, list, type Snapshot, valueOf } from '@restate-preflight/core'
 import { changeCalls, rejectedDeployments, restate } from '@restate-preflight/core/helpers'
 import { storedCalls, type StoredCalls, toAction } from '@restate-preflight/core/host'
 import { type Judged, noDetails, sameQuestion } from '../question.ts'
@@ -58,8 +58,11 @@ const rejectionRefusal = (snapshot: Snapshot, to: string): Refusal | null => {
   const [first] = rejected
   if (first === undefined) return null
   const { id, maxProtocol } = first.deployment
-  const others =
-    rejected.length === 1 ? '' : `, and to the services of ${counted(rejected.length - 1, 'more deployment')}`
+  const others = agree(
+    rejected.length,
+    '',
+    `, and to the services of ${counted(rejected.length - 1, 'more deployment')}`,
+  )
   return {
     because: `Restate ${to} rejects all calls to ${list(first.services)}${others}. Deployment ${id} supports service protocols up to ${maxProtocol}, but ${first.neededProtocol} is needed. Register a version with a newer SDK first`,
     nextSteps: [],
@@ -76,7 +79,7 @@ const endedCallsRefusal = (snapshot: Snapshot, to: string): Refusal | null => {
   const count = ended.reduce((sum, calls) => sum + calls.count, 0)
   const cancel = cancelOnly(ended, started)
   return {
-    because: `Restate ${to} would end ${counted(count, 'open call')} with service protocol ${protocol} or older (RT0020)${count === 1 ? ':' : ', for example'} ${first.example} on deployment ${first.deployment}`,
+    because: `Restate ${to} would end ${counted(count, 'open call')} with service protocol ${protocol} or older (RT0020)${agree(count, ':', ', for example')} ${first.example} on deployment ${first.deployment}`,
     nextSteps: [
       toAction({
         text: 'Let these calls complete before you upgrade. To list them:',

@@ -1,4 +1,4 @@
-import { facts, list, nodeKey, valueOf } from '@restate-preflight/core'
+import { counted, facts, list, nodeKey, valueOf } from '@restate-preflight/core'
 import { isBefore, minorOf } from '@restate-preflight/core/helpers'
 import { listNodes, type Release, type SettingChange } from '@restate-preflight/core/host'
 import type { Modelled } from '../situation.ts'
@@ -65,7 +65,7 @@ const perNodeNotes = (
   const using = nodes.filter(({ id }) => workers.some((worker) => worker.id === id))
   return [...Map.groupBy(using, ({ values }) => values?.[name] ?? null)].flatMap(([value, same]) => {
     if (value === null) return []
-    const scaled = `${Number(value) * led} (${value} × ${led} ${led === 1 ? 'partition' : 'partitions'} per node)`
+    const scaled = `${Number(value) * led} (${value} × ${counted(led, 'partition')} per node)`
     return value === before
       ? `The default of ${name} changes from ${before} per partition to ${after} per node. If your services cannot take that, or you have set ${before} yourself, set it to ${scaled} with ${minor}.`
       : `${name} is ${value} on ${namesOf(situation, same)}. With ${minor}, it limits the node instead of each partition. To keep the capacity, set it to ${scaled} when you upgrade the node.`
