@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { type Check, type FindingDraft, nodeNames } from '@restate-preflight/core'
-import { type Judgement, toAction } from '@restate-preflight/core/host'
+import { type Check, type FindingDraft, nodeNames, type Snapshot, type Target } from '@restate-preflight/core'
+import { type Judgement, type Outcome, outsideOf, toAction } from '@restate-preflight/core/host'
+import { satisfies } from 'semver'
 import { snapshotOf, type Case, type CheckTable, type ExpectedFinding } from './check-table.ts'
 import { draftsOf, messageOf, mistakesIn, observe } from './observed.ts'
-import { outsideFor } from './outside.ts'
 import { tableProblems } from './table-problems.ts'
 import { withoutNodeNames, wordingProblems } from './wording.ts'
 
@@ -126,3 +126,11 @@ const comparable = (draft: FindingDraft, expected: unknown) => {
       : { commands: (draft.texts.fix ?? []).flatMap((step) => toAction(step).command ?? []) }),
   }
 }
+
+/** The outcomes for targets that a check does not apply to, as in a run; see `outsideOf`. */
+const outsideFor =
+  (check: Check, snapshot: Snapshot) =>
+  (target: Target): Outcome | null =>
+    outsideOf(check, snapshot, target, (version, range) =>
+      satisfies(version, range, { includePrerelease: true }),
+    )

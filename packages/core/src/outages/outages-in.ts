@@ -6,10 +6,9 @@
 import { facts } from '../facts/facts.ts'
 import type { ClusterState, Lifecycle } from '../lifecycle/state.ts'
 import { type Snapshot, valueOf } from '../snapshot/snapshot.ts'
-import type { ClusterOutage, Outage } from './outage.ts'
+import type { ClusterOutage, MetadataOutage, Outage } from './outage.ts'
 import { handlerOutages } from './handlers.ts'
 import { missingIngress, refusals, unansweredProbes } from './ingress.ts'
-import { refusedWrites } from './metadata.ts'
 import { stalledPartitions, unreachedLogs } from './partitions.ts'
 
 /**
@@ -60,3 +59,17 @@ const withoutCluster = (state: ClusterState, executesCalls: boolean): readonly C
       return []
   }
 }
+
+/** The store answers reads, but none of the writes that the nodes try succeeds. Stopping a node does not end this. */
+const refusedWrites = (snapshot: Snapshot): readonly MetadataOutage[] =>
+  valueOf(snapshot, facts.metadataWrites)?.state === 'refused'
+    ? [
+        {
+          kind: 'metadata',
+          because: 'unwritable',
+          problem: 'the metadata store refuses writes',
+          nodes: [],
+          partitions: [],
+        },
+      ]
+    : []

@@ -9,7 +9,6 @@ import {
 import { abortCause } from '../abort-cause.ts'
 import { judgeJournal } from './judge-journal.ts'
 import { doesNotFit, leftReplay, type Outcome, type Replayed, unknown } from './outcome.ts'
-import { sampleOf } from './sample.ts'
 import { isTestedSdk, untestedSdk } from './sdks.ts'
 
 export interface ReplayOptions {
@@ -140,4 +139,16 @@ const judgeByManifest = (
     'protocol',
     `the journal has version ${protocol} of the service protocol, and the SDK supports ${minProtocol} to ${maxProtocol}`,
   )
+}
+
+/** One call of each distinct sequence of steps, however many there are, and then more of each in turn until there are `limit`. */
+const sampleOf = (calls: readonly PinnedCall[], limit: number): readonly PinnedCall[] => {
+  const alike = Map.groupBy(calls, ({ service, handler, deployment, protocol, sequence }) =>
+    [service, handler, deployment, protocol, sequence].join('/'),
+  )
+  return [...alike.values()]
+    .flatMap((group) => group.map((call, turn) => ({ call, turn })))
+    .sort((a, b) => a.turn - b.turn)
+    .slice(0, Math.max(limit, alike.size))
+    .map(({ call }) => call)
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { errorRecord, type NodeState } from '@restate-preflight/core'
 import { meaningOf } from '@restate-preflight/core/host'
-import { adviceIn } from './advice.ts'
+import { adviceIn } from './build-report.ts'
 
 const lost = 'http://10.0.0.3:5122'
 const nodes = [

@@ -13,6 +13,7 @@ import {
 } from '@restate-preflight/core'
 import {
   type AbortCause,
+  actionsFor,
   isWithoutNodes,
   partsOf,
   pluginOf,
@@ -28,7 +29,6 @@ import { gradeOf, markOf } from './grade.ts'
 import type { GatePolicy } from './verdict.ts'
 import type { WaiverSet } from '../waive/waiver.ts'
 import { holdingIn, waiversInUse } from '../waive/waivers-in-use.ts'
-import { adviceIn } from './advice.ts'
 import { explanations } from './explanations.ts'
 import { compareFindings, findingsOf } from './findings.ts'
 import { gateOf } from './gate.ts'
@@ -298,4 +298,19 @@ const errorsOf = (snapshot: Snapshot, judged: readonly JudgedCheck[]): readonly 
     [...unreachable, ...failed].map((error) => [`${error.code} ${error.target} ${error.message}`, error]),
   )
   return [...unique.values()].slice(0, maxListed)
+}
+
+/** Adds the steps to fix an error, depending on the state of the cluster and the affected node. */
+export const adviceIn = (
+  snapshot: Pick<Snapshot, 'nodes'>,
+  lifecycle: Pick<Lifecycle, 'state' | 'nodes'>,
+): ((error: ErrorRecord) => ErrorRecord) => {
+  const keys = new Map(
+    snapshot.nodes.flatMap(({ key, address }) => [[address, key] as const, [key, key] as const]),
+  )
+  return (error) => {
+    const key = error.target === null ? undefined : keys.get(error.target)
+    const node = key === undefined ? undefined : lifecycle.nodes.get(key)?.state
+    return { ...error, actions: actionsFor(error, { cluster: lifecycle.state, node }) }
+  }
 }

@@ -1,10 +1,10 @@
 import { rpcs } from '@restate-preflight/wire'
+import { codes, refusal } from './answers/answer.ts'
 import type { Damage } from './model/corrupt.ts'
 import { createModel } from './model/model.ts'
 import { nodeNamed } from './model/questions.ts'
 import type { ClusterModel, NodeModel, SimulatedRole, SimulatedVersion } from './model/state.ts'
 import { passTime } from './model/views.ts'
-import { isServedBy, missingService } from './answers/roles.ts'
 import type { SimulatedServices } from './answers/admin-api.ts'
 import { hasIngress, ingressAnswer } from './answers/ingress.ts'
 import { metricsOf } from './answers/metrics.ts'
@@ -335,4 +335,18 @@ const begun = (model: ClusterModel, { nodes, from = 'serving' }: SimulationOptio
 const modeOf = ({ life }: NodeModel): PortMode => {
   if (life.phase === 'down') return 'down'
   return life.isHung ? 'hung' : 'up'
+}
+
+/** The services that need a role. */
+const roles: ReadonlyMap<string, SimulatedRole> = new Map([
+  ['restate.metadata_server_svc.MetadataServerSvc', 'metadata-server'],
+  ['restate.cluster_ctrl.ClusterCtrlSvc', 'admin'],
+])
+
+/** Restate answers with HTTP 404, which a gRPC server cannot send. This is the status that grpc-js reports for it. */
+const missingService = refusal(codes.unimplemented, 'Received HTTP status code 404')
+
+const isServedBy = (service: string, node: NodeModel): boolean => {
+  const role = roles.get(service)
+  return role === undefined || node.roles.includes(role)
 }

@@ -13,8 +13,8 @@ import { checksOfRegistry } from './custom-checks.ts'
 import type { CanIDeploymentReport } from './deployment-report.ts'
 import { judgeRegister } from './judge-register.ts'
 import { judgeRemoval, type RemovalQuestion } from './judge-removal.ts'
-import type { Judged } from './judged.ts'
 import type { RegisterQuestion } from './register-situation.ts'
+import type { Judged } from './ruling.ts'
 
 export type DeploymentQuestion = RegisterQuestion | RemovalQuestion
 

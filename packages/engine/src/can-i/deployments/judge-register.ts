@@ -2,7 +2,6 @@ import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
 import { callsThat, countOf, shortList } from './calls-text.ts'
 import { changeNotes, pairsOf } from './changes.ts'
-import type { Judged } from './judged.ts'
 import { replayNotes } from './pinned-code.ts'
 import { registerRules } from './register-rules.ts'
 import {
@@ -11,7 +10,7 @@ import {
   registerSituation,
   type RegisterSituation,
 } from './register-situation.ts'
-import { applyRules, type Consent } from './ruling.ts'
+import { applyRules, type Consent, type Judged } from './ruling.ts'
 import { lostSettings } from './settings.ts'
 
 /** Whether a deployment can be registered. */

@@ -18,9 +18,8 @@ import {
 import { deploymentFacts } from '@restate-preflight/core/host'
 import type { Deployment, OpenCalls } from '@restate-preflight/core/model'
 import { callsThat, countOf, oldestOf, shortList, targetsOf } from './calls-text.ts'
-import type { Judged } from './judged.ts'
 import { errorsOf } from './register-situation.ts'
-import { applyRules, type Rule, unread } from './ruling.ts'
+import { applyRules, type Judged, type Rule, unread } from './ruling.ts'
 
 export interface RemovalQuestion {
   readonly step: 'remove-deployment'

@@ -101,3 +101,9 @@ export const unread = (what: string, error: ErrorRecord): Objection => ({
   error,
   steps: actionsFor(error),
 })
+
+/** The answer to a question about a deployment. */
+export interface Judged extends Ruling, Pick<CanIDeploymentReport, 'deployment' | 'notes' | 'unused'> {
+  /** Set if the answer needs another read after this many milliseconds. */
+  readonly recheckMs?: number | undefined
+}

@@ -1,8 +1,8 @@
 import { errorRecord, type Lifecycle, type Snapshot } from '@restate-preflight/core'
+import type { Read } from '../../drive/timeline.ts'
 import { confirmedChecks } from '../confirm/rechecks.ts'
 import { recheckRead, type RecheckProgress } from '../confirm/confirm.ts'
 import { type Decide, done, type Next } from '../../drive/decide.ts'
-import { foldReads } from '../../drive/fold.ts'
 import type { ConfirmedOutcome, JudgedCheck } from '../../report/judged-check.ts'
 import { silentNodes } from '../sightings.ts'
 import { fullRequest, pollRequest } from './requests.ts'
@@ -94,3 +94,19 @@ const isPass = (outcome: ConfirmedOutcome): boolean =>
   outcome.kind === 'finding'
     ? outcome.drafts.every(({ confirmation }) => confirmation === 'transient')
     : outcome.kind === 'pass'
+
+/**
+ * Creates a function that reduces the reads of a timeline to a state; undefined without reads. It remembers the last state, so that a
+ * growing timeline has each read judged once.
+ */
+const foldReads = <State>(
+  step: (before: State | undefined, read: Read) => State,
+): ((reads: readonly Read[]) => State | undefined) => {
+  let known: { readonly read: Read; readonly state: State } | undefined
+  return (reads) => {
+    const from = known === undefined ? 0 : reads.lastIndexOf(known.read) + 1
+    if (from === 0) known = undefined
+    for (const read of reads.slice(from)) known = { read, state: step(known?.state, read) }
+    return known?.state
+  }
+}

@@ -1,9 +1,9 @@
 import { queryColumns, type QueryName, type ResponseOf, type rpcs } from '@restate-preflight/wire'
+import { tableFromArrays, tableToIPC, utf8 } from '@uwdata/flechette'
 import { gossipOf } from '../model/gossip.ts'
 import { hear, isAlive, processOf, reaches } from '../model/questions.ts'
 import type { ClusterModel, NodeModel, RegisteredNodeBody } from '../model/state.ts'
 import { codes, messages, refusal, type Answer } from './answer.ts'
-import { encodeTextTable, type Row } from './arrow-writer.ts'
 import { settingsOf } from './settings.ts'
 
 type Response = Omit<ResponseOf<typeof rpcs.query>, '_unknownFields'>
@@ -104,3 +104,21 @@ const warnings = {
     "This issue was likely caused by a bug in DataFusion's code. Please help us to resolve this by filing a bug report in our " +
     'issue tracker: https://github.com/apache/datafusion/issues',
 } as const
+
+/** A row of a text table, with a value for each column. */
+type Row = readonly string[]
+
+/** Encodes a text table as an Arrow IPC stream: the schema, all rows, and the end marker. */
+const encodeTextTable = (
+  columns: readonly string[],
+  rows: readonly Row[],
+): { readonly batch: Uint8Array; readonly end: Uint8Array } => {
+  const values = Object.fromEntries(columns.map((name, index) => [name, rows.map((row) => row[index])]))
+  const types = Object.fromEntries(columns.map((name) => [name, utf8()]))
+  const stream = tableToIPC(tableFromArrays(values, { types }), { format: 'stream' })
+  if (stream === null) throw new Error('what is encoded to memory is there')
+  return { batch: stream.subarray(0, -endBytes), end: stream.subarray(-endBytes) }
+}
+
+/** The end marker, a message without content. */
+const endBytes = 8
