@@ -75,11 +75,11 @@ export { derivedFacts, hostFacts, originOf, withSources } from './facts/host-fac
 export type {
   Journal,
   JournalRead,
+  JournalStep,
   PinnedCall,
   ReplayAnswer,
   Replayer,
   ReplaySelection,
-  Step,
   StepKind,
 } from './facts/replay.ts'
 export type { Restarts } from './facts/restarts-fact.ts'

@@ -1,18 +1,18 @@
 import type {
   Journal,
   JournalRead,
+  JournalStep,
   Manifest,
   PinnedCall,
   ReplayAnswer,
   Replayer,
-  Step,
 } from '@restate-preflight/core/host'
 import { cart, manifestOf } from './deployments.ts'
 
 /** A run with this name, a sleep, or what the code does instead of a step. */
 type Word = string
 
-const stepOf = (word: Word): Step =>
+const stepOf = (word: Word): JournalStep =>
   word === 'sleep' ? { kind: 'sleep', name: null } : { kind: 'run', name: word }
 
 /** A journal with these steps, and code that responds like an SDK. Besides steps, the code can `wait`, `throw`, `retry` or `fail`. */
@@ -31,7 +31,8 @@ export const journalOf = (
     if (word === 'wait') return { kind: 'waits' }
     if (word === 'throw' || word === 'retry')
       return { kind: 'throws', errorName: 'TypeError', asksForRetry: word === 'retry' }
-    const now: Step = word === 'return' || word === 'fail' ? { kind: 'output', name: null } : stepOf(word)
+    const now: JournalStep =
+      word === 'return' || word === 'fail' ? { kind: 'output', name: null } : stepOf(word)
     return { kind: 'differs', index: at + 1, now, fields: [], isFailure: word === 'fail' }
   },
   ...fields,

@@ -3,7 +3,7 @@ import { type Check, type FindingDraft, nodeNames, type Snapshot, type Target } 
 import { type Judgement, type Outcome, outsideOf, toAction } from '@restate-preflight/core/host'
 import { satisfies } from 'semver'
 import { snapshotOf, type Case, type CheckTable, type ExpectedFinding } from './check-table.ts'
-import { draftsOf, messageOf, mistakesIn, observe } from './observed.ts'
+import { draftsOf, messageIdOf, mistakesIn, observe } from './observed.ts'
 import { tableProblems } from './table-problems.ts'
 import { withoutNodeNames, wordingProblems } from './wording.ts'
 
@@ -112,7 +112,7 @@ const comparable = (draft: FindingDraft, expected: unknown) => {
   ) as Partial<ExpectedFinding>
   return {
     severity: draft.severity,
-    message: messageOf(draft),
+    message: messageIdOf(draft),
     targets: draft.targets.map(({ id }) => id),
     ...(magnitude === undefined ? {} : { magnitude: draft.magnitude }),
     ...(follows === undefined

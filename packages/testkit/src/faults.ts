@@ -1,7 +1,7 @@
 import { facts, type Check, type FindingDraft, type Snapshot } from '@restate-preflight/core'
 import { collectorOf, type Judgement } from '@restate-preflight/core/host'
 import { faultCatalogue, withFault, type Fault } from './fault-catalogue.ts'
-import { draftsOf, messageOf, mistakesIn, observe, type Observed } from './observed.ts'
+import { draftsOf, messageIdOf, mistakesIn, observe, type Observed } from './observed.ts'
 import { sampleClusters } from './sample-clusters.ts'
 
 /**
@@ -93,7 +93,7 @@ const complaintsAboutAbsent = (check: Check, need: string, sound: Observed): rea
   const asking = sound.judgements.filter(
     ({ target }) => sound.readings.get(target.id)?.some((reading) => reading.name === need) === true,
   )
-  const found = new Set(draftsOf(asking).map(messageOf))
+  const found = new Set(draftsOf(asking).map(messageIdOf))
   const fact = check.facts[need]
   const isOwn = fact !== undefined && collectorOf(fact) !== undefined
   const passes = isOwn && asking.some(({ outcome }) => outcome.kind === 'pass')
@@ -125,7 +125,7 @@ const complaintsAbout = (check: Check, trial: Trial, judgements: readonly Judgem
   const findings = judgements.flatMap((judgement) => {
     if (isJudged || (isSpared && sick.has(judgement.target.id))) return []
     const fresh = draftsOf([judgement]).find((draft) => !known.some((other) => covers(other, draft)))
-    return fresh === undefined ? [] : [`reports ${messageOf(fresh)}`]
+    return fresh === undefined ? [] : [`reports ${messageIdOf(fresh)}`]
   })
   const resting = judgements.filter(({ target }) => !isSpared && !isJudged && restsOn(trial, target.id))
   const passes = resting.some(({ outcome }) => outcome.kind === 'pass')

@@ -30,7 +30,7 @@ export interface Layout {
 }
 
 /** Values by subject. */
-type Values<T> = readonly (readonly [subject: string, value: T])[]
+type BySubject<T> = readonly (readonly [subject: string, value: T])[]
 
 /** The values of each built-in fact in a healthy cluster without services. A fact without values is not in the snapshot. */
 export const healthyFacts = ({
@@ -39,12 +39,12 @@ export const healthyFacts = ({
   given,
   partitions,
   version,
-}: Layout): { readonly [Name in keyof typeof facts]: Values<FactValue<(typeof facts)[Name]>> } => {
-  const ofCluster = <const T>(value: T): Values<T> => [[clusterSubject, value]]
-  const byNode = <T>(valueOf: (id: number) => T): Values<T> => ids.map((id) => [nodeKey(id), valueOf(id)])
+}: Layout): { readonly [Name in keyof typeof facts]: BySubject<FactValue<(typeof facts)[Name]>> } => {
+  const ofCluster = <const T>(value: T): BySubject<T> => [[clusterSubject, value]]
+  const byNode = <T>(valueOf: (id: number) => T): BySubject<T> => ids.map((id) => [nodeKey(id), valueOf(id)])
   // One value for all nodes: with 200 nodes, separate views would need a lot of memory.
-  const ofNodes = <const T>(value: T): Values<T> => byNode(() => value)
-  const byPartition = <T>(valueOf: (id: number) => T): Values<T> =>
+  const ofNodes = <const T>(value: T): BySubject<T> => byNode(() => value)
+  const byPartition = <T>(valueOf: (id: number) => T): BySubject<T> =>
     partitions.map((id) => [String(id), valueOf(id)])
   const digests = (keys: readonly string[]) => keys.map((key) => [key, metadataDigest(key)] as const)
   return {

@@ -43,12 +43,12 @@ export const draftsOf = (judgements: readonly Judgement[]): readonly FindingDraf
   judgements.flatMap(({ outcome }) => (outcome.kind === 'finding' ? outcome.drafts : []))
 
 /** The ID of the message of a finding; its text if it was reported as a text. */
-export const messageOf = ({ message, data }: FindingDraft): string =>
+export const messageIdOf = ({ message, data }: FindingDraft): string =>
   message === 'reported' && typeof data['summary'] === 'string' ? data['summary'] : message
 
 /** A finding as text. */
 export const nameOf = (draft: FindingDraft): string =>
-  `${messageOf(draft)} for ${draft.targets
+  `${messageIdOf(draft)} for ${draft.targets
     .map(({ id }) => id)
     .sort(compareText)
     .join(', ')}`

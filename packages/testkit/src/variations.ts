@@ -20,16 +20,16 @@ export const variations: readonly Variation[] = [
   { name: 'all times one day later', vary: (snapshot) => mapValues(snapshot, dayLater) },
 ]
 
-type Change = (value: unknown, key: string) => unknown
+type Replacer = (value: unknown, key: string) => unknown
 
-const withFacts = (snapshot: Snapshot, change: Change): Snapshot => ({
+const withFacts = (snapshot: Snapshot, change: Replacer): Snapshot => ({
   ...snapshot,
   facts: mapValues(snapshot.facts, change),
   previous: mapValues(snapshot.previous, change),
 })
 
 /** Applies a change to all nested values, innermost first. */
-const mapValues = <T>(value: T, change: Change, key = ''): T => {
+const mapValues = <T>(value: T, change: Replacer, key = ''): T => {
   const inner = Array.isArray(value)
     ? value.map((part: unknown) => mapValues(part, change, key))
     : typeof value === 'object' && value !== null
@@ -58,7 +58,7 @@ const unordered = new Set([
   'unanswered',
 ])
 
-const reordered: Change = (value, key) => {
+const reordered: Replacer = (value, key) => {
   if (Array.isArray(value)) {
     const list: readonly unknown[] = value
     return unordered.has(key) ? list.toReversed() : list
@@ -67,15 +67,15 @@ const reordered: Change = (value, key) => {
   return Object.fromEntries(Object.entries(value).toReversed())
 }
 
-const later: Change = (value, key) =>
+const later: Replacer = (value, key) =>
   key === 'generation' && typeof value === 'number' && value > 0 ? value + 7 : value
 
-const further: Change = (value, key) =>
+const further: Replacer = (value, key) =>
   /Lsn$/.test(key) && typeof value === 'string' && /^[1-9]\d*$/.test(value)
     ? String(BigInt(value) + 1_000n)
     : value
 
-const dayLater: Change = (value) =>
+const dayLater: Replacer = (value) =>
   typeof value === 'string' && /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z$/.test(value)
     ? instantOf(Date.parse(value) + dayMs)
     : value

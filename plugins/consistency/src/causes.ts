@@ -1,5 +1,5 @@
 import { type Cause, clusterTarget, type Lifecycle, nodeKey } from '@restate-preflight/core'
-import { isSilent as isSilentState } from '@restate-preflight/core/helpers'
+import { isSilent } from '@restate-preflight/core/helpers'
 
 /** The node is down or cut off, or the cluster does not count it as alive. */
 export const nodeIsDown = (node: string): Cause => ({
@@ -29,7 +29,7 @@ export const isNotLocated = ({ id }: { readonly id: number }): Cause => ({
 })
 
 /** Whether a node does not answer at all. */
-export const isSilent = ({ nodes }: Lifecycle, node: string): boolean => isSilentState(nodes.get(node)?.state)
+export const isSilentNode = ({ nodes }: Lifecycle, node: string): boolean => isSilent(nodes.get(node)?.state)
 
 /** Whether a node answers, but is cut off or not counted as alive. */
 export const isStray = ({ nodes }: Lifecycle, node: string): boolean =>
@@ -37,4 +37,6 @@ export const isStray = ({ nodes }: Lifecycle, node: string): boolean =>
 
 /** The nodes as causes if all of them are down. Otherwise none, because there is another reason. */
 export const ifAllAreDown = (lifecycle: Lifecycle, nodes: readonly string[]): readonly Cause[] =>
-  nodes.every((node) => isSilent(lifecycle, node) || isStray(lifecycle, node)) ? nodes.map(nodeIsDown) : []
+  nodes.every((node) => isSilentNode(lifecycle, node) || isStray(lifecycle, node))
+    ? nodes.map(nodeIsDown)
+    : []

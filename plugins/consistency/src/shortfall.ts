@@ -57,7 +57,7 @@ export const partitionsCannotBeReplicated: Cause = {
 }
 
 /** The number of nodes, zones or regions that these nodes cover. */
-export const countOf = (nodes: readonly RegisteredNode[], scope: LocationScope): number =>
+export const placesCovered = (nodes: readonly RegisteredNode[], scope: LocationScope): number =>
   scope === 'node' ? nodes.length : placesOf(nodes, scope).size
 
 /** Copies in two zones are also on two nodes. */
@@ -65,5 +65,5 @@ export const copiesOf = ({ node, zone, region }: ReplicationProperty): number =>
 
 const shortfallOf = (replication: ReplicationProperty, nodes: readonly RegisteredNode[]): Shortfall | null =>
   [...demandedPlaces(replication).toReversed(), ['node', copiesOf(replication)] as const]
-    .map(([scope, needs]) => ({ replication, nodes, scope, needs, has: countOf(nodes, scope) }))
+    .map(([scope, needs]) => ({ replication, nodes, scope, needs, has: placesCovered(nodes, scope) }))
     .find(({ needs, has }) => has < needs) ?? null

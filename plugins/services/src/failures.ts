@@ -27,9 +27,9 @@ export interface FailureFacts {
 }
 
 /** Why calls fail. Each cause has one check, so that no call is reported twice. `over`: they only wait for their next attempt. */
-export type Cause = 'deployment-removed' | 'handler-removed' | 'over' | 'request' | 'other'
+export type FailureReason = 'deployment-removed' | 'handler-removed' | 'over' | 'request' | 'other'
 
-export const causeOf = (calls: FailingCalls, { deployments, services }: FailureFacts): Cause => {
+export const causeOf = (calls: FailingCalls, { deployments, services }: FailureFacts): FailureReason => {
   if (calls.deployment === null && handlerOf(services, calls) === undefined) return 'handler-removed'
   if (calls.deployment !== null && !deployments.some(({ id }) => id === calls.deployment))
     return 'deployment-removed'

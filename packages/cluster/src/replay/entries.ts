@@ -1,4 +1,4 @@
-import type { Journal, JournalRead, Step } from '@restate-preflight/core/host'
+import type { Journal, JournalRead, JournalStep } from '@restate-preflight/core/host'
 import { serviceMessages } from '@restate-preflight/wire'
 import { entryTypes, type Frame, stepKinds } from './frames.ts'
 
@@ -38,7 +38,7 @@ export const entriesIn = (rows: readonly EntryRow[]): Entries => {
 
 const unreadable = (reason: string): Entries => ({ kind: 'unreadable', reason })
 
-const stepOf = ({ type, body }: Frame): readonly Step[] => {
+const stepOf = ({ type, body }: Frame): readonly JournalStep[] => {
   const kind = stepKinds.get(type)
   if (kind === undefined) return []
   if (kind !== 'call' && kind !== 'send')

@@ -45,10 +45,12 @@ export interface FindingText {
 /** The value of a placeholder. A list contains the IDs or texts of one target. */
 export type MessageValue = string | number | readonly string[]
 
-type NameOf<Placeholder extends string> = Placeholder extends `${infer Name}|${string}` ? Name : Placeholder
+type PlaceholderName<Placeholder extends string> = Placeholder extends `${infer Name}|${string}`
+  ? Name
+  : Placeholder
 
 type PlaceholdersOf<Text> = Text extends `${string}{${infer Placeholder}}${infer Rest}`
-  ? NameOf<Placeholder> | PlaceholdersOf<Rest>
+  ? PlaceholderName<Placeholder> | PlaceholdersOf<Rest>
   : never
 
 type WordsOf<Given> = Given extends Command<infer Args> ? Args[number] : Given

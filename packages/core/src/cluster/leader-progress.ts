@@ -26,13 +26,13 @@ export interface LeaderPosition {
  * - `behind`: it has applied fewer records than it has left. A busy leader catches up faster, so this one may have stopped since.
  * - `busy`: it has applied at least as many as it has left.
  */
-type Progress = 'stuck' | 'unproven' | 'behind' | 'busy'
+type LeaderProgress = 'stuck' | 'unproven' | 'behind' | 'busy'
 
 /** The leaders that have records to apply in a snapshot, with their progress since an earlier one. */
 export const waitingLeaders = (
   snapshot: Snapshot,
   earlier?: Snapshot,
-): readonly (LeaderPosition & { readonly progress: Progress })[] => {
+): readonly (LeaderPosition & { readonly progress: LeaderProgress })[] => {
   const view = newestView(valuesOf(snapshot, facts.clusterState))
   const before = earlier && newestView(valuesOf(earlier, facts.clusterState))
   return (view === undefined ? [] : [...leaderPositions(view).values()].flat())
@@ -41,7 +41,7 @@ export const waitingLeaders = (
 }
 
 /** The progress of a leader that has records to apply. Another node may have led its partition in the earlier view. */
-export const progressOf = (leader: LeaderPosition, earlier: ClusterStateView | undefined): Progress => {
+export const progressOf = (leader: LeaderPosition, earlier: ClusterStateView | undefined): LeaderProgress => {
   const before = (earlier && leaderPositions(earlier).get(leader.partition)) ?? []
   const unmoved = before.filter(({ applied }) => applied === leader.applied)
   if (unmoved.some(({ backlog }) => backlog > 0n)) return 'stuck'

@@ -3,18 +3,18 @@ import { actionText, toAction } from '../advice/action.ts'
 import { clusterStates, nodeStates } from '../lifecycle/state.ts'
 import { errorCatalogue, isErrorCode, type ErrorCode } from './catalogue.ts'
 import { lifecycleMeanings } from './lifecycle-meanings.ts'
-import { actionsFor, meaningOf, type Situation } from './meaning.ts'
+import { actionsFor, meaningOf, type StatesAtError } from './meaning.ts'
 import { errorRecord } from './preflight-error.ts'
 
 const codes = Object.keys(errorCatalogue).filter(isErrorCode)
 const rows = codes.flatMap((code) => (lifecycleMeanings[code] ?? []).map((row) => ({ code, row })))
-const situations: readonly Situation[] = clusterStates.flatMap((cluster) => [
+const situations: readonly StatesAtError[] = clusterStates.flatMap((cluster) => [
   { cluster },
   ...nodeStates.map((node) => ({ cluster, node })),
 ])
 
 /** The advice for a code, as text. */
-const adviceOf = (code: ErrorCode, situation: Situation): string =>
+const adviceOf = (code: ErrorCode, situation: StatesAtError): string =>
   meaningOf(code, situation).actions.map(actionText).join(' ')
 
 /** Whether a text suggests to provision the cluster. Warnings against it do not count. */

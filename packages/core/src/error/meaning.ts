@@ -5,7 +5,7 @@ import type { ErrorRecord } from './error-record.ts'
 import { lifecycleMeanings } from './lifecycle-meanings.ts'
 
 /** The state of the cluster when an error occurs, and the state of the node that the error is about, if known. */
-export interface Situation {
+export interface StatesAtError {
   readonly cluster: ClusterState
   readonly node?: NodeState | undefined
 }
@@ -17,7 +17,7 @@ export interface ErrorMeaning {
 }
 
 /** What a code means in a situation: the first row of the table that applies, or the text of the catalogue. */
-export const meaningOf = (code: ErrorCode, situation?: Situation): ErrorMeaning => {
+export const meaningOf = (code: ErrorCode, situation?: StatesAtError): ErrorMeaning => {
   const row = lifecycleMeanings[code]?.find(
     ({ clusters, nodes }) =>
       situation !== undefined &&
@@ -29,7 +29,7 @@ export const meaningOf = (code: ErrorCode, situation?: Situation): ErrorMeaning 
 }
 
 /** How to fix an error, in steps: its own, or those of its code in the situation. */
-export const actionsFor = ({ code, actions }: ErrorRecord, situation?: Situation): readonly Action[] =>
+export const actionsFor = ({ code, actions }: ErrorRecord, situation?: StatesAtError): readonly Action[] =>
   actions ?? (isErrorCode(code) ? meaningOf(code, situation).actions : [])
 
 /** A short name of an error: `connection refused (RP2101)`. */

@@ -51,11 +51,11 @@ const passOf = derived((target: Target): Judgement => Object.freeze({ target, ou
 const optionsOf = (
   check: Check,
   { options }: EvaluationInput,
-): { readonly values: Resolved } | { readonly outcome: Outcome } => {
+): { readonly values: CheckOptions } | { readonly outcome: Outcome } => {
   try {
     const { values, problems } = resolveOptions(check.options, options)
     const [problem] = problems
-    if (problem === undefined) return { values: deepFreeze(values) as Resolved }
+    if (problem === undefined) return { values: deepFreeze(values) as CheckOptions }
     const reason = `its options are invalid: ${[...problem.path, problem.reason].join(': ')}`
     return { outcome: failed('RP7001', check, reason) }
   } catch (thrown) {
@@ -63,7 +63,7 @@ const optionsOf = (
   }
 }
 
-type Resolved = EvaluationInput['options']
+type CheckOptions = EvaluationInput['options']
 
 const wholeKind = (check: Check): Target => ({
   kind: check.per,

@@ -5,7 +5,7 @@
 
 import type { Check } from '../checks/check.ts'
 import type { FactDefinition } from './fact.ts'
-import type { ClusterSize, Read } from './fact-origin.ts'
+import type { ClusterSize, SharedRequest } from './fact-origin.ts'
 import { originOf, withSources } from './host-facts.ts'
 import { bytesText } from '../words/quantities.ts'
 import { foundationFacts } from '../snapshot/snapshot.ts'
@@ -21,7 +21,7 @@ export interface ReadCost {
   readonly bytes: number
 }
 
-const readsOf = (needed: Iterable<FactDefinition<unknown>>): readonly Read[] => [
+const readsOf = (needed: Iterable<FactDefinition<unknown>>): readonly SharedRequest[] => [
   ...new Set([...withSources([...needed].map(({ id }) => id))].flatMap((id) => originOf(id).reads ?? [])),
 ]
 
@@ -33,7 +33,7 @@ export const costOf = (needed: Iterable<FactDefinition<unknown>>, size: ClusterS
     'ingress and partition': size.nodes * size.partitions,
     run: 1,
   }
-  const sum = (count: (one: Read) => number) =>
+  const sum = (count: (one: SharedRequest) => number) =>
     readsOf(needed).reduce((total, one) => total + (one.isRare ? 0 : times[one.per] * count(one)), 0)
   return { rpcs: sum(({ rpcs }) => rpcs), bytes: sum(({ bytes }) => bytes(size)) }
 }
@@ -73,7 +73,7 @@ export const requestsOf = (fact: FactDefinition<unknown>): FactRequests => {
   }
 }
 
-const timesText = (some: readonly Read[]): string =>
+const timesText = (some: readonly SharedRequest[]): string =>
   (['node', 'partition', 'ingress and partition', 'run'] as const)
     .flatMap((kind) => {
       const reads = some.filter((one) => one.per === kind)

@@ -12,7 +12,7 @@ export interface ClusterSize {
 }
 
 /** Requests that are sent once, even if several facts and checks need them. */
-export interface Read {
+export interface SharedRequest {
   readonly per: 'node' | 'partition' | 'ingress and partition' | 'run'
   /** Number of requests for each node or partition, or for the run. */
   readonly rpcs: number
@@ -25,9 +25,9 @@ export interface Read {
 }
 
 /** How the value of a built-in fact is obtained. */
-export interface Origin {
+export interface FactOrigin {
   /** The requests that are sent for it. Empty if it does not come from the nodes or the Admin API. */
-  readonly reads?: readonly Read[]
+  readonly reads?: readonly SharedRequest[]
   /** For a derived fact: the facts that are compared between snapshots. While it is in doubt, each re-check reads them. */
   readonly compares?: readonly FactDefinition<unknown>[]
   /** For a derived fact: further facts that are needed in the first snapshot. */
@@ -37,17 +37,17 @@ export interface Origin {
 /** Declares a built-in fact with its origin, which authors of checks do not see. */
 export const builtInFact = <T, Per extends SubjectKind>(
   definition: FactDefinition<T, Per> &
-    Origin &
+    FactOrigin &
     ({ readonly reads: unknown } | { readonly compares: unknown }),
 ): FactDefinition<T, Per> => declareFact(definition)
 
 /** Requests with responses of this size. `calls` are the methods, with their names in Restate. */
 export const read = (
-  per: Read['per'],
+  per: SharedRequest['per'],
   rpcs: number,
-  bytes: Read['bytes'],
+  bytes: SharedRequest['bytes'],
   ...calls: readonly string[]
-): Read => ({
+): SharedRequest => ({
   per,
   rpcs,
   bytes,
@@ -55,7 +55,7 @@ export const read = (
 })
 
 /** Requests that a healthy cluster does not need. */
-export const rarely = (one: Read): Read => ({ ...one, isRare: true })
+export const rarely = (one: SharedRequest): SharedRequest => ({ ...one, isRare: true })
 
 /** A size in bytes that grows with the cluster. */
 export const sized =

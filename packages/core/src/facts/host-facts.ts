@@ -1,5 +1,5 @@
 import type { FactDefinition } from './fact.ts'
-import type { Origin } from './fact-origin.ts'
+import type { FactOrigin } from './fact-origin.ts'
 import { facts } from './facts.ts'
 
 /** IDs of the built-in facts. All others belong to plugins. */
@@ -11,7 +11,7 @@ export const derivedFacts: readonly FactDefinition<unknown>[] = Object.values(fa
 )
 
 /** The origin of the fact with this ID; empty for a custom fact. */
-export const originOf = (id: string): Origin => origins.get(id) ?? {}
+export const originOf = (id: string): FactOrigin => origins.get(id) ?? {}
 
 /** The IDs of these facts, and of those that they are derived from. */
 export const withSources = (ids: Iterable<string>): ReadonlySet<string> => {
@@ -23,4 +23,4 @@ export const withSources = (ids: Iterable<string>): ReadonlySet<string> => {
   return all
 }
 
-const origins = new Map(Object.values(facts).map((fact) => [fact.id, fact as Origin]))
+const origins = new Map(Object.values(facts).map((fact) => [fact.id, fact as FactOrigin]))

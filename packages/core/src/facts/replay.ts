@@ -24,7 +24,7 @@ export type StepKind =
   | 'complete-awakeable'
 
 /** A command of a journal. */
-export interface Step {
+export interface JournalStep {
   readonly kind: StepKind
   /** The name that the code gave it, or `SERVICE/HANDLER` for a recorded call; null if it has none. */
   readonly name: string | null
@@ -50,7 +50,7 @@ export type ReplayAnswer =
   | {
       readonly kind: 'differs'
       readonly index: number
-      readonly now: Step
+      readonly now: JournalStep
       readonly fields: readonly string[]
       /** Whether the code ends the call with a terminal error. Only known after the last step that was sent. */
       readonly isFailure: boolean
@@ -64,7 +64,7 @@ export type ReplayAnswer =
 /** The journal of a call, ready to be sent. */
 export interface Journal {
   /** The index of a step is its number in Restate. Step 0 is the input. */
-  readonly steps: readonly Step[]
+  readonly steps: readonly JournalStep[]
   /** Whether a cancellation or an error has arrived since the last step. */
   readonly hasFailure: boolean
   /** Restate does not show the seed of `ctx.rand`, so it is computed. */

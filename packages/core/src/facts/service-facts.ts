@@ -4,7 +4,7 @@
  */
 
 import type { FactDefinition } from './fact.ts'
-import { builtInFact, rarely, type Read, read, sized } from './fact-origin.ts'
+import { builtInFact, rarely, read, type SharedRequest, sized } from './fact-origin.ts'
 import type {
   AdminApi,
   CallOutcomes,
@@ -32,7 +32,7 @@ const adminFact = <T>(
   id: string,
   summary: string,
   brief: (value: T) => Json,
-  own: readonly Read[],
+  own: readonly SharedRequest[],
 ): FactDefinition<T, 'cluster'> =>
   builtInFact<T, 'cluster'>({
     id,

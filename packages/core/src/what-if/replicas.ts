@@ -5,7 +5,10 @@ import type { Readiness } from './component.ts'
 import type { ClusterParts } from './parts-of.ts'
 
 /** What is known about the replicas of all partitions. `views` are the fresh ones. */
-interface Seen extends Pick<ClusterParts, 'configuration' | 'views' | 'earlierViews' | 'isBeforeStep'> {
+interface KnownReplicas extends Pick<
+  ClusterParts,
+  'configuration' | 'views' | 'earlierViews' | 'isBeforeStep'
+> {
   readonly workers: ReadonlyMap<number, Readiness>
 }
 
@@ -17,7 +20,7 @@ export const replicaReadiness = (
   partition: number,
   { current, next }: EpochMetadata,
   lastSegment: bigint,
-  seen: Seen,
+  seen: KnownReplicas,
 ): ReadonlyMap<number, Readiness> => {
   const { configuration, views, workers } = seen
   const replicas = replicasOf(partition, views)
@@ -47,7 +50,7 @@ export const replicaReadiness = (
 }
 
 /** The last record that any replica has applied, or the replica on this node. */
-export const lastLsnOf = (partition: number, views: Seen['views'], id?: number): bigint =>
+export const lastLsnOf = (partition: number, views: KnownReplicas['views'], id?: number): bigint =>
   replicasOf(partition, views)
     .filter(({ node }) => id === undefined || node.id === id)
     .reduce((last, { replica }) => {
@@ -59,7 +62,11 @@ export const lastLsnOf = (partition: number, views: Seen['views'], id?: number):
  * A replica that is cut off from its log reports no backlog, because it has not heard of newer records. So it is compared with the other
  * replicas. Under load, they are never level, because each reports at its own time. It then has to advance, and reach where the others were.
  */
-const keepsUp = (partition: number, id: number, { views, earlierViews, isBeforeStep }: Seen): boolean => {
+const keepsUp = (
+  partition: number,
+  id: number,
+  { views, earlierViews, isBeforeStep }: KnownReplicas,
+): boolean => {
   const applied = lastLsnOf(partition, views, id)
   const lag = lastLsnOf(partition, views) - applied
   if (lag > maxBacklog) return false

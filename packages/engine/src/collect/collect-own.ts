@@ -42,7 +42,7 @@ export type OpenClient = (wanted: {
   readonly signal: AbortSignal
 }) => OpenedClient | Promise<OpenedClient>
 
-interface Surroundings {
+interface CollectorEnvironment {
   readonly snapshot: Snapshot
   readonly signal: AbortSignal
   readonly openClient: OpenClient
@@ -66,7 +66,7 @@ const maxAtOnce = 8
 /** Reads a custom fact for all its subjects. Never rejects: afterwards, each subject has a fact, collected or unavailable. */
 export const collectOwn = async (
   { collector, options }: PlannedCollector,
-  { snapshot, signal, openClient, now }: Surroundings,
+  { snapshot, signal, openClient, now }: CollectorEnvironment,
 ): Promise<CollectedOwn> => {
   const { id, per } = collector.fact
   const askedAt = instantOf(now())
@@ -74,14 +74,14 @@ export const collectOwn = async (
   const limitMs = Math.min(collector.timeoutMs, mostMs)
   const atOnceMs = Math.min(limitMs, synchronousMs)
   const ending = new AbortController()
-  const found = new Map<string, Kept>()
+  const found = new Map<string, ValueOrError>()
   let opened: OpenedClient | undefined
   const run = async (): Promise<void> => {
     const { client, redact } = (opened = await openClient({ fact: id, signal: ending.signal }))
     const base = { ...contextBase(collector, options, snapshot), http: client, signal: ending.signal }
     // A collector that never returns blocks everything, so it is not called for other subjects.
-    let stuck: Kept | undefined
-    const read = async (subject: string): Promise<Kept> => {
+    let stuck: ValueOrError | undefined
+    const read = async (subject: string): Promise<ValueOrError> => {
       if (stuck !== undefined) return stuck
       try {
         const value = await withTimeLimit(atOnceMs, () => collector.collect({ ...base, subject }))
@@ -188,15 +188,17 @@ const within = async (
   }
 }
 
-type Kept = { readonly value: Json } | { readonly error: ErrorRecord }
+type ValueOrError = { readonly value: Json } | { readonly error: ErrorRecord }
 
 /** A copy as JSON, limited in size and without secrets. */
 const keepable = (
   value: unknown,
   { fact: { id }, secrets }: Collector,
   redact: OpenedClient['redact'],
-): Kept => {
-  const refused = (reason: string): Kept => ({ error: record('RP5006', id, `the value of ${id} ${reason}`) })
+): ValueOrError => {
+  const refused = (reason: string): ValueOrError => ({
+    error: record('RP5006', id, `the value of ${id} ${reason}`),
+  })
   try {
     const text = plainJson(value)
     if (typeof text !== 'string') return refused('is not JSON')

@@ -116,7 +116,7 @@ const resolvePackage = (name: string, baseDir: string): string | null => {
   } catch {
     const manifest = findManifest(name, base)
     if (manifest === null) return null
-    const entry = importEntry(JSON.parse(readFileSync(manifest, 'utf8')) as Manifest)
+    const entry = importEntry(JSON.parse(readFileSync(manifest, 'utf8')) as PackageJson)
     return entry === null ? null : resolve(dirname(manifest), entry)
   }
 }
@@ -127,13 +127,13 @@ const findManifest = (name: string, base: string): string | null =>
     ?.map((folder) => resolve(folder, name, 'package.json'))
     .find((file) => existsSync(file)) ?? null
 
-interface Manifest {
+interface PackageJson {
   readonly exports?: unknown
   readonly main?: unknown
 }
 
 /** The entry of a package for `import`, as a relative path; null if the manifest has none. */
-const importEntry = (manifest: Manifest): string | null => {
+const importEntry = (manifest: PackageJson): string | null => {
   const root = manifest.exports
   const dot = isRecord(root) && '.' in root ? root['.'] : root
   const entry = isRecord(dot) ? (dot['import'] ?? dot['node'] ?? dot['default']) : (dot ?? manifest.main)

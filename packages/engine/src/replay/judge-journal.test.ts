@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { journalOf } from '../../test/replays.ts'
 import { judgeJournal } from './judge-journal.ts'
 import { fits } from './outcome.ts'
-import { differenceText } from './step-text.ts'
+import { changedStepText } from './step-text.ts'
 
 const recorded = ['a', 'sleep', 'c', 'd', 'e']
 
@@ -64,7 +64,7 @@ it('names the parts of a step that differ', () => {
     fields,
     isFailure: false,
   } as const
-  expect(differenceText({ kind: 'call', name: 'Stock/take' }, answer)).toBe(
+  expect(changedStepText({ kind: 'call', name: 'Stock/take' }, answer)).toBe(
     'step 3, a call to Stock/take, now differs in its target and input',
   )
 })

@@ -1,11 +1,11 @@
 import type { Journal, ReplayAnswer } from '@restate-preflight/core/host'
-import { doesNotFit, fits, leftReplay, type Outcome, unknown } from './outcome.ts'
-import { differenceText, stepText } from './step-text.ts'
+import { doesNotFit, fits, leftReplay, type ReplayedCall, unknown } from './outcome.ts'
+import { changedStepText, stepText } from './step-text.ts'
 
 /** Whether the code can continue a journal. A result that depends on a guess of the random seed is unknown. */
-export const judgeJournal = async (journal: Journal): Promise<Outcome> => {
+export const judgeJournal = async (journal: Journal): Promise<ReplayedCall> => {
   const { likely, unlikely, isComplete } = journal.seeds
-  const misfits: Outcome[] = []
+  const misfits: ReplayedCall[] = []
   for (const seed of [...likely, ...unlikely]) {
     const outcome = await judgeWithSeed(journal, seed)
     if (outcome.verdict === 'unknown') return outcome
@@ -25,13 +25,13 @@ export const judgeJournal = async (journal: Journal): Promise<Outcome> => {
       )
 }
 
-const judgeWithSeed = async (journal: Journal, seed: bigint): Promise<Outcome> => {
+const judgeWithSeed = async (journal: Journal, seed: bigint): Promise<ReplayedCall> => {
   const { steps, hasFailure } = journal
   const answer = await journal.replay(steps.length, seed)
   if (isUnknown(answer)) return unknownOutcome(answer)
   if (answer.kind === 'differs') {
     const recorded = steps[answer.index]
-    if (recorded !== undefined) return doesNotFit('differs', differenceText(recorded, answer), answer.index)
+    if (recorded !== undefined) return doesNotFit('differs', changedStepText(recorded, answer), answer.index)
     // A call that has just been canceled, or whose step has just failed, is expected to end with an error.
     return answer.isFailure && !hasFailure
       ? doesNotFit(
@@ -69,7 +69,7 @@ const after = ({ steps }: Journal, next: number): string => {
  * The SDK does not say where the code waits or throws. If the journal is cut before a step that the code reaches, it differs there. Most
  * calls wait after their last step, so that one is tried first.
  */
-const firstUnreached = async (journal: Journal, seed: bigint): Promise<number | Outcome> => {
+const firstUnreached = async (journal: Journal, seed: bigint): Promise<number | ReplayedCall> => {
   let [reached, unreached] = [0, journal.steps.length]
   for (let step = unreached - 1; step > reached; step = Math.floor((reached + unreached) / 2)) {
     const answer = await journal.replay(step, seed)
@@ -85,5 +85,5 @@ type UnknownAnswer = Extract<ReplayAnswer, { readonly kind: 'unusable' | 'left-r
 const isUnknown = (answer: ReplayAnswer): answer is UnknownAnswer =>
   answer.kind === 'unusable' || answer.kind === 'left-replay'
 
-const unknownOutcome = (answer: UnknownAnswer): Outcome =>
+const unknownOutcome = (answer: UnknownAnswer): ReplayedCall =>
   answer.kind === 'unusable' ? unknown('no-answer', answer.reason) : leftReplay

@@ -2,24 +2,28 @@ import type { PinnedCall } from '@restate-preflight/core/host'
 import type { ReplayGroup } from './replay-report.ts'
 
 /** The result for one call. */
-export type Outcome = Pick<ReplayGroup, 'verdict' | 'cause' | 'step' | 'reason'>
+export type ReplayedCall = Pick<ReplayGroup, 'verdict' | 'cause' | 'step' | 'reason'>
 
 /** A call with its result. */
 export interface Replayed {
   readonly call: PinnedCall
-  readonly outcome: Outcome
+  readonly outcome: ReplayedCall
 }
 
-export const fits: Outcome = { verdict: 'fits', cause: null, step: null, reason: null }
+export const fits: ReplayedCall = { verdict: 'fits', cause: null, step: null, reason: null }
 
-export const doesNotFit = (cause: Outcome['cause'], reason: string, step: number | null = null): Outcome => ({
+export const doesNotFit = (
+  cause: ReplayedCall['cause'],
+  reason: string,
+  step: number | null = null,
+): ReplayedCall => ({
   verdict: 'does-not-fit',
   cause,
   step,
   reason,
 })
 
-export const unknown = (cause: Outcome['cause'], reason: string): Outcome => ({
+export const unknown = (cause: ReplayedCall['cause'], reason: string): ReplayedCall => ({
   verdict: 'unknown',
   cause,
   step: null,

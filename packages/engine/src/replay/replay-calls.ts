@@ -8,7 +8,7 @@ import {
 } from '@restate-preflight/core/host'
 import { abortCause } from '../abort-cause.ts'
 import { judgeJournal } from './judge-journal.ts'
-import { doesNotFit, leftReplay, type Outcome, type Replayed, unknown } from './outcome.ts'
+import { doesNotFit, leftReplay, type Replayed, type ReplayedCall, unknown } from './outcome.ts'
 import { isTestedSdk, untestedSdk } from './sdks.ts'
 
 export interface ReplayOptions {
@@ -66,7 +66,7 @@ export const replayCalls = async (replayer: Replayer, options: ReplayOptions): P
   }
 }
 
-const notReplayed = (signal: AbortSignal): Outcome =>
+const notReplayed = (signal: AbortSignal): ReplayedCall =>
   abortCause(signal) === 'deadline'
     ? unknown('timed-out', 'not replayed before the run timed out')
     : unknown('not-replayed', 'not replayed')
@@ -79,7 +79,7 @@ const judgeAll = async (
   sample: readonly PinnedCall[],
   { address, allowsUntestedSdk, signal, onProgress }: ReplayOptions,
 ) => {
-  const outcomes = new Map<string, Outcome | 'ended'>()
+  const outcomes = new Map<string, ReplayedCall | 'ended'>()
   for (const call of sample) {
     const outcome = judgeByManifest(call, manifest)
     if (outcome !== undefined) outcomes.set(call.id, outcome)
@@ -121,13 +121,13 @@ const judgeAll = async (
   }
 }
 
-const isFailing = (outcome: Outcome | 'ended' | undefined): boolean =>
+const isFailing = (outcome: ReplayedCall | 'ended' | undefined): boolean =>
   outcome !== 'ended' && outcome?.cause === 'fails'
 
 const judgeByManifest = (
   { service, handler, protocol }: PinnedCall,
   { services, minProtocol, maxProtocol }: Manifest,
-): Outcome | undefined => {
+): ReplayedCall | undefined => {
   const handlers = services.find(({ name }) => name === service)?.handlers
   if (handlers?.some(({ name }) => name === handler) !== true)
     return doesNotFit(

@@ -1,9 +1,9 @@
 import { list } from '@restate-preflight/core'
-import type { ReplayAnswer, Step, StepKind } from '@restate-preflight/core/host'
+import type { JournalStep, ReplayAnswer, StepKind } from '@restate-preflight/core/host'
 
 /** `step 2 was a sleep, and is now the run "scan"`. */
-export const differenceText = (
-  recorded: Step,
+export const changedStepText = (
+  recorded: JournalStep,
   { index, now, fields }: Extract<ReplayAnswer, { readonly kind: 'differs' }>,
 ): string => {
   const was = `step ${index} was ${stepText(recorded)}`
@@ -16,7 +16,7 @@ export const differenceText = (
   return `step ${index}, ${stepText(recorded)}, now ${parts.size === 0 ? 'differs' : `differs in its ${list([...parts])}`}`
 }
 
-export const stepText = (step: Step): string => {
+export const stepText = (step: JournalStep): string => {
   const { kind, name } = step
   if (name === null) return kindNames[kind]
   const short = name.length > maxName ? `${name.slice(0, maxName)}…` : name
@@ -26,7 +26,7 @@ export const stepText = (step: Step): string => {
 
 const maxName = 80
 
-const hasTarget = ({ kind }: Step): boolean => kind === 'call' || kind === 'send'
+const hasTarget = ({ kind }: JournalStep): boolean => kind === 'call' || kind === 'send'
 
 const kindNames: Readonly<Record<StepKind, string>> = {
   input: 'the input',

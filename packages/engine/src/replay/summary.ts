@@ -12,14 +12,14 @@ type Summary = Pick<
   'verdict' | 'because' | 'calls' | 'noStepExecuted' | 'groups' | 'error' | 'notes' | 'nextSteps'
 >
 
-interface Asked {
+interface ReplayScope {
   readonly snapshot: Snapshot
   readonly deployment: string | undefined
   readonly hasServices: boolean
 }
 
 /** The verdict, the groups of calls, and what to do. */
-export const summarize = (results: ReplayResults, asked: Asked): Summary => {
+export const summarize = (results: ReplayResults, asked: ReplayScope): Summary => {
   const { open, replayed, error } = results
   const having = (wanted: ReplayVerdict) => replayed.filter(({ outcome }) => outcome.verdict === wanted)
   const calls = {
@@ -86,7 +86,7 @@ const groupsOf = (replayed: readonly Replayed[]): readonly ReplayGroup[] =>
     )
 
 /** Whose calls were looked for. A pass without calls names it, because the copy may be of another service. */
-const subjectOf = ({ manifest }: ReplayResults, { deployment, hasServices }: Asked): string => {
+const subjectOf = ({ manifest }: ReplayResults, { deployment, hasServices }: ReplayScope): string => {
   if (hasServices) return 'the selected services'
   const offered = manifest?.services.map(({ name }) => name) ?? []
   return deployment ?? (offered.length === 0 ? 'this code' : shortList(offered))

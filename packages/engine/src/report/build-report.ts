@@ -154,7 +154,7 @@ export const buildReport = (input: ReportInput): Report => {
   }
 }
 
-interface Wording {
+interface ErrorWording {
   readonly explain: (error: ErrorRecord) => string | null
   readonly advise: Advise
 }
@@ -162,7 +162,7 @@ interface Wording {
 const checkReport = (
   judged: JudgedCheck,
   findings: readonly Finding[],
-  { explain, advise }: Wording,
+  { explain, advise }: ErrorWording,
 ): CheckReport => {
   const { check, judgements } = judged
   const own = findings.filter((finding) => finding.check === check.id)

@@ -12,7 +12,7 @@ export interface PolicyRule extends GateRule {
   readonly reason: string
 }
 
-interface Evidence {
+interface PolicyInput {
   /** The findings that count for the gate. */
   readonly findings: readonly Finding[]
   readonly checks: readonly CheckReport[]
@@ -23,7 +23,7 @@ interface Evidence {
 }
 
 /** Evaluates the rules of a policy. Too many findings fail the gate. Missing or outdated evidence makes the result inconclusive. */
-export const policyRules = (evidence: Evidence, policy: PolicyRules): readonly PolicyRule[] => [
+export const policyRules = (evidence: PolicyInput, policy: PolicyRules): readonly PolicyRule[] => [
   ...maxFindings(evidence, policy),
   ...requiredChecks(evidence, policy),
   ...minCoverage(evidence, policy),
@@ -41,7 +41,7 @@ export const brokenReasons = (
 const isCounting = (severity: Severity): severity is Exclude<Severity, 'info'> => severity !== 'info'
 
 const maxFindings = (
-  { findings }: Evidence,
+  { findings }: PolicyInput,
   { maxFindings: limits = {} }: PolicyRules,
 ): readonly PolicyRule[] =>
   severities.filter(isCounting).flatMap((severity) => {
@@ -65,7 +65,7 @@ const maxFindings = (
   })
 
 const requiredChecks = (
-  { checks, coveredTargets }: Evidence,
+  { checks, coveredTargets }: PolicyInput,
   { requiredChecks: patterns = [] }: PolicyRules,
 ): readonly PolicyRule[] => {
   if (patterns.length === 0) return []
@@ -89,7 +89,7 @@ const requiredChecks = (
 const isJudged = (
   pattern: string,
   checks: readonly CheckReport[],
-  coveredTargets: Evidence['coveredTargets'],
+  coveredTargets: PolicyInput['coveredTargets'],
 ): boolean => {
   const meant = checks.filter(({ id }) => matchesPattern(pattern, id))
   return (
@@ -103,7 +103,10 @@ const isJudged = (
   )
 }
 
-const minCoverage = ({ coverage }: Evidence, { minCoverage: limit }: PolicyRules): readonly PolicyRule[] =>
+const minCoverage = (
+  { coverage }: PolicyInput,
+  { minCoverage: limit }: PolicyRules,
+): readonly PolicyRule[] =>
   limit === undefined
     ? []
     : [
@@ -121,7 +124,7 @@ const minCoverage = ({ coverage }: Evidence, { minCoverage: limit }: PolicyRules
 const clockSkewMs = 60_000
 
 /** If the snapshot is from the future, its age is unknown. */
-const maxAge = ({ ageMs }: Evidence, { maxAgeMs }: PolicyRules): readonly PolicyRule[] => {
+const maxAge = ({ ageMs }: PolicyInput, { maxAgeMs }: PolicyRules): readonly PolicyRule[] => {
   if (maxAgeMs === undefined) return []
   const [limit, actual] = [Math.round(maxAgeMs / 1_000), Math.ceil(ageMs / 1_000)]
   return [

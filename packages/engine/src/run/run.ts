@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { neededFacts } from '@restate-preflight/core/host'
 import { systemClock } from '../clock.ts'
-import { decideRun, type Pause } from './decide/decide-run.ts'
+import { decideRun, type RunProgress } from './decide/decide-run.ts'
 import { type Decide, done } from '../drive/decide.ts'
 import { drive } from '../drive/drive.ts'
 import { notingPrevious, recordingOf, wholeRun } from './recording.ts'
@@ -19,7 +19,7 @@ export const runChecks = async (input: RunInput): Promise<RunResult> => {
     input.untilPassed === undefined
       ? decideReport(input)
       : untilPassed(() => decideReport(input), input.untilPassed.attemptMs)
-  const result = await drive<RunResult, Pause | NotPassed>(decide, {
+  const result = await drive<RunResult, RunProgress | NotPassed>(decide, {
     source,
     clock,
     signal,
@@ -31,7 +31,7 @@ export const runChecks = async (input: RunInput): Promise<RunResult> => {
 }
 
 /** One run: timeline → decide → waive → report. */
-const decideReport = (input: RunInput): Decide<RunResult, Pause> => {
+const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
   const { plan, policy, waivers, tool, also = [], settleMs = 0 } = input
   const compared = new Set<string>()
   const decide = decideRun({
@@ -65,7 +65,7 @@ const decideReport = (input: RunInput): Decide<RunResult, Pause> => {
   }
 }
 
-const show = (progress: Pause | NotPassed, input: RunInput): void => {
+const show = (progress: RunProgress | NotPassed, input: RunInput): void => {
   if (progress.kind === 'not-passed')
     return input.untilPassed?.onNotPassed(progress.report, progress.hasChanged)
   input.onPause?.(progress.snapshot)

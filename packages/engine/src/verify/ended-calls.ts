@@ -1,9 +1,9 @@
 import type { EndedInPeriod } from '@restate-preflight/core/host'
 import type { Share } from './comparison.ts'
-import type { Release, ServiceOfRelease } from './release.ts'
+import type { ServiceOfRelease, ServiceRelease } from './release.ts'
 
 /** The ended calls of a handler, divided between a release and the revision before it. */
-export interface EndedCalls {
+export interface EndedByRevision {
   readonly before: Share
   readonly after: Share
   /** The errors of the release. Those that the revision before did not have come first. */
@@ -21,10 +21,10 @@ const minRecentCalls = 100
  */
 export const endedCallsIn = (
   all: readonly EndedInPeriod[],
-  { deployment: { id, createdAt }, recentSince, lastMinuteSince }: Release,
+  { deployment: { id, createdAt }, recentSince, lastMinuteSince }: ServiceRelease,
   { earlier, later }: ServiceOfRelease,
   previous: string | undefined,
-): EndedCalls => {
+): EndedByRevision => {
   const before = all.filter(({ deployment, lastAt }) => {
     const wasLatest = lastAt < createdAt && lastAt >= (earlier?.createdAt ?? '')
     if (deployment === null) return wasLatest

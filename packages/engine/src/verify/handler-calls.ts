@@ -10,7 +10,7 @@ import { countOf } from '../can-i/deployments/calls-text.ts'
 import type { Share } from './comparison.ts'
 import { endedCallsIn } from './ended-calls.ts'
 import { openCallsIn, type OpenInRelease } from './open-calls.ts'
-import type { Release } from './release.ts'
+import type { ServiceRelease } from './release.ts'
 
 /** The calls of one handler, divided between a release and the revision before it. */
 export interface HandlerCalls extends Pick<
@@ -38,7 +38,7 @@ export interface HandlerCalls extends Pick<
 }
 
 /** The handlers of a release with calls before or after it. */
-export const handlerCallsOf = (snapshot: Snapshot, release: Release): readonly HandlerCalls[] => {
+export const handlerCallsOf = (snapshot: Snapshot, release: ServiceRelease): readonly HandlerCalls[] => {
   const byHandler = <T extends Place>(all: readonly T[] = []) => Map.groupBy(all, keyOf)
   const endedBy = byHandler(valueOf(snapshot, deploymentCalls)?.ended)
   const openBy = byHandler(valueOf(snapshot, facts.invocations)?.open)
@@ -124,7 +124,7 @@ export const nowOf = (snapshot: Snapshot): Instant =>
   valueOf(snapshot, facts.outcomes)?.now ?? snapshot.endedAt
 
 /** The time since the registration. */
-export const ageSecondsOf = (snapshot: Snapshot, { deployment }: Release): number =>
+export const ageSecondsOf = (snapshot: Snapshot, { deployment }: ServiceRelease): number =>
   Math.max(Date.parse(nowOf(snapshot)) - Date.parse(deployment.createdAt), 0) / 1_000
 
 /** The revision of a service in a deployment; NaN if it was not read. */

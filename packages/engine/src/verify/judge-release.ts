@@ -23,12 +23,12 @@ import {
 } from './handler-calls.ts'
 import { inheritanceIn } from './inheritance.ts'
 import { judgeHandler } from './judge-handler.ts'
-import type { Release } from './release.ts'
+import type { ServiceRelease } from './release.ts'
 import { rollbackSteps } from './rollback.ts'
 import type { VerifiedHandler, VerifyReport } from './verify-report.ts'
 
 /** What one read shows about a release. */
-export interface Judgement extends Pick<
+export interface ReleaseResult extends Pick<
   VerifyReport,
   'result' | 'rule' | 'because' | 'calls' | 'handlers' | 'notes' | 'nextSteps' | 'error'
 > {
@@ -51,7 +51,11 @@ const graceSeconds = 20
 const callsOfEach = 10
 
 /** The result if the run ended now. */
-export const judgeRelease = (snapshot: Snapshot, release: Release, minCalls: number): Judgement => {
+export const judgeRelease = (
+  snapshot: Snapshot,
+  release: ServiceRelease,
+  minCalls: number,
+): ReleaseResult => {
   const { id, createdAt } = release.deployment
   const registered = valueOf(snapshot, facts.deployments)
   if (registered?.some((one) => one.id === id && one.createdAt === createdAt) === false)
@@ -110,7 +114,7 @@ export const judgeRelease = (snapshot: Snapshot, release: Release, minCalls: num
           command: preflight('verify', id, '--for', '10m', '--min-calls', String(minCalls)),
         },
       ]
-  const inconclusive = (rule: string, because: string): Judgement => ({
+  const inconclusive = (rule: string, because: string): ReleaseResult => ({
     ...seen,
     rule,
     because,
@@ -156,7 +160,7 @@ export const judgeRelease = (snapshot: Snapshot, release: Release, minCalls: num
 }
 
 /** The judgement if something could not be read. */
-export const unread = (what: string, error: ErrorRecord): Judgement => ({
+export const unread = (what: string, error: ErrorRecord): ReleaseResult => ({
   ...nothingSeen,
   rule: 'unread',
   because: `${what} could not be read`,
@@ -196,7 +200,7 @@ const doesNotWork = (failing: readonly VerifiedHandler[]): string => {
   return `${isAll ? 'all' : 'many'} calls to ${targetsOf(failing)} fail${hasFailedBefore ? ', and the previous revision failed too' : ''}`
 }
 
-const namesOf = (snapshot: Snapshot, { deployment: { id, services } }: Release) => {
+const namesOf = (snapshot: Snapshot, { deployment: { id, services } }: ServiceRelease) => {
   const [only, ...others] = services
   if (only === undefined || others.length > 0)
     return { subject: `the deployment of ${shortList(services)}`, earlier: 'the one before' }
@@ -226,7 +230,7 @@ const notesOn = (all: readonly HandlerCalls[], handlers: readonly VerifiedHandle
 /** A service without a retention has no calls to be seen, so it is named even if `all` has none of its handlers. */
 const retentionNotes = (
   snapshot: Snapshot,
-  { services }: Release,
+  { services }: ServiceRelease,
   all: readonly HandlerCalls[],
 ): readonly string[] => {
   const names = services.flatMap(({ name }) =>

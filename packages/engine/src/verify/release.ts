@@ -4,7 +4,7 @@ import type { Deployment, Instant, OpenCalls } from '@restate-preflight/core/mod
 import { findDeployment } from '../can-i/deployments/judge-removal.ts'
 
 /** A deployment, with those around it. */
-export interface Release {
+export interface ServiceRelease {
   readonly deployment: Deployment
   /** The deployments that it has replaced, if no service has one of them as its latest. */
   readonly previous: readonly string[]
@@ -26,7 +26,7 @@ export interface ServiceOfRelease {
  * The deployment with this ID or address, or else the newest. `all` is sorted by age.
  * @throws PreflightError RP1052
  */
-export const releaseIn = (all: readonly Deployment[], word: string | null): Release => {
+export const releaseIn = (all: readonly Deployment[], word: string | null): ServiceRelease => {
   const deployment = word === null ? all.at(-1) : findDeployment(all, word)
   if (deployment === undefined) throw new PreflightError('RP1052', 'No deployment is registered.')
   const index = all.indexOf(deployment)
@@ -52,7 +52,7 @@ export const releaseIn = (all: readonly Deployment[], word: string | null): Rele
 
 /** What has to be read to tell the calls of a release from those of its neighbors. */
 export const requestFor = (
-  { deployment, recentSince, lastMinuteSince, services }: Release,
+  { deployment, recentSince, lastMinuteSince, services }: ServiceRelease,
   open: readonly OpenCalls[],
 ): DeploymentCallsRequest => {
   const neighbors = services.flatMap(({ earlier, later }) => [earlier ?? [], later ?? []].flat())

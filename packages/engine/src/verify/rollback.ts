@@ -3,14 +3,14 @@ import { changeCalls, restate, stepsToMove } from '@restate-preflight/core/helpe
 import type { Instant } from '@restate-preflight/core/model'
 import { shortList } from '../can-i/deployments/calls-text.ts'
 import type { HandlerCalls } from './handler-calls.ts'
-import type { Release } from './release.ts'
+import type { ServiceRelease } from './release.ts'
 
 /**
  * What to do about a release with these broken handlers. `hasWorked`: whether the revision before did better. Calls keep arriving until the
  * rollback, so the commands select by conditions, and the texts name no number. `seenAt` is the time of the server at the last read.
  */
 export const rollbackSteps = (
-  { deployment: { id }, services }: Release,
+  { deployment: { id }, services }: ServiceRelease,
   broken: readonly HandlerCalls[],
   hasWorked: boolean,
   seenAt: Instant,

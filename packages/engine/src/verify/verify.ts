@@ -7,8 +7,8 @@ import { drive, type DriveInput } from '../drive/drive.ts'
 import { reportSchemaVersion } from '../report/report.ts'
 import { exitCodes, signalExitCode } from '../report/verdict.ts'
 import { everyRunReads, type SnapshotSource } from '../source.ts'
-import { type Judgement, judgeRelease, unread, verifyFacts } from './judge-release.ts'
-import { type Release, releaseIn, requestFor } from './release.ts'
+import { judgeRelease, type ReleaseResult, unread, verifyFacts } from './judge-release.ts'
+import { releaseIn, requestFor, type ServiceRelease } from './release.ts'
 import type { VerifyReport } from './verify-report.ts'
 
 export interface VerifyInput extends DriveInput<VerifyProgress> {
@@ -43,7 +43,7 @@ export const verify = async (input: VerifyInput): Promise<VerifyReport> => {
     signal,
   })
   const registry = factOf(first, facts.deployments)
-  const finish = ({ waitsFor: _, ...judgement }: Judgement, release?: Release): VerifyReport => {
+  const finish = ({ waitsFor: _, ...judgement }: ReleaseResult, release?: ServiceRelease): VerifyReport => {
     const api = valueOf(first, facts.adminApi)
     const { id = '', address = '', createdAt = '' } = release?.deployment ?? {}
     return {
@@ -81,7 +81,7 @@ export const verify = async (input: VerifyInput): Promise<VerifyReport> => {
 }
 
 /** Its neighbors can be registered and removed during the run. */
-const asOf = (snapshot: Snapshot, release: Release): Release => {
+const asOf = (snapshot: Snapshot, release: ServiceRelease): ServiceRelease => {
   const { id, createdAt } = release.deployment
   const all = valueOf(snapshot, facts.deployments) ?? []
   return all.some((one) => one.id === id && one.createdAt === createdAt) ? releaseIn(all, id) : release
@@ -89,10 +89,10 @@ const asOf = (snapshot: Snapshot, release: Release): Release => {
 
 /** What is kept from one read to the next. */
 interface Kept {
-  readonly release: Release
+  readonly release: ServiceRelease
   readonly minCalls: number
   readonly untilMs: number
-  readonly last?: Judgement
+  readonly last?: ReleaseResult
 }
 
 const request = fullRequest([...everyRunReads, ...verifyFacts])
@@ -102,7 +102,7 @@ const restFactor = 2
 const minRestMs = 1_000
 
 const watching =
-  (kept: Kept): Decide<Judgement, VerifyProgress> =>
+  (kept: Kept): Decide<ReleaseResult, VerifyProgress> =>
   ({ reads }, now) => {
     const read = reads.at(-1)
     if (read === undefined) return { kind: 'read', request }

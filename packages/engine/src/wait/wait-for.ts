@@ -178,7 +178,7 @@ const see = ({ snapshot, before, conditions, timeline }: Sight): Seen => {
   return { snapshot, lifecycle, outcomes }
 }
 
-interface Times {
+interface WaitTimes {
   readonly startedMs: number
   readonly nowMs: number
   readonly unchangedMs: number
@@ -188,7 +188,7 @@ const outcomeOf = (
   end: WaitReport['end'],
   { snapshot, lifecycle, outcomes }: Seen,
   conditions: readonly Condition[],
-  { startedMs, nowMs, unchangedMs }: Times,
+  { startedMs, nowMs, unchangedMs }: WaitTimes,
 ): Omit<WaitOutcome, 'polls' | 'rpcs' | 'timeline'> => ({
   met: end === 'met',
   end,

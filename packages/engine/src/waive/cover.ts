@@ -68,12 +68,12 @@ export const waivedBy = ({ id, reason, owner, ticket, expiresAt }: Waiver): Waiv
 })
 
 /** The findings of one check and message that a waiver matches. */
-interface Claim<E> {
+interface WaiverMatch<E> {
   readonly waiver: Waiver
   readonly entries: readonly E[]
 }
 
-const claimsOf = <E extends Coverable>(waiver: Waiver, entries: readonly E[]): readonly Claim<E>[] => {
+const claimsOf = <E extends Coverable>(waiver: Waiver, entries: readonly E[]): readonly WaiverMatch<E>[] => {
   const covered = entries.filter(({ check, draft }) => covers(waiver, { check, ...draft }))
   const groups = Map.groupBy(covered, ({ check, draft }) => `${check} ${draft.message}`)
   return [...groups.values()].map((own) => ({ waiver, entries: own }))
@@ -81,7 +81,7 @@ const claimsOf = <E extends Coverable>(waiver: Waiver, entries: readonly E[]): r
 
 /** How the findings of a claim exceed what the waiver accepts; null if they do not. */
 const excess = <E extends Coverable>(
-  { waiver, entries }: Claim<E>,
+  { waiver, entries }: WaiverMatch<E>,
   gravityOf: (entry: E) => Severity,
 ): string | null => {
   const lasting = entries.filter(({ confirmation }) => confirmation !== 'transient')

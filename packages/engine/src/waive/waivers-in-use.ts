@@ -7,7 +7,7 @@ import { isJudgedOn } from './judged-on.ts'
 import { activeUse, isExpired, isForCluster, type WaiverUse } from './waiver-use.ts'
 import { concernsCheck, type Waiver, type WaiverSet } from './waiver.ts'
 
-interface Evidence {
+interface CheckedSnapshot {
   readonly snapshot: Snapshot
   readonly checks: readonly JudgedCheck[]
 }
@@ -15,7 +15,7 @@ interface Evidence {
 /** The states of the waivers in a run. Uses the time of the snapshot. */
 export const waiversInUse = (
   { waivers }: WaiverSet,
-  { snapshot, checks }: Evidence,
+  { snapshot, checks }: CheckedSnapshot,
 ): readonly WaiverUse[] => {
   const { cover } = findingsOf(checks, snapshot, holdingIn(waivers, snapshot))
   return waivers.map((waiver) => useOf(waiver, cover, checks, snapshot))

@@ -50,14 +50,14 @@ export const comparable = (snapshot: Snapshot): Comparable => {
   )
 }
 
-interface Context {
+interface NamedSnapshot {
   readonly snapshot: Snapshot
   readonly names: Names
 }
 
-type Say = (value: unknown, subject: string, context: Context) => Json
+type Say = (value: unknown, subject: string, context: NamedSnapshot) => Json
 
-const said = (fact: Fact<unknown>, subject: string, say: Say, context: Context): Json =>
+const said = (fact: Fact<unknown>, subject: string, say: Say, context: NamedSnapshot): Json =>
   fact.status === 'collected'
     ? say(fact.value, subject, context)
     : { unavailable: codeOf(fact.error), layers: layersOf(fact.error, context) }
@@ -66,7 +66,7 @@ const said = (fact: Fact<unknown>, subject: string, say: Say, context: Context):
  * Replaces addresses by names, and removes waiting times. Also removes which peer a node tried last, and which of the waiting nodes
  * was asked for everything, because both are random.
  */
-const layersOf = ({ layers }: ErrorRecord, { names }: Context): readonly string[] =>
+const layersOf = ({ layers }: ErrorRecord, { names }: NamedSnapshot): readonly string[] =>
   layers.map((layer) =>
     names
       .subject(layer)
@@ -84,7 +84,7 @@ const codeOf = ({ code }: ErrorRecord): string =>
 
 const row = <D extends FactDefinition<unknown>>(
   fact: D,
-  say: (value: FactValue<D>, subject: string, context: Context) => Json,
+  say: (value: FactValue<D>, subject: string, context: NamedSnapshot) => Json,
 ): { readonly fact: FactDefinition<unknown>; readonly say: Say } => ({ fact, say: say as Say })
 
 const identLine = (ident: Ident): Json => ({
@@ -99,7 +99,7 @@ const identLine = (ident: Ident): Json => ({
 /** The relation of a cached value to the store. */
 const copyLine =
   (key: string) =>
-  (digest: MetadataDigest, _: string, { snapshot }: Context): Json => {
+  (digest: MetadataDigest, _: string, { snapshot }: NamedSnapshot): Json => {
     const stored = valueOf(snapshot, facts.stored, key)
     return {
       ...digestLine(digest),
@@ -120,7 +120,11 @@ const digestLine = ({ version, bodyVersion, codec, failure, unknownFields }: Met
 })
 
 /** The leader is random, but not whether it can be reached. */
-const metadataServerLine = (view: MetadataServerView, _: string, { names, snapshot }: Context): Json => ({
+const metadataServerLine = (
+  view: MetadataServerView,
+  _: string,
+  { names, snapshot }: NamedSnapshot,
+): Json => ({
   status: view.status,
   members:
     view.configuration === null ? null : Object.keys(view.configuration.members).map(names.id).toSorted(),
@@ -135,7 +139,7 @@ const metadataServerLine = (view: MetadataServerView, _: string, { names, snapsh
 const clusterStateLine = (
   { refreshedAgoMs, nodes }: ClusterStateView,
   _: string,
-  { names }: Context,
+  { names }: NamedSnapshot,
 ): Json => {
   const replicas = nodes.flatMap((node) => (node.state === 'alive' ? node.partitions : []))
   const byPartition = Map.groupBy(replicas, ({ partitionId }) => partitionId)
@@ -159,7 +163,7 @@ const clusterStateLine = (
   }
 }
 
-const nodesLine = (configuration: NodesConfiguration, _: string, { names }: Context): Json => ({
+const nodesLine = (configuration: NodesConfiguration, _: string, { names }: NamedSnapshot): Json => ({
   nodes: configuration.nodes
     .map(({ id: _id, currentGeneration: _generation, address, roles, ...rest }) => ({
       ...rest,
@@ -178,7 +182,7 @@ const tableLine = ({ numPartitions, partitions, replication }: PartitionTable): 
 })
 
 /** The tail segment of each log. */
-const logsLine = ({ defaultProvider, logs }: Logs, _: string, { snapshot }: Context): Json => {
+const logsLine = ({ defaultProvider, logs }: Logs, _: string, { snapshot }: NamedSnapshot): Json => {
   const registered = valueOf(snapshot, facts.nodesConfiguration)?.nodes ?? []
   return {
     defaultProvider: JSON.stringify(defaultProvider),
@@ -207,11 +211,11 @@ const epochLine = (epoch: EpochMetadata | null): Json =>
         ...{ leadershipPolicy: epoch.leadershipPolicy, placementPolicy: epoch.placementPolicy },
       }
 
-const gossipLine = ({ nodes }: GossipView, _: string, { names }: Context): Json =>
+const gossipLine = ({ nodes }: GossipView, _: string, { names }: NamedSnapshot): Json =>
   nodes.map(({ id, state }) => `${names.id(id)} ${state}`).toSorted()
 
 /** Values that depend on the name or the addresses of the cluster are replaced by their relation to it. */
-const settingsLine = (settings: NodeSettings, _: string, { snapshot }: Context): Json => {
+const settingsLine = (settings: NodeSettings, _: string, { snapshot }: NamedSnapshot): Json => {
   const {
     'cluster-name': name,
     'metadata-client.addresses': addresses,

@@ -135,14 +135,14 @@ const lacksMajority = ({ metadataServers }: ClusterView): boolean => {
 const failed = ({ error }: UnavailableFact): boolean =>
   !error.code.startsWith('RP6') && !isGatewayFailure(error)
 
-interface Member {
+interface RaftMember {
   readonly key: string
   /** Its name and address. */
   readonly node: string
 }
 
 /** Members that wait to be provisioned have no storage marker. Source: `uninitialized.rs`. */
-const emptyMembers = (view: ClusterView): readonly Member[] =>
+const emptyMembers = (view: ClusterView): readonly RaftMember[] =>
   (view.nodesConfiguration?.nodes ?? [])
     .filter(isMetadataMember)
     .filter(({ id }) => identOf(view, nodeKey(id))?.metadataServerStatus === 'awaiting-provisioning')
@@ -151,7 +151,7 @@ const emptyMembers = (view: ClusterView): readonly Member[] =>
 const silentMembers = (
   view: ClusterView,
   nodes: NodeStates,
-): readonly (Member & { readonly isHostDown: boolean })[] =>
+): readonly (RaftMember & { readonly isHostDown: boolean })[] =>
   (view.nodesConfiguration?.nodes ?? [])
     .filter(isMetadataMember)
     .filter(({ id }) => {

@@ -28,13 +28,13 @@ export const reconfiguring: ClusterStateDefinition = {
 }
 
 /** One change in progress, what ends it, and the next steps. */
-interface Cause {
+interface OngoingChange {
   readonly because: string
   readonly waitsFor: string
   readonly steps: readonly ActionDraft[]
 }
 
-const causesIn = (view: ClusterView): readonly Cause[] => {
+const causesIn = (view: ClusterView): readonly OngoingChange[] => {
   const { epochs, nodesConfiguration } = view
   const registered = nodesConfiguration?.nodes ?? []
   const moving = [...epochs].filter(([, epoch]) => epoch?.next != null).length
@@ -42,13 +42,13 @@ const causesIn = (view: ClusterView): readonly Cause[] => {
   return [...(moving > 0 ? [move(moving)] : []), ...draining.map((node) => drain(view, node))]
 }
 
-const move = (partitions: number): Cause => {
+const move = (partitions: number): OngoingChange => {
   const because = `replicas of ${counted(partitions, 'partition')} are being moved`
   return { because, waitsFor: `the replicas of ${counted(partitions, 'partition')} to be moved`, steps: [] }
 }
 
 /** A worker is draining until an operator removes it or sets it to active again, even if it has no partitions left. */
-const drain = (view: ClusterView, { id, address }: RegisteredNode): Cause => {
+const drain = (view: ClusterView, { id, address }: RegisteredNode): OngoingChange => {
   const key = nodeKey(id)
   const node = view.nameOf(key)
   return {

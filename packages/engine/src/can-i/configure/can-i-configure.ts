@@ -14,8 +14,8 @@ import { fullRequest } from '../../run/decide/requests.ts'
 import { reportSchemaVersion } from '../../report/report.ts'
 import { signalExitCode } from '../../report/verdict.ts'
 import { everyRunReads, type SnapshotSource } from '../../source.ts'
-import { exitCodeOf } from '../nodes/build-can-i-report.ts'
-import { compareWithCluster, type Comparison } from './compare-with-cluster.ts'
+import { exitCodeByAnswer } from '../nodes/build-can-i-report.ts'
+import { type ClusterFit, compareWithCluster } from './compare-with-cluster.ts'
 import type { CanIConfigureReport, SettingProblem } from './configure-report.ts'
 import type { Examination } from './examination.ts'
 
@@ -71,7 +71,7 @@ export const canIConfigure = async (input: CanIConfigureInput): Promise<CanIConf
     takenAt: instantOf(input.clock.now()),
     answer,
     rule: first?.rule ?? 'settings-read',
-    exitCode: signalExitCode(abortCause(signal)) ?? exitCodeOf[answer],
+    exitCode: signalExitCode(abortCause(signal)) ?? exitCodeByAnswer[answer],
     because: becauseOf(blockers, accepted, input),
     blockers,
     accepted,
@@ -87,16 +87,16 @@ export const canIConfigure = async (input: CanIConfigureInput): Promise<CanIConf
 
 const request = fullRequest([...everyRunReads, facts.nodesConfiguration, facts.partitionTable, facts.logs])
 
-const notCompared: Comparison = { problems: [], notes: [], steps: [] }
+const notCompared: ClusterFit = { problems: [], notes: [], steps: [] }
 
-interface Rule {
+interface SettingRule {
   /** The problem with the lowest rank gives the answer. */
   readonly rank: number
   readonly answer: Answer
   readonly canBeAccepted: boolean
 }
 
-const rules: Readonly<Record<SettingProblem['rule'], Rule>> = {
+const rules: Readonly<Record<SettingProblem['rule'], SettingRule>> = {
   'file-refused': { rank: 0, answer: 'no', canBeAccepted: false },
   'value-refused': { rank: 1, answer: 'no', canBeAccepted: false },
   'cut-off-from-data': { rank: 2, answer: 'no', canBeAccepted: true },

@@ -11,7 +11,7 @@ import type { SettingProblem } from './configure-report.ts'
 import { type AppliedSetting, placeOf, settingProblem } from './examination.ts'
 
 /** What a configuration means for a cluster that exists. */
-export interface Comparison {
+export interface ClusterFit {
   readonly problems: readonly SettingProblem[]
   readonly notes: readonly string[]
   readonly steps: readonly ActionText[]
@@ -20,7 +20,7 @@ export interface Comparison {
 type Applied = ReadonlyMap<string, AppliedSetting>
 
 /** Finds the settings that would cut a node off from its data, and those that only apply to a new cluster. */
-export const compareWithCluster = (applied: Applied, snapshot: Snapshot, hostName: string): Comparison => {
+export const compareWithCluster = (applied: Applied, snapshot: Snapshot, hostName: string): ClusterFit => {
   const fact = factOf(snapshot, facts.nodesConfiguration)
   if (fact.status === 'unavailable') {
     if (lifecycleOf(snapshot).state === 'unprovisioned')

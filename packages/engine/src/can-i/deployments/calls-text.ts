@@ -17,7 +17,7 @@ export const oldestOf = (calls: readonly OpenCalls[]): string =>
   elapsed(calls.reduce((oldest, { oldestSeconds }) => Math.max(oldest, oldestSeconds), 0) * 1_000)
 
 /** `Cart/add and Checkout/run`. */
-export const targetsOf = (calls: readonly Pick<OpenCalls, 'service' | 'handler'>[]): string =>
+export const handlerNames = (calls: readonly Pick<OpenCalls, 'service' | 'handler'>[]): string =>
   shortList([...new Set(calls.map(({ service, handler }) => `${service}/${handler}`))])
 
 const maxListed = 3

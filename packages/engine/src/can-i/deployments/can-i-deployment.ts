@@ -8,13 +8,13 @@ import { drive, type DriveInput } from '../../drive/drive.ts'
 import { reportSchemaVersion } from '../../report/report.ts'
 import { signalExitCode } from '../../report/verdict.ts'
 import { everyRunReads } from '../../source.ts'
-import { exitCodeOf } from '../nodes/build-can-i-report.ts'
+import { exitCodeByAnswer } from '../nodes/build-can-i-report.ts'
 import { checksOfRegistry } from './custom-checks.ts'
 import type { CanIDeploymentReport } from './deployment-report.ts'
 import { judgeRegister } from './judge-register.ts'
 import { judgeRemoval, type RemovalQuestion } from './judge-removal.ts'
 import type { RegisterQuestion } from './register-situation.ts'
-import type { Judged } from './ruling.ts'
+import type { DeploymentAnswer } from './ruling.ts'
 
 export type DeploymentQuestion = RegisterQuestion | RemovalQuestion
 
@@ -39,7 +39,7 @@ interface Blocked {
 export const canIDeployment = async (input: CanIDeploymentInput): Promise<CanIDeploymentReport> => {
   const { tool, question, signal, clock, waitMs = 0 } = input
   const { judged, snapshot } = await drive(
-    repeatUntil<Asked, Blocked>({
+    repeatUntil<DeploymentAttempt, Blocked>({
       attempt: (previous) => asking(question, previous?.result),
       isDone: (asked) => asked.judged.answer === 'yes',
       untilMs: clock.now() + waitMs,
@@ -59,7 +59,7 @@ export const canIDeployment = async (input: CanIDeploymentInput): Promise<CanIDe
     takenAt: snapshot.endedAt,
     answer: judged.answer,
     rule: judged.rule,
-    exitCode: signalExitCode(abortCause(signal)) ?? exitCodeOf[judged.answer],
+    exitCode: signalExitCode(abortCause(signal)) ?? exitCodeByAnswer[judged.answer],
     because: judged.because,
     blockers: judged.blockers,
     accepted: judged.accepted,
@@ -69,8 +69,8 @@ export const canIDeployment = async (input: CanIDeploymentInput): Promise<CanIDe
   }
 }
 
-interface Asked {
-  readonly judged: Judged
+interface DeploymentAttempt {
+  readonly judged: DeploymentAnswer
   readonly snapshot: Snapshot
 }
 
@@ -92,7 +92,7 @@ const restFactor = 4
 
 /** Decides on the reads of one attempt. `last` is the answer of the previous one. */
 const asking =
-  (question: DeploymentQuestion, last: Asked | undefined): Decide<Asked> =>
+  (question: DeploymentQuestion, last: DeploymentAttempt | undefined): Decide<DeploymentAttempt> =>
   ({ reads }, now) => {
     const request = requestFor(question)
     const read = reads.at(-1)

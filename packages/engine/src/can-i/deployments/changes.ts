@@ -7,7 +7,7 @@ import {
 } from '@restate-preflight/core/host'
 import { shortList } from './calls-text.ts'
 import { rejectedInputs, unexpectedOutputs } from './schemas.ts'
-import { settingNotes, timeText, wordsOf } from './settings.ts'
+import { serviceSettingNotes, timeText, wordsOf } from './settings.ts'
 
 /** Two revisions of a service or a handler. One of them is missing if it is added or removed. */
 export interface Pair<T> {
@@ -71,7 +71,7 @@ const signOfHandler = ({ name, before, after }: Pair<HandlerContract>): readonly
 }
 
 /** Sentences about what changes for the callers of a service. */
-export const changeNotes = (service: Pair<ServiceContract>): readonly string[] => {
+export const contractNotes = (service: Pair<ServiceContract>): readonly string[] => {
   const { name, before, after } = service
   if (before === undefined || after === undefined)
     return [`${after === undefined ? 'Removes' : 'Adds'} the service ${name}.`]
@@ -87,7 +87,7 @@ export const changeNotes = (service: Pair<ServiceContract>): readonly string[] =
       ]
     }),
     ...(added.length === 0 ? [] : [`Adds ${added.join(', ')}.`]),
-    ...settingNotes(before, after),
+    ...serviceSettingNotes(before, after),
   ]
 }
 

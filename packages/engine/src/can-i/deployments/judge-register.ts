@@ -1,7 +1,7 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
 import { callsThat, countOf, shortList } from './calls-text.ts'
-import { changeNotes, pairsOf } from './changes.ts'
+import { contractNotes, pairsOf } from './changes.ts'
 import { replayNotes } from './pinned-code.ts'
 import { registerRules } from './register-rules.ts'
 import {
@@ -10,14 +10,14 @@ import {
   registerSituation,
   type RegisterSituation,
 } from './register-situation.ts'
-import { applyRules, type Consent, type Judged } from './ruling.ts'
+import { applyAllRules, type Consent, type DeploymentAnswer } from './ruling.ts'
 import { lostSettings } from './settings.ts'
 
 /** Whether a deployment can be registered. */
-export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): Judged => {
+export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): DeploymentAnswer => {
   const { address, accept } = question
   const situation = registerSituation(snapshot, question)
-  const ruling = applyRules(registerRules, situation, consentOf(situation), accept)
+  const ruling = applyAllRules(registerRules, situation, consentOf(situation), accept)
   const needless = accept.filter((name) => !ruling.accepted.some(({ consequence }) => consequence === name))
   const isCompared = situation.outcome !== undefined && situation.outcome.kind !== 'refused'
   return {
@@ -28,7 +28,7 @@ export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): J
       ...replayNotes(situation),
       ...limitNotes(situation),
       ...situation.checks.notes,
-      ...situation.services.flatMap(changeNotes),
+      ...situation.services.flatMap(contractNotes),
       ...(ruling.answer === 'yes' ? useNotes(situation) : []),
       ...callerNotes(situation),
       ...leftBehindNotes(situation),

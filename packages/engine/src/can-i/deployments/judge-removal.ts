@@ -17,9 +17,9 @@ import {
 } from '@restate-preflight/core/helpers'
 import { deploymentFacts } from '@restate-preflight/core/host'
 import type { Deployment, OpenCalls } from '@restate-preflight/core/model'
-import { callsThat, countOf, oldestOf, shortList, targetsOf } from './calls-text.ts'
+import { callsThat, countOf, handlerNames, oldestOf, shortList } from './calls-text.ts'
 import { errorsOf } from './register-situation.ts'
-import { applyRules, type Judged, type Rule, unread } from './ruling.ts'
+import { applyAllRules, type DeploymentAnswer, type DeploymentRule, unreadObjection } from './ruling.ts'
 
 export interface RemovalQuestion {
   readonly step: 'remove-deployment'
@@ -28,7 +28,7 @@ export interface RemovalQuestion {
 }
 
 /** What needs a deployment. */
-interface Use {
+interface DeploymentUse {
   readonly id: string
   /** The services that it is the latest deployment of. Their calls that are not pinned yet need it too. */
   readonly latestOf: readonly string[]
@@ -36,10 +36,10 @@ interface Use {
   readonly attempts: number
 }
 
-interface Situation {
+interface RemovalSituation {
   readonly snapshot: Snapshot
   /** Undefined if the question is about all deployments, or if they could not be read. */
-  readonly use: Use | undefined
+  readonly use: DeploymentUse | undefined
   readonly isFirstRead: boolean
 }
 
@@ -50,14 +50,18 @@ const recheckMs = 1_000
  * Whether a deployment can be removed, or which can. `earlier` is the read before this one, if it led to no answer.
  * @throws PreflightError RP1052
  */
-export const judgeRemoval = (snapshot: Snapshot, question: RemovalQuestion, earlier?: Snapshot): Judged => {
+export const judgeRemoval = (
+  snapshot: Snapshot,
+  question: RemovalQuestion,
+  earlier?: Snapshot,
+): DeploymentAnswer => {
   const all = valueOf(snapshot, facts.deployments)
   const named =
     question.deployment === null || all === undefined ? undefined : findDeployment(all, question.deployment)
   const useOf = usesIn(snapshot)
   const uses = earlier === undefined ? [useOf] : [useOf, usesIn(earlier)]
   const unused = (all ?? []).filter(({ id }) => uses.every((of) => isUnused(of(id))))
-  const ruling = applyRules(
+  const ruling = applyAllRules(
     removalRules,
     { snapshot, use: named && useOf(named.id), isFirstRead: earlier === undefined },
     named === undefined
@@ -111,7 +115,7 @@ export const findDeployment = (all: readonly Deployment[], word: string): Deploy
   throw new PreflightError('RP1052', problem, { target: word })
 }
 
-const usesIn = (snapshot: Snapshot): ((id: string) => Use) => {
+const usesIn = (snapshot: Snapshot): ((id: string) => DeploymentUse) => {
   const services = Map.groupBy(valueOf(snapshot, facts.services) ?? [], ({ deployment }) => deployment)
   const calls = Map.groupBy(valueOf(snapshot, facts.invocations)?.open ?? [], ({ deployment }) => deployment)
   const attempts = valueOf(snapshot, deploymentFacts.attempts) ?? {}
@@ -123,10 +127,10 @@ const usesIn = (snapshot: Snapshot): ((id: string) => Use) => {
   })
 }
 
-const isUnused = ({ latestOf, pinned, attempts }: Use): boolean =>
+const isUnused = ({ latestOf, pinned, attempts }: DeploymentUse): boolean =>
   latestOf.length === 0 && pinned.length === 0 && attempts === 0
 
-type Objections = Rule<Situation>['objections']
+type Objections = DeploymentRule<RemovalSituation>['objections']
 
 const firstUnread =
   (what: string, ...needed: readonly Parameters<typeof errorsOf>[1][]): Objections =>
@@ -134,7 +138,7 @@ const firstUnread =
     needed
       .flatMap((fact) => errorsOf(snapshot, fact))
       .slice(0, 1)
-      .map((error) => unread(what, error))
+      .map((error) => unreadObjection(what, error))
 
 const registryUnread = firstUnread('the deployments', facts.adminApi, facts.deployments, facts.services)
 
@@ -161,7 +165,7 @@ const callsNeedIt: Objections = ({ use }) => {
   const age =
     pinned.length === 0
       ? ''
-      : `, ${agree(count, '', 'the oldest ')}for ${oldestOf(pinned)} (${targetsOf(pinned)})`
+      : `, ${agree(count, '', 'the oldest ')}for ${oldestOf(pinned)} (${handlerNames(pinned)})`
   const paused = pinned.filter(({ status }) => status === 'paused')
   return [
     {
@@ -225,7 +229,7 @@ const readOnce: Objections = (situation) =>
     : []
 
 /** In the order in which they give the answer. Counts are exact or unavailable, so a yes never rests on a sample. */
-const removalRules: readonly Rule<Situation>[] = [
+const removalRules: readonly DeploymentRule<RemovalSituation>[] = [
   { name: 'registry-unread', answer: 'unknown', objections: registryUnread },
   { name: 'latest-deployment', answer: 'no', objections: isLatest },
   { name: 'calls-need-it', answer: 'not-now', objections: callsNeedIt },

@@ -1,13 +1,13 @@
 import { counted, facts, valueOf } from '@restate-preflight/core'
 import type { ReplayReport } from '../../replay/replay-report.ts'
 import { replayFact } from '../../replay/with-replay.ts'
-import { callsThat, countOf, oldestOf, shortList, targetsOf } from './calls-text.ts'
+import { callsThat, countOf, handlerNames, oldestOf, shortList } from './calls-text.ts'
 import { errorsOf, isLambdaVersion, type RegisterSituation } from './register-situation.ts'
-import { type Objection, type Rule, unread } from './ruling.ts'
+import { type DeploymentRule, type Objection, unreadObjection } from './ruling.ts'
 
 // At a known address, pinned calls continue on whatever code runs there. Only a replay shows whether they can.
 
-type Objections = Rule<RegisterSituation>['objections']
+type Objections = DeploymentRule<RegisterSituation>['objections']
 
 const newAddress = 'Restore the old code at this address, and register the new code at a new one.'
 const replayFirst = 'To test the calls, start a copy of the new code, and ask again with --replay-on URL.'
@@ -25,7 +25,7 @@ export const codeChanged: Objections = (situation) => {
       reason: `the code at this address has changed, and ${callsThat(countOf(pinned), 'are')} pinned to it`,
       details: [
         `Since it was registered as ${id}, ${shortList(signsOfOtherCode)}.`,
-        `Calls of ${targetsOf(pinned)} replay their journals on the new code, and can fail with RT0016. The oldest started ${oldestOf(pinned)} ago.`,
+        `Calls of ${handlerNames(pinned)} replay their journals on the new code, and can fail with RT0016. The oldest started ${oldestOf(pinned)} ago.`,
       ],
       consequence: `changed-code:${id}`,
       steps: [newAddress, ...(replay === undefined ? [replayFirst] : [])],
@@ -42,14 +42,14 @@ export const codeUnknown: Objections = (situation) => {
   const consequence = `changed-code:${id}` as const
   if (pinned.length === 0)
     return errorsOf(snapshot, facts.invocations).map((error) => ({
-      ...unread('the open calls', error),
+      ...unreadObjection('the open calls', error),
       consequence,
     }))
   return [
     {
       reason: `${callsThat(countOf(pinned), 'are')} pinned to this address, and a manifest does not show whether its code has changed`,
       details: [
-        `It is already registered as ${id}. If the steps of ${targetsOf(pinned)} have changed, the calls fail with RT0016.`,
+        `It is already registered as ${id}. If the steps of ${handlerNames(pinned)} have changed, the calls fail with RT0016.`,
       ],
       consequence,
       steps: [replayFirst],

@@ -9,17 +9,17 @@ import { codeChanged, codeUnknown, replayFails } from './pinned-code.ts'
 import { endpointUnreachable, restateRefuses } from './refusals.ts'
 import { errorsOf, type RegisterSituation } from './register-situation.ts'
 import { killedCalls } from './retries.ts'
-import { type Objection, type Rule, unread } from './ruling.ts'
+import { type DeploymentRule, type Objection, unreadObjection } from './ruling.ts'
 import { lostSettings } from './settings.ts'
 import { callerName, callersText, together } from './uses.ts'
 
-type Objections = Rule<RegisterSituation>['objections']
+type Objections = DeploymentRule<RegisterSituation>['objections']
 
 const dryRunFailed: Objections = ({ snapshot }) => {
   const [ofApi] = errorsOf(snapshot, facts.adminApi)
-  if (ofApi !== undefined) return [unread('the Admin API', ofApi)]
+  if (ofApi !== undefined) return [unreadObjection('the Admin API', ofApi)]
   return errorsOf(snapshot, deploymentFacts.registration).map((error) => {
-    const objection = unread('the result of the registration', error)
+    const objection = unreadObjection('the result of the registration', error)
     const wait = 'Check that the Restate nodes reach the endpoint: the dry run waits for it.'
     return error.code === 'RP2423' ? { ...objection, steps: [wait, ...(objection.steps ?? [])] } : objection
   })
@@ -100,7 +100,7 @@ const settingReset: Objections = ({ services }) => services.flatMap(lostSettings
 const manifestUnread: Objections = ({ known }) =>
   known === undefined || known.unread === null
     ? []
-    : [unread(`this address is already registered as ${known.id}, and its manifest`, known.unread)]
+    : [unreadObjection(`this address is already registered as ${known.id}, and its manifest`, known.unread)]
 
 /** Calls and subscriptions only matter if the new code can break them. */
 const usersUnread: Objections = ({ snapshot, breaking, known }) => {
@@ -109,10 +109,10 @@ const usersUnread: Objections = ({ snapshot, breaking, known }) => {
     canBreak || (known?.signsOfOtherCode.length ?? 0) > 0 ? errorsOf(snapshot, facts.invocations) : []
   const [ofRecent] = canBreak && ofOpen === undefined ? errorsOf(snapshot, facts.outcomes) : []
   return [
-    ...(ofOpen === undefined ? [] : [unread('the open calls', ofOpen)]),
-    ...(ofRecent === undefined ? [] : [unread('the recent calls', ofRecent)]),
+    ...(ofOpen === undefined ? [] : [unreadObjection('the open calls', ofOpen)]),
+    ...(ofRecent === undefined ? [] : [unreadObjection('the recent calls', ofRecent)]),
     ...(canBreak
-      ? errorsOf(snapshot, facts.subscriptions).map((error) => unread('the subscriptions', error))
+      ? errorsOf(snapshot, facts.subscriptions).map((error) => unreadObjection('the subscriptions', error))
       : []),
   ]
 }
@@ -134,7 +134,7 @@ const unknownChecks: Objections = ({ checks }) =>
   }))
 
 /** In the order in which they give the answer. What is known to be harmful comes before what is not known. */
-export const registerRules: readonly Rule<RegisterSituation>[] = [
+export const registerRules: readonly DeploymentRule<RegisterSituation>[] = [
   { name: 'registry-unread', answer: 'unknown', objections: dryRunFailed },
   { name: 'option-unsupported', answer: 'no', objections: idTokenIgnored },
   { name: 'endpoint-unreachable', answer: 'no', objections: endpointUnreachable },

@@ -12,7 +12,7 @@ import type { Deployment, Service } from '@restate-preflight/core/model'
 import type { Pair } from './changes.ts'
 import { builtInMs } from './settings.ts'
 
-interface Change {
+interface RegistryChange {
   readonly manifest: Manifest
   readonly services: readonly Pair<ServiceContract>[]
   /** The deployment that is overwritten. */
@@ -21,7 +21,7 @@ interface Change {
 }
 
 /** A snapshot whose services and deployments are those after the registration. A fact that could not be read stays as it is. */
-export const registryAfter = (snapshot: Snapshot, change: Change): Snapshot => {
+export const registryAfter = (snapshot: Snapshot, change: RegistryChange): Snapshot => {
   const { manifest, id = 'dp_new', address } = change
   const { endedAt } = snapshot
   const [services, deployments] = [valueOf(snapshot, facts.services), valueOf(snapshot, facts.deployments)]

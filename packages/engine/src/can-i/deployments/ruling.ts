@@ -32,7 +32,7 @@ export interface Objection {
   readonly steps?: readonly ActionText[]
 }
 
-export interface Rule<Situation> {
+export interface DeploymentRule<Situation> {
   readonly name: string
   /** The answer if this is the first rule with an objection that is not accepted. */
   readonly answer: Exclude<Answer, 'yes'>
@@ -46,18 +46,18 @@ export interface Consent {
   readonly steps?: readonly ActionText[]
 }
 
-export type Ruling = Pick<
+export type DeploymentRuling = Pick<
   CanIDeploymentReport,
   'answer' | 'rule' | 'because' | 'blockers' | 'accepted' | 'nextSteps'
 >
 
 /** Applies all rules, so that one run shows everything that has to be fixed or accepted. The first objection gives the answer. */
-export const applyRules = <Situation>(
-  rules: readonly Rule<Situation>[],
+export const applyAllRules = <Situation>(
+  rules: readonly DeploymentRule<Situation>[],
   situation: Situation,
   consent: Consent,
   accept: readonly string[] = [],
-): Ruling => {
+): DeploymentRuling => {
   const all = rules.flatMap((rule) => rule.objections(situation).map((objection) => ({ ...objection, rule })))
   const isAccepted = ({ consequence }: Objection) => consequence !== undefined && accept.includes(consequence)
   const open = all.filter((objection) => !isAccepted(objection))
@@ -95,7 +95,7 @@ const acceptStep = (open: readonly Objection[]): readonly string[] => {
 }
 
 /** An objection because something could not be read. */
-export const unread = (what: string, error: ErrorRecord): Objection => ({
+export const unreadObjection = (what: string, error: ErrorRecord): Objection => ({
   reason: `${what} could not be read`,
   details: [`${error.code}: ${error.message}`],
   error,
@@ -103,7 +103,8 @@ export const unread = (what: string, error: ErrorRecord): Objection => ({
 })
 
 /** The answer to a question about a deployment. */
-export interface Judged extends Ruling, Pick<CanIDeploymentReport, 'deployment' | 'notes' | 'unused'> {
+export interface DeploymentAnswer
+  extends DeploymentRuling, Pick<CanIDeploymentReport, 'deployment' | 'notes' | 'unused'> {
   /** Set if the answer needs another read after this many milliseconds. */
   readonly recheckMs?: number | undefined
 }

@@ -45,7 +45,7 @@ const outputWords: Words = {
   hasDefaults: false,
 }
 
-interface Comparison {
+interface SchemaComparison {
   /** The whole schemas, for `$ref`. */
   readonly roots: { readonly sent: Json; readonly received: Json }
   readonly subject: string
@@ -67,7 +67,7 @@ const differences = (
   sent: Json | undefined,
   received: Json | undefined,
   path: readonly string[],
-  comparison: Comparison,
+  comparison: SchemaComparison,
 ): readonly string[] => {
   const { roots, seen } = comparison
   const results = seen.get(sent) ?? new Map<Json | undefined, readonly string[]>()
@@ -90,7 +90,7 @@ const differences = (
 const hasTypeOf = ({ type: received }: Schema, { type: sent }: Schema): boolean =>
   received === undefined || received === sent || (received === 'number' && sent === 'integer')
 
-const typeWords = (sent: Schema, accepted: readonly Schema[], { words }: Comparison): string => {
+const typeWords = (sent: Schema, accepted: readonly Schema[], { words }: SchemaComparison): string => {
   if (sent['enum'] !== undefined) return words.value(listOf(sent['enum']).join(' or '))
   const types = new Set(accepted.flatMap(({ type }) => listOf(type)))
   return words.type(textOf(sent['type'] ?? 'any value'), [...types].join(' or ') || 'absent')
@@ -100,7 +100,7 @@ const differencesInType = (
   sent: Schema,
   received: Schema,
   path: readonly string[],
-  comparison: Comparison,
+  comparison: SchemaComparison,
 ): readonly string[] => {
   const { words } = comparison
   const about = (clause: string, ...more: readonly string[]) =>
@@ -210,7 +210,7 @@ const targetOf = (ref: string, root: Json): Json | undefined =>
         )
     : undefined
 
-const nameOf = (path: readonly string[], { subject }: Comparison): string =>
+const nameOf = (path: readonly string[], { subject }: SchemaComparison): string =>
   path.length === 0 ? subject : path.join('.').replaceAll('.[]', '[]')
 
 const typeOf = (value: Json): string => {

@@ -47,7 +47,7 @@ export const lostSettings = ({ before, after }: Revisions): readonly Objection[]
       ]
 
 /** Sentences about the settings that the new code changes without a loss. */
-export const settingNotes = (before: ServiceContract, after: ServiceContract): readonly string[] => [
+export const serviceSettingNotes = (before: ServiceContract, after: ServiceContract): readonly string[] => [
   ...(before.isPublic && !after.isPublic
     ? [`${before.name} becomes private: the ingress will reject its calls.`]
     : []),

@@ -12,7 +12,7 @@ import { everyRunReads } from '../../source.ts'
 import { type ClusterReading, guarding, guardsAmong } from './danger.ts'
 import type { Judged, Question } from './question.ts'
 import { applyRules, type Ruling } from './rules.ts'
-import { type Situation, situationOf } from './situation.ts'
+import { type NodeSituation, situationOf } from './situation.ts'
 import { withStoredCalls } from './upgrade/with-stored-calls.ts'
 
 export interface AskInput extends Pick<DriveInput, 'source' | 'signal' | 'clock'>, Pick<Question, 'to'> {
@@ -32,14 +32,14 @@ export interface AskInput extends Pick<DriveInput, 'source' | 'signal' | 'clock'
 
 /** An answer, and what it rests on. */
 export interface Asked extends Ruling {
-  readonly situation: Situation
+  readonly situation: NodeSituation
 }
 
 /** Reads the cluster until the rules have an answer that needs no further read. Waits for a yes if asked to. */
 export const askCluster = (input: AskInput): Promise<Asked> => {
   const startedMs = input.clock.now()
   const untilMs = startedMs + input.waitMs
-  const untilYes = repeatUntil<Asked, Progress>({
+  const untilYes = repeatUntil<Asked, AskProgress>({
     attempt: (previous) =>
       asking(input, {
         untilMs,
@@ -65,7 +65,7 @@ export const askCluster = (input: AskInput): Promise<Asked> => {
   })
 }
 
-type Progress = RecheckProgress | { readonly judged: Judged; readonly leftMs: number }
+type AskProgress = RecheckProgress | { readonly judged: Judged; readonly leftMs: number }
 
 /** What is kept from one read to the next. An attempt is the reads that lead to one answer, and a wait has many attempts. */
 interface Kept {
@@ -87,7 +87,7 @@ const lastAttemptMs = 10_000
 
 /** Decides on one read and the re-checks of its findings, and hands over to itself for the next read. */
 const asking =
-  (input: AskInput, kept: Kept): Decide<Asked, Progress> =>
+  (input: AskInput, kept: Kept): Decide<Asked, AskProgress> =>
   (timeline, now) => {
     const [read] = timeline.reads
     if (read === undefined)
@@ -112,11 +112,11 @@ const asking =
     })
   }
 
-const resolvedQuestion = ({ snapshot, question }: Situation): Question | undefined =>
+const resolvedQuestion = ({ snapshot, question }: NodeSituation): Question | undefined =>
   valueOf(snapshot, facts.nodesConfiguration) === undefined ? undefined : question
 
 /** Ends the attempt with this answer, or reads again because its rule asks for it. */
-const after = (asked: Asked, input: AskInput, now: Moment, kept: Kept): Next<Asked, Progress> => {
+const after = (asked: Asked, input: AskInput, now: Moment, kept: Kept): Next<Asked, AskProgress> => {
   const { recheckMs, situation } = asked
   if (now.isAborted || !now.isLive || recheckMs === undefined || kept.earlier.length >= maxReads)
     return done(asked)

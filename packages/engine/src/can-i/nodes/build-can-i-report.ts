@@ -5,7 +5,7 @@ import { exitCodes, signalExitCode } from '../../report/verdict.ts'
 import type { Asked } from './ask.ts'
 import type { CanIReport } from './can-i-report.ts'
 import { largestWithinReach } from './reach.ts'
-import type { Situation } from './situation.ts'
+import type { NodeSituation } from './situation.ts'
 import { isInOutage } from './steadiness.ts'
 
 export interface CanIOptions {
@@ -29,7 +29,7 @@ export const buildCanIReport = (asked: Asked, { tool, abortedBy }: CanIOptions):
       nodes: nodesOf(snapshot.nodes),
     },
     takenAt: snapshot.endedAt,
-    exitCode: signalExitCode(abortedBy) ?? exitCodeOf[asked.answer],
+    exitCode: signalExitCode(abortedBy) ?? exitCodeByAnswer[asked.answer],
     answer: asked.answer,
     rule: asked.rule,
     because: asked.because,
@@ -44,7 +44,7 @@ export const buildCanIReport = (asked: Asked, { tool, abortedBy }: CanIOptions):
 }
 
 /** Null if it is not known which nodes can stop. */
-const largestIn = (situation: Situation): CanIReport['largest'] => {
+const largestIn = (situation: NodeSituation): CanIReport['largest'] => {
   if (situation.doubt !== null || 'unread' in situation) return null
   const mustAllRun =
     situation.danger !== null || situation.lifecycle.state === 'metadata-unavailable' || isInOutage(situation)
@@ -54,7 +54,7 @@ const largestIn = (situation: Situation): CanIReport['largest'] => {
 const nodesOf = (nodes: readonly NodeEntry[]): CanIReport['nodes'] =>
   nodes.map(({ key, name, address }) => ({ id: key, name, address }))
 
-export const exitCodeOf = {
+export const exitCodeByAnswer = {
   yes: exitCodes.passed,
   unknown: exitCodes.inconclusive,
   'not-now': exitCodes.waitDeadline,

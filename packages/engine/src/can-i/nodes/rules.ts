@@ -5,7 +5,7 @@ import { isPauseAccepted, pauseAccepted } from './pause.ts'
 import { type Judged, noDetails } from './question.ts'
 import { largestOutOfReach, nodeHidden, nodeOutOfReach } from './reach.ts'
 import * as removal from './removal.ts'
-import type { Modelled, Situation } from './situation.ts'
+import type { Modelled, NodeSituation } from './situation.ts'
 import * as steadiness from './steadiness.ts'
 import * as stopping from './stopping.ts'
 import { migrationTooLong } from './upgrade/migration.ts'
@@ -21,7 +21,7 @@ export interface Ruling extends Judged {
 }
 
 /** The answer of the first rule that applies. */
-export const applyRules = (situation: Situation): Ruling => {
+export const applyRules = (situation: NodeSituation): Ruling => {
   for (const { name, judge } of rules) {
     const judged = judge(situation)
     if (judged !== null) return { ...judged, rule: name }
@@ -29,28 +29,28 @@ export const applyRules = (situation: Situation): Ruling => {
   throw new Error('the last rule of can-i always applies')
 }
 
-interface Rule<Input> {
+interface NodeRule<Input> {
   readonly name: string
   /** The answer; null if the rule does not apply. */
   readonly judge: (situation: Input) => Judged | null
 }
 
 /** Rules that need the components of the cluster. */
-const modelled = (own: readonly Rule<Modelled>[]): readonly Rule<Situation>[] =>
+const modelled = (own: readonly NodeRule<Modelled>[]): readonly NodeRule<NodeSituation>[] =>
   own.map(({ name, judge }) => ({
     name,
     judge: (situation) => ('unread' in situation ? null : judge(situation)),
   }))
 
 /** Rules that only prevent a pause, which `--downtime` can accept. */
-const unlessPaused = (own: readonly Rule<Modelled>[]): readonly Rule<Modelled>[] =>
+const unlessPaused = (own: readonly NodeRule<Modelled>[]): readonly NodeRule<Modelled>[] =>
   own.map(({ name, judge }) => ({
     name,
     judge: (situation) => (isPauseAccepted(situation) ? null : judge(situation)),
   }))
 
 /** Rules that say yes. For a Kubernetes node without nodes of this cluster, that is their reason. */
-const namingFreeKubeNode = (own: readonly Rule<Modelled>[]): readonly Rule<Modelled>[] =>
+const namingFreeKubeNode = (own: readonly NodeRule<Modelled>[]): readonly NodeRule<Modelled>[] =>
   own.map(({ name, judge }) => ({
     name,
     judge: (situation) => {
@@ -61,7 +61,7 @@ const namingFreeKubeNode = (own: readonly Rule<Modelled>[]): readonly Rule<Model
     },
   }))
 
-const metadataUnread = (situation: Situation): Judged | null =>
+const metadataUnread = (situation: NodeSituation): Judged | null =>
   'unread' in situation
     ? {
         ...noDetails,
@@ -72,7 +72,7 @@ const metadataUnread = (situation: Situation): Judged | null =>
     : null
 
 /** In the order in which they are tried. The rules that say yes come last, so a yes means that no rule objects. */
-export const rules: readonly Rule<Situation>[] = [
+export const rules: readonly NodeRule<NodeSituation>[] = [
   { name: 'node-may-not-start-again', judge: ({ danger }) => danger },
   { name: 'metadata-unread', judge: metadataUnread },
   ...modelled([

@@ -33,7 +33,7 @@ export interface EarlierReading extends Pick<ClusterReading, 'snapshot' | 'lifec
 }
 
 /** Everything that the rules of `can-i` may look at. */
-export type Situation = Modelled | (Asking & { readonly unread: ErrorRecord })
+export type NodeSituation = Modelled | (Asking & { readonly unread: ErrorRecord })
 
 /** A question about a cluster whose metadata could be read. */
 export interface Modelled extends Asking {
@@ -49,7 +49,7 @@ export interface Modelled extends Asking {
   readonly areDown: boolean
 }
 
-export const situationOf = (asking: Asking): Situation => {
+export const situationOf = (asking: Asking): NodeSituation => {
   const { snapshot, lifecycle, question, earlier } = asking
   const known = partsOf(snapshot, lifecycle)
   if ('unread' in known) return { ...asking, unread: known.unread }

@@ -53,7 +53,7 @@ export interface Rolled {
  */
 export const rollThrough = async (input: RollInput): Promise<Rolled> => {
   const { signal, to, waitMs, downtimeMs } = input
-  let progress: Progress = { done: input.done, left: [], mustServe: [] }
+  let progress: RollProgress = { done: input.done, left: [], mustServe: [] }
   const end = (stoppedBy: string | null, asked: Asked | null = null): Rolled => ({
     done: progress.done,
     left: progress.left.filter(({ id }) => !progress.done.includes(id)),
@@ -101,7 +101,7 @@ export const rollThrough = async (input: RollInput): Promise<Rolled> => {
 }
 
 /** How far a rolling restart has come. */
-interface Progress extends Pick<Rolled, 'done' | 'left'> {
+interface RollProgress extends Pick<Rolled, 'done' | 'left'> {
   /** The nodes that must serve before the plan goes on. */
   readonly mustServe: readonly PlannedNode[]
 }
@@ -111,7 +111,7 @@ const progressIn = (
   snapshot: Snapshot,
   earlier: readonly string[],
   { to, downtimeMs }: RollInput,
-): Progress | null => {
+): RollProgress | null => {
   const parts = partsOf(snapshot, lifecycleOf(snapshot))
   if ('unread' in parts) return null
   const nodes = restartOrder(parts)

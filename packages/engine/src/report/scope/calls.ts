@@ -12,10 +12,10 @@ import {
 import { wasExamined } from '@restate-preflight/core/helpers'
 import { hasResults, listNodes } from '@restate-preflight/core/host'
 import type { CallProbes, IngressProbes } from '@restate-preflight/core/model'
-import { type Examination, notExamined, type Observations } from './examination.ts'
+import { type ExaminedPart, notExamined, type Observations } from './examination.ts'
 
 /** Which paths of calls the probes have tried. */
-export const examineCalls = ({ snapshot, lifecycle: { outages } }: Observations): Examination => {
+export const examineCalls = ({ snapshot, lifecycle: { outages } }: Observations): ExaminedPart => {
   const fact = factOf(snapshot, facts.probes)
   const tried = fact.status === 'collected' ? fact.value.ingresses.filter(wasExamined) : []
   if (fact.status === 'unavailable' || tried.length === 0) {

@@ -25,7 +25,7 @@ export type ScopePart =
     }
 
 /** What a run has seen of one part of the scope. */
-export interface Examination {
+export interface ExaminedPart {
   readonly scope: ScopePart
   /** What works, as a sentence: `1,204 calls succeeded in the last 15 min.` */
   readonly summary?: string | undefined
@@ -38,4 +38,4 @@ export interface Observations {
   readonly checks: readonly JudgedCheck[]
 }
 
-export const notExamined = (reason: string): Examination => ({ scope: { status: 'not-examined', reason } })
+export const notExamined = (reason: string): ExaminedPart => ({ scope: { status: 'not-examined', reason } })

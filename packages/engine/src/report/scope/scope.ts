@@ -1,10 +1,10 @@
 import { facts, valuesOf } from '@restate-preflight/core'
 import { isWithoutNodes, noFabricAddress } from '@restate-preflight/core/host'
 import { examineCalls } from './calls.ts'
-import { type Examination, notExamined, type Observations, type Scope } from './examination.ts'
+import { type ExaminedPart, notExamined, type Observations, type Scope } from './examination.ts'
 import { examineServices } from './services.ts'
 
-export type Examinations = { readonly [Part in keyof Scope]: Examination }
+export type Examinations = { readonly [Part in keyof Scope]: ExaminedPart }
 
 /** What a run has seen of nodes, calls and services. */
 export const examine = (observations: Observations): Examinations => ({
@@ -19,7 +19,7 @@ export const scopeOf = ({ nodes, calls, services }: Examinations): Scope => ({
   services: services.scope,
 })
 
-const examineNodes = ({ snapshot }: Observations): Examination =>
+const examineNodes = ({ snapshot }: Observations): ExaminedPart =>
   valuesOf(snapshot, facts.ident).size === 0
     ? notExamined('no node answers')
     : { scope: { status: 'examined' } }

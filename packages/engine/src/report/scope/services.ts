@@ -3,10 +3,10 @@ import { isAboutServices, whyServicesAreLeftOut } from '@restate-preflight/core/
 import type { CallOutcomes } from '@restate-preflight/core/model'
 import { endedIn } from '../overview/services.ts'
 import { applicableCount, judgedCount, type JudgedCheck, severityOf } from '../judged-check.ts'
-import { type Examination, notExamined, type Observations } from './examination.ts'
+import { type ExaminedPart, notExamined, type Observations } from './examination.ts'
 
 /** What the checks that read the Admin API have seen. Without such checks, nothing is claimed about services. */
-export const examineServices = (observations: Observations): Examination => {
+export const examineServices = (observations: Observations): ExaminedPart => {
   const { snapshot } = observations
   const leftOut = whyServicesAreLeftOut(snapshot)
   if (leftOut !== null) return notExamined(leftOut)

@@ -4,7 +4,7 @@ import { isNotKnownYet } from '../confirm/rechecks.ts'
 import type { JudgedPlan } from '../../judge/judge.ts'
 import { severityOf } from '../../report/judged-check.ts'
 import { overdueViews } from '../overdue-views.ts'
-import type { Situation } from './situation.ts'
+import type { RunSituation } from './situation.ts'
 
 /**
  * What a run waits for: starting nodes, missing leaders, checks that cannot pass or run until then, admin nodes that may be about to
@@ -16,7 +16,7 @@ export const awaitedIn = ({
   judged: checks,
   read,
   roundsStartedMs,
-}: Situation): readonly string[] => {
+}: RunSituation): readonly string[] => {
   const late = overdueViews(snapshot, roundsStartedMs.at(-1) ?? read.startedMs, 'read').map(
     (key) => `${nodeNames(snapshot.nodes)(key)} to refresh its view of the nodes`,
   )
@@ -35,7 +35,7 @@ export const awaitedIn = ({
 }
 
 /** The checks that need what a node finds out by itself soon after its start. */
-export const notKnownYet = ({ judged }: Situation): readonly string[] =>
+export const notKnownYet = ({ judged }: RunSituation): readonly string[] =>
   judged
     .filter(({ judgements }) => judgements.some(isNotKnownYet))
     .map(({ planned }) => `${planned.check.id} to have a result`)

@@ -6,11 +6,11 @@ import { type Decide, done, type Next } from '../../drive/decide.ts'
 import type { ConfirmedOutcome, JudgedCheck } from '../../report/judged-check.ts'
 import { silentNodes } from '../sightings.ts'
 import { fullRequest, pollRequest } from './requests.ts'
-import { firstRule, type RuleInput, settleLeftMs, type Step } from './rules.ts'
-import { type RunPlan, type Situation, situationAfter } from './situation.ts'
+import { firstRule, type RuleInput, type RunStep, settleLeftMs } from './rules.ts'
+import { type RunPlan, type RunSituation, situationAfter } from './situation.ts'
 
 /** The results of a run, before waivers and the gate. */
-export interface Observed {
+export interface RunFindings {
   /** The snapshot that was checked, with its derived facts. */
   readonly snapshot: Snapshot
   readonly lifecycle: Lifecycle
@@ -21,7 +21,7 @@ export interface Observed {
 }
 
 /** Why a run pauses, with the snapshot that it is checking. */
-export type Pause = { readonly snapshot: Snapshot } & (
+export type RunProgress = { readonly snapshot: Snapshot } & (
   | { readonly kind: 'settling'; readonly awaited: readonly string[]; readonly leftMs: number }
   | ({ readonly kind: 'confirming' } & RecheckProgress)
 )
@@ -29,8 +29,8 @@ export type Pause = { readonly snapshot: Snapshot } & (
 const pollMs = 1_000
 
 /** The decision of `check`, `gate` and `serve`: applies the rules to the reads so far, and turns their step into a read or a result. */
-export const decideRun = (plan: RunPlan): Decide<Observed, Pause> => {
-  const situationIn = foldReads<Situation>((before, read) => situationAfter(before, read, plan))
+export const decideRun = (plan: RunPlan): Decide<RunFindings, RunProgress> => {
+  const situationIn = foldReads<RunSituation>((before, read) => situationAfter(before, read, plan))
   return ({ startedMs, reads }, now) => {
     const situation = situationIn(reads)
     if (situation === undefined) return { kind: 'read', request: fullRequest(plan.needs) }
@@ -39,7 +39,7 @@ export const decideRun = (plan: RunPlan): Decide<Observed, Pause> => {
   }
 }
 
-const carryOut = (step: Step, input: RuleInput): Next<Observed, Pause> => {
+const carryOut = (step: RunStep, input: RuleInput): Next<RunFindings, RunProgress> => {
   const { situation, plan, nowMs } = input
   const { snapshot } = situation
   switch (step.kind) {
@@ -71,9 +71,9 @@ const carryOut = (step: Step, input: RuleInput): Next<Observed, Pause> => {
 }
 
 const observed = (
-  { snapshot, lifecycle, read, rechecks }: Situation,
+  { snapshot, lifecycle, read, rechecks }: RunSituation,
   checks: readonly JudgedCheck[],
-): Observed => ({
+): RunFindings => ({
   snapshot,
   lifecycle,
   checks,

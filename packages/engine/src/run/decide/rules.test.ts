@@ -9,8 +9,8 @@ import type { Moment } from '../../drive/decide.ts'
 import type { ReadRequest } from '../../drive/timeline.ts'
 import { everyRunReads } from '../../source.ts'
 import { fullRequest } from './requests.ts'
-import { firstRule, type RuleName, rules, type Step } from './rules.ts'
-import { type RunPlan, type Situation, situationAfter } from './situation.ts'
+import { firstRule, type RuleName, rules, type RunStep } from './rules.ts'
+import { type RunPlan, type RunSituation, situationAfter } from './situation.ts'
 
 /** A cluster that is read this many seconds after the start. Unless the request differs, the read is complete. */
 type Row = readonly [seconds: number, cluster: Pick<ClusterBuilder, 'build'>, request?: Partial<ReadRequest>]
@@ -19,7 +19,7 @@ interface Case {
   readonly rule: RuleName
   readonly when: string
   readonly reads: readonly Row[]
-  readonly step: Step
+  readonly step: RunStep
   /** Default: `alive`. */
   readonly checks?: readonly Check[]
   /** Default: 30 seconds to settle, and the mode `findings`. */
@@ -67,11 +67,11 @@ const tooEarly: Check = {
   run: ({ unknown }) => unknown(errorRecord('RP6009')),
 }
 
-const report: Step = { kind: 'report' }
-const startOver: Step = { kind: 'start-over' }
-const unknown: Step = { kind: 'report-passes-as-unknown' }
-const after = (afterMs: number): Step => ({ kind: 'recheck', afterMs })
-const poll = (awaited: string): Step => ({ kind: 'poll', awaited: [awaited] })
+const report: RunStep = { kind: 'report' }
+const startOver: RunStep = { kind: 'start-over' }
+const unknown: RunStep = { kind: 'report-passes-as-unknown' }
+const after = (afterMs: number): RunStep => ({ kind: 'recheck', afterMs })
+const poll = (awaited: string): RunStep => ({ kind: 'poll', awaited: [awaited] })
 const noSettling = { settleMs: 0 }
 
 // prettier-ignore
@@ -150,7 +150,7 @@ const decided = ({ reads, checks = [alive], plan: changed, now }: Case) => {
     mayBeExcused: () => false,
     ...changed,
   }
-  let situation: Situation | undefined
+  let situation: RunSituation | undefined
   let nowMs = startedMs
   for (const [seconds, cluster, request] of reads) {
     nowMs = startedMs + seconds * 1_000

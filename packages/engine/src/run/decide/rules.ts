@@ -5,10 +5,10 @@ import type { Moment } from '../../drive/decide.ts'
 import { overdueViews } from '../overdue-views.ts'
 import { awaitedIn, notKnownYet } from './awaited.ts'
 import { awaitedRestarts, showsLoop } from './restarts.ts'
-import type { RunPlan, Situation } from './situation.ts'
+import type { RunPlan, RunSituation } from './situation.ts'
 
 /** What a run does next. */
-export type Step =
+export type RunStep =
   | { readonly kind: 'poll'; readonly awaited: readonly string[]; readonly leftMs?: number }
   /** Without `asksSilentNodes`, the nodes that did not answer are not waited for again. */
   | { readonly kind: 'read-all'; readonly asksSilentNodes: boolean }
@@ -18,19 +18,19 @@ export type Step =
   | { readonly kind: 'report-passes-as-unknown' }
 
 export interface RuleInput extends Moment {
-  readonly situation: Situation
+  readonly situation: RunSituation
   readonly plan: RunPlan
   readonly startedMs: number
 }
 
-interface Rule {
+interface RunRule {
   readonly name: string
   /** The next step; null if the rule does not apply. */
-  readonly step: (input: RuleInput) => Step | null
+  readonly step: (input: RuleInput) => RunStep | null
 }
 
-const report: Step = { kind: 'report' }
-const startOver: Step = { kind: 'start-over' }
+const report: RunStep = { kind: 'report' }
+const startOver: RunStep = { kind: 'start-over' }
 
 /** How often a run starts over at most after the time to settle has run out. */
 const maxLateRounds = 4
@@ -136,12 +136,12 @@ export const rules = [
       return hasOverdueView(snapshot, input) ? recheck(0) : null
     },
   },
-] as const satisfies readonly Rule[]
+] as const satisfies readonly RunRule[]
 
 export type RuleName = (typeof rules)[number]['name'] | 'pass-stands'
 
 /** The first rule that applies, with its step. If none does, the pass stands. */
-export const firstRule = (input: RuleInput): { readonly rule: RuleName; readonly step: Step } => {
+export const firstRule = (input: RuleInput): { readonly rule: RuleName; readonly step: RunStep } => {
   for (const rule of rules) {
     const step = rule.step(input)
     if (step !== null) return { rule: rule.name, step }
@@ -154,12 +154,12 @@ export const settleLeftMs = ({ startedMs, plan, nowMs }: RuleInput): number =>
   startedMs + plan.settleMs - nowMs
 
 /** Waits for what can take a minute, which is twice the default time to settle. */
-const waitLonger = (input: RuleInput, awaited: readonly string[]): Step | null => {
+const waitLonger = (input: RuleInput, awaited: readonly string[]): RunStep | null => {
   const leftMs = settleLeftMs(input) + input.plan.settleMs
   return input.isLive && leftMs > 0 && awaited.length > 0 ? { kind: 'poll', awaited, leftMs } : null
 }
 
-const recheck = (afterMs: number | null): Step | null =>
+const recheck = (afterMs: number | null): RunStep | null =>
   afterMs === null ? null : { kind: 'recheck', afterMs }
 
 /** Whether an admin node should have refreshed its view since the round began, but has not. */

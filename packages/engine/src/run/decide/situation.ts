@@ -19,7 +19,7 @@ export interface RunPlan extends ConfirmPolicy {
 }
 
 /** What the reads of a run have shown so far. A round is the reads until the cluster has settled, and then their re-checks. */
-export interface Situation extends Confirming {
+export interface RunSituation extends Confirming {
   /** The read whose results are reported: the last one that is not a re-check. */
   readonly read: Read
   readonly lifecycle: Lifecycle
@@ -35,7 +35,11 @@ export interface Situation extends Confirming {
 }
 
 /** Adds a read to the situation. */
-export const situationAfter = (before: Situation | undefined, given: Read, plan: RunPlan): Situation => {
+export const situationAfter = (
+  before: RunSituation | undefined,
+  given: Read,
+  plan: RunPlan,
+): RunSituation => {
   const glimpses = glimpsesAfter(before?.glimpses, given.snapshot)
   const { recheckAfterMs } = given.request
   if (before !== undefined && recheckAfterMs !== undefined) {

@@ -1,11 +1,11 @@
 /** The response of a node to a request. */
-export type Answer<Message> =
+export type NodeResponse<Message> =
   | { readonly kind: 'messages'; readonly messages: readonly Message[] }
-  | Refusal
+  | GrpcRefusal
   /** The node accepts the request but never answers. */
   | { readonly kind: 'silence' }
 
-export interface Refusal {
+export interface GrpcRefusal {
   readonly kind: 'refusal'
   /** The gRPC status code. */
   readonly status: number
@@ -14,14 +14,18 @@ export interface Refusal {
 }
 
 /** The answer to a unary RPC, which has exactly one message. */
-export const message = <Message>(value: Message): Answer<Message> => messages([value])
+export const message = <Message>(value: Message): NodeResponse<Message> => messages([value])
 
-export const messages = <Message>(values: readonly Message[]): Answer<Message> => ({
+export const messages = <Message>(values: readonly Message[]): NodeResponse<Message> => ({
   kind: 'messages',
   messages: values,
 })
 
-export const refusal = (status: number, details: string, trailers?: Refusal['trailers']): Refusal => ({
+export const refusal = (
+  status: number,
+  details: string,
+  trailers?: GrpcRefusal['trailers'],
+): GrpcRefusal => ({
   kind: 'refusal',
   status,
   details,

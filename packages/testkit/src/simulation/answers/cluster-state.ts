@@ -16,7 +16,7 @@ import type {
   SimulatedVersion,
 } from '../model/state.ts'
 
-type ClusterState = NonNullable<ResponseOf<typeof rpcs.getClusterState>['clusterState']>
+type ClusterStateMessage = NonNullable<ResponseOf<typeof rpcs.getClusterState>['clusterState']>
 type AliveNode = Extract<NonNullable<NodeState['state']>, { $case: 'alive' }>['value']
 type ReplicaStatus = AliveNode['partitions'][number]
 type AliveSeen = Extract<SeenNode, { state: 'alive' }>
@@ -25,7 +25,11 @@ type AliveSeen = Extract<SeenNode, { state: 'alive' }>
  * The view of all nodes and replicas on an admin node, which is up to 1.5 s old. The part of a node is the same for all admin nodes
  * that ask in the same interval, so it is encoded only once.
  */
-export const clusterStateOf = (model: ClusterModel, admin: NodeModel, epochMs: number): ClusterState => {
+export const clusterStateOf = (
+  model: ClusterModel,
+  admin: NodeModel,
+  epochMs: number,
+): ClusterStateMessage => {
   const view = admin.clusterView
   if (view === null) return { lastRefreshed: undefined, nodes: {} }
   const spelled = spelledNodes(view, admin.version, epochMs)

@@ -10,7 +10,7 @@ import {
 import type { ClusterModel, NodeModel, SimulatedRole } from '../model/state.ts'
 import { hasIngress } from './ingress.ts'
 
-type Ident = ResponseOf<typeof rpcs.getIdent>
+type IdentMessage = ResponseOf<typeof rpcs.getIdent>
 
 /** What a node reports about itself. After it has reported ALIVE once, it always does. */
 export const identOf = (
@@ -18,7 +18,7 @@ export const identOf = (
   node: NodeModel,
   ingressPort: number,
   adminPort?: number,
-): Ident => {
+): IdentMessage => {
   const { id, generation, roles, cache, life } = node
   const isAlive = life.phase === 'alive'
   const isJoined = isAlive || life.phase === 'starting'

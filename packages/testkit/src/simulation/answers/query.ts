@@ -3,14 +3,14 @@ import { tableFromArrays, tableToIPC, utf8 } from '@uwdata/flechette'
 import { gossipOf } from '../model/gossip.ts'
 import { hear, isAlive, processOf, reaches } from '../model/questions.ts'
 import type { ClusterModel, NodeModel, RegisteredNodeBody } from '../model/state.ts'
-import { codes, messages, refusal, type Answer } from './answer.ts'
+import { codes, messages, type NodeResponse, refusal } from './answer.ts'
 import { settingsOf } from './settings.ts'
 
 type Response = Omit<ResponseOf<typeof rpcs.query>, '_unknownFields'>
 type Warning = Response['warnings'][number]
 
 /** The result of a predefined query on an admin node, for the nodes that it knows. */
-export const tableOf = (name: QueryName, model: ClusterModel, admin: NodeModel): Answer<Response> => {
+export const tableOf = (name: QueryName, model: ClusterModel, admin: NodeModel): NodeResponse<Response> => {
   if (name === 'nodes') {
     return table(
       name,
@@ -34,7 +34,7 @@ export const tableOf = (name: QueryName, model: ClusterModel, admin: NodeModel):
 }
 
 /** The type of `name` makes the compiler ask for the answer to a new query. */
-const settings = (name: 'config', model: ClusterModel, admin: NodeModel): Answer<Response> => {
+const settings = (name: 'config', model: ClusterModel, admin: NodeModel): NodeResponse<Response> => {
   const asked = (admin.cache.nodes?.nodes ?? []).map((entry) => ({
     entry,
     answer: scanned(model, admin, entry),
@@ -51,7 +51,7 @@ const settings = (name: 'config', model: ClusterModel, admin: NodeModel): Answer
 }
 
 /** No records are appended, so all log servers that the admin node reaches have the same tail. */
-const tails = (model: ClusterModel, admin: NodeModel): Answer<Response> => {
+const tails = (model: ClusterModel, admin: NodeModel): NodeResponse<Response> => {
   const unreached = (admin.cache.nodes?.nodes ?? []).flatMap((entry) => {
     const answer = scanned(model, admin, entry)
     return typeof answer === 'string' ? { nodeId: keyOf(entry), message: answer } : []
@@ -72,7 +72,7 @@ const table = (
   name: QueryName,
   rows: readonly Row[],
   unreached: readonly Warning[] = [],
-): Answer<Response> => {
+): NodeResponse<Response> => {
   const { batch, end } = encodeTextTable(queryColumns[name], rows)
   return messages([
     { encoded: batch, warnings: [] },

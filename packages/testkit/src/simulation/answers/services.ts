@@ -1,7 +1,7 @@
 import { MetadataKind, rpcs, type ResponseOf, type Rpc } from '@restate-preflight/wire'
 import { isAlive } from '../model/questions.ts'
 import type { ClusterModel, NodeModel } from '../model/state.ts'
-import { codes, message, messages, refusal, type Answer } from './answer.ts'
+import { codes, message, messages, type NodeResponse, refusal } from './answer.ts'
 import { clusterStateOf } from './cluster-state.ts'
 import { identOf } from './ident.ts'
 import { encodeMetadataValue, logsBody, nodesBody, placeholders, tableBody } from './metadata-values.ts'
@@ -11,7 +11,7 @@ import { asked, throughProxy, type Access } from './store-access.ts'
 import type { Encoder } from './stored-value.ts'
 
 /** The input for an answer. */
-export interface Asked {
+export interface AnswerInput {
   readonly model: ClusterModel
   readonly node: NodeModel
   readonly encoder: Encoder
@@ -27,7 +27,7 @@ export interface ServedRpc {
   readonly path: string
   readonly service: string
   /** Converts a request to an answer. Pure. */
-  readonly answer: (request: Uint8Array, asked: Asked) => Answer<Uint8Array>
+  readonly answer: (request: Uint8Array, asked: AnswerInput) => NodeResponse<Uint8Array>
 }
 
 /** The nodes mostly cache the same large values, so each one is encoded into a reply only once. */
@@ -43,7 +43,7 @@ const cachedReply = (encoded: Uint8Array): Uint8Array => {
 
 const served = <Request, Response>(
   rpc: Rpc<Request, Response>,
-  answer: (request: Request, asked: Asked) => Answer<Omit<Response, '_unknownFields'>>,
+  answer: (request: Request, asked: AnswerInput) => NodeResponse<Omit<Response, '_unknownFields'>>,
 ): ServedRpc => ({
   path: rpc.path,
   service: rpc.service,
@@ -56,28 +56,28 @@ const served = <Request, Response>(
 /** Rejected until the admin role has started. */
 const ofAdmin = <Request, Response>(
   rpc: Rpc<Request, Response>,
-  answer: (request: Request, asked: Asked) => Answer<Omit<Response, '_unknownFields'>>,
+  answer: (request: Request, asked: AnswerInput) => NodeResponse<Omit<Response, '_unknownFields'>>,
 ): ServedRpc =>
   served(rpc, (request, context) =>
     isAlive(context.node) ? answer(request, context) : refusal(codes.unavailable, 'svc is not ready yet'),
   )
 
-const read = <Response>(access: Access, value: () => Response): Answer<Response> =>
+const read = <Response>(access: Access, value: () => Response): NodeResponse<Response> =>
   access.kind === 'granted' ? message(value()) : access
 
-const valueOf = (key: string, { model, encoder }: Asked): ResponseOf<typeof rpcs.proxyGet> => {
+const valueOf = (key: string, { model, encoder }: AnswerInput): ResponseOf<typeof rpcs.proxyGet> => {
   const found = encoder.stored(model, key)
   return found === undefined ? {} : { value: { version: { value: found.version }, bytes: found.bytes } }
 }
 
-const versionOf = (key: string, { model, encoder }: Asked): ResponseOf<typeof rpcs.proxyGetVersion> => {
+const versionOf = (key: string, { model, encoder }: AnswerInput): ResponseOf<typeof rpcs.proxyGetVersion> => {
   const found = encoder.stored(model, key)
   return found === undefined ? {} : { version: { value: found.version } }
 }
 
-const forwarded = ({ model, node, attempt }: Asked): Access => throughProxy(model, node, attempt)
+const forwarded = ({ model, node, attempt }: AnswerInput): Access => throughProxy(model, node, attempt)
 
-const cached = (kind: MetadataKind, { node: { cache }, encoder }: Asked): Uint8Array | undefined => {
+const cached = (kind: MetadataKind, { node: { cache }, encoder }: AnswerInput): Uint8Array | undefined => {
   switch (kind) {
     case MetadataKind.NODES_CONFIGURATION:
       return cache.nodes === null ? placeholderOf('nodes') : encoder.encoded(cache.nodes, nodesBody)
@@ -97,8 +97,8 @@ const placeholderOf = (kind: keyof typeof placeholders): Uint8Array => encodeMet
 /** A request that names a cluster is rejected by nodes of other clusters. */
 const identityMismatch = (
   request: { readonly clusterFingerprint: bigint; readonly clusterName?: string | undefined },
-  { model: { settings } }: Asked,
-): Answer<never> | undefined => {
+  { model: { settings } }: AnswerInput,
+): NodeResponse<never> | undefined => {
   const { clusterFingerprint: fingerprint, clusterName: name } = request
   const reject = 'rejecting request because it seems to target a different cluster: cluster'
   if (name !== undefined && name !== settings.clusterName) {

@@ -2,10 +2,10 @@ import { chosen } from '../model/choice.ts'
 import { durations } from '../model/durations.ts'
 import { hasQuorum, hear, metadataServersKnownTo, nodeWithId, servingLeader } from '../model/questions.ts'
 import type { ClusterModel, NodeModel } from '../model/state.ts'
-import { codes, refusal, silence, type Answer, type Refusal } from './answer.ts'
+import { codes, type GrpcRefusal, type NodeResponse, refusal, silence } from './answer.ts'
 
 /** Whether the store can be read on this route, or the answer that the caller gets. */
-export type Access = { readonly kind: 'granted' } | Exclude<Answer<never>, { kind: 'messages' }>
+export type Access = { readonly kind: 'granted' } | Exclude<NodeResponse<never>, { kind: 'messages' }>
 
 /**
  * Access through a node that forwards requests (`MetadataProxySvc`). `attempt` counts its requests. Without a known leader, the node
@@ -81,7 +81,7 @@ const granted = { kind: 'granted' } as const
 const unprovisioned = 'Metadata store has not been provisioned yet'
 
 /** 1.6 uses INTERNAL instead of UNAVAILABLE. */
-const forwarded = (asker: NodeModel, peer: NodeModel, text: string): Refusal =>
+const forwarded = (asker: NodeModel, peer: NodeModel, text: string): GrpcRefusal =>
   refusal(
     asker.version === '1.6.2' ? codes.internal : codes.unavailable,
     `other error: [retryable] [${peer.address}] The service is currently unavailable: ${text}`,

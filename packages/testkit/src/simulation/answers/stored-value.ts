@@ -1,4 +1,4 @@
-import type { ClusterModel, Entry } from '../model/state.ts'
+import type { ClusterModel, StoreEntry } from '../model/state.ts'
 import type { Writable } from './flexbuffers-writer.ts'
 import {
   encodeMetadataValue,
@@ -32,7 +32,7 @@ export const createEncoder = (encoding: Encoding): Encoder => {
     return bytes
   }
   const valueOf = <Body extends object>(
-    { version, body }: Entry<Body>,
+    { version, body }: StoreEntry<Body>,
     spell: (body: Body, encoding: Encoding) => Writable,
   ): StoredValue => ({
     version,

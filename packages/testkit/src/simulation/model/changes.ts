@@ -1,6 +1,6 @@
 import { durations } from './durations.ts'
 import { readable } from './questions.ts'
-import type { ClusterModel, Entry, MetadataStore, NodeModel, NodesRegister, Task } from './state.ts'
+import type { ClusterModel, MetadataStore, NodeModel, NodesRegister, StoreEntry, Task } from './state.ts'
 
 /** Small changes to a model. */
 export const withNode = (
@@ -42,7 +42,7 @@ export const write = <Key extends keyof Bodies>(
 ): ClusterModel => {
   const { store } = model
   if (store === null) return model
-  const body = readable(store[key] as Entry<Bodies[Key]>)
+  const body = readable(store[key] as StoreEntry<Bodies[Key]>)
   if (body === undefined) return model
   const changed = change(body)
   if (changed === body) return model

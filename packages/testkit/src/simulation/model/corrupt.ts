@@ -1,6 +1,6 @@
 import type { U64 } from '@restate-preflight/core/model'
 import { committed } from './changes.ts'
-import type { ClusterModel, Entry, MetadataStore } from './state.ts'
+import type { ClusterModel, MetadataStore, StoreEntry } from './state.ts'
 
 /** Damage to the store, without using the servers. */
 export type Damage =
@@ -59,7 +59,7 @@ const withEntry = (
   model: ClusterModel,
   store: MetadataStore,
   key: DamagedKey,
-  change: <Body>(entry: Entry<Body>) => Entry<Body>,
+  change: <Body>(entry: StoreEntry<Body>) => StoreEntry<Body>,
 ): ClusterModel => {
   const damaged = (): MetadataStore => {
     switch (key) {

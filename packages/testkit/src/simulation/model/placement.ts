@@ -105,14 +105,14 @@ export const extendLogs = (model: ClusterModel): ClusterModel => {
   })
 }
 
-type Change = (
+type EpochChange = (
   epoch: EpochBody | undefined,
   partition: number,
   workers: readonly number[],
 ) => EpochBody | undefined
 
 /** Only if there is a controller and the store is writable. Damaged epochs are not changed. */
-const withEpochs = (model: ClusterModel, change: Change): ClusterModel => {
+const withEpochs = (model: ClusterModel, change: EpochChange): ClusterModel => {
   const { store } = model
   if (store === null || controller(model) === undefined) return model
   const workers = usable(model, 'worker').flatMap(({ id }) => id ?? [])

@@ -1,12 +1,12 @@
 import { derived } from '@restate-preflight/core'
 import type {
   ClusterModel,
-  Entry,
   EpochBody,
   NodeModel,
   RaftModel,
   RegisteredNodeBody,
   SimulatedRole,
+  StoreEntry,
 } from './state.ts'
 
 /** Whether the process exists and is not stopped. */
@@ -58,7 +58,7 @@ const metadataServers = derived(({ nodes }: ClusterModel): readonly NodeModel[] 
 
 /** The decoded value of an entry; undefined if it is damaged or if its versions differ, which servers reject. */
 export const readable = <Body extends { readonly version: number }>(
-  entry: Entry<Body> | null | undefined,
+  entry: StoreEntry<Body> | null | undefined,
 ): Body | undefined =>
   entry == null || entry.body instanceof Uint8Array || entry.body.version !== entry.version
     ? undefined

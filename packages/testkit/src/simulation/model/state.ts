@@ -82,14 +82,14 @@ export interface MetadataCache {
 /** The keys of the store. The version of an entry is the one of its envelope. */
 export interface MetadataStore {
   readonly provisionedAt: number
-  readonly nodes: Entry<NodesRegister>
-  readonly table: Entry<PartitionTableBody>
-  readonly logs: Entry<LogsBody>
+  readonly nodes: StoreEntry<NodesRegister>
+  readonly table: StoreEntry<PartitionTableBody>
+  readonly logs: StoreEntry<LogsBody>
   /** By partition ID; null if the key does not exist. */
-  readonly epochs: readonly (Entry<EpochBody> | null)[]
+  readonly epochs: readonly (StoreEntry<EpochBody> | null)[]
 }
 
-export interface Entry<Body> {
+export interface StoreEntry<Body> {
   readonly version: number
   /** Bytes if the value was overwritten with data that cannot be decoded. */
   readonly body: Body | Uint8Array

@@ -6,10 +6,10 @@ import { metadataViewOf } from './raft.ts'
 import type {
   ClusterModel,
   ClusterViewModel,
-  Entry,
   NodeModel,
   PartitionTableBody,
   SeenNode,
+  StoreEntry,
 } from './state.ts'
 
 /** Advances the time without tasks. Periodic reads are done if they are due, but only the last one of each kind matters. */
@@ -70,7 +70,7 @@ const refreshed = (model: ClusterModel, node: NodeModel): NodeModel => {
 
 const newer = <Body extends { readonly version: number }>(
   cached: Body | null,
-  entry: Entry<Body>,
+  entry: StoreEntry<Body>,
 ): Body | null => {
   const stored = readable(entry)
   return stored === undefined || stored.version <= (cached?.version ?? 0) ? cached : stored

@@ -1,9 +1,9 @@
 import { Metadata, Server, type ServerWritableStream } from '@grpc/grpc-js'
 import { messageOf } from '@restate-preflight/core/host'
-import { codes, refusal, type Answer } from '../answers/answer.ts'
+import { codes, type NodeResponse, refusal } from '../answers/answer.ts'
 
 /** Answers the encoded request of an RPC. */
-export type RpcHandler = (path: string, request: Uint8Array) => Answer<Uint8Array>
+export type RpcHandler = (path: string, request: Uint8Array) => NodeResponse<Uint8Array>
 
 type Call = ServerWritableStream<Uint8Array, Uint8Array>
 
@@ -17,7 +17,7 @@ export const createGrpcServer = (paths: readonly string[], handler: RpcHandler, 
 }
 
 /** An invalid request, or an error in the handler, ends the call but not the process. */
-const answerOf = (handler: RpcHandler, call: Call): Answer<Uint8Array> => {
+const answerOf = (handler: RpcHandler, call: Call): NodeResponse<Uint8Array> => {
   try {
     return handler(call.getPath(), call.request)
   } catch (error) {
@@ -25,7 +25,7 @@ const answerOf = (handler: RpcHandler, call: Call): Answer<Uint8Array> => {
   }
 }
 
-const respond = (call: Call, answer: Answer<Uint8Array>, now: Date): void => {
+const respond = (call: Call, answer: NodeResponse<Uint8Array>, now: Date): void => {
   if (answer.kind === 'silence') return
   if (answer.kind === 'refusal') {
     const metadata = new Metadata()

@@ -10,7 +10,7 @@ import {
 } from '@restate-preflight/core'
 import { listNodes } from '@restate-preflight/core/helpers'
 import type { ClusterStateView, NodesConfiguration } from '@restate-preflight/core/model'
-import { callsHang, isSilent, isStray, nodeIsDown } from '../../causes.ts'
+import { callsHang, isSilentNode, isStray, nodeIsDown } from '../../causes.ts'
 
 export const adminViewsAgree = defineCheck({
   id: 'consistency/admin-views-agree',
@@ -60,7 +60,7 @@ export const adminViewsAgree = defineCheck({
     const nodes = disputed.map(nodeKey)
     // Nodes that are cut off or have just died can cause the difference.
     const stray = [...lifecycle.nodes.keys()].filter(
-      (key) => isStray(lifecycle, key) || isSilent(lifecycle, key),
+      (key) => isStray(lifecycle, key) || isSilentNode(lifecycle, key),
     )
     const others = new Map([...views].filter(([admin]) => !stray.includes(admin)))
     const isExplained = disputedIn(others).every((id) => stray.includes(nodeKey(id)))

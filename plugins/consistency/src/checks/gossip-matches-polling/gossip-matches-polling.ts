@@ -1,7 +1,7 @@
 import { defineCheck, facts, freshness, nodeKey, restatectl, type Target } from '@restate-preflight/core'
 import { wrongClocks } from '@restate-preflight/core/helpers'
 import type { ClusterStateView, NodeView } from '@restate-preflight/core/model'
-import { clockIsWrong, ifAllAreDown, isSilent } from '../../causes.ts'
+import { clockIsWrong, ifAllAreDown, isSilentNode } from '../../causes.ts'
 
 export const gossipMatchesPolling = defineCheck({
   id: 'consistency/gossip-matches-polling',
@@ -51,7 +51,7 @@ export const gossipMatchesPolling = defineCheck({
     const own = registered.find(({ id }) => nodeKey(id) === target.id)
     if (own === undefined) return notApplicable('the node is not in nodes_config')
     if (registered.length < 2) return notApplicable('there is no other node')
-    if (isSilent(lifecycle, target.id))
+    if (isSilentNode(lifecycle, target.id))
       return notApplicable('the node does not answer: see health/node-alive')
     if (!own.roles.includes('admin')) return notApplicable('it does not have the admin role')
     const { view } = facts

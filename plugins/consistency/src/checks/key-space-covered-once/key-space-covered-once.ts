@@ -86,7 +86,7 @@ export const keySpaceCoveredOnce = defineCheck({
   },
 })
 
-const restoring = (patch: string, { kind }: Fault): readonly ActionText[] => [
+const restoring = (patch: string, { kind }: RangeDefect): readonly ActionText[] => [
   ...(kind === 'gap' ? [] : [{ text: 'Do not restart any node.', dangerous: true }]),
   {
     text: 'Restore the original ranges. The command applies the change immediately, even with --dry-run:',
@@ -95,7 +95,7 @@ const restoring = (patch: string, { kind }: Fault): readonly ActionText[] => [
   },
 ]
 
-interface Fault {
+interface RangeDefect {
   readonly kind: 'gap' | 'overlap' | 'inverted-range'
   readonly from: bigint
   readonly to: bigint
@@ -104,10 +104,10 @@ interface Fault {
 }
 
 /** Goes through the ranges by their start. `reached` is the partition with the highest end so far. */
-export const faultsOf = (partitions: readonly Partition[]): readonly Fault[] => {
+export const faultsOf = (partitions: readonly Partition[]): readonly RangeDefect[] => {
   const ranges = partitions.map(({ id, start, end }) => ({ id, start: BigInt(start), end: BigInt(end) }))
   const inverted = ranges.filter(({ start, end }) => start > end)
-  const faults: Fault[] = inverted.map(({ id, start, end }) => ({
+  const faults: RangeDefect[] = inverted.map(({ id, start, end }) => ({
     kind: 'inverted-range',
     from: start,
     to: end,
@@ -131,7 +131,7 @@ export const faultsOf = (partitions: readonly Partition[]): readonly Fault[] => 
 const byStart = (a: { readonly start: bigint; readonly id: number }, b: typeof a): number =>
   a.start < b.start ? -1 : a.start > b.start ? 1 : a.id - b.id
 
-const describe = ({ kind, from, to, ids }: Fault): string => {
+const describe = ({ kind, from, to, ids }: RangeDefect): string => {
   const owners = `partition${agree(ids.length, '', 's')} ${ids.join(' and ')}`
   if (kind === 'inverted-range') return `${from} to ${to} (${owners})`
   const percent = (100 * Number(to - from + 1n)) / Number(lastKey + 1n)

@@ -1,6 +1,6 @@
 import { defineCheck, facts, isSilence, nodeKey, restatectl } from '@restate-preflight/core'
 import { epochKey } from '@restate-preflight/core/model'
-import { isSilent, nodeIsDown } from '../../causes.ts'
+import { isSilentNode, nodeIsDown } from '../../causes.ts'
 import { pinnedNode } from '../../policies.ts'
 
 export const pinsCanHold = defineCheck({
@@ -48,7 +48,7 @@ export const pinsCanHold = defineCheck({
     if (epoch === null || id === null) return
     const node = nodeKey(id)
     const replicas = [...epoch.current.replicaSet, ...(epoch.next?.replicaSet ?? [])]
-    const isDown = isSilent(lifecycle, node)
+    const isDown = isSilentNode(lifecycle, node)
     const reason = !facts.register.nodes.some((registered) => registered.id === id)
       ? 'not registered'
       : !replicas.includes(id)

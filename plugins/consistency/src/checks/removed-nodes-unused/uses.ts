@@ -8,7 +8,7 @@ import type {
 } from '@restate-preflight/core/model'
 
 /** One way in which the cluster uses nodes, for example in the replica sets of partitions. */
-interface Use<Message extends string = string> {
+interface NodeUse<Message extends string = string> {
   readonly message: Message
   readonly severity: Severity
   /** The kind of the places; null if they are not targets. */
@@ -19,9 +19,9 @@ interface Use<Message extends string = string> {
 const use = <const Message extends string>(
   message: Message,
   severity: Severity,
-  kind: Use['kind'],
-  places: Use['places'],
-): Use<Message> => ({ message, severity, kind, places })
+  kind: NodeUse['kind'],
+  places: NodeUse['places'],
+): NodeUse<Message> => ({ message, severity, kind, places })
 
 /**
  * All uses of nodes. A recorded leader only counts if no other node leads. It is less severe, because another node may take over, and so is a
@@ -75,7 +75,7 @@ export const usesOfNodes = (
 }
 
 /** The nodes in these places that are not registered, with the places. */
-export const strangersIn = (places: Use['places'], { nodes, tombstones }: NodesConfiguration) => {
+export const strangersIn = (places: NodeUse['places'], { nodes, tombstones }: NodesConfiguration) => {
   const registered = new Set(nodes.map(({ id }) => id))
   const used = new Set(places.flatMap(([, ids]) => ids))
   return [...used.difference(registered)]

@@ -1,6 +1,6 @@
 import { counted, defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
 import { freezeReason, epochKey, formatReplication, locationScopes } from '@restate-preflight/core/model'
-import { isSilent, nodeIsDown } from '../../causes.ts'
+import { isSilentNode, nodeIsDown } from '../../causes.ts'
 import { placesOf } from '../../locations.ts'
 import { placementOf } from '../../placement.ts'
 import { copiesOf, partitionsCannotBeReplicated, partitionShortfall } from '../../shortfall.ts'
@@ -97,7 +97,7 @@ export const replicaSetComplete = defineCheck({
     const silent = nodes
       .filter(({ roles }) => roles.includes('worker'))
       .map(({ id }) => nodeKey(id))
-      .filter((node) => isSilent(lifecycle, node))
+      .filter((node) => isSilentNode(lifecycle, node))
     // Whether a silent node would add a zone is not known, because Restate chooses the replicas.
     const down = scope === 'node' && has + silent.length >= needs ? silent.map(nodeIsDown) : []
     const follows =

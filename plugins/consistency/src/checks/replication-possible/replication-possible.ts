@@ -5,11 +5,11 @@ import { isNotLocated } from '../../causes.ts'
 import { placeOf, unlocatedServers } from '../../locations.ts'
 import {
   copiesOf,
-  countOf,
   logsCannotBeReplicated,
   logShortfall,
   partitionsCannotBeReplicated,
   partitionShortfall,
+  placesCovered,
   type Shortfall,
 } from '../../shortfall.ts'
 
@@ -114,9 +114,9 @@ const possibleFor = ({ replication, nodes }: Shortfall): string => {
     .slice(0, widest + 1)
     .findLast(
       (own) =>
-        own !== 'node' && countOf(nodes, own) > 2 && nodes.every((node) => placeOf(node, own) !== null),
+        own !== 'node' && placesCovered(nodes, own) > 2 && nodes.every((node) => placeOf(node, own) !== null),
     )
-  const places = countOf(nodes, scope ?? 'node')
+  const places = placesCovered(nodes, scope ?? 'node')
   const copies = Math.max(1, Math.min(copiesOf(replication), places > 2 ? places - 1 : places))
   return scope === undefined ? String(copies) : formatReplication({ [scope]: copies })
 }

@@ -1,6 +1,6 @@
 import { defineCheck, facts, isSilence, logWithId, nodeKey, restatectl } from '@restate-preflight/core'
 import { formatNodeId } from '@restate-preflight/core/model'
-import { isSilent, nodeIsDown } from '../../causes.ts'
+import { isSilentNode, nodeIsDown } from '../../causes.ts'
 
 export const sequencersRun = defineCheck({
   id: 'consistency/sequencers-run',
@@ -46,7 +46,7 @@ export const sequencersRun = defineCheck({
     const current = formatNodeId(registered.currentGeneration)
     const data = { log: target.id, sequencer: formatNodeId(sequencer), current }
     const targets = [target, { kind: 'node', id: node }] as const
-    if (isSilent(lifecycle, node)) {
+    if (isSilentNode(lifecycle, node)) {
       const ident = look('idents', node)
       if (ident.status === 'unavailable' && !isSilence(ident.error)) return unknown(ident.error)
       report('sequencer-down', data, { targets, follows: [nodeIsDown(node)] })

@@ -13,7 +13,7 @@ import {
   type RegisteredNode,
   type SettingName,
 } from '@restate-preflight/core/model'
-import { isSilent } from '../../causes.ts'
+import { isSilentNode } from '../../causes.ts'
 import { severities } from './severities.ts'
 
 export const settingsAgree = defineCheck({
@@ -49,7 +49,7 @@ export const settingsAgree = defineCheck({
     const { nodes } = facts.register
     const own = nodes.find(({ id }) => nodeKey(id) === target.id)
     if (own === undefined) return notApplicable('the node is not in nodes_config')
-    if (isSilent(lifecycle, target.id))
+    if (isSilentNode(lifecycle, target.id))
       return notApplicable('the node does not answer: see health/node-alive')
     const sameVersion = nodes.filter(({ binaryVersion }) => binaryVersion === own.binaryVersion)
     if (sameVersion.length < 2) return notApplicable('no other node runs its version')

@@ -6,7 +6,7 @@ import {
   type NodeSettings,
   type SettingName,
 } from '@restate-preflight/core/model'
-import { isSilent } from '../../causes.ts'
+import { isSilentNode } from '../../causes.ts'
 
 export const settingsKept = defineCheck({
   id: 'consistency/settings-kept',
@@ -42,7 +42,7 @@ export const settingsKept = defineCheck({
       return notApplicable('the earlier snapshot does not have its settings')
     if (nodes.clusterFingerprint !== facts.register.clusterFingerprint)
       return notApplicable('the earlier snapshot is of another cluster')
-    if (isSilent(lifecycle, target.id))
+    if (isSilentNode(lifecycle, target.id))
       return notApplicable('the node does not answer: see health/node-alive')
     const [from, to] = [nodes, facts.register].map(
       (register) => register.nodes.find(({ id }) => nodeKey(id) === target.id)?.binaryVersion,

@@ -1,6 +1,6 @@
 import { defineCheck, facts, nodeKey, restatectl } from '@restate-preflight/core'
 import { versionsWith } from '@restate-preflight/core/helpers'
-import { isSilent } from '../../causes.ts'
+import { isSilentNode } from '../../causes.ts'
 
 export const tlsAdvertised = defineCheck({
   id: 'consistency/tls-advertised',
@@ -34,7 +34,7 @@ export const tlsAdvertised = defineCheck({
     const node = target.id
     const own = facts.register.nodes.find(({ id }) => nodeKey(id) === node)
     if (own === undefined) return notApplicable('the node is not in nodes_config')
-    if (isSilent(lifecycle, node)) return notApplicable('the node does not answer: see health/node-alive')
+    if (isSilentNode(lifecycle, node)) return notApplicable('the node does not answer: see health/node-alive')
     const mode = facts.settings['tls.mode'] ?? 'off'
     if (mode === 'off' || !own.address.startsWith('http://')) return
     // Restate recommends "allow" as the first step when TLS is introduced, with plaintext until the next step.

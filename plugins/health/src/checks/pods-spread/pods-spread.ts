@@ -113,7 +113,7 @@ export const podsSpread = defineCheck({
 })
 
 /** The nodes in one Kubernetes node or zone. */
-interface Group {
+interface FailureDomain {
   readonly place: string
   readonly nodes: ReadonlySet<number>
 }
@@ -122,7 +122,7 @@ const groupsOf = (
   pods: readonly PodView[],
   level: 'kubeNode' | 'zone',
   ids: ReadonlyMap<string, number>,
-): readonly Group[] =>
+): readonly FailureDomain[] =>
   [...Map.groupBy(pods, (pod) => pod[level])].flatMap(([place, members]) =>
     place === null ? [] : { place, nodes: new Set(members.flatMap(({ node }) => ids.get(node ?? '') ?? [])) },
   )
@@ -136,7 +136,7 @@ const needed: readonly (readonly [Subsystem, string])[] = [
 ]
 
 /** The groups whose loss stops something that survives the loss of each of their nodes. health/survives-node-loss reports the rest. */
-const fatalGroups = (components: readonly Component[], groups: readonly Group[]) =>
+const fatalGroups = (components: readonly Component[], groups: readonly FailureDomain[]) =>
   groups.flatMap((group) => {
     const stops = (own: readonly Component[], nodes: Iterable<number>) =>
       without(own, new Set(nodes)).answer === 'no'

@@ -13,7 +13,7 @@ import { parse } from 'semver'
 import type { Judged } from '../question.ts'
 
 /** Why an upgrade is refused, and the way out. */
-export type Refusal = Pick<Judged, 'because' | 'nextSteps'>
+export type UpgradeRefusal = Pick<Judged, 'because' | 'nextSteps'>
 
 /** Whether a text is a version such as `1.8.1`. */
 export const isVersion = (text: string): boolean => parse(text) !== null
@@ -27,7 +27,11 @@ export const releasesAhead = (configuration: NodesConfiguration, to: string): re
   releasesBetween(oldestOf(configuration.nodes), to)
 
 /** Why the versions of the nodes forbid the upgrade of `asked`; null if they allow it. */
-export const pathRefusal = (parts: ClusterParts, asked: ReadonlySet<number>, to: string): Refusal | null => {
+export const pathRefusal = (
+  parts: ClusterParts,
+  asked: ReadonlySet<number>,
+  to: string,
+): UpgradeRefusal | null => {
   if (!isVersion(to)) return { because: `"${to}" is not a version`, nextSteps: [] }
   return downgradeRefusal(parts, asked, to) ?? gapRefusal(parts, to)
 }
@@ -37,7 +41,7 @@ const downgradeRefusal = (
   { configuration, nameOf }: ClusterParts,
   asked: ReadonlySet<number>,
   to: string,
-): Refusal | null => {
+): UpgradeRefusal | null => {
   const newer = versionsInUse(configuration).filter(({ version }) => isNewer(version, to))
   const [newest] = newer
   if (newest === undefined) return null
@@ -53,7 +57,7 @@ const downgradeRefusal = (
   }
 }
 
-const gapRefusal = ({ configuration, nameOf }: ClusterParts, to: string): Refusal | null => {
+const gapRefusal = ({ configuration, nameOf }: ClusterParts, to: string): UpgradeRefusal | null => {
   const nodes = configuration.nodes.filter(
     ({ binaryVersion }) => isLeftFor(to, binaryVersion) && !canReach(binaryVersion, to),
   )

@@ -4,7 +4,7 @@ import { storedCalls, type StoredCalls, toAction } from '@restate-preflight/core
 import { type Judged, noDetails, sameQuestion } from '../question.ts'
 import type { Modelled } from '../situation.ts'
 import { endedProtocol, mayHaveEndedCalls, whyUncounted } from './ended-calls.ts'
-import { pathRefusal, type Refusal } from './path.ts'
+import { pathRefusal, type UpgradeRefusal } from './path.ts'
 
 /** Null if nothing that was read forbids the new version. */
 export const versionUnsupported = (situation: Modelled): Judged | null => {
@@ -52,7 +52,7 @@ export const callsUnread = ({ parts, snapshot, question }: Modelled): Judged | n
 }
 
 /** Services that would stop working on this version. */
-const rejectionRefusal = (snapshot: Snapshot, to: string): Refusal | null => {
+const rejectionRefusal = (snapshot: Snapshot, to: string): UpgradeRefusal | null => {
   const deployments = valueOf(snapshot, facts.deployments) ?? []
   const rejected = rejectedDeployments(to, deployments, valueOf(snapshot, facts.services) ?? [])
   const [first] = rejected
@@ -69,7 +69,7 @@ const rejectionRefusal = (snapshot: Snapshot, to: string): Refusal | null => {
   }
 }
 
-const endedCallsRefusal = (snapshot: Snapshot, to: string): Refusal | null => {
+const endedCallsRefusal = (snapshot: Snapshot, to: string): UpgradeRefusal | null => {
   const protocol = endedProtocol(snapshot, to)
   if (protocol === null) return null
   const started = valueOf(snapshot, storedCalls)?.started ?? []
