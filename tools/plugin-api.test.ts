@@ -6,6 +6,11 @@ import { expect, it } from 'vitest'
 const root = join(import.meta.dirname, '..')
 const page = readFileSync(join(root, 'docs/reference/plugin-api.md'), 'utf8')
 
+const exportsIn = (entry: string): readonly string[] =>
+  [...entry.matchAll(/^export (?:type )?\{([^}]+)\}/gm)].flatMap(
+    ([, list = '']) => list.match(/\b(?!type\b)\w+/g) ?? [],
+  )
+
 it('the page of the plugin API only names exports of core', () => {
   const named = [...page.matchAll(/^\| `(\w+)`\s+\| (?:public|experimental)/gm)].map(([, name = '']) => name)
   const sources = globSync('packages/core/src/**/*.ts', { cwd: root }).map((file) =>
@@ -22,12 +27,18 @@ it('the page of the plugin API only names exports of core', () => {
 
 it('core exports at most 125 names for authors of checks', () => {
   const index = readFileSync(join(root, 'packages/core/src/index.ts'), 'utf8')
-  const names = [...index.matchAll(/^export (?:type )?\{([^}]+)\}/gm)].flatMap(([, list = '']) =>
-    list.split(',').filter((name) => name.trim() !== ''),
-  )
+  const names = exportsIn(index)
   expect(index).not.toContain('export *')
   expect(names.length).toBeGreaterThan(50)
   expect(names.length).toBeLessThanOrEqual(125)
+})
+
+it('the page of the plugin API lists exactly the exports of core/helpers', () => {
+  const entry = readFileSync(join(root, 'packages/core/src/helpers.ts'), 'utf8')
+  const [, section = ''] = page.split('## Helpers')
+  const listed = section.match(/(?<=^\|[^|\n]*`)\w+(?=`)/gm) ?? []
+  expect(listed).toContain('hasAbility')
+  expect(listed.toSorted()).toEqual(exportsIn(entry).toSorted())
 })
 
 it('the page of the plugin API has every property of a check that is not deprecated', () => {

@@ -73,6 +73,7 @@ describe('the package file, installed globally', () => {
 
   it.each([
     ['api.mjs', `import { defineConfig } from 'restate-preflight'\nexport default defineConfig({})`],
+    ['helpers.mjs', `import { hasAbility } from 'restate-preflight/helpers'\nexport default {}`],
     ['model.mjs', `import 'restate-preflight/model'\nexport default {}`],
     ['require.js', `module.exports = require('restate-preflight').defineConfig({})`],
   ])('provides the API to the configuration %s', async (name, text) => {

@@ -36,7 +36,7 @@ export interface ClusterShape {
   readonly partitions?: number
   /** Number of given addresses. Default 1. */
   readonly addresses?: number
-  /** The version of Restate. Default 1.8.1. */
+  /** The version of Restate. Default 1.8.1. It does not follow new releases, so that golden files stay valid. */
   readonly version?: string
 }
 
