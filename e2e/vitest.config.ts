@@ -40,6 +40,7 @@ const long = files(
   'cut-off',
   'docs-site',
   'external-metadata',
+  'first-look',
   'guard',
   'install',
   'kubernetes',

@@ -15,8 +15,8 @@ afterAll(() => rm(folder, { recursive: true, force: true }))
 
 /** After a deliberate change of an output, run `vitest run -u test/tutorial.e2e.test.ts` to update the page. */
 describe('the tutorial', () => {
-  it('first-look.md shows the actual output', async () => {
-    const page = pageFile('tutorial/first-look.md')
+  it('lose-a-node.md shows the actual output', async () => {
+    const page = pageFile('tutorial/lose-a-node.md')
     const followed = await followPage(page, {
       folder,
       env: { PATH: `${dirname(binary())}:${process.env['PATH'] ?? ''}` },
