@@ -219,7 +219,7 @@ const typeOf = (value: Json): string => {
   return Number.isInteger(value) ? 'integer' : typeof value
 }
 
-const objectOf = (value: Json | undefined): Schema => (isRecord(value) ? (value as Schema) : {})
+const objectOf = (value: Json | undefined): Schema => (isRecord(value) ? value : {})
 
 const partsOf = (value: Json | undefined): readonly Json[] =>
   value === undefined ? [] : Array.isArray(value) ? (value as readonly Json[]) : [value]
