@@ -175,7 +175,7 @@ const refusals = (key: string, within: Key['within']): string => {
 
 /** `null is not a list (did you mean …)` → `a list`. */
 const wordsOf = ({ reason }: Mistake): readonly string[] => {
-  const [, words] = /^(?:.*: )?\S+ is not (.*?)(?: \(did you mean .*)?$/.exec(reason) ?? []
+  const [, words] = /^(?:.*: )?\S+ is not (.*?)(?: \(did you mean .*|: expected .*)?$/.exec(reason) ?? []
   return words === undefined ? [] : [words]
 }
 

@@ -15,7 +15,7 @@ const meanings: { readonly [Name in keyof typeof exitCodes]: readonly [meaning: 
     'make sure that all nodes can be reached, then check again',
   ],
   waitDeadline: [
-    '`wait` timed out, or waiting cannot help until an operator acts',
+    '`can-i` answers "not now", `wait` timed out, or waiting cannot help until an operator acts',
     'read what the cluster is waiting for',
   ],
   unsafe: ['the requested operation is not safe', 'read the reason'],

@@ -28,5 +28,6 @@ export const anchorOf = (heading: string): string =>
 export const listed = (words: readonly string[]): string =>
   words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`
 
-/** Escapes placeholders such as `<NODE>`, which would be interpreted as HTML. */
-export const escaped = (text: string): string => text.replaceAll('<', String.raw`\<`)
+/** Escapes placeholders such as `<NODE>`, which would be interpreted as HTML outside of code. */
+export const escaped = (text: string): string =>
+  text.replaceAll(/`[^`]*`|</g, (match) => (match === '<' ? String.raw`\<` : match))

@@ -10,6 +10,7 @@ import { environmentPage } from './environment-page.ts'
 import { exitCodesPage } from './exit-codes-page.ts'
 import { factsPage } from './facts-page.ts'
 import { faultMatrixPage, recordedFaults } from './fault-matrix-page.ts'
+import { escaped } from './page.ts'
 import { schemaPage } from './schema-page.ts'
 import { untestedAdvice } from './untested-advice.ts'
 
@@ -89,6 +90,7 @@ describe('the page of the configuration', () => {
       'Fabric addresses of one or more nodes. The other nodes are discovered. Required unless `namespace` or `adminUrl` is set.',
     ])
     expect(row(page, '`concurrency`')?.[0]).toBe('a whole number from 1 to 1000')
+    expect(row(page, '`plugins`')?.[0]).toBe('a list; each is a string, or a plugin')
     expect(row(page, '`tls.ca`')?.[0]).toBe('a string')
     expect(row(page, '`audit`')?.[1]).toMatch(/^\d+ RPCs, \d+ kB$/)
   })
@@ -115,6 +117,10 @@ describe('the page of the environment', () => {
 })
 
 const everyFlag = new Proxy({}, { get: (_, name) => ({ description: `what ${String(name)} means` }) })
+
+it('escapes placeholders, except in code', () => {
+  expect(escaped('<ID> in `get <ID>`')).toBe('\\<ID> in `get <ID>`')
+})
 
 it('the page of exit codes has every code once', async () => {
   const page = await exitCodesPage()
