@@ -20,7 +20,7 @@ export const pageFile = (name: string): string => join(root, 'docs', name)
  *
  * A file is a block below a line that is its name in backticks and a colon. In a `console` block, lines that begin with `$ ` are
  * commands, and the lines below each are its output. `<!-- replay: NAME -->` above a block says which recorded cluster stands for
- * the one that the commands name with `-s`.
+ * the one that the commands name with `-s`. To record one, run `check --save-snapshot` on a real cluster.
  */
 export const followPage = async (file: string, bench: Workbench): Promise<string> => {
   const page = await readFile(file, 'utf8')
@@ -67,10 +67,7 @@ const outputOf = async (
 ): Promise<string> => {
   if (command === 'echo $?') return `${shell.lastCode}\n`
   if (replay !== null) {
-    await copyFile(
-      join(root, 'packages/cli/test/recorded', `${replay}.json`),
-      join(bench.folder, 'replayed.json'),
-    )
+    await copyFile(join(root, 'e2e/recorded/tutorial', `${replay}.json`), join(bench.folder, 'replayed.json'))
   }
   const typed = command.replace(/ -s http:\/\/\S+/, ' --from replayed.json')
   const { exitCode, all } = await execa('bash', ['-c', typed], {
