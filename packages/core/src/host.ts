@@ -7,7 +7,7 @@ export { commandText } from './advice/command.ts'
 export { cautionFor, withoutDanger } from './advice/dangerous-steps.ts'
 export { distinctSteps, maxPodsInAdvice, podsIn, stepToDiagnose } from './advice/pod-steps.ts'
 export { shellWord } from './advice/shell-word.ts'
-export { type CallErrorMode, callErrorModes, withOnlyErrorCodes } from './calls/error-codes.ts'
+export { callErrorModes, withOnlyErrorCodes } from './calls/error-codes.ts'
 export { sqlText } from './calls/selection.ts'
 export { neededFacts, pluginOf } from './checks/check.ts'
 export { type Collector, collectorOf, type PluginFact } from './checks/collector.ts'
@@ -128,12 +128,10 @@ export {
   type AlertConfig,
   type AlertFormat,
   alertFormats,
-  type ByteSize,
   type CheckConfig,
   type ClusterConfig,
   type CollectorConfig,
   confirmModes,
-  type Duration,
   type FailOn,
   type FailOnUnknown,
   type HistoryConfig,
@@ -142,7 +140,7 @@ export {
   type ProfileConfig,
   type ServeConfig,
 } from './settings/config.ts'
-export type { WaiverEntry, WaiverFile } from './settings/waiver-file.ts'
+export type { WaiverEntry } from './settings/waiver-file.ts'
 export { capturableFacts, completeCapture } from './snapshot/capture.ts'
 export {
   type CaptureNote,

@@ -135,12 +135,12 @@ const reportSingleCalls = (
       calls.reason !== null && isAmong(calls, retried.get(deploymentOf(calls, services)) ?? [])
     return hasLasted(calls) && (cause === 'over' || (cause === 'other' && !isInOutage))
   })
-  const messageOf = (calls: FailingCalls) =>
+  const messageIdOf = (calls: FailingCalls) =>
     calls.status === 'paused' ? 'paused' : causeOf(calls, facts) === 'over' ? 'next-attempt' : 'retried'
-  const groups = findingsBy(stuck, (calls) => `${calls.service} ${messageOf(calls)}`)
+  const groups = findingsBy(stuck, (calls) => `${calls.service} ${messageIdOf(calls)}`)
   for (const { all, first } of groups.slice(0, maxOfEach)) {
     const { service, example } = first
-    const message = messageOf(first)
+    const message = messageIdOf(first)
     const { count, isUpperBound, fix } = callsFor[message](all, facts, options.maxSeconds)
     const queued = waitingCount(all, services) - countOf(all)
     // The calls of the handler are stuck behind these.

@@ -87,9 +87,9 @@ export const deploymentsAnswer = defineCheck({
     const { failing, deployments, services } = facts
     const outages = outagesOf(context)
     const failed = failing.filter((calls) => causeOf(calls, facts) === 'request')
-    const keyOf = (calls: FailingCalls) => `${deploymentOf(calls, services)} ${messageOf(calls)}`
+    const keyOf = (calls: FailingCalls) => `${deploymentOf(calls, services)} ${messageIdOf(calls)}`
     for (const { all, first } of findingsBy(failed, keyOf)) {
-      const [key, message] = [deploymentOf(first, services), messageOf(first)]
+      const [key, message] = [deploymentOf(first, services), messageIdOf(first)]
       const waiting = waitingCount(all, services)
       const causes = outages.filter(({ service, handler, deployment, because }) =>
         all.some(
@@ -131,5 +131,5 @@ export const deploymentsAnswer = defineCheck({
 })
 
 /** Snapshots of older versions do not show the kind. */
-const messageOf = ({ kind = 'unreachable' }: FailingCalls): keyof typeof messages =>
+const messageIdOf = ({ kind = 'unreachable' }: FailingCalls): keyof typeof messages =>
   kind === 'unreachable' ? 'silent' : kind
