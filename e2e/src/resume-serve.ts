@@ -16,7 +16,8 @@ const messages: Record<string, unknown[]> = { '/slack': [], '/alertmanager': [],
 const stopping = new AbortController()
 await using receiver = createServer((request, response) => {
   const received = messages[/^\/\w+/u.exec(request.url ?? '')?.[0] ?? '']
-  if (received === undefined) return void response.end()
+  // serve also asks Alertmanager for its time.
+  if (received === undefined || request.method !== 'POST') return void response.end()
   void json(request).then((message) => {
     received.push(message)
     response.end()
