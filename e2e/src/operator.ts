@@ -1,8 +1,8 @@
-import { failed, type LocalCluster } from '@restate-preflight/local-cluster'
+import { failed, type LocalCluster, type StartOptions } from '@restate-preflight/local-cluster'
 import { vi } from 'vitest'
 import { eventually } from './eventually.ts'
 
-/** What an operator does with `restatectl`, and reads from it. The cluster may start later. */
+/** What an operator does to a cluster, and reads from `restatectl`. The cluster may start later. */
 export const operatorOf = (cluster: () => LocalCluster) => {
   const idOf = async (name: string): Promise<string> => (await cluster().nodeIds()).get(name) ?? ''
   /** Repeats the command until it succeeds, because leaders of the metadata store, the cluster controller and partitions can change. */
@@ -35,5 +35,9 @@ export const operatorOf = (cluster: () => LocalCluster) => {
       if (led === undefined) throw new Error(`${name} leads no partition:\n${leaders}`)
       return led
     }, eventually)
-  return { idOf, ctl, patch, replicasOf, outsiderOf, ledBy }
+  const restart = async (name: string, options?: StartOptions): Promise<void> => {
+    await cluster().node(name).kill()
+    await cluster().node(name).start(options)
+  }
+  return { idOf, ctl, patch, replicasOf, outsiderOf, ledBy, restart }
 }

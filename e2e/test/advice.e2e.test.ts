@@ -1,6 +1,6 @@
 import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { startCluster, type LocalCluster, type StartOptions } from '@restate-preflight/local-cluster'
+import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import {
   type ObjectStore,
   snapshotSettings,
@@ -44,11 +44,7 @@ describe('the advice of a finding solves it', () => {
   })
 
   const node = (name: string) => cluster.node(name)
-  const restart = async (name: string, options?: StartOptions): Promise<void> => {
-    await node(name).kill()
-    await node(name).start(options)
-  }
-  const { idOf, ctl, patch, replicasOf, outsiderOf, ledBy } = operatorOf(() => cluster)
+  const { idOf, ctl, patch, replicasOf, outsiderOf, ledBy, restart } = operatorOf(() => cluster)
   /** Has no effect until the node loses its data. */
   const eager = { RESTATE_AUTO_PROVISION: 'true' }
   const volume = () => join(node('n3').dataDir ?? '', 'log-store')

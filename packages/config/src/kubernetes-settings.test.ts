@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { resolveSettings, type SettingsInput } from './resolve-settings.ts'
+import { resolveSettings } from './resolve-settings.ts'
+import type { SettingsInput } from './settings.ts'
 
 const clusters = { shop: { namespace: 'shop', kubeContext: 'production' } }
 
