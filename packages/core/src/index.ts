@@ -101,5 +101,5 @@ export {
   working,
   workWithout,
 } from './what-if/index.ts'
-export { agree, counted, firstOf, list } from './words/words.ts'
+export { agree, counted, list } from './words/words.ts'
 export type { Outage } from './outages/outage.ts'

@@ -1,4 +1,5 @@
-import { firstOf, list } from '@restate-preflight/core'
+import { list } from '@restate-preflight/core'
+import { firstOf } from '@restate-preflight/core/helpers'
 
 /** The first three names, and the number of further ones. */
 export const firstNames = (names: readonly string[]): string => {

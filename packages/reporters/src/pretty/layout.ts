@@ -1,4 +1,5 @@
-import { firstOf, list } from '@restate-preflight/core'
+import { list } from '@restate-preflight/core'
+import { firstOf } from '@restate-preflight/core/helpers'
 
 const escape = String.fromCharCode(27)
 const colours = new RegExp(`${escape}\\[[0-9;]*m`, 'g')

@@ -1,4 +1,5 @@
-import { compareText, firstOf, list, nodeName, type NodeState } from '@restate-preflight/core'
+import { compareText, list, nodeName, type NodeState } from '@restate-preflight/core'
+import { firstOf } from '@restate-preflight/core/helpers'
 import type { NodeReport } from '../report.ts'
 
 /** `n1 (N2) hangs and n3 (N3) is unreachable`; null if no node is the cause. */

@@ -3,13 +3,12 @@ import {
   counted,
   factOf,
   facts,
-  firstOf,
   list,
   nodeNames,
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
-import { wasExamined } from '@restate-preflight/core/helpers'
+import { firstOf, wasExamined } from '@restate-preflight/core/helpers'
 import { hasResults, listNodes } from '@restate-preflight/core/host'
 import type { CallProbes, IngressProbes } from '@restate-preflight/core/model'
 import { type ExaminedPart, notExamined, type Observations } from './examination.ts'
