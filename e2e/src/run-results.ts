@@ -3,12 +3,12 @@
  * Commands use default ports, so it needs a network of its own, which it creates.
  *
  *   run-results.ts LAUNCHER          each line in a process of its own, for any release
- *   run-results.ts dist/program.js   all lines in this process, which is much faster
+ *   run-results.ts dist/program.cjs  all lines in this process, which is much faster
  */
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { enterOwnNetwork } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
 import { startFixedCluster } from './fixed-clusters.ts'
@@ -25,11 +25,11 @@ const parseLine = (line: string) => {
 }
 
 const exitCodeOf = async (args: readonly string[], env: NodeJS.ProcessEnv): Promise<unknown> => {
-  if (!program.endsWith('program.js')) {
+  if (!program.endsWith('program.cjs')) {
     const options = { env, extendEnv: false, reject: false, stdio: 'inherit', timeout: 120_000 } as const
     return (await execa(process.execPath, [program, ...args], options)).exitCode
   }
-  const { main } = (await import(pathToFileURL(program).href)) as {
+  const { main } = createRequire(import.meta.url)(program) as {
     main(args: readonly string[]): Promise<void>
   }
   process.env = env

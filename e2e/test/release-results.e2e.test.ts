@@ -10,7 +10,7 @@ import { results } from '../src/results-table.ts'
 it.skipIf(skippedFor(whyNoOwnNetwork()))(
   "each command line of results.yaml has today's exit code",
   async () => {
-    const program = join(realpathSync(binary()), '../../dist/program.js')
+    const program = join(realpathSync(binary()), '../../dist/program.cjs')
     const { stdout } = await runInOwnNetwork(new URL('../src/run-results.ts', import.meta.url), [program])
     expect(stdout.match(/(?<=^=> ).*/gmu)).toEqual(
       results.map(({ today, cluster, run }) => `${today} ${cluster}: ${run}`),

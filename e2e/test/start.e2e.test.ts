@@ -1,4 +1,5 @@
-import { chmod, copyFile, mkdtempDisposable } from 'node:fs/promises'
+import { globSync } from 'node:fs'
+import { chmod, copyFile, mkdtempDisposable, readFile, stat, writeFile } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
 import { execa } from 'execa'
 import { describe, expect, inject, it } from 'vitest'
@@ -15,6 +16,21 @@ describe('the command', () => {
       timeout: 30_000,
     })
     expect(stdout.split('\n')).toEqual(['default', 'pre-deploy', 'audit'])
+  })
+
+  it('reuses its cache of compiled code, and replaces a damaged one', async () => {
+    await using folder = await mkdtempDisposable(fixture('cache-'))
+    const start = async () => {
+      const within = ['env', '-u', 'NODE_DISABLE_COMPILE_CACHE', `NODE_COMPILE_CACHE=${folder.path}`] as const
+      expect(await preflight(['version'], { within })).toMatchObject({ exitCode: 0, stderr: '' })
+      const [file = ''] = globSync(join(folder.path, '**/script-*'))
+      return { file, inode: (await stat(file)).ino }
+    }
+    const first = await start()
+    expect(await start()).toEqual(first)
+
+    await writeFile(first.file, (await readFile(first.file)).fill(0, 10_000, 20_000))
+    expect(await start()).not.toEqual(first)
   })
 
   it('starts for a user without an entry in /etc/passwd, as in many containers', async ({ skip }) => {

@@ -1,90 +1,16 @@
-/**
- * Bundles the CLI with its built-in plugins, the API for checks and all dependencies. Chunks are loaded when a command needs them, and
- * the command and the API share them.
- */
-import { cp, glob, mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+/** Builds dist/: the command, the API for checks, the dashboard, and the schemas, pages and templates that they read. */
+import { cp, glob, mkdir, rm, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { basename, dirname, join } from 'node:path'
 import { build } from 'esbuild'
 import { Plugin } from '@oclif/core'
 import { reportSchemas } from '@restate-preflight/engine/schema'
 import { createGenerator } from 'ts-json-schema-generator'
+import { bundleApi, bundleCommand } from './build/bundles.mjs'
 import { thirdPartyLicenses } from './build/licenses.mjs'
 
-/** Only the health service of `serve` uses the loader for .proto files, and expects its file in its own package. */
-const protoLoader = {
-  name: 'proto-loader',
-  setup: ({ onLoad, onResolve }) => {
-    // grpc-js needs it only to describe its own channels.
-    onResolve({ filter: /^@grpc\/proto-loader$/ }, ({ importer, path }) =>
-      importer.includes('grpc-health-check') ? undefined : { path, external: true },
-    )
-    onLoad({ filter: /grpc-health-check.build.src.health\.js$/ }, async ({ path }) => ({
-      contents: (await readFile(path, 'utf8')).replaceAll('../../proto', './proto'),
-    }))
-  },
-}
-
-/**
- * An `import` of a module of Node.js reads all its exports, also those that load more code on first use. For `node:http`, this is a
- * WebSocket client that takes as long to load as Node.js takes to start. As CommonJS, only the exports that we use are read,
- * and those that an older Node.js lacks are undefined instead of an error.
- */
-const lazyExports = {
-  name: 'lazy-exports',
-  setup: ({ onLoad, onResolve }) => {
-    onResolve({ filter: /^node:(crypto|http|module|process|sqlite|tls|util|zlib)$/ }, ({ kind, path }) =>
-      kind === 'import-statement' ? { path, namespace: 'builtin' } : undefined,
-    )
-    onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
-      contents: `module.exports = process.getBuiltinModule('${path}')`,
-    }))
-  },
-}
-
-/** The loader of kubeconfigs imports the classes for all resources of Kubernetes, and does not use them. */
-const unusedResources = {
-  name: 'unused-resources',
-  setup: ({ onResolve }) =>
-    onResolve({ filter: /^\.\.?\// }, ({ path, resolveDir }) =>
-      /client-node.dist.gen/.test(join(resolveDir, path))
-        ? { path: join(resolveDir, path), sideEffects: false }
-        : undefined,
-    ),
-}
-
-const api = await Array.fromAsync(glob('src/api/**/*.ts', { exclude: ['**/*.test.ts'] }))
-
 await rm('dist', { recursive: true, force: true })
-const program = await build({
-  entryPoints: ['src/program.ts', 'src/compat/plugin-api.ts', ...api],
-  outdir: 'dist',
-  bundle: true,
-  splitting: true,
-  format: 'esm',
-  platform: 'node',
-  target: 'node20.19',
-  minifySyntax: true,
-  minifyWhitespace: true,
-  conditions: ['@restate-preflight/source'],
-  external: [
-    // oclif looks for these when a plugin is developed in TypeScript; the packed CLI never does.
-    'typescript',
-    'ts-node',
-    'tsconfig-paths',
-    // The test kit must use the copy that runs the tests.
-    'vitest',
-  ],
-  plugins: [lazyExports, protoLoader, unusedResources],
-  // Some dependencies are CommonJS and use what ES modules do not have.
-  banner: {
-    js: `import { createRequire as __createRequire } from 'node:module'
-const require = __createRequire(import.meta.url), __filename = import.meta.filename, __dirname = import.meta.dirname
-if (parseInt(globalThis.process.versions.node) < 24) require('#older-node')`,
-  },
-  metafile: true,
-  logLevel: 'warning',
-})
+const bundles = [...(await bundleCommand()), ...(await bundleApi())]
 
 const olderNode = await build({
   entryPoints: ['build/older-node.cjs'],
@@ -115,7 +41,7 @@ const dashboard = await build({
 await cp('../../LICENSE', 'dist/LICENSE')
 await writeFile(
   'dist/THIRD-PARTY-LICENSES.txt',
-  thirdPartyLicenses([program.metafile, olderNode.metafile, dashboard.metafile]),
+  thirdPartyLicenses([...bundles, olderNode.metafile, dashboard.metafile]),
 )
 
 // With these, editors complete and check configuration and waiver files.

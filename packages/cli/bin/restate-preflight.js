@@ -23,7 +23,7 @@ process.env.SHELL ??= '/bin/sh'
 const cache = process.env.XDG_CACHE_HOME || join(process.env.HOME, '.cache')
 if (isAbsolute(cache) && cache !== '/.cache') module.enableCompileCache?.(join(cache, 'restate-preflight'))
 
-const { main } = await import('../dist/program.js')
+const { main } = module.createRequire(import.meta.url)('../dist/program.cjs')
 await main(process.argv.slice(2))
 // A socket that is still connecting would keep the process alive for minutes.
 process.exit()

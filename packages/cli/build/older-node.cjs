@@ -1,5 +1,5 @@
 /**
- * What Node.js 20 and 22 lack of Node.js 24, for which the source is written. Every chunk of the bundle loads this first on these versions.
+ * What Node.js 20 and 22 lack of Node.js 24, for which the source is written. Every bundle loads this first on these versions.
  * What cannot be supplied, such as SQLite, ends in RP1041 where it is needed.
  */
 /* global AbortController, AbortSignal, DOMException, URL, process, setTimeout */

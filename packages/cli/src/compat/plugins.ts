@@ -20,7 +20,7 @@ export const withoutStoredHeader = (page: string): string =>
  * used, because a current one refuses earlier checks.
  */
 export const earlierApiUrl = (specifier: string): string | null =>
-  // The build puts all chunks into dist/, and this entry below it.
+  // The build puts the command into dist/, and this entry below it.
   /^@restate-preflight\/core(?:\/model)?$/u.test(specifier)
     ? new URL('compat/plugin-api.js', import.meta.url).href
     : null

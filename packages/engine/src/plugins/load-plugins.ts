@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module'
 import { existsSync, readFileSync } from 'node:fs'
 import { basename, dirname, isAbsolute, resolve } from 'node:path'
-import { fileURLToPath, pathToFileURL } from 'node:url'
+import { fileURLToPath } from 'node:url'
 import { PreflightError, type Plugin } from '@restate-preflight/core'
 import {
   codeOf,
@@ -13,6 +13,7 @@ import {
 } from '@restate-preflight/core/host'
 import { isVersionRange } from '../judge/applies.ts'
 import { TimeLimitReached, withTimeLimit } from '../judge/time-limit.ts'
+import { importFile } from './import-file.ts'
 
 /** A plugin in the configuration: a package name, a path relative to the configuration file, or the plugin object. */
 export type PluginSpecifier = string | Plugin
@@ -161,10 +162,7 @@ const importWithin = async (
     timer = setTimeout(() => reject(tooSlow(specifier, limitMs)), limitMs)
   })
   try {
-    return await Promise.race([
-      import(pathToFileURL(file).href) as Promise<Record<string, unknown>>,
-      deadline,
-    ])
+    return await Promise.race([importFile(file), deadline])
   } catch (error) {
     throw PreflightError.is(error) ? error : loadFailure(specifier, file, error)
   } finally {

@@ -1,0 +1,140 @@
+/** Bundles the code that Node.js runs. Each function returns the metafiles of its builds. */
+import { cp, glob, readFile } from 'node:fs/promises'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
+import { build } from 'esbuild'
+
+/** The command with its built-in plugins, as one script for program.cjs, and the parts that it loads when it needs them. */
+export async function bundleCommand() {
+  const parts = new Map()
+  const options = {
+    ...common,
+    format: 'cjs',
+    plugins: [separateParts(parts), lazyExports, protoLoader, unusedResources],
+  }
+  const builds = [
+    await build({
+      ...options,
+      entryPoints: ['src/program.ts'],
+      outfile: 'dist/bundle.cjs',
+      define: { 'import.meta': 'importMeta' },
+      supported: { 'dynamic-import': false },
+      banner: {
+        js: `(function (module, require, __filename, __dirname, importMeta) {'use strict'\n${olderNode}`,
+      },
+      footer: { js: '})' },
+    }),
+  ]
+  // A part can add further parts.
+  for (const [name, file] of parts)
+    builds.push(await build({ ...options, entryPoints: [file], outfile: `dist/${name}` }))
+  for (const name of ['program.cjs', 'code-cache.cjs']) await cp(`build/${name}`, `dist/${name}`)
+  return builds.map(({ metafile }) => metafile)
+}
+
+/** The API for checks and the test kit, as ES modules that share their chunks. */
+export async function bundleApi() {
+  const api = await Array.fromAsync(glob('src/api/**/*.ts', { exclude: ['**/*.test.ts'] }))
+  const { metafile } = await build({
+    ...common,
+    entryPoints: ['src/compat/plugin-api.ts', ...api],
+    outdir: 'dist',
+    splitting: true,
+    format: 'esm',
+    plugins: [lazyExports, protoLoader],
+    // Some dependencies are CommonJS and use what ES modules do not have.
+    banner: {
+      js: `import { createRequire as __createRequire } from 'node:module'
+const require = __createRequire(import.meta.url), __filename = import.meta.filename, __dirname = import.meta.dirname
+${olderNode}`,
+    },
+  })
+  return [metafile]
+}
+
+const common = {
+  bundle: true,
+  platform: 'node',
+  target: 'node20.19',
+  minifySyntax: true,
+  minifyWhitespace: true,
+  conditions: ['@restate-preflight/source'],
+  external: [
+    // oclif looks for these when a plugin is developed in TypeScript; the packed CLI never does.
+    'typescript',
+    'ts-node',
+    'tsconfig-paths',
+    // The test kit must use the copy that runs the tests.
+    'vitest',
+  ],
+  metafile: true,
+  logLevel: 'warning',
+}
+
+const olderNode = `if (parseInt(globalThis.process.versions.node) < 24) require('#older-node');`
+
+/** Large libraries that most runs do not need. In the script, every run would read them. */
+const largeLibraries =
+  /^(?:@kubernetes\/client-node|cosmiconfig|execa|grpc-health-check|kysely|markdown-it|pg|pg-boss|prom-client|undici|ws|yaml)(?:\/|$)/
+
+/** These modules import files of the user. In a script, `import()` needs an experimental option. */
+const importers = /\/(?:import-file|load-module)\.ts$/
+
+/** Leaves these imports out of a bundle, and adds their files to `parts`, by their name in dist/. */
+const separateParts = (parts) => ({
+  name: 'separate-parts',
+  setup: ({ onResolve }) => {
+    for (const filter of [largeLibraries, importers])
+      onResolve({ filter }, ({ importer, kind, path }) => {
+        if (kind === 'entry-point') return undefined
+        const file = createRequire(importer).resolve(path)
+        const name = `${path.match(/\w+/g).join('-')}.cjs`
+        // Another version of a library stays with the code that uses it.
+        if (parts.has(name) && parts.get(name) !== file) return undefined
+        parts.set(name, file)
+        return { path: `./${name}`, external: true }
+      })
+  },
+})
+
+/** Only the health service of `serve` uses the loader for .proto files, and expects its file in its own package. */
+const protoLoader = {
+  name: 'proto-loader',
+  setup: ({ onLoad, onResolve }) => {
+    // grpc-js needs it only to describe its own channels.
+    onResolve({ filter: /^@grpc\/proto-loader$/ }, ({ importer, path }) =>
+      importer.includes('grpc-health-check') ? undefined : { path, external: true },
+    )
+    onLoad({ filter: /grpc-health-check.build.src.health\.js$/ }, async ({ path }) => ({
+      contents: (await readFile(path, 'utf8')).replaceAll('../../proto', './proto'),
+    }))
+  },
+}
+
+/**
+ * An `import` of a module of Node.js reads all its exports, also those that load more code on first use. For `node:http`, this is a
+ * WebSocket client that takes as long to load as Node.js takes to start. As CommonJS, only the exports that we use are read,
+ * and those that an older Node.js lacks are undefined instead of an error.
+ */
+const lazyExports = {
+  name: 'lazy-exports',
+  setup: ({ onLoad, onResolve }) => {
+    onResolve({ filter: /^node:(crypto|http|module|process|sqlite|tls|util|zlib)$/ }, ({ kind, path }) =>
+      kind === 'import-statement' ? { path, namespace: 'builtin' } : undefined,
+    )
+    onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
+      contents: `module.exports = process.getBuiltinModule('${path}')`,
+    }))
+  },
+}
+
+/** The loader of kubeconfigs imports the classes for all resources of Kubernetes, and does not use them. */
+const unusedResources = {
+  name: 'unused-resources',
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^\.\.?\// }, ({ path, resolveDir }) =>
+      /client-node.dist.gen/.test(join(resolveDir, path))
+        ? { path: join(resolveDir, path), sideEffects: false }
+        : undefined,
+    ),
+}
