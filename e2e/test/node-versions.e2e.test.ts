@@ -56,7 +56,7 @@ describe.each(nodeVersions)('the package file, with Node.js %s', (version) => {
   })
 
   it('loads all of its files', async () => {
-    const load = `for (const file of fs.readdirSync('.')) if (file.endsWith('.js')) await import('./' + file)`
+    const load = `for (const file of fs.readdirSync('.')) if (/[.]c?js$/.test(file)) await import('./' + file)`
     const cwd = place('lib/node_modules/restate-preflight/dist')
     const args = ['--input-type=module', '-e', `import fs from 'node:fs'; ${load}`]
     expect(await execa('node', args, { cwd, env })).toMatchObject({ stderr: '' })
@@ -68,7 +68,7 @@ describe.each(nodeVersions)('the package file, with Node.js %s', (version) => {
     expect(await run('gate', ...apartFromPace, ...server(), '--', 'true')).toMatchObject({ exitCode: 0 })
     expect(await run('status', ...server())).toMatchObject({ exitCode: 0, stderr: '' })
     expect(await run('can-i', 'register', withoutAdd.uri, ...server())).toMatchObject({
-      exitCode: 1,
+      exitCode: 5,
       stdout: expect.stringContaining('Cart/add'),
     })
     expect(await run('verify', '--min-calls', '1', ...server())).toMatchObject({ exitCode: 0 })
