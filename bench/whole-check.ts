@@ -1,9 +1,13 @@
 /**
  * Compares the duration of a whole `check` with the commands of restatectl that show the same facts, on the same cluster of three nodes,
  * and `--version` with the start of Node.js. They alternate, and the ratio of their medians counts, because the load of the machine varies.
- * `npm run bench -- check`; exit code 1 if a budget is exceeded.
+ * `npm run bench -- check`, which needs hyperfine; exit code 1 if a budget is exceeded.
  */
+import { mkdtempDisposable, readFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { shellWord } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { restatectlBinary, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
@@ -22,21 +26,16 @@ interface Budget {
 const median = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN
 
-const run = (file: string, ...args: readonly string[]) => execa(file, args, { timeout: 60_000 })
+await using folder = await mkdtempDisposable(join(tmpdir(), 'bench-check-'))
+
+/** The cache of compiled code starts empty, so that earlier runs do not affect the result. */
+const run = (file: string, ...args: readonly string[]) =>
+  execa(file, args, { env: { NODE_COMPILE_CACHE: folder.path }, timeout: 60_000 })
+
+const checkArgs = (address: string) => [cli, 'check', '-s', address, '-o', 'json', '--fail-on', 'never']
 
 const check = async (address: string, ...args: readonly string[]): Promise<Report> => {
-  const { stdout } = await run(
-    process.execPath,
-    cli,
-    'check',
-    '-s',
-    address,
-    '-o',
-    'json',
-    '--fail-on',
-    'never',
-    ...args,
-  )
+  const { stdout } = await run(process.execPath, ...checkArgs(address), ...args)
   return JSON.parse(stdout) as Report
 }
 
@@ -57,22 +56,33 @@ const sameFacts = [
   'config get',
 ]
 
-const restatectl = async (address: string): Promise<void> => {
-  const binary = restatectlBinary()
-  for (const command of sameFacts) await run(binary, ...command.split(' '), '-s', address)
+type CommandLine = readonly string[]
+
+/** Runs each command once with hyperfine, which starts it without a shell, and returns the elapsed times. */
+const elapsedMs = async (commands: readonly CommandLine[]): Promise<readonly number[]> => {
+  const file = join(folder.path, 'times.json')
+  const lines = commands.map((words) => words.map(shellWord).join(' '))
+  await run('hyperfine', '--shell=none', '--runs=1', '--export-json', file, ...lines)
+  const { results } = JSON.parse(await readFile(file, 'utf8')) as {
+    readonly results: readonly { readonly mean: number }[]
+  }
+  return results.map(({ mean }) => mean * 1000)
 }
 
-/** The ratio of the medians. The first round fills the caches, and does not count. */
+/** The ratio of the medians of our command and of theirs together. The first round fills the caches, and does not count. */
 const sideBySide = async (
   figure: string,
-  ours: () => Promise<unknown>,
-  theirs: () => Promise<unknown>,
+  ours: CommandLine,
+  theirs: readonly CommandLine[],
 ): Promise<Omit<Budget, 'limit'>> => {
   const times: (readonly [number, number])[] = []
-  for (let round = 0; round <= rounds; round++) times.push([await timed(ours), await timed(theirs)])
+  for (let round = 0; round <= rounds; round++) {
+    const [own = Number.NaN, ...others] = await elapsedMs([ours, ...theirs])
+    times.push([own, others.reduce((sum, ms) => sum + ms)])
+  }
   const medianOf = (side: 0 | 1) => median(times.slice(1).map((pair) => pair[side]))
   console.log(
-    `${figure}, medians of ${rounds}: ${medianOf(0).toFixed(0)} ms and ${medianOf(1).toFixed(0)} ms`,
+    `${figure}, medians of ${rounds}: ${medianOf(0).toFixed(0)} ms and ${medianOf(1).toFixed(0)} ms (our first run: ${times[0]?.[0].toFixed(0)} ms)`,
   )
   return { figure, value: medianOf(0) / medianOf(1), unit: '' }
 }
@@ -80,28 +90,27 @@ const sideBySide = async (
 const start = async (): Promise<Budget> => ({
   ...(await sideBySide(
     '--version ÷ Node.js',
-    () => run(process.execPath, cli, '--version'),
-    () => run(process.execPath, '--eval', ''),
+    [process.execPath, cli, '--version'],
+    [[process.execPath, '--eval', '0']],
   )),
   limit: 2.5,
 })
 
 const healthy = async (address: string): Promise<readonly Budget[]> => {
-  const rpcs: number[] = []
-  const ours = async () => {
-    const { run, scope } = await check(address)
-    if (scope?.calls.status !== 'examined') throw new Error('the check sent no probes')
-    rpcs.push(run.rpcs)
-  }
-  const ratio = await sideBySide(`check ÷ ${sameFacts.length} commands of restatectl`, ours, () =>
-    restatectl(address),
+  const ratio = await sideBySide(
+    `check ÷ ${sameFacts.length} commands of restatectl`,
+    [process.execPath, ...checkArgs(address)],
+    sameFacts.map((command) => [restatectlBinary(), ...command.split(' '), '-s', address]),
   )
+  const reports: Report[] = []
+  for (let round = 0; round < rounds; round++) reports.push(await check(address))
+  if (reports.some(({ scope }) => scope?.calls.status !== 'examined'))
+    throw new Error('the check sent no probes')
   return [
-    // Catches regressions. The goal of 3 is not reached: see docs/reference/figures.md.
-    { ...ratio, limit: 3.7 },
+    { ...ratio, limit: 3 },
     {
       figure: `requests of a check of 3 nodes and ${partitions} partitions`,
-      value: median(rpcs),
+      value: median(reports.map((report) => report.run.rpcs)),
       // For each node, 12 RPCs and a probe of each partition. For each partition, its epoch.
       limit: 3 * (12 + partitions) + partitions + 10,
       unit: '',
