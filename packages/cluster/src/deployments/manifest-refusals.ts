@@ -1,4 +1,6 @@
 import * as z from 'zod/mini'
+// `z.core` would add all translations of zod to the bundle.
+import { toDotPath } from 'zod/v4/core'
 import { hasAbility, releasesOfMinor } from '@restate-preflight/core/helpers'
 import { schemaMistakes } from './schema-mistakes.ts'
 
@@ -79,8 +81,8 @@ type Handler = Service['handlers'][number]
 
 const issueText = (issue: z.core.$ZodIssue): string =>
   issue.code === 'unrecognized_keys'
-    ? `${z.core.toDotPath([...issue.path, ...issue.keys.slice(0, 1)])} is an unknown property`
-    : `${z.core.toDotPath(issue.path)} is missing or invalid`
+    ? `${toDotPath([...issue.path, ...issue.keys.slice(0, 1)])} is an unknown property`
+    : `${toDotPath(issue.path)} is missing or invalid`
 
 const invalidNames = ({ name, handlers }: Service): readonly string[] => [
   ...(/^(?:[a-z]|_[a-z\d])[\w.-]*$/i.test(name)

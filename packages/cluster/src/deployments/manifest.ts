@@ -2,6 +2,8 @@ import { PreflightError } from '@restate-preflight/core'
 import type { Manifest, ServiceContract, Times } from '@restate-preflight/core/host'
 import type { Json } from '@restate-preflight/core/model'
 import * as z from 'zod/mini'
+// `z.core` would add all translations of zod to the bundle.
+import { toDotPath } from 'zod/v4/core'
 import { fitsInMemory, jsonFitsInMemory, tooLargeForMemory } from '../memory.ts'
 import { byName, handlerKindOf, retriesOf, schemaOf, serviceKindOf } from './contracts.ts'
 
@@ -25,7 +27,7 @@ export const parseManifest = (text: string, origin: string): UncheckedManifest =
   if (!fitsInMemory(bytesToValidate(json))) throw tooLarge()
   const { data, error } = manifestSchema.safeParse(json, untilFirstError)
   if (error !== undefined) {
-    const path = z.core.toDotPath(error.issues[0]?.path ?? [])
+    const path = toDotPath(error.issues[0]?.path ?? [])
     throw invalid(path === '' ? 'it is not an object' : `${path} is missing or invalid`)
   }
   return {
