@@ -191,13 +191,16 @@ const dataOfCluster = ['evidence', 'value']
 const completed = (value: unknown, to: Destination): unknown => {
   if (Array.isArray(value)) return value.map((item) => completed(item, to))
   if (typeof value !== 'object' || value === null) return value
-  return Object.fromEntries(
-    Object.entries(isError(value) ? { ...value, actions: actionsFor(value) } : value).map(([name, part]) => {
-      if (dataOfCluster.includes(name)) return [name, part]
-      const areSteps = name === 'actions' || name === 'nextSteps'
-      return [name, areSteps ? completeSteps(part as readonly Action[], to) : completed(part, to)]
-    }),
-  )
+  const copy: Record<string, unknown> = isError(value)
+    ? { ...value, actions: actionsFor(value) }
+    : { ...value }
+  for (const name of Object.keys(copy)) {
+    const part = copy[name]
+    if (typeof part !== 'object' || dataOfCluster.includes(name)) continue
+    const areSteps = name === 'actions' || name === 'nextSteps'
+    copy[name] = areSteps ? completeSteps(part as readonly Action[], to) : completed(part, to)
+  }
+  return copy
 }
 
 const isError = (value: object): value is ErrorRecord => 'code' in value && 'layers' in value

@@ -77,6 +77,8 @@ const channelOptions = {
   'grpc.service_config_disable_resolution': 1,
   // Do not inherit the back-off of a connection that was closed.
   'grpc.use_local_subchannel_pool': 1,
+  // Nothing reads these statistics of channels and calls.
+  'grpc.enable_channelz': 0,
   // The default of 64 KiB would cost large replies many round trips.
   'grpc-node.flow_control_window': 4 << 20,
 }

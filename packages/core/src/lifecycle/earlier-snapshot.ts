@@ -1,3 +1,4 @@
+import { derived } from '../facts/derived.ts'
 import type { EarlierSnapshot } from '../facts/earlier-run-facts.ts'
 import { facts } from '../facts/facts.ts'
 import { dayMs } from '../words/quantities.ts'
@@ -61,8 +62,11 @@ const replacedBy = (
 
 /** Adds an earlier snapshot for comparison. */
 export const withEarlierSnapshot = (snapshot: Snapshot, earlier: Snapshot): Snapshot => {
-  const fact = collectedAt(earlierSnapshotOf(earlier), earlier.takenAt)
+  const fact = collectedAt(summaryOf(earlier), earlier.takenAt)
   return { ...withFacts(snapshot, ofCluster(facts.earlierSnapshot, fact)), previous: earlier.facts }
 }
+
+/** Each read of a run is compared with the same earlier snapshot. */
+const summaryOf = derived(earlierSnapshotOf)
 
 const furthest = (a: Stage = 0, b: Stage): Stage => (a > b ? a : b)

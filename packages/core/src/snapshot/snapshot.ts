@@ -113,12 +113,10 @@ export const valuesOf = <Definition extends FactDefinition<unknown>>(
   snapshot: Snapshot,
   definition: Definition,
 ): ReadonlyMap<string, FactValue<Definition>> => {
-  const entries = Object.entries(snapshot.facts[definition.id] ?? {})
-  return new Map(
-    entries.flatMap(([subject, fact]) =>
-      fact.status === 'collected' ? [[subject, fact.value as FactValue<Definition>] as const] : [],
-    ),
-  )
+  const values = new Map<string, FactValue<Definition>>()
+  for (const [subject, fact] of Object.entries(snapshot.facts[definition.id] ?? {}))
+    if (fact.status === 'collected') values.set(subject, fact.value as FactValue<Definition>)
+  return values
 }
 
 /** A snapshot with the later snapshots of its re-checks. Checking it again gives the same report. */

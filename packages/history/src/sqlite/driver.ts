@@ -1,4 +1,4 @@
-import type { DatabaseSync, SQLInputValue } from 'node:sqlite'
+import type { DatabaseSync, SQLInputValue, StatementSync } from 'node:sqlite'
 import { setTimeout } from 'node:timers/promises'
 import {
   CompiledQuery,
@@ -14,10 +14,11 @@ const retryMs = 10
 
 /** Runs the queries of kysely with `node:sqlite`, so that no native addon is needed. */
 export const sqliteDialect = (database: DatabaseSync, busyTimeoutMs: number): Dialect => {
+  const prepare = preparerFor(database)
   const connection: DatabaseConnection = {
     executeQuery: async <Row>({ sql, parameters }: CompiledQuery) => ({
       rows: (await whenFree(busyTimeoutMs, () =>
-        database.prepare(sql).all(...(parameters as SQLInputValue[])),
+        prepare(sql).all(...(parameters as SQLInputValue[])),
       )) as Row[],
     }),
     streamQuery: () => {
@@ -43,6 +44,22 @@ export const sqliteDialect = (database: DatabaseSync, busyTimeoutMs: number): Di
     createAdapter: () => new SqliteAdapter(),
     createQueryCompiler: () => new SqliteQueryCompiler(),
     createIntrospector: (db) => new SqliteIntrospector(db),
+  }
+}
+
+/** Lists of values make the number of different statements unlimited. */
+const maxStatements = 100
+
+/** Keeps statements, because preparing one takes longer than running it. */
+const preparerFor = (database: DatabaseSync): ((sql: string) => StatementSync) => {
+  const statements = new Map<string, StatementSync>()
+  return (sql) => {
+    // Some pragmas take effect when they are prepared.
+    if (/^\s*pragma/iu.test(sql)) return database.prepare(sql)
+    if (statements.size > maxStatements) statements.clear()
+    const statement = statements.get(sql) ?? database.prepare(sql)
+    statements.set(sql, statement)
+    return statement
   }
 }
 
