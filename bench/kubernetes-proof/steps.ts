@@ -25,12 +25,25 @@ export const upgrade: Step = async (stage, scene) => {
 export const withGuardKilled =
   (step: Step): Step =>
   async (stage, scene) => {
-    const guard = ['-n', namespace, '-l', 'app.kubernetes.io/component=guard']
-    const killing = scene.untilFirstStop().then(() => stage.kubernetes.signal('SIGKILL', ...guard))
-    await Promise.all([step(stage, scene), killing])
-    const ends = 'jsonpath={..lastState.terminated.exitCode}'
-    assert.equal(await stage.kubernetes.kubectl('get', 'pods', ...guard, '-o', ends), '137 137')
+    await Promise.all([step(stage, scene), scene.untilFirstStop().then(() => killGuard(stage))])
   }
+
+/** The exit codes are read at once, because the status of a pod can lose them before a long step has ended. */
+const killGuard = async ({ kubernetes }: Stage): Promise<void> => {
+  const guard = ['-n', namespace, '-l', 'app.kubernetes.io/component=guard']
+  const ends = async (field: string) =>
+    (
+      await kubernetes.kubectl('get', 'pods', ...guard, '-o', `jsonpath={..lastState.terminated.${field}}`)
+    ).split(' ')
+  const earlier = await ends('containerID')
+  await kubernetes.signal('SIGKILL', ...guard)
+  await until(
+    'both replicas of the guard have ended',
+    async () => (await ends('containerID')).filter((id) => !earlier.includes(id)).length === 2,
+    { everyMs: 1_000 },
+  )
+  assert.deepEqual(await ends('exitCode'), ['137', '137'])
+}
 
 /** There is no disruption budget, as with Restate's chart. One would refuse the second eviction by itself. */
 export const twoEvictions: Step = async (stage, scene) => {
