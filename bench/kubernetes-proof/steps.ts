@@ -25,25 +25,17 @@ export const upgrade: Step = async (stage, scene) => {
 export const withGuardKilled =
   (step: Step): Step =>
   async (stage, scene) => {
-    await Promise.all([step(stage, scene), scene.untilFirstStop().then(() => killGuard(stage))])
+    const guard = ['-n', namespace, '-l', 'app.kubernetes.io/component=guard']
+    // The kubelet can remove a killed container, and with it its exit code, within a second.
+    const restarts = async () =>
+      (await stage.kubernetes.kubectl('get', 'pods', ...guard, '-o', 'jsonpath={..restartCount}'))
+        .split(' ')
+        .map(Number)
+    const [first = NaN, second = NaN] = await restarts()
+    const killing = scene.untilFirstStop().then(() => stage.kubernetes.signal('SIGKILL', ...guard))
+    await Promise.all([step(stage, scene), killing])
+    assert.deepEqual(await restarts(), [first + 1, second + 1])
   }
-
-/** The exit codes are read at once, because the status of a pod can lose them before a long step has ended. */
-const killGuard = async ({ kubernetes }: Stage): Promise<void> => {
-  const guard = ['-n', namespace, '-l', 'app.kubernetes.io/component=guard']
-  const ends = async (field: string) =>
-    (
-      await kubernetes.kubectl('get', 'pods', ...guard, '-o', `jsonpath={..lastState.terminated.${field}}`)
-    ).split(' ')
-  const earlier = await ends('containerID')
-  await kubernetes.signal('SIGKILL', ...guard)
-  await until(
-    'both replicas of the guard have ended',
-    async () => (await ends('containerID')).filter((id) => !earlier.includes(id)).length === 2,
-    { everyMs: 1_000 },
-  )
-  assert.deepEqual(await ends('exitCode'), ['137', '137'])
-}
 
 /** There is no disruption budget, as with Restate's chart. One would refuse the second eviction by itself. */
 export const twoEvictions: Step = async (stage, scene) => {
