@@ -7,11 +7,10 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
+import { cliPath } from '@restate-preflight/local-cluster/harness'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { execa } from 'execa'
 
-const cli = fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url))
 const clusterCount = 50
 const minutes = Number(process.env['BENCH_MINUTES'] ?? 3)
 /** Linux counts CPU time in ticks of 10 ms. */
@@ -27,7 +26,7 @@ await writeFile(
     history: { file: join(folder, 'history.db') },
   }),
 )
-const serving = execa(process.execPath, [cli, 'serve', '--config', config, '--listen', '127.0.0.1:0'], {
+const serving = execa(process.execPath, [cliPath, 'serve', '--config', config, '--listen', '127.0.0.1:0'], {
   reject: false,
 })
 

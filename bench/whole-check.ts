@@ -6,15 +6,14 @@
 import { mkdtempDisposable, readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { shellWord } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { restatectlBinary, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import { cliPath } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 15)
 const partitions = 24
-const cli = fileURLToPath(new URL('../packages/cli/bin/restate-preflight.js', import.meta.url))
 
 interface Budget {
   readonly figure: string
@@ -32,7 +31,7 @@ await using folder = await mkdtempDisposable(join(tmpdir(), 'bench-check-'))
 const run = (file: string, ...args: readonly string[]) =>
   execa(file, args, { env: { NODE_COMPILE_CACHE: folder.path }, timeout: 60_000 })
 
-const checkArgs = (address: string) => [cli, 'check', '-s', address, '-o', 'json', '--fail-on', 'never']
+const checkArgs = (address: string) => [cliPath, 'check', '-s', address, '-o', 'json', '--fail-on', 'never']
 
 const check = async (address: string, ...args: readonly string[]): Promise<Report> => {
   const { stdout } = await run(process.execPath, ...checkArgs(address), ...args)
@@ -90,7 +89,7 @@ const sideBySide = async (
 const start = async (): Promise<Budget> => ({
   ...(await sideBySide(
     '--version ÷ Node.js',
-    [process.execPath, cli, '--version'],
+    [process.execPath, cliPath, '--version'],
     [[process.execPath, '--eval', '0']],
   )),
   limit: 2.5,

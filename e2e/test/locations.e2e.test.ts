@@ -1,4 +1,4 @@
-import { startCluster, type LocalCluster, type StartOptions } from '@restate-preflight/local-cluster'
+import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
 import { operatorOf } from '../src/operator.ts'
@@ -27,10 +27,7 @@ describe('a cluster with data in two zones', () => {
   })
   afterAll(() => cluster.stop())
 
-  const restart = async (name: string, options?: StartOptions): Promise<void> => {
-    await cluster.node(name).kill()
-    await cluster.node(name).start(options)
-  }
+  const { ctl, restart } = operatorOf(() => cluster)
   const judged = (): Promise<Report> =>
     check(address, { args: ['--select', 'consistency/*', '--confirm', 'off', '--settle', '0'] })
 
@@ -92,7 +89,7 @@ describe('a cluster with data in two zones', () => {
   it('can write again after a node has started with the wrong location, once this is corrected', async () => {
     // A log whose sequencer is on n3 can be sealed when n3 restarts. It then has no nodeset that could be checked.
     const sequencer = (await cluster.nodeIds()).get('n1') ?? ''
-    await operatorOf(() => cluster).ctl('logs', 'reconfigure', '--log-id', '0-1', '--sequencer', sequencer)
+    await ctl('logs', 'reconfigure', '--log-id', '0-1', '--sequencer', sequencer)
     await solve(cluster, {
       ask: ['n1'],
       args: ['consistency/nodesets-span-locations', 'consistency/replica-set-complete'],
@@ -117,7 +114,6 @@ describe('a cluster with data in two zones', () => {
     }
     const add = async () => {
       await restart('n4', { env })
-      const { ctl } = operatorOf(() => cluster)
       await ctl('nodes', 'set-storage-state', '--node', unlocated, '--storage-state', 'read-write')
     }
     await solve(cluster, {
