@@ -117,9 +117,9 @@ for (const { name, prepare, hasBug } of steps) {
   const refusal = await refusalOf(stage, operation)
   const [harm, verified] = await Promise.all([
     refusal === null ? harmOf(stage, load, wanted, settings) : { toCalls: [], other: [refusal] },
-    // A pipeline would have stopped after a no, so then only a false failure is of interest.
+    // A pipeline would have stopped after a no, so without a bug only a false failure is of interest.
     refusal === null && operation.step === 'register'
-      ? verify(operation.version.uri, isYes ? '1m' : '2s')
+      ? verify(operation.version.uri, isYes || hasBug ? '1m' : '2s')
       : null,
   ])
   const all = [...harm.toCalls, ...harm.other]
