@@ -3,6 +3,7 @@ import { developerAt, type LocalNode, serverVersions, startCluster } from '@rest
 import { counterIn, snapshotSettings, startObjectStore } from '@restate-preflight/local-cluster/harness'
 import { expect, it, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
+import { operatorOf } from '../src/operator.ts'
 import { check, findingOf, preflight, problems, type Report, stepsText } from '../src/preflight.ts'
 import { solve } from '../src/solve.ts'
 
@@ -115,7 +116,7 @@ it('does not pass workers that have just restarted with an empty snapshot destin
   await cluster.waitUntilServing()
   await using counter = await counterIn(cluster)
   await counter.callAll(cluster.node('n1'), 60_000)
-  await cluster.restatectl(['snapshots', 'create', '--trim-log'])
+  await operatorOf(() => cluster).ctl('snapshots', 'create', '--trim-log')
   await Promise.all(cluster.nodes.map((node) => node.stopGracefully()))
   const env = { RESTATE_WORKER__SNAPSHOTS__DESTINATION: 's3://snapshots/empty' }
   await Promise.all(cluster.nodes.map((node) => node.start({ env })))
@@ -125,7 +126,7 @@ it('does not pass workers that have just restarted with an empty snapshot destin
     check(addresses, { args: ['--settle', '10s', '--select', 'health/trimmed-logs-have-snapshots'] }),
     check(addresses),
   ])
-  expect(impatient.gate.exitCode).not.toBe(0)
+  expect(impatient.gate.exitCode, JSON.stringify(impatient.checks)).not.toBe(0)
   expect(patient.gate.exitCode).toBe(1)
   expect(findingOf(patient, 'health/trimmed-logs-have-snapshots').message).toBe('no-snapshot')
 })
