@@ -90,7 +90,7 @@ describe('stepsToMove', () => {
     expect(stepsToMove('Move them', retried).map(toAction)).toEqual([
       { text: 'Move them. First pause them:', command: expect.stringMatching(/'backing-off'.* pause$/) },
       {
-        text: expect.stringMatching(/^Then resume them there\. On Restate 1\.6, /),
+        text: expect.stringMatching(/^Then resume them there\. Repeat this .* On Restate 1\.6, /),
         command: expect.stringContaining(`FILTER (WHERE appended_at <= '${asOf}') = 'TransientError'"`),
       },
     ])

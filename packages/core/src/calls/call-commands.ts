@@ -47,7 +47,7 @@ export const stepsToMove = (purpose: string, calls: CallSelection, to = 'latest'
       command: changeCalls('pause', { ...calls, statuses: invoked }),
     },
     {
-      text: `${statuses.every((status) => status === 'running') ? `${noteOnPause} ` : ''}Then resume ${isOne ? 'it' : 'them'} there${isFailing ? '' : afterStep}${invoked.includes('backing-off') ? afterRetry : ''}:`,
+      text: `${statuses.every((status) => status === 'running') ? `${noteOnPause} ` : ''}Then resume ${isOne ? 'it' : 'them'} there${afterLatePause}${invoked.includes('backing-off') ? afterRetry : ''}:`,
       command: resume('ids' in calls ? calls : { ...calls, afterPause: true }),
     },
   ]
@@ -57,8 +57,8 @@ export const stepsToMove = (purpose: string, calls: CallSelection, to = 'latest'
 export const noteOnPause =
   'Before Restate 1.8, a running call is only paused when its attempt ends. Restart the service to end it now.'
 
-/** Before Restate 1.8, the command that pauses a running call returns before the call is paused. */
-const afterStep = '. Repeat this if a pause has waited for the end of a step'
+/** Before Restate 1.8, the command returns before the call is paused. A running attempt ends first, also that of a call that is retried. */
+const afterLatePause = '. Repeat this if a pause takes effect late, as it can before Restate 1.8'
 
 /** Restate 1.6.2 does not release the invoker slot of a call that is paused between two attempts. */
 const afterRetry =
