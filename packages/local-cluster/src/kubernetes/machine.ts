@@ -69,7 +69,7 @@ const runUntilInputEnds = (worker: Worker): string => {
   return `${machineSetUp(worker.address)}
 ip link set eth0 master cni0 up
 ${inBackground(containerdOf(worker))}
-${ctr} version > /dev/null
+timeout 60 sh -c 'until ${ctr} version > /dev/null 2>&1; do sleep 0.2; done'
 ${inBackground(kubeletOf(worker))}
 read -r _ || kill -KILL $!
 for task in $(${ctr} tasks list --quiet); do ${ctr} tasks delete --force $task > /dev/null 2>&1 & ending="$ending $!"; done
