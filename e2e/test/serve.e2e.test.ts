@@ -216,7 +216,10 @@ describe.skipIf(skip !== undefined)(
       expect(await page.locator('#tooltip').innerText()).toMatch(/^unreachable\n/u)
       expect(Number.parseFloat(await page.locator('.availability strong').innerText())).toBeLessThan(100)
       await page.goto(`${url}/alerts?cluster=shop`)
-      const row = page.locator('.alerts li', { hasText: /all \d+ partitions are stalled/u }).first()
+      // The alert that resolves the incident names the problem too, and leads to the report without it.
+      const row = page
+        .locator('.alerts li', { hasText: /all \d+ partitions are stalled/u, hasNotText: /resolved/iu })
+        .first()
       const time = row.locator('time')
       const inKolkata = new Date(Date.parse((await time.getAttribute('datetime')) ?? '') + 5.5 * 3_600_000)
       expect(await time.innerText()).toContain(inKolkata.toISOString().slice(11, 19))
