@@ -2,7 +2,7 @@ import { durationSteps } from '@restate-preflight/core/model'
 import { waitingColumn } from './ended-waits.ts'
 import { maxRows } from './queries.ts'
 
-/** The period for which reports count calls. Restate has no index on time, so a shorter one would not make the query faster. */
+/** The period for which reports count calls. Restate has no index on time, so the query scans all calls for any period. */
 export const windowSeconds = 900
 
 /** Calls that made progress within this time are not stuck, so no further query is sent for them. */
