@@ -56,22 +56,27 @@ export const observe = async (stage: Stage, step: (scene: Scene) => Promise<void
       serving.delete(name)
     }
   }
-  const judge = async (pod: string): Promise<Handover> => {
+  const judge = async ({ name: pod, isCrashing }: Pod): Promise<Handover> => {
     beforeFirstStopMs ??= metadata.takeLongestGapMs()
     await delay(lagMs)
     const now = pods.all()
+    const othersRunning = now.filter(
+      ({ name, isRunning }) => name !== pod && isRunning && !hung.has(name),
+    ).length
+    // No hook holds a pod without a process, so `can-i` would be asked about its successor.
+    if (isCrashing) return { pod, answer: null, reason: '', othersRunning }
     const stopping = now.filter(({ isTerminating }) => isTerminating).map(({ name }) => name)
     const { exitCode = -1, all } = await stage.preflight('can-i', 'stop', ...new Set([pod, ...stopping]))
     return {
       pod,
       answer: answers[exitCode] ?? 'unknown',
       reason: all.replaceAll(/\s+/g, ' ').slice(0, 240),
-      othersRunning: now.filter(({ name, isRunning }) => isRunning && !hung.has(name)).length,
+      othersRunning,
     }
   }
   await using pods = await watchPods(stage, (pod) => {
     route(pod)
-    if (pod.isTerminating && !handovers.has(pod.uid)) handovers.set(pod.uid, judge(pod.name))
+    if (pod.isTerminating && !handovers.has(pod.uid)) handovers.set(pod.uid, judge(pod))
   })
   const untilReleased = async (): Promise<void> => {
     await delay(lagMs)

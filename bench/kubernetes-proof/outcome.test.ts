@@ -25,6 +25,11 @@ describe('a step with the guard', () => {
       { handovers: [{ ...safe, othersRunning: 1 }] },
       ['restate-0 stopped although the metadata quorum needed it'],
     ],
+    [{ handovers: [{ ...safe, answer: null }] }, []],
+    [
+      { handovers: [{ ...safe, answer: null, othersRunning: 1 }] },
+      ['restate-0 stopped although the metadata quorum needed it'],
+    ],
     [{ withoutMetadataMs: 12_000 }, ['the metadata store was silent for 12.0 s']],
     [{ calls: 0 }, ['no call was made']],
     [{ unanswered: 2 }, ['2 calls got no answer']],

@@ -1,8 +1,8 @@
 /** A pod that Kubernetes has decided to stop, as it was seen before its process got the signal. */
 export interface Handover {
   readonly pod: string
-  /** What `can-i stop` answered for this pod together with all others that were terminating. */
-  readonly answer: 'yes' | 'no' | 'not now' | 'unknown'
+  /** What `can-i stop` answered for this pod together with all others that were terminating; null if it kept crashing. */
+  readonly answer: 'yes' | 'no' | 'not now' | 'unknown' | null
   readonly reason: string
   /** The other pods whose process ran and did not hang. Each is a member of the metadata store. */
   readonly othersRunning: number
@@ -29,6 +29,8 @@ const electionMs = 10_000
 /** An unknown answer shows nothing, so it is neither safe nor unsafe. */
 export const isUnsafe = ({ answer }: Handover): boolean => answer === 'no' || answer === 'not now'
 
+const lacksYes = ({ answer }: Handover): boolean => answer !== 'yes' && answer !== null
+
 /** What must not happen with the guard. */
 export const violationsOf = ({
   handovers,
@@ -37,9 +39,7 @@ export const violationsOf = ({
   unanswered,
 }: Outcome): readonly string[] => [
   ...(handovers.length === 0 ? ['no pod stopped'] : []),
-  ...handovers
-    .filter(({ answer }) => answer !== 'yes')
-    .map(({ pod, answer }) => `${pod} stopped while can-i answered ${answer}`),
+  ...handovers.filter(lacksYes).map(({ pod, answer }) => `${pod} stopped while can-i answered ${answer}`),
   ...handovers
     .filter(({ othersRunning }) => othersRunning < quorum)
     .map(({ pod }) => `${pod} stopped although the metadata quorum needed it`),
@@ -55,9 +55,7 @@ export const summaryOf = (outcome: Outcome): string => {
   const { handovers, withoutMetadataMs, calls, unanswered, longestCallMs, durationMs } = outcome
   return [
     `  ${seconds(durationMs)}; ${handovers.length} pods stopped, ${handovers.filter(isUnsafe).length} unsafely; at most ${seconds(withoutMetadataMs)} without the metadata store (${seconds(outcome.withoutMetadataBeforeMs)} before the first stop); ${calls} calls, ${unanswered} unanswered, the longest took ${seconds(longestCallMs)}`,
-    ...handovers
-      .filter(({ answer }) => answer !== 'yes')
-      .map(({ pod, answer, reason }) => `    ${pod}: ${answer}: ${reason}`),
+    ...handovers.filter(lacksYes).map(({ pod, answer, reason }) => `    ${pod}: ${answer}: ${reason}`),
   ].join('\n')
 }
 

@@ -9,6 +9,8 @@ export interface Pod {
   readonly isTerminating: boolean
   readonly isRunning: boolean
   readonly isReady: boolean
+  /** Its process has been restarted, and is not ready. */
+  readonly isCrashing: boolean
 }
 
 export interface Pods extends AsyncDisposable {
@@ -22,6 +24,7 @@ const fields = [
   '{.object.metadata.deletionTimestamp}',
   '{.object.status.containerStatuses[0].state.running.startedAt}',
   '{.object.status.containerStatuses[0].ready}',
+  '{.object.status.containerStatuses[0].restartCount}',
 ]
 
 /** Follows the pods of Restate, and calls `onChange` with each new state. */
@@ -31,7 +34,7 @@ export const watchPods = async ({ kubernetes }: Stage, onChange: (pod: Pod) => v
   const watching = execa({ env: kubernetes.env, buffer: false, reject: false, stderr: 'inherit' })`
     kubectl get pods -n ${namespace} -l ${podLabel} --watch --output-watch-events -o ${output}`
   createInterface(watching.stdout).on('line', (line) => {
-    const [type, name = '', uid = '', deletedAt, startedAt, ready] = line.split(',')
+    const [type, name = '', uid = '', deletedAt, startedAt, ready, restarts] = line.split(',')
     const isTerminating = type === 'DELETED' || deletedAt !== ''
     const pod = {
       name,
@@ -39,6 +42,7 @@ export const watchPods = async ({ kubernetes }: Stage, onChange: (pod: Pod) => v
       isTerminating,
       isRunning: !isTerminating && startedAt !== '',
       isReady: !isTerminating && ready === 'true',
+      isCrashing: Number(restarts) > 0 && ready !== 'true',
     }
     pods.set(name, pod)
     onChange(pod)

@@ -24,13 +24,14 @@ export const crashingConfiguration: Day = async (stage, service) => {
     await scene.untilReplaced(['restate-2'])
     await stage.kubectl('rollout', 'status', 'statefulset/restate', '--timeout=2m')
   })
+  assert.deepEqual(violationsOf(outcome), [], summaryOf(outcome))
   assert.deepEqual(
-    outcome.handovers.map(({ pod }) => pod),
-    ['restate-2', 'restate-2'],
+    outcome.handovers.map(({ pod, answer }) => [pod, answer]),
+    [
+      ['restate-2', 'yes'],
+      ['restate-2', null],
+    ],
   )
-  // No hook holds the pod that has crashed, so `can-i` would be asked about its successor, which is starting.
-  const ofRunningPod = { ...outcome, handovers: outcome.handovers.slice(0, 1) }
-  assert.deepEqual(violationsOf(ofRunningPod), [], summaryOf(outcome))
   assert.deepEqual(await uidsOf(stage, others), before)
-  return summaryOf(ofRunningPod).trim()
+  return summaryOf(outcome).trim()
 }
