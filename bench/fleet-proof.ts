@@ -92,10 +92,11 @@ const ofEach = <T>(path: string, read: (response: Response) => T | Promise<T>) =
 const startedAt = Date.now()
 const say = (line: string) =>
   console.log(`${((Date.now() - startedAt) / 1_000).toFixed(0).padStart(4)} s  ${line}`)
-const jobsIn = (state: string, keys = '') =>
+/** Both arguments are patterns. A job can change its state between two queries. */
+const jobsIn = (states: string, keys = '') =>
   postgres.query(
     url,
-    `select id from restate_preflight.job where name like 'check%' and state = '${state}' and singleton_key ~ '${keys}'`,
+    `select id from restate_preflight.job where name like 'check%' and state::text ~ '${states}' and singleton_key ~ '${keys}'`,
   )
 
 /** The runs that workers have reported to the queue as done. The queue deletes them after a minute. */
@@ -159,7 +160,7 @@ await postgres.start()
 const restartedAt = Date.now()
 say('PostgreSQL is back')
 const isRepeating = async (keys?: string) =>
-  [...(await jobsIn('retry', keys)), ...(await jobsIn('active', keys))].some((id) => interrupted.includes(id))
+  (await jobsIn('retry|active', keys)).some((id) => interrupted.includes(id))
 // A check whose settings change gets a new job, so its repeat would have another ID.
 await atMostAMinuteUntil(async () => !(await isRepeating('^check c[15] ')))
 const earlier = running()
@@ -295,6 +296,11 @@ console.log(
   `database: ${(all / 1e6).toFixed(1)} MB, of which runs: ${(ofRuns / stored.length).toFixed(0)} bytes each`,
 )
 if (promises.some(([isKept]) => !isKept)) {
+  for (const id of unfinished)
+    console.log(
+      `job ${id}:`,
+      await postgres.query(url, `select job from restate_preflight.job where id = '${id}'`),
+    )
   for (const [index, worker] of workers.entries())
     console.log(`worker ${index + 1}:\n${worker.log().slice(-2_000)}`)
   process.exitCode = 1
