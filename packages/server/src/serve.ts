@@ -11,7 +11,7 @@ import { databaseAlert } from './alerts/own-alerts.ts'
 import { receiversOf } from './alerts/receivers.ts'
 import type { ServeClock } from './clock.ts'
 import { maxAgeIn, type Outline, outlineOf, type Outlines } from './fleet/outline.ts'
-import { type Member, membersIn } from './fleet/roster.ts'
+import { type FleetMember, membersIn } from './fleet/roster.ts'
 import { differenceAmong, workersOf, wrongClocksAmong } from './fleet/workers.ts'
 import { serveGrpcHealth } from './grpc-health.ts'
 import { createApp } from './http/app.ts'
@@ -58,7 +58,7 @@ export interface SchedulerHost extends Pick<ServeInput, 'history' | 'clock' | 's
   /** Shows the latest run of a schedule, which any process may have recorded. Unknown schedules are ignored. */
   readonly showRecorded: (cluster: string, schedule: string, report: Report, ageMs: number) => void
   /** Reports the workers of the database, each time they were read. */
-  readonly onMembers: (members: readonly Member[]) => Promise<void>
+  readonly onMembers: (members: readonly FleetMember[]) => Promise<void>
   /** Reports why the database is not available, or with null, that it is. Only changes have an effect. */
   readonly onDatabase: (problem: string | null) => void
 }
@@ -74,7 +74,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
   let { setup } = input
   let receivers = receiversOf(setup.settings.alerts)
   let outline = outlineOf(setup.clusters, receivers)
-  let members: readonly Member[] = []
+  let members: readonly FleetMember[] = []
   let watchedSince = performance.now()
   const isShared = input.sharedScheduler !== undefined
   let isConnected = !isShared

@@ -62,7 +62,7 @@ export interface StatePeriod {
 }
 
 /** What has happened to a cluster, with its most important numbers over time. */
-export interface Timeline extends HistoryReport, Past {
+export interface DashboardTimeline extends HistoryReport, Past {
   readonly trends: readonly Trend[]
   readonly availability: Availability | null
   /** The times in which checks have examined the services. */
@@ -108,7 +108,7 @@ export const timelineOf = async (
   cluster: LiveCluster,
   span: Span,
   page: HistoryPage,
-): Promise<Timeline | null> => {
+): Promise<DashboardTimeline | null> => {
   const recorded = await recordedOf(history, cluster)
   if (recorded === undefined) return null
   const { from } = span

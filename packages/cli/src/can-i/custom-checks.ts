@@ -3,7 +3,7 @@ import type { PlannedCheck, PlannedCollector, Waiver } from '@restate-preflight/
 import { builtinPlugins } from '../plugins/builtin-plugins.ts'
 import { prepare, waiversOf } from '../check/prepare.ts'
 
-export interface CustomChecks {
+export interface PreparedCustomChecks {
   readonly checks: readonly PlannedCheck[]
   readonly collectors: readonly PlannedCollector[]
   readonly waivers: readonly Waiver[]
@@ -16,7 +16,7 @@ export interface CustomChecks {
 export const customChecksOf = async (
   loaded: LoadedConfig,
   settings: Settings,
-): Promise<CustomChecks | null> => {
+): Promise<PreparedCustomChecks | null> => {
   const isBuiltin = (name: unknown) => typeof name === 'string' && Object.hasOwn(builtinPlugins, name)
   if (settings.plugins.every(isBuiltin)) return null
   const { plugins, plan, collectors } = await prepare(loaded, {

@@ -16,7 +16,7 @@ import type { DeploymentFlags } from './deployment-flags.ts'
 import type { Subject } from './subject.ts'
 
 /** A question for the engine, and what to read for it. Only the reads contain secrets. */
-export interface Asking {
+export interface QuestionWithReads {
   readonly question: DeploymentQuestion
   readonly reads: DeploymentReads
 }
@@ -29,7 +29,7 @@ export const deploymentQuestion = (
   { step, names }: Subject,
   flags: DeploymentFlags,
   adminUrl: string | null,
-): Asking => {
+): QuestionWithReads => {
   const [name, ...others] = names
   if (others.length > 0) throw usage(`can-i ${step} takes one deployment, but ${names.length} were given.`)
   return step === 'register' ? registration(name, flags, adminUrl) : removal(name, flags)
@@ -51,7 +51,7 @@ export const headersIn = (values: readonly string[] | undefined): Candidate['hea
 
 const usage = (message: string): PreflightError => new PreflightError('RP1007', message)
 
-const removal = (name: string | undefined, { unused = false }: DeploymentFlags): Asking => {
+const removal = (name: string | undefined, { unused = false }: DeploymentFlags): QuestionWithReads => {
   if (unused === (name !== undefined))
     throw usage('Name the deployment with can-i remove deployment ID|URL, or use --unused, but not both.')
   return {
@@ -60,7 +60,11 @@ const removal = (name: string | undefined, { unused = false }: DeploymentFlags):
   }
 }
 
-const registration = (name: string | undefined, flags: DeploymentFlags, adminUrl: string | null): Asking => {
+const registration = (
+  name: string | undefined,
+  flags: DeploymentFlags,
+  adminUrl: string | null,
+): QuestionWithReads => {
   const accept = acceptedIn(flags.accept ?? [])
   const candidate = name === undefined ? undefined : candidateOf(name, flags, adminUrl)
   const manifest = flags.manifest === undefined ? undefined : readManifest(flags.manifest)

@@ -6,7 +6,7 @@ import { meantKeys } from './meant-keys.ts'
 import type { Configuration } from './read-configuration.ts'
 import { maxRefusals, sortOutRefused } from './refused-settings.ts'
 import { isPublic, withoutWholeValues } from './secrets.ts'
-import type { Dump, Refusal, Server } from './server.ts'
+import type { Dump, ServerComplaint, Server } from './server.ts'
 import { byId, idOf, keyFor, type Path, type Setting, type SettingsById } from './setting.ts'
 
 /** Asks the server which settings it refuses, and which it ignores. */
@@ -74,7 +74,7 @@ interface Values {
 }
 
 /** The lines of the message that start with `|` or a number repeat the file. */
-const syntaxProblem = ({ message }: Refusal, file: string | null): SettingProblem => {
+const syntaxProblem = ({ message }: ServerComplaint, file: string | null): SettingProblem => {
   const [, line = '1', column = '1'] = /line (\d+), column (\d+)/.exec(message) ?? []
   const reasons = message
     .split('\n')

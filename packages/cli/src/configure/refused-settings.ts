@@ -1,7 +1,7 @@
 import { nearestWord } from '@restate-preflight/config'
 import { type SettingProblem, settingProblem } from '@restate-preflight/engine'
 import { isPublic, withoutValues } from './secrets.ts'
-import type { Dump, Refusal, Server } from './server.ts'
+import type { Dump, ServerComplaint, Server } from './server.ts'
 import { isEmptyTable, keyFor, leafOf, type Setting, type SettingsById, tableOf } from './setting.ts'
 
 /** The settings that the server refuses, and the others. */
@@ -15,7 +15,7 @@ export interface Sorted {
 export const sortOutRefused = async (
   server: Server,
   all: readonly Setting[],
-  first: Dump | Refusal,
+  first: Dump | ServerComplaint,
   defaults: SettingsById,
 ): Promise<Sorted> => {
   const problems: SettingProblem[] = []
@@ -59,7 +59,7 @@ export const maxRefusals = 10
 
 /** The fewest settings that cause the same refusal. For a missing key, these are whole tables, since any part of one lacks keys. */
 const causeOf = async (
-  { message, id }: Refusal,
+  { message, id }: ServerComplaint,
   settings: readonly Setting[],
   server: Server,
   isAboutTable: boolean,

@@ -7,7 +7,7 @@ import { fileProblem } from '@restate-preflight/core/host'
 import { execa } from 'execa'
 import { orNotWritten } from '../output/outputs.ts'
 import { commandWords, dumpCommand, versionCommand } from './server-command.ts'
-import type { Refusal, Server } from './server.ts'
+import type { ServerComplaint, Server } from './server.ts'
 import { withoutValues } from './secrets.ts'
 import { byId, idOf, type Setting } from './setting.ts'
 import { tomlSettings, tomlText } from './toml-settings.ts'
@@ -102,7 +102,7 @@ export const serverProgram = (
 }
 
 /** The reason in the error output of the server; null if the command failed for another reason. */
-export const refusalIn = (stderr: string): Refusal | null => {
+export const refusalIn = (stderr: string): ServerComplaint | null => {
   const [, loading, flag, panic] =
     /^\[RT0002\] [^:]+: ([^]*?)(?:\n\n|$(?![^]))|^error: (invalid value .*|a value is required .*)|panicked at .*\n(.*)/m.exec(
       stderr,

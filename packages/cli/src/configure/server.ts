@@ -4,7 +4,7 @@ import type { Setting, SettingsById } from './setting.ts'
 export interface Server {
   version(): Promise<string>
   /** What the server makes of settings. `source` is the TOML as the user wrote it, and replaces their keys. */
-  dump(settings: readonly Setting[], source?: string): Promise<Dump | Refusal>
+  dump(settings: readonly Setting[], source?: string): Promise<Dump | ServerComplaint>
 }
 
 /** The configuration that the server would run with. It has `node-name` only if that is set. */
@@ -16,7 +16,7 @@ export interface Dump {
 }
 
 /** Why the server would not start. */
-export interface Refusal {
+export interface ServerComplaint {
   readonly kind: 'refusal'
   /** It can contain values. */
   readonly message: string

@@ -12,7 +12,7 @@ export interface WatchedChange {
   readonly data: object
 }
 
-export interface Watching<State> {
+export interface WatchInput<State> {
   readonly read: () => Promise<State>
   readonly changes: (before: State, after: State) => readonly WatchedChange[]
   /** Called with the first result, before any change. */
@@ -23,7 +23,7 @@ export interface Watching<State> {
 }
 
 /** Reads repeatedly until the signal fires or stdout is closed. An interrupted read is ignored. */
-export const watch = async <State>(watching: Watching<State>): Promise<void> => {
+export const watch = async <State>(watching: WatchInput<State>): Promise<void> => {
   const { read, changes, begin, onChange, intervalMs, signal } = watching
   let last = await read()
   if (signal.aborted) return

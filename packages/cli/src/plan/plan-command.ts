@@ -6,7 +6,7 @@ import { startRun } from '../running/command-run.ts'
 import { durationOf } from '../flags/flag-values.ts'
 import { configFlags, connectionFlags, outputFlags } from '../flags/flags.ts'
 import { parseOutputs } from '../output/outputs.ts'
-import { type PlanInput, runPlan } from './run-plan.ts'
+import { type RunPlanInput, runPlan } from './run-plan.ts'
 
 /** The flags of all plans. */
 export const planFlags = {
@@ -42,7 +42,7 @@ const maxRunMs = dayMs
 export const planCommand = async (
   flags: InferredFlags<typeof planFlags>,
   to: string | undefined,
-  { settings, prepared, tool }: Pick<PlanInput, 'prepared' | 'tool'> & { readonly settings: Settings },
+  { settings, prepared, tool }: Pick<RunPlanInput, 'prepared' | 'tool'> & { readonly settings: Settings },
 ): Promise<void> => {
   const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
   const timeoutMs = flags.run === undefined ? settings.timeoutMs : maxRunMs

@@ -26,7 +26,7 @@ import { runCommand } from '../gate/run-command.ts'
 import type { Prepared } from '../check/prepare.ts'
 import { openState, removeState, saveState } from './state-file.ts'
 
-export interface PlanInput {
+export interface RunPlanInput {
   /** The checks that can forbid a restart. */
   readonly prepared: Prepared
   readonly tool: PlanReport['tool']
@@ -46,7 +46,7 @@ export interface PlanInput {
  */
 export const runPlan = async (
   run: CommandRun,
-  input: PlanInput,
+  input: RunPlanInput,
 ): Promise<{ readonly report: PlanReport; readonly snapshot: Snapshot }> => {
   const { prepared, tool, to, command, waitMs, downtimeMs, stateFile } = input
   if (command !== undefined) refuseWithoutNode(command)

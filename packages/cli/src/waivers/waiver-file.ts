@@ -10,7 +10,7 @@ import {
 } from '@restate-preflight/config'
 
 /** The waiver file that commands read and change. */
-export interface WaiverFile {
+export interface EditableWaivers {
   readonly path: string
   /** The file name for messages. */
   readonly label: string
@@ -22,7 +22,7 @@ export interface WaiverFile {
  * The waiver file from `--waivers` or the configuration, or the one next to the configuration. It may not exist yet.
  * @throws PreflightError RP1013 if it exists but cannot be read.
  */
-export const waiverFileOf = ({ directory }: LoadedConfig, { waivers }: Settings): WaiverFile => {
+export const waiverFileOf = ({ directory }: LoadedConfig, { waivers }: Settings): EditableWaivers => {
   const cwd = process.cwd()
   const path = waiversPath({ cwd, directory, file: waivers }) ?? resolve(directory, waiversFileName)
   const label = shortPath(path, cwd)

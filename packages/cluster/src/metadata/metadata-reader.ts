@@ -30,7 +30,7 @@ export interface ReaderNode extends MetadataNode {
 }
 
 /** The value to read, and its source. */
-export interface ReadRequest {
+export interface MetadataRequest {
   readonly key: string
   readonly at: MetadataAt
   /** The key of a node; null for any node that can answer. */
@@ -47,7 +47,7 @@ export interface MetadataReader {
   /** Finds a node by ID, name, address or `N3:2`; undefined if there is none. */
   find(word: string): ReaderNode | undefined
   /** Reads one key. Never rejects. */
-  read(request: ReadRequest): Promise<MetadataRead>
+  read(request: MetadataRequest): Promise<MetadataRead>
   /** Reads the version of a key from the store, through one node. */
   version(key: string, node: string): Promise<VersionCell>
   /**
@@ -101,7 +101,7 @@ export const readerOf = (
     return readOf(asked, nodeOfRoute(direct), await readStored(direct, key, call))
   }
   const throughNode = async (
-    { key, at }: ReadRequest,
+    { key, at }: MetadataRequest,
     node: ReaderNode,
     contact: Contact,
   ): Promise<MetadataRead> => {

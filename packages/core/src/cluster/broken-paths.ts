@@ -6,7 +6,7 @@
 import { derived } from '../facts/derived.ts'
 import type { CallProbes, IngressProbes, NodesConfiguration } from '../model/index.ts'
 import type { NameOf } from '../words/node-names.ts'
-import type { BrokenPath, Path } from '../outages/broken-path.ts'
+import type { BrokenPath, PathWithoutNodes } from '../outages/broken-path.ts'
 import { nodeKey } from '../snapshot/snapshot.ts'
 import { agree, counted } from '../words/words.ts'
 
@@ -19,16 +19,19 @@ export const brokenPaths = derived(({ partitions, ingresses }: CallProbes): read
   const working = new Set([...answered].map(leaderOf))
   const paths = tried.flatMap(({ node: ingress, ...results }) => {
     const reached = new Set(results.answered.map(leaderOf))
-    const own = [...Map.groupBy(results.unanswered, leaderOf)].flatMap(([leader, ids]): Path[] => {
-      const isCutOff = leader !== null && !reached.has(leader) && (working.has(leader) || tried.length === 1)
-      if (isCutOff && ingress !== null && ingress !== leader)
-        return [{ part: 'link', ingress, leader, partitions: ids }]
-      return ids.map((id) =>
-        answered.has(id)
-          ? { part: 'ingress', ingress, partitions: [id] }
-          : { part: 'partition', leader, partitions: [id] },
-      )
-    })
+    const own = [...Map.groupBy(results.unanswered, leaderOf)].flatMap(
+      ([leader, ids]): PathWithoutNodes[] => {
+        const isCutOff =
+          leader !== null && !reached.has(leader) && (working.has(leader) || tried.length === 1)
+        if (isCutOff && ingress !== null && ingress !== leader)
+          return [{ part: 'link', ingress, leader, partitions: ids }]
+        return ids.map((id) =>
+          answered.has(id)
+            ? { part: 'ingress', ingress, partitions: [id] }
+            : { part: 'partition', leader, partitions: [id] },
+        )
+      },
+    )
     const isUseless = reached.size === 0 && own.filter(({ part }) => part !== 'partition').length > 1
     return isUseless ? [{ part: 'ingress', ingress, partitions: results.unanswered } as const] : own
   })
@@ -64,15 +67,15 @@ export const ingressNodes = ({ nodes }: NodesConfiguration): readonly string[] =
 
 const order = { partition: 0, ingress: 1, link: 2 }
 
-const nodesOf = (path: Path): readonly string[] =>
+const nodesOf = (path: PathWithoutNodes): readonly string[] =>
   ['ingress' in path ? path.ingress : null, 'leader' in path ? path.leader : null].filter(
     (node) => node !== null,
   )
 
-const keyOf = (path: Path): string => [order[path.part], ...nodesOf(path)].join(' ')
+const keyOf = (path: PathWithoutNodes): string => [order[path.part], ...nodesOf(path)].join(' ')
 
 /** One entry for each broken part, in a stable order. */
-const merged = (paths: readonly Path[]): readonly BrokenPath[] =>
+const merged = (paths: readonly PathWithoutNodes[]): readonly BrokenPath[] =>
   [...Map.groupBy(paths, keyOf)]
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([, same]) => {

@@ -5,13 +5,13 @@
  * - `ingress`: the partitions do not answer through this ingress, and a single link does not explain it.
  * - `partition`: the partitions answer through no ingress that was tried.
  */
-export type BrokenPath = Path & {
+export type BrokenPath = PathWithoutNodes & {
   /** The keys of its ingress and its leader, as far as they are known. */
   readonly nodes: readonly string[]
 }
 
 /** The same without its nodes. */
-export type Path = { readonly partitions: readonly number[] } & (
+export type PathWithoutNodes = { readonly partitions: readonly number[] } & (
   | { readonly part: 'link'; readonly ingress: string; readonly leader: string }
   | { readonly part: 'ingress'; readonly ingress: string | null }
   | { readonly part: 'partition'; readonly leader: string | null }

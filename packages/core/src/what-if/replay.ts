@@ -7,7 +7,7 @@ export interface StoredSegment {
 }
 
 /** What is known about the records of a partition. */
-export interface Records {
+export interface LogRecords {
   readonly chain: readonly Segment[]
   /** The last LSN that is in a snapshot; null if no snapshot is known. */
   readonly archivedLsn: bigint | null
@@ -26,7 +26,7 @@ export const segmentsToReplay = ({
   chain,
   archivedLsn,
   trimPoint,
-}: Records): readonly StoredSegment[] | null => {
+}: LogRecords): readonly StoredSegment[] | null => {
   const start = archivedLsn ?? 0n
   // A log can also be trimmed after the latest snapshot.
   if (trimPoint === undefined || start < BigInt(trimPoint)) return null

@@ -1,7 +1,7 @@
 import { compareText } from '@restate-preflight/core'
 import { printable } from '../pretty/printable.ts'
 import type { AllClustersReporter, Reporter } from '../reporter.ts'
-import { familiesOf, type Family, type Sample } from './families.ts'
+import { familiesOf, type Family, type MetricSample } from './families.ts'
 
 const prefix = 'restate_preflight_'
 
@@ -38,7 +38,7 @@ const headLines = ({ name, help }: Family): readonly string[] => [
   `# TYPE ${prefix}${name} gauge`,
 ]
 
-const sampleLine = ({ name }: Family, { labels, value }: Sample): string => {
+const sampleLine = ({ name }: Family, { labels, value }: MetricSample): string => {
   const pairs = Object.entries(labels)
     .toSorted(([a], [b]) => compareText(a, b))
     .map(([label, text]) => `${label}="${escapeLabel(text)}"`)

@@ -8,15 +8,15 @@ export interface Family {
   /** The name without the prefix. It ends with the unit, if there is one. */
   readonly name: string
   readonly help: string
-  readonly samples: readonly Sample[]
+  readonly samples: readonly MetricSample[]
 }
 
-export interface Sample {
+export interface MetricSample {
   readonly labels: Readonly<Record<string, string>>
   readonly value: number
 }
 
-type Labels = Sample['labels']
+type Labels = MetricSample['labels']
 
 /**
  * The report as gauges. There are no labels for nodes, partitions or logs, so the number of series does not depend on the size of the
@@ -30,8 +30,11 @@ export const familiesOf = (report: Report): readonly Family[] => {
     address: identifyingAddress(run) ?? '',
     profile: run.profile,
   }
-  const sample = (value: number, labels: Labels = {}): Sample => ({ labels: { ...own, ...labels }, value })
-  const known = (value: number | null | undefined): readonly Sample[] =>
+  const sample = (value: number, labels: Labels = {}): MetricSample => ({
+    labels: { ...own, ...labels },
+    value,
+  })
+  const known = (value: number | null | undefined): readonly MetricSample[] =>
     value === null || value === undefined ? [] : [sample(value)]
   /** One series for each word, with the value 1 for the current one. Alerts then do not need to know numbers. */
   const oneOf = (label: string, words: readonly string[], holds: string) =>
@@ -135,7 +138,7 @@ export const familiesOf = (report: Report): readonly Family[] => {
 const verdicts = ['ok', 'degraded', 'failing', 'inconclusive'] as const satisfies Verdict[]
 
 /** All possible combinations, so that a series does not disappear when it becomes zero. */
-const findingCounts = (report: Report): readonly Sample[] => {
+const findingCounts = (report: Report): readonly MetricSample[] => {
   const counts = Map.groupBy(report.findings, (finding) => keyOf(finding.severity, standingOf(finding)))
   return severities
     .flatMap((severity) => standings.map((standing) => ({ severity, standing })))
@@ -145,7 +148,7 @@ const findingCounts = (report: Report): readonly Sample[] => {
 
 const keyOf = (severity: Severity, standing: Standing): string => `${severity} ${standing}`
 
-const checkCounts = (report: Report): readonly Sample[] =>
+const checkCounts = (report: Report): readonly MetricSample[] =>
   [
     ...Map.groupBy(
       report.findings.filter((finding) => standingOf(finding) === 'counted'),

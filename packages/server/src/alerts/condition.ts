@@ -3,7 +3,7 @@ import { compareSeverity, isCounted, isHiddenByWaiver, worstSeverity } from '@re
 import { isServiceOutage, outageKey, outagesInReport, type Report } from '@restate-preflight/engine'
 
 /** What is wrong with a cluster, reduced to what alerts compare. Texts are left out, because they contain times and counters. */
-export interface Condition {
+export interface AlertCondition {
   readonly severity: Severity
   /** Whether nothing is known about the cluster, because no node answers or no check ends. */
   readonly isBlind: boolean
@@ -16,7 +16,7 @@ export interface Condition {
 }
 
 /** Null if the gate passes. `ignored` are problems that another incident reports. */
-export const conditionOf = (report: Report, ignored: readonly string[] = []): Condition | null => {
+export const conditionOf = (report: Report, ignored: readonly string[] = []): AlertCondition | null => {
   if (report.gate.passed) return null
   const { impact, lifecycle } = report.cluster
   const failing = failingFindings(report)
@@ -60,8 +60,8 @@ export const waivedProblems = ({ findings }: Report): readonly string[] =>
 
 /** How a condition differs from the reported one; null if it does not. A problem is only gone if its check ran. */
 export const changeBetween = (
-  before: Condition,
-  now: Condition,
+  before: AlertCondition,
+  now: AlertCondition,
   report: Report,
 ): 'worse' | 'better' | 'changed' | 'waived' | null => {
   if (now.isBlind) return before.isBlind ? null : 'worse'
@@ -82,7 +82,7 @@ export const changeBetween = (
 }
 
 /** Positive if more calls are affected now. An outage of the cluster itself weighs more than any number of broken handlers. */
-export const compareImpact = (now: Condition, before: Condition): number => {
+export const compareImpact = (now: AlertCondition, before: AlertCondition): number => {
   const moreOutages = (ofServices: boolean) =>
     (now.outages ?? []).filter((key) => isServiceOutage(key) === ofServices).length -
     outagesBefore(before, now).filter((key) => isServiceOutage(key) === ofServices).length
@@ -90,14 +90,14 @@ export const compareImpact = (now: Condition, before: Condition): number => {
 }
 
 /** An earlier version has only stored whether calls are affected. That is taken for the present outages, except for further handlers. */
-const outagesBefore = ({ outages, affectsCalls }: Condition, now: Condition): readonly string[] => {
+const outagesBefore = ({ outages, affectsCalls }: AlertCondition, now: AlertCondition): readonly string[] => {
   if (outages !== undefined || !affectsCalls) return outages ?? []
   const same = (now.outages ?? []).filter((key, index) => index === 0 || !isServiceOutage(key))
   return same.length > 0 ? same : ['cluster']
 }
 
 /** Whether a run could not have seen an outage of the condition, because it has not examined the services. */
-export const overlooks = ({ scope }: Report, { outages = [] }: Condition): boolean =>
+export const overlooks = ({ scope }: Report, { outages = [] }: AlertCondition): boolean =>
   scope?.services.status === 'not-examined' && outages.some(isServiceOutage)
 
 const wasChecked = (problem: string, { checks, scope }: Report): boolean => {

@@ -3,7 +3,7 @@ import type { Alert } from './alert.ts'
 import { bodyOf } from './message.ts'
 import type { Outbox } from './outbox.ts'
 import type { Receiver } from './receivers.ts'
-import { type Refusal, send, sendTimeoutMs, timeAt } from './send.ts'
+import { type SendFailure, send, sendTimeoutMs, timeAt } from './send.ts'
 
 interface DeliveryInput {
   readonly receiver: Receiver
@@ -50,7 +50,7 @@ export const sendTo = async (
   { target, headers, format, host }: Receiver,
   alerts: readonly Alert[],
   { self, now }: Pick<DeliveryInput, 'self' | 'now'>,
-): Promise<Refusal | null> => {
+): Promise<SendFailure | null> => {
   // Alertmanager decides by its own clock whether an alert has ended.
   const time =
     (format === 'alertmanager' ? await timeAt({ url: new URL('status', target), headers }) : null) ?? now()

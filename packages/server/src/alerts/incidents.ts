@@ -6,7 +6,7 @@ import { type Alert, alertAfter, type AlertChange, type AlertContent, type Alert
 import {
   changeBetween,
   compareImpact,
-  type Condition,
+  type AlertCondition,
   conditionOf,
   failsByChange,
   overlooks,
@@ -31,7 +31,7 @@ export interface Incident {
   /** The profile that continues it. Default: the one that has opened it. */
   readonly schedule?: string
   /** Null while waivers cover all problems. */
-  readonly condition: Condition | null
+  readonly condition: AlertCondition | null
   /** Its problems that a waiver covers. */
   readonly waived: readonly string[]
   /** The highest severity so far. A receiver that was told about an incident also learns how it ends. */
@@ -41,7 +41,7 @@ export interface Incident {
 interface Suspicion {
   readonly profile: string
   readonly since: string
-  readonly condition: Condition
+  readonly condition: AlertCondition
 }
 
 /** The next state of a cluster, and the alerts about the difference. */
@@ -114,7 +114,7 @@ const judged = (before: AlertState, watched: Watched, report: Report): Transitio
   const change = changeOf(incident, condition, waived, report)
   if (change === null) return { state, alerts: [] }
   const since = suspicion?.since ?? report.run.endedAt
-  const suspected = (kept: Condition): Transition => ({
+  const suspected = (kept: AlertCondition): Transition => ({
     state: { ...state, suspicions: [...state.suspicions, { profile, since, condition: kept }] },
     alerts: [],
   })
@@ -182,7 +182,7 @@ export const onlyProfiles = (state: AlertState, profiles: readonly string[], now
 }
 
 /** The condition of a cluster about which nothing is known. */
-export const unknownCondition = (severity: Severity): Condition => ({
+export const unknownCondition = (severity: Severity): AlertCondition => ({
   severity,
   isBlind: true,
   affectsCalls: false,
@@ -209,7 +209,7 @@ const problemsOfOthers = (state: AlertState, { profile, profiles: [first] }: Wat
 
 const changeOf = (
   incident: Incident | undefined,
-  condition: Condition | null,
+  condition: AlertCondition | null,
   waived: readonly string[],
   report: Report,
 ): AlertChange | null => {
@@ -223,7 +223,7 @@ const changeOf = (
 
 interface Sighting {
   readonly change: AlertChange
-  readonly condition: Condition
+  readonly condition: AlertCondition
   readonly incident: Incident | undefined
   readonly suspicion: Suspicion | undefined
   readonly report: Report

@@ -8,13 +8,13 @@ export type AlertUpdate = (state: AlertState | null, outlines: Outlines) => Tran
 
 /** The alert states of all clusters. */
 export interface Ledger {
-  readonly entryFor: (cluster: string) => Entry
+  readonly entryFor: (cluster: string) => LedgerEntry
   /** The current state of each cluster that has one. */
   readonly states: () => Promise<ReadonlyMap<string, AlertState | null>>
 }
 
 /** One change of the alert state of a cluster. */
-export interface Entry {
+export interface LedgerEntry {
   /** Called by the history, in its transaction. */
   decide(stored: unknown, fleet: FleetParts, update: AlertUpdate): Decision
   /** Call it once the transaction has been committed. */

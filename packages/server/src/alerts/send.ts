@@ -10,7 +10,7 @@ export interface Outgoing {
 }
 
 /** Why a request was not accepted. It contains no part of the URL, which is often a secret. */
-export interface Refusal {
+export interface SendFailure {
   readonly reason: string
   /** The pause that the receiver asks for; 0 if it does not. */
   readonly retryAfterMs: number
@@ -25,7 +25,7 @@ const keepsMessage: ReadonlySet<number> = new Set([307, 308])
 export const send = async (
   outgoing: Outgoing,
   env: NodeJS.ProcessEnv = process.env,
-): Promise<Refusal | null> => {
+): Promise<SendFailure | null> => {
   const signal = AbortSignal.timeout(sendTimeoutMs)
   try {
     const first = await exchange(outgoing, env, signal)
@@ -40,7 +40,7 @@ export const send = async (
 }
 
 /** The time in the `Date` header of a server, whatever its status is; null without one. */
-export const timeAt = async (outgoing: Outgoing): Promise<number | Refusal | null> => {
+export const timeAt = async (outgoing: Outgoing): Promise<number | SendFailure | null> => {
   const signal = AbortSignal.timeout(sendTimeoutMs)
   try {
     const { headers } = await exchange(outgoing, process.env, signal)
@@ -50,7 +50,7 @@ export const timeAt = async (outgoing: Outgoing): Promise<number | Refusal | nul
   }
 }
 
-const refusalAfter = (error: unknown, signal: AbortSignal): Refusal => ({
+const refusalAfter = (error: unknown, signal: AbortSignal): SendFailure => ({
   reason: signal.aborted ? `no answer within ${sendTimeoutMs / 1_000} s` : reasonOf(error),
   retryAfterMs: 0,
 })

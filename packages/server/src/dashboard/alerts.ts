@@ -1,7 +1,7 @@
 import { elapsed } from '@restate-preflight/core/host'
 import { html, type Markup, printable, section } from '@restate-preflight/reporters/page'
 import { type Alert, changeWords, titleOf } from '../alerts/alert.ts'
-import type { Page, Tone } from './document.ts'
+import type { DashboardPage, StatusTone } from './document.ts'
 import { runPath } from './paths.ts'
 import { localTime } from './time.ts'
 
@@ -13,7 +13,7 @@ export interface AlertList {
 }
 
 /** All alerts, or those of a cluster. */
-export const alertsPage = (list: AlertList, cluster: string | undefined): Page => {
+export const alertsPage = (list: AlertList, cluster: string | undefined): DashboardPage => {
   const title = cluster === undefined ? 'Alerts' : `Alerts of ${printable(cluster)}`
   return {
     title,
@@ -58,7 +58,7 @@ const rowOf = (alert: Alert): Markup => {
   </li>`
 }
 
-const toneOf = ({ change, status, severity }: Alert): Tone => {
+const toneOf = ({ change, status, severity }: Alert): StatusTone => {
   if (change === 'resolved') return 'good'
   if (status === 'resolved') return 'notice'
   return severity === 'critical' ? 'bad' : 'warning'

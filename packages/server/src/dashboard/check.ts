@@ -1,9 +1,9 @@
 import { manualHtml } from '@restate-preflight/reporters/manual'
 import { html } from '@restate-preflight/reporters/page'
-import type { Page } from './document.ts'
+import type { DashboardPage } from './document.ts'
 
 /** The documentation of a check, as `explain` prints it. */
-export const checkPage = (id: string, markdown: string): Page => ({
+export const checkPage = (id: string, markdown: string): DashboardPage => ({
   title: id,
   tone: 'notice',
   main: html`<nav aria-label="Clusters"><a href="/">All clusters</a></nav>

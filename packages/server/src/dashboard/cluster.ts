@@ -16,9 +16,9 @@ import {
 } from '@restate-preflight/reporters/page'
 import type { LiveCluster } from '../live.ts'
 import { type ClusterSummary, currentHeadline } from '../summary.ts'
-import type { Timeline } from '../timeline.ts'
+import type { DashboardTimeline } from '../timeline.ts'
 import { type AlertList, alertsSection } from './alerts.ts'
-import type { Page } from './document.ts'
+import type { DashboardPage } from './document.ts'
 import { checkedAt, markOf } from './overview.ts'
 import { checkPath, clusterPath, runPath } from './paths.ts'
 import { age } from './time.ts'
@@ -31,7 +31,7 @@ interface ClusterPage {
   readonly cluster: LiveCluster
   readonly summary: ClusterSummary
   /** Null if no run was recorded. */
-  readonly timeline: Timeline | null
+  readonly timeline: DashboardTimeline | null
   /** Null if the history cannot be read. */
   readonly alerts: AlertList | null
   /** The time that the timeline shows, for example `24h`. */
@@ -39,7 +39,7 @@ interface ClusterPage {
 }
 
 /** A cluster: what works, its findings, and what has happened to it. */
-export const clusterPage = ({ cluster, summary, timeline, alerts, last }: ClusterPage): Page => {
+export const clusterPage = ({ cluster, summary, timeline, alerts, last }: ClusterPage): DashboardPage => {
   const { name } = summary
   const [report, status] = [printable(cluster.report), printable(cluster.status)]
   const { glyph: sign, tone } = markOf(summary)

@@ -2,7 +2,7 @@ import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { failing, reportOf, waiverOf } from '../../test/reports.ts'
 import { summaryOf } from '../summary.ts'
-import type { Timeline } from '../timeline.ts'
+import type { DashboardTimeline } from '../timeline.ts'
 import { clusterPage as clusterParts } from './cluster.ts'
 import { documentOf } from './document.ts'
 import { overviewPage as overviewParts, type OverviewRow } from './overview.ts'
@@ -18,7 +18,7 @@ const clusterOf = async (name: string, builder = clusterBuilder()) => {
   return { cluster, summary: summaryOf(cluster, 60_000, Date.now()), timeline: null, last: '24h' }
 }
 
-const timeline: Timeline = {
+const timeline: DashboardTimeline = {
   ...{ schemaVersion: '2.0.0', cluster: 'shop', events: [], omitted: 0, runs: [], trends: [] },
   ...{ from: '2026-01-05T12:00:00Z', until: '2026-01-05T13:00:00Z' },
   before: null,

@@ -1,8 +1,8 @@
 import { html, type Markup, printable } from '@restate-preflight/reporters/page'
 
-export type Tone = 'good' | 'notice' | 'warning' | 'bad'
+export type StatusTone = 'good' | 'notice' | 'warning' | 'bad'
 
-const iconColors: Readonly<Record<Tone, string>> = {
+const iconColors: Readonly<Record<StatusTone, string>> = {
   good: '2f9e63',
   notice: '3b78c9',
   warning: 'd08a00',
@@ -10,14 +10,14 @@ const iconColors: Readonly<Record<Tone, string>> = {
 }
 
 /** The parts of a document that differ between the pages. */
-export interface Page {
+export interface DashboardPage {
   readonly title: string
-  readonly tone: Tone
+  readonly tone: StatusTone
   readonly main: Markup
 }
 
 /** A page for what cannot be shown. */
-export const missingPage = (title: string): Page => ({
+export const missingPage = (title: string): DashboardPage => ({
   title,
   tone: 'notice',
   main: html`<h1>${title}</h1>
@@ -25,7 +25,7 @@ export const missingPage = (title: string): Page => ({
 })
 
 /** A page with the problems of `serve` itself. Its script replaces the title, the icon and `main` when a cluster changes. */
-export const documentOf = ({ title, tone, main }: Page, notices: readonly string[] = []): string =>
+export const documentOf = ({ title, tone, main }: DashboardPage, notices: readonly string[] = []): string =>
   html`<!doctype html>
     <html lang="en">
       <head>

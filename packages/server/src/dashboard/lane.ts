@@ -8,7 +8,7 @@ const width = 1_000
 const minWidth = 4
 
 /** A part of a bar. Later ones cover earlier ones. */
-export interface Segment {
+export interface LaneSegment {
   readonly tone: string
   readonly text: string
   readonly since: string
@@ -38,7 +38,7 @@ export const lane = (label: string, node: string | null, past: Past): Markup => 
   return bar(`${label}: ${words.join(', then ') || 'unknown'}${failure.join('')}`, ordered, past)
 }
 
-export const outageSegment = ({ problem, since, until }: PastOutage): Segment => ({
+export const outageSegment = ({ problem, since, until }: PastOutage): LaneSegment => ({
   tone: 'bad',
   text: problem,
   since,
@@ -46,10 +46,10 @@ export const outageSegment = ({ problem, since, until }: PastOutage): Segment =>
 })
 
 /** A segment for screen readers. */
-export const segmentText = ({ text, since }: Segment): string => `${text} at ${since.slice(11, 16)} UTC`
+export const segmentText = ({ text, since }: LaneSegment): string => `${text} at ${since.slice(11, 16)} UTC`
 
 /** Draws segments on the time of `past`. */
-export const bar = (description: string, segments: readonly Segment[], past: Past): Markup => {
+export const bar = (description: string, segments: readonly LaneSegment[], past: Past): Markup => {
   const start = Date.parse(past.from)
   const length = Math.max(Date.parse(endOf(past)) - start, 1)
   const x = (instant: string) => (width * Math.max(Date.parse(instant) - start, 0)) / length
@@ -75,7 +75,7 @@ export const bar = (description: string, segments: readonly Segment[], past: Pas
   </svg>`
 }
 
-const segmentOf = ({ node, state, since, until, lastSeenAt }: StatePeriod): Segment => ({
+const segmentOf = ({ node, state, since, until, lastSeenAt }: StatePeriod): LaneSegment => ({
   tone: node === null ? stateMarks[state as ClusterState].tone : nodeMark({ state: state as NodeState }).tone,
   text: state,
   since,
@@ -84,7 +84,7 @@ const segmentOf = ({ node, state, since, until, lastSeenAt }: StatePeriod): Segm
 })
 
 /** The times without runs, and for a node, those in which no node answered. */
-export const withoutData = (node: string | null, { states, pauses }: Past): readonly Segment[] => [
+export const withoutData = (node: string | null, { states, pauses }: Past): readonly LaneSegment[] => [
   ...states
     .filter((period) => node !== null && period.node === null && period.state === 'no-contact')
     .map((period) => ({ ...segmentOf(period), tone: 'no-data', text: 'no data: no node answered' })),

@@ -4,7 +4,7 @@ import { glyph, html, type Markup, namesOf, nodeMark, verdictGlyphs } from '@res
 import type { ClusterSummary } from '../summary.ts'
 import type { Past } from '../timeline.ts'
 import { type AlertList, alertsSection } from './alerts.ts'
-import type { Page, Tone } from './document.ts'
+import type { DashboardPage, StatusTone } from './document.ts'
 import { endOf, lane } from './lane.ts'
 import { clusterPath } from './paths.ts'
 import { age } from './time.ts'
@@ -16,7 +16,7 @@ export interface OverviewRow {
 }
 
 /** All clusters, worst first. */
-export const overviewPage = (rows: readonly OverviewRow[], alerts: AlertList | null): Page => {
+export const overviewPage = (rows: readonly OverviewRow[], alerts: AlertList | null): DashboardPage => {
   const problems = rows.flatMap(({ summary }) => problemOf(summary) ?? [])
   const [worst] = problems
   const waived = rows.filter(({ summary }) => summary.waived > 0).length
@@ -54,7 +54,7 @@ export const markOf = ({
   waived,
   outages,
   others,
-}: ClusterSummary): { readonly glyph: string; readonly tone: Tone } => {
+}: ClusterSummary): { readonly glyph: string; readonly tone: StatusTone } => {
   if (verdict === null || changing) return { glyph: '\u2026', tone: 'notice' }
   if (!healthy)
     return {

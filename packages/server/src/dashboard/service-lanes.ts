@@ -1,8 +1,8 @@
 import { compareText } from '@restate-preflight/core'
 import { isServiceOutage, outagesInReport, type Report } from '@restate-preflight/engine'
 import { glyph, html, type Markup, registrationText } from '@restate-preflight/reporters/page'
-import type { Timeline } from '../timeline.ts'
-import { bar, outageSegment, type Segment, segmentText, withoutData } from './lane.ts'
+import type { DashboardTimeline } from '../timeline.ts'
+import { bar, outageSegment, type LaneSegment, segmentText, withoutData } from './lane.ts'
 
 const maxLanes = 8
 
@@ -10,7 +10,7 @@ const maxLanes = 8
  * A lane for each service, with its outages and registrations. If they are too many, or an outage names no service, the first lane is
  * for all services. `report` is null if it is outdated.
  */
-export const serviceLanes = (timeline: Timeline, report: Report | null): readonly Markup[] => {
+export const serviceLanes = (timeline: DashboardTimeline, report: Report | null): readonly Markup[] => {
   const outages = timeline.outages.filter(({ isOfServices }) => isOfServices)
   const names = new Set([
     ...outages.toReversed().flatMap(({ service }) => service ?? []),
@@ -26,7 +26,7 @@ export const serviceLanes = (timeline: Timeline, report: Report | null): readonl
 }
 
 /** `service` is null for all services. */
-const laneOf = (service: string | null, timeline: Timeline, report: Report | null): Markup => {
+const laneOf = (service: string | null, timeline: DashboardTimeline, report: Report | null): Markup => {
   const label = service ?? 'Services'
   const outages = timeline.outages
     .filter((outage) => outage.isOfServices && (service === null || outage.service === service))
@@ -48,8 +48,8 @@ const laneOf = (service: string | null, timeline: Timeline, report: Report | nul
 /** The times in which an outage would have been seen. They begin with the first revision of the service. */
 const examined = (
   service: string | null,
-  { servicesExamined, registrations, outages }: Timeline,
-): readonly Segment[] => {
+  { servicesExamined, registrations, outages }: DashboardTimeline,
+): readonly LaneSegment[] => {
   const first = registrations.find(({ services }) =>
     services.some(({ name, revision }) => name === service && revision === 1),
   )
@@ -69,7 +69,10 @@ const examined = (
   ]
 }
 
-const registrationsOf = (service: string | null, { registrations }: Timeline): readonly Segment[] =>
+const registrationsOf = (
+  service: string | null,
+  { registrations }: DashboardTimeline,
+): readonly LaneSegment[] =>
   registrations.flatMap((registration) => {
     const own = registration.services.filter(({ name }) => name === service)
     if (service !== null && own.length === 0) return []

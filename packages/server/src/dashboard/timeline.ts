@@ -12,7 +12,7 @@ import {
 } from '@restate-preflight/reporters/page'
 import type { Availability } from '../availability.ts'
 import type { ClusterSummary } from '../summary.ts'
-import type { Timeline } from '../timeline.ts'
+import type { DashboardTimeline } from '../timeline.ts'
 import { endOf, lane } from './lane.ts'
 import { runPath } from './paths.ts'
 import { serviceLanes } from './service-lanes.ts'
@@ -22,7 +22,7 @@ const periods = ['1h', '24h', '7d', '30d']
 
 /** The states of the nodes and services over time, and the events. `last` is the time that is shown, for example `24h`. */
 export const timelineSection = (
-  timeline: Timeline,
+  timeline: DashboardTimeline,
   summary: ClusterSummary,
   report: Report | null,
   last: string,
@@ -49,7 +49,11 @@ const availabilityOf = ({ percent, checkedSeconds, unavailableSeconds }: Availab
     </span>
   </p>`
 
-const lanesOf = (timeline: Timeline, { nodes, outdated }: ClusterSummary, report: Report | null): Markup => {
+const lanesOf = (
+  timeline: DashboardTimeline,
+  { nodes, outdated }: ClusterSummary,
+  report: Report | null,
+): Markup => {
   const name = namesOf(timeline.nodes)
   // Before a node is provisioned, it only has an address. After that, it appears with its ID.
   const named = timeline.nodes.filter((node) => node.name !== null || nodes.some(({ id }) => id === node.id))
@@ -69,7 +73,7 @@ const lanesOf = (timeline: Timeline, { nodes, outdated }: ClusterSummary, report
 
 /** Each event links to the report of the run that showed it. */
 const eventsOf = (
-  { events, omitted, before, until, nodes }: Timeline,
+  { events, omitted, before, until, nodes }: DashboardTimeline,
   cluster: string,
   last: string,
 ): Markup => {

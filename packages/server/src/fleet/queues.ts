@@ -1,5 +1,5 @@
 import type { Task } from '../task.ts'
-import type { Member } from './roster.ts'
+import type { FleetMember } from './roster.ts'
 
 /**
  * The queue of each task that a worker runs, by its key. A task on which all workers agree is in the queue of its kind and label. Any other
@@ -7,7 +7,7 @@ import type { Member } from './roster.ts'
  */
 export const queuesFor = (
   worker: string,
-  members: readonly Member[],
+  members: readonly FleetMember[],
   tasks: readonly Task[],
 ): ReadonlyMap<string, string> => {
   const active = members
@@ -32,7 +32,7 @@ export const queuesFor = (
 }
 
 /** Whether a queue belongs to a configuration that no worker has any more. */
-export const isAbandoned = (queue: string, members: readonly Member[]): boolean => {
+export const isAbandoned = (queue: string, members: readonly FleetMember[]): boolean => {
   const [, rank] = queue.split('/')
   return rank !== undefined && !members.some((member) => String(member.rank) === rank)
 }

@@ -15,14 +15,14 @@ export interface Presence {
 }
 
 /** An outline with the tasks that it leads to. */
-export interface Configuration extends Outline {
+export interface WorkerConfiguration extends Outline {
   readonly id: string
   readonly tasks: readonly Pick<Task, 'key' | 'label' | 'variant'>[]
 }
 
 /** A worker of a database, or one that has left a short time ago. */
-export interface Member extends Presence {
-  readonly configuration: Configuration
+export interface FleetMember extends Presence {
+  readonly configuration: WorkerConfiguration
   /** The same for all workers with its configuration, and higher if that has reached the database later. */
   readonly rank: number
   /** Whether it runs tasks. */
@@ -38,7 +38,7 @@ interface Roster extends FleetParts {
     readonly lastRank: number
     readonly entries: readonly Entry[]
   }
-  readonly configurations: readonly Configuration[]
+  readonly configurations: readonly WorkerConfiguration[]
 }
 
 interface Entry extends Presence {
@@ -55,7 +55,7 @@ const rememberedMs = 120_000
 /** A longer time without any report is an outage of the database, or a step of its clock. It says nothing about a worker. */
 const maxStepMs = 5_000
 
-export const configurationOf = (outline: Outline, all: readonly Task[]): Configuration => {
+export const configurationOf = (outline: Outline, all: readonly Task[]): WorkerConfiguration => {
   const tasks = all.map(({ key, label, variant, intervalMs }) => ({
     key,
     label,
@@ -68,7 +68,7 @@ export const configurationOf = (outline: Outline, all: readonly Task[]): Configu
 export const withPresence = (
   stored: FleetParts,
   presence: Presence,
-  configuration: Configuration,
+  configuration: WorkerConfiguration,
   now: number,
 ): Roster => {
   const { workers, configurations } = rosterIn(stored)
@@ -97,7 +97,7 @@ export const afterLeaving = (stored: FleetParts, id: string): Roster => {
 }
 
 /** The members in the order in which their configurations count: the active ones first, and of these the newest. */
-export const membersIn = (stored: FleetParts): readonly Member[] => {
+export const membersIn = (stored: FleetParts): readonly FleetMember[] => {
   const { workers, configurations } = rosterIn(stored)
   return workers.entries
     .flatMap(({ configuration: id, silentMs, ...entry }) => {

@@ -6,7 +6,7 @@ import type { SchedulerHost } from '../serve.ts'
 import { checkKey, type Scheduler, type Task } from '../task.ts'
 import type { JobQueue, QueuedTask } from './job-queue.ts'
 import { isAbandoned, queuesFor } from './queues.ts'
-import { afterLeaving, configurationOf, type Member, membersIn, withPresence } from './roster.ts'
+import { afterLeaving, configurationOf, type FleetMember, membersIn, withPresence } from './roster.ts'
 import { firstDelayMs, resumedDelayMs } from './turns.ts'
 
 export interface Worker {
@@ -113,7 +113,7 @@ const queuedTasks = (
   )
 
 /** Changes whenever tasks may have to move. */
-const lineupOf = (members: readonly Member[]): string =>
+const lineupOf = (members: readonly FleetMember[]): string =>
   members.map(({ id, rank, isActive }) => `${id} ${rank} ${isActive}`).join()
 
 /** Returns a function that passes on the reports that are new since its last call, and returns the end of the last run of each check. */

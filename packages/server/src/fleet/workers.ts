@@ -1,7 +1,7 @@
 import { list } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
 import { clockToleranceMs } from '../clock.ts'
-import type { Member } from './roster.ts'
+import type { FleetMember } from './roster.ts'
 
 /** A running worker, as `/api/workers` lists it. Fields are only added. */
 export interface WorkerSummary {
@@ -17,7 +17,7 @@ export interface WorkerSummary {
 }
 
 /** The running workers, those with the newest configuration first. */
-export const workersOf = (members: readonly Member[]): readonly WorkerSummary[] =>
+export const workersOf = (members: readonly FleetMember[]): readonly WorkerSummary[] =>
   members
     .filter(({ isActive }) => isActive)
     .map(({ name, labels, configuration, rank, clockAheadMs }) => ({

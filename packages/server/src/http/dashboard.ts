@@ -5,7 +5,7 @@ import { htmlReport, style } from '@restate-preflight/reporters/page'
 import { Hono } from 'hono'
 import { alertsPage } from '../dashboard/alerts.ts'
 import { clusterPage } from '../dashboard/cluster.ts'
-import { documentOf, missingPage, type Page } from '../dashboard/document.ts'
+import { documentOf, missingPage, type DashboardPage } from '../dashboard/document.ts'
 import { overviewPage } from '../dashboard/overview.ts'
 import type { LiveCluster, LiveClusters } from '../live.ts'
 import type { Setup } from '../setup.ts'
@@ -32,7 +32,7 @@ export const dashboard = ({ live, summarize, records, notices, assets, explain }
     'dashboard.js': { type: 'text/javascript', text: read('dashboard.js') },
     'dashboard.css': { type: 'text/css', text: style + read('dashboard.css') },
   }
-  const shown = async (page: Page) => documentOf(page, await notices())
+  const shown = async (page: DashboardPage) => documentOf(page, await notices())
   const app = new Hono()
   for (const [name, { type, text }] of Object.entries(files))
     app.get(`/assets/${name}`, (context) =>

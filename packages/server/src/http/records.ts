@@ -7,13 +7,13 @@ import type { Alert } from '../alerts/alert.ts'
 import type { AlertList } from '../dashboard/alerts.ts'
 import type { LiveCluster } from '../live.ts'
 import { maxAgeOf, type WatchedCluster } from '../setup.ts'
-import { type Past, pastOf, type Timeline, timelineOf } from '../timeline.ts'
+import { type Past, pastOf, type DashboardTimeline, timelineOf } from '../timeline.ts'
 
 /** What pages and API read from the history. If it cannot be read, they still show the last check, and a notice has the reason. */
 export interface Records {
   /** The last day; null if no run of the cluster was recorded. */
   past(cluster: LiveCluster): Promise<Past | null>
-  timeline(cluster: LiveCluster, page: TimelinePage): Promise<Timeline | null>
+  timeline(cluster: LiveCluster, page: TimelinePage): Promise<DashboardTimeline | null>
   /** Null if it has expired, or belongs to another cluster. */
   report(cluster: string, run: string): Promise<Report | null>
   /** Null if the history cannot be read. */

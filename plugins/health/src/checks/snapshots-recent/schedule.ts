@@ -1,7 +1,7 @@
 import type { NodeSettings } from '@restate-preflight/core/model'
 
 /** When a node takes snapshots of the partitions that it leads. If both are set, both must be reached. */
-export interface Schedule {
+export interface SnapshotSchedule {
   readonly interval: { readonly text: string; readonly seconds: number } | null
   readonly records: number | null
   /** Number of snapshots that are kept. Records are counted as archived only once the oldest of them contains them. */
@@ -26,7 +26,7 @@ const idleRecordsOf = (retained: number, mode: unknown): number | null => {
 const someRecords = 10
 
 /** Null if the node takes no snapshots on its own; undefined if a value cannot be read. */
-export const scheduleOf = (settings: NodeSettings): Schedule | null | undefined => {
+export const scheduleOf = (settings: NodeSettings): SnapshotSchedule | null | undefined => {
   const text = settings['worker.snapshots.snapshot-interval'] ?? null
   const records = settings['worker.snapshots.snapshot-interval-num-records'] ?? null
   if (text === null && records === null) return null
