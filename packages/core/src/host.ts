@@ -7,7 +7,7 @@ export { commandText } from './advice/command.ts'
 export { cautionFor, withoutDanger } from './advice/dangerous-steps.ts'
 export { distinctSteps, maxPodsInAdvice, podsIn, stepToDiagnose } from './advice/pod-steps.ts'
 export { shellWord } from './advice/shell-word.ts'
-export { callErrorModes, withOnlyErrorCodes } from './calls/error-codes.ts'
+export { callErrorModes } from './calls/error-codes.ts'
 export { sqlText } from './calls/selection.ts'
 export { neededFacts, pluginOf } from './checks/check.ts'
 export { type Collector, collectorOf, type PluginFact } from './checks/collector.ts'
@@ -24,7 +24,7 @@ export { type FindingText, inSingular, placeholdersIn, textsIn } from './checks/
 export { resolveOptions } from './checks/option.ts'
 export { plainJson } from './checks/plain-json.ts'
 export { collectorsOf, pluginApiVersion, pluginDefect } from './checks/plugin.ts'
-export { fingerprintHash, renderMessage } from './checks/render-message.ts'
+export { renderMessage } from './checks/render-message.ts'
 export { isStandardSchema } from './checks/standard-schema.ts'
 export { hasResults } from './cluster/broken-paths.ts'
 export { closedLogs } from './cluster/closed-logs.ts'
@@ -71,7 +71,7 @@ export {
 export type { LimitArrival } from './facts/earlier-run-facts.ts'
 export { declareFact } from './facts/fact.ts'
 export type { BrokenLogLinks } from './facts/facts.ts'
-export { derivedFacts, hostFacts, originOf, withSources } from './facts/host-facts.ts'
+export { hostFacts, originOf, withSources } from './facts/host-facts.ts'
 export type {
   Journal,
   JournalRead,

@@ -6,7 +6,6 @@ import {
   parseRecording,
   type Recording,
   withFacts,
-  withOnlyErrorCodes,
 } from '@restate-preflight/core/host'
 import {
   type PlannedCollector,
@@ -19,6 +18,7 @@ import { parseAnyReport } from '../compat/files.ts'
 import { withFormerServices } from '../compat/former-services.ts'
 import type { Progress } from '../output/progress.ts'
 import { suspect } from '../saved/suspects.ts'
+import { withOnlyErrorCodes } from './only-error-codes.ts'
 
 /** A source that keeps connections open until it is disposed. */
 export type OpenSource = SnapshotSource & AsyncDisposable

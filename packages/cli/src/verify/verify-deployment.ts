@@ -1,11 +1,12 @@
 import { parseDeploymentAddress, withDeploymentFacts } from '@restate-preflight/cluster/deployments'
 import type { Settings } from '@restate-preflight/config'
-import { elapsed, withOnlyErrorCodes } from '@restate-preflight/core/host'
+import { elapsed } from '@restate-preflight/core/host'
 import { systemClock, verify, type VerifyInput, type VerifyReport } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
 import { adminOptionsOf } from '../connect/admin-options.ts'
 import type { CommandRun } from '../running/command-run.ts'
 import { gatewayOf } from '../connect/gateway.ts'
+import { withOnlyErrorCodes } from '../connect/only-error-codes.ts'
 
 /**
  * Watches the deployment with this ID or address, or else the newest, and shows the progress.

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { actionText } from '../advice/action.ts'
 import type { Message, MessageValue } from './message.ts'
 import { nodeNames } from '../words/node-names.ts'
-import { fingerprintHash, renderMessage } from './render-message.ts'
+import { renderMessage } from './render-message.ts'
 import { reported } from './reported.ts'
 
 const nameOf = nodeNames([
@@ -134,20 +134,6 @@ describe('findings that were reported as texts', () => {
       impact: 'Calls wait.',
       actions: [{ text: 'Restart N2.' }],
     })
-  })
-})
-
-describe('fingerprintHash', () => {
-  // The hashes of the empty text and of "a" are published with the algorithm.
-  it.each([
-    ['', 'cbf29ce484'],
-    ['a', 'af63dc4c86'],
-  ])('of %j is %s', (text, hash) => {
-    expect(fingerprintHash(text)).toBe(hash)
-  })
-
-  it('encodes texts beyond ASCII as UTF-8', () => {
-    expect(fingerprintHash('ü')).not.toBe(fingerprintHash('u'))
   })
 })
 

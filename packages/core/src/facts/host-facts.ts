@@ -5,11 +5,6 @@ import { facts } from './facts.ts'
 /** IDs of the built-in facts. All others belong to plugins. */
 export const hostFacts: ReadonlySet<string> = new Set(Object.values(facts).map(({ id }) => id))
 
-/** The facts that are not read, but derived by comparing snapshots. A read that asks for them gets their sources. */
-export const derivedFacts: readonly FactDefinition<unknown>[] = Object.values(facts).filter(
-  (fact) => 'compares' in fact,
-)
-
 /** The origin of the fact with this ID; empty for a custom fact. */
 export const originOf = (id: string): FactOrigin => origins.get(id) ?? {}
 

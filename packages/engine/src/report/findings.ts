@@ -14,7 +14,6 @@ import {
   compareSeverity,
   type Confirmation,
   type FindingText,
-  fingerprintHash,
   isCounted,
   podsIn,
   renderMessage,
@@ -26,6 +25,7 @@ import { coverOf, waivedBy, type Cover } from '../waive/cover.ts'
 import type { Waiver } from '../waive/waiver.ts'
 import { byGravity, rootsIn, type Entry } from './fold.ts'
 import { applicableCount, type JudgedCheck, severityOf } from './judged-check.ts'
+import { fingerprintHash } from './fingerprint-hash.ts'
 
 /** Further evidence is not listed. */
 const maxEvidence = 100

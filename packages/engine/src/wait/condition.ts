@@ -20,10 +20,9 @@ import {
   renderMessage,
   type Stage,
   clusterStates,
-  derivedFacts,
 } from '@restate-preflight/core/host'
 import { firstReasons } from '../report/first-names.ts'
-import { withDerivedFacts } from '../run/confirm/derived-facts.ts'
+import { withDerivedFacts, derivedFacts } from '../run/confirm/derived-facts.ts'
 import { judgeSnapshot } from '../judge/judge.ts'
 import type { PlannedCheck } from '../select/plan.ts'
 import { whyCallsWait } from './not-serving.ts'

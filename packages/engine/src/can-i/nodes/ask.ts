@@ -1,5 +1,5 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { derivedFacts, neededFacts } from '@restate-preflight/core/host'
+import { neededFacts } from '@restate-preflight/core/host'
 import { repeatUntil } from '../../drive/repeat-until.ts'
 import type { RecheckProgress } from '../../run/confirm/confirm.ts'
 import { fullRequest } from '../../run/decide/requests.ts'
@@ -14,6 +14,7 @@ import type { Judged, Question } from './question.ts'
 import { applyRules, type Ruling } from './rules.ts'
 import { type NodeSituation, situationOf } from './situation.ts'
 import { withStoredCalls } from './upgrade/with-stored-calls.ts'
+import { derivedFacts } from '../../run/confirm/derived-facts.ts'
 
 export interface AskInput extends Pick<DriveInput, 'source' | 'signal' | 'clock'>, Pick<Question, 'to'> {
   /** The step that is asked about, if it is known before the first read. Default: an upgrade if `to` is set. */

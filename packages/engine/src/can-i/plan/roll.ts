@@ -1,5 +1,5 @@
 import { nodeName, type Snapshot } from '@restate-preflight/core'
-import { derivedFacts, lifecycleOf, partsOf, secondsText } from '@restate-preflight/core/host'
+import { lifecycleOf, partsOf, secondsText } from '@restate-preflight/core/host'
 import { fullRequest } from '../../run/decide/requests.ts'
 import { drive } from '../../drive/drive.ts'
 import { everyRunReads } from '../../source.ts'
@@ -14,6 +14,7 @@ import {
 } from './node-return.ts'
 import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
 import { isLeftFor } from '../nodes/upgrade/path.ts'
+import { derivedFacts } from '../../run/confirm/derived-facts.ts'
 
 /** What happens during a rolling restart, for people who watch it. */
 export type RollEvent =

@@ -5,11 +5,16 @@
  */
 
 import { clusterSubject, type FactDefinition, facts, type Snapshot } from '@restate-preflight/core'
-import { derivedFacts, withFacts } from '@restate-preflight/core/host'
+import { withFacts } from '@restate-preflight/core/host'
 import { brokenLogLinksIn } from '../../log-links/broken-log-links.ts'
 import { isInDoubt, type OtherSnapshot } from './doubt.ts'
 import { metadataWritesIn } from './metadata-writes.ts'
 import { stuckAfterMs, stuckLeadersIn } from './stuck-leaders.ts'
+
+/** The facts that are not read, but derived by comparing snapshots. A read that asks for them gets their sources. */
+export const derivedFacts: readonly FactDefinition<unknown>[] = Object.values(facts).filter(
+  (fact) => 'compares' in fact,
+)
 
 /** Adds all derived facts. `agoMs` is how long before the snapshot another one was read. */
 export const comparedWithEarlier = (

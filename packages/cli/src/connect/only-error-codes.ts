@@ -1,0 +1,29 @@
+import { type FactDefinition, factOf, facts, type Snapshot } from '@restate-preflight/core'
+import { deploymentCalls, ofCluster, withFacts } from '@restate-preflight/core/host'
+
+/** A snapshot whose facts contain no error text of a call. */
+export const withOnlyErrorCodes = (snapshot: Snapshot): Snapshot => {
+  const changed = <T>(definition: FactDefinition<T, 'cluster'>, change: (value: T) => T) => {
+    const fact = factOf(snapshot, definition)
+    return fact.status === 'collected' ? ofCluster(definition, { ...fact, value: change(fact.value) }) : {}
+  }
+  return withFacts(snapshot, {
+    ...changed(facts.failingCalls, (all) =>
+      all.map((calls) => ({ ...calls, reason: calls.reason === null ? null : onlyErrorCode(calls.reason) })),
+    ),
+    ...changed(deploymentCalls, (calls) => ({
+      ...calls,
+      ended: calls.ended.map((ended) => ({ ...ended, errors: ended.errors.map(onlyErrorCode) })),
+    })),
+    ...changed(facts.outcomes, (outcomes) => ({
+      ...outcomes,
+      handlers: outcomes.handlers.map(({ failedInARow: row, ...rest }) => ({
+        ...rest,
+        failedInARow: row && { ...row, reason: onlyErrorCode(row.reason) },
+      })),
+    })),
+  })
+}
+
+/** An error without its text. A status code at its beginning is kept: `[400] text hidden`. */
+const onlyErrorCode = (text: string): string => `${/^\[\d{1,5}\] /.exec(text)?.[0] ?? ''}text hidden`
