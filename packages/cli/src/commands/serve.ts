@@ -1,7 +1,6 @@
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { setFlagsFromString } from 'node:v8'
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { readTlsFiles } from '@restate-preflight/cluster'
@@ -12,6 +11,7 @@ import { acceptanceFlags, configFlags, connectionFlags, judgementFlags, recordFl
 import { warnAboutDamage } from '../history/damage.ts'
 import { historyFileOf } from '../history/history-file.ts'
 import { interruptible } from '../running/interruption.ts'
+import { saveMemory } from '../serve/save-memory.ts'
 import { sourceAfter } from '../serve/source.ts'
 
 export default class Serve extends PreflightCommand {
@@ -90,9 +90,7 @@ export default class Serve extends PreflightCommand {
       }),
     })
     const first = await interpret(configured)
-    // Otherwise, the heap grows to several times of what 50 clusters need.
-    setFlagsFromString('--heap-growing-percent=20')
-    setFlagsFromString('--semi-space-growth-factor=1')
+    saveMemory()
     using interruption = interruptible()
     const file = historyFileOf({ history: isShared ? null : location }, process.env)
     const serving = serve({
