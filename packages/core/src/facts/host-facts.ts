@@ -1,4 +1,3 @@
-import type { FactDefinition } from './fact.ts'
 import type { FactOrigin } from './fact-origin.ts'
 import { facts } from './facts.ts'
 

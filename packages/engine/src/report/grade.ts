@@ -5,7 +5,7 @@ import { isCounted, worstSeverity } from '@restate-preflight/core/host'
 export type Letter = 'A' | 'B' | 'C' | 'D' | 'F'
 
 /** A letter, and a score from 0 to 100 within the range of the letter. */
-export interface ScoredLetter {
+export interface Mark {
   readonly letter: Letter
   readonly score: number
 }
@@ -14,7 +14,7 @@ export interface ScoredLetter {
 export interface Grade {
   readonly letter: Letter | null
   readonly score: number | null
-  readonly wouldBe: ScoredLetter | null
+  readonly wouldBe: Mark | null
 }
 
 interface Band {
@@ -44,7 +44,7 @@ export interface GradedFinding {
  * `score = low + round((high − low) · e^(−P/6))`, `P = Σ w · (½ + ½ · spread) − ½ · w_worst`. A new finding never raises the score, a
  * fixed one never lowers it, and the order does not matter.
  */
-export const markOf = (findings: readonly GradedFinding[]): ScoredLetter => {
+export const markOf = (findings: readonly GradedFinding[]): Mark => {
   const counted = findings.filter(({ finding }) => isCounted(finding))
   const worst = worstSeverity(counted.map(({ finding }) => finding.severity)) ?? 'info'
   const { letter, low, high } = bands[worst]
@@ -55,5 +55,5 @@ export const markOf = (findings: readonly GradedFinding[]): ScoredLetter => {
 }
 
 /** The grade of a run; withheld if the verdict is inconclusive. */
-export const gradeOf = (mark: ScoredLetter, withheld: boolean): Grade =>
+export const gradeOf = (mark: Mark, withheld: boolean): Grade =>
   withheld ? { letter: null, score: null, wouldBe: mark } : { ...mark, wouldBe: null }
