@@ -212,6 +212,24 @@ describe('without', () => {
     )
   })
 
+  it.each([
+    ['the log server of the leader', { nodeset: [1, 3, 5, 7], replicas: [6] }, [7]],
+    ['a choice by hashes', { nodeset: [1, 3, 5, 6, 7, 8], replicas: [7, 8] }, [7]],
+  ])('says no if %s can leave the next segment with too few zones', (_, placement, stopped) => {
+    const cluster = {
+      ...placement,
+      size: 8,
+      places: ['eu.a', 'eu.a', 'eu.a', 'eu.a', 'eu.b', 'eu.a', 'us.b', 'us.a'],
+      replication: { region: 1, zone: 3 },
+      older: [6, 7, 8],
+      isTrimmed: false,
+      down: [],
+      order: [6, 1, 4, 7, 3, 2, 5, 8],
+    }
+    expect([worksByBruteForce(cluster, []), worksByBruteForce(cluster, stopped)]).toEqual([true, false])
+    expect(without(componentsIn(build(cluster)), new Set(stopped)).answer).toBe('no')
+  })
+
   it('never turns a yes into a no if more nodes run', () => {
     const order = ['no', 'unknown', 'not-now', 'yes']
     fc.assert(

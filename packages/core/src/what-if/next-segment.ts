@@ -33,18 +33,34 @@ const nextSegment = (
   lastNodeset: readonly number[],
 ): NextSegment => {
   const { replication } = provider
-  const { candidates, isPossible, locations, rounds, selected } = choiceIn(nodesConfiguration)(provider)
+  const { candidates, isPossible, locations, rounds, selected, zones } =
+    choiceIn(nodesConfiguration)(provider)
+  const quorumWith = (up: NodeSet, sequencer?: number): QuorumState => {
+    const rank = (id: number) =>
+      id === sequencer ? -1 : (lastNodeset.includes(id) ? 0 : 2) + (up.has(id) ? 1 : 0)
+    const nodeset = locations.flatMap((ids) =>
+      [...Map.groupBy(ids, rank)]
+        .sort(([a], [b]) => a - b)
+        .reduce<readonly number[]>((taken, [, ranked]) => {
+          const running = taken.filter((id) => up.has(id))
+          return [...taken, ...inFewestZones(ranked, running, zones).slice(0, rounds - taken.length)]
+        }, []),
+    )
+    return writeQuorum({ nodesConfiguration, nodeset: isPossible ? nodeset : [], replication, ready: up })
+  }
   return {
     quorumOf: (up, sequencer) => {
-      const rank = (id: number) =>
-        id === sequencer ? -1 : (lastNodeset.includes(id) ? 0 : 2) + (up.has(id) ? 1 : 0)
-      const nodeset = locations.flatMap((ids) =>
-        [...Map.groupBy(ids, rank)]
-          .sort(([a], [b]) => a - b)
-          .flatMap(([, ranked]) => ranked.slice(0, rounds))
-          .slice(0, rounds),
-      )
-      return writeQuorum({ nodesConfiguration, nodeset: isPossible ? nodeset : [], replication, ready: up })
+      if (sequencer !== undefined) return quorumWith(up, sequencer)
+      // A new sequencer, also on a node that returns, can take the place of the only log server of another zone.
+      const withNewcomers = zones.flatMap((ids) => {
+        const others = ids.filter((id) => !lastNodeset.includes(id))
+        const newcomer = others.find((id) => up.has(id)) ?? others[0]
+        return newcomer === undefined
+          ? []
+          : quorumWith({ has: (id) => id === newcomer || up.has(id) }, newcomer)
+      })
+      const usual = quorumWith(up)
+      return [usual, ...withNewcomers].find(({ reached }) => !reached) ?? usual
     },
     replaces: (last) => {
       const isOutdated = last.nodeset.some((id) => !candidates.has(id))
@@ -57,6 +73,22 @@ const nextSegment = (
   }
 }
 
+/** Orders nodes so that the first ones add the fewest zones to those of `taken`. */
+const inFewestZones = (
+  ids: readonly number[],
+  taken: readonly number[],
+  zones: readonly (readonly number[])[],
+): readonly number[] =>
+  zones.length === 0
+    ? ids
+    : zones
+        .map((zone) => ({
+          isNew: !zone.some((id) => taken.includes(id)),
+          own: zone.filter((id) => ids.includes(id)),
+        }))
+        .sort((a, b) => Number(a.isNew) - Number(b.isNew) || b.own.length - a.own.length)
+        .flatMap(({ own }) => own)
+
 type ReplicatedProvider = Extract<LogProvider, { readonly kind: 'replicated' }>
 
 /** What Restate can select from, and how many. Cached, because it is the same for all logs. */
@@ -65,9 +97,11 @@ const choiceIn = derived(({ nodes }: NodesConfiguration) =>
     const candidates = nodes.filter(({ storageState }) => storageState === 'read-write')
     const { copies, scope, perLocation } = spreadOf(replication)
     const size = Math.max(targetNodesetSize, 2 * copies - 1, copies + 1)
-    const locations = [
-      ...Map.groupBy(candidates, (node) => (scope === null ? null : domainOf(node, scope))).values(),
-    ].map((located) => located.map(({ id }) => id))
+    const groupedBy = (by: typeof scope) =>
+      [...Map.groupBy(candidates, (node) => (by === null ? null : domainOf(node, by))).values()].map(
+        (located) => located.map(({ id }) => id),
+      )
+    const locations = groupedBy(scope)
     // In each round, one node of each location is selected.
     const selectedIn = (rounds: number) =>
       locations.reduce((sum, ids) => sum + Math.min(ids.length, rounds), 0)
@@ -77,6 +111,8 @@ const choiceIn = derived(({ nodes }: NodesConfiguration) =>
       candidates: new Set(candidates.map(({ id }) => id)),
       isPossible: candidates.every((node) => isLocated(node, replication)),
       locations,
+      // Restate selects by the widest scope alone. Empty unless a narrower one also needs copies.
+      zones: scope === 'region' && replication.zone !== undefined ? groupedBy('zone') : [],
       rounds,
       selected: Math.max(selectedIn(perLocation), Math.min(size, candidates.length)),
     }
