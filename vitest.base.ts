@@ -28,6 +28,7 @@ export default defineConfig({
     passWithNoTests: false,
     reporters: ['default', durations],
     restoreMocks: true,
+    setupFiles: [join(import.meta.dirname, 'tools/seed-properties.ts')],
     // The environments of Restate's CLI on this machine must not select a cluster or a token.
     env: { RESTATE_CLI_CONFIG_HOME: '/dev/null' },
     // Most of our code consists of pure functions, and loading it again for each file would take most of the time. Packages whose

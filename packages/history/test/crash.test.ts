@@ -47,9 +47,7 @@ const writeUntilKilled = async (file: string, afterMs: number): Promise<Written>
 describe('several writers that are killed at random moments', { timeout: 120_000 }, () => {
   it('lose no run that was reported as recorded', async () => {
     const file = join(folder, 'history.db')
-    const seed = Date.now()
-    console.log(`writers are killed at random moments, seed ${seed}`)
-    const moments = fc.sample(fc.noBias(fc.nat(2_000)), { seed, numRuns: 300 })
+    const moments = fc.sample(fc.noBias(fc.nat(2_000)), { numRuns: 300 })
     const written: Written[] = []
     const recorded = () => written.flatMap((one) => one.recorded)
     while (recorded().length < 500) {
