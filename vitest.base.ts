@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { defineConfig } from 'vitest/config'
+import { defineConfig, type ViteUserConfig } from 'vitest/config'
 import type { Reporter } from 'vitest/node'
 
 /**
@@ -20,21 +20,37 @@ const durations: Reporter = {
   },
 }
 
-export default defineConfig({
+const include = ['src/**/*.test.ts', 'test/**/*.test.ts']
+
+const base = defineConfig({
   resolve: { conditions },
   ssr: { resolve: { conditions, externalConditions: conditions } },
   test: {
-    include: ['src/**/*.test.ts', 'test/**/*.test.ts'],
+    include,
     passWithNoTests: false,
     reporters: ['default', durations],
     restoreMocks: true,
     setupFiles: [join(import.meta.dirname, 'tools/seed-properties.ts')],
     // The environments of Restate's CLI on this machine must not select a cluster or a token.
     env: { RESTATE_CLI_CONFIG_HOME: '/dev/null' },
-    // Most of our code consists of pure functions, and loading it again for each file would take most of the time. Packages whose
-    // tests start processes or servers, or change global state, set it to true.
+    // Most of our code consists of pure functions, and loading it again for each file would take most of the time.
     isolate: false,
     // Other tests use the processor at the same time.
     testTimeout: 60_000,
+  },
+})
+
+export default base
+
+/** The configuration of a package in which these files need a process each, because they replace modules or depend on their state. */
+export const isolating = (...files: string[]): ViteUserConfig => ({
+  ...base,
+  test: {
+    ...base.test,
+    include: [],
+    projects: [
+      { extends: true, test: { name: 'shared', include, exclude: files } },
+      { extends: true, test: { name: 'isolated', include: files, isolate: true } },
+    ],
   },
 })

@@ -1,4 +1,7 @@
-import { defineConfig, mergeConfig } from 'vitest/config'
-import base from '../../vitest.base.ts'
+import { isolating } from '../../vitest.base.ts'
 
-export default mergeConfig(base, defineConfig({ test: { isolate: true } }))
+export default isolating(
+  'test/compat.test.ts',
+  'test/snapshots.fuzz.test.ts',
+  'test/standard-streams.test.ts',
+)

@@ -1,4 +1,3 @@
-import { defineConfig, mergeConfig } from 'vitest/config'
-import base from '../../vitest.base.ts'
+import { isolating } from '../../vitest.base.ts'
 
-export default mergeConfig(base, defineConfig({ test: { isolate: true } }))
+export default isolating('test/input.test.ts', 'test/several-addresses.test.ts')

@@ -1,4 +1,3 @@
-import { defineConfig, mergeConfig } from 'vitest/config'
-import base from '../../vitest.base.ts'
+import { isolating } from '../../vitest.base.ts'
 
-export default mergeConfig(base, defineConfig({ test: { isolate: true } }))
+export default isolating('src/api.test.ts')

@@ -1,4 +1,4 @@
 import { defineConfig, mergeConfig } from 'vitest/config'
 import base from '../../vitest.base.ts'
 
-export default mergeConfig(base, defineConfig({ test: { isolate: true } }))
+export default mergeConfig(base, defineConfig({}))
