@@ -5,6 +5,9 @@
 import { execSync } from 'node:child_process'
 import { cpSync, existsSync } from 'node:fs'
 
+// The tasks of set-up.mjs build what they need.
+if (process.env.PREFLIGHT_SKIP_PREPARE === '1') process.exit(0)
+
 // npm runs the script twice for one installation. The manifest is the last file that the bundler writes.
 if (!existsSync('packages/cli/oclif.manifest.json')) {
   if (!existsSync('node_modules/esbuild')) {

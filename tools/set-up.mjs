@@ -15,6 +15,8 @@ const installTimeoutMs = 10 * 60_000
 const maxInstalls = 3
 const installedLock = 'node_modules/.package-lock.json'
 const env = { ...process.env, PATH: join(root, 'node_modules', '.bin') + delimiter + process.env.PATH }
+/** Tasks start thousands of processes that load the same code. */
+const compileCache = join(root, 'node_modules/.cache/compiled')
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP']
 /** EX_USAGE. Proofs exit with 2 after a false pass. */
 const usageExitCode = 64
@@ -57,7 +59,7 @@ function usageOf(name, group) {
 /** Without a shell, which would die of Ctrl-C at once: we would report the end while the command still stops its servers. */
 async function runTask({ command }, options) {
   const [program, ...words] = command.split(' ')
-  const code = await run(program, [...words, ...options])
+  const code = await run(program, [...words, ...options], { variables: { NODE_COMPILE_CACHE: compileCache } })
   if (code !== 0) process.exit(code)
 }
 
@@ -69,6 +71,7 @@ async function install() {
     console.error('set-up: installing the pinned dependencies (npm ci), once per package-lock.json …')
     const code = await run('npm', ['ci', '--no-audit', '--no-fund', '--loglevel=error'], {
       timeoutMs: installTimeoutMs,
+      variables: { PREFLIGHT_SKIP_PREPARE: '1' },
       stdio: ['ignore', 'ignore', 'inherit'],
     })
     if (code !== 0)
@@ -116,9 +119,9 @@ function readJson(file) {
  * a terminal signals its whole foreground group, and the npm that runs us repeats the signal; a child that saw all of these
  * would take the second for "stop at once" and leave servers behind.
  */
-function run(command, args, { timeoutMs, stdio = 'inherit' } = {}) {
+function run(command, args, { timeoutMs, stdio = 'inherit', variables }) {
   return new Promise((resolve) => {
-    const child = spawn(command, args, { cwd: root, env, stdio, detached: true })
+    const child = spawn(command, args, { cwd: root, env: { ...env, ...variables }, stdio, detached: true })
     const forward = once((signal) => child.kill(signal))
     for (const signal of signals) process.on(signal, forward)
     const deadline =
