@@ -166,6 +166,24 @@ describe('a URL in the wrong place', () => {
       new PreflightError('RP1047', 'No nodes.'),
       ['can-i remove deployment http://a --admin-url http://b'],
     ],
+    [
+      'check pre-deploy a:9070 --fail-on low --config=c.yaml',
+      noCheck('a:9070'),
+      ['check pre-deploy --admin-url a:9070 --fail-on low --config=c.yaml'],
+    ],
+    ['wait a:5122', new CLIError('command wait:a:5122 not found'), ['wait --address a:5122 --for serving']],
+    [
+      'wait --for=provisioned a:5122',
+      new CLIError('Unexpected argument: a:5122'),
+      ['wait --for=provisioned --address a:5122'],
+    ],
+    ['gate a:9070', usage('Missing command.'), ['gate --admin-url a:9070 -- COMMAND']],
+    [
+      'gate a:9070 --tls-ca ca.pem -- ./deploy',
+      noCheck('a:9070'),
+      ['gate --admin-url a:9070 --tls-ca ca.pem -- COMMAND'],
+    ],
+    ['serve --listen a:9070 x', new CLIError('Unexpected argument: x'), ['serve --help']],
     ['can-i remove a:5122', usage('Unknown node "a:5122".'), ['can-i --help']],
     ['status x -s a:5122', new CLIError('command status:x not found'), ['status --help']],
   ])('in %s gets its commands', (line, error, expected) => {
@@ -177,6 +195,18 @@ describe('a URL in the wrong place', () => {
   it('is shown without its password', () => {
     const url = 'http://me:secret@a:9070'
     expect(describeError(noCheck(url), ['check', url], plain)).not.toContain('secret')
+  })
+
+  it.each([
+    '-- ./deploy secret',
+    '--on-fail secret',
+    '--on-fail=secret',
+    '--history postgres://me:secret@db',
+    '--history=postgres://me:secret@db',
+  ])('does not repeat the secret in %s', (rest) => {
+    const shown = describeError(noCheck('a:9070'), ['gate', 'a:9070', ...rest.split(' ')], plain)
+    expect(shown).toContain('gate --admin-url a:9070')
+    expect(shown).not.toContain('secret')
   })
 })
 

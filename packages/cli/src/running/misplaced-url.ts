@@ -1,5 +1,5 @@
 import { type Action, type ErrorRecord, preflight } from '@restate-preflight/core'
-import { toAction, withoutCredentials } from '@restate-preflight/core/host'
+import { actionText, commandText, toAction, withoutCredentials } from '@restate-preflight/core/host'
 
 /** If a URL among the arguments has caused the error, the error with the command that was probably meant. */
 export const withUrlAdvice = (record: ErrorRecord, argv: readonly string[]): ErrorRecord => {
@@ -12,18 +12,18 @@ export const withUrlAdvice = (record: ErrorRecord, argv: readonly string[]): Err
   const isCause =
     record.code === 'RP1002'
       ? record.target === url
-      : /^(?:Unknown command|Unexpected argument)/.test(record.message)
+      : /^(?:Unknown command|Unexpected argument|Missing command)/.test(record.message)
   if (!isCause || !(command === url || clusterCommands.includes(command))) return record
   return {
     ...record,
     message: `Unexpected address: ${shown}`,
-    actions: stepsFor(command === url ? 'check' : command, shown),
+    actions: stepsFor(command === url ? ['check', ...own] : own, url),
   }
 }
 
 const isAddress = (word: string): boolean => /^(?:https?:\/\/\S+|[\w.-]+:\d{4,5})$/i.test(word)
 
-const urlFlags = ['-s', '--address', '--admin-url', '--replay-on']
+const urlFlags = ['-s', '--address', '--admin-url', '--replay-on', '--listen', '--metrics-listen']
 
 /** The commands that take both an Admin API and nodes. */
 const clusterCommands = ['check', 'status', 'gate', 'wait', 'capture', 'serve']
@@ -47,21 +47,35 @@ const aboutDeployment = (record: ErrorRecord, argv: readonly string[], url: stri
 }
 
 /** A default port shows what the address is. For another port, each possibility gets a step. */
-const stepsFor = (command: string, url: string): readonly Action[] => {
-  // These commands are incomplete without their other arguments.
-  const withFlag = (text: string, flag: string): Action =>
-    toAction(
-      command === 'gate' || command === 'wait'
-        ? `${text}, write \`${flag} ${url}\`.`
-        : { text: `${text}:`, command: preflight(command, flag, url) },
-    )
+const stepsFor = (typed: readonly string[], url: string): readonly Action[] => {
+  const shown = withoutCredentials(url)
+  const withFlag = (text: string, flag: string): Action => {
+    const words = typed.flatMap((word, at) => (word === url ? [flag, shown] : repeated(word, typed[at - 1])))
+    const command = commandText(preflight(...words, ...requiredAfter(typed)))
+    // The step is only text, because a command would get the flags of the user a second time.
+    return toAction(actionText({ text: `${text}:`, command }))
+  }
   const steps = new Map([
     ['9070', withFlag('If it is the Admin API', '--admin-url')],
     ['5122', withFlag('If it is a node', '--address')],
-    ['9080', registration(url)],
+    ['9080', registration(shown)],
   ])
   const known = steps.get(portOf(url))
   return known === undefined ? [...steps.values()] : [known]
+}
+
+/** An argument as it may be printed. URLs can contain passwords, and shell commands any secret. */
+const repeated = (word: string, previous?: string): string =>
+  previous === '--on-fail'
+    ? 'COMMAND'
+    : word
+        .replace(/(?<=^--on-fail=).*/s, 'COMMAND')
+        .replace(/\w+:\/\/.*|password\s*=.*/is, withoutCredentials)
+
+/** The arguments without which the corrected command would fail again. */
+const requiredAfter = ([command, ...args]: readonly string[]): readonly string[] => {
+  if (command === 'gate') return ['--', 'COMMAND']
+  return command === 'wait' && !args.some((word) => word.startsWith('--for')) ? ['--for', 'serving'] : []
 }
 
 const registration = (url: string): Action =>
