@@ -1,5 +1,5 @@
 /** Bundles the code that Node.js runs. Each function returns the metafiles of its builds. */
-import { cp, glob, readFile } from 'node:fs/promises'
+import { cp, glob, readFile, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { build } from 'esbuild'
@@ -25,11 +25,18 @@ export async function bundleCommand() {
       footer: { js: '})' },
     }),
   ]
+  await escapeToAscii('dist/bundle.cjs')
   // A part can add further parts.
   for (const [name, file] of parts)
     builds.push(await build({ ...options, entryPoints: [file], outfile: `dist/${name}` }))
   for (const name of ['program.cjs', 'code-cache.cjs']) await cp(`build/${name}`, `dist/${name}`)
   return builds.map(({ metafile }) => metafile)
+}
+
+/** esbuild keeps other characters in regular expressions. With one of them, Node.js needs two bytes for each character of the file. */
+async function escapeToAscii(file) {
+  const escaped = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
+  await writeFile(file, (await readFile(file, 'utf8')).replaceAll(/[\u0080-\uffff]/g, escaped))
 }
 
 /** The API for checks and the test kit, as ES modules that share their chunks. */

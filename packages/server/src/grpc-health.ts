@@ -7,7 +7,6 @@ import {
   status,
 } from '@grpc/grpc-js'
 import type { Listen } from '@restate-preflight/config'
-import { HealthImplementation } from 'grpc-health-check'
 import { timingSafeEqual } from 'hono/utils/buffer'
 import { type Listening, type TlsFiles, unavailable } from './http/listen.ts'
 
@@ -34,6 +33,7 @@ export const serveGrpcHealth = async (input: GrpcHealthInput): Promise<Listening
     healths,
   } = input
   const server = new Server(token === null ? {} : { interceptors: [requireToken(token)] })
+  const { HealthImplementation } = await import('grpc-health-check')
   const health = new HealthImplementation({ '': 'SERVING' })
   const known = new Map<string, string>()
   const refresh = () => {
