@@ -31,7 +31,7 @@ import { judge, statusOf } from './judge.ts'
 import { recordingOf, scenarios } from './scenarios.ts'
 import { checkSimulated } from './simulated.ts'
 
-const { conditionOf, timelineOf } = await import('@restate-preflight/server')
+const { alertConditionOf, timelineOf } = await import('@restate-preflight/server')
 
 const everywhere = (
   change: (builder: ReturnType<typeof clusterBuilder>, node: string) => unknown,
@@ -124,7 +124,7 @@ const agreedOn = async (recording: Recording): Promise<readonly string[]> => {
   const status = await statusOf(recording)
   expect(status.cluster.outages).toEqual(outages)
   expect(isAvailable(report)).toBe(!isAffected && !isBlind)
-  expect(conditionOf(report)?.affectsCalls ?? false).toBe(isAffected)
+  expect(alertConditionOf(report)?.affectsCalls ?? false).toBe(isAffected)
   expect(await recorded(report)).toEqual({
     percent: isAffected || isBlind ? 0 : 100,
     showsOutage: isAffected,

@@ -5,7 +5,7 @@ import {
   compare,
   contentsOfSnapshot,
   parseReport,
-  type Comparable,
+  type ComparedRun,
   type Difference,
 } from '@restate-preflight/engine'
 import type { Recording } from '@restate-preflight/core/host'
@@ -19,7 +19,7 @@ import { recordingOf, scenarios } from './scenarios.ts'
 const folder = mkdtempSync(join(tmpdir(), 'preflight-diff-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-const side = async (recording: Recording): Promise<Comparable> => ({
+const side = async (recording: Recording): Promise<ComparedRun> => ({
   name: 'a snapshot',
   kind: 'snapshot',
   report: await judge(recording),

@@ -131,6 +131,7 @@ export {
   type CheckConfig,
   type ClusterConfig,
   type CollectorConfig,
+  type ConfirmMode,
   confirmModes,
   type FailOn,
   type FailOnUnknown,

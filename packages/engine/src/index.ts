@@ -1,4 +1,4 @@
-export { type Comparable, compare } from './compare/compare.ts'
+export { type ComparedRun, compare } from './compare/compare.ts'
 export {
   type Difference,
   type DifferenceArea,
@@ -24,7 +24,6 @@ export {
   type VersionRow,
 } from './compare/metadata/versions.ts'
 export { contentsOfSnapshot } from './compare/metadata/snapshot-contents.ts'
-export type { ConfirmMode } from './run/confirm/next-recheck.ts'
 export { loadPlugins, type PluginHost, type PluginSpecifier } from './plugins/load-plugins.ts'
 export { planCollectors, type PlannedCollector } from './plugins/planned-collector.ts'
 export { redactRecording } from './redact/redact.ts'

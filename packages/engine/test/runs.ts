@@ -1,7 +1,7 @@
 import { defineCheck, facts, type Check, type Severity, type Snapshot } from '@restate-preflight/core'
+import type { ConfirmMode } from '@restate-preflight/core/host'
 import { clusterBuilder, testTime, type ClusterBuilder } from '@restate-preflight/testkit'
 import type { Clock } from '../src/clock.ts'
-import type { ConfirmMode } from '../src/run/confirm/next-recheck.ts'
 import { runChecks } from '../src/run/run.ts'
 import type { CollectRequest, SnapshotSource } from '../src/source.ts'
 import type { WaiverSet } from '../src/waive/waiver.ts'

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import type { ClusterOptions, FabricTls, NodeOptions } from './types.ts'
+import type { LocalClusterOptions, FabricTls, NodeOptions } from './types.ts'
 import { defaultVersion, type RunnableVersion } from './versions.ts'
 
 export interface NodePlan extends NodeOptions {
@@ -19,7 +19,7 @@ export interface ClusterPlan {
 const MAX_NODES = 32
 
 /** Applies the defaults. Throws a RangeError for invalid options. */
-export function planCluster(options: ClusterOptions): ClusterPlan {
+export function planCluster(options: LocalClusterOptions): ClusterPlan {
   const wanted = nodeOptions(options.nodes ?? 3)
   if (wanted.length < 1 || wanted.length > MAX_NODES) {
     throw new RangeError(`invalid number of nodes: ${wanted.length}. Use 1 to ${MAX_NODES}.`)

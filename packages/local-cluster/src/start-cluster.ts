@@ -3,7 +3,7 @@ import { NodeStartError } from './health.ts'
 import { RunningCluster } from './running-cluster.ts'
 import { planCluster, type ClusterPlan } from './plan.ts'
 import { prepareProcesses } from './processes/process-fleet.ts'
-import type { ClusterOptions, DriverName, LocalCluster } from './types.ts'
+import type { LocalClusterOptions, DriverName, LocalCluster } from './types.ts'
 import { openWorkspace, type Workspace } from './workspace.ts'
 
 /** Another process can take a free port before the server does, but hardly twice in a row. */
@@ -14,7 +14,7 @@ const MAX_ATTEMPTS = 2
  * rejects with the reason of the signal. If a node does not start, it rejects with the name of the node and the end of its log. In
  * both cases, everything is removed.
  */
-export async function startCluster(options: ClusterOptions): Promise<LocalCluster> {
+export async function startCluster(options: LocalClusterOptions): Promise<LocalCluster> {
   const plan = planCluster(options)
   for (let attempt = 1; ; attempt++) {
     try {
@@ -26,7 +26,7 @@ export async function startCluster(options: ClusterOptions): Promise<LocalCluste
   }
 }
 
-async function launch(plan: ClusterPlan, options: ClusterOptions): Promise<LocalCluster> {
+async function launch(plan: ClusterPlan, options: LocalClusterOptions): Promise<LocalCluster> {
   options.signal?.throwIfAborted()
   const workspace = openWorkspace({
     baseDir: options.baseDir,

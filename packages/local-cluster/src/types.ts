@@ -40,7 +40,7 @@ export interface FabricTls {
   readonly key: string
 }
 
-export interface ClusterOptions {
+export interface LocalClusterOptions {
   readonly driver: DriverName
   /** The number of nodes, or the options of each one. Default 3. */
   readonly nodes?: number | readonly NodeOptions[]

@@ -5,7 +5,7 @@
 
 import { type Action, counted } from '@restate-preflight/core'
 import { actionText } from '@restate-preflight/core/host'
-import { commandOf } from './github.ts'
+import { workflowCommandOf } from './github.ts'
 import { inline, table } from './markdown/escape.ts'
 import { printable } from './pretty/printable.ts'
 import { element, escapeXml } from './xml.ts'
@@ -107,7 +107,7 @@ const levels = { passed: 'notice', failed: 'error', inconclusive: 'warning' } as
 const github = (original: CiResult): string => {
   const { command, result, headline, details, cases, nextSteps } = printable(original)
   return [
-    commandOf({
+    workflowCommandOf({
       level: levels[result],
       title: `restate-preflight ${command}`,
       message: [headline, ...details, ...nextSteps.map(actionText)].join('\n'),
@@ -115,7 +115,7 @@ const github = (original: CiResult): string => {
     ...cases
       .filter((one) => one.result === 'failed')
       .slice(0, maxFailures)
-      .map((one) => commandOf({ level: 'error', title: targetOf(one), message: one.message })),
+      .map((one) => workflowCommandOf({ level: 'error', title: targetOf(one), message: one.message })),
   ]
     .map((line) => `${line}\n`)
     .join('')

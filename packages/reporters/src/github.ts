@@ -49,11 +49,11 @@ export const github: Reporter = (original) => {
     const limit = level === summary.level ? maxPerLevel - 1 : maxPerLevel
     const left = own.length - limit
     return [
-      ...own.slice(0, limit).map(commandOf),
+      ...own.slice(0, limit).map(workflowCommandOf),
       ...(left > 0 ? [`and ${counted(left, `more ${level}`)}: see the step summary`] : []),
     ]
   })
-  return [commandOf(summary), ...shown].map((line) => `${line}\n`).join('')
+  return [workflowCommandOf(summary), ...shown].map((line) => `${line}\n`).join('')
 }
 
 const summaryOf = (report: Report): Annotation => {
@@ -113,7 +113,7 @@ const unknownAnnotations = (report: Report): readonly Annotation[] => {
 }
 
 /** `::error title=…::message`. Line breaks would end the message, `:` and `,` would end the title. */
-export const commandOf = ({ level, title, message }: Annotation): string =>
+export const workflowCommandOf = ({ level, title, message }: Annotation): string =>
   `::${level} title=${escapeProperty(title)}::${escapeData(clipped(message, maxMessage))}`
 
 const escapeData = (text: string): string =>

@@ -1,4 +1,4 @@
-import { compare, type Comparable, type Report } from '@restate-preflight/engine'
+import { compare, type ComparedRun, type Report } from '@restate-preflight/engine'
 import { describe, expect, it } from 'vitest'
 import { diffPretty } from '../src/index.ts'
 import { scenarios } from './scenarios.ts'
@@ -9,7 +9,7 @@ const report = (name: string): Report => {
   return build()
 }
 
-const side = (name: string, change: (report: Report) => Report = (same) => same): Comparable => {
+const side = (name: string, change: (report: Report) => Report = (same) => same): ComparedRun => {
   const built = change(report(name))
   return {
     name: `the report ${name}.json of ${built.run.endedAt}`,

@@ -1,4 +1,4 @@
-import { compare, type Comparable, type Report } from '@restate-preflight/engine'
+import { compare, type ComparedRun, type Report } from '@restate-preflight/engine'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import {
@@ -18,7 +18,7 @@ const names = ['n2', 'n1', 'n3']
 const { nodes } = swapped().cluster
 const metadataNodes = nodes.map(({ id, name, address }) => ({ key: id, name, address }))
 
-const side = (name: string, report: Report): Comparable => ({ name, kind: 'report', report, contents: null })
+const side = (name: string, report: Report): ComparedRun => ({ name, kind: 'report', report, contents: null })
 
 /** Everything about a cluster in which N2 is called n1, and N1 is called n2. */
 const pages: Readonly<Record<string, string>> = {

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { pretty, statusPretty, type ReporterOptions } from '../src/index.ts'
 import { stateMarks } from '../src/pretty/header.ts'
 import { outcomeMarks, severityMarks } from '../src/pretty/marks.ts'
-import type { Mark } from '../src/pretty/page.ts'
+import type { ScreenMark } from '../src/pretty/page.ts'
 import { reviewMarks } from '../src/pretty/review.ts'
 import { scenarios } from './scenarios.ts'
 import { states } from './states.ts'
@@ -67,7 +67,7 @@ const isUnbreakable = (line: string): boolean =>
   /^ +(?:restat\S+|export) /.test(line) || /^(?:\s*\S+\s{2,})?\s*(?:`[^`]+`|\S+)[^\s`]*$/.test(line)
 
 describe('marks', () => {
-  it.each<readonly [string, Readonly<Record<string, Mark>>]>([
+  it.each<readonly [string, Readonly<Record<string, ScreenMark>>]>([
     ['severities and outcomes', { ...severityMarks, ...outcomeMarks }],
     ['review lines', reviewMarks],
   ])('of %s have different words, not only different colours', (_, marks) => {
@@ -78,7 +78,7 @@ describe('marks', () => {
 
   it('never have the same glyph for good and for bad', () => {
     const marks = [severityMarks, outcomeMarks, stateMarks, reviewMarks].flatMap((group) =>
-      Object.values<Pick<Mark, 'glyph' | 'tone'>>(group),
+      Object.values<Pick<ScreenMark, 'glyph' | 'tone'>>(group),
     )
     const tonesOf = Map.groupBy(marks, ({ glyph }) => glyph)
     for (const own of tonesOf.values()) {

@@ -8,7 +8,7 @@ import {
 } from '@grpc/grpc-js'
 import type { Listen } from '@restate-preflight/config'
 import { timingSafeEqual } from 'hono/utils/buffer'
-import { type Listening, type TlsFiles, unavailable } from './http/listen.ts'
+import { type Listening, type TlsFiles, cannotListen } from './http/listen.ts'
 
 /** How often the status is updated, so that outdated results are noticed without new ones. */
 const refreshMs = 1_000
@@ -51,7 +51,7 @@ export const serveGrpcHealth = async (input: GrpcHealthInput): Promise<Listening
   const actual = await promisify(server.bindAsync.bind(server))(address, credentialsOf(tls)).catch(
     (cause: unknown) => {
       clearInterval(timer)
-      throw unavailable(host, port, cause)
+      throw cannotListen(host, port, cause)
     },
   )
   return {

@@ -1,4 +1,4 @@
-export { conditionOf } from './alerts/condition.ts'
+export { alertConditionOf } from './alerts/condition.ts'
 export { type ServeClock, serveClock } from './clock.ts'
 export { sharedScheduler } from './fleet/shared-scheduler.ts'
 export type { SetupSource } from './reload.ts'

@@ -11,7 +11,7 @@ interface WorkerContext extends Endings {
 }
 
 /** The partitions of the target node in the newest view of an admin node. If there is none, the evaluation ends. */
-export const partitionsOf = ({ target, options, available, unknown, notApplicable }: WorkerContext) => {
+export const partitionsOfWorker = ({ target, options, available, unknown, notApplicable }: WorkerContext) => {
   const view = newestView(available('views'), options.maxAgeMs)
   if (view === undefined) return unknown('no admin node has a fresh view of the partitions')
   const worker = view.nodes.find(({ id }) => nodeKey(id) === target.id)

@@ -80,7 +80,12 @@ export const errorOf = (all: readonly FailingCalls[]): string => {
 }
 
 /** The outages of handlers that count. The check is unknown without their facts; only snapshots of older versions may lack the outcomes. */
-export const outagesOf = ({ lifecycle, look, read, unknown }: FailureContext): readonly HandlerOutage[] => {
+export const handlerOutagesOf = ({
+  lifecycle,
+  look,
+  read,
+  unknown,
+}: FailureContext): readonly HandlerOutage[] => {
   for (const name of ['failing', 'deployments', 'services', 'invocations'] as const)
     read(name, clusterSubject)
   const outcomes = look('outcomes')

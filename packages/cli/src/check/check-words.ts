@@ -1,5 +1,5 @@
 /** The first word is a profile if there is one with this name. All others select checks. */
-export const meaningOf = (
+export const meaningOfWords = (
   words: readonly string[],
   profiles: readonly string[],
 ): { readonly profile: string | undefined; readonly select: readonly string[] } => {

@@ -1,6 +1,6 @@
 import * as Args from '@oclif/core/args'
 import { secondOf } from '@restate-preflight/core/host'
-import { type Comparable, compare, type Report } from '@restate-preflight/engine'
+import { type ComparedRun, compare, type Report } from '@restate-preflight/engine'
 import { PreflightCommand } from '../running/base-command.ts'
 import { configFlags, outputFlags, recordFlags } from '../flags/flags.ts'
 import { parseOutputs, writeReport } from '../output/outputs.ts'
@@ -45,7 +45,7 @@ export default class HistoryDiff extends PreflightCommand {
   }
 }
 
-const sideOf = (report: Report): Comparable => ({
+const sideOf = (report: Report): ComparedRun => ({
   name: `run ${report.run.id.slice(0, 8)} (${secondOf(report.run.endedAt)})`,
   kind: 'report',
   report,

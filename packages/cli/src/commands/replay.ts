@@ -6,7 +6,7 @@ import { ownShell } from '../connect/admin-token.ts'
 import { PreflightCommand } from '../running/base-command.ts'
 import { ciFormatNames, finishForCi } from '../output/ci-outputs.ts'
 import { startRun } from '../running/command-run.ts'
-import { countOf } from '../flags/flag-values.ts'
+import { countInFlag } from '../flags/flag-values.ts'
 import { configFlags, connectionFlags, formatFlag, outputFlags, repeatable } from '../flags/flags.ts'
 import { forDeployments } from '../connect/for-deployments.ts'
 import { gatewayOf } from '../connect/gateway.ts'
@@ -68,7 +68,7 @@ Exit codes: 0 all calls can continue, 1 some cannot, 3 unknown.`
     const { flags, args } = await this.parse(Replay)
     const settings = forDeployments(this.settingsFrom(await this.readConfig(flags), flags), ownShell())
     const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
-    const limit = countOf('limit', flags.limit)
+    const limit = countInFlag('limit', flags.limit)
     const services = flags.service?.flatMap((value) => value.split(',').map((name) => name.trim()))
     // An empty variable in a script must not select all calls.
     if (flags.deployment?.trim() === '')

@@ -4,7 +4,7 @@ import { ownShell } from '../connect/admin-token.ts'
 import { PreflightCommand } from '../running/base-command.ts'
 import { ciFormatNames, finishForCi } from '../output/ci-outputs.ts'
 import { startRun } from '../running/command-run.ts'
-import { countOf, durationOf } from '../flags/flag-values.ts'
+import { countInFlag, durationOf } from '../flags/flag-values.ts'
 import { configFlags, connectionFlags, formatFlag, outputFlags } from '../flags/flags.ts'
 import { forDeployments } from '../connect/for-deployments.ts'
 import { parseOutputs } from '../output/outputs.ts'
@@ -51,7 +51,7 @@ Exit codes: 0 it does no worse, 1 it does worse or does not work, 3 too few call
     const settings = forDeployments(this.settingsFrom(await this.readConfig(flags), flags), ownShell())
     const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
     const forMs = durationOf('for', flags.for, '5m') ?? defaultForMs
-    const minCalls = countOf('min-calls', flags['min-calls']) ?? defaultMinCalls
+    const minCalls = countInFlag('min-calls', flags['min-calls']) ?? defaultMinCalls
     const { verifyDeployment } = await import('../verify/verify-deployment.ts')
     const { verifyForCi, verifyPretty } = await import('@restate-preflight/reporters')
     using run = startRun(flags, settings, { prepared: null, timeoutMs: settings.timeoutMs + forMs })

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import {
-  type Comparable,
+  type ComparedRun,
   contentsOfSnapshot,
   type PlannedCollector,
   recordedSource,
@@ -29,7 +29,7 @@ export interface SideContext {
  * capture. Snapshots and captures are checked with the current checks.
  * @throws PreflightError RP1001 for an address, RP1007 for one without @, RP1201 to RP1204, RP1213 or RP1214 for a file.
  */
-export const readSide = async (word: string, context: SideContext): Promise<Comparable> => {
+export const readSide = async (word: string, context: SideContext): Promise<ComparedRun> => {
   if (word.startsWith('@')) return liveSide(word.slice(1), context)
   if (/^https?:\/\//.test(word))
     throw new PreflightError('RP1007', `"${word}" is not a file. To read a cluster, use @${word}.`)
@@ -51,7 +51,7 @@ export const readSide = async (word: string, context: SideContext): Promise<Comp
   }
 }
 
-const liveSide = async (given: string, context: SideContext): Promise<Comparable> => {
+const liveSide = async (given: string, context: SideContext): Promise<ComparedRun> => {
   const { settingsOf, progress, collectors } = context
   const chosen = settingsOf(given === '' ? undefined : given.split(','))
   await using source = await openSource(chosen, undefined, progress, collectors)
@@ -63,7 +63,7 @@ const liveSide = async (given: string, context: SideContext): Promise<Comparable
 const judged = async (
   source: Parameters<typeof runChecks>[0]['source'],
   { judging, signal, progress }: SideContext,
-): Promise<{ readonly report: Report; readonly contents: Comparable['contents'] }> => {
+): Promise<{ readonly report: Report; readonly contents: ComparedRun['contents'] }> => {
   const { report, recording } = await runChecks({
     ...judging,
     settleMs: 0,
@@ -76,7 +76,7 @@ const judged = async (
   return { report, contents: contentsIn(recording) }
 }
 
-const contentsIn = (recording: Recording): Comparable['contents'] => {
+const contentsIn = (recording: Recording): ComparedRun['contents'] => {
   const contents = contentsOfSnapshot(recording)
   return contents.size === 0 ? null : contents
 }

@@ -36,7 +36,7 @@ export const durationOf = (flag: string, text: string | undefined, example: stri
  * Parses a whole number above 0. Undefined if the flag is not set.
  * @throws PreflightError RP1007
  */
-export const countOf = (flag: string, text: string | undefined): number | undefined => {
+export const countInFlag = (flag: string, text: string | undefined): number | undefined => {
   if (text === undefined) return undefined
   if (/^0*[1-9]\d{0,8}$/.test(text.trim())) return Number(text)
   throw new PreflightError(

@@ -10,7 +10,7 @@ import {
   type Settings,
 } from '@restate-preflight/config'
 import { printable } from '@restate-preflight/reporters/formats'
-import { meaningOf } from '../check/check-words.ts'
+import { meaningOfWords } from '../check/check-words.ts'
 import { translateConfig } from '../compat/config.ts'
 import { formatsFor } from '../compat/formats.ts'
 import { blamedOnSavedFiles } from '../saved/suspects.ts'
@@ -66,7 +66,7 @@ export abstract class PreflightCommand extends Command {
    * @throws PreflightError RP1003, RP1004, RP1006 or RP1007.
    */
   protected settingsOfWords(config: LoadedConfig, flags: Flags, words: readonly unknown[]): Settings {
-    const { profile, select } = meaningOf(words.map(String), profileNames(config.config))
+    const { profile, select } = meaningOfWords(words.map(String), profileNames(config.config))
     const selected = [...(flags.select ?? []), ...select]
     return this.settingsFrom(
       config,

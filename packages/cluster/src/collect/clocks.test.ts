@@ -1,10 +1,10 @@
 import type { ClusterStateView, NodeView } from '@restate-preflight/core/model'
 import { expect, it } from 'vitest'
-import type { Answer } from '../transport/reply.ts'
+import type { ReceivedAnswer } from '../transport/reply.ts'
 import { clockIn } from './clocks.ts'
 
 /** Sent at 12:00:00.200 on this machine. */
-const reply = <T>(value: T, date?: string): Answer<T> => ({
+const reply = <T>(value: T, date?: string): ReceivedAnswer<T> => ({
   ok: true,
   value,
   askedAt: '2026-01-01T12:00:00.000Z',

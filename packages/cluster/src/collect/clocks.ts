@@ -7,7 +7,7 @@
 import { errorRecord } from '@restate-preflight/core'
 import type { ClusterStateView, NodeClock } from '@restate-preflight/core/model'
 import { rpcs } from '@restate-preflight/wire'
-import type { Answer, Reply } from '../transport/reply.ts'
+import type { ReceivedAnswer, Reply } from '../transport/reply.ts'
 import type { Collection } from './collection.ts'
 import type { Contact, NodeReplies } from './contact.ts'
 
@@ -48,7 +48,7 @@ const refine = async ({ session, replies }: Contact, { call, context }: Collecti
 }
 
 /** The header has whole seconds. */
-const boundsInHeader = (reply: Answer<unknown>): NodeClock => {
+const boundsInHeader = (reply: ReceivedAnswer<unknown>): NodeClock => {
   const timeMs = Date.parse(reply.date ?? '')
   return Number.isNaN(timeMs) ? unbounded : boundsOf(timeMs, timeMs + 1_000, reply)
 }
@@ -57,7 +57,7 @@ const boundsInHeader = (reply: Answer<unknown>): NodeClock => {
  * An admin node notes its time for each node that answers, and starts to count the age of its view after the last one. If a node is dead, it
  * may have waited for it in between. Source: `cluster_state_refresher.rs`.
  */
-const boundsInView = (reply: Answer<ClusterStateView>): NodeClock => {
+const boundsInView = (reply: ReceivedAnswer<ClusterStateView>): NodeClock => {
   const { nodes, refreshedAgoMs } = reply.value
   const heard = nodes.flatMap((node) =>
     node.state === 'alive' && node.lastHeartbeatAt !== null ? [Date.parse(node.lastHeartbeatAt)] : [],
@@ -70,7 +70,11 @@ const boundsInView = (reply: Answer<ClusterStateView>): NodeClock => {
 /** Each of the times is rounded to a millisecond. */
 const roundingMs = 3
 
-const boundsOf = (earliestMs: number, latestMs: number, { readAt, tookMs }: Answer<unknown>): NodeClock => ({
+const boundsOf = (
+  earliestMs: number,
+  latestMs: number,
+  { readAt, tookMs }: ReceivedAnswer<unknown>,
+): NodeClock => ({
   minAheadMs: earliestMs - Date.parse(readAt) - roundingMs,
   maxAheadMs: Math.ceil(latestMs - (Date.parse(readAt) - tookMs)) + roundingMs,
 })

@@ -2,9 +2,9 @@ import type { ErrorRecord } from '@restate-preflight/core'
 import type { Instant } from '@restate-preflight/core/model'
 
 /** The result of a request to a node. Errors are values, not exceptions. */
-export type Reply<T> = Answer<T> | Refusal
+export type Reply<T> = ReceivedAnswer<T> | Refusal
 
-export interface Answer<T> {
+export interface ReceivedAnswer<T> {
   readonly ok: true
   readonly value: T
   readonly askedAt: Instant

@@ -6,7 +6,7 @@ import { compareReports } from './compare-reports.ts'
 import { differenceAreas, type ComparedSide, type Difference, type DiffReport } from './difference.ts'
 
 /** One side of a comparison. */
-export interface Comparable {
+export interface ComparedRun {
   readonly name: string
   readonly kind: ComparedSide['kind']
   readonly report: Report
@@ -21,7 +21,7 @@ const maxDifferences = 1000
  * Compares two states of a cluster: its lifecycle, nodes, partitions, logs, check results and findings. Times, ages and costs always
  * differ and are ignored.
  */
-export const compare = (before: Comparable, after: Comparable): DiffReport => {
+export const compare = (before: ComparedRun, after: ComparedRun): DiffReport => {
   const named = namesAreComparable(before.report, after.report)
   const hasMetadata = before.contents !== null && after.contents !== null
   const nodes = named ? nodesOf(before, after) : []
@@ -49,7 +49,7 @@ export const compare = (before: Comparable, after: Comparable): DiffReport => {
 }
 
 /** The nodes of both sides. If a node was renamed, the later name is used. */
-const nodesOf = (...sides: readonly Comparable[]): DiffReport['nodes'] => [
+const nodesOf = (...sides: readonly ComparedRun[]): DiffReport['nodes'] => [
   ...new Map(
     sides
       .flatMap(({ report }) => report.cluster.nodes)
@@ -58,12 +58,12 @@ const nodesOf = (...sides: readonly Comparable[]): DiffReport['nodes'] => [
 ]
 
 /** If no node answers, missing items are unknown, not removed. */
-const isSilent = ({ report: { cluster } }: Comparable): boolean => cluster.lifecycle.state === 'no-contact'
+const isSilent = ({ report: { cluster } }: ComparedRun): boolean => cluster.lifecycle.state === 'no-contact'
 
 /** Properties that are known even if no node answers. */
 const knownWithoutNodes: ReadonlySet<string> = new Set(['state', 'verdict'])
 
-const withoutMetadata = (...sides: readonly Comparable[]): readonly string[] => {
+const withoutMetadata = (...sides: readonly ComparedRun[]): readonly string[] => {
   const without = sides.filter(({ contents }) => contents === null).map(({ name }) => name)
   return without.length === 0
     ? []
@@ -75,8 +75,8 @@ const withoutMetadata = (...sides: readonly Comparable[]): readonly string[] => 
 const rankOf = ({ area }: Difference): number => differenceAreas.indexOf(area)
 
 const metadataDifferences = (
-  before: Comparable,
-  after: Comparable,
+  before: ComparedRun,
+  after: ComparedRun,
   nameOf: NameOf,
 ): readonly Difference[] => {
   if (before.contents === null || after.contents === null) return []
@@ -115,7 +115,7 @@ const addressesIn = ({ cluster, run }: Report): readonly string[] => [
   ...cluster.nodes.map(({ address }) => address),
 ]
 
-const sideOf = ({ name, kind, report }: Comparable): ComparedSide => ({
+const sideOf = ({ name, kind, report }: ComparedRun): ComparedSide => ({
   name,
   kind,
   takenAt: report.run.startedAt,

@@ -3,7 +3,7 @@ import { abortCause } from '../abort-cause.ts'
 import type { Clock } from '../clock.ts'
 import type { SnapshotSource } from '../source.ts'
 import type { Decide, Moment, NextRead } from './decide.ts'
-import type { Read, Timeline } from './timeline.ts'
+import type { TimedRead, Timeline } from './timeline.ts'
 
 export interface DriveInput<Progress = never> {
   readonly source: SnapshotSource
@@ -53,7 +53,7 @@ const momentOf = ({ source, clock, signal }: Omit<DriveInput, 'onProgress'>): Mo
 const read = async (
   { request, deadlineMs }: Pick<NextRead<unknown>, 'request' | 'deadlineMs'>,
   { source, clock, signal: ofRun }: Omit<DriveInput, 'onProgress'>,
-): Promise<Read> => {
+): Promise<TimedRead> => {
   const startedMs = clock.now()
   const limit = new AbortController()
   const signal = deadlineMs === undefined ? ofRun : AbortSignal.any([ofRun, limit.signal])

@@ -4,11 +4,11 @@ import type { CollectRequest } from '../source.ts'
 /** The reads of one run, oldest first. Times are milliseconds since the epoch, on the clock of the run. */
 export interface Timeline {
   readonly startedMs: number
-  readonly reads: readonly Read[]
+  readonly reads: readonly TimedRead[]
 }
 
 /** A snapshot with the request that it answers. */
-export interface Read {
+export interface TimedRead {
   readonly request: ReadRequest
   readonly snapshot: Snapshot
   readonly startedMs: number

@@ -1,9 +1,8 @@
 import { defineCheck, facts, restatectl } from '@restate-preflight/core'
-import { actionText, lifecycleOf } from '@restate-preflight/core/host'
+import { type ConfirmMode, actionText, lifecycleOf } from '@restate-preflight/core/host'
 import { type ClusterBuilder, clusterBuilder, withLocalLogs } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { aged, run, sourceOf } from '../../test/runs.ts'
-import type { ConfirmMode } from '../run/confirm/next-recheck.ts'
 
 const custom = defineCheck({
   id: 'test/custom',

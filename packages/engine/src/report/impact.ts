@@ -15,14 +15,14 @@ import { capitalized, isWithoutNodes, partsOf, podsIn, type Tolerance } from '@r
 import { firstHandlersWording } from './outages/services.ts'
 import { allOf, partitionsOut } from './outages/stalled.ts'
 import type { OutageReport } from './outages/outage-report.ts'
-import type { Cluster, Impact } from './report.ts'
+import type { ClusterOverview, Impact } from './report.ts'
 import type { Observations } from './scope/examination.ts'
 import type { Examinations } from './scope/scope.ts'
 
 /** The first outage, or else what was seen to work. */
 export const impactOf = (
   observations: Observations,
-  cluster: Cluster,
+  cluster: ClusterOverview,
   [first]: readonly OutageReport[],
   examined: Examinations,
 ): Impact => {
@@ -62,7 +62,7 @@ const loopIn = (snapshot: Snapshot): string | undefined => {
 
 const workingText = (
   observations: Observations,
-  { partitions, tolerance, nodes }: Cluster,
+  { partitions, tolerance, nodes }: ClusterOverview,
   { calls, services }: Examinations,
 ): string =>
   [
@@ -74,7 +74,7 @@ const workingText = (
   ].join(' ')
 
 /** Without probes, it is known at most that the partitions have leaders. */
-const leadersText = (partitions: Cluster['partitions']): string =>
+const leadersText = (partitions: ClusterOverview['partitions']): string =>
   partitions?.led == null
     ? 'It is unknown whether all partitions have a leader.'
     : `${capitalized(allOf(partitions.count))} ${agree(partitions.count, 'has', 'have')} a leader.`

@@ -167,7 +167,7 @@ export interface ClusterReport {
 }
 
 /** What the impact and the outages are put into words with. */
-export type Cluster = Omit<ClusterReport, 'impact' | 'outages'>
+export type ClusterOverview = Omit<ClusterReport, 'impact' | 'outages'>
 
 /** A node in a report. */
 export interface NodeReport extends NodeDetail {

@@ -1,7 +1,6 @@
 import type { FactDefinition, Snapshot } from '@restate-preflight/core'
-import type { Recording } from '@restate-preflight/core/host'
+import type { ConfirmMode, Recording } from '@restate-preflight/core/host'
 import type { Clock } from '../clock.ts'
-import type { ConfirmMode } from './confirm/next-recheck.ts'
 import type { Report } from '../report/report.ts'
 import type { GatePolicy } from '../report/verdict.ts'
 import type { Plan } from '../select/plan.ts'

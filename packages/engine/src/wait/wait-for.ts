@@ -10,7 +10,7 @@ import {
 import type { Clock } from '../clock.ts'
 import { type Decide, done, type Moment } from '../drive/decide.ts'
 import { drive } from '../drive/drive.ts'
-import type { Read } from '../drive/timeline.ts'
+import type { TimedRead } from '../drive/timeline.ts'
 import type { WaitReport, WaitState, WaitStep } from '../report/wait-report.ts'
 import type { SnapshotSource } from '../source.ts'
 import { pauseMs, type Streak, streakAfter } from '../drive/backoff.ts'
@@ -115,7 +115,11 @@ const endOf = ({ heldMs, seen }: Watched, holdMs: number, now: Moment): WaitRepo
   return now.interruptedBy === undefined ? 'deadline' : 'interrupted'
 }
 
-const watchedAfter = (before: Watched | undefined, read: Read, conditions: readonly Condition[]): Watched => {
+const watchedAfter = (
+  before: Watched | undefined,
+  read: TimedRead,
+  conditions: readonly Condition[],
+): Watched => {
   const { snapshot, endedMs } = read
   const polls = (before?.polls ?? 0) + 1
   const rpcs = (before?.rpcs ?? 0) + snapshot.cost.rpcs

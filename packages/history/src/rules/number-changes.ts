@@ -7,7 +7,7 @@ import type { Numbers } from '../store/history.ts'
 export type NumberChanges = Readonly<Record<string, number | null>>
 
 /** What has changed since the base. */
-export const changesOf = (base: Numbers, numbers: Numbers): NumberChanges =>
+export const numberChangesOf = (base: Numbers, numbers: Numbers): NumberChanges =>
   Object.fromEntries([
     ...Object.entries(base).flatMap(([key, value], position) =>
       numbers[key] === value ? [] : [[String(position), numbers[key] ?? null] as const],

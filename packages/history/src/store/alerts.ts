@@ -17,7 +17,7 @@ export const watchIn = ({ read, write }: Access): Watch => ({
     read(({ db }) => db.selectFrom('watched_run').select(['cluster', 'schedule', 'run', 'at']).execute()),
   states: () =>
     read(async ({ db }) => {
-      const rows = await clusterStates(db)
+      const rows = await alertStateRows(db)
       return new Map(rows.map(({ cluster, state }) => [cluster, parsed(state)]))
     }),
   change: (cluster, decide) => write((session) => changeState(session, cluster, decide)),
@@ -138,7 +138,7 @@ const fleetIn = (rows: ReadonlyMap<string, string>): FleetParts => ({
 })
 
 /** The rows with the alert states of clusters. */
-export const clusterStates = (db: Queries): Promise<readonly Tables['alert_state'][]> =>
+export const alertStateRows = (db: Queries): Promise<readonly Tables['alert_state'][]> =>
   db.selectFrom('alert_state').selectAll().where('cluster', 'not in', Object.values(fleetKeys)).execute()
 
 /** SQLite returns text in UTC, without fractions of a second. */

@@ -1,7 +1,7 @@
 import { knownAt } from '../rules/follow.ts'
 import { parsed } from '../rules/pack.ts'
 import { type Access, accessTo, type HistoryOptions } from './access.ts'
-import { addAlert, clusterStates } from './alerts.ts'
+import { addAlert, alertStateRows } from './alerts.ts'
 import { recordedClusters, saveCluster } from './clusters.ts'
 import type { StoreContext } from './database.ts'
 import type { RecordedCluster } from './history.ts'
@@ -114,7 +114,7 @@ const saveSummaries = async (
 const copyWatch = async (source: Access, target: Access): Promise<void> => {
   const { runs, states, alerts, outbox } = await source.read(async ({ db }) => ({
     runs: await db.selectFrom('watched_run').selectAll().execute(),
-    states: await clusterStates(db),
+    states: await alertStateRows(db),
     alerts: await db.selectFrom('alert').selectAll().orderBy('position').execute(),
     outbox: Map.groupBy(await db.selectFrom('outbox').selectAll().execute(), ({ alert }) => alert),
   }))

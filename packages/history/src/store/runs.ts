@@ -2,7 +2,7 @@ import { hourMs } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { isOfMetric } from '../metrics/metrics.ts'
 import { hourOf } from '../rules/clock.ts'
-import { changesOf, type NumberChanges, readerOf, withChanges } from '../rules/number-changes.ts'
+import { numberChangesOf, type NumberChanges, readerOf, withChanges } from '../rules/number-changes.ts'
 import { pack, parsed, unpack } from '../rules/pack.ts'
 import { reportIn, reportText } from '../rules/report-text.ts'
 import type { Queries, StoreContext } from './database.ts'
@@ -49,7 +49,11 @@ const contentsOf = async (db: Queries, cluster: number, { at, profile, numbers, 
     const changes = pack(text, baseText)
     // After a large change, the next runs are smaller with this one as their base.
     if (changes.length < base.report.length / 3)
-      return { base: base.id, numbers: JSON.stringify(changesOf(baseNumbers, numbers)), report: changes }
+      return {
+        base: base.id,
+        numbers: JSON.stringify(numberChangesOf(baseNumbers, numbers)),
+        report: changes,
+      }
   }
   return { base: null, numbers: JSON.stringify(numbers), report: pack(text) }
 }

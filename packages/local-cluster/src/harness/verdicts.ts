@@ -35,7 +35,7 @@ export interface Record {
   readonly interventions: readonly Intervention[]
 }
 
-export type Verdict =
+export type Truthfulness =
   | { readonly kind: 'right' }
   | { readonly kind: 'false pass'; readonly partitions: readonly number[] }
   | { readonly kind: 'false alarm' | 'inconclusive' | 'crash' | 'hang' }
@@ -58,7 +58,7 @@ export const slowMs = 5_000
  * Compares the result of a run with the results of the callers. Call it at least `answerMs` after the start of the last call that
  * counts.
  */
-export const verdictOn = (run: Run, record: Record): Verdict => {
+export const verdictOn = (run: Run, record: Record): Truthfulness => {
   if (run.timedOut) return { kind: 'hang' }
   switch (run.exitCode) {
     case 0: {

@@ -6,7 +6,7 @@ import { auditPolicy } from './audit.ts'
 import { hostAddress } from './namespaces.ts'
 
 /** A program with its arguments. */
-export type Component = readonly [program: string, ...args: string[]]
+export type ComponentCommand = readonly [program: string, ...args: string[]]
 
 export const apiPort = 6443
 
@@ -33,7 +33,7 @@ export const writeSettings = async (folder: string): Promise<void> => {
 }
 
 /** What must answer before the other components start. */
-export const firstComponents = (folder: string): readonly Component[] => [
+export const firstComponents = (folder: string): readonly ComponentCommand[] => [
   ['etcd', '--data-dir=/var/lib/etcd'],
   [
     'kube-apiserver',
@@ -57,7 +57,7 @@ export const firstComponents = (folder: string): readonly Component[] => [
   ],
 ]
 
-export const laterComponents = (folder: string): readonly Component[] => {
+export const laterComponents = (folder: string): readonly ComponentCommand[] => {
   const kubeconfig = `--kubeconfig=${folder}/kubeconfig`
   const alone = ['--leader-elect=false', '--secure-port=0']
   return [

@@ -7,7 +7,7 @@ import { rootCertificates } from 'node:tls'
 import { execa, execaSync } from 'execa'
 import { restatectlBinary, serverBinary } from '../binaries.ts'
 import type { ServerVersion } from '../versions.ts'
-import { ctrOf, pauseImage, type Worker } from './worker.ts'
+import { ctrOf, pauseImage, type WorkerMachine } from './worker.ts'
 
 /** An image with one layer, made from files of this machine, because no registry is available. */
 export interface Image {
@@ -49,7 +49,7 @@ export const preflightImage = (cli: string): Image => {
 }
 
 /** Builds an image in the format of `docker save`, and gives it to the containerd of a machine unless that has its name. */
-export const importImage = async (image: Image, worker: Worker): Promise<void> => {
+export const importImage = async (image: Image, worker: WorkerMachine): Promise<void> => {
   const { stdout: names } = await execa({ timeout: 60_000 })`${ctrOf(worker)} images list --quiet`
   if (names.split('\n').includes(image.name)) return
   const cwd = await mkdtemp(join(worker.folder, 'image-'))

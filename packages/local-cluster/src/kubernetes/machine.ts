@@ -1,6 +1,6 @@
 import { execa } from 'execa'
 import { retried } from './client.ts'
-import type { Component } from './components.ts'
+import type { ComponentCommand } from './components.ts'
 import { type Image, importImage, pause } from './images.ts'
 import { asMachine, machineSetUp } from './namespaces.ts'
 import type { Kubernetes } from './start-kubernetes.ts'
@@ -10,7 +10,7 @@ import {
   kubeletOf,
   secondWorker,
   socketOf,
-  type Worker,
+  type WorkerMachine,
   writeWorkerSettings,
 } from './worker.ts'
 
@@ -56,15 +56,15 @@ export const addMachine = async (kubernetes: Kubernetes, images: readonly Image[
 }
 
 /** Connects the new network to the bridge of this process. */
-const plugIn = ({ name }: Worker): string => `
+const plugIn = ({ name }: WorkerMachine): string => `
 ip link add eth0 type veth peer name ${name} netns ${process.pid}
 nsenter --target ${process.pid} --net ip link set ${name} master cni0 up
 exec "$@"`
 
 /** The kernel would also end the containers, but leave their control groups behind. */
-const runUntilInputEnds = (worker: Worker): string => {
+const runUntilInputEnds = (worker: WorkerMachine): string => {
   const ctr = ctrOf(worker).join(' ')
-  const inBackground = (component: Component) =>
+  const inBackground = (component: ComponentCommand) =>
     `${component.join(' ')} >> ${worker.folder}/${component[0]}.log 2>&1 &`
   return `${machineSetUp(worker.address)}
 ip link set eth0 master cni0 up

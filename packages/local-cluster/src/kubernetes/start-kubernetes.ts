@@ -5,7 +5,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { clientOf, type KubernetesClient } from './client.ts'
-import { apiPort, type Component, firstComponents, laterComponents, writeSettings } from './components.ts'
+import {
+  apiPort,
+  type ComponentCommand,
+  firstComponents,
+  laterComponents,
+  writeSettings,
+} from './components.ts'
 import { pause } from './images.ts'
 import { hostAddress, isInOwnNamespaces } from './namespaces.ts'
 import { containerdOf, firstWorker, kubeletOf, writeWorkerSettings } from './worker.ts'
@@ -48,7 +54,7 @@ const routeApiService = async (): Promise<void> => {
   await execa`iptables -t nat -A PREROUTING -d 10.96.0.1 -p tcp --dport 443 -j DNAT --to-destination ${`${hostAddress}:${apiPort}`}`
 }
 
-const start = ([program, ...args]: Component, folder: string): void => {
+const start = ([program, ...args]: ComponentCommand, folder: string): void => {
   const log = openSync(join(folder, `${program}.log`), 'a')
   spawn(program, args, { stdio: ['ignore', log, log] }).unref()
 }

@@ -1,10 +1,10 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Component } from './components.ts'
+import type { ComponentCommand } from './components.ts'
 import { cniFolder, hostAddress } from './namespaces.ts'
 
 /** A machine that runs pods. All machines and pods are in one subnet. */
-export interface Worker {
+export interface WorkerMachine {
   /** The name of its Kubernetes node. */
   readonly name: string
   readonly address: string
@@ -16,14 +16,14 @@ export interface Worker {
 export const pauseImage = 'local.test/pause:1'
 
 /** The machine of this process and of the control plane, in the cluster with this folder. */
-export const firstWorker = (folder: string): Worker => ({
+export const firstWorker = (folder: string): WorkerMachine => ({
   name: 'worker-1',
   address: hostAddress,
   podAddresses: ['10.244.0.10', '10.244.0.199'],
   folder: join(folder, 'worker-1'),
 })
 
-export const secondWorker = (folder: string): Worker => ({
+export const secondWorker = (folder: string): WorkerMachine => ({
   name: 'worker-2',
   address: '10.244.0.2',
   podAddresses: ['10.244.0.200', '10.244.0.250'],
@@ -31,16 +31,16 @@ export const secondWorker = (folder: string): Worker => ({
 })
 
 /** Where the containerd of a machine listens. */
-export const socketOf = ({ folder }: Worker): string => join(folder, 'containerd.sock')
+export const socketOf = ({ folder }: WorkerMachine): string => join(folder, 'containerd.sock')
 
 /** The command line of `ctr` for the containers of a machine. */
-export const ctrOf = (worker: Worker): Component => [
+export const ctrOf = (worker: WorkerMachine): ComponentCommand => [
   'ctr',
   `--address=${socketOf(worker)}`,
   '--namespace=k8s.io',
 ]
 
-export const writeWorkerSettings = async (worker: Worker): Promise<void> => {
+export const writeWorkerSettings = async (worker: WorkerMachine): Promise<void> => {
   const files = {
     'containerd.toml': containerdSettings(worker),
     '10-bridge.conflist': JSON.stringify(network(worker)),
@@ -50,12 +50,12 @@ export const writeWorkerSettings = async (worker: Worker): Promise<void> => {
   for (const [name, text] of Object.entries(files)) await writeFile(join(worker.folder, name), text)
 }
 
-export const containerdOf = ({ folder }: Worker): Component => [
+export const containerdOf = ({ folder }: WorkerMachine): ComponentCommand => [
   'containerd',
   `--config=${folder}/containerd.toml`,
 ]
 
-export const kubeletOf = ({ name, address, folder }: Worker): Component => [
+export const kubeletOf = ({ name, address, folder }: WorkerMachine): ComponentCommand => [
   'kubelet',
   `--kubeconfig=${join(folder, '../kubeconfig')}`,
   `--config=${folder}/kubelet.json`,
@@ -63,7 +63,7 @@ export const kubeletOf = ({ name, address, folder }: Worker): Component => [
   `--hostname-override=${name}`,
 ]
 
-const containerdSettings = (worker: Worker): string => `version = 2
+const containerdSettings = (worker: WorkerMachine): string => `version = 2
 root = "${worker.folder}/containerd"
 disabled_plugins = ["io.containerd.internal.v1.opt"]
 [grpc]
@@ -78,7 +78,7 @@ bin_dir = "${cniFolder}"
 conf_dir = "${worker.folder}"
 `
 
-const network = ({ podAddresses: [rangeStart, rangeEnd] }: Worker): object => ({
+const network = ({ podAddresses: [rangeStart, rangeEnd] }: WorkerMachine): object => ({
   cniVersion: '1.0.0',
   name: 'pods',
   plugins: [
@@ -98,7 +98,7 @@ const network = ({ podAddresses: [rangeStart, rangeEnd] }: Worker): object => ({
   ],
 })
 
-const kubeletSettings = (worker: Worker): object => ({
+const kubeletSettings = (worker: WorkerMachine): object => ({
   apiVersion: 'kubelet.config.k8s.io/v1beta1',
   kind: 'KubeletConfiguration',
   featureGates: { KubeletInUserNamespace: true },

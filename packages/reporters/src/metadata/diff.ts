@@ -4,7 +4,7 @@ import { hanging, wrap } from '../pretty/layout.ts'
 import { joinBlocks, pageOf } from '../pretty/page.ts'
 import { printable } from '../pretty/printable.ts'
 import type { ReporterOptions } from '../reporter.ts'
-import { errorLines } from './get.ts'
+import { readErrorLines } from './get.ts'
 
 /** The differences for people: by key, with one line each. */
 export const metadataDiffPretty = (original: MetadataDiffReport, options: ReporterOptions = {}): string => {
@@ -22,7 +22,7 @@ export const metadataDiffPretty = (original: MetadataDiffReport, options: Report
       style.strong(key),
       ...own.flatMap((change) => changeLines(change, width, nodeNames(nodes))),
     ]),
-    ...[...errors.values()].map((error) => errorLines(page, error)),
+    ...[...errors.values()].map((error) => readErrorLines(page, error)),
     unread.length === 0
       ? []
       : hanging(

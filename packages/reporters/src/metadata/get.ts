@@ -21,7 +21,7 @@ export const metadataGetPretty = (original: MetadataGetReport, options: Reporter
   const { error, summary } = report
   return joinBlocks([
     [...readingLines(page, report.reading), ...(summary === null ? [] : summaryLines(page, summary))],
-    error === null ? [] : errorLines(page, error),
+    error === null ? [] : readErrorLines(page, error),
     report.dump.map(page.style.faint),
     // The body keeps its line breaks, so it is escaped separately.
     summary === null || summary.failure !== null ? [] : bodyLines(original.value),
@@ -73,7 +73,7 @@ const summaryParts = (summary: MetadataSummary): readonly string[] => {
   ]
 }
 
-export const errorLines = (page: Page, error: NonNullable<MetadataGetReport['error']>): Block => [
+export const readErrorLines = (page: Page, error: NonNullable<MetadataGetReport['error']>): Block => [
   ...hanging(
     `${page.style.bad('✗')} `,
     wrap(`${page.style.strong(error.code)} ${error.message}`, page.width - 2),

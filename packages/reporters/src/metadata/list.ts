@@ -1,11 +1,11 @@
 import { counted, nodeNames } from '@restate-preflight/core'
 import type { MetadataListReport, MetadataListRow } from '@restate-preflight/engine'
 import { hanging, wrap } from '../pretty/layout.ts'
-import { joinBlocks, pageOf, type Mark } from '../pretty/page.ts'
+import { joinBlocks, pageOf, type ScreenMark } from '../pretty/page.ts'
 import { printable } from '../pretty/printable.ts'
 import { fittingTable, none, tableLines, type Column } from '../pretty/table.ts'
 import type { ReporterOptions } from '../reporter.ts'
-import { errorLines } from './get.ts'
+import { readErrorLines } from './get.ts'
 
 /** A table of all keys. Each error is listed once. */
 export const metadataListPretty = (original: MetadataListReport, options: ReporterOptions = {}): string => {
@@ -28,7 +28,7 @@ export const metadataListPretty = (original: MetadataListReport, options: Report
       : tableLines(table, keys),
     damaged.flatMap((text) => hanging('✗ ', wrap(text, page.width - 2))),
     withoutEpochs === null ? [] : hanging('? ', wrap(withoutEpochs, page.width - 2)),
-    ...[...errors.values()].map((error) => errorLines(page, error)),
+    ...[...errors.values()].map((error) => readErrorLines(page, error)),
     [page.style.faint(`${counted(present.length, 'key')}, ${bytes} bytes · ${counted(rpcs, 'RPC')}`)],
   ])
 }
@@ -39,7 +39,7 @@ const stateOf = ({ summary, error }: MetadataListRow): string => {
   return summary.failure === null ? 'valid' : 'cannot be decoded'
 }
 
-const markOf = ({ summary, error }: MetadataListRow): Pick<Mark, 'glyph' | 'tone'> => {
+const markOf = ({ summary, error }: MetadataListRow): Pick<ScreenMark, 'glyph' | 'tone'> => {
   if (error !== null) return { glyph: '?', tone: 'warning' }
   if (summary === null) return { glyph: '–', tone: 'faint' }
   return summary.failure === null ? { glyph: '✓', tone: 'good' } : { glyph: '✗', tone: 'bad' }

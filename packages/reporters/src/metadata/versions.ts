@@ -9,11 +9,11 @@ import {
   type VersionRow,
 } from '@restate-preflight/engine'
 import { hanging, wrap, wrapParts } from '../pretty/layout.ts'
-import { joinBlocks, pageOf, type Block, type Mark, type Page } from '../pretty/page.ts'
+import { joinBlocks, pageOf, type Block, type ScreenMark, type Page } from '../pretty/page.ts'
 import { printable } from '../pretty/printable.ts'
 import { fittingTable, none, tableLines, type Column } from '../pretty/table.ts'
 import type { ReporterOptions } from '../reporter.ts'
-import { errorLines } from './get.ts'
+import { readErrorLines } from './get.ts'
 
 /** The versions of all keys for people: in the caches, in the store as read through each node, and on its members. */
 export const metadataVersionsPretty = (
@@ -34,7 +34,7 @@ export const metadataVersionsPretty = (
     ...matrix(page, 'Node caches', cachedKeys, report.nodes, ({ cached }) => cached),
     ...matrix(page, 'Metadata store, read through each node', keys, report.nodes, ({ through }) => through),
     memberLines(page, members),
-    error === null ? [] : errorLines(page, error),
+    error === null ? [] : readErrorLines(page, error),
     differences(report, name).flatMap((text) => hanging('  • ', wrap(text, page.width - 4))),
     wrapParts(summaryOf(report), page.width).map(page.style.faint),
   ])
@@ -90,7 +90,7 @@ const matrix = (
   cellsOf: (row: VersionRow) => { readonly [node: string]: ComparedCell | null },
 ): readonly Block[] => {
   if (rows.length === 0 || nodes.length === 0) return []
-  const mark = (row: VersionRow): Pick<Mark, 'glyph' | 'tone'> => {
+  const mark = (row: VersionRow): Pick<ScreenMark, 'glyph' | 'tone'> => {
     const cells = Object.values(cellsOf(row))
     if (cells.some((cell) => cell?.relation === 'behind' || cell?.relation === 'ahead'))
       return { glyph: '▲', tone: 'warning' }

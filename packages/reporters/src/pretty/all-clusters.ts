@@ -6,7 +6,7 @@ import { standingOf } from '../standing.ts'
 import { isUntroubled, statusMark } from './failures.ts'
 import { sizeOf } from './header.ts'
 import { hanging, padEnd, visibleWidth, wrap } from './layout.ts'
-import { beside, joinBlocks, pageOf, textWidth, type Block, type Mark, type Page } from './page.ts'
+import { beside, joinBlocks, pageOf, textWidth, type Block, type ScreenMark, type Page } from './page.ts'
 import { markOf, pretty } from './pretty.ts'
 import { printable } from './printable.ts'
 import { statusPretty } from './status.ts'
@@ -50,7 +50,7 @@ export const allStatusPretty = ({ reports }: AllClustersStatus, options: Reporte
 
 interface Row {
   readonly report: StatusReport
-  readonly mark: Pick<Mark, 'glyph' | 'tone'>
+  readonly mark: Pick<ScreenMark, 'glyph' | 'tone'>
   readonly text: string
   readonly hasProblem: boolean
   readonly details: string

@@ -1,7 +1,7 @@
 import type { Report } from '@restate-preflight/engine'
 import { suitesOf, type TestCase } from '../test-case.ts'
 import { hanging, padEnd, wrap } from './layout.ts'
-import { textWidth, type Block, type Mark, type Page } from './page.ts'
+import { textWidth, type Block, type ScreenMark, type Page } from './page.ts'
 
 /** All checks, with a reason if they did not pass (-v). */
 export const checkLines = (page: Page, report: Report): Block => {
@@ -19,7 +19,7 @@ export const checkLines = (page: Page, report: Report): Block => {
 }
 
 /** How the results of checks are shown. */
-export const resultMarks: Readonly<Record<TestCase['result'], Mark>> = {
+export const resultMarks: Readonly<Record<TestCase['result'], ScreenMark>> = {
   passed: { glyph: '✓', word: 'passed', tone: 'good' },
   failed: { glyph: '✗', word: 'finding', tone: 'bad' },
   error: { glyph: '?', word: 'unknown', tone: 'warning' },

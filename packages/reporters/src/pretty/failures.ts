@@ -1,7 +1,7 @@
 import type { StatusReport } from '@restate-preflight/engine'
 import { severityMarks } from './marks.ts'
 import { stateMarks } from './header.ts'
-import { beside, title, type Block, type Mark, type Page } from './page.ts'
+import { beside, title, type Block, type ScreenMark, type Page } from './page.ts'
 
 const maxFailures = 5
 
@@ -10,7 +10,7 @@ export const isUntroubled = ({ cluster, failures = [] }: StatusReport): boolean 
   cluster.lifecycle.state === 'serving' && cluster.impact.problem === null && failures.length === 0
 
 /** The mark of the state. Nodes that are all serving do not earn a tick if something else fails. */
-export const statusMark = (report: StatusReport): Pick<Mark, 'glyph' | 'tone'> => {
+export const statusMark = (report: StatusReport): Pick<ScreenMark, 'glyph' | 'tone'> => {
   const { state } = report.cluster.lifecycle
   return state === 'serving' && !isUntroubled(report) ? { glyph: '✗', tone: 'bad' } : stateMarks[state]
 }

@@ -1,13 +1,13 @@
 import { type ClusterState, counted } from '@restate-preflight/core'
 import type { StatusReport } from '@restate-preflight/engine'
 import { wrap, wrapParts } from './layout.ts'
-import { beside, textWidth, title, type Block, type Mark, type Page } from './page.ts'
+import { beside, textWidth, title, type Block, type ScreenMark, type Page } from './page.ts'
 
 /** The result with the size of the cluster on the right, and the impact on callers below. */
 export const headerLines = (
   page: Page,
   { cluster, run }: StatusReport,
-  { glyph, tone }: Pick<Mark, 'glyph' | 'tone'>,
+  { glyph, tone }: Pick<ScreenMark, 'glyph' | 'tone'>,
   answer: string,
   effect: string,
 ): Block => {
@@ -43,7 +43,7 @@ const runLines = (page: Page, { cluster, run }: Pick<StatusReport, 'cluster' | '
 const wrong = { glyph: '✗', tone: 'bad' } as const
 const onTheWay = { glyph: '…', tone: 'notice' } as const
 
-export const stateMarks: Readonly<Record<ClusterState, Pick<Mark, 'glyph' | 'tone'>>> = {
+export const stateMarks: Readonly<Record<ClusterState, Pick<ScreenMark, 'glyph' | 'tone'>>> = {
   'not-examined': { glyph: '○', tone: 'notice' },
   'no-contact': wrong,
   split: wrong,

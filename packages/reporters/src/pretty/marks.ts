@@ -1,9 +1,9 @@
 import type { CheckOutcome } from '@restate-preflight/engine'
 import type { Severity } from '@restate-preflight/core'
-import type { Mark } from './page.ts'
+import type { ScreenMark } from './page.ts'
 
 /** The symbol, word and color of each severity. */
-export const severityMarks: Readonly<Record<Severity, Mark>> = {
+export const severityMarks: Readonly<Record<Severity, ScreenMark>> = {
   critical: { glyph: '✗', word: 'CRITICAL', tone: 'bad' },
   high: { glyph: '✗', word: 'HIGH', tone: 'bad' },
   medium: { glyph: '▲', word: 'MEDIUM', tone: 'warning' },
@@ -12,7 +12,7 @@ export const severityMarks: Readonly<Record<Severity, Mark>> = {
 }
 
 /** The same for outcomes without a finding. */
-export const outcomeMarks: Readonly<Record<Exclude<CheckOutcome, 'finding'>, Mark>> = {
+export const outcomeMarks: Readonly<Record<Exclude<CheckOutcome, 'finding'>, ScreenMark>> = {
   pass: { glyph: '✓', word: 'PASSED', tone: 'good' },
   error: { glyph: '!', word: 'ERROR', tone: 'bad' },
   unknown: { glyph: '?', word: 'UNKNOWN', tone: 'warning' },

@@ -9,7 +9,7 @@ import type {
 import { isUnseen } from '../quorum.ts'
 import { hanging, listed, wrap } from './layout.ts'
 import { outcomeMarks } from './marks.ts'
-import type { Block, Mark, Page } from './page.ts'
+import type { Block, ScreenMark, Page } from './page.ts'
 import { fittingTable, none, tableLines, type Column } from './table.ts'
 
 /** The members of the metadata store, if requested or with -v. Then also shows the store as seen by each node. */
@@ -29,7 +29,7 @@ export const storeLines = (page: Page, { cluster }: StatusReport): readonly Bloc
   ]
 }
 
-type TableMark = Pick<Mark, 'glyph' | 'tone'>
+type TableMark = Pick<ScreenMark, 'glyph' | 'tone'>
 
 const good = outcomeMarks.pass
 const unknown = outcomeMarks.unknown

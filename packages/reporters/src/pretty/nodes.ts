@@ -3,7 +3,7 @@ import { ageText } from '@restate-preflight/core/host'
 import type { NodeReport } from '@restate-preflight/engine'
 import { hanging, wrap } from './layout.ts'
 import { outcomeMarks } from './marks.ts'
-import type { Block, Mark, Page } from './page.ts'
+import type { Block, ScreenMark, Page } from './page.ts'
 import { fittingTable, none, type Column } from './table.ts'
 import { byName } from '../node-names.ts'
 
@@ -89,7 +89,7 @@ const usualStatuses: ReadonlySet<string> = new Set(['ready', 'member', 'standby'
 const wrong = { glyph: '✗', tone: 'bad' } as const
 const onTheWay = { glyph: '…', tone: 'notice' } as const
 
-const nodeMarks: Readonly<Record<NodeState, Pick<Mark, 'glyph' | 'tone'>>> = {
+const nodeMarks: Readonly<Record<NodeState, Pick<ScreenMark, 'glyph' | 'tone'>>> = {
   unreachable: wrong,
   hung: wrong,
   booting: onTheWay,
@@ -107,7 +107,7 @@ type NodeOutcome = Pick<NodeReport, 'state'> & Partial<Pick<NodeReport, 'error'>
 
 const wasSkipped = ({ error }: NodeOutcome): boolean => error != null && isSkipped(error)
 
-export const nodeMark = (node: NodeOutcome): Pick<Mark, 'glyph' | 'tone'> =>
+export const nodeMark = (node: NodeOutcome): Pick<ScreenMark, 'glyph' | 'tone'> =>
   wasSkipped(node) ? outcomeMarks.skipped : nodeMarks[node.state]
 
 /** The state of a node for people. Nodes that were not asked may well be reachable. */

@@ -29,7 +29,7 @@ export const joinBlocks = (blocks: readonly Block[]): string =>
     .map((block) => block.join('\n'))
     .join('\n\n')}\n`
 
-export interface Mark {
+export interface ScreenMark {
   readonly glyph: string
   readonly word: string
   readonly tone: Tone
@@ -69,7 +69,7 @@ export const steps = (page: Page, actions: readonly Action[], indent = 0): Block
 const wordWidth = 8
 
 /** The first line of a block: `✓ ACTIVE    n3-repair · until 2026-12-01`. */
-export const headline = (page: Page, { glyph, word, tone }: Mark, text: string, aside = ''): Block => {
+export const headline = (page: Page, { glyph, word, tone }: ScreenMark, text: string, aside = ''): Block => {
   const head = `${page.style[tone](glyph)} ${page.style[tone](page.style.strong(padEnd(word, wordWidth)))}  `
   const lines = wrap(aside === '' ? text : `${text} · ${aside}`, page.width - 4 - wordWidth)
   return hanging(

@@ -10,7 +10,7 @@ import { findingBlocks } from './findings.ts'
 import { hiddenText, outOfReachLines, unknownLines } from './gaps.ts'
 import { headerLines } from './header.ts'
 import { hanging, wrap } from './layout.ts'
-import { joinBlocks, pageOf, steps, textWidth, type Block, type Mark, type Page } from './page.ts'
+import { joinBlocks, pageOf, steps, textWidth, type Block, type ScreenMark, type Page } from './page.ts'
 import { printable } from './printable.ts'
 import { reviewLines } from './review.ts'
 import { waiverNotes } from './waivers.ts'
@@ -60,9 +60,9 @@ const gateLines = (page: Page, { grade, coverage, gate }: Report): Block =>
   ].flatMap((text) => hanging('• ', wrap(text, page.width - 2)))
 
 /** The symbol of a verdict. */
-export const markOf = (report: Report): Pick<Mark, 'glyph' | 'tone'> => marks[shownVerdict(report)]
+export const markOf = (report: Report): Pick<ScreenMark, 'glyph' | 'tone'> => marks[shownVerdict(report)]
 
-const marks: Readonly<Record<Verdict, Pick<Mark, 'glyph' | 'tone'>>> = {
+const marks: Readonly<Record<Verdict, Pick<ScreenMark, 'glyph' | 'tone'>>> = {
   ok: { glyph: '✓', tone: 'good' },
   degraded: { glyph: '▲', tone: 'warning' },
   failing: { glyph: '✗', tone: 'bad' },

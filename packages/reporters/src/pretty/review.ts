@@ -1,7 +1,7 @@
 import type { ReviewLine } from '@restate-preflight/core/host'
 import type { StatusReport } from '@restate-preflight/engine'
 import { hanging, padEnd, wrap } from './layout.ts'
-import type { Block, Mark, Page } from './page.ts'
+import type { Block, ScreenMark, Page } from './page.ts'
 
 /** Problems to fix before the cluster is provisioned. With -v, also topics without problems. */
 export const reviewLines = (page: Page, { cluster }: StatusReport): Block => {
@@ -26,7 +26,7 @@ const reviewLine = (page: Page, { topic, status, text }: ReviewLine): Block => {
     : hanging(`${mark}${padEnd(topic, topicWidth)}  `, wrap(text, room))
 }
 
-export const reviewMarks: Readonly<Record<ReviewLine['status'], Mark>> = {
+export const reviewMarks: Readonly<Record<ReviewLine['status'], ScreenMark>> = {
   ok: { glyph: '✓', word: 'ok', tone: 'good' },
   warning: { glyph: '▲', word: 'warning', tone: 'warning' },
   unknown: { glyph: '?', word: 'unknown', tone: 'notice' },

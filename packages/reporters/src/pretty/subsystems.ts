@@ -17,7 +17,7 @@ import {
 } from '@restate-preflight/engine'
 import { namesOf } from '../node-names.ts'
 import { hanging, listed, padEnd, wrapParts } from './layout.ts'
-import type { Block, Mark, Page } from './page.ts'
+import type { Block, ScreenMark, Page } from './page.ts'
 
 /** A line for each part of `subsystemsOf`. Logs are shown only if some cannot be written to, or with -v. Services are shown only with a problem, because the first lines report that they work. */
 export const subsystemLines = (page: Page, report: StatusReport): Block =>
@@ -51,7 +51,7 @@ const nameWidth = 10
 /** A part of the cluster, and how it works. */
 export interface SubsystemLine {
   readonly name: string
-  readonly mark: Pick<Mark, 'glyph' | 'tone'>
+  readonly mark: Pick<ScreenMark, 'glyph' | 'tone'>
   readonly parts: readonly string[]
   /** With -v. */
   readonly details: readonly string[]

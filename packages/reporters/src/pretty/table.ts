@@ -1,5 +1,5 @@
 import { padEnd, padStart, visibleWidth } from './layout.ts'
-import type { Block, Mark, Page } from './page.ts'
+import type { Block, ScreenMark, Page } from './page.ts'
 
 export interface Column<Row> {
   readonly title: string
@@ -26,7 +26,7 @@ export const fittingTable = <Row>(
   page: Page,
   rows: readonly Row[],
   columns: readonly Column<Row>[],
-  markOf: (row: Row) => Pick<Mark, 'glyph' | 'tone'>,
+  markOf: (row: Row) => Pick<ScreenMark, 'glyph' | 'tone'>,
 ): Table<Row> | null => {
   const telling = columns.filter(({ text }) => rows.some((row) => text(row) !== none))
   const ranks = [...new Set(telling.map(({ rank }) => rank))].sort((a, b) => b - a)

@@ -2,7 +2,7 @@ import { counted } from '@restate-preflight/core'
 import type { Report, WaiversReport, WaiverState } from '@restate-preflight/engine'
 import type { ReporterOptions } from '../reporter.ts'
 import { wrap } from './layout.ts'
-import { headline, joinBlocks, labelled, pageOf, type Block, type Mark, type Page } from './page.ts'
+import { headline, joinBlocks, labelled, pageOf, type Block, type ScreenMark, type Page } from './page.ts'
 import { printable } from './printable.ts'
 
 /** The waivers of a file for people, with their state, reason and expiry date. */
@@ -38,7 +38,7 @@ const entryBlock = (page: Page, entry: WaiversReport['entries'][number]): Block 
   ]
 }
 
-const marks: Readonly<Record<WaiverState, Mark>> = {
+const marks: Readonly<Record<WaiverState, ScreenMark>> = {
   active: { glyph: '✓', word: 'ACTIVE', tone: 'good' },
   expiring: { glyph: '▲', word: 'EXPIRING', tone: 'warning' },
   expired: { glyph: '✗', word: 'EXPIRED', tone: 'bad' },

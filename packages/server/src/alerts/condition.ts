@@ -16,7 +16,7 @@ export interface AlertCondition {
 }
 
 /** Null if the gate passes. `ignored` are problems that another incident reports. */
-export const conditionOf = (report: Report, ignored: readonly string[] = []): AlertCondition | null => {
+export const alertConditionOf = (report: Report, ignored: readonly string[] = []): AlertCondition | null => {
   if (report.gate.passed) return null
   const { impact, lifecycle } = report.cluster
   const failing = failingFindings(report)

@@ -8,7 +8,7 @@ import { problemsIn } from './condition.ts'
 const maxListed = 5
 
 /** What an alert reports about a run. `waived` are the problems of the incident that a waiver covers. */
-export const contentOf = (cluster: string, report: Report, waived: readonly string[]): AlertContent => {
+export const alertContentOf = (cluster: string, report: Report, waived: readonly string[]): AlertContent => {
   const findings = report.findings.filter(isCounted)
   const waivers = waiversFor(waived, report)
   const [waiver] = waivers

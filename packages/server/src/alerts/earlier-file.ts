@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs'
 import { refuseUnknownVersion } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { alertAfter } from './alert.ts'
-import { conditionOf, waivedProblems } from './condition.ts'
-import { contentOf } from './content.ts'
+import { alertConditionOf, waivedProblems } from './condition.ts'
+import { alertContentOf } from './content.ts'
 import { type AlertState, noIncidents, stableId, unknownCondition, type Watched } from './incidents.ts'
 
 /** What earlier releases kept in a file next to the history: by the ID of a webhook, the last state of each cluster that it has received. */
@@ -29,7 +29,7 @@ export const stateFromEarlier = (
   report: Report,
 ): AlertState => {
   if (!received.some((state) => state === 'failing' || state === 'inconclusive')) return noIncidents
-  const now = conditionOf(report)
+  const now = alertConditionOf(report)
   // The file does not show whether they know that calls are affected.
   const isKnown = now !== null && !now.affectsCalls && received.every((state) => state === report.verdict)
   const condition = isKnown ? now : unknownCondition('high')
@@ -42,7 +42,7 @@ export const stateFromEarlier = (
     },
     watched,
     { status: 'firing', change: 'opened', severity: condition.severity },
-    contentOf(watched.cluster, report, []),
+    alertContentOf(watched.cluster, report, []),
   )
   const incident = { last, condition, waived: waivedProblems(report), peak: condition.severity }
   return { ...noIncidents, incidents: [incident] }

@@ -7,12 +7,12 @@ import {
   changeBetween,
   compareImpact,
   type AlertCondition,
-  conditionOf,
+  alertConditionOf,
   failsByChange,
   overlooks,
   waivedProblems,
 } from './condition.ts'
-import { contentOf, contentWithoutRun } from './content.ts'
+import { alertContentOf, contentWithoutRun } from './content.ts'
 
 /** What is remembered about a cluster between its checks. It is stored as JSON. */
 export interface AlertState {
@@ -79,7 +79,7 @@ export const afterRun = (before: AlertState, watched: Watched, report: Report): 
  * with further problems stays with the schedule that can see those.
  */
 const takenOver = (state: AlertState, { profile, profiles }: Watched, report: Report): AlertState => {
-  const now = conditionOf(report)
+  const now = alertConditionOf(report)
   if (now === null || incidentOf(state, profile) !== undefined) return state
   const isSeen = (key: string) => now.problems.includes(key)
   const taken = state.incidents.find((incident) => {
@@ -106,7 +106,7 @@ const judged = (before: AlertState, watched: Watched, report: Report): Transitio
   const suspicion = before.suspicions.find((one) => one.profile === profile)
   const ignored = report.cluster.impact.problem === null ? problemsOfOthers(before, watched) : []
   const known = [...(incident?.condition?.problems ?? []), ...(incident?.waived ?? [])]
-  const condition = conditionOf(
+  const condition = alertConditionOf(
     report,
     ignored.filter((key) => !known.includes(key)),
   )
@@ -124,7 +124,7 @@ const judged = (before: AlertState, watched: Watched, report: Report): Transitio
   const open = incident?.condition ?? null
   if (change === 'resolved' && suspicion === undefined && open !== null && overlooks(report, open))
     return suspected(open)
-  const content = contentOf(watched.cluster, report, waived)
+  const content = alertContentOf(watched.cluster, report, waived)
   return reported(state, watched, { change, condition, waived, content, since })
 }
 

@@ -3,7 +3,7 @@ import { html, type Markup, printable, section } from '@restate-preflight/report
 import { type Alert, changeWords, titleOf } from '../alerts/alert.ts'
 import type { DashboardPage, StatusTone } from './document.ts'
 import { runPath } from './paths.ts'
-import { localTime } from './time.ts'
+import { timeElement } from './time.ts'
 
 /** A part of the list of alerts, the newest first. */
 export interface AlertList {
@@ -49,7 +49,7 @@ const rowOf = (alert: Alert): Markup => {
     ...(revision > 1 ? [`after ${elapsed(durationSeconds * 1_000)}`] : []),
   ]
   return html`<li>
-    <span class="faint">${localTime(changedAt)}</span>
+    <span class="faint">${timeElement(changedAt)}</span>
     <span class="chip ${toneOf(alert)}">${changeWords[change]}</span>
     <span>
       ${run === null ? answer : html`<a href="${runPath(cluster, run)}">${answer}</a>`}

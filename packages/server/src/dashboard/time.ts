@@ -1,7 +1,7 @@
 import { html, type Markup, timeOf } from '@restate-preflight/reporters/page'
 
 /** A time that the script shows in the time zone of the browser. */
-export const localTime = (at: string): Markup => html`<time datetime="${at}">${timeOf(at)} UTC</time>`
+export const timeElement = (at: string): Markup => html`<time datetime="${at}">${timeOf(at)} UTC</time>`
 
 /** A time of which the script shows the age, which changes without a new page. */
 export const age = (at: string): Markup =>

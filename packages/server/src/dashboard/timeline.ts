@@ -16,7 +16,7 @@ import type { DashboardTimeline } from '../timeline.ts'
 import { endOf, lane } from './lane.ts'
 import { runPath } from './paths.ts'
 import { serviceLanes } from './service-lanes.ts'
-import { localTime } from './time.ts'
+import { timeElement } from './time.ts'
 
 const periods = ['1h', '24h', '7d', '30d']
 
@@ -67,7 +67,7 @@ const lanesOf = (
     <div><span>Cluster</span> ${lane('Cluster', null, timeline)}</div>
     ${named.map(({ id }) => html`<div><span>${name(id)}</span> ${lane(name(id), id, timeline)} ${stateOf(id)}</div>`)}
     ${serviceLanes(timeline, outdated ? null : report)}
-    <p class="ends faint">${localTime(timeline.from)} ${localTime(endOf(timeline))}</p>
+    <p class="ends faint">${timeElement(timeline.from)} ${timeElement(endOf(timeline))}</p>
   </div>`
 }
 
@@ -83,7 +83,7 @@ const eventsOf = (
   const items = events.toReversed().map(
     (event) =>
       html`<li>
-        ${event.run == null ? html`<span class="faint">${localTime(event.since)}</span>` : html`<a href="${runPath(cluster, event.run)}">${localTime(event.since)}</a>`}
+        ${event.run == null ? html`<span class="faint">${timeElement(event.since)}</span>` : html`<a href="${runPath(cluster, event.run)}">${timeElement(event.since)}</a>`}
         <span>${prose(eventText(event, until, name))}</span>
       </li>`,
   )

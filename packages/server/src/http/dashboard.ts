@@ -56,8 +56,8 @@ export const dashboard = ({ live, summarize, records, notices, assets, explain }
     const id = context.req.param('id')
     const markdown = await explain(id)
     if (markdown === null) return context.html(shown(missingPage('No loaded plugin has this check')), 404)
-    const { checkPage } = await import('../dashboard/check.ts')
-    return context.html(shown(checkPage(id, markdown)))
+    const { runbookPage } = await import('../dashboard/check.ts')
+    return context.html(shown(runbookPage(id, markdown)))
   })
   app.get('/clusters/:name', async (context) => {
     const cluster = live.get(context.req.param('name'))

@@ -33,7 +33,7 @@ export const listen = async (app: Hono, { host, port }: Listen, tls: TlsFiles): 
     : createServer(onRequest)
   server.listen(port, host)
   await once(server, 'listening').catch((cause: unknown) => {
-    throw unavailable(host, port, cause)
+    throw cannotListen(host, port, cause)
   })
   const { port: actual } = server.address() as AddressInfo
   return {
@@ -51,7 +51,7 @@ export const listen = async (app: Hono, { host, port }: Listen, tls: TlsFiles): 
 const buffersOf = (tls: TlsFiles): Readonly<Record<string, Buffer>> =>
   Object.fromEntries(Object.entries(tls).map(([name, bytes]) => [name, Buffer.from(bytes as Uint8Array)]))
 
-export const unavailable = (host: string, port: number, cause: unknown): PreflightError =>
+export const cannotListen = (host: string, port: number, cause: unknown): PreflightError =>
   new PreflightError('RP1025', `${host}:${port}: ${messageOf(cause)}`, {
     target: `${host}:${port}`,
     cause,

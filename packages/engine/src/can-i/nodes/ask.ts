@@ -5,7 +5,7 @@ import type { RecheckProgress } from '../../run/confirm/confirm.ts'
 import { fullRequest } from '../../run/decide/requests.ts'
 import { type Decide, done, type Moment, type Next } from '../../drive/decide.ts'
 import { drive, type DriveInput } from '../../drive/drive.ts'
-import type { Read, ReadRequest } from '../../drive/timeline.ts'
+import type { TimedRead, ReadRequest } from '../../drive/timeline.ts'
 import type { PlannedCheck } from '../../select/plan.ts'
 import { silentNodes } from '../../run/sightings.ts'
 import { everyRunReads } from '../../source.ts'
@@ -77,7 +77,7 @@ interface Kept {
   readonly question?: Question | undefined
   /** When this attempt began, and its reads so far. */
   readonly startedMs: number
-  readonly earlier: readonly (ClusterReading & Pick<Read, 'endedMs'>)[]
+  readonly earlier: readonly (ClusterReading & Pick<TimedRead, 'endedMs'>)[]
 }
 
 /** The reads of one attempt. After that, an answer counts even if its rule asks for another read. */

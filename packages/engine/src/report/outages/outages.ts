@@ -2,7 +2,7 @@ import { facts, hasExternalMetadataStore, type Outage } from '@restate-preflight
 import { type ClusterOutage, isProbed } from '@restate-preflight/core/host'
 import type { JudgedCheck } from '../judged-check.ts'
 import type { Observations } from '../scope/examination.ts'
-import type { Cluster } from '../report.ts'
+import type { ClusterOverview } from '../report.ts'
 import type { OutageReport, Wording } from './outage-report.ts'
 import { brokenPathsWording, refusalWording } from './paths.ts'
 import { serviceOutages } from './services.ts'
@@ -10,7 +10,7 @@ import { reasonOf } from './silent-nodes.ts'
 import { stalledWording, unreachedLogsWording } from './stalled.ts'
 
 /** The outages of a run in words, in their order. */
-export const outagesOf = (observations: Observations, cluster: Cluster): readonly OutageReport[] => {
+export const outagesOf = (observations: Observations, cluster: ClusterOverview): readonly OutageReport[] => {
   const { lifecycle, checks } = observations
   const current = lifecycle.outages
     .filter((outage) => outage.kind !== 'handler')
@@ -36,7 +36,7 @@ const wordingOf = (
   first: Exclude<Outage, { readonly kind: 'handler' }>,
   group: readonly Outage[],
   { snapshot }: Observations,
-  cluster: Cluster,
+  cluster: ClusterOverview,
 ): Wording => {
   const { problem, nodes } = first
   switch (first.because) {
@@ -76,7 +76,7 @@ const withoutCluster: Readonly<Record<ClusterOutage['because'], string>> = {
   starting: 'Calls wait until all partitions have a leader.',
 }
 
-const withoutMetadata = ({ metadata, partitions, nodes }: Cluster): Wording => {
+const withoutMetadata = ({ metadata, partitions, nodes }: ClusterOverview): Wording => {
   const missing = metadata?.missing ?? []
   const reason = reasonOf(nodes, new Set(missing))
   const what = metadata?.quorum.reached === false ? 'has no quorum' : 'does not answer'

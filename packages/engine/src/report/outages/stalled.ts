@@ -1,12 +1,12 @@
 import { agree, type Outage } from '@restate-preflight/core'
-import type { Cluster } from '../report.ts'
+import type { ClusterOverview } from '../report.ts'
 import type { Wording } from './outage-report.ts'
 import { reasonOf } from './silent-nodes.ts'
 
 /** `5 of 8 partitions are stalled because n1 (N2) hangs`. */
 export const stalledWording = (
   outages: readonly Outage[],
-  { partitions, metadata, nodes }: Cluster,
+  { partitions, metadata, nodes }: ClusterOverview,
 ): Wording => {
   const count = partitionsOut(outages).size
   const causes = new Set(outages.flatMap((outage) => (outage.because === 'no-progress' ? [] : outage.nodes)))
@@ -26,7 +26,7 @@ export const stalledWording = (
 export const unreachedLogsWording = (
   { problem }: Outage,
   outages: readonly Outage[],
-  { partitions }: Cluster,
+  { partitions }: ClusterOverview,
 ): Wording => {
   const count = partitionsOut(outages).size
   const total = partitions?.count ?? count

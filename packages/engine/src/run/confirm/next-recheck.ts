@@ -1,5 +1,5 @@
 import { type Check, facts, type FindingDraft } from '@restate-preflight/core'
-import type { FailOn } from '@restate-preflight/core/host'
+import type { ConfirmMode, FailOn } from '@restate-preflight/core/host'
 import { silentNodes } from '../sightings.ts'
 import { severityOf } from '../../report/judged-check.ts'
 import { fails } from '../../report/verdict.ts'
@@ -13,12 +13,6 @@ import {
   standingIn,
   type TrackedFinding,
 } from './rechecks.ts'
-
-/**
- * `off`: findings are not re-checked. `findings`: findings are re-checked until the result of the gate is certain. `all`: every
- * finding is re-checked for as long as its check requires.
- */
-export type ConfirmMode = 'off' | 'findings' | 'all'
 
 /** Which findings are worth a re-check. */
 export interface ConfirmPolicy {

@@ -1,5 +1,5 @@
 import { errorRecord, type Lifecycle, type Snapshot } from '@restate-preflight/core'
-import type { Read } from '../../drive/timeline.ts'
+import type { TimedRead } from '../../drive/timeline.ts'
 import { confirmedChecks } from '../confirm/rechecks.ts'
 import { recheckRead, type RecheckProgress } from '../confirm/confirm.ts'
 import { type Decide, done, type Next } from '../../drive/decide.ts'
@@ -100,9 +100,9 @@ const isPass = (outcome: ConfirmedOutcome): boolean =>
  * growing timeline has each read judged once.
  */
 const foldReads = <State>(
-  step: (before: State | undefined, read: Read) => State,
-): ((reads: readonly Read[]) => State | undefined) => {
-  let known: { readonly read: Read; readonly state: State } | undefined
+  step: (before: State | undefined, read: TimedRead) => State,
+): ((reads: readonly TimedRead[]) => State | undefined) => {
+  let known: { readonly read: TimedRead; readonly state: State } | undefined
   return (reads) => {
     const from = known === undefined ? 0 : reads.lastIndexOf(known.read) + 1
     if (from === 0) known = undefined

@@ -3,7 +3,7 @@ import { lifecycleOf } from '@restate-preflight/core/host'
 import { withDerivedFacts } from '../confirm/derived-facts.ts'
 import { afterRecheck, type Confirming, startConfirming } from '../confirm/rechecks.ts'
 import type { ConfirmPolicy } from '../confirm/next-recheck.ts'
-import type { Read } from '../../drive/timeline.ts'
+import type { TimedRead } from '../../drive/timeline.ts'
 import { judgeSnapshot } from '../../judge/judge.ts'
 import { checksFor, type PlannedCheck } from '../../select/plan.ts'
 import { ageMs, type Sightings, sightingsAfter } from '../sightings.ts'
@@ -21,7 +21,7 @@ export interface RunPlan extends ConfirmPolicy {
 /** What the reads of a run have shown so far. A round is the reads until the cluster has settled, and then their re-checks. */
 export interface RunSituation extends Confirming {
   /** The read whose results are reported: the last one that is not a re-check. */
-  readonly read: Read
+  readonly read: TimedRead
   readonly lifecycle: Lifecycle
   readonly sightings: Sightings
   /** The processes of the nodes in all reads, also in earlier rounds. */
@@ -37,7 +37,7 @@ export interface RunSituation extends Confirming {
 /** Adds a read to the situation. */
 export const situationAfter = (
   before: RunSituation | undefined,
-  given: Read,
+  given: TimedRead,
   plan: RunPlan,
 ): RunSituation => {
   const glimpses = glimpsesAfter(before?.glimpses, given.snapshot)

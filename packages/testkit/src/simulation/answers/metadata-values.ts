@@ -1,6 +1,6 @@
 import { encodeFlexbuffers, type Writable } from './flexbuffers-writer.ts'
 import type {
-  ClusterSettings,
+  ModelSettings,
   EpochBody,
   LogsBody,
   NodeAt,
@@ -11,7 +11,7 @@ import type {
 
 /** The data for constant parts of the values: the settings of the cluster, and the Unix time (ms) at time 0 of the model. */
 export interface Encoding {
-  readonly settings: ClusterSettings
+  readonly settings: ModelSettings
   readonly epochMs: number
 }
 

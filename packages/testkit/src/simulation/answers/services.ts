@@ -7,7 +7,7 @@ import { identOf } from './ident.ts'
 import { encodeMetadataValue, logsBody, nodesBody, placeholders, tableBody } from './metadata-values.ts'
 import { statusOf } from './metadata-server.ts'
 import { tableOf } from './query.ts'
-import { asked, throughProxy, type Access } from './store-access.ts'
+import { asked, throughProxy, type StoreAccess } from './store-access.ts'
 import type { Encoder } from './stored-value.ts'
 
 /** The input for an answer. */
@@ -62,7 +62,7 @@ const ofAdmin = <Request, Response>(
     isAlive(context.node) ? answer(request, context) : refusal(codes.unavailable, 'svc is not ready yet'),
   )
 
-const read = <Response>(access: Access, value: () => Response): NodeResponse<Response> =>
+const read = <Response>(access: StoreAccess, value: () => Response): NodeResponse<Response> =>
   access.kind === 'granted' ? message(value()) : access
 
 const valueOf = (key: string, { model, encoder }: AnswerInput): ResponseOf<typeof rpcs.proxyGet> => {
@@ -75,7 +75,7 @@ const versionOf = (key: string, { model, encoder }: AnswerInput): ResponseOf<typ
   return found === undefined ? {} : { version: { value: found.version } }
 }
 
-const forwarded = ({ model, node, attempt }: AnswerInput): Access => throughProxy(model, node, attempt)
+const forwarded = ({ model, node, attempt }: AnswerInput): StoreAccess => throughProxy(model, node, attempt)
 
 const cached = (kind: MetadataKind, { node: { cache }, encoder }: AnswerInput): Uint8Array | undefined => {
   switch (kind) {

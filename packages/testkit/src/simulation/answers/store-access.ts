@@ -5,13 +5,13 @@ import type { ClusterModel, NodeModel } from '../model/state.ts'
 import { codes, type GrpcRefusal, type NodeResponse, refusal, silence } from './answer.ts'
 
 /** Whether the store can be read on this route, or the answer that the caller gets. */
-export type Access = { readonly kind: 'granted' } | Exclude<NodeResponse<never>, { kind: 'messages' }>
+export type StoreAccess = { readonly kind: 'granted' } | Exclude<NodeResponse<never>, { kind: 'messages' }>
 
 /**
  * Access through a node that forwards requests (`MetadataProxySvc`). `attempt` counts its requests. Without a known leader, the node
  * tries the metadata servers in turn and returns the answer of the last one.
  */
-export const throughProxy = (model: ClusterModel, node: NodeModel, attempt: number): Access => {
+export const throughProxy = (model: ClusterModel, node: NodeModel, attempt: number): StoreAccess => {
   const silentLeader = silentLeaderOf(model, node)
   if (silentLeader !== undefined) {
     return model.now < brokenOffAt(silentLeader.since)
@@ -33,7 +33,7 @@ export const throughProxy = (model: ClusterModel, node: NodeModel, attempt: numb
 }
 
 /** Direct access (`MetadataServerSvc`). Only the leader answers. */
-export const asked = (model: ClusterModel, node: NodeModel): Access => {
+export const asked = (model: ClusterModel, node: NodeModel): StoreAccess => {
   const { raft } = model
   if (!knowsCluster(model, node) || raft === null) return refusal(codes.unavailable, unprovisioned)
   if (!raft.members.some(({ id }) => id === node.id)) {

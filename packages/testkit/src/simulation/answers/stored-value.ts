@@ -9,7 +9,7 @@ import {
   type Encoding,
 } from './metadata-values.ts'
 
-export interface StoredValue {
+export interface EncodedValue {
   readonly version: number
   readonly bytes: Uint8Array
 }
@@ -19,7 +19,7 @@ export interface Encoder {
   /** Returns the encoded value, using the given function. */
   encoded<Body extends object>(body: Body, spell: (body: Body, encoding: Encoding) => Writable): Uint8Array
   /** The value of a key in the store; undefined if it does not exist. */
-  stored(model: ClusterModel, key: string): StoredValue | undefined
+  stored(model: ClusterModel, key: string): EncodedValue | undefined
 }
 
 export const createEncoder = (encoding: Encoding): Encoder => {
@@ -34,7 +34,7 @@ export const createEncoder = (encoding: Encoding): Encoder => {
   const valueOf = <Body extends object>(
     { version, body }: StoreEntry<Body>,
     spell: (body: Body, encoding: Encoding) => Writable,
-  ): StoredValue => ({
+  ): EncodedValue => ({
     version,
     bytes: body instanceof Uint8Array ? body : encoded(body, spell),
   })

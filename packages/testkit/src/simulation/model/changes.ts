@@ -1,6 +1,13 @@
 import { durations } from './durations.ts'
 import { readable } from './questions.ts'
-import type { ClusterModel, MetadataStore, NodeModel, NodesRegister, StoreEntry, Task } from './state.ts'
+import type {
+  ClusterModel,
+  MetadataStore,
+  NodeModel,
+  NodesRegister,
+  StoreEntry,
+  ScheduledTask,
+} from './state.ts'
 
 /** Small changes to a model. */
 export const withNode = (
@@ -12,12 +19,12 @@ export const withNode = (
   nodes: model.nodes.map((node) => (node.name === name ? { ...node, ...change(node) } : node)),
 })
 
-type Planned = Task extends infer T ? (T extends Task ? Omit<T, 'at'> : never) : never
+type Planned = ScheduledTask extends infer T ? (T extends ScheduledTask ? Omit<T, 'at'> : never) : never
 
 /** Schedules a task. Of several tasks with the same kind and node, only the earliest is kept. */
 export const plan = (model: ClusterModel, inMs: number, planned: Planned): ClusterModel => {
-  const task = { ...planned, at: model.now + inMs } as Task
-  const isSame = (other: Task) => other.what === task.what && nodeIn(other) === nodeIn(task)
+  const task = { ...planned, at: model.now + inMs } as ScheduledTask
+  const isSame = (other: ScheduledTask) => other.what === task.what && nodeIn(other) === nodeIn(task)
   const same = model.tasks.find(isSame)
   if (same !== undefined && same.at <= task.at) return model
   return {
@@ -26,7 +33,7 @@ export const plan = (model: ClusterModel, inMs: number, planned: Planned): Clust
   }
 }
 
-const nodeIn = (task: Task): string | null => ('node' in task ? task.node : null)
+const nodeIn = (task: ScheduledTask): string | null => ('node' in task ? task.node : null)
 
 type Bodies = {
   readonly nodes: NodesRegister

@@ -3,13 +3,13 @@ import { hear, isAlive, processOf } from './questions.ts'
 import type { ClusterModel, NodeModel } from './state.ts'
 
 /** A node as seen by the failure detector of another one. A node that has just started to gossip is `suspect`. */
-export interface GossipOfNode {
+export interface ModelGossip {
   readonly id: number
   readonly state: 'alive' | 'suspect' | 'dead'
 }
 
 /** How a running node sees all registered nodes it knows, including itself. */
-export const gossipOf = (model: ClusterModel, viewer: NodeModel): readonly GossipOfNode[] =>
+export const gossipOf = (model: ClusterModel, viewer: NodeModel): readonly ModelGossip[] =>
   (viewer.cache.nodes?.nodes ?? []).map((registered) => {
     const seen = processOf(model, registered)
     return { id: registered.id, state: seen === undefined ? 'dead' : stateOf(model, viewer, seen) }
@@ -19,7 +19,7 @@ export const gossipOf = (model: ClusterModel, viewer: NodeModel): readonly Gossi
  * A starting node learns about the others from those it sees alive. After a silence, both sides wait until they have heard each other
  * for some time. Nodes that were disconnected together are treated as if they had also been disconnected from each other.
  */
-const stateOf = (model: ClusterModel, viewer: NodeModel, seen: NodeModel): GossipOfNode['state'] => {
+const stateOf = (model: ClusterModel, viewer: NodeModel, seen: NodeModel): ModelGossip['state'] => {
   const { now } = model
   if (seen.gossipsSince === null) return 'dead'
   if (seen === viewer) return now >= seen.gossipsSince + ownSuspicion(viewer) ? 'alive' : 'suspect'

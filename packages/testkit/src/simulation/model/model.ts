@@ -5,7 +5,7 @@ import { becomeAlive, boot, emptyCache, giveUp, join } from './nodes.ts'
 import { endPlacement, extendLogs, lead, place } from './placement.ts'
 import { nodeNamed } from './questions.ts'
 import { elect, stepDown } from './raft.ts'
-import type { ClusterModel, NodeModel, SimulatedRole, SimulatedVersion, Task } from './state.ts'
+import type { ClusterModel, NodeModel, SimulatedRole, SimulatedVersion, ScheduledTask } from './state.ts'
 import { passTime, spread } from './views.ts'
 
 export interface ModelNode {
@@ -150,7 +150,7 @@ export const settle = (model: ClusterModel): ClusterModel => {
   return advance(next, durations.idleRefresh + durations.idleRefreshSpread)
 }
 
-const perform = (model: ClusterModel, task: Task): ClusterModel => {
+const perform = (model: ClusterModel, task: ScheduledTask): ClusterModel => {
   switch (task.what) {
     case 'boot':
       return boot(model, task.node)

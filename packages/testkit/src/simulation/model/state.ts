@@ -8,17 +8,17 @@ export type SimulatedRole = 'http-ingress' | 'admin' | 'worker' | 'log-server' |
 export interface ClusterModel {
   readonly now: number
   readonly seed: number
-  readonly settings: ClusterSettings
+  readonly settings: ModelSettings
   readonly nodes: readonly NodeModel[]
   /** Null until the cluster is provisioned. */
   readonly store: MetadataStore | null
   /** Null until the cluster is provisioned. */
   readonly raft: RaftModel | null
   /** Scheduled tasks, sorted by time. */
-  readonly tasks: readonly Task[]
+  readonly tasks: readonly ScheduledTask[]
 }
 
-export interface ClusterSettings {
+export interface ModelSettings {
   readonly clusterName: string
   readonly fingerprint: bigint
   readonly partitions: number
@@ -190,7 +190,7 @@ export type SeenNode =
   | { readonly state: 'dead'; readonly id: number; readonly lastSeenAt: number }
 
 /** A scheduled task. It checks again whether it still applies. */
-export type Task = { readonly at: number } & (
+export type ScheduledTask = { readonly at: number } & (
   | { readonly what: 'boot' | 'join' | 'become-alive' | 'give-up'; readonly node: string }
   | { readonly what: 'elect' | 'step-down' | 'place' | 'end-placement' | 'lead' | 'extend-logs' | 'spread' }
 )

@@ -17,7 +17,7 @@ export interface NodeServer extends AsyncDisposable {
   become(mode: PortMode): Promise<void>
 }
 
-export interface Routes {
+export interface NodeHandlers {
   /** The paths of the supported RPCs. */
   readonly paths: readonly string[]
   readonly rpc: RpcHandler
@@ -30,7 +30,7 @@ export interface Routes {
 export type HttpAnswer = { readonly status: number; readonly body: string } | 'silence'
 
 /** Serves gRPC and HTTP/1.1 on the same port, like Restate. Requests are answered immediately. */
-export const openNodeServer = async (routes: Routes): Promise<NodeServer> => {
+export const openNodeServer = async (routes: NodeHandlers): Promise<NodeServer> => {
   const asked = new Map<string, number>()
   const sockets = new Set<Socket>()
   const held = new Set<Socket>()

@@ -1,7 +1,7 @@
 import { defineCheck, facts, freshness, restatectl } from '@restate-preflight/core'
 import { periodText, versionsWith } from '@restate-preflight/core/helpers'
 import type { ReplicaView } from '@restate-preflight/core/model'
-import { isLed, partitionsOf } from '../../led-partitions.ts'
+import { isLed, partitionsOfWorker } from '../../led-partitions.ts'
 import { answerOf } from '../../silence.ts'
 import { scheduleOf } from './schedule.ts'
 
@@ -54,7 +54,7 @@ export const snapshotsRecent = defineCheck({
     if (schedule === null)
       return notApplicable('it takes no snapshots on its own: see health/snapshots-taken')
     if (schedule === undefined) return unknown(`the snapshot interval of ${nameOf(node)} cannot be read`)
-    const { partitions } = partitionsOf(context)
+    const { partitions } = partitionsOfWorker(context)
     // health/snapshots-taken reports a leader that cannot read its latest snapshot.
     const known = partitions.filter(({ archivedLsn }) => archivedLsn !== null)
     const led = known.filter(isLed)

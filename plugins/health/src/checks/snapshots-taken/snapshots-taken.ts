@@ -1,7 +1,7 @@
 import { defineCheck, facts, freshness, replicasIn, restatectl } from '@restate-preflight/core'
 import { versionsWith } from '@restate-preflight/core/helpers'
 import type { ClusterStateView, ReplicaView } from '@restate-preflight/core/model'
-import { partitionsOf } from '../../led-partitions.ts'
+import { partitionsOfWorker } from '../../led-partitions.ts'
 import { answerOf } from '../../silence.ts'
 
 export const snapshotsTaken = defineCheck({
@@ -80,7 +80,7 @@ export const snapshotsTaken = defineCheck({
         report('no-destination', { node }, { severity: 'info' })
       return
     }
-    const { view, led, uptimeSeconds } = partitionsOf(context)
+    const { view, led, uptimeSeconds } = partitionsOfWorker(context)
     const schedule =
       settings['worker.snapshots.snapshot-interval'] ??
       settings['worker.snapshots.snapshot-interval-num-records'] ??

@@ -22,7 +22,7 @@ import {
   errorOf,
   failureFacts,
   isLeftBehind,
-  outagesOf,
+  handlerOutagesOf,
   waitingCount,
 } from '../../failures.ts'
 import { noteOnPins, stepsForMismatch } from '../../steps.ts'
@@ -57,7 +57,7 @@ export const callsSucceed = defineCheck({
   options,
   messages,
   run(context) {
-    const outages = outagesOf(context)
+    const outages = handlerOutagesOf(context)
     const young = context.lifecycle.outages.find(({ kind }) => kind === 'handler')
     if (young !== undefined && outages.length === 0)
       context.unknown(`${young.problem}, but only for a moment so far`)

@@ -18,7 +18,7 @@ import {
   failureFacts,
   isLeftBehind,
   isOnEarlierDeployment,
-  outagesOf,
+  handlerOutagesOf,
   waitingCount,
 } from '../../failures.ts'
 import { chosenFailing, noteOnPins, stepsToLatest, stepToKill } from '../../steps.ts'
@@ -85,7 +85,7 @@ export const deploymentsAnswer = defineCheck({
   run(context) {
     const { facts, options, report } = context
     const { failing, deployments, services } = facts
-    const outages = outagesOf(context)
+    const outages = handlerOutagesOf(context)
     const failed = failing.filter((calls) => causeOf(calls, facts) === 'request')
     const keyOf = (calls: FailingCalls) => `${deploymentOf(calls, services)} ${messageIdOf(calls)}`
     for (const { all, first } of findingsBy(failed, keyOf)) {
