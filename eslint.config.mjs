@@ -66,15 +66,7 @@ const testsMayImport = {
 const boundaries = (rooms) => [
   'error',
   {
-    // End-to-end tests and the long proofs share their services, callers, verdicts and object store.
-    allow: [
-      '../vitest.base.ts',
-      '../../vitest.base.ts',
-      '../../bench/truth-proof/*',
-      '../../bench/fleet-proof/*',
-      '../e2e/src/object-store.ts',
-      '../../e2e/src/object-store.ts',
-    ],
+    allow: ['../vitest.base.ts', '../../vitest.base.ts'],
     banTransitiveDependencies: false,
     enforceBuildableLibDependency: false,
     // The table of formats is read at start, and each format is loaded when it is wanted. The modules that import the history
