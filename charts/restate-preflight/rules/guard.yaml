@@ -44,7 +44,7 @@ groups:
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: The guard has held back a rollout for 30 minutes. The event StopDenied of the pod has the reason.
+          summary: The guard has held back a rollout for 30 min. The event StopDenied of the pod has the reason.
       - alert: RestateGuardCertificateExpires
         expr: min by (namespace) (restate_preflight_guard_certificate_expiry_timestamp_seconds{namespace="NAMESPACE", job="SERVICE"}) - time() < 14 * 86400
         labels: { severity: warning }

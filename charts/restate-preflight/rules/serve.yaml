@@ -18,7 +18,7 @@ groups:
         expr: time() - max by (namespace, cluster) (restate_preflight_run_end_timestamp_seconds{namespace="NAMESPACE", job="SERVICE"}) > 600
         labels: { severity: warning }
         annotations:
-          summary: The Restate cluster {{ $labels.cluster }} has not been checked for 10 minutes.
+          summary: The Restate cluster {{ $labels.cluster }} has not been checked for 10 min.
       - alert: RestatePreflightDown
         expr: absent(up{namespace="NAMESPACE", job="SERVICE"} == 1)
         for: 5m

@@ -1,4 +1,4 @@
-# Succeeds once the cluster is ready for a deployment, and fails if it is not ready within 5 minutes.
+# Succeeds once the cluster is ready for a deployment, and fails if it is not ready within 5 min.
 apiVersion: batch/v1
 kind: Job
 metadata:

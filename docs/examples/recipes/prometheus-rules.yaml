@@ -18,7 +18,7 @@ groups:
         expr: time() - restate_preflight_run_end_timestamp_seconds > 600
         labels: { severity: warning }
         annotations:
-          summary: The Restate cluster {{ $labels.cluster }} has not been checked for 10 minutes.
+          summary: The Restate cluster {{ $labels.cluster }} has not been checked for 10 min.
       - alert: RestatePreflightDown
         expr: up{job="restate-preflight"} == 0
         for: 5m

@@ -43,7 +43,7 @@ export default class Gate extends PreflightCommand {
   static override examples = [
     '<%= config.bin %> gate pre-deploy -s http://10.0.0.1:5122 -- ./deploy.sh',
     {
-      description: 'Wait up to 5 minutes for the gate to pass',
+      description: 'Wait up to 5 min for the gate to pass',
       command: '<%= config.bin %> gate --wait 5m -- ./deploy.sh',
     },
     {

@@ -4,7 +4,7 @@ import { unjoinedOf } from './unjoined.ts'
 export const awaitingProvisioning: NodeStateDefinition = {
   state: 'awaiting-provisioning',
   meaning:
-    'The node is waiting for a cluster, and no other node belongs to one. It exits after its initialization-timeout (default: 5 minutes).',
+    'The node is waiting for a cluster, and no other node belongs to one. It exits after its initialization-timeout (default: 5 min).',
   holds:
     'it has no node ID, its metadata store is not provisioned, and no other node has joined a cluster with the same name',
   usualSeconds: null,

@@ -43,7 +43,7 @@ export const archivedRecordsTrimmed = defineCheck({
       details: '{gap}.',
       impact: 'The log servers keep records that are no longer needed, so disks fill up.',
       fix: [
-        'If a snapshot was taken in the last 15 minutes, wait. Restate trims the logs 10 minutes after it.',
+        'If a snapshot was taken in the last 15 min, wait. Restate trims the logs 10 min after it.',
         {
           text: 'If `durability-mode` in the section `[worker]` of the configuration is `none`, remove it, and restart the workers one at a time.',
           tasks: ['configure'],

@@ -13,7 +13,7 @@ export const clusterProvisioned = defineCheck({
       summary: 'The cluster is not provisioned',
       details: 'Nodes that answer: {answering}. None of them belongs to a cluster.',
       impact:
-        'The cluster does nothing until it is provisioned: the admin and ingress ports accept connections but do not answer. Nodes exit if this takes longer than their initialization-timeout (5 minutes by default).',
+        'The cluster does nothing until it is provisioned: the admin and ingress ports accept connections but do not answer. Nodes exit if this takes longer than their initialization-timeout (5 min by default).',
     },
     'not-provisioned-where-seen': {
       summary: 'No node that answers is provisioned, and other nodes do not answer',
