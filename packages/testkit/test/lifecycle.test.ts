@@ -276,6 +276,10 @@ describe('the state of a cluster', () => {
     expect(lifecycleOf(clusterBuilder({ partitions: 0 }).build()).because).toBe('all 3 nodes are serving')
   })
 
+  it('uses the singular for a single node', () => {
+    expect(lifecycleOf(clusterBuilder({ nodes: 1 }).build()).because).toBe('the only node is serving')
+  })
+
   it.each([
     [
       'a move to complete by itself',

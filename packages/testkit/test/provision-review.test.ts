@@ -35,6 +35,13 @@ const statuses = (builder: ClusterBuilder) =>
 const allWell = Object.fromEntries(reviewTopics.map((topic) => [topic, 'ok']))
 
 describe('the review before provisioning', () => {
+  it('uses the singular if one node answers', () => {
+    const textOf = (builder: ClusterBuilder) =>
+      reviewProvisioning(builder.build()).lines.find(({ topic }) => topic === 'nodes')?.text
+    expect(textOf(waiting(1))).toBe('1 node answers')
+    expect(textOf(waiting(2).down(addressOf(2)))).toMatch(/^1 node answers; /)
+  })
+
   it('accepts three equal nodes, and gives one command for one node', () => {
     const { lines, plan, nextSteps } = reviewProvisioning(waiting().build())
     expect(Object.fromEntries(lines.map(({ topic, status }) => [topic, status]))).toEqual(allWell)

@@ -6,6 +6,7 @@ import { compareText } from '../checks/finding.ts'
 import { hasExternalMetadataStore } from '../metadata/metadata-store.ts'
 import { plainAddress, type PodView } from '../model/index.ts'
 import { factOf, type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
+import { agree } from '../words/words.ts'
 import { planProvision, provisionCommand, type ProvisionPlan } from './provision-plan.ts'
 import type { AnsweringNode, ReviewLine, ReviewTopic } from './review-line.ts'
 
@@ -90,11 +91,12 @@ const nodesLine = (snapshot: Snapshot, nodes: readonly AnsweringNode[]): ReviewL
   const silent = snapshot.addresses.filter(
     (address) => factOf(snapshot, facts.addressContact, address).status === 'unavailable',
   )
-  if (silent.length === 0) return line('nodes', 'ok', `all ${nodes.length} nodes answer`)
+  const answering = agree(nodes.length, '1 node answers', `${nodes.length} nodes answer`)
+  if (silent.length === 0) return line('nodes', 'ok', agree(nodes.length, answering, `all ${answering}`))
   return line(
     'nodes',
     'warning',
-    `${nodes.length} nodes answer; no answer from ${silent.join(', ')}, which may already belong to a cluster`,
+    `${answering}; no answer from ${silent.join(', ')}, which may already belong to a cluster`,
     `Start the nodes at ${silent.join(', ')}, or remove addresses that are not in use. Do not provision before that, because these nodes may already form a cluster.`,
   )
 }

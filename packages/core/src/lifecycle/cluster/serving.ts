@@ -2,6 +2,7 @@ import type { ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
 import { wasNotAsked } from '../node-states.ts'
 import { describeVersions, versionsInUse } from '../../versions/versions-in-use.ts'
+import { agree } from '../../words/words.ts'
 import { leadersAreVouchedFor } from './bootstrap.ts'
 
 export const serving: ClusterStateDefinition = {
@@ -19,7 +20,7 @@ export const serving: ClusterStateDefinition = {
     const asked = view.nodes.filter((node) => !wasNotAsked(view, node))
     const because =
       asked.length === view.nodes.length
-        ? `all ${asked.length} nodes are serving`
+        ? agree(asked.length, 'the only node is serving', `all ${asked.length} nodes are serving`)
         : `${asked.length} of ${view.nodes.length} nodes were checked and are serving`
     return {
       because: [
