@@ -35,8 +35,9 @@ export const queries = {
 
   /**
    * Since Restate 1.8, a call that waits for its next attempt is `ready` and has no `last_failure`, and paused calls never have one. The
-   * events of the journal show the errors in all versions. A call that runs again after one error may succeed, so it needs two. Only the
-   * stack trace shows that a handler has asked for a retry. `selectionSql` lists the same calls for commands.
+   * events of the journal show the errors in all versions. A call that runs again after one error may succeed, so it needs two, except
+   * in the first second of the attempt: Restate 1.8 starts attempts on whole seconds, so all failing calls can run at once. Only the
+   * stack trace shows that a handler has asked for a retry. `selectionSql` lists the same calls for commands, without that exception.
    */
   failing: `-- restate-preflight: failing
     WITH calls AS (
@@ -65,7 +66,7 @@ export const queries = {
       last_value(left(last_failure, 1000) ${byAttempt}) AS last_failure, sum(queued) AS queued, now() AS now
     FROM calls c LEFT JOIN queues q ON q.service = c.service AND q.key = c.key
     WHERE status IN ('paused', 'backing-off') OR (status = 'ready' AND errors > 0)
-      OR (status = 'running' AND (errors > 1 OR (errors > 0 AND retry_count > 2)))
+      OR (status = 'running' AND errors > 0 AND (errors > 1 OR retry_count > 2 OR attempted > now() - INTERVAL '1 second'))
     GROUP BY 1, 2, 3, 4, 5 ORDER BY 1, 2, 3, 4, 5 LIMIT ${maxRows + 1}`,
 
   /** The successful calls whose handler had thrown an error before. Their journals are retained with them. */
