@@ -28,6 +28,8 @@ const durationMs = 1_000 * Number(options.seconds)
 const intervalMs = 1_000 * Number(options.interval)
 /** Until then, the queue cannot tell a dead worker from a slow one. */
 const detectionMs = 10_000
+/** Within this time, all workers know what one has stored. They read it every 2 seconds. */
+const spreadMs = 5_000
 const maxMegabytes = 300
 
 await using stack = new AsyncDisposableStack()
@@ -88,6 +90,10 @@ const addWorker = async (file: string, labels: readonly string[], clockAheadMs =
 const running = () => workers.filter(({ isRunning }) => isRunning)
 const ofEach = <T>(path: string, read: (response: Response) => T | Promise<T>) =>
   Promise.all(running().map(async (worker) => read(await fetch(worker.url + path))))
+type Dashboard = readonly { name: string; healthy: boolean; verdict: string | null }[]
+const readDashboards = () => ofEach('/api/clusters', (response) => response.json() as Promise<Dashboard>)
+const showsAll = (shown: Dashboard): boolean =>
+  shown.filter(({ verdict }) => verdict !== null).length === names.length + 1
 
 const startedAt = Date.now()
 const say = (line: string) =>
@@ -176,8 +182,7 @@ await provoke('c6')
 await until(0.8)
 const showsUpdate = (text: string) =>
   text.includes('differs from the newer one') && text.includes('4 min behind the database')
-// Workers learn of each other every 2 seconds.
-await setTimeout(Math.max(updatingSince + 5_000 - Date.now(), 0))
+await setTimeout(Math.max(updatingSince + spreadMs - Date.now(), 0))
 const notices = await ofEach('/api/notices', (response) => response.text())
 for (const worker of earlier) {
   await addUpdated([])
@@ -191,11 +196,12 @@ await atMostAMinuteUntil(
   async () => provoked.every(isReported) && addedReceiver.incidentsOf('c6') > 0 && !(await isRepeating()),
 )
 
+// c1 has no result until the first check of its new schedule has ended.
+await atMostAMinuteUntil(async () => (await readDashboards()).some(showsAll))
+await setTimeout(spreadMs)
+
 const endedAt = Date.now()
-const dashboards = await ofEach(
-  '/api/clusters',
-  (response) => response.json() as Promise<{ name: string; healthy: boolean; verdict: string | null }[]>,
-)
+const dashboards = await readDashboards()
 const ready = await ofEach('/readyz', ({ ok }) => ok)
 const usages = workers.map((worker) => worker.usage())
 const sizes = await postgres.query(
@@ -283,10 +289,7 @@ const promises: readonly (readonly [isKept: boolean, text: string])[] = [
     ready.every(Boolean) && receiver.heartbeats.some((at) => at > restartedAt),
     'afterwards, all workers are ready, and heartbeats arrive',
   ],
-  [
-    dashboards.every((shown) => shown.filter(({ verdict }) => verdict !== null).length === names.length + 1),
-    `each worker shows results of all ${names.length + 1} clusters`,
-  ],
+  [dashboards.every(showsAll), `each worker shows results of all ${names.length + 1} clusters`],
   [megabytes <= maxMegabytes, `a worker used at most ${megabytes.toFixed(0)} MB (limit ${maxMegabytes})`],
 ]
 for (const [isKept, text] of promises) console.log(`${isKept ? '✓' : '✗'} ${text}`)
