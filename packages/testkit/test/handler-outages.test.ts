@@ -110,6 +110,11 @@ describe('an outage of a handler', () => {
     ],
     ['one call that does not reach the service', { ended: [quiet], failing: [refused] }, 'add retried 12 s'],
     [
+      'the same, a moment after the registration',
+      { failing: [refused], deployedSeconds: 11.97 },
+      'add retried 12 s',
+    ],
+    [
       'the same, after 5 s',
       { ended: [quiet], failing: [{ ...refused, oldestSeconds: 5 }] },
       'add retried 5 s young',
@@ -130,6 +135,14 @@ describe('an outage of a handler', () => {
     [
       'terminal errors',
       { ended: [{ ...quiet, failedInARow: failedInARow({ count: 3 }) }] },
+      'add failed 60 s',
+    ],
+    [
+      'terminal errors a moment after the registration',
+      {
+        ended: [{ ...quiet, failedInARow: failedInARow({ firstSeconds: 60, lastSeconds: 60 }) }],
+        deployedSeconds: 59.97,
+      },
       'add failed 60 s',
     ],
     [

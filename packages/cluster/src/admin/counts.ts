@@ -1,4 +1,5 @@
 import { compareText } from '@restate-preflight/core'
+import { roundedSeconds } from '@restate-preflight/core/host'
 import type { InvocationStatus, OpenCalls } from '@restate-preflight/core/model'
 import { results } from './outcome-queries.ts'
 import { secondsSince } from './queries.ts'
@@ -78,4 +79,4 @@ export const countOf = (rows: readonly { readonly count: number }[] = []): numbe
 export const isSuccess = ({ result }: CountRow): boolean => result === results.succeeded
 
 /** Calls can change while the query runs. */
-export const secondsOf = (ms: number): number => Math.max(Math.round(ms / 100) / 10, 0)
+export const secondsOf = (ms: number): number => Math.max(roundedSeconds(ms), 0)

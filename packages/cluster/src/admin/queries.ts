@@ -1,4 +1,4 @@
-import { sqlText } from '@restate-preflight/core/host'
+import { roundedSeconds, sqlText } from '@restate-preflight/core/host'
 import { waitingColumn } from './ended-waits.ts'
 
 /** The most rows that a query for counts may return. */
@@ -141,8 +141,7 @@ const within = ({ service, handler, deployment, fromMs, toMs }: FailureSpan): st
   ].join(' AND ')
 
 /** The seconds from a time of the server until its `now()`, which has no time zone. Negative for a time in the future. */
-export const secondsSince = (time: string, now: string): number =>
-  Math.round((utcMs(now) - utcMs(time)) / 100) / 10
+export const secondsSince = (time: string, now: string): number => roundedSeconds(utcMs(now) - utcMs(time))
 
 /** A time of the server in milliseconds since the epoch. */
 export const utcMs = (time: string): number => {

@@ -1,3 +1,4 @@
+import { roundedSeconds } from '../calls/rounded-seconds.ts'
 import { derived } from '../facts/derived.ts'
 import { facts } from '../facts/facts.ts'
 import type { FailingCalls, HandlerOutcomes, OpenCalls, Service } from '../model/index.ts'
@@ -57,7 +58,8 @@ export const troubledHandlers = (snapshot: Snapshot): readonly HandlerRecord[] =
       registered?.handlers.find(({ name }) => name === handler)?.journalRetention ??
       registered?.journalRetention
     const latest = deployments.get(registered?.deployment ?? '')
-    const deployedSeconds = latest === undefined ? Infinity : (nowMs - Date.parse(latest.createdAt)) / 1_000
+    const deployedSeconds =
+      latest === undefined ? Infinity : roundedSeconds(nowMs - Date.parse(latest.createdAt))
     const isCurrent = ({ deployment }: { readonly deployment: string | null }) =>
       deployment === null || deployment === registered?.deployment
     const all = outcomesBy.get(key) ?? []

@@ -46,7 +46,7 @@ const failed: Reader = (
   { minCalls, windowSeconds },
 ) => {
   const rows = current.flatMap(({ failedInARow: row }) =>
-    row !== null && row.lastSeconds < deployedSeconds ? [row] : [],
+    row !== null && row.lastSeconds <= deployedSeconds ? [row] : [],
   )
   const [last] = rows.toSorted((a, b) => a.lastSeconds - b.lastSeconds)
   if (last === undefined || !showsSuccesses) return null

@@ -2,6 +2,7 @@ import { compareText, facts, type Snapshot, valueOf } from '@restate-preflight/c
 import {
   deploymentCalls,
   outageLimitFor,
+  roundedSeconds,
   suspendedAfterSeconds,
   unseenWaitSeconds,
 } from '@restate-preflight/core/host'
@@ -125,7 +126,7 @@ export const nowOf = (snapshot: Snapshot): Instant =>
 
 /** The time since the registration. */
 export const ageSecondsOf = (snapshot: Snapshot, { deployment }: ServiceRelease): number =>
-  Math.max(Date.parse(nowOf(snapshot)) - Date.parse(deployment.createdAt), 0) / 1_000
+  roundedSeconds(Math.max(Date.parse(nowOf(snapshot)) - Date.parse(deployment.createdAt), 0))
 
 /** The revision of a service in a deployment; NaN if it was not read. */
 export const revisionOf = (snapshot: Snapshot, id: string | undefined, name: string): number =>

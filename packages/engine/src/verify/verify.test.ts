@@ -70,6 +70,12 @@ describe('verify', () => {
       1,
     ],
     [
+      'retries since a moment after the registration',
+      { ended: [old(900), fresh(30)], failing: [{ count: 10, oldestSeconds: 12 }], ageSeconds: 11.97 },
+      'does-worse',
+      1,
+    ],
+    [
       'more retries than have known ages',
       {
         ended: [old(9_000), fresh(3_000)],
