@@ -41,6 +41,7 @@ export interface Scene {
   readonly stalled?: readonly {
     readonly count: number
     readonly idleSeconds: number
+    readonly since?: string
     readonly isWaiting?: true
     readonly hasWaitEnded?: true
   }[]
@@ -83,7 +84,7 @@ export const released = (scene: Scene): ClusterBuilder => {
       inherited: (scene.inherited ?? []).map((fields) => ({ service: 'Cart', handler: 'add', ...fields })),
       stalled: (scene.stalled ?? []).map((fields) => ({
         ...openCalls({ deployment: 'dp_2' }),
-        since: at(0),
+        since: at(ageSeconds - fields.idleSeconds),
         isWaiting: false,
         ...fields,
       })),

@@ -55,12 +55,13 @@ export const handlerCallsOf = (snapshot: Snapshot, release: ServiceRelease): rea
   const { id } = release.deployment
   const version = valueOf(snapshot, facts.adminApi)?.version
   const ageSeconds = ageSecondsOf(snapshot, release)
+  const registeredMs = Date.parse(release.deployment.createdAt)
   return release.services.flatMap((own) => {
     const { name: service, earlier, later } = own
     const revision = revisionOf(snapshot, id, service)
     const previous = revisionOf(snapshot, earlier?.id, service) === revision - 1 ? earlier?.id : undefined
     const registered = valueOf(snapshot, facts.services)?.find(({ name }) => name === service)
-    const whereabouts = { pins: later === undefined ? [id, null] : [id], previous, ageSeconds }
+    const whereabouts = { pins: later === undefined ? [id, null] : [id], previous, ageSeconds, registeredMs }
     const handlers = new Set(called.filter((one) => one.service === service).map(({ handler }) => handler))
     return [...handlers].sort(compareText).flatMap((handler) => {
       const place = { service, handler }

@@ -51,12 +51,13 @@ export interface Whereabouts {
   readonly pins: readonly (string | null)[]
   readonly previous: string | undefined
   readonly ageSeconds: number
+  readonly registeredMs: number
 }
 
 /** Leaves out retries that look intended, and pauses by an operator. */
 export const openCallsIn = (
   facts: HandlerFacts,
-  { pins, previous, ageSeconds }: Whereabouts,
+  { pins, previous, ageSeconds, registeredMs }: Whereabouts,
 ): OpenInRelease => {
   const { open, failing, outcomes, limit } = facts
   const history = handlerHistory(outcomes)
@@ -75,7 +76,8 @@ export const openCallsIn = (
   const own = outcomes.filter(isOwn)
   const isLatelyOwn = ageSeconds >= 30 || retried >= own.reduce((sum, one) => sum + one.retried, 0)
   const lately = known > 0 && isLatelyOwn ? own.reduce((sum, one) => sum + one.lately.retried, 0) : 0
-  const silent = facts.stalled.filter((calls) => isOwn(calls) && calls.idleSeconds <= ageSeconds)
+  // These are read later than the other facts, so their ages are not comparable.
+  const silent = facts.stalled.filter((calls) => isOwn(calls) && Date.parse(calls.since) >= registeredMs)
   const active = started.filter(({ status }) => invokedStatuses.includes(status))
   const count = Math.max(
     countOf(started.filter(isPinned)) + countOf(unpinned),

@@ -76,6 +76,12 @@ describe('verify', () => {
       1,
     ],
     [
+      'calls that hang since then, and are read a moment after the others',
+      { ...quick, stalled: [{ count: 10, idleSeconds: 60.2, since: at(0.1) }] },
+      'does-worse',
+      1,
+    ],
+    [
       'more retries than have known ages',
       {
         ended: [old(9_000), fresh(3_000)],
