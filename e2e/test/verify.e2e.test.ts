@@ -159,7 +159,8 @@ describe.each(serverVersions)('verify on Restate %s', (version) => {
         using _ = callers(name)
         expect(await release(name, works)).toMatchObject({ exitCode: 0 })
         const id = await developer.register(await serve(name, orSleeps(add), options))
-        const paused = [await pausedSleeper(name)]
+        // With the short inactivity timeout, a sleeper is soon suspended. Before 1.8, it then ignores a pause.
+        const paused = add === hangs && version !== defaultVersion ? [] : [await pausedSleeper(name)]
         const failed = await verify(id)
         expect(failed).toMatchObject({
           exitCode: 1,
