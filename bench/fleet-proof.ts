@@ -90,10 +90,6 @@ const addWorker = async (file: string, labels: readonly string[], clockAheadMs =
 const running = () => workers.filter(({ isRunning }) => isRunning)
 const ofEach = <T>(path: string, read: (response: Response) => T | Promise<T>) =>
   Promise.all(running().map(async (worker) => read(await fetch(worker.url + path))))
-type Dashboard = readonly { name: string; healthy: boolean; verdict: string | null }[]
-const readDashboards = () => ofEach('/api/clusters', (response) => response.json() as Promise<Dashboard>)
-const showsAll = (shown: Dashboard): boolean =>
-  shown.filter(({ verdict }) => verdict !== null).length === names.length + 1
 
 const startedAt = Date.now()
 const say = (line: string) =>
@@ -197,11 +193,14 @@ await atMostAMinuteUntil(
 )
 
 // c1 has no result until the first check of its new schedule has ended.
-await atMostAMinuteUntil(async () => (await readDashboards()).some(showsAll))
+await atMostAMinuteUntil(async () => (await jobsIn('completed', '^check c1 renamed')).length > 0)
 await setTimeout(spreadMs)
 
 const endedAt = Date.now()
-const dashboards = await readDashboards()
+const dashboards = await ofEach(
+  '/api/clusters',
+  (response) => response.json() as Promise<{ name: string; healthy: boolean; verdict: string | null }[]>,
+)
 const ready = await ofEach('/readyz', ({ ok }) => ok)
 const usages = workers.map((worker) => worker.usage())
 const sizes = await postgres.query(
@@ -289,7 +288,10 @@ const promises: readonly (readonly [isKept: boolean, text: string])[] = [
     ready.every(Boolean) && receiver.heartbeats.some((at) => at > restartedAt),
     'afterwards, all workers are ready, and heartbeats arrive',
   ],
-  [dashboards.every(showsAll), `each worker shows results of all ${names.length + 1} clusters`],
+  [
+    dashboards.every((shown) => shown.filter(({ verdict }) => verdict !== null).length === names.length + 1),
+    `each worker shows results of all ${names.length + 1} clusters`,
+  ],
   [megabytes <= maxMegabytes, `a worker used at most ${megabytes.toFixed(0)} MB (limit ${maxMegabytes})`],
 ]
 for (const [isKept, text] of promises) console.log(`${isKept ? '✓' : '✗'} ${text}`)
