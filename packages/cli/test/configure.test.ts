@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { subjectOf } from '../src/can-i/subject.ts'
 import { namesNodes } from '../src/configure/answer-about-configuration.ts'
 import { envSettings } from '../src/configure/env-settings.ts'
-import { examine } from '../src/configure/examine.ts'
+import { examineConfiguration } from '../src/configure/examine.ts'
 import { withoutValues } from '../src/configure/secrets.ts'
 import { commandWords, dumpCommand } from '../src/configure/server-command.ts'
 import { refusalIn } from '../src/configure/server-program.ts'
@@ -49,7 +49,7 @@ const server: Server = {
 
 const examined = (toml: string, env = '') => {
   const settings = [...tomlSettings(toml, 'r.toml'), ...envSettings(env, 'r.env').settings]
-  return examine({ toml: null, settings, invalid: null, notes: [] }, server)
+  return examineConfiguration({ toml: null, settings, invalid: null, notes: [] }, server)
 }
 
 const problemsIn = async (toml: string, env?: string) =>

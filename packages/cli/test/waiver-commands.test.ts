@@ -1,7 +1,7 @@
 import type { Finding } from '@restate-preflight/core'
 import type { Report, Waiver, WaiverReport } from '@restate-preflight/engine'
 import { describe, expect, it } from 'vitest'
-import { expiryOf } from '../src/waivers/expiry.ts'
+import { waiverExpiryOf } from '../src/waivers/expiry.ts'
 import { fieldsOf, findingOf, notesOn } from '../src/waivers/finding-of.ts'
 import { listedWaivers } from '../src/waivers/listed-waivers.ts'
 
@@ -71,12 +71,12 @@ describe('the expiry of a new waiver', () => {
   const nowMs = Date.parse(now)
 
   it('is a date, or a time from now', () => {
-    expect(expiryOf({ until: '2026-11-24' }, nowMs)).toBe('2026-11-24')
-    expect(expiryOf({ for: '7d' }, nowMs)).toBe('2026-12-01T12:00:00Z')
+    expect(waiverExpiryOf({ until: '2026-11-24' }, nowMs)).toBe('2026-11-24')
+    expect(waiverExpiryOf({ for: '7d' }, nowMs)).toBe('2026-12-01T12:00:00Z')
   })
 
   it.each(['2026-11-23', '2026-11-24T11:59Z'])('cannot be in the past: %s', (until) => {
-    expect(() => expiryOf({ until }, nowMs)).toThrow(`The date of --until is in the past: "${until}".`)
+    expect(() => waiverExpiryOf({ until }, nowMs)).toThrow(`The date of --until is in the past: "${until}".`)
   })
 })
 

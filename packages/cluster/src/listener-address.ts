@@ -1,6 +1,6 @@
 import { facts, nodeKey, valueOf, type Snapshot } from '@restate-preflight/core'
 import { parseAddress, type Address, type AddressMap } from './address.ts'
-import { addressOf, dialable } from './collect/registered-address.ts'
+import { dialableAddressOf, dialable } from './collect/registered-address.ts'
 import type { ClusterOptions } from './options.ts'
 import type { Way } from './passage.ts'
 
@@ -22,7 +22,7 @@ export const listenerAddress = (
   if (used.socketPath !== undefined) return socketPath === null ? null : parseAddress(`unix:${socketPath}`)
   if (port === null) return null
   const registered = valueOf(snapshot, facts.nodesConfiguration)?.nodes.find(({ id }) => nodeKey(id) === key)
-  const advertised = (registered && addressOf(registered)) ?? used
+  const advertised = (registered && dialableAddressOf(registered)) ?? used
   const mapped = addressMap.get(withPort(advertised, port).url) ?? addressMap.get(withPort(used, port).url)
   if (mapped !== undefined) return mapped
   // A given address can belong to a load balancer, so the advertised one is preferred if the node answers there.

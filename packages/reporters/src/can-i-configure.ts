@@ -3,7 +3,7 @@ import type { CanIConfigureReport, SettingProblem } from '@restate-preflight/eng
 import { answerForCi, answers } from './answers.ts'
 import type { CiResult } from './ci.ts'
 import { hanging, wrap } from './pretty/layout.ts'
-import { type Block, joinBlocks, pageOf, steps, textWidth, title } from './pretty/page.ts'
+import { type Block, joinBlocks, pageOf, stepsBlock, textWidth, title } from './pretty/page.ts'
 import { printable } from './pretty/printable.ts'
 import type { ReporterOptions } from './reporter.ts'
 
@@ -31,7 +31,7 @@ export const canIConfigurePretty = (original: CanIConfigureReport, options: Repo
       ...title(page, `${page.style[tone](glyph)} `, `${word}: ${because}.`),
       ...some(blockers, 'problem', linesOf),
       ...some(accepted, 'accepted problem', (problem) => indented('  ', `Accepted: ${sentenceOf(problem)}`)),
-      ...steps(page, nextSteps, 2),
+      ...stepsBlock(page, nextSteps, 2),
     ],
     some(notes, 'note', (note) => indented('  • ', note)),
   ])

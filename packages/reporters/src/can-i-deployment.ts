@@ -4,7 +4,7 @@ import { answerForCi, answers } from './answers.ts'
 import type { CiResult } from './ci.ts'
 import { clusterLine } from './cluster-line.ts'
 import { hanging, wrap } from './pretty/layout.ts'
-import { joinBlocks, pageOf, steps, textWidth, title, type Block } from './pretty/page.ts'
+import { joinBlocks, pageOf, stepsBlock, textWidth, title, type Block } from './pretty/page.ts'
 import { printable } from './pretty/printable.ts'
 import type { ReporterOptions } from './reporter.ts'
 
@@ -37,7 +37,7 @@ export const canIDeploymentPretty = (
       ),
       ...accepted.flatMap(({ reason }) => sentence(`Accepted: ${reason}.`)),
       ...(unused ?? []).map(({ id, address }) => `  ${id}  ${address}`),
-      ...some(nextSteps, 'step', (step) => steps(page, [step], 2)),
+      ...some(nextSteps, 'step', (step) => stepsBlock(page, [step], 2)),
     ],
     some(notes, 'note', bullet),
     clusterLine(printable(original)).flatMap(sentence).map(page.style.faint),

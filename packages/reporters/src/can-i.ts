@@ -4,7 +4,7 @@ import type { CanIReport } from '@restate-preflight/engine'
 import { answerForCi, answers } from './answers.ts'
 import type { CiResult } from './ci.ts'
 import { hanging, wrap } from './pretty/layout.ts'
-import { joinBlocks, pageOf, steps, textWidth, title, type Block, type Page } from './pretty/page.ts'
+import { joinBlocks, pageOf, stepsBlock, textWidth, title, type Block, type Page } from './pretty/page.ts'
 import { printable } from './pretty/printable.ts'
 import { namesOf } from './node-names.ts'
 import type { ReporterOptions } from './reporter.ts'
@@ -24,7 +24,7 @@ export const canIPretty = (original: CanIReport, options: ReporterOptions = {}):
       : [
           ...title(page, `${page.style[tone](glyph)} `, `${word}: ${aboutNodes(report)}${report.because}.`),
           ...detailsOf(report).flatMap(sentence),
-          ...steps(page, report.nextSteps, 2),
+          ...stepsBlock(page, report.nextSteps, 2),
         ],
     largestLines(page, report),
   ])

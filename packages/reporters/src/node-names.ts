@@ -15,7 +15,7 @@ export const namesOf = derived((nodes: readonly NodeOfReport[]): NameOf =>
 export const namesIn = ({ cluster }: Pick<StatusReport, 'cluster'>): NameOf => namesOf(cluster.nodes)
 
 /** Nodes in the order for people: by name, and those without a name last. In JSON, they are sorted by ID. */
-export const byName = <Node extends NodeOfReport>(nodes: readonly Node[]): readonly Node[] =>
+export const sortedByName = <Node extends NodeOfReport>(nodes: readonly Node[]): readonly Node[] =>
   nodes.toSorted(
     (a, b) => Number(a.name === null) - Number(b.name === null) || compareText(a.name ?? '', b.name ?? ''),
   )

@@ -1,7 +1,7 @@
 import { counted } from '@restate-preflight/core'
 import type { PlannedNode, PlanReport } from '@restate-preflight/engine'
 import { hanging, padEnd, wrap } from './pretty/layout.ts'
-import { joinBlocks, pageOf, steps, textWidth, title, type Block, type Page } from './pretty/page.ts'
+import { joinBlocks, pageOf, stepsBlock, textWidth, title, type Block, type Page } from './pretty/page.ts'
 import { printable } from './pretty/printable.ts'
 import type { ReporterOptions } from './reporter.ts'
 
@@ -21,7 +21,7 @@ export const planPretty = (original: PlanReport, options: ReporterOptions = {}):
         ...(done.length === 0 ? [] : [`  ${counted(done.length, 'node')} done, ${nodes.length} left.`]),
       ],
       sentences,
-      steps(page, nextSteps),
+      stepsBlock(page, nextSteps),
     ])
   if (nodes.length === 0)
     return joinBlocks([
@@ -43,7 +43,7 @@ export const planPretty = (original: PlanReport, options: ReporterOptions = {}):
     ],
     nodeLines(page, nodes),
     sentences,
-    steps(page, nextSteps),
+    stepsBlock(page, nextSteps),
   ])
 }
 

@@ -3,7 +3,7 @@ import type { ReplayGroup, ReplayReport } from '@restate-preflight/engine'
 import type { CiResult } from './ci.ts'
 import { clusterLine } from './cluster-line.ts'
 import { wrap } from './pretty/layout.ts'
-import { type Block, joinBlocks, pageOf, steps, textWidth, title } from './pretty/page.ts'
+import { type Block, joinBlocks, pageOf, stepsBlock, textWidth, title } from './pretty/page.ts'
 import { printable } from './pretty/printable.ts'
 import type { ReporterOptions } from './reporter.ts'
 
@@ -30,7 +30,7 @@ export const replayPretty = (original: ReplayReport, options: ReporterOptions = 
       ]),
       ...(left === 0 ? [] : lines(`… and ${counted(left, 'more group')} (use -v to list them)`)),
       ...report.notes.flatMap((note) => lines(note)),
-      ...steps(page, report.nextSteps, 2),
+      ...stepsBlock(page, report.nextSteps, 2),
     ],
     clusterLine(report)
       .flatMap((text) => lines(text))

@@ -4,7 +4,16 @@ import type { VerifyReport } from '@restate-preflight/engine'
 import type { CiResult } from './ci.ts'
 import { clusterLine } from './cluster-line.ts'
 import { padEnd, visibleWidth, wrap } from './pretty/layout.ts'
-import { beside, type Block, joinBlocks, type Page, pageOf, steps, textWidth, title } from './pretty/page.ts'
+import {
+  beside,
+  type Block,
+  joinBlocks,
+  type Page,
+  pageOf,
+  stepsBlock,
+  textWidth,
+  title,
+} from './pretty/page.ts'
 import { printable } from './pretty/printable.ts'
 import type { ReporterOptions } from './reporter.ts'
 
@@ -25,7 +34,7 @@ export const verifyPretty = (original: VerifyReport, options: ReporterOptions = 
       ...[...Map.groupBy(shown, ({ service }) => service).values()].flatMap((own) => table(page, own, shown)),
       ...(left === 0 ? [] : sentence(`… and ${counted(left, 'more handler')} (use -v to list them)`)),
       ...report.notes.flatMap(sentence),
-      ...steps(page, report.nextSteps, 2),
+      ...stepsBlock(page, report.nextSteps, 2),
     ],
     subjectOf(report).flatMap(sentence).map(page.style.faint),
   ])

@@ -3,7 +3,7 @@ import { secondsText } from '@restate-preflight/core/host'
 import type { WaitReport, WaitStep } from '@restate-preflight/engine'
 import { namesOf } from './node-names.ts'
 import { hanging, listed, wrap, wrapParts } from './pretty/layout.ts'
-import { joinBlocks, pageOf, steps, type Block, type Page } from './pretty/page.ts'
+import { joinBlocks, pageOf, stepsBlock, type Block, type Page } from './pretty/page.ts'
 import { printable } from './pretty/printable.ts'
 import type { ReporterOptions } from './reporter.ts'
 
@@ -29,7 +29,7 @@ export const waitPretty = (original: WaitReport, options: ReporterOptions = {}):
       .flatMap((condition) =>
         hanging('  • ', wrap(`${condition.for}: ${condition.because}`, width - 4)).map(style.faint),
       ),
-    steps(page, nextSteps),
+    stepsBlock(page, nextSteps),
     ...(page.verbose ? seen(page, report) : []),
     [style.faint(`${effort} · exit ${report.exitCode}`)],
   ])

@@ -3,7 +3,7 @@ import { type Check, type FindingDraft, nodeNames, type Snapshot, type Target } 
 import { type Judgement, type Outcome, outsideOf, toAction } from '@restate-preflight/core/host'
 import { satisfies } from 'semver'
 import { snapshotOf, type Case, type CheckTable, type ExpectedFinding } from './check-table.ts'
-import { draftsOf, messageIdOf, mistakesIn, observe } from './observed.ts'
+import { draftsOf, messageIdOf, checkMistakesIn, observe } from './observed.ts'
 import { tableProblems } from './table-problems.ts'
 import { withoutNodeNames, wordingProblems } from './wording.ts'
 
@@ -36,7 +36,7 @@ export const testCheck = ({ describe, it }: TestRunner, check: Check, table: Che
       })
       for (const { name } of [...readings.values()].flat()) reads.add(name)
       for (const { message } of draftsOf(judgements)) found.add(message)
-      assert.deepEqual(mistakesIn(judgements), [], 'the check must not throw')
+      assert.deepEqual(checkMistakesIn(judgements), [], 'the check must not throw')
       return judgements
     }
 

@@ -1,7 +1,7 @@
 import { facts, type Check, type FindingDraft, type Snapshot } from '@restate-preflight/core'
 import { collectorOf, type Judgement } from '@restate-preflight/core/host'
 import { faultCatalogue, withFault, type Fault } from './fault-catalogue.ts'
-import { draftsOf, messageIdOf, mistakesIn, observe, type Observed } from './observed.ts'
+import { draftsOf, messageIdOf, checkMistakesIn, observe, type Observed } from './observed.ts'
 import { sampleClusters } from './sample-clusters.ts'
 
 /**
@@ -21,7 +21,9 @@ const singleFaults = faultCatalogue.filter(
  * @returns The problems, as sentences; empty if there are none.
  */
 export const faults = (check: Check, snapshots = sampleClusters()): readonly string[] => {
-  const mistakes = new Set(snapshots.flatMap((snapshot) => mistakesIn(observe(check, snapshot).judgements)))
+  const mistakes = new Set(
+    snapshots.flatMap((snapshot) => checkMistakesIn(observe(check, snapshot).judgements)),
+  )
   if (mistakes.size > 0) return [...mistakes].map((mistake) => `${check.id} throws an error (${mistake})`)
   return [...misjudgedFaults(check, snapshots), ...unreadNeeds(check, snapshots)]
 }
@@ -135,7 +137,7 @@ const complaintsAbout = (check: Check, trial: Trial, judgements: readonly Judgem
     !maySkip &&
     resting.some(({ target, outcome }) => outcome.kind === 'skipped' && !isSkippedAnyway(trial, target.id))
   return [
-    ...mistakesIn(judgements).map((mistake) => `throws an error (${mistake})`),
+    ...checkMistakesIn(judgements).map((mistake) => `throws an error (${mistake})`),
     ...new Set(findings),
     ...(passes ? ['passes'] : []),
     ...(skips ? ['is skipped'] : []),

@@ -54,7 +54,7 @@ export const nameOf = (draft: FindingDraft): string =>
     .join(', ')}`
 
 /** Errors in the code of the check, with hints for its author. */
-export const mistakesIn = (judgements: readonly Judgement[]): readonly string[] => [
+export const checkMistakesIn = (judgements: readonly Judgement[]): readonly string[] => [
   ...new Set(
     judgements.flatMap(({ outcome }) => (outcome.kind === 'error' ? [explained(outcome.error.message)] : [])),
   ),

@@ -10,7 +10,10 @@ import type {
 export type WideScope = Exclude<LocationScope, 'node'>
 
 /** `eu.a` or `eu`; null if the location of the node does not contain it. */
-export const placeOf = ({ location }: Pick<RegisteredNode, 'location'>, scope: WideScope): string | null => {
+export const locationInScope = (
+  { location }: Pick<RegisteredNode, 'location'>,
+  scope: WideScope,
+): string | null => {
   const [region = '', zone = ''] = location.split('.')
   if (region === '' || (scope === 'zone' && zone === '')) return null
   return scope === 'zone' ? `${region}.${zone}` : region
@@ -18,7 +21,7 @@ export const placeOf = ({ location }: Pick<RegisteredNode, 'location'>, scope: W
 
 /** The distinct places of these nodes. */
 export const placesOf = (nodes: readonly RegisteredNode[], scope: WideScope): ReadonlySet<string> =>
-  new Set(nodes.flatMap((node) => placeOf(node, scope) ?? []))
+  new Set(nodes.flatMap((node) => locationInScope(node, scope) ?? []))
 
 /** The number of zones and regions that a replication needs. */
 export const demandedPlaces = (
@@ -44,5 +47,5 @@ export const unlocatedServers = (
   if (defaultProvider.kind !== 'replicated') return []
   const scope = widestScope(defaultProvider.replication)
   if (scope === undefined) return []
-  return nodes.filter((node) => node.storageState === 'read-write' && placeOf(node, scope) === null)
+  return nodes.filter((node) => node.storageState === 'read-write' && locationInScope(node, scope) === null)
 }

@@ -12,7 +12,7 @@ export interface Endings {
  * What a node reports about itself. If it does not answer, the check is skipped for it, because health/node-alive reports that. If it could not
  * be asked, the check is unknown.
  */
-export const answerOf = (
+export const answeredValue = (
   fact: Fact<Ident>,
   node: string,
   { nameOf, unknown, notApplicable }: Endings,

@@ -21,7 +21,7 @@ import { checkIds } from '../help/check-page.ts'
 import { builtinPlugins } from '../plugins/builtin-plugins.ts'
 import { withBaseline } from '../compat/files.ts'
 import { translatePlugin } from '../compat/plugins.ts'
-import { readText } from '../connect/source.ts'
+import { readSourceText } from '../connect/source.ts'
 
 /** The loaded plugins, and the checks to run. */
 export interface Prepared {
@@ -107,7 +107,7 @@ export const waiversOf = async (
   nowMs: number = Date.now(),
 ): Promise<WaiverSet | undefined> => {
   const source = { ...waiversAt(loaded, settings), checkIds: checkIds(plugins), nowMs }
-  return withBaseline(await loadWaivers(source), settings.profile, readText)
+  return withBaseline(await loadWaivers(source), settings.profile, readSourceText)
 }
 
 /** A plain word could also be the name of a profile. */

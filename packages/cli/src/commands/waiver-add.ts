@@ -9,7 +9,7 @@ import { acceptanceFlags, configFlags, repeatable } from '../flags/flags.ts'
 import { writeOutput } from '../output/outputs.ts'
 import { prepare } from '../check/prepare.ts'
 import { readReport } from '../connect/source.ts'
-import { expiryOf } from '../waivers/expiry.ts'
+import { waiverExpiryOf } from '../waivers/expiry.ts'
 import { fieldsOf, findingOf, notesOn } from '../waivers/finding-of.ts'
 import { waiverFileOf } from '../waivers/waiver-file.ts'
 import { named } from '../waivers/waiver-names.ts'
@@ -84,7 +84,7 @@ export default class WaiverAdd extends PreflightCommand {
   override async run(): Promise<void> {
     const { args, flags } = await this.parse(WaiverAdd)
     const now = new Date()
-    const expires = expiryOf(flags, now.getTime())
+    const expires = waiverExpiryOf(flags, now.getTime())
     const loaded = await this.readConfig(flags)
     const settings = this.settingsFrom(loaded, flags)
     const file = waiverFileOf(loaded, settings)

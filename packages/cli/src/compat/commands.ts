@@ -7,7 +7,7 @@ import { json, printable } from '@restate-preflight/reporters/formats'
 import { PreflightCommand } from '../running/base-command.ts'
 import { acceptanceFlags, configFlags, outputFlags } from '../flags/flags.ts'
 import { parseOutputs, writeOutput, writeReport } from '../output/outputs.ts'
-import { readReport, readText } from '../connect/source.ts'
+import { readReport, readSourceText } from '../connect/source.ts'
 import { standardStreams } from '../output/streams.ts'
 import { waiverFileOf } from '../waivers/waiver-file.ts'
 import { type Baseline, baselineOf, parseBaseline } from './baseline.ts'
@@ -34,7 +34,7 @@ class BaselineShow extends PreflightCommand {
   override async run(): Promise<void> {
     const { args, flags } = await this.parse(BaselineShow)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
-    const baseline = parseBaseline(await readText(args.file), args.file)
+    const baseline = parseBaseline(await readSourceText(args.file), args.file)
     const lines = [
       `${titleOf(baseline)} at ${baseline.takenAt}`,
       ...baseline.findings.map(({ severity, check, symptom }) => `${severity} ${check} ${symptom}`),

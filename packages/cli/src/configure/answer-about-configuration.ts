@@ -12,7 +12,7 @@ import { canIConfigureForCi, canIConfigurePretty } from '@restate-preflight/repo
 import { type CommandRun, type RunFlags, startRun } from '../running/command-run.ts'
 import { ciFormatNames, finishForCi } from '../output/ci-outputs.ts'
 import { parseOutputs } from '../output/outputs.ts'
-import { examine } from './examine.ts'
+import { examineConfiguration } from './examine.ts'
 import { type Configuration, readConfiguration } from './read-configuration.ts'
 import { serverProgram } from './server-program.ts'
 import { isEmptyTable } from './setting.ts'
@@ -93,7 +93,7 @@ const examined = async (
   )
   using server = serverProgram(command, signal, () => runs++)
   try {
-    return await examine(configuration, server)
+    return await examineConfiguration(configuration, server)
   } catch (error) {
     if (!signal.aborted) throw error
     const problem =

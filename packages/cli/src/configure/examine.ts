@@ -10,7 +10,10 @@ import type { Dump, ServerComplaint, Server } from './server.ts'
 import { byId, idOf, keyFor, type Path, type Setting, type SettingsById } from './setting.ts'
 
 /** Asks the server which settings it refuses, and which it ignores. */
-export const examine = async (configuration: Configuration, server: Server): Promise<Examination> => {
+export const examineConfiguration = async (
+  configuration: Configuration,
+  server: Server,
+): Promise<Examination> => {
   const { toml, invalid, notes } = configuration
   // The first run is alone, because it may download the program.
   const version = await server.version()

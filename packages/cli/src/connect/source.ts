@@ -75,7 +75,7 @@ const openFile = async (file: string): Promise<OpenSource> => ({
  * @throws PreflightError RP1201 to RP1204, or RP1213 if it was modified.
  */
 export const readRecording = async (file: string): Promise<Recording> =>
-  recordingIn(await readText(file), file)
+  recordingIn(await readSourceText(file), file)
 
 /**
  * Parses a saved snapshot or capture.
@@ -92,13 +92,14 @@ export const recordingIn = async (text: string, file: string): Promise<Recording
  * Reads a saved report.
  * @throws PreflightError RP1201, RP1202 or RP1214.
  */
-export const readReport = async (file: string): Promise<Report> => parseAnyReport(await readText(file), file)
+export const readReport = async (file: string): Promise<Report> =>
+  parseAnyReport(await readSourceText(file), file)
 
 /**
  * Reads the text of a saved snapshot, capture or report.
  * @throws PreflightError RP1201, RP1202 or RP1026.
  */
-export const readText = async (file: string): Promise<string> => {
+export const readSourceText = async (file: string): Promise<string> => {
   const { readSavedFile } = await import('../saved/read-saved-file.ts')
   suspect(file)
   return readSavedFile(file)

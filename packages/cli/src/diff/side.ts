@@ -13,7 +13,7 @@ import type { Settings } from '@restate-preflight/config'
 import { parseAnyReport } from '../compat/files.ts'
 import type { Judging } from '../check/judging.ts'
 import type { Progress } from '../output/progress.ts'
-import { openSource, readText, recordingIn, withSettings } from '../connect/source.ts'
+import { openSource, readSourceText, recordingIn, withSettings } from '../connect/source.ts'
 
 export interface SideContext {
   /** The settings for these addresses, or for the cluster that the user selected. */
@@ -33,7 +33,7 @@ export const readSide = async (word: string, context: SideContext): Promise<Comp
   if (word.startsWith('@')) return liveSide(word.slice(1), context)
   if (/^https?:\/\//.test(word))
     throw new PreflightError('RP1007', `"${word}" is not a file. To read a cluster, use @${word}.`)
-  const text = await readText(word)
+  const text = await readSourceText(word)
   if (!isSnapshot(text)) {
     const report = await parseAnyReport(text, word)
     return {

@@ -11,7 +11,7 @@ interface ExpiryFlags {
  * The expiry of a new waiver, as written to the file. A wrong format of `--until` is reported when the file is written.
  * @throws PreflightError RP1007 if it is missing, invalid or in the past.
  */
-export const expiryOf = ({ for: period, until }: ExpiryFlags, nowMs: number): string => {
+export const waiverExpiryOf = ({ for: period, until }: ExpiryFlags, nowMs: number): string => {
   if (until !== undefined) {
     const end = readInstant(until)
     if (end.ok && Date.parse(end.value) <= nowMs)

@@ -1,7 +1,7 @@
 import { deployment } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import type { CountRow } from './counts.ts'
-import { failingIn, type FailingRow, spanBeforeSuccess } from './failures.ts'
+import { failingCallsIn, type FailingRow, spanBeforeSuccess } from './failures.ts'
 
 const now = '2026-01-01T12:00:00.000Z'
 const ago = (seconds: number): string => new Date(Date.parse(now) - seconds * 1_000).toISOString()
@@ -27,7 +27,7 @@ const deployments = [
   deployment({ id: 'dp_mail', createdAt: ago(20), services: ['Mail'] }),
 ]
 const read = (rows: readonly FailingRow[], hidesRefusals = false) =>
-  failingIn(rows, { deployments, usuallyRetried: new Set(), recovering: new Set(), hidesRefusals })
+  failingCallsIn(rows, { deployments, usuallyRetried: new Set(), recovering: new Set(), hidesRefusals })
 
 describe('the kind of a failure', () => {
   const calling = "error when calling 'http://dns-tls:9080/': "

@@ -39,7 +39,10 @@ export interface FailureContext {
   readonly hidesRefusals: boolean
 }
 
-export const failingIn = (rows: readonly FailingRow[], context: FailureContext): readonly FailingCalls[] => {
+export const failingCallsIn = (
+  rows: readonly FailingRow[],
+  context: FailureContext,
+): readonly FailingCalls[] => {
   const kindOf = kindsIn(rows, context.hidesRefusals)
   return rows.map((row) => {
     const { service, handler, deployment = null, count, example } = row

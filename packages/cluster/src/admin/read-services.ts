@@ -15,11 +15,11 @@ import {
 } from './counts.ts'
 import { deadlocksIn, inCycles, type WaitRow } from './deadlocks.ts'
 import { withEndedWaits } from './ended-waits.ts'
-import { failingIn, type FailingRow, isThrown, spanBeforeSuccess } from './failures.ts'
+import { failingCallsIn, type FailingRow, isThrown, spanBeforeSuccess } from './failures.ts'
 import { countsQuery, freshSeconds, unmovedQuery, windowSeconds } from './outcome-queries.ts'
 import { mayOnlyWait, openCallersIn, outcomesIn, type UnmovedRow } from './outcomes.ts'
 import { maxRows, maxSuspects, queries, utcMs } from './queries.ts'
-import { deploymentsIn, servicesIn, subscriptionsIn } from './registry.ts'
+import { deploymentsIn, registeredServicesIn, subscriptionsIn } from './registry.ts'
 import { readStalled, type SlotRow, withoutSlotIn } from './slots.ts'
 
 /** A function for each fact about services. Requests that several of them need are sent once. */
@@ -49,7 +49,7 @@ export const readAdminApi = async (client: AdminClient, signal: AbortSignal): Pr
 export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSignal): ServiceReads => {
   const query = <Row>(sql: string) => rowsOf<Row>(client, sql, signal)
   const deployments = once(async () => deploymentsIn(await client.get('/deployments', signal)))
-  const services = once(async () => servicesIn(await client.get('/services', signal)))
+  const services = once(async () => registeredServicesIn(await client.get('/services', signal)))
   const subscriptions = once(async () => subscriptionsIn(await client.get('/subscriptions', signal)))
   const counts = once(() => query<CountRow>(countsQuery))
   const idle = async (...statuses: readonly InvocationStatus[]) =>
@@ -142,7 +142,7 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
     },
     failingCalls: async () => {
       const rows = await failing()
-      return failingIn(rows, {
+      return failingCallsIn(rows, {
         deployments: rows.some(({ deployment }) => deployment === undefined) ? await deployments() : [],
         usuallyRetried: rows.some(isThrown) ? await usuallyRetried(rows) : new Set(),
         recovering: await recovering(rows),

@@ -59,7 +59,7 @@ export const deploymentsIn = (body: unknown): readonly Deployment[] =>
     .sort((a, b) => Date.parse(a.createdAt) - Date.parse(b.createdAt) || compareText(a.id, b.id))
 
 /** The services in the body of `GET /services`, by name. Throws a TypeError for another body. */
-export const servicesIn = (body: unknown): readonly Service[] =>
+export const registeredServicesIn = (body: unknown): readonly Service[] =>
   (body as { readonly services: readonly RawService[] }).services
     .map((raw): Service => ({
       name: raw.name,

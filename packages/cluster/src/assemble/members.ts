@@ -1,6 +1,6 @@
 import { compareText, nodeKey, type ErrorRecord, type NodeEntry } from '@restate-preflight/core'
 import type { MetadataValue, NodesConfiguration, RegisteredNode } from '@restate-preflight/core/model'
-import { addressOf } from '../collect/registered-address.ts'
+import { dialableAddressOf } from '../collect/registered-address.ts'
 import type { Collected } from '../collect/collected.ts'
 import { fingerprintOf, ownContacts, type Contact } from '../collect/contact.ts'
 import { mostTelling, type StoreRead } from '../collect/read-through-any.ts'
@@ -41,7 +41,7 @@ export const membersOf = (collected: Pick<Collected, 'contacts' | 'nodesConfigur
   const nodes = configuration?.nodes ?? []
   const byAddress = new Map(
     nodes.flatMap((node) => {
-      const url = addressOf(node)?.url
+      const url = dialableAddressOf(node)?.url
       return url === undefined ? [] : [[url, node] as const]
     }),
   )
@@ -76,7 +76,7 @@ export const membersOf = (collected: Pick<Collected, 'contacts' | 'nodesConfigur
   const registered = nodes
     .toSorted((a, b) => a.id - b.id)
     .map((node): SnapshotMember => {
-      const url = addressOf(node)?.url
+      const url = dialableAddressOf(node)?.url
       const contact = best(node.id, url)
       const advertised = contacts.find(({ session }) => session.address.url === url) ?? null
       return {

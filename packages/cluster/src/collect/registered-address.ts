@@ -2,7 +2,7 @@ import type { RegisteredNode } from '@restate-preflight/core/model'
 import { parseAddress, type Address } from '../address.ts'
 
 /** The advertised address of a node; null if it cannot be used from here (a relative path of a Unix socket). */
-export const addressOf = ({ address }: RegisteredNode): Address | null => dialable(address)
+export const dialableAddressOf = ({ address }: RegisteredNode): Address | null => dialable(address)
 
 /**
  * An address from a node, as Restate reads it; null if it cannot be used from here. With a scheme but no port, Restate connects to the

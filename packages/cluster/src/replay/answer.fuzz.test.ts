@@ -1,7 +1,7 @@
 import { serviceMessages } from '@restate-preflight/wire'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { answerIn } from './answer.ts'
+import { replayAnswerIn } from './answer.ts'
 import { controlTypes, encodeFrames, framesIn } from './frames.ts'
 
 /** `npm run proof -- fuzz` sets another seed and more runs. */
@@ -32,7 +32,7 @@ it('gives an answer for any bytes', () => {
   )
   fc.assert(
     fc.property(bytes, (body) => {
-      expect(['differs', 'waits', 'throws', 'left-replay', 'unusable']).toContain(answerIn(body).kind)
+      expect(['differs', 'waits', 'throws', 'left-replay', 'unusable']).toContain(replayAnswerIn(body).kind)
     }),
     fuzz,
   )
@@ -55,12 +55,12 @@ const payload = fc
 it('neither repeats a payload nor takes it for the text of the SDK', () => {
   fc.assert(
     fc.property(payload, (text) => {
-      const mismatch = answerIn(
+      const mismatch = replayAnswerIn(
         errorWith(570, `Mismatch.\nWhy.\n- Difference:\n   value: '${text}' != '1'`, ''),
       )
       expect(mismatch).toMatchObject({ kind: 'differs', index: 2, now: { kind: 'set-state', name: null } })
       expect(JSON.stringify(mismatch)).not.toContain('SECRET')
-      expect(answerIn(errorWith(500, text, `TypeError: ${text}`))).toEqual({
+      expect(replayAnswerIn(errorWith(500, text, `TypeError: ${text}`))).toEqual({
         kind: 'throws',
         errorName: 'TypeError',
         asksForRetry: false,

@@ -4,7 +4,7 @@ import { controlTypes, type Frame, framesIn, stepKinds } from './frames.ts'
 import { stopMessage } from './request.ts'
 
 /** What the body of a response says. The texts of an SDK quote payloads, so only numbers, names and known words are taken from them. */
-export const answerIn = (body: Buffer): ReplayAnswer => {
+export const replayAnswerIn = (body: Buffer): ReplayAnswer => {
   for (const { type, body: message } of framesIn(body)) {
     if (type === controlTypes.awaiting) continue
     // SDKs up to 1.9 suspend where later ones report a mismatch.

@@ -10,7 +10,7 @@ import { Client, Pool } from 'undici'
 import { type Candidate, withoutSecrets } from '../deployments/candidate.ts'
 import { clientOptions, discover } from '../deployments/discover.ts'
 import { readBody } from '../http/body.ts'
-import { answerIn } from './answer.ts'
+import { replayAnswerIn } from './answer.ts'
 
 /** The copy of a service. It gets neither the token nor the client certificate for the cluster. Redirects are not followed. */
 export interface Copy extends AsyncDisposable {
@@ -61,7 +61,7 @@ export const openCopy = (candidate: Candidate, timeoutMs: number, signal: AbortS
         })
         const answer = await readBody(response.body, maxMiB * 2 ** 20)
         if (response.statusCode !== 200) return unusable(`the copy responds with HTTP ${response.statusCode}`)
-        return answer.refusal === undefined ? answerIn(answer.bytes) : unusable(answer.refusal)
+        return answer.refusal === undefined ? replayAnswerIn(answer.bytes) : unusable(answer.refusal)
       } catch (error) {
         const { name, code = name } = error as NodeJS.ErrnoException
         return unusable(

@@ -25,7 +25,7 @@ import { parseListen } from '../listen.ts'
 import { failOnUnknownWords, failOnWords, maxConcurrency } from '../parse-text.ts'
 import type { Mistake } from './mistake.ts'
 import { nameMistakes } from './names.ts'
-import { accepted, acceptedText, filledList, mistakesIn, settings, table } from './schema.ts'
+import { accepted, acceptedText, filledList, mistakesIn, settings, tableSchema } from './schema.ts'
 import { isLabel, labelWords } from '../label.ts'
 import { serveNameMistakes } from './serve-names.ts'
 import { isNamespace, namespaceWords } from '../kubernetes-settings.ts'
@@ -86,12 +86,12 @@ const cluster = settings<ClusterConfig>({
   kubeContext: text,
   adminUrl: text,
   adminTokenFile: text,
-  addressMap: table(text),
+  addressMap: tableSchema(text),
   singleAddress: z.boolean(),
   tls: settings({ ...tlsFiles, anyHost: z.boolean() }),
   ingress,
   diskCapacity: byteSize,
-  schedules: table(duration),
+  schedules: tableSchema(duration),
   label: acceptedText(labelWords, isLabel),
 }).check(
   z.refine(
@@ -173,7 +173,7 @@ const alert = settings<AlertConfig>(
   {
     url: webhookUrl,
     format: z.enum(alertFormats),
-    headers: table(headerValue),
+    headers: tableSchema(headerValue),
     clusters: filledList(text),
     minSeverity: z.enum(severities),
   },
@@ -195,7 +195,7 @@ const history = settings<HistoryConfig>({
 
 const serve = settings<ServeConfig>({
   interval: duration,
-  schedules: table(duration),
+  schedules: tableSchema(duration),
   listen,
   grpc: listen,
   tokenFile: text,
@@ -207,15 +207,15 @@ const serve = settings<ServeConfig>({
 
 const config = settings<Config>({
   $schema: text,
-  clusters: table(cluster),
+  clusters: tableSchema(cluster),
   defaultCluster: text,
   plugins: z.array(plugin),
   builtinPlugins: z.boolean(),
-  profiles: table(profile),
-  checks: table(check),
-  outages: table(outage),
+  profiles: tableSchema(profile),
+  checks: tableSchema(check),
+  outages: tableSchema(outage),
   callErrors: z.enum(callErrorModes),
-  collectors: table(collector),
+  collectors: tableSchema(collector),
   connectTimeout: duration,
   rpcTimeout: duration,
   timeout: duration,

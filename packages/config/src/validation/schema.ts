@@ -30,7 +30,7 @@ export const filledList = (entry: z.ZodMiniType): z.ZodMiniType =>
   z.array(entry).check(z.refine((list) => list.length > 0, 'the list is empty; it needs at least one entry'))
 
 /** An object with names that the user chooses. zod does not validate an entry named `__proto__`, so that name is refused. */
-export const table = (entry: z.ZodMiniType): z.ZodMiniType =>
+export const tableSchema = (entry: z.ZodMiniType): z.ZodMiniType =>
   z.pipe(
     z.custom(
       (value) => !isRecord(value) || !Object.hasOwn(value, '__proto__'),

@@ -25,7 +25,7 @@ import {
   worstSeverity,
 } from '@restate-preflight/core/host'
 import { firstReasons } from './first-names.ts'
-import { gradeOf, markOf } from './grade.ts'
+import { gradeOf, gradeMarkOf } from './grade.ts'
 import type { GatePolicy } from './verdict.ts'
 import type { WaiverSet } from '../waive/waiver.ts'
 import { holdingIn, waiversInUse } from '../waive/waivers-in-use.ts'
@@ -43,7 +43,7 @@ import {
   metadataStoreOf,
   nodeDetails,
   partitionsOf,
-  servicesOf,
+  servicesReportOf,
 } from './overview/index.ts'
 import {
   reportSchemaVersion,
@@ -137,7 +137,7 @@ export const buildReport = (input: ReportInput): Report => {
     scope: scopeOf(examined),
     cluster: clusterReport(input, examined, advise),
     verdict,
-    grade: gradeOf(markOf(graded), verdict === 'inconclusive'),
+    grade: gradeOf(gradeMarkOf(graded), verdict === 'inconclusive'),
     coverage,
     gate,
     waivers:
@@ -231,7 +231,7 @@ const clusterReport = (input: ReportInput, examined: Examinations, advise: Advis
   const versions =
     configuration?.nodes.flatMap(({ binaryVersion }) => binaryVersion ?? []) ??
     [valueOf(snapshot, facts.adminApi)?.version ?? []].flat()
-  const services = servicesOf(snapshot)
+  const services = servicesReportOf(snapshot)
   const { state, because, waitsFor, nextSteps, settling, transitions } = lifecycle
   const details = nodeDetails(snapshot)
   const stuck = stuckPartitions(snapshot)

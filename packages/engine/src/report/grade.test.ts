@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { severities, type Finding, type Severity } from '@restate-preflight/core'
-import { gradeOf, markOf, type GradedFinding } from './grade.ts'
+import { gradeOf, gradeMarkOf, type GradedFinding } from './grade.ts'
 
 const finding = (severity: Severity, details: Partial<Finding> = {}): Finding => ({
   id: 'f-1',
@@ -46,7 +46,7 @@ describe('markOf', () => {
     ['one critical on 1 of 24', [graded('critical', 1 / 24)], { letter: 'F', score: 38 }],
     ['a hundred lows', Array.from({ length: 100 }, () => graded('low', 1)), { letter: 'B', score: 80 }],
   ] as const)('marks %s', (_, findings, mark) => {
-    expect(markOf(findings)).toEqual(mark)
+    expect(gradeMarkOf(findings)).toEqual(mark)
   })
 
   it('never rises when a finding is added, nor falls when one is fixed', () => {
@@ -54,7 +54,7 @@ describe('markOf', () => {
       fc.property(gradedFindings, fc.nat(), (findings, pick) => {
         fc.pre(findings.length > 0)
         const without = findings.toSpliced(pick % findings.length, 1)
-        expect(markOf(findings).score).toBeLessThanOrEqual(markOf(without).score)
+        expect(gradeMarkOf(findings).score).toBeLessThanOrEqual(gradeMarkOf(without).score)
       }),
     )
   })
@@ -68,8 +68,8 @@ describe('markOf', () => {
         const accepted = findings.map((entry, i) =>
           i === index ? { ...entry, finding: { ...entry.finding, waiver } } : entry,
         )
-        expect(markOf(accepted)).toEqual(markOf(findings.toSpliced(index, 1)))
-        expect(markOf(accepted).score).toBeGreaterThanOrEqual(markOf(findings).score)
+        expect(gradeMarkOf(accepted)).toEqual(gradeMarkOf(findings.toSpliced(index, 1)))
+        expect(gradeMarkOf(accepted).score).toBeGreaterThanOrEqual(gradeMarkOf(findings).score)
       }),
     )
   })
@@ -80,7 +80,7 @@ describe('markOf', () => {
         fc.pre(findings.length > 0)
         const index = pick % findings.length
         const wider = findings.map((entry, i) => (i === index ? { ...entry, spread: 1 } : entry))
-        expect(markOf(wider).score).toBeLessThanOrEqual(markOf(findings).score)
+        expect(gradeMarkOf(wider).score).toBeLessThanOrEqual(gradeMarkOf(findings).score)
       }),
     )
   })
@@ -88,7 +88,7 @@ describe('markOf', () => {
   it('does not depend on order', () => {
     fc.assert(
       fc.property(gradedFindings, (findings) => {
-        expect(markOf(findings.toReversed())).toEqual(markOf(findings))
+        expect(gradeMarkOf(findings.toReversed())).toEqual(gradeMarkOf(findings))
       }),
     )
   })
@@ -100,14 +100,14 @@ describe('markOf', () => {
         const worst = severities.findLast((severity) =>
           findings.some((entry) => entry.finding.severity === severity),
         )
-        expect(markOf(findings).letter).toBe(letters[worst ?? 'info'])
+        expect(gradeMarkOf(findings).letter).toBe(letters[worst ?? 'info'])
       }),
     )
   })
 
   it('ignores transient findings', () => {
     const transient = { finding: finding('critical', { confirmation: 'transient' }), spread: 1 }
-    expect(markOf([transient])).toEqual({ letter: 'A', score: 100 })
+    expect(gradeMarkOf([transient])).toEqual({ letter: 'A', score: 100 })
   })
 })
 

@@ -44,7 +44,7 @@ export interface GradedFinding {
  * `score = low + round((high − low) · e^(−P/6))`, `P = Σ w · (½ + ½ · spread) − ½ · w_worst`. A new finding never raises the score, a
  * fixed one never lowers it, and the order does not matter.
  */
-export const markOf = (findings: readonly GradedFinding[]): Mark => {
+export const gradeMarkOf = (findings: readonly GradedFinding[]): Mark => {
   const counted = findings.filter(({ finding }) => isCounted(finding))
   const worst = worstSeverity(counted.map(({ finding }) => finding.severity)) ?? 'info'
   const { letter, low, high } = bands[worst]

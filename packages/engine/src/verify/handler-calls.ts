@@ -10,7 +10,7 @@ import type { Instant } from '@restate-preflight/core/model'
 import { countOf } from '../can-i/deployments/calls-text.ts'
 import type { Share } from './comparison.ts'
 import { endedCallsIn } from './ended-calls.ts'
-import { openCallsIn, type OpenInRelease } from './open-calls.ts'
+import { openInRelease, type OpenInRelease } from './open-calls.ts'
 import type { ServiceRelease } from './release.ts'
 
 /** The calls of one handler, divided between a release and the revision before it. */
@@ -68,7 +68,7 @@ export const handlerCallsOf = (snapshot: Snapshot, release: ServiceRelease): rea
       const of = <T>(all: ReadonlyMap<string, readonly T[]>) => all.get(keyOf(place)) ?? []
       const limit = outageLimitFor(snapshot, place)
       const ended = endedCallsIn(of(endedBy), release, own, previous)
-      const open = openCallsIn(
+      const open = openInRelease(
         {
           open: of(openBy),
           failing: of(failingBy),

@@ -64,7 +64,8 @@ export const judgeRelease = (
     const read = factOf(snapshot, fact)
     return read.status === 'unavailable' ? read.error : []
   })
-  if (error !== undefined) return { ...unread('the calls', error), waitsFor: 'the calls could not be read' }
+  if (error !== undefined)
+    return { ...unreadResult('the calls', error), waitsFor: 'the calls could not be read' }
 
   const all = handlerCallsOf(snapshot, release)
   const outages = handlerOutages(snapshot).filter(({ deployment }) => deployment === id)
@@ -160,7 +161,7 @@ export const judgeRelease = (
 }
 
 /** The judgement if something could not be read. */
-export const unread = (what: string, error: ErrorRecord): ReleaseResult => ({
+export const unreadResult = (what: string, error: ErrorRecord): ReleaseResult => ({
   ...nothingSeen,
   rule: 'unread',
   because: `${what} could not be read`,

@@ -55,7 +55,7 @@ export interface Whereabouts {
 }
 
 /** Leaves out retries that look intended, and pauses by an operator. */
-export const openCallsIn = (
+export const openInRelease = (
   facts: HandlerFacts,
   { pins, previous, ageSeconds, registeredMs }: Whereabouts,
 ): OpenInRelease => {

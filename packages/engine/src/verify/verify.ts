@@ -7,7 +7,7 @@ import { drive, type DriveInput } from '../drive/drive.ts'
 import { reportSchemaVersion } from '../report/report.ts'
 import { exitCodes, signalExitCode } from '../report/verdict.ts'
 import { everyRunReads, type SnapshotSource } from '../source.ts'
-import { judgeRelease, type ReleaseResult, unread, verifyFacts } from './judge-release.ts'
+import { judgeRelease, type ReleaseResult, unreadResult, verifyFacts } from './judge-release.ts'
 import { releaseIn, requestFor, type ServiceRelease } from './release.ts'
 import type { VerifyReport } from './verify-report.ts'
 
@@ -63,7 +63,7 @@ export const verify = async (input: VerifyInput): Promise<VerifyReport> => {
       ...judgement,
     }
   }
-  if (registry.status === 'unavailable') return finish(unread('the deployments', registry.error))
+  if (registry.status === 'unavailable') return finish(unreadResult('the deployments', registry.error))
   const release = releaseIn(registry.value, input.deployment)
   const watched: SnapshotSource = {
     live: true,

@@ -11,7 +11,7 @@ import type { PostgresParameters } from './url.ts'
  * Connects to the first host that accepts the login and suits `target_session_attrs`.
  * @throws Error with the reason for each host.
  */
-export const connect = async (
+export const connectToPostgres = async (
   parameters: PostgresParameters,
   common: pg.ClientConfig,
 ): Promise<pg.Client> => {

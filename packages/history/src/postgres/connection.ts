@@ -69,8 +69,8 @@ class PoolMember extends EventEmitter {
 
   async #open(): Promise<void> {
     // The driver takes long to load.
-    const { connect } = await import('./connect.ts')
-    const client = await connect(this.#parameters, this.#common)
+    const { connectToPostgres } = await import('./connect.ts')
+    const client = await connectToPostgres(this.#parameters, this.#common)
     if (this.#isEnded) {
       await client.end()
       throw new Error('timeout expired')

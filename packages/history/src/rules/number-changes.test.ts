@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { numberChangesOf, readerOf, withChanges } from './number-changes.ts'
+import { numberChangesOf, numberReaderOf, withChanges } from './number-changes.ts'
 
 const keys = ['findings', 'uptime N1', 'uptime N2', 'log-length 0', 'log-length 12']
 const numbers = fc.dictionary(fc.constantFrom(...keys), fc.constantFrom(0, 1, 2.5))
@@ -11,7 +11,7 @@ it('restores any numbers from their changes, all at once or only some', () => {
       const changes = numberChangesOf(base, now)
       expect(withChanges(base, changes)).toEqual(now)
       for (const key of keys)
-        expect(readerOf(base, (one) => one === key)(changes)).toEqual({ [key]: now[key] })
+        expect(numberReaderOf(base, (one) => one === key)(changes)).toEqual({ [key]: now[key] })
     }),
     { seed: 1 },
   )

@@ -28,7 +28,7 @@ export const withChanges = (base: Numbers, changes: NumberChanges): Numbers => {
 }
 
 /** Reads the numbers with certain keys in runs with this base, which is much faster than restoring all of them. */
-export const readerOf = (
+export const numberReaderOf = (
   base: Numbers,
   isWanted: (key: string) => boolean,
 ): ((changes: NumberChanges) => Numbers) => {

@@ -2,7 +2,7 @@ import { hourMs } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { isOfMetric } from '../metrics/metrics.ts'
 import { hourOf } from '../rules/clock.ts'
-import { numberChangesOf, type NumberChanges, readerOf, withChanges } from '../rules/number-changes.ts'
+import { numberChangesOf, type NumberChanges, numberReaderOf, withChanges } from '../rules/number-changes.ts'
 import { pack, parsed, unpack } from '../rules/pack.ts'
 import { reportIn, reportText } from '../rules/report-text.ts'
 import type { Queries, StoreContext } from './database.ts'
@@ -183,11 +183,11 @@ export const numbersUntil = async (
     .orderBy('at')
     .execute()
   const isWanted = (key: string) => metrics.some((metric) => isOfMetric(key, metric))
-  const readers = new Map<string, ReturnType<typeof readerOf>>()
+  const readers = new Map<string, ReturnType<typeof numberReaderOf>>()
   return rows.flatMap(({ id, at, base, numbers: text }) => {
     const stored = parsed<Numbers>(text)
     if (stored === null) return []
-    if (base === null) readers.set(id, readerOf(stored, isWanted))
+    if (base === null) readers.set(id, numberReaderOf(stored, isWanted))
     const numbers = readers.get(base ?? id)?.(base === null ? {} : stored)
     return numbers === undefined || at < from ? [] : { at, numbers }
   })

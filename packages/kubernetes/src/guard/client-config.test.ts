@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import type { V1Pod } from '@kubernetes/client-node'
 import { describe, expect, it } from 'vitest'
-import { certificateOfPod, isRegistered, withRegistration } from './client-config.ts'
+import { certificateOfPod, matchesRegistration, withRegistration } from './client-config.ts'
 import { selfSigned } from './self-signed.ts'
 
 const service = { name: 'guard', namespace: 'shop' }
@@ -26,10 +26,10 @@ describe('the registration of a pod', () => {
   })
 
   it('fills a new webhook once', () => {
-    expect(isRegistered({ service }, own)).toBe(false)
+    expect(matchesRegistration({ service }, own)).toBe(false)
     const filled = withRegistration({ service }, own, [pod('a')])
     expect(filled).toEqual({ caBundle: bundle(own.cert), service: { ...service, path: own.secretPath } })
-    expect(isRegistered(filled, own)).toBe(true)
+    expect(matchesRegistration(filled, own)).toBe(true)
     expect(withRegistration(filled, { ...own, secretPath: '/validate/other' }, [pod('a')])).toEqual(filled)
   })
 

@@ -23,7 +23,10 @@ export const certificateOfPod = (pod: string, { service, url = '' }: ClientConfi
   )
 
 /** Whether the API server can call this pod. */
-export const isRegistered = ({ caBundle, service }: ClientConfig, { cert }: WebhookRegistration): boolean =>
+export const matchesRegistration = (
+  { caBundle, service }: ClientConfig,
+  { cert }: WebhookRegistration,
+): boolean =>
   (cert === null || certificatesIn(caBundle).includes(cert)) &&
   (service === undefined || Boolean(service.path))
 

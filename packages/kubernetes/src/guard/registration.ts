@@ -6,7 +6,7 @@ import { toErrorRecord } from '@restate-preflight/core/host'
 import { hasStatus } from '../api-error.ts'
 import type { Observers } from './admit.ts'
 import type { Certificate } from './certificate.ts'
-import { certificateOfPod, isRegistered, withRegistration } from './client-config.ts'
+import { certificateOfPod, matchesRegistration, withRegistration } from './client-config.ts'
 import type { Guard } from './guard.ts'
 import { reportUnreachable } from './self-test.ts'
 
@@ -61,7 +61,7 @@ export const keepRegistered = async (
       cert = certificate.cert
     }
     const registration = { pod, cert, secretPath }
-    const isComplete = webhooks.every(({ clientConfig }) => isRegistered(clientConfig, registration))
+    const isComplete = webhooks.every(({ clientConfig }) => matchesRegistration(clientConfig, registration))
     // One pause after the write, so that all API servers have seen it.
     if (isComplete) {
       isKnown = true

@@ -1,6 +1,6 @@
 import { counted, type NameOf } from '@restate-preflight/core'
 import type { NodeReport, Report } from '@restate-preflight/engine'
-import { namesOf, byName } from '../node-names.ts'
+import { namesOf, sortedByName } from '../node-names.ts'
 import { age, nodeMark, nodeWord } from '../pretty/nodes.ts'
 import { glyph, html, prose, section, wideTable, type Markup } from './markup.ts'
 
@@ -9,7 +9,7 @@ const maxRows = 200
 
 /** A tile and a row for each node. Nodes that are not serving come first. */
 export const nodesSection = ({ cluster }: Report): Markup | null => {
-  const nodes = byName(cluster.nodes)
+  const nodes = sortedByName(cluster.nodes)
   if (nodes.length === 0) return null
   const troubled = nodes.filter(({ state }) => state !== 'serving')
   const ordered = [...troubled, ...nodes.filter(({ state }) => state === 'serving')]

@@ -10,7 +10,7 @@ import {
 import type { MetadataGetReport } from '@restate-preflight/engine'
 import { escapeControls } from '../json.ts'
 import { hanging, wrap, wrapParts } from '../pretty/layout.ts'
-import { joinBlocks, pageOf, steps, type Block, type Page } from '../pretty/page.ts'
+import { joinBlocks, pageOf, stepsBlock, type Block, type Page } from '../pretty/page.ts'
 import { printable } from '../pretty/printable.ts'
 import type { ReporterOptions } from '../reporter.ts'
 
@@ -79,5 +79,5 @@ export const readErrorLines = (page: Page, error: NonNullable<MetadataGetReport[
     wrap(`${page.style.strong(error.code)} ${error.message}`, page.width - 2),
   ),
   ...error.layers.flatMap((layer) => hanging('  · ', wrap(layer, page.width - 4))).map(page.style.faint),
-  ...steps(page, actionsFor(error), 2),
+  ...stepsBlock(page, actionsFor(error), 2),
 ]

@@ -6,7 +6,7 @@ import { namesIn } from '../node-names.ts'
 import { countedFirst, standingOf, standingText } from '../standing.ts'
 import { wrap } from './layout.ts'
 import { severityMarks } from './marks.ts'
-import { beside, labelled, steps, textWidth, title, type Block, type Page } from './page.ts'
+import { beside, labelled, stepsBlock, textWidth, title, type Block, type Page } from './page.ts'
 
 /** For each check. Further findings rarely add information. */
 const maxPerCheck = 10
@@ -48,7 +48,7 @@ const findingBlock = (page: Page, report: Report, finding: Finding): Block => {
     : [
         ...text(page, details),
         ...(isInHeader(report, finding) ? [] : text(page, impact)),
-        ...steps(page, actions, indent),
+        ...stepsBlock(page, actions, indent),
       ]
   const head = title(page, `${page.style[isShort ? 'notice' : tone](word.toUpperCase())}  `, summary)
   return [

@@ -3,7 +3,7 @@ import { agree, counted, type ErrorRecord, isOutOfReach, nodeName } from '@resta
 import { standingOf } from '../standing.ts'
 import { listed, wrap } from './layout.ts'
 import { outcomeMarks } from './marks.ts'
-import { steps, textWidth, title, type Block, type Page } from './page.ts'
+import { stepsBlock, textWidth, title, type Block, type Page } from './page.ts'
 
 const maxReasons = 3
 
@@ -28,7 +28,7 @@ export const outOfReachLines = (page: Page, { checks, cluster }: Report): Block 
   return [
     ...wrap(text, textWidth(page)),
     ...[...reasons].slice(0, maxReasons).flatMap((reason) => wrap(reason, textWidth(page))),
-    ...steps(page, first.error.actions ?? [], 0),
+    ...stepsBlock(page, first.error.actions ?? [], 0),
   ]
 }
 
@@ -73,7 +73,7 @@ export const errorLines = (page: Page, errors: readonly ErrorRecord[], indent: n
             ...wrap(`${first.message} (${first.code})`, textWidth(page) - indent).map(
               (line) => ' '.repeat(indent) + line,
             ),
-            ...steps(page, first.actions ?? [], indent),
+            ...stepsBlock(page, first.actions ?? [], indent),
           ],
     )
 }

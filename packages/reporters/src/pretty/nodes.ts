@@ -5,7 +5,7 @@ import { hanging, wrap } from './layout.ts'
 import { outcomeMarks } from './marks.ts'
 import type { Block, ScreenMark, Page } from './page.ts'
 import { fittingTable, none, type Column } from './table.ts'
-import { byName } from '../node-names.ts'
+import { sortedByName } from '../node-names.ts'
 
 /** A row for each node, and below it why it is not serving, and roles with an unusual status. */
 export const nodeLines = (page: Page, nodes: readonly NodeReport[]): Block => {
@@ -22,7 +22,7 @@ export const nodeLines = (page: Page, nodes: readonly NodeReport[]): Block => {
   const lineOf = table?.lineOf ?? ((node) => `${nodeMark(node).glyph} ${nodeName(node)} ${nodeWord(node)}`)
   return [
     ...(table === null ? [] : [table.head]),
-    ...byName(nodes).flatMap((node) => [lineOf(node), ...noteLines(page, node)]),
+    ...sortedByName(nodes).flatMap((node) => [lineOf(node), ...noteLines(page, node)]),
   ]
 }
 

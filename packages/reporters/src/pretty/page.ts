@@ -56,7 +56,7 @@ export const title = (page: Page, head: string, text: string): Block =>
   hanging(head, wrap(text, textWidth(page) - visibleWidth(head)).map(page.style.strong))
 
 /** `→ Start the node.` A command is on its own line, so that it can be copied. */
-export const steps = (page: Page, actions: readonly Action[], indent = 0): Block =>
+export const stepsBlock = (page: Page, actions: readonly Action[], indent = 0): Block =>
   actions.flatMap(({ text, command }) => {
     const words = command === undefined || /[:.]$/.test(text) ? text : `${text}:`
     return [

@@ -10,7 +10,7 @@ import { findingBlocks } from './findings.ts'
 import { hiddenText, outOfReachLines, unknownLines } from './gaps.ts'
 import { headerLines } from './header.ts'
 import { hanging, wrap } from './layout.ts'
-import { joinBlocks, pageOf, steps, textWidth, type Block, type ScreenMark, type Page } from './page.ts'
+import { joinBlocks, pageOf, stepsBlock, textWidth, type Block, type ScreenMark, type Page } from './page.ts'
 import { printable } from './printable.ts'
 import { reviewLines } from './review.ts'
 import { waiverNotes } from './waivers.ts'
@@ -39,7 +39,7 @@ export const pretty: Reporter = (original, options = {}) => {
     ...problems,
     isHealthy || hidden === '' ? [] : wrap(hidden, textWidth(page)),
     outOfReachLines(page, report),
-    problems.length === 0 && impact.problem !== null ? steps(page, lifecycle.nextSteps) : [],
+    problems.length === 0 && impact.problem !== null ? stepsBlock(page, lifecycle.nextSteps) : [],
     waiverNotes(page, report),
     checkLines(page, report),
     page.verbose ? gateLines(page, report) : [],

@@ -8,7 +8,7 @@ import { errorLines } from './gaps.ts'
 import { headerLines } from './header.ts'
 import { storeLines } from './metadata-store.ts'
 import { nodeLines } from './nodes.ts'
-import { joinBlocks, pageOf, steps } from './page.ts'
+import { joinBlocks, pageOf, stepsBlock } from './page.ts'
 import { printable } from './printable.ts'
 import { registrationLines } from './registration.ts'
 import { reviewLines } from './review.ts'
@@ -41,6 +41,6 @@ export const statusPretty = (original: StatusReport, options: ReporterOptions = 
     ...storeLines(page, withNamedServers(report)),
     registrationLines(page, nodes),
     reviewLines(page, report),
-    nodes.length === 0 ? errorLines(page, report.errors, 2) : steps(page, lifecycle.nextSteps),
+    nodes.length === 0 ? errorLines(page, report.errors, 2) : stepsBlock(page, lifecycle.nextSteps),
   ])
 }

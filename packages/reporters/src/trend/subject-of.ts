@@ -2,7 +2,7 @@ import type { TrendSeries } from '@restate-preflight/engine'
 import { namesOf } from '../node-names.ts'
 
 /** The node, log or service that a series is about, for people; null for the cluster. */
-export const subjectOf = (
+export const trendSubjectOf = (
   { node, log, service }: TrendSeries,
   all: readonly TrendSeries[],
 ): string | null => {

@@ -3,7 +3,7 @@ import { printable } from '../pretty/printable.ts'
 import { timeOf } from '../time-of.ts'
 import { element, escapeXml } from '../xml.ts'
 import { quantity } from './quantity.ts'
-import { subjectOf } from './subject-of.ts'
+import { trendSubjectOf } from './subject-of.ts'
 
 const width = 800
 const chart = { height: 120, top: 24, gap: 40 }
@@ -22,7 +22,7 @@ export const trendSvg = (original: TrendReport): string => {
     rounded((width * (Date.parse(at) - Date.parse(from))) / Math.max(1, Date.parse(until) - Date.parse(from)))
   const charts = series.map((one, index) => {
     const { latest, minimum, maximum } = one
-    const subject = subjectOf(one, series)
+    const subject = trendSubjectOf(one, series)
     const text = (value: number) => quantity(value, metric.unit)
     const label = `${subject === null ? '' : `${subject}: `}now ${text(latest)}, minimum ${text(minimum)}, maximum ${text(maximum)}`
     const top = headHeight + index * (chart.top + chart.height + chart.gap)

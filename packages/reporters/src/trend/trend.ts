@@ -5,7 +5,7 @@ import { printable } from '../pretty/printable.ts'
 import type { ReporterOptions } from '../reporter.ts'
 import { timeOf } from '../time-of.ts'
 import { quantity } from './quantity.ts'
-import { subjectOf } from './subject-of.ts'
+import { trendSubjectOf } from './subject-of.ts'
 
 /** A recorded number over time, for people: a sparkline for each node or for the cluster. */
 export const trendPretty = (original: TrendReport, options: ReporterOptions = {}): string => {
@@ -39,7 +39,7 @@ const seriesLines = (
   span: Span,
 ): Block => {
   const { minimum, maximum, latest, changedAt, samples } = series
-  const subject = subjectOf(series, all)
+  const subject = trendSubjectOf(series, all)
   const text = (value: number) => quantity(value, metric.unit)
   const width = Math.min(textWidth(page), Math.max(...all.map((one) => one.samples.length)))
   const columnOf = columnsOf(span, width)

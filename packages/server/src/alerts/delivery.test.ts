@@ -6,7 +6,7 @@ import { workplace } from '../../test/serving.ts'
 import type { Alert } from './alert.ts'
 import { deliver } from './delivery.ts'
 import { afterRun, noIncidents } from './incidents.ts'
-import { bodyOf } from './message.ts'
+import { alertBodyOf } from './message.ts'
 import { joinedOutbox, memoryOutbox, type Outbox, storedOutbox } from './outbox.ts'
 import { receiversOf, wants } from './receivers.ts'
 import { retryAfterMs, send } from './send.ts'
@@ -154,7 +154,7 @@ it('filters by cluster and by the highest severity of the incident', () => {
 })
 
 it('keeps the fields that the JSON body had in earlier releases', () => {
-  expect(JSON.parse(bodyOf([alert], 'json', 0))).toMatchObject({
+  expect(JSON.parse(alertBodyOf([alert], 'json', 0))).toMatchObject({
     alerts: [
       {
         cluster: 'shop',
@@ -177,7 +177,7 @@ it('formats messages for Slack, in which names stay text', () => {
     fix: 'Start [it](x).',
     durationSeconds: 300,
   }
-  expect(JSON.parse(bodyOf([changed], 'slack', 0))).toEqual({
+  expect(JSON.parse(alertBodyOf([changed], 'slack', 0))).toEqual({
     text: [
       '*Worse: n&lt;b&gt; [31m*',
       'Calls to their keys wait.',

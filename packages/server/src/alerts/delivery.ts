@@ -1,6 +1,6 @@
 import type { SelfReport } from '../self-report.ts'
 import type { Alert } from './alert.ts'
-import { bodyOf } from './message.ts'
+import { alertBodyOf } from './message.ts'
 import type { Outbox } from './outbox.ts'
 import type { Receiver } from './receivers.ts'
 import { type SendFailure, send, sendTimeoutMs, timeAt } from './send.ts'
@@ -55,7 +55,9 @@ export const sendTo = async (
   const time =
     (format === 'alertmanager' ? await timeAt({ url: new URL('status', target), headers }) : null) ?? now()
   const refusal =
-    typeof time === 'number' ? await send({ url: target, headers, body: bodyOf(alerts, format, time) }) : time
+    typeof time === 'number'
+      ? await send({ url: target, headers, body: alertBodyOf(alerts, format, time) })
+      : time
   self.count(refusal === null ? 'alert_messages' : 'alert_failures', host)
   return refusal
 }

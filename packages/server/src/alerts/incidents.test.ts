@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { failing, reportOf, waiverOf } from '../../test/reports.ts'
 import type { Alert } from './alert.ts'
 import { afterRun, alertStateIn, noIncidents, onlyProfiles, type Watched, whenOutdated } from './incidents.ts'
-import { bodyOf } from './message.ts'
+import { alertBodyOf } from './message.ts'
 
 const shop: Watched = {
   cluster: 'shop',
@@ -93,8 +93,8 @@ describe('an incident', () => {
     const { alerts } = await play(...[['N1'], ['N1', 'N2'], ['N1'], []].map((nodes) => seen(down(...nodes))))
     const [, worst, , resolved = expect.unreachable()] = alerts
     expect(resolved).toMatchObject({ answer: 'shop works', problem: worst?.answer })
-    expect(bodyOf([resolved], 'slack', 0)).toContain(`*Resolved: ${worst?.answer}*\\nNow: shop works`)
-    expect(JSON.parse(bodyOf([resolved], 'alertmanager', 0))).toMatchObject([
+    expect(alertBodyOf([resolved], 'slack', 0)).toContain(`*Resolved: ${worst?.answer}*\\nNow: shop works`)
+    expect(JSON.parse(alertBodyOf([resolved], 'alertmanager', 0))).toMatchObject([
       { annotations: { summary: worst?.answer } },
     ])
   })

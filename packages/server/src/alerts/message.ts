@@ -6,7 +6,7 @@ import { waiverText } from '../waivers.ts'
 import { type Alert, changeWords, titleOf } from './alert.ts'
 
 /** The body of a message with one or more alerts, the oldest first. `now` is the time by the clock of the receiver. */
-export const bodyOf = (alerts: readonly Alert[], format: AlertFormat, now: number): string =>
+export const alertBodyOf = (alerts: readonly Alert[], format: AlertFormat, now: number): string =>
   JSON.stringify(formats[format](alerts, now))
 
 const formats: Readonly<Record<AlertFormat, (alerts: readonly Alert[], now: number) => object>> = {

@@ -19,9 +19,9 @@ import { type ClusterSummary, currentHeadline } from '../summary.ts'
 import type { DashboardTimeline } from '../timeline.ts'
 import { type AlertList, alertsSection } from './alerts.ts'
 import type { DashboardPage } from './document.ts'
-import { checkedAt, markOf } from './overview.ts'
+import { checkedAt, clusterMarkOf } from './overview.ts'
 import { checkPath, clusterPath, runPath } from './paths.ts'
-import { age } from './time.ts'
+import { ageMarkup } from './time.ts'
 import { timelineSection } from './timeline.ts'
 import { trendsSection } from './trends.ts'
 
@@ -42,7 +42,7 @@ interface ClusterPage {
 export const clusterPage = ({ cluster, summary, timeline, alerts, last }: ClusterPage): DashboardPage => {
   const { name } = summary
   const [report, status] = [printable(cluster.report), printable(cluster.status)]
-  const { glyph: sign, tone } = markOf(summary)
+  const { glyph: sign, tone } = clusterMarkOf(summary)
   const { answer, effect } = headlineIn({ summary, report, status })
   // The state during a check lacks the outages that only its checks find.
   const current = summary.changing ? status : (report ?? status)
@@ -157,7 +157,7 @@ const othersSection = ({ name, others }: ClusterSummary): Markup | null =>
             html`<p>
               <strong>${profile}</strong> <span class="chip ${passed ? 'good' : 'bad'}">${verdict}</span>
               <a href="${runPath(name, run)}">${printable(answer)}</a>
-              <span class="faint">checked ${age(at)}</span>
+              <span class="faint">checked ${ageMarkup(at)}</span>
             </p>`,
         ),
       )

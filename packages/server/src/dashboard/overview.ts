@@ -7,7 +7,7 @@ import { type AlertList, alertsSection } from './alerts.ts'
 import type { DashboardPage, StatusTone } from './document.ts'
 import { endOf, lane } from './lane.ts'
 import { clusterPath } from './paths.ts'
-import { age } from './time.ts'
+import { ageMarkup } from './time.ts'
 
 export interface OverviewRow {
   readonly summary: ClusterSummary
@@ -47,7 +47,7 @@ const problemOf = ({ title, answer, verdict, healthy, outages, others }: Cluster
 }
 
 /** How a summary is marked. */
-export const markOf = ({
+export const clusterMarkOf = ({
   verdict,
   healthy,
   changing,
@@ -70,7 +70,7 @@ export const markOf = ({
 
 const rowOf = ({ summary, past }: OverviewRow): Markup => {
   const { name, title, answer, others } = summary
-  const { glyph: sign, tone } = markOf(summary)
+  const { glyph: sign, tone } = clusterMarkOf(summary)
   return html`<li id="cluster-${encodeURIComponent(name)}" class="cluster ${tone}">
     <div>
       <h2><span class="${tone}">${glyph(sign)}</span><a href="${clusterPath(name)}">${title}</a></h2>
@@ -108,4 +108,4 @@ const nodesOf = ({ title, nodes }: ClusterSummary): Markup => {
 }
 
 export const checkedAt = ({ checkedAt: at }: ClusterSummary): Markup | null =>
-  at === null ? null : html`checked ${age(at)}`
+  at === null ? null : html`checked ${ageMarkup(at)}`

@@ -7,7 +7,7 @@ import type { ClusterModel, NodeModel, SimulatedRole, SimulatedVersion } from '.
 import { passTime } from './model/views.ts'
 import type { SimulatedServices } from './answers/admin-api.ts'
 import { hasIngress, ingressAnswer } from './answers/ingress.ts'
-import { metricsOf } from './answers/metrics.ts'
+import { simulatedMetricsOf } from './answers/metrics.ts'
 import { services } from './answers/services.ts'
 import { createEncoder } from './answers/stored-value.ts'
 import { openAdminServer } from './server/admin-server.ts'
@@ -192,7 +192,7 @@ export const simulate = async (options: SimulationOptions = {}): Promise<Simulat
         },
         get: (path) =>
           path === '/metrics'
-            ? { status: 200, body: metricsOf(model, nodeAt(index)) }
+            ? { status: 200, body: simulatedMetricsOf(model, nodeAt(index)) }
             : { status: 404, body: 'Not found' },
       }),
     )

@@ -49,13 +49,13 @@ export class Cursor {
 
   noteUnknown(name: string): void {
     if (this.unknownFields.size < maxUnknownFields) {
-      this.unknownFields.add(formatPath([...this.path, name], 'every element'))
+      this.unknownFields.add(formatFlexPath([...this.path, name], 'every element'))
     }
   }
 }
 
 /** `$.nodes[2][1].Node.address`, or for all items `$.nodes[][].Node.address`. */
-export const formatPath = (path: FlexPath, indexes: 'exact' | 'every element'): string =>
+export const formatFlexPath = (path: FlexPath, indexes: 'exact' | 'every element'): string =>
   path.reduce<string>((text, segment) => {
     if (typeof segment === 'number') return `${text}[${indexes === 'exact' ? segment : ''}]`
     return /^[\w-]{1,64}$/.test(segment)

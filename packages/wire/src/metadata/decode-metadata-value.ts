@@ -2,7 +2,7 @@ import { mayHoldSecrets } from '@restate-preflight/core/host'
 import type { DecodeFailure, Json } from '@restate-preflight/core/model'
 import { codecName, type CodecName } from './envelope.ts'
 import { openAny, openBilrost, openFlexbuffers, type Open } from './open-value.ts'
-import { plain } from './plain.ts'
+import { flexToJson } from './plain.ts'
 import { ruleBookMessage } from './rule-book.ts'
 import { hideSecrets } from './secrets.ts'
 
@@ -44,7 +44,9 @@ export const decodeMetadataValue = (
     codec,
     codecName: codec === null ? null : codecName(codec),
     bytes: bytes.length,
-    body: opened.ok ? { ok: true, json: plain(isHiding ? hideSecrets(opened.tree) : opened.tree) } : opened,
+    body: opened.ok
+      ? { ok: true, json: flexToJson(isHiding ? hideSecrets(opened.tree) : opened.tree) }
+      : opened,
   }
 }
 

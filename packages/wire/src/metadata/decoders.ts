@@ -7,7 +7,7 @@ import type {
   RuleBook,
 } from '@restate-preflight/core/model'
 import { canonical } from './canonical.ts'
-import { formatPath, record, shape, type Read } from './cursor.ts'
+import { formatFlexPath, record, shape, type Read } from './cursor.ts'
 import { epochMetadata } from './epoch-metadata.ts'
 import { logs } from './logs.ts'
 import { nodesConfiguration } from './nodes-configuration.ts'
@@ -81,7 +81,7 @@ const decode = <T>(opened: OpenedValue, read: Read<T>, digest: (canonical: strin
     const { path, reason } = shaped
     return {
       ok: false,
-      failure: { offset: opened.offsetOf(path), path: formatPath(path, 'exact'), reason },
+      failure: { offset: opened.offsetOf(path), path: formatFlexPath(path, 'exact'), reason },
     }
   }
   const { value, unknownFields } = shaped

@@ -1,6 +1,6 @@
 import type { EpochMetadata, ReplicaSetConfiguration } from '@restate-preflight/core/model'
 import { entries, list, record, text, type Read } from './cursor.ts'
-import { policy } from './policy.ts'
+import { policyJson } from './policy.ts'
 import { generationalNodeId, replicationProperty, u32, u64, unixMillis } from './scalars.ts'
 
 /** Metadata keys `pp_epoch_…` (`crates/types/src/epoch.rs`). */
@@ -13,8 +13,8 @@ export const epochMetadata: Read<EpochMetadata> = record((fields) => {
     leader: fields.optional('leader_metadata', leader),
     current: fields.optional('current', replicaSetConfiguration) ?? overwritten,
     next: fields.optional('next', replicaSetConfiguration),
-    leadershipPolicy: fields.optional('leadership_policy', policy),
-    placementPolicy: fields.optional('placement_policy', policy),
+    leadershipPolicy: fields.optional('leadership_policy', policyJson),
+    placementPolicy: fields.optional('placement_policy', policyJson),
   }
 })
 

@@ -2,10 +2,10 @@ import { jsonMeter } from '@restate-preflight/core/host'
 import type { Json } from '@restate-preflight/core/model'
 import { Mismatch, type Read } from './cursor.ts'
 import type { FlexValue } from './flex-value.ts'
-import { plain } from './plain.ts'
+import { flexToJson } from './plain.ts'
 
 /** A value as plain JSON. */
-export const toJson: Read<Json> = (value) => plain(value)
+export const toJson: Read<Json> = (value) => flexToJson(value)
 
 /** The nesting depth of real parameters is three. */
 const maxJsonDepth = 32

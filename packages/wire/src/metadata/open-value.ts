@@ -1,7 +1,7 @@
 import { getTextEncoding } from '@bufbuild/protobuf/wire'
 import type { DecodeFailure } from '@restate-preflight/core/model'
 import { decodeBilrost, type BilrostMessage } from './bilrost.ts'
-import { formatPath, Mismatch } from './cursor.ts'
+import { formatFlexPath, Mismatch } from './cursor.ts'
 import { codecs, openEnvelope, openPayload } from './envelope.ts'
 import type { FlexPath, FlexValue } from './flex-value.ts'
 import { decodeFlexbuffers, type FitsInMemory, offsetOf } from './flexbuffers.ts'
@@ -82,5 +82,5 @@ const openJson: Open = (bytes) => {
 
 const failure = (offset: number, path: FlexPath, reason: string): OpenedValue => ({
   ok: false,
-  failure: { offset, path: formatPath(path, 'exact'), reason },
+  failure: { offset, path: formatFlexPath(path, 'exact'), reason },
 })

@@ -7,7 +7,7 @@ import { toJson } from './json.ts'
  * The policy of a partition, as set by an operator (`crates/types/src/partitions/leadership_policy.rs`, `placement_policy.rs`). It is
  * kept as stored, because it is only displayed and compared. Unknown fields are listed, and unknown forms are accepted.
  */
-export const policy: Read<Json> = (value, cursor) => {
+export const policyJson: Read<Json> = (value, cursor) => {
   known((fields) => {
     fields.optional('freeze', known(['reason']))
     // `{Node: 2}` or `{Location: "region.zone"}`.

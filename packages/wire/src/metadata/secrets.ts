@@ -1,7 +1,7 @@
 import type { Json } from '@restate-preflight/core/model'
 import { isList, isMap, type FlexMap, type FlexValue } from './flex-value.ts'
 import { treeOf } from './json.ts'
-import { plain } from './plain.ts'
+import { flexToJson } from './plain.ts'
 import { isTellingName, mask, maskText } from './secret-text.ts'
 
 /**
@@ -16,7 +16,7 @@ import { isTellingName, mask, maskText } from './secret-text.ts'
  */
 export const redactSchemaRegistry = (json: Json): Json => {
   const tree = treeOf(json)
-  return tree === null ? mask : plain(hideSecrets(tree.value))
+  return tree === null ? mask : flexToJson(hideSecrets(tree.value))
 }
 
 /** The same for a decoded tree. */

@@ -87,7 +87,7 @@ export const runCustomChecks = (
         .filter((one) => !counts(one))
         .map(
           (one) =>
-            `${one.check} ${isOld(one) ? 'already reports' : `would report, as ${one.severity}`}: ${summaryOf(one)}.`,
+            `${one.check} ${isOld(one) ? 'already reports' : `would report, as ${one.severity}`}: ${findingSummaryOf(one)}.`,
         ),
       ...left.map(
         ({ check }) => `${check.id} did not run: it reads deployments, and a manifest has no address.`,
@@ -113,4 +113,4 @@ const foundIn = (judged: readonly JudgedPlan[], { nodes }: Snapshot): readonly F
 const identityOf = ({ check, draft, text }: Found): string =>
   JSON.stringify([check, draft.message, draft.key ?? text.summary, draft.targets])
 
-export const summaryOf = ({ text }: Found): string => text.summary.replace(/\.$/, '')
+export const findingSummaryOf = ({ text }: Found): string => text.summary.replace(/\.$/, '')

@@ -3,7 +3,7 @@ import { changeCalls, restate, selectionOf } from '@restate-preflight/core/helpe
 import { deploymentFacts, elapsed } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
 import { callsThat, countOf, shortList } from './calls-text.ts'
-import { summaryOf } from './custom-checks.ts'
+import { findingSummaryOf } from './custom-checks.ts'
 import { changeIgnored, idTokenIgnored, rollbackHasNoEffect } from './no-effect.ts'
 import { codeChanged, codeUnknown, replayFails } from './pinned-code.ts'
 import { endpointUnreachable, restateRefuses } from './refusals.ts'
@@ -119,7 +119,7 @@ const usersUnread: Objections = ({ snapshot, breaking, known }) => {
 
 const brokenChecks: Objections = ({ checks }) =>
   checks.caused.map((found) => ({
-    reason: `the check ${found.check} would fail: ${summaryOf(found)}`,
+    reason: `the check ${found.check} would fail: ${findingSummaryOf(found)}`,
     details: [found.text.details, found.text.impact].flatMap((text) => text || []),
     consequence: `check:${found.check}`,
     steps: found.text.actions,

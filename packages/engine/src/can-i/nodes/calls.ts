@@ -6,7 +6,7 @@ import type { Modelled } from './situation.ts'
 import { askAgain, findOutWhy } from './ways-out.ts'
 
 /** Probes are refused or get no answer on a path that does not lead through the nodes. If it does, stopping them may be the cure. */
-export const callsHang = (situation: Modelled): Judged | null => {
+export const judgeHangingCalls = (situation: Modelled): Judged | null => {
   const { lifecycle, earlier } = situation
   const blockers = probed(lifecycle)
     .filter(({ nodes }) => !nodes.some((node) => isAsked(node, situation)))

@@ -1,5 +1,5 @@
 import { actionsFor } from '@restate-preflight/core/host'
-import { callsHang } from './calls.ts'
+import { judgeHangingCalls } from './calls.ts'
 import { nodeDisputed } from './disputed.ts'
 import { isPauseAccepted, pauseAccepted } from './pause.ts'
 import { type Judged, noDetails } from './question.ts'
@@ -102,7 +102,7 @@ export const rules: readonly NodeRule<NodeSituation>[] = [
     { name: 'replicas-unread', judge: removal.replicasUnread },
     { name: 'check-without-result', judge: ({ doubt, areDown }) => (areDown ? null : doubt) },
     { name: 'largest-out-of-reach', judge: largestOutOfReach },
-    { name: 'calls-hang', judge: callsHang },
+    { name: 'calls-hang', judge: judgeHangingCalls },
     { name: 'leaders-changing', judge: steadiness.leadersChanging },
     { name: 'records-stuck', judge: recordsStuck },
     { name: 'read-once', judge: steadiness.readOnce },

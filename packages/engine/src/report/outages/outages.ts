@@ -6,7 +6,7 @@ import type { ClusterOverview } from '../report.ts'
 import type { OutageReport, Wording } from './outage-report.ts'
 import { brokenPathsWording, refusalWording } from './paths.ts'
 import { serviceOutages } from './services.ts'
-import { reasonOf } from './silent-nodes.ts'
+import { silenceReasonOf } from './silent-nodes.ts'
 import { stalledWording, unreachedLogsWording } from './stalled.ts'
 
 /** The outages of a run in words, in their order. */
@@ -78,7 +78,7 @@ const withoutCluster: Readonly<Record<ClusterOutage['because'], string>> = {
 
 const withoutMetadata = ({ metadata, partitions, nodes }: ClusterOverview): Wording => {
   const missing = metadata?.missing ?? []
-  const reason = reasonOf(nodes, new Set(missing))
+  const reason = silenceReasonOf(nodes, new Set(missing))
   const what = metadata?.quorum.reached === false ? 'has no quorum' : 'does not answer'
   const where = partitions !== null && hasExternalMetadataStore({ nodes }) ? ' outside of the cluster' : ''
   return {

@@ -3,7 +3,7 @@ import { firstOf } from '@restate-preflight/core/helpers'
 import type { NodeReport } from '../report.ts'
 
 /** `n1 (N2) hangs and n3 (N3) is unreachable`; null if no node is the cause. */
-export const reasonOf = (nodes: readonly NodeReport[], causes: ReadonlySet<string>): string | null => {
+export const silenceReasonOf = (nodes: readonly NodeReport[], causes: ReadonlySet<string>): string | null => {
   const byState = Map.groupBy(
     nodes.filter(({ id }) => causes.has(id)),
     ({ state }) => state,

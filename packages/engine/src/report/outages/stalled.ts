@@ -1,7 +1,7 @@
 import { agree, type Outage } from '@restate-preflight/core'
 import type { ClusterOverview } from '../report.ts'
 import type { Wording } from './outage-report.ts'
-import { reasonOf } from './silent-nodes.ts'
+import { silenceReasonOf } from './silent-nodes.ts'
 
 /** `5 of 8 partitions are stalled because n1 (N2) hangs`. */
 export const stalledWording = (
@@ -13,7 +13,7 @@ export const stalledWording = (
   const isPart = count < (partitions?.count ?? count)
   const who = isPart ? `${count} of ${partitions?.count} partitions` : allOf(count)
   return {
-    problem: `${who} ${agree(count, 'is', 'are')} stalled because ${reasonOf(nodes, causes) ?? ownReason(count, outages)}`,
+    problem: `${who} ${agree(count, 'is', 'are')} stalled because ${silenceReasonOf(nodes, causes) ?? ownReason(count, outages)}`,
     effect: [
       isPart ? 'Calls to their keys wait.' : 'All calls wait.',
       ...(metadata?.quorum.reached === false ? ['The metadata store has no quorum.'] : []),

@@ -66,7 +66,7 @@ const maxServicesOfDeployment = 20
 const waiting: readonly InvocationStatus[] = ['pending', 'ready', 'backing-off', 'paused']
 
 /** Undefined unless both services and invocations were read. */
-export const servicesOf = (snapshot: Snapshot): ServicesReport | undefined => {
+export const servicesReportOf = (snapshot: Snapshot): ServicesReport | undefined => {
   const services = valueOf(snapshot, facts.services)
   const open = valueOf(snapshot, facts.invocations)?.open
   if (services === undefined || open === undefined) return undefined

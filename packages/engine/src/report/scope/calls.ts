@@ -11,7 +11,7 @@ import {
 import { firstOf, wasExamined } from '@restate-preflight/core/helpers'
 import { hasResults, listNodes } from '@restate-preflight/core/host'
 import type { CallProbes, IngressProbes } from '@restate-preflight/core/model'
-import { type ExaminedPart, notExamined, type Observations } from './examination.ts'
+import { type ExaminedPart, unexaminedPart, type Observations } from './examination.ts'
 
 /** Which paths of calls the probes have tried. */
 export const examineCalls = ({ snapshot, lifecycle: { outages } }: Observations): ExaminedPart => {
@@ -19,10 +19,10 @@ export const examineCalls = ({ snapshot, lifecycle: { outages } }: Observations)
   const tried = fact.status === 'collected' ? fact.value.ingresses.filter(wasExamined) : []
   if (fact.status === 'unavailable' || tried.length === 0) {
     const missing = outages.find(({ kind }) => kind === 'ingress')
-    if (missing !== undefined) return notExamined(missing.problem)
+    if (missing !== undefined) return unexaminedPart(missing.problem)
     if (fact.status === 'collected')
-      return notExamined(reasonsOf(fact.value.ingresses) || 'nothing could be tried')
-    return notExamined(fact.error.code === 'RP6003' ? 'no ingress was tried' : fact.error.message)
+      return unexaminedPart(reasonsOf(fact.value.ingresses) || 'nothing could be tried')
+    return unexaminedPart(fact.error.code === 'RP6003' ? 'no ingress was tried' : fact.error.message)
   }
   const total = valueOf(snapshot, facts.partitionTable)?.partitions.length ?? fact.value.partitions.length
   const leftOut = leftOutOf(fact.value, snapshot)

@@ -38,4 +38,6 @@ export interface Observations {
   readonly checks: readonly JudgedCheck[]
 }
 
-export const notExamined = (reason: string): ExaminedPart => ({ scope: { status: 'not-examined', reason } })
+export const unexaminedPart = (reason: string): ExaminedPart => ({
+  scope: { status: 'not-examined', reason },
+})

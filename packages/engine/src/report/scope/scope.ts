@@ -1,15 +1,15 @@
 import { facts, valuesOf } from '@restate-preflight/core'
 import { isWithoutNodes, noFabricAddress } from '@restate-preflight/core/host'
 import { examineCalls } from './calls.ts'
-import { type ExaminedPart, notExamined, type Observations, type Scope } from './examination.ts'
+import { type ExaminedPart, unexaminedPart, type Observations, type Scope } from './examination.ts'
 import { examineServices } from './services.ts'
 
 export type Examinations = { readonly [Part in keyof Scope]: ExaminedPart }
 
 /** What a run has seen of nodes, calls and services. */
 export const examine = (observations: Observations): Examinations => ({
-  nodes: isWithoutNodes(observations.snapshot) ? notExamined(noFabricAddress) : examineNodes(observations),
-  calls: isWithoutNodes(observations.snapshot) ? notExamined(noFabricAddress) : examineCalls(observations),
+  nodes: isWithoutNodes(observations.snapshot) ? unexaminedPart(noFabricAddress) : examineNodes(observations),
+  calls: isWithoutNodes(observations.snapshot) ? unexaminedPart(noFabricAddress) : examineCalls(observations),
   services: examineServices(observations),
 })
 
@@ -21,5 +21,5 @@ export const scopeOf = ({ nodes, calls, services }: Examinations): Scope => ({
 
 const examineNodes = ({ snapshot }: Observations): ExaminedPart =>
   valuesOf(snapshot, facts.ident).size === 0
-    ? notExamined('no node answers')
+    ? unexaminedPart('no node answers')
     : { scope: { status: 'examined' } }

@@ -3,21 +3,21 @@ import { isAboutServices, whyServicesAreLeftOut } from '@restate-preflight/core/
 import type { CallOutcomes } from '@restate-preflight/core/model'
 import { endedIn } from '../overview/services.ts'
 import { applicableCount, judgedCount, type JudgedCheck, severityOf } from '../judged-check.ts'
-import { type ExaminedPart, notExamined, type Observations } from './examination.ts'
+import { type ExaminedPart, unexaminedPart, type Observations } from './examination.ts'
 
 /** What the checks that read the Admin API have seen. Without such checks, nothing is claimed about services. */
 export const examineServices = (observations: Observations): ExaminedPart => {
   const { snapshot } = observations
   const leftOut = whyServicesAreLeftOut(snapshot)
-  if (leftOut !== null) return notExamined(leftOut)
+  if (leftOut !== null) return unexaminedPart(leftOut)
   if (factOf(snapshot, facts.adminApi).status === 'unavailable')
-    return notExamined('the Admin API could not be read')
+    return unexaminedPart('the Admin API could not be read')
   const checks = observations.checks.filter(
     (judged) => isAboutServices(judged.check) && applicableCount(judged) > 0,
   )
-  if (checks.length === 0) return notExamined('no check of services was run')
+  if (checks.length === 0) return unexaminedPart('no check of services was run')
   const unknown = checks.filter((judged) => judgedCount(judged) === 0).length
-  if (unknown === checks.length) return notExamined('the Admin API could not be read')
+  if (unknown === checks.length) return unexaminedPart('the Admin API could not be read')
   const found = checks.flatMap(draftsOf)
   return {
     scope:

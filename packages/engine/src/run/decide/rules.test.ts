@@ -9,7 +9,7 @@ import type { Moment } from '../../drive/decide.ts'
 import type { ReadRequest } from '../../drive/timeline.ts'
 import { everyRunReads } from '../../source.ts'
 import { fullRequest } from './requests.ts'
-import { firstRule, type RuleName, rules, type RunStep } from './rules.ts'
+import { firstRule, type RuleName, runRules, type RunStep } from './rules.ts'
 import { type RunPlan, type RunSituation, situationAfter } from './situation.ts'
 
 /** A cluster that is read this many seconds after the start. Unless the request differs, the read is complete. */
@@ -168,7 +168,7 @@ const decided = ({ reads, checks = [alive], plan: changed, now }: Case) => {
 }
 
 describe('the rules of a run', () => {
-  const names = [...rules.map(({ name }) => name), 'pass-stands']
+  const names = [...runRules.map(({ name }) => name), 'pass-stands']
 
   it.each(cases)('$rule if $when', (example) => {
     expect(decided(example)).toEqual({ rule: example.rule, step: example.step })

@@ -39,7 +39,7 @@ const maxLateRounds = 4
  * A finding counts once it has lasted its time, and a pass stands unless a later read contradicts it. The first rule that applies
  * decides. docs/explanation/confirmation.md explains each of them.
  */
-export const rules = [
+export const runRules = [
   {
     name: 'interrupted',
     step: ({ isAborted }) => (isAborted ? report : null),
@@ -138,11 +138,11 @@ export const rules = [
   },
 ] as const satisfies readonly RunRule[]
 
-export type RuleName = (typeof rules)[number]['name'] | 'pass-stands'
+export type RuleName = (typeof runRules)[number]['name'] | 'pass-stands'
 
 /** The first rule that applies, with its step. If none does, the pass stands. */
 export const firstRule = (input: RuleInput): { readonly rule: RuleName; readonly step: RunStep } => {
-  for (const rule of rules) {
+  for (const rule of runRules) {
     const step = rule.step(input)
     if (step !== null) return { rule: rule.name, step }
   }

@@ -14,9 +14,9 @@ export interface GrpcRefusal {
 }
 
 /** The answer to a unary RPC, which has exactly one message. */
-export const message = <Message>(value: Message): NodeResponse<Message> => messages([value])
+export const message = <Message>(value: Message): NodeResponse<Message> => messagesResponse([value])
 
-export const messages = <Message>(values: readonly Message[]): NodeResponse<Message> => ({
+export const messagesResponse = <Message>(values: readonly Message[]): NodeResponse<Message> => ({
   kind: 'messages',
   messages: values,
 })

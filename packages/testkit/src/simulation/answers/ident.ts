@@ -13,7 +13,7 @@ import { hasIngress } from './ingress.ts'
 type IdentMessage = ResponseOf<typeof rpcs.getIdent>
 
 /** What a node reports about itself. After it has reported ALIVE once, it always does. */
-export const identOf = (
+export const identResponseOf = (
   model: ClusterModel,
   node: NodeModel,
   ingressPort: number,

@@ -2,7 +2,7 @@ import { gossipOf } from '../model/gossip.ts'
 import type { ClusterModel, NodeModel } from '../model/state.ts'
 
 /** The response to `GET /metrics` in the Prometheus text format, limited to the metrics that are used. */
-export const metricsOf = (model: ClusterModel, node: NodeModel): string => {
+export const simulatedMetricsOf = (model: ClusterModel, node: NodeModel): string => {
   const labels = (more = ''): string =>
     `{cluster_name="${model.settings.clusterName}",node_name="${node.name}"${more}}`
   const seen = gossipOf(model, node)

@@ -3,14 +3,18 @@ import { tableFromArrays, tableToIPC, utf8 } from '@uwdata/flechette'
 import { gossipOf } from '../model/gossip.ts'
 import { hear, isAlive, processOf, reaches } from '../model/questions.ts'
 import type { ClusterModel, NodeModel, RegisteredNodeBody } from '../model/state.ts'
-import { codes, messages, type NodeResponse, refusal } from './answer.ts'
+import { codes, messagesResponse, type NodeResponse, refusal } from './answer.ts'
 import { settingsOf } from './settings.ts'
 
 type Response = Omit<ResponseOf<typeof rpcs.query>, '_unknownFields'>
 type Warning = Response['warnings'][number]
 
 /** The result of a predefined query on an admin node, for the nodes that it knows. */
-export const tableOf = (name: QueryName, model: ClusterModel, admin: NodeModel): NodeResponse<Response> => {
+export const queryResponseOf = (
+  name: QueryName,
+  model: ClusterModel,
+  admin: NodeModel,
+): NodeResponse<Response> => {
   if (name === 'nodes') {
     return table(
       name,
@@ -74,7 +78,7 @@ const table = (
   unreached: readonly Warning[] = [],
 ): NodeResponse<Response> => {
   const { batch, end } = encodeTextTable(queryColumns[name], rows)
-  return messages([
+  return messagesResponse([
     { encoded: batch, warnings: [] },
     { encoded: end, warnings: [...unreached] },
   ])

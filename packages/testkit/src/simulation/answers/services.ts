@@ -1,12 +1,12 @@
 import { MetadataKind, rpcs, type ResponseOf, type Rpc } from '@restate-preflight/wire'
 import { isAlive } from '../model/questions.ts'
 import type { ClusterModel, NodeModel } from '../model/state.ts'
-import { codes, message, messages, type NodeResponse, refusal } from './answer.ts'
+import { codes, message, messagesResponse, type NodeResponse, refusal } from './answer.ts'
 import { clusterStateOf } from './cluster-state.ts'
-import { identOf } from './ident.ts'
+import { identResponseOf } from './ident.ts'
 import { encodeMetadataValue, logsBody, nodesBody, placeholders, tableBody } from './metadata-values.ts'
 import { statusOf } from './metadata-server.ts'
-import { tableOf } from './query.ts'
+import { queryResponseOf } from './query.ts'
 import { asked, throughProxy, type StoreAccess } from './store-access.ts'
 import type { Encoder } from './stored-value.ts'
 
@@ -49,7 +49,7 @@ const served = <Request, Response>(
   service: rpc.service,
   answer: (bytes, context) => {
     const given = answer(rpc.deserializeRequest(bytes), context)
-    return given.kind === 'messages' ? messages(given.messages.map(rpc.serializeResponse)) : given
+    return given.kind === 'messages' ? messagesResponse(given.messages.map(rpc.serializeResponse)) : given
   },
 })
 
@@ -118,7 +118,7 @@ const identityMismatch = (
 /** All supported RPCs. Others return UNIMPLEMENTED. */
 export const services: readonly ServedRpc[] = [
   served(rpcs.getIdent, (_, { model, node, ingressPort, adminPort }) =>
-    message(identOf(model, node, ingressPort, adminPort)),
+    message(identResponseOf(model, node, ingressPort, adminPort)),
   ),
   {
     path: rpcs.getMetadata.path,
@@ -150,5 +150,5 @@ export const services: readonly ServedRpc[] = [
   ),
   // Nothing is ever trimmed.
   ofAdmin(rpcs.describeLog, () => message({ trimPoint: 0n })),
-  ofAdmin(rpcs.query, (name, { model, node }) => tableOf(name, model, node)),
+  ofAdmin(rpcs.query, (name, { model, node }) => queryResponseOf(name, model, node)),
 ]

@@ -1,4 +1,4 @@
-import { chosen } from '../model/choice.ts'
+import { seededChoice } from '../model/choice.ts'
 import { durations } from '../model/durations.ts'
 import { hasQuorum, hear, metadataServersKnownTo, nodeWithId, servingLeader } from '../model/questions.ts'
 import type { ClusterModel, NodeModel } from '../model/state.ts'
@@ -21,7 +21,7 @@ export const throughProxy = (model: ClusterModel, node: NodeModel, attempt: numb
   const leader = servingLeader(model)
   if (leader !== undefined && knowsCluster(model, node) && hear(node, leader)) return granted
   const peers = peersOf(model, node)
-  const peer = peers[(chosen(model.seed, node.address.length, peers.length) + attempt) % peers.length]
+  const peer = peers[(seededChoice(model.seed, node.address.length, peers.length) + attempt) % peers.length]
   if (peer === undefined) return refusal(codes.internal, 'No known metadata server')
   if (peer.life.phase === 'down' || peer.life.phase === 'booting' || (peer.isMisled && peer !== node)) {
     return forwarded(node, peer, 'tcp connect error')

@@ -1,5 +1,5 @@
 /** A pseudo-random number that depends only on the seed and the given words, from 0 to below 2^32. */
-export const chosen = (seed: number, ...words: readonly number[]): number =>
+export const seededChoice = (seed: number, ...words: readonly number[]): number =>
   words.reduce(withWord, mixed(seed ^ 0x9e3779b9))
 
 /**
@@ -12,7 +12,7 @@ export const ranked = (
   candidates: readonly number[],
   count: number,
 ): readonly number[] => {
-  const ofSubject = chosen(seed, subject)
+  const ofSubject = seededChoice(seed, subject)
   const ids: number[] = []
   const ranks: number[] = []
   for (const id of candidates) {

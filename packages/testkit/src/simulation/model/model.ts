@@ -1,4 +1,4 @@
-import { chosen } from './choice.ts'
+import { seededChoice } from './choice.ts'
 import { plan, withNode } from './changes.ts'
 import { durations } from './durations.ts'
 import { becomeAlive, boot, emptyCache, giveUp, join } from './nodes.ts'
@@ -33,7 +33,7 @@ export const createModel = ({ seed, nodes, ...settings }: ModelOptions): Cluster
   seed,
   settings: {
     ...settings,
-    fingerprint: (BigInt(chosen(seed, 1)) << 32n) | BigInt((chosen(seed, 2) | 1) >>> 0),
+    fingerprint: (BigInt(seededChoice(seed, 1)) << 32n) | BigInt((seededChoice(seed, 2) | 1) >>> 0),
   },
   nodes: nodes.map((node): NodeModel => ({
     ...node,
@@ -117,7 +117,7 @@ export const provision = (model: ClusterModel, name: string): ClusterModel => {
 }
 
 const joinDelay = (seed: number, index: number): number =>
-  durations.join + 20 + (chosen(seed, index, 4) % durations.joinSpread)
+  durations.join + 20 + (seededChoice(seed, index, 4) % durations.joinSpread)
 
 /** The 64-bit key range in equal parts, as in Restate. */
 const equalRanges = (count: number) => {

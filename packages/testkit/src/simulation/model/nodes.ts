@@ -1,4 +1,4 @@
-import { chosen } from './choice.ts'
+import { seededChoice } from './choice.ts'
 import { committed, plan, withNode, write } from './changes.ts'
 import { durations } from './durations.ts'
 import { hasFallenSilent } from './gossip.ts'
@@ -238,7 +238,7 @@ export const becomeAlive = (model: ClusterModel, name: string): ClusterModel => 
   const joined =
     isMember || active.raft === null || !node.roles.includes('metadata-server')
       ? active
-      : withMember(active, id, model.now - (chosen(model.seed, id) % 100))
+      : withMember(active, id, model.now - (seededChoice(model.seed, id) % 100))
   const soon = plan(joined, durations.placeAgain, { what: 'place' })
   return plan(soon, durations.spread, { what: 'spread' })
 }

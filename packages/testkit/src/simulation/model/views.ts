@@ -1,5 +1,5 @@
 import { derived } from '@restate-preflight/core'
-import { chosen } from './choice.ts'
+import { seededChoice } from './choice.ts'
 import { durations } from './durations.ts'
 import { hear, isAlive, isRunning, nodeWithId, reaches, readable, servingLeader } from './questions.ts'
 import { metadataViewOf } from './raft.ts'
@@ -16,10 +16,11 @@ import type {
 export const passTime = (model: ClusterModel, until: number): ClusterModel => {
   const nodes = model.nodes.map((node, index) => {
     const lastRefresh = (period: number, purpose: number) =>
-      lastTick(chosen(model.seed, index, purpose) % period, period, until)
+      lastTick(seededChoice(model.seed, index, purpose) % period, period, until)
     let next = node
     if (isRunning(node) && node.id !== null && node.life.phase !== 'waiting') {
-      const interval = durations.idleRefresh + (chosen(model.seed, index, 3) % durations.idleRefreshSpread)
+      const interval =
+        durations.idleRefresh + (seededChoice(model.seed, index, 3) % durations.idleRefreshSpread)
       if (lastRefresh(interval, 2) > model.now) next = refreshed(model, next)
     }
     if (isRunning(node) && lastRefresh(durations.metadataStatus, 1) > model.now) {

@@ -15,7 +15,7 @@ import {
 } from '@restate-preflight/core'
 import { newestRaftConfiguration } from '@restate-preflight/core/helpers'
 import { formatReplication, type RegisteredNode } from '@restate-preflight/core/model'
-import { demandedPlaces, placeOf, placesOf, type WideScope } from '../../locations.ts'
+import { demandedPlaces, locationInScope, placesOf, type WideScope } from '../../locations.ts'
 import { logShortfall, partitionShortfall } from '../../shortfall.ts'
 
 export const membersSpanLocations = defineCheck({
@@ -76,7 +76,7 @@ export const membersSpanLocations = defineCheck({
     const down = ids.filter((id) => !isUp(id)).map(nodeKey)
     const reported = new Set<string>()
     for (const { scope, needs, replication } of spread) {
-      for (const [place, own] of Map.groupBy(members, (member) => placeOf(member, scope))) {
+      for (const [place, own] of Map.groupBy(members, (member) => locationInScope(member, scope))) {
         const others = ids.length - own.length
         // A single node that is needed everywhere is reported by health/survives-node-loss.
         if (place === null || own.length < 2 || others >= majority(ids.length) || reported.has(place))
@@ -97,7 +97,7 @@ export const membersSpanLocations = defineCheck({
             node.roles.includes('metadata-server') &&
             !ids.includes(node.id) &&
             isUp(node.id) &&
-            placeOf(node, scope) !== null,
+            locationInScope(node, scope) !== null,
         )
         const fix =
           down.length > 0 ? waitFor(down.map(nameOf)) : stepsFor({ members, own, spares, scope }, nameOf)
@@ -155,5 +155,5 @@ const stepsFor = (
 const survivesAnyPlace = (members: readonly RegisteredNode[], scope: WideScope): boolean =>
   [...placesOf(members, scope)].every(
     (place) =>
-      members.filter((member) => placeOf(member, scope) !== place).length >= majority(members.length),
+      members.filter((member) => locationInScope(member, scope) !== place).length >= majority(members.length),
   )

@@ -2,7 +2,7 @@ import { counted, defineCheck, facts, list, type NameOf, restatectl } from '@res
 import { firstOf } from '@restate-preflight/core/helpers'
 import { formatReplication, locationScopes } from '@restate-preflight/core/model'
 import { isNotLocated } from '../../causes.ts'
-import { placeOf, unlocatedServers } from '../../locations.ts'
+import { locationInScope, unlocatedServers } from '../../locations.ts'
 import {
   copiesOf,
   logsCannotBeReplicated,
@@ -114,7 +114,9 @@ const possibleFor = ({ replication, nodes }: Shortfall): string => {
     .slice(0, widest + 1)
     .findLast(
       (own) =>
-        own !== 'node' && placesCovered(nodes, own) > 2 && nodes.every((node) => placeOf(node, own) !== null),
+        own !== 'node' &&
+        placesCovered(nodes, own) > 2 &&
+        nodes.every((node) => locationInScope(node, own) !== null),
     )
   const places = placesCovered(nodes, scope ?? 'node')
   const copies = Math.max(1, Math.min(copiesOf(replication), places > 2 ? places - 1 : places))

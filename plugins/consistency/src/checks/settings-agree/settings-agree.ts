@@ -14,7 +14,7 @@ import {
   type SettingName,
 } from '@restate-preflight/core/model'
 import { isSilentNode } from '../../causes.ts'
-import { severities } from './severities.ts'
+import { settingSeverities } from './severities.ts'
 
 export const settingsAgree = defineCheck({
   id: 'consistency/settings-agree',
@@ -62,7 +62,7 @@ export const settingsAgree = defineCheck({
     const isChanging = ages.some((age) => age < rollingSeconds) && ages.some((age) => age >= rollingSeconds)
     const reported = new Map(compared.map((node) => [node, known.get(nodeKey(node.id))]))
     for (const setting of settingNames.filter((name) => applies(name, own))) {
-      const severity = severities[setting]
+      const severity = settingSeverities[setting]
       if (severity === null) continue
       const value = shown(settings, setting)
       const valueOf = (node: RegisteredNode) => shown(reported.get(node), setting)

@@ -2,7 +2,7 @@ import type { Severity } from '@restate-preflight/core'
 import type { SettingName } from '@restate-preflight/core/model'
 
 /** The severity if nodes have different values of a setting; null if they may. */
-export const severities: { readonly [Name in SettingName]: Severity | null } = {
+export const settingSeverities: { readonly [Name in SettingName]: Severity | null } = {
   // One node may have it: see provisioning/auto-provision-limited.
   'auto-provision': null,
   // Nodes may have different amounts of memory.

@@ -11,7 +11,7 @@ import {
 import { errorName } from '@restate-preflight/core/helpers'
 import { formatNodeId, plainAddress, type ClusterStateView } from '@restate-preflight/core/model'
 import { registrationOf } from '../../registration.ts'
-import { answerOf } from '../../silence.ts'
+import { answeredValue } from '../../silence.ts'
 
 export const advertisedAddressReachable = defineCheck({
   id: 'health/advertised-address-reachable',
@@ -78,7 +78,7 @@ export const advertisedAddressReachable = defineCheck({
     // Whether the DNS of this machine does not know a name or fails on it, the other nodes decide.
     if (!isSilence(advertised.error) && advertised.error.code !== 'RP2002') return unknown(advertised.error)
     // If the node is down, the problem is not its address.
-    const ident = answerOf(look('ident'), node, context)
+    const ident = answeredValue(look('ident'), node, context)
     if (ident.nodeId === null) return notApplicable(`${nameOf(node)} has not joined: see health/node-alive`)
     if (nodes.filter(({ registered }) => registered).length === 1) {
       return notApplicable('there is no other node that would have to reach it')

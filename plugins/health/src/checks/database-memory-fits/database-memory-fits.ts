@@ -1,6 +1,6 @@
 import { defineCheck, facts } from '@restate-preflight/core'
 import { bytesText, parseByteSize, versionsWith } from '@restate-preflight/core/helpers'
-import { answerOf } from '../../silence.ts'
+import { answeredValue } from '../../silence.ts'
 
 export const databaseMemoryFits = defineCheck({
   id: 'health/database-memory-fits',
@@ -40,7 +40,7 @@ export const databaseMemoryFits = defineCheck({
   run(context) {
     const { target, options, look, facts, nameOf, report, unknown, notApplicable } = context
     const node = target.id
-    answerOf(look('ident'), node, context)
+    answeredValue(look('ident'), node, context)
     const { settings } = facts
     const limit = parseByteSize(settings['process-total-memory-size'] ?? '') ?? options.limitBytes
     if (limit === 0) return notApplicable('the memory limit of the node is unknown')

@@ -2,7 +2,7 @@ import { defineCheck, facts, nodeKey, type Cause, type Lifecycle, restatectl } f
 import { wrongClocks } from '@restate-preflight/core/helpers'
 import { clockIsWrong, nodeIsDown } from '../../causes.ts'
 import { registrationOf } from '../../registration.ts'
-import { answerOf } from '../../silence.ts'
+import { answeredValue } from '../../silence.ts'
 
 export const failureDetectorSeesPeers = defineCheck({
   id: 'health/failure-detector-sees-peers',
@@ -49,7 +49,7 @@ export const failureDetectorSeesPeers = defineCheck({
     registrationOf(facts.configuration, node, context)
     const registered = nodes.length
     if (registered < 2) return notApplicable('there is no other node')
-    answerOf(look('ident'), node, context)
+    answeredValue(look('ident'), node, context)
     const { failureDetector } = facts.metrics
     const peers = nodes.map(({ id }) => nodeKey(id)).filter((key) => key !== node)
     const down = peers.filter((key) => isDown(key, lifecycle))

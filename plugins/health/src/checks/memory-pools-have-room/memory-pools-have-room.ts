@@ -1,5 +1,5 @@
 import { defineCheck, facts } from '@restate-preflight/core'
-import { answerOf } from '../../silence.ts'
+import { answeredValue } from '../../silence.ts'
 
 export const memoryPoolsHaveRoom = defineCheck({
   id: 'health/memory-pools-have-room',
@@ -33,7 +33,7 @@ export const memoryPoolsHaveRoom = defineCheck({
   run(context) {
     const { options, look, facts, nameOf, report, unknown } = context
     const node = context.target.id
-    answerOf(look('ident'), node, context)
+    answeredValue(look('ident'), node, context)
     const { memoryPools } = facts.metrics
     if (memoryPools === null) return unknown(`${nameOf(node)} does not export its memory pools`)
     const full = memoryPools.flatMap(({ name, usedBytes, capacityBytes }) => {

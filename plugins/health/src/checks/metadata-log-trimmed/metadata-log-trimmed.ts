@@ -1,5 +1,5 @@
 import { defineCheck, facts } from '@restate-preflight/core'
-import { answerOf } from '../../silence.ts'
+import { answeredValue } from '../../silence.ts'
 
 export const metadataLogTrimmed = defineCheck({
   id: 'health/metadata-log-trimmed',
@@ -35,7 +35,7 @@ export const metadataLogTrimmed = defineCheck({
   },
   run(context) {
     const { target, facts, look, options, report, notApplicable } = context
-    const { roles } = answerOf(look('ident'), target.id, context)
+    const { roles } = answeredValue(look('ident'), target.id, context)
     if (!roles.includes('metadata-server'))
       return notApplicable('the node does not have the metadata-server role')
     const { raft } = facts.server

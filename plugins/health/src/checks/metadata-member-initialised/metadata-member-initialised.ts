@@ -2,7 +2,7 @@ import { defineCheck, facts, restatectl } from '@restate-preflight/core'
 import { plainAddress } from '@restate-preflight/core/model'
 import { addressIsWrong } from '../../causes.ts'
 import { registrationOf } from '../../registration.ts'
-import { answerOf } from '../../silence.ts'
+import { answeredValue } from '../../silence.ts'
 
 export const metadataMemberInitialised = defineCheck({
   id: 'health/metadata-member-initialised',
@@ -37,7 +37,7 @@ export const metadataMemberInitialised = defineCheck({
     const node = context.target.id
     const { address, roles } = registrationOf(facts.configuration, node, context)
     const hasRole = (own: readonly string[]) => own.includes('metadata-server')
-    if (!hasRole(roles) || !hasRole(answerOf(look('ident'), node, context).roles))
+    if (!hasRole(roles) || !hasRole(answeredValue(look('ident'), node, context).roles))
       return notApplicable(`${nameOf(node)} does not run a metadata server`)
     const { status, configuration } = facts.server
     if (status !== 'member') return notApplicable(`${nameOf(node)} is not a member of the metadata store`)

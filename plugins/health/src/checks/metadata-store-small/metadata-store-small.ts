@@ -1,6 +1,6 @@
 import { defineCheck, facts, preflight, restatectl } from '@restate-preflight/core'
 import { bytesText } from '@restate-preflight/core/helpers'
-import { answerOf } from '../../silence.ts'
+import { answeredValue } from '../../silence.ts'
 
 /** Separate from `metadata-log-trimmed`, because sizes are only in the metrics, which are large. */
 export const metadataStoreSmall = defineCheck({
@@ -56,7 +56,7 @@ export const metadataStoreSmall = defineCheck({
   run(context) {
     const { target, options, look, facts, nameOf, report, notApplicable } = context
     const node = target.id
-    answerOf(look('ident'), node, context)
+    answeredValue(look('ident'), node, context)
     const database = facts.metrics.databases?.find(({ name }) => name === 'replicated-metadata-server')
     const bytes = database?.fileBytes ?? null
     if (bytes === null) return notApplicable('the node does not export the size of a metadata store')

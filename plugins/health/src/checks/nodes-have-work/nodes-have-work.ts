@@ -1,7 +1,7 @@
 import { counted, defineCheck, facts, restatectl } from '@restate-preflight/core'
 import { allEpochs } from '../../all-epochs.ts'
 import { registrationOf } from '../../registration.ts'
-import { answerOf } from '../../silence.ts'
+import { answeredValue } from '../../silence.ts'
 
 export const nodesHaveWork = defineCheck({
   id: 'health/nodes-have-work',
@@ -56,7 +56,7 @@ export const nodesHaveWork = defineCheck({
   run(context) {
     const { target, facts, options, look, nameOf, report, notApplicable } = context
     const node = target.id
-    const { ageSeconds } = answerOf(look('ident'), node, context)
+    const { ageSeconds } = answeredValue(look('ident'), node, context)
     if (ageSeconds < 60 * options.minMinutes) return notApplicable('the node has just started')
     const { id, workerState, storageState } = registrationOf(facts.configuration, node, context)
     const { nodes } = facts.configuration

@@ -1,5 +1,5 @@
 import { defineCheck, facts, nodeKey, type ActionText, preflight, restatectl } from '@restate-preflight/core'
-import { answerOf } from '../../silence.ts'
+import { answeredValue } from '../../silence.ts'
 
 const searchLog = [
   {
@@ -30,7 +30,7 @@ export const partitionsNotBlocked = defineCheck({
   run(context) {
     const { look, read, facts, nameOf, report, unknown, notApplicable } = context
     const node = context.target.id
-    const { roles } = answerOf(look('ident'), node, context)
+    const { roles } = answeredValue(look('ident'), node, context)
     if (!roles.includes('worker')) return notApplicable('the node does not have the worker role')
     // The metric keeps a blocked partition until the process restarts, even if it was moved to other nodes.
     const isPlaced = ({ partition }: { readonly partition: string | number }) => {

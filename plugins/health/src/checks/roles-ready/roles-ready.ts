@@ -1,7 +1,7 @@
 import { defineCheck, facts, nodeKey } from '@restate-preflight/core'
 import type { Ident } from '@restate-preflight/core/model'
 import { registrationOf } from '../../registration.ts'
-import { answerOf } from '../../silence.ts'
+import { answeredValue } from '../../silence.ts'
 
 /** How a node reports a role. The ingress has no status of its own. */
 const statusOfRole: Readonly<Record<string, (ident: Ident) => string>> = {
@@ -57,7 +57,7 @@ export const rolesReady = defineCheck({
     const node = context.target.id
     const { nodes } = facts.configuration
     const { roles } = registrationOf(facts.configuration, node, context)
-    const ident = answerOf(look('ident'), node, context)
+    const ident = answeredValue(look('ident'), node, context)
     if (ident.nodeId === null) return notApplicable(`${nameOf(node)} has not joined: see health/node-alive`)
     if (ident.status === 'shutting-down') return notApplicable(`${nameOf(node)} is shutting down`)
     for (const role of roles) {

@@ -26,7 +26,7 @@ const idleRecordsOf = (retained: number, mode: unknown): number | null => {
 const someRecords = 10
 
 /** Null if the node takes no snapshots on its own; undefined if a value cannot be read. */
-export const scheduleOf = (settings: NodeSettings): SnapshotSchedule | null | undefined => {
+export const snapshotScheduleOf = (settings: NodeSettings): SnapshotSchedule | null | undefined => {
   const text = settings['worker.snapshots.snapshot-interval'] ?? null
   const records = settings['worker.snapshots.snapshot-interval-num-records'] ?? null
   if (text === null && records === null) return null

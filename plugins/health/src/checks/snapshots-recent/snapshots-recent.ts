@@ -2,8 +2,8 @@ import { defineCheck, facts, freshness, restatectl } from '@restate-preflight/co
 import { periodText, versionsWith } from '@restate-preflight/core/helpers'
 import type { ReplicaView } from '@restate-preflight/core/model'
 import { isLed, partitionsOfWorker } from '../../led-partitions.ts'
-import { answerOf } from '../../silence.ts'
-import { scheduleOf } from './schedule.ts'
+import { answeredValue } from '../../silence.ts'
+import { snapshotScheduleOf } from './schedule.ts'
 
 /** Separate from `snapshots-taken`, because the age of snapshots is only in the metrics, which are large. */
 export const snapshotsRecent = defineCheck({
@@ -46,11 +46,11 @@ export const snapshotsRecent = defineCheck({
   run(context) {
     const { target, facts, look, nameOf, report, unknown, notApplicable } = context
     const node = target.id
-    const { roles } = answerOf(look('ident'), node, context)
+    const { roles } = answeredValue(look('ident'), node, context)
     if (!roles.includes('worker')) return notApplicable('the node does not have the worker role')
     const { settings } = facts
     if ((settings['worker.snapshots.destination'] ?? null) === null) return
-    const schedule = scheduleOf(settings)
+    const schedule = snapshotScheduleOf(settings)
     if (schedule === null)
       return notApplicable('it takes no snapshots on its own: see health/snapshots-taken')
     if (schedule === undefined) return unknown(`the snapshot interval of ${nameOf(node)} cannot be read`)

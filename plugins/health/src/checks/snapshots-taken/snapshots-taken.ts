@@ -2,7 +2,7 @@ import { defineCheck, facts, freshness, replicasIn, restatectl } from '@restate-
 import { versionsWith } from '@restate-preflight/core/helpers'
 import type { ClusterStateView, ReplicaView } from '@restate-preflight/core/model'
 import { partitionsOfWorker } from '../../led-partitions.ts'
-import { answerOf } from '../../silence.ts'
+import { answeredValue } from '../../silence.ts'
 
 export const snapshotsTaken = defineCheck({
   id: 'health/snapshots-taken',
@@ -70,7 +70,7 @@ export const snapshotsTaken = defineCheck({
   run(context) {
     const { target, facts, look, report, notApplicable } = context
     const node = target.id
-    const { roles } = answerOf(look('ident'), node, context)
+    const { roles } = answeredValue(look('ident'), node, context)
     if (!roles.includes('worker')) return notApplicable('the node does not have the worker role')
     const { settings } = facts
     if ((settings['worker.snapshots.destination'] ?? null) === null) {

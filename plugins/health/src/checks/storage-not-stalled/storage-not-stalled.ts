@@ -1,5 +1,5 @@
 import { defineCheck, facts } from '@restate-preflight/core'
-import { answerOf } from '../../silence.ts'
+import { answeredValue } from '../../silence.ts'
 
 export const storageNotStalled = defineCheck({
   id: 'health/storage-not-stalled',
@@ -44,7 +44,7 @@ export const storageNotStalled = defineCheck({
   run(context) {
     const { look, facts, nameOf, report, unknown, notApplicable } = context
     const node = context.target.id
-    const { roles } = answerOf(look('ident'), node, context)
+    const { roles } = answeredValue(look('ident'), node, context)
     if (!roles.some((role) => rolesThatStore.has(role))) return notApplicable('the node does not store data')
     const known = (facts.metrics.databases ?? []).filter(({ isWriteStopped }) => isWriteStopped !== null)
     if (known.length === 0) return unknown(`${nameOf(node)} does not export whether its storage takes writes`)
