@@ -1,5 +1,5 @@
 import { errorCatalogue, errorLayers, isErrorCode, markdownTable } from '@restate-preflight/core/host'
-import { pageContentOf, headingsOf, titleProblems } from '@restate-preflight/testkit'
+import { contentOf, headingsOf, titleProblems } from '@restate-preflight/testkit'
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 
@@ -12,7 +12,7 @@ const furtherHeadings = ["In the node's log", 'Related checks'] as const
  */
 export const errorPageProblems = (folder: string, checkIds: ReadonlySet<string>): readonly string[] => [
   ...Object.keys(errorCatalogue).flatMap((code) => {
-    const page = pageContentOf(join(folder, `${code}.md`))
+    const page = contentOf(join(folder, `${code}.md`))
     if (page === null) return [`${code} has no page ${code}.md`]
     return [...titleProblems(code, page), ...proseProblems(page, checkIds)].map(
       (problem) => `${code}.md: ${problem}`,

@@ -1,7 +1,7 @@
 import type { Check, Plugin } from '@restate-preflight/core'
 import { confirmationOf, markdownTable } from '@restate-preflight/core/host'
 import { serverVersions } from '@restate-preflight/local-cluster'
-import { checkName, checksById, pageContentOf, pageProblems } from '@restate-preflight/testkit'
+import { checkName, checksById, contentOf, pageProblems } from '@restate-preflight/testkit'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -57,7 +57,7 @@ const main = async (words: readonly string[]): Promise<number> => {
     ...screens,
     readme(screens),
   ])
-  const stale = [...files].flatMap(([path, text]) => (pageContentOf(path) === text ? [] : [path]))
+  const stale = [...files].flatMap(([path, text]) => (contentOf(path) === text ? [] : [path]))
   if (words.includes('--check')) {
     return complain([
       ...problems,

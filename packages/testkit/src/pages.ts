@@ -37,13 +37,13 @@ export const checksById = (plugin: Plugin): readonly Check[] =>
   plugin.checks.toSorted((a, b) => (a.id < b.id ? -1 : 1))
 
 /** The content of a file; null if it does not exist. */
-export const pageContentOf = (path: string): string | null =>
+export const contentOf = (path: string): string | null =>
   existsSync(path) ? readFileSync(path, 'utf8') : null
 
 const fileProblems = (check: Check, folder: string): readonly string[] => {
   const name = checkName(check)
   const path = join('checks', name, `${name}.md`)
-  const page = pageContentOf(join(folder, path))
+  const page = contentOf(join(folder, path))
   return page === null
     ? [`${check.id} has no page ${path}`]
     : textProblems(check, page).map((problem) => `${path}: ${problem}`)
