@@ -5,9 +5,10 @@
  *
  *   npm run proof -- truth [--seeds 1,2,3 --minutes 20 --out DIR]
  *   npm run proof -- truth --seeds 1 --only endpoint-stops,blip     only these faults of services, or `services` for all of them
+ *   npm run proof -- truth --only shares     only faults that affect a share of the calls, 3 min for a seed; `rounds` is all the rest
  *
- * The exit code is 1 if a result was wrong, and 2 if one of them was a false pass. The rules are in truth-proof/judgement.ts, and
- * described in docs/reference/figures.md.
+ * The exit code is 1 if a result was wrong, and 2 if one of them was a false pass. The rules are in truth-proof/judgement.ts and
+ * shares/demand.ts, and described in docs/reference/figures.md.
  */
 import { mkdir, mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -15,6 +16,7 @@ import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { mountDisk } from '@restate-preflight/local-cluster'
 import { enterOwnNetwork, serveCounter, whyNoCuts } from '@restate-preflight/local-cluster/harness'
+import { proveShares } from './shares/prove.ts'
 import { layoutOf } from './truth-proof/layouts.ts'
 import { randomOf } from './truth-proof/random.ts'
 import { play, type Played, type Setting } from './truth-proof/round.ts'
@@ -40,7 +42,8 @@ const { values: options } = parseArgs({
     only: { type: 'string' },
   },
 })
-const only = options.only === undefined ? undefined : serviceFaultsNamed(options.only)
+const hasShares = options.only === undefined || options.only === 'shares'
+const only = hasShares || options.only === 'rounds' ? undefined : serviceFaultsNamed(options.only ?? '')
 
 const startedMs = performance.now()
 const say = (kind: string, text: string): void => {
@@ -124,18 +127,23 @@ const main = async (): Promise<number> => {
     say,
   }
   const tallies: Tally[] = []
+  let exitCode = 0
   try {
-    for (const seed of options.seeds.split(',').map(Number))
-      tallies.push(await proveSeed(seed, Number(options.minutes), setting, canFillDisk))
+    for (const seed of options.seeds.split(',').map(Number)) {
+      if (hasShares) exitCode = Math.max(exitCode, await proveShares('check', seed, out, setting.signal))
+      if (options.only !== 'shares')
+        tallies.push(await proveSeed(seed, Number(options.minutes), setting, canFillDisk))
+    }
   } catch (error) {
     if (!interruption.signal.aborted) throw error
     console.log(`interrupted by ${String(interruption.signal.reason)}`)
     return 130
   }
+  if (tallies.length === 0) return exitCode
   for (const { seed, gaps } of tallies) for (const gap of gaps) say('GAP', `seed ${seed}, ${gap}`)
   console.log(`\n${tableOf(tallies)}\n\n${partsTableOf(tallies)}\n\n${closingLine(tallies)}`)
   if (tallies.some((tally) => falsePassesOf(tally) > 0)) return 2
-  return isProven(tallies) ? 0 : 1
+  return Math.max(exitCode, isProven(tallies) ? 0 : 1)
 }
 
 process.exitCode = await main()
