@@ -42,15 +42,15 @@ interface Played {
 
 const past = { cleanMs: 25_000, incidentMs: 12_000, recoveredMs: 38_000 }
 const pastMs = past.cleanMs + past.incidentMs + past.recoveredMs
-/** Each case begins this long after the previous one. */
-const staggerMs = 2_500
+/** Each case begins this long after the previous one. Runs of `verify` need more room, because each one queries the server. */
+const staggerMs = { check: 2_500, verify: 4_500 }
 const lastCheckMs = 160_000
 
 const sleep = (ms: number, { signal }: Stage): Promise<void> =>
   delay(ms, undefined, { signal: AbortSignal.any([signal]) })
 
-const playPast = async (one: Case, index: number, shop: Shop, stage: Stage): Promise<void> => {
-  await sleep(index * staggerMs, stage)
+const playPast = async (one: Case, startMs: number, shop: Shop, stage: Stage): Promise<void> => {
+  await sleep(startMs, stage)
   if (one.past !== 'none') await shop.release(null)
   await sleep(past.cleanMs, stage)
   if (typeof one.past !== 'string') shop.suffer(one.past)
@@ -64,7 +64,7 @@ const playReleases = (cases: readonly Case[], stage: Stage): Promise<readonly Pl
   Promise.all(
     cases.map(async (one, index) => {
       await using shop = shopOf(stage.node, one)
-      await playPast(one, index, shop, stage)
+      await playPast(one, index * staggerMs.verify, shop, stage)
       const changedMs = performance.now()
       const uri = await shop.release(one.fault)
       const { exitCode, report: _, ...run } = await ask(one.service, ['verify', uri, '--for', '70s'], stage)
@@ -81,7 +81,7 @@ const playChecks = async (cases: readonly Case[], stage: Stage): Promise<readonl
     checkRepeatedly(stage),
     ...cases.map(async (one, index) => {
       const shop = shops.use(shopOf(stage.node, one))
-      await playPast(one, index, shop, stage)
+      await playPast(one, index * staggerMs.check, shop, stage)
       const changedMs = performance.now()
       if (one.past === 'none') await shop.release(one.fault)
       else shop.suffer(one.fault)
@@ -113,10 +113,14 @@ const checkRepeatedly = async (stage: Stage) => {
   return checks
 }
 
+/** Callers that wait for a CPU would see faults that no service has. */
+const yieldToCallers = `data:text/javascript,import os from 'node:os'; os.setPriority(Math.min(19, os.getPriority() + 3))`
+
 const ask = async (name: string, words: readonly string[], { node, folder, signal }: Stage) => {
   const outputs = ['-o', 'json', '-o', `pretty=${join(folder, `${name}.txt`)}`]
   const beganMs = performance.now()
   const { exitCode, stdout, stderr } = await runCli([...words, '--admin-url', node.adminUrl, ...outputs], {
+    nodeFlags: ['--import', yieldToCallers],
     cancelSignal: AbortSignal.any([signal]),
   })
   const endedMs = performance.now()
