@@ -15,11 +15,17 @@ inputs:
   admin-token:
     description: Bearer token for the Admin API. Pass a secret.
     default: ''
+  environment:
+    description: Environment of Restate's CLI on the runner, whose Admin API and token to use.
+    default: ''
+  proxy:
+    description: URL of a forward proxy for the Admin API, or env to follow HTTPS_PROXY, HTTP_PROXY and NO_PROXY.
+    default: ''
   register:
     description: Instead of running checks, ask whether the service deployment at this URL or ARN can be registered.
     default: ''
   manifest:
-    description: Instead of running checks, ask whether a deployment with this manifest file can be registered.
+    description: Instead of running checks, ask whether the code that runs at this URL, or has this manifest file, can be registered.
     default: ''
   accept:
     description: Consequences of the registration to accept, for example public:Cart, separated by commas.
@@ -159,7 +165,12 @@ runs:
       env:
         ACTION_FOLDER: ${{ github.action_path }}
         INPUT_VERSION: ${{ inputs.version }}
-      run: node "$ACTION_FOLDER/action/install.mjs"
+      run: |
+        if ! type node npm > /dev/null 2>&1; then
+          echo "::error title=restate-preflight::This action needs node and npm. Run actions/setup-node before it."
+          exit 2
+        fi
+        node "$ACTION_FOLDER/action/install.mjs"
     - id: check
       shell: bash
       env:
@@ -169,6 +180,8 @@ runs:
         INPUT_ADDRESS: ${{ inputs.address }}
         INPUT_ADMIN_URL: ${{ inputs.admin-url }}
         INPUT_ADMIN_TOKEN: ${{ inputs.admin-token }}
+        INPUT_ENVIRONMENT: ${{ inputs.environment }}
+        INPUT_PROXY: ${{ inputs.proxy }}
         INPUT_REGISTER: ${{ inputs.register }}
         INPUT_MANIFEST: ${{ inputs.manifest }}
         INPUT_ACCEPT: ${{ inputs.accept }}

@@ -23,6 +23,8 @@ const flags = Object.entries({
   ADDRESSES: 'address',
   ADDRESS: 'address',
   ADMIN_URL: 'admin-url',
+  ENVIRONMENT: 'environment',
+  PROXY: 'proxy',
   MANIFEST: 'manifest',
   ACCEPT: 'accept',
   ASSUME_ROLE_ARN: 'assume-role-arn',

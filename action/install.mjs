@@ -1,10 +1,11 @@
 /**
- * Installs restate-preflight into a new folder under RUNNER_TEMP, with Node.js if the version of the runner is too old. Without a
- * version, it builds the command from the repository of this action.
+ * Installs restate-preflight into a folder under RUNNER_TEMP, with Node.js if the version of the runner is too old. Without a
+ * version, it builds the command from the repository of this action. Later steps of the job use the same installation.
  * Environment: RUNNER_TEMP, GITHUB_OUTPUT, INPUT_VERSION. Output: folder.
  */
 import { spawnSync } from 'node:child_process'
-import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, delimiter, join, resolve } from 'node:path'
 import { env, exit, versions } from 'node:process'
 import { fileURLToPath } from 'node:url'
@@ -14,7 +15,6 @@ const limitMs = 600_000
 const neededNode = 24
 
 const repository = fileURLToPath(new URL('..', import.meta.url))
-const folder = mkdtempSync(join(env.RUNNER_TEMP, 'restate-preflight-'))
 
 const manifestOf = (path) => JSON.parse(readFileSync(join(path, 'package.json'), 'utf8'))
 
@@ -56,9 +56,21 @@ const build = () => {
 }
 
 const named = env.INPUT_VERSION ? packageOf(env.INPUT_VERSION) : undefined
-// Since version 12, npm only runs the scripts of packages that are listed here. The one of `node` downloads the program.
-writeFileSync(join(folder, 'package.json'), '{"private":true,"allowScripts":{"node":true}}\n')
-if (Number(versions.node.split('.')[0]) < neededNode)
-  install(`node@${manifestOf(repository).devDependencies.node}`)
-install(named ?? build())
+// A step in between can pack another file to the same path, or select another version of Node.js.
+const key = createHash('sha256')
+  .update(versions.node)
+  .update(named?.endsWith('.tgz') && existsSync(named) ? readFileSync(named) : (named ?? repository))
+const folder = join(env.RUNNER_TEMP, `restate-preflight-${key.digest('hex').slice(0, 16)}`)
+const complete = join(folder, 'complete')
+
+if (!existsSync(complete)) {
+  rmSync(folder, { recursive: true, force: true })
+  mkdirSync(folder)
+  // Since version 12, npm only runs the scripts of packages that are listed here. The one of `node` downloads the program.
+  writeFileSync(join(folder, 'package.json'), '{"private":true,"allowScripts":{"node":true}}\n')
+  if (Number(versions.node.split('.')[0]) < neededNode)
+    install(`node@${manifestOf(repository).devDependencies.node}`)
+  install(named ?? build())
+  writeFileSync(complete, '')
+}
 setOutputs({ folder })

@@ -43,7 +43,11 @@ export const runAction = async (
   { inputs: declared, outputs: named, runs }: Action,
   given: Readonly<Record<string, string>>,
   folder: string,
-  { done = new Map(), actionPath = repository }: { readonly done?: Done; readonly actionPath?: string } = {},
+  {
+    done = new Map(),
+    actionPath = repository,
+    runnerTemp,
+  }: { readonly done?: Done; readonly actionPath?: string; readonly runnerTemp?: string } = {},
 ): Promise<ActionRun> => {
   const inputs = new Map(
     Object.entries(declared).map(([name, input]) => [name, given[name] ?? input.default]),
@@ -81,7 +85,7 @@ export const runAction = async (
         ...registryAccess(),
         CI: 'true',
         GITHUB_ACTIONS: 'true',
-        RUNNER_TEMP: temporary,
+        RUNNER_TEMP: runnerTemp ?? temporary,
         GITHUB_OUTPUT: path('GITHUB_OUTPUT'),
         GITHUB_STEP_SUMMARY: path('GITHUB_STEP_SUMMARY'),
         ...Object.fromEntries(Object.entries(step.env).map(([name, value]) => [name, valueOf(value)])),

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { validateAction } from '@action-validator/core'
 import { beforeAll, describe, expect, inject, it } from 'vitest'
 import {
@@ -45,6 +45,15 @@ describe('the action', () => {
       Object.values(env).flatMap((value) => /inputs\.([\w-]+)/.exec(value)?.[1] ?? []),
     )
     expect(used.sort()).toEqual(Object.keys(action.inputs).sort())
+  })
+
+  it('installs once for all steps of a job', async () => {
+    const folder = installed.get('install')?.get('folder') ?? ''
+    const inputs = { version: inject('tarball'), from: recorded('healthy') }
+    const { exitCode, results, logs } = await runAction(action, inputs, inject('installation'), {
+      runnerTemp: dirname(folder),
+    })
+    expect([exitCode, results.get('install')?.get('folder'), logs['install']]).toEqual([0, folder, ''])
   })
 
   it('passes for a healthy cluster and reports it', async () => {
