@@ -7,6 +7,7 @@ const files = (...names: readonly string[]) => names.map((name) => `test/${name}
 /** Files without a real cluster. They use more CPU time than clusters, so `npm test` runs them with a lower priority. */
 const commands = files(
   'action',
+  'admin-access',
   'admin-url',
   'autocomplete',
   'chart',

@@ -3,6 +3,7 @@ import { settings } from '@oclif/core/settings'
 import manifest from '../package.json' with { type: 'json' }
 import type { Interfaces } from '@oclif/core'
 import { runCommandLine } from './compat/command-line.ts'
+import { withRestateFlags } from './flags/restate-flags.ts'
 import { exitOnUncaughtErrors, reportEarlyExit } from './running/unexpected-end.ts'
 import { describeError, exitCodeFor } from './running/errors.ts'
 import { provideApi } from './plugins/provide-api.ts'
@@ -10,7 +11,8 @@ import { keepStreamErrors, outputFailure } from './output/standard-streams.ts'
 import { standardStreams } from './output/streams.ts'
 
 /** Runs a command line. It never throws: errors are reported on stderr and in the exit code. */
-export const main = async (argv: readonly string[]): Promise<void> => {
+export const main = async (typed: readonly string[]): Promise<void> => {
+  const argv = withRestateFlags(typed)
   // With NODE_ENV=test, which is common in CI, oclif would search for TypeScript sources and show a warning.
   settings.enableAutoTranspile = false
   provideApi()

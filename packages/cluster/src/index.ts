@@ -6,6 +6,7 @@
 export { parseAddress, parseAddresses, parseAddressMap } from './address.ts'
 export { openAdminClient, type AdminClient } from './admin/admin-client.ts'
 export { parseAdminUrl, parseToken, readTokenFile } from './admin/admin-url.ts'
+export type { Proxies } from './admin/proxy.ts'
 export type { AdminEndpoint } from './admin/exchange.ts'
 export type { ReaderNode, MetadataReader } from './metadata/metadata-reader.ts'
 export { contentOf } from './metadata/content.ts'

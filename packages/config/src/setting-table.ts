@@ -83,6 +83,10 @@ export const settingTable = {
     default: null,
     repeatInAdvice: 'admin',
   }),
+  /** The environment of Restate's CLI that `--environment` names; null for its selected one. */
+  environment: row(types.text, { keys: [], default: null }),
+  /** The forward proxy for `adminUrl`: a URL, or `env` for the usual variables. */
+  proxy: row(types.text, { keys: ['cluster.proxy'], flag: 'proxy', default: null, repeatInAdvice: 'admin' }),
   /** Maps advertised addresses to addresses that this machine can reach. */
   addressMap: row(types.plain<NonNullable<ClusterConfig['addressMap']>>(), {
     keys: ['cluster.addressMap'],

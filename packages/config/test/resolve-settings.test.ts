@@ -42,6 +42,8 @@ describe('resolveSettings', () => {
     const { origins, ...settings } = resolved({})
     expect(settings).toEqual({
       cluster: null,
+      environment: null,
+      proxy: null,
       profile: 'default',
       addresses: ['http://localhost:5122'],
       usesKubernetes: false,

@@ -20,7 +20,16 @@ import { restatectlCommand } from './restatectl-command.ts'
 /** Where restatectl finds the cluster. It does not read our configuration. */
 type ClusterSettings = Pick<Settings, 'addresses' | 'addressMap' | 'tls'> &
   Partial<
-    Pick<Settings, 'usesKubernetes' | 'namespace' | 'kubeContext' | 'adminUrl' | 'adminTokenFile' | 'origins'>
+    Pick<
+      Settings,
+      | 'usesKubernetes'
+      | 'namespace'
+      | 'kubeContext'
+      | 'adminUrl'
+      | 'adminTokenFile'
+      | 'environment'
+      | 'origins'
+    >
   >
 
 /** The cluster that commands should reach. */

@@ -6,8 +6,8 @@ const helpGroup = 'DEPLOYMENT'
 /** The flags of `can-i register`. Those for the endpoint have the same names as in `restate deployments register`. */
 export const registerFlags = {
   manifest: Flags.string({
-    description: "for register: the endpoint's response to GET /discover, to ask before it runs",
-    helpValue: 'FILE',
+    description: 'for register: a running copy of the new code, or its saved response to GET /discover',
+    helpValue: 'URL|FILE',
     helpGroup,
   }),
   accept: Flags.string({

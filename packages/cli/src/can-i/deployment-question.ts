@@ -2,6 +2,7 @@ import { validateHeaderName, validateHeaderValue } from 'node:http'
 import {
   type Candidate,
   type DeploymentReads,
+  type ManifestSource,
   parseDeploymentAddress,
   parseManifest,
   throughTunnel,
@@ -67,20 +68,21 @@ const registration = (
 ): QuestionWithReads => {
   const accept = acceptedIn(flags.accept ?? [])
   const candidate = name === undefined ? undefined : candidateOf(name, flags, adminUrl)
-  const manifest = flags.manifest === undefined ? undefined : readManifest(flags.manifest)
+  const manifest = manifestIn(flags)
   const usedWithinMs = durationOf('used-within', flags['used-within'], '1h')
   const question = {
     step: 'register',
     address: candidate?.shown ?? null,
     accept,
     usedWithinMs,
+    isManifestGiven: manifest !== undefined,
     force: flags.force,
     breaking: flags.breaking,
     sendsIdToken: idTokenOf(flags) !== undefined,
   } as const
   if (candidate !== undefined) return { question, reads: { fact: 'registration', candidate, manifest } }
   if (manifest !== undefined) return { question, reads: { fact: 'registration', manifest } }
-  throw usage('Name the deployment: can-i register URL|ARN, or use --manifest FILE.')
+  throw usage('Name the deployment: can-i register URL|ARN, or use --manifest FILE|URL.')
 }
 
 const acceptedIn = (values: readonly string[]): readonly string[] => {
@@ -149,6 +151,20 @@ const headerIn = (text: string): readonly [string, string] => {
   } catch {
     throw usage('Invalid value for --extra-header. Use NAME=VALUE, on one line.')
   }
+}
+
+/** A copy for a replay runs the new code, so it has the new manifest too. */
+const manifestIn = ({
+  manifest,
+  'replay-on': replayOn,
+  'extra-header': headers,
+}: DeploymentFlags): ManifestSource | undefined => {
+  if (manifest !== undefined && !/^(?:https?:\/\/|[\w.-]+:\d+(?:\/|$))/i.test(manifest.trim()))
+    return readManifest(manifest)
+  const url = manifest?.replace(/\/discover\/?$/, '') ?? replayOn
+  return url === undefined
+    ? undefined
+    : { copy: { ...parseDeploymentAddress(url), headers: headersIn(headers) } }
 }
 
 const maxManifestMiB = 16

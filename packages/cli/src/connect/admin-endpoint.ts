@@ -10,7 +10,7 @@ import { ownShell, tokenSourceOf } from './admin-token.ts'
 
 /**
  * How to reach the Admin API at a URL of the settings. The token is read here, so that it is never part of the settings.
- * @throws PreflightError RP1008, RP1045 or RP1046.
+ * @throws PreflightError RP1007, RP1008, RP1045 or RP1046.
  */
 export const adminEndpointOf = async (settings: Settings, url: string): Promise<AdminEndpoint> => {
   const address = parseAdminUrl(url)
@@ -19,6 +19,10 @@ export const adminEndpointOf = async (settings: Settings, url: string): Promise<
   return {
     ...address,
     token,
+    proxies:
+      settings.proxy === null || address.socketPath !== undefined
+        ? null
+        : (await import('@restate-preflight/cluster/deployments')).parseProxy(settings.proxy),
     tls: await readTlsFiles(settings.adminTls),
     connectTimeoutMs: settings.connectTimeoutMs,
     timeoutMs: settings.rpcTimeoutMs,

@@ -23,7 +23,11 @@ export const ownShell = (): Shell => ({ env: process.env, cwd: process.cwd() })
  * `RESTATE_ADMIN_URL` or `RESTATE_HOST`; without these, to any URL that the user has given.
  */
 export const tokenSourceOf = (
-  { adminUrl = null, adminTokenFile = null }: Partial<Pick<Settings, 'adminUrl' | 'adminTokenFile'>>,
+  {
+    adminUrl = null,
+    adminTokenFile = null,
+    environment: named = null,
+  }: Partial<Pick<Settings, 'adminUrl' | 'adminTokenFile' | 'environment'>>,
   shell: Shell,
 ): TokenSource => {
   if (adminUrl !== null && adminTokenFile !== null) return { from: 'file', file: adminTokenFile }
@@ -34,7 +38,7 @@ export const tokenSourceOf = (
     return isMeant(adminUrlIn(shell.env) ?? adminUrl ?? undefined)
       ? { from: 'variable', token }
       : { from: 'none', isAtRisk: true }
-  const { stored, environment = '' } = readable(shell) ?? {}
+  const { stored, environment = '' } = readable(shell, named) ?? {}
   if (stored === undefined) return { from: 'none', isAtRisk: false }
   return isMeant(stored.url)
     ? { from: 'cli', token: stored.token, environment }
@@ -60,9 +64,9 @@ export const tokenVariables = (source: TokenSource): readonly string[] => {
 }
 
 /** A cluster that the user has named does not depend on the files of another program. */
-const readable = (shell: Shell): RestateCli | undefined => {
+const readable = (shell: Shell, named: string | null): RestateCli | undefined => {
   try {
-    return restateCliIn(shell)
+    return restateCliIn(shell, named)
   } catch {
     return undefined
   }

@@ -1,6 +1,5 @@
 import type { Settings } from '@restate-preflight/config'
-import { PreflightError } from '@restate-preflight/core'
-import { restateCliIn, type Shell } from './restate-cli.ts'
+import { adminUrlOfCli, type Shell } from './restate-cli.ts'
 
 /** The origin of an admin URL that `forDeployments` has chosen. */
 export const ofRestateCli = 'restate CLI'
@@ -14,12 +13,6 @@ export const forDeployments = (settings: Settings, shell: Shell): Settings => {
   const { adminUrl: given, usesKubernetes, clusterNames, origins } = settings
   if (given !== null || usesKubernetes || clusterNames.length > 0 || origins.addresses !== 'default')
     return settings
-  const { adminUrl, environment } = restateCliIn(shell)
-  if (adminUrl === undefined)
-    throw new PreflightError(
-      'RP1048',
-      `Restate's CLI has the environment "${environment}" selected, but no admin_base_url for it.`,
-      { target: environment },
-    )
+  const adminUrl = adminUrlOfCli(shell)
   return { ...settings, addresses: [], adminUrl, origins: { ...origins, adminUrl: ofRestateCli } }
 }

@@ -28,13 +28,14 @@ export interface Shell {
 }
 
 /**
- * Reads the variables of the CLI, the nearest `.env` file, and its configuration.
+ * Reads the variables of the CLI, the nearest `.env` file, and its configuration. `named` is the value of its flag `--environment`.
  * @throws PreflightError RP1048
  */
-export const restateCliIn = (shell: Shell): RestateCli => {
+export const restateCliIn = (shell: Shell, named: string | null = null): RestateCli => {
   const env = variablesIn(shell)
   const folder = resolve(shell.cwd, env['RESTATE_CLI_CONFIG_HOME'] ?? defaultFolder(env))
-  const environment = env['RESTATE_ENVIRONMENT'] ?? textOf(join(folder, 'environment'))?.trim() ?? 'local'
+  const environment =
+    named ?? env['RESTATE_ENVIRONMENT'] ?? textOf(join(folder, 'environment'))?.trim() ?? 'local'
   const tables = tablesOf(resolve(shell.cwd, env['RESTATE_CLI_CONFIG'] ?? join(folder, 'config.toml')))
   const table = (name: string): unknown =>
     Object.entries(tables).find(([own]) => own.toLowerCase() === name.toLowerCase())?.[1]
@@ -54,6 +55,20 @@ export const restateCliIn = (shell: Shell): RestateCli => {
     (setting('environment_type') === 'cloud' ? setting('cloud', 'access_token') : undefined)
   const url = ofDotenv === undefined ? (ownUrl ?? adminUrl) : adminUrl
   return { environment, adminUrl, stored: token === undefined ? undefined : { token, url } }
+}
+
+/**
+ * The Admin API that the CLI would use.
+ * @throws PreflightError RP1048
+ */
+export const adminUrlOfCli = (shell: Shell, named: string | null = null): string => {
+  const { adminUrl, environment } = restateCliIn(shell, named)
+  if (adminUrl !== undefined) return adminUrl
+  const problem =
+    named === null
+      ? `has the environment "${environment}" selected, but no admin_base_url for it`
+      : `has no environment "${environment}" with an admin_base_url`
+  throw new PreflightError('RP1048', `Restate's CLI ${problem}.`, { target: environment })
 }
 
 /** The Admin API that the variables of the CLI name. */

@@ -6,6 +6,7 @@ import { configFlags, connectionFlags } from './flags.ts'
 /** The flags with which a user selects a cluster. */
 export type ClusterFlags = SettingFlags<{ readonly repeatInAdvice: string }> & {
   readonly config?: string | undefined
+  readonly environment?: string | undefined
 }
 
 type FlagName = keyof ClusterFlags
@@ -18,7 +19,7 @@ const repeatedFor = (source: SettingRow['repeatInAdvice']): readonly FlagName[] 
 const tlsFlags = ['tls-ca', 'tls-cert', 'tls-key'] as const
 const ofRecords = ['config', ...repeatedFor('history')] as const
 const ofNodes = [...ofRecords, ...repeatedFor('nodes'), ...tlsFlags] as const
-const ofClusters = [...ofNodes, ...repeatedFor('admin')] as const
+const ofClusters = [...ofNodes, ...repeatedFor('admin'), 'environment'] as const
 
 /** The flags of the commands that reports and errors mention, by their first two words or their first one. Other commands need none. */
 const flagsOfCommands: ReadonlyMap<string, readonly FlagName[]> = new Map<string, readonly FlagName[]>([
@@ -58,6 +59,7 @@ export const clusterFlagsFor = (settings: Settings): ClusterFlags => ({
       .filter(([name, { repeatInAdvice }]) => repeatInAdvice !== undefined && name !== 'cluster')
       .map(([name, { flag = '' }]) => [flag, settings[name] ?? undefined]),
   ),
+  environment: settings.environment ?? undefined,
   'tls-ca': settings.tls.ca,
   'tls-cert': settings.tls.cert,
   'tls-key': settings.tls.key,
@@ -73,7 +75,7 @@ const missingFlag = (
   if (value === undefined || value === false || String(value) === '' || args.includes(flag)) return []
   return value === true
     ? [flag]
-    : [flag, name === 'admin-url' ? withoutCredentials(String(value)) : String(value)]
+    : [flag, name === 'admin-url' || name === 'proxy' ? withoutCredentials(String(value)) : String(value)]
 }
 
 /** The flags in the arguments of a command that has failed. Those without a value are left out. */

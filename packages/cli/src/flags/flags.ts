@@ -23,7 +23,16 @@ export const allFlag = (others: readonly string[]) =>
     relationships: [
       {
         type: 'none',
-        flags: ['cluster', 'address', 'namespace', 'kube-context', 'admin-url', 'single-address', ...others],
+        flags: [
+          'cluster',
+          'address',
+          'namespace',
+          'kube-context',
+          'admin-url',
+          'environment',
+          'single-address',
+          ...others,
+        ],
       },
     ],
   })
@@ -58,6 +67,16 @@ export const connectionFlags = {
   'admin-token-file': Flags.string({
     description: 'file with the bearer token for --admin-url (default: the token in RESTATE_AUTH_TOKEN)',
     helpValue: 'FILE',
+    helpGroup: connection,
+  }),
+  environment: Flags.string({
+    description: "environment of Restate's CLI whose Admin API and token to use",
+    helpValue: 'NAME',
+    helpGroup: connection,
+  }),
+  proxy: Flags.string({
+    description: 'forward proxy for the admin URL; env follows HTTPS_PROXY, HTTP_PROXY and NO_PROXY',
+    helpValue: 'URL|env',
     helpGroup: connection,
   }),
   'single-address': Flags.boolean({

@@ -25,7 +25,7 @@ export const questions: readonly QuestionHelp[] = [
     summary: 'Check that a deployment breaks no calls.',
     flags: [...Object.keys(registerFlags), 'wait'],
     connection: ['admin-url'],
-    examples: ['http://cart-v8:9080', '--manifest manifest.json'],
+    examples: ['http://cart-v8:9080', 'http://cart:9080 --force --manifest http://localhost:9081'],
   },
   {
     name: 'remove deployment',

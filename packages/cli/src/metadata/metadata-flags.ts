@@ -3,7 +3,13 @@ import { abortCause, exitCodes, signalExitCode } from '@restate-preflight/engine
 import { durationOf } from '../flags/flag-values.ts'
 import { configFlags, connectionFlags, outputFlags } from '../flags/flags.ts'
 
-const { 'admin-url': _url, 'admin-token-file': _token, ...fabricFlags } = connectionFlags
+const {
+  'admin-url': _url,
+  'admin-token-file': _token,
+  environment: _environment,
+  proxy: _proxy,
+  ...fabricFlags
+} = connectionFlags
 
 /** Flags of all metadata commands. */
 export const metadataFlags = {

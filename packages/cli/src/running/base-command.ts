@@ -13,10 +13,15 @@ import { printable } from '@restate-preflight/reporters/formats'
 import { meaningOfWords } from '../check/check-words.ts'
 import { translateConfig } from '../compat/config.ts'
 import { formatsFor } from '../compat/formats.ts'
+import { ownShell } from '../connect/admin-token.ts'
+import { adminUrlOfCli } from '../connect/restate-cli.ts'
 import { blamedOnSavedFiles } from '../saved/suspects.ts'
 import { keepStdoutForOutput } from '../output/standard-streams.ts'
 
-type Flags = SettingFlags & { readonly config?: string | undefined }
+type Flags = SettingFlags & {
+  readonly config?: string | undefined
+  readonly environment?: string | undefined
+}
 
 /** The base class of all commands. */
 export abstract class PreflightCommand extends Command {
@@ -54,11 +59,21 @@ export abstract class PreflightCommand extends Command {
 
   /**
    * The settings of this run from flags, environment, profile and configuration.
-   * @throws PreflightError RP1003, RP1004, RP1006 or RP1007.
+   * @throws PreflightError RP1003, RP1004, RP1006, RP1007 or RP1048.
    */
   protected settingsFrom(config: LoadedConfig, flags: Flags, profile?: string): Settings {
     const isKubectlPlugin = basename(process.argv[1] ?? '').startsWith('kubectl-')
-    return resolveSettings({ flags, env: process.env, config, profile, isKubectlPlugin })
+    const { environment = null } = flags
+    const url =
+      flags['admin-url'] ?? (environment === null ? undefined : adminUrlOfCli(ownShell(), environment))
+    const input = {
+      flags: { ...flags, 'admin-url': url },
+      env: process.env,
+      config,
+      profile,
+      isKubectlPlugin,
+    }
+    return { ...resolveSettings(input), environment }
   }
 
   /**

@@ -23,7 +23,16 @@ export const withUrlAdvice = (record: ErrorRecord, argv: readonly string[]): Err
 
 const isAddress = (word: string): boolean => /^(?:https?:\/\/\S+|[\w.-]+:\d{4,5})$/i.test(word)
 
-const urlFlags = ['-s', '--address', '--admin-url', '--replay-on', '--listen', '--metrics-listen']
+const urlFlags = [
+  '-s',
+  '--address',
+  '--admin-url',
+  '--replay-on',
+  '--manifest',
+  '--proxy',
+  '--listen',
+  '--metrics-listen',
+]
 
 /** The commands that take both an Admin API and nodes. */
 const clusterCommands = ['check', 'status', 'gate', 'wait', 'capture', 'serve']

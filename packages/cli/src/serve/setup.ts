@@ -17,7 +17,7 @@ import { addressInKubernetes } from '../connect/gateway.ts'
 
 export interface SetupInput {
   readonly loaded: LoadedConfig
-  readonly flags: ServeFlags & SettingFlags
+  readonly flags: ServeFlags & SettingFlags & { readonly environment?: string | undefined }
   /** Whether the command line selects a profile or checks. */
   readonly hasSelection: boolean
   /** The settings of a cluster. Without a profile, with what the command line selects. */
@@ -42,6 +42,7 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
     flags.address !== undefined ||
     flags.namespace !== undefined ||
     flags['admin-url'] !== undefined ||
+    flags.environment !== undefined ||
     names.length === 0
   // Only the connection differs between the clusters.
   const plans = new Map<string, Prepared>()

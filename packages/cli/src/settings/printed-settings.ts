@@ -30,6 +30,7 @@ export const printedSettings = (
         origins.adminUrl,
       ),
     ],
+    proxy: [row(`${cluster}.proxy`, settings.proxy && withoutCredentials(settings.proxy), origins.proxy)],
     history: [
       row(
         settings.history?.includes('://') === true ? 'history.url' : 'history.file',
@@ -103,7 +104,7 @@ export const withoutSecrets = (name: string, value: unknown): unknown => {
     return Object.fromEntries(Object.keys(value).map((header) => [header, '***']))
   if (typeof value !== 'string') return value
   if (secretName.test(name)) return '***'
-  return value.includes('://') || name === 'adminUrl' ? withoutCredentials(value) : value
+  return value.includes('://') || name === 'adminUrl' || name === 'proxy' ? withoutCredentials(value) : value
 }
 
 const row = (name: string, value: unknown, origin: string): PrintedSetting => [

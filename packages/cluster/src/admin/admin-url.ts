@@ -1,3 +1,4 @@
+import { resolve } from 'node:path'
 import { unescape } from 'node:querystring'
 import { PreflightError } from '@restate-preflight/core'
 import {
@@ -13,11 +14,15 @@ const defaultPort = 9070
 
 /**
  * Normalizes the URL of an Admin API: no trailing slash, and `http://` and port 9070 for a host alone. A path is kept, for proxies,
- * unless it is a page of Restate's web UI. Credentials are taken out of the URL.
+ * unless it is a page of Restate's web UI. Credentials are taken out of the URL. `unix:PATH` names a socket.
  * @throws PreflightError RP1045
  */
-export const parseAdminUrl = (text: string): Pick<AdminEndpoint, 'url' | 'basicAuth'> => {
+export const parseAdminUrl = (text: string): Pick<AdminEndpoint, 'url' | 'basicAuth' | 'socketPath'> => {
   const trimmed = text.trim()
+  // `unix` can also be the name of a host.
+  const [, path] = /^unix:(?!\d+(?:\/|$))(.*)$/is.exec(trimmed) ?? []
+  if (path === '') throw invalid(text, 'the path of the socket is missing')
+  if (path !== undefined) return { url: `unix:${resolve(path)}`, socketPath: resolve(path) }
   const hasScheme = /^[a-z][a-z0-9+.-]*:\/\//i.test(trimmed)
   const complete = hasScheme ? trimmed : `http://${trimmed}`
   if (hasUnencodedPassword(complete)) throw invalid(text, unencodedPasswordText)

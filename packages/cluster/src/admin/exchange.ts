@@ -1,13 +1,13 @@
-import type { IncomingMessage } from 'node:http'
-import { urlToHttpOptions } from 'node:url'
 import { PreflightError } from '@restate-preflight/core'
 import { codeOf, formatDuration, type Passage } from '@restate-preflight/core/host'
 import { classifyConnection, diagnosisOf } from '../errors/connection.ts'
 import { readBody } from '../http/body.ts'
-import { openAgent, request } from '../http/request.ts'
+import type { FailedRequest } from '../http/request.ts'
 import { jsonFitsInMemory, tooLargeForMemory } from '../memory.ts'
-import { tlsOptions, type TlsMaterial } from '../tls.ts'
+import type { TlsMaterial } from '../tls.ts'
 import { notePause, sitOutPause } from './pauses.ts'
+import { type Proxies, proxyAdvice } from './proxy.ts'
+import { openTransport } from './transport.ts'
 
 /** Where an Admin API is, and how to connect to it. */
 export interface AdminEndpoint {
@@ -17,6 +17,8 @@ export interface AdminEndpoint {
   readonly socketPath?: string | undefined
   /** Where to connect instead of the host in the URL. */
   readonly passage?: Passage<AbortSignal> | undefined
+  /** The forward proxies for `url`. With null, a failed connection suggests them. */
+  readonly proxies?: Proxies | null | undefined
   /** Sent as a bearer token, only to `url`. */
   readonly token?: string | undefined
   /** User name and password in Base64. Sent if there is no token. */
@@ -44,27 +46,12 @@ export interface Exchange extends Disposable {
   send(path: string, body: object | undefined, signal: AbortSignal): Promise<AdminReply>
 }
 
-const maxConnections = 4
 const maxMiB = 64
 
 /** Opens connections on demand, and keeps them for further requests. */
 export const openExchange = (endpoint: AdminEndpoint): Exchange => {
-  const {
-    url,
-    socketPath,
-    passage,
-    token,
-    basicAuth,
-    tls = {},
-    connectTimeoutMs = 3_000,
-    timeoutMs = 13_000,
-  } = endpoint
-  // The timeout closes idle connections before a proxy does.
-  const agent = openAgent(url.startsWith('https:'), {
-    maxSockets: maxConnections,
-    timeout: 4_000,
-    ...tlsOptions(tls),
-  })
+  const { url, socketPath, token, basicAuth, connectTimeoutMs = 3_000, timeoutMs = 13_000 } = endpoint
+  const transport = openTransport(endpoint, connectTimeoutMs)
   // Without `accept`, queries are answered in a binary format.
   const headers = {
     accept: 'application/json',
@@ -72,37 +59,25 @@ export const openExchange = (endpoint: AdminEndpoint): Exchange => {
     ...(basicAuth === undefined ? {} : { authorization: `Basic ${basicAuth}` }),
     ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
   }
-  const entrance = passage === undefined ? { socketPath } : { hostname: passage.host, port: passage.port }
   const attempt = async (path: string, body: object | undefined, signal: AbortSignal, endsAt: number) => {
     const method = methodOf(body)
     const what = `${method} ${url}${path}`
-    const result = await request(
-      {
-        ...urlToHttpOptions(new URL(url + path)),
-        ...entrance,
-        method,
-        headers,
-        agent,
-        body: JSON.stringify(body),
-      },
-      {
-        timeoutMs: endsAt - performance.now(),
-        connect: { timeoutMs: connectTimeoutMs, includesTls: false },
-        signal,
-      },
-      async (response) => ({
-        status: response.statusCode ?? 0,
-        location: response.headers.location,
-        retryAfter: response.headers['retry-after'],
-        text: await textOf(response, what, url),
+    const result = await transport.send(
+      { method, path, headers, body: JSON.stringify(body), timeoutMs: endsAt - performance.now(), signal },
+      async (status, { location, 'retry-after': retryAfter }, stream) => ({
+        status,
+        location,
+        retryAfter,
+        text: await textOf(stream, what, url),
       }),
     )
     if (result.ok) return result.value
     if (PreflightError.is(result.error)) throw result.error
     if (signal.aborted) throw endedEarly(signal, what, url)
-    if (result.exceeded === 'connect') throw notConnected(url, connectTimeoutMs)
     if (result.exceeded === 'request') throw notAnswered(what, url, timeoutMs)
-    throw result.phase === 'reading' ? brokeOff(what, url) : connectionFailure(url, result.error)
+    throw result.phase === 'reading'
+      ? brokeOff(what, url)
+      : connectionFailure(endpoint, result, connectTimeoutMs)
   }
   return {
     send: async (path, body, signal) => {
@@ -114,7 +89,7 @@ export const openExchange = (endpoint: AdminEndpoint): Exchange => {
         if (!notePause(socketPath ?? url, reply.status, retryAfter)) return reply
       }
     },
-    [Symbol.dispose]: () => agent.destroy(),
+    [Symbol.dispose]: () => transport[Symbol.dispose](),
   }
 }
 
@@ -130,9 +105,6 @@ const paused = (what: string, target: string, leftMs: number): PreflightError =>
 const notAnswered = (what: string, target: string, ms: number): PreflightError =>
   new PreflightError('RP2423', `${what}: no response within ${formatDuration(ms)}`, { target })
 
-const notConnected = (url: string, ms: number): PreflightError =>
-  new PreflightError('RP2420', `${url}: no connection within ${formatDuration(ms)}`, { target: url })
-
 /** The server sends its status before the rows, so a query can fail after HTTP 200. */
 const brokeOff = (what: string, target: string): PreflightError =>
   new PreflightError('RP4021', `${what}: the response is incomplete`, { target })
@@ -142,7 +114,7 @@ const endedEarly = ({ reason }: AbortSignal, what: string, target: string): Pref
     ? new PreflightError('RP6001', `${what}: the run timed out`, { target })
     : new PreflightError('RP6002', `${what}: the run was interrupted`, { target })
 
-const textOf = async (response: IncomingMessage, what: string, target: string): Promise<string> => {
+const textOf = async (response: AsyncIterable<Uint8Array>, what: string, target: string): Promise<string> => {
   const refused = (reason: string) => new PreflightError('RP4022', `${what}: ${reason}`, { target })
   const body = await readBody(response, maxMiB * 2 ** 20)
   if (body.refusal !== undefined) throw refused(body.refusal)
@@ -151,12 +123,23 @@ const textOf = async (response: IncomingMessage, what: string, target: string): 
   return text
 }
 
-const connectionFailure = (url: string, cause: unknown): PreflightError => {
+const connectionFailure = (
+  { url, proxies }: AdminEndpoint,
+  { error: cause, exceeded }: FailedRequest,
+  connectTimeoutMs: number,
+): PreflightError => {
+  const way = proxies === undefined ? '' : proxies === null ? proxyAdvice(url) : ', with --proxy'
+  if (exceeded === 'connect')
+    return new PreflightError(
+      'RP2420',
+      `${url}: no connection within ${formatDuration(connectTimeoutMs)}${way}`,
+      { target: url },
+    )
   if (codeOf(cause).startsWith('HPE_'))
     return new PreflightError('RP2422', `${url}: the response is not HTTP/1.1`, { target: url, cause })
   const diagnosis = diagnosisOf(cause)
   const { message, layers } = classifyConnection(url, diagnosis)
-  return new PreflightError(diagnosis.stage === 'tls' ? 'RP2421' : 'RP2420', message, {
+  return new PreflightError(diagnosis.stage === 'tls' ? 'RP2421' : 'RP2420', `${message}${way}`, {
     target: url,
     layers,
     cause,

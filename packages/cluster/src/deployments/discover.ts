@@ -1,5 +1,5 @@
 import { PreflightError } from '@restate-preflight/core'
-import { formatDuration } from '@restate-preflight/core/host'
+import { formatDuration, messageOf } from '@restate-preflight/core/host'
 import { Client } from 'undici'
 import { alsoTrusting } from '../tls.ts'
 import { type Candidate, withoutSecrets } from './candidate.ts'
@@ -53,6 +53,32 @@ export const discover = async (
     stop.removeEventListener('abort', end)
     await client.destroy()
   }
+}
+
+/**
+ * Reads the manifest of a copy with either version of HTTP. The copy of a Lambda function, or one in a web framework, often supports only HTTP/1.1.
+ * @throws PreflightError RP4035
+ */
+export const discoverCopy = async (
+  copy: Candidate,
+  timeoutMs: number,
+  signal: AbortSignal,
+): Promise<{ readonly manifest: UncheckedManifest; readonly useHttp1: boolean }> => {
+  const reasons: string[] = []
+  for (const useHttp1 of [false, true]) {
+    try {
+      return { manifest: await discover({ ...copy, useHttp1 }, timeoutMs, signal), useHttp1 }
+    } catch (error) {
+      reasons.push(messageOf(error))
+    }
+  }
+  const reason = reasons.find((text) => /HTTP \d{3}|manifest/.test(text)) ?? reasons[0] ?? ''
+  throw new PreflightError('RP4035', reason, {
+    target: copy.shown,
+    ...(reason.endsWith('HTTP 404') && {
+      fix: `Add the path at which the copy serves Restate to its URL, such as ${new URL(copy.shown).origin}/restate.`,
+    }),
+  })
 }
 
 /** How this machine connects to a service. Without TLS, the HTTP version is not negotiated. */

@@ -2,7 +2,9 @@
  * The reads of `can-i register` and `can-i remove deployment`. They have their own entry point, which plugins do not get.
  * @packageDocumentation
  */
+export { parseProxy } from '../admin/proxy.ts'
 export { type Candidate, parseDeploymentAddress } from './candidate.ts'
 export { parseManifest, type UncheckedManifest } from './manifest.ts'
+export type { ManifestSource } from './registration.ts'
 export { throughTunnel } from './tunnel.ts'
 export { type AdminOptions, type DeploymentReads, withDeploymentFacts } from './with-deployment-facts.ts'

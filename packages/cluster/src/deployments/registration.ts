@@ -13,10 +13,13 @@ import { ignoredOptions, type RawConnection, respelled } from './known-address.t
 import { refusalsOf } from './manifest-refusals.ts'
 import type { UncheckedManifest } from './manifest.ts'
 
+/** The content of a file, or a running copy of the service. */
+export type ManifestSource = UncheckedManifest | { readonly copy: Candidate }
+
 /** A manifest with a candidate is only used if Restate already knows the address. */
 export type WantedRegistration =
-  | { readonly candidate: Candidate; readonly manifest?: UncheckedManifest | undefined }
-  | { readonly candidate?: undefined; readonly manifest: UncheckedManifest }
+  | { readonly candidate: Candidate; readonly manifest?: ManifestSource | undefined }
+  | { readonly candidate?: undefined; readonly manifest: ManifestSource }
 
 interface Admin {
   readonly client: AdminClient
@@ -27,25 +30,37 @@ interface Admin {
 
 /**
  * What is registered, and what the registration would do.
- * @throws PreflightError The errors of the Admin API.
+ * @throws PreflightError The errors of the Admin API, or RP4035.
  */
 export const readRegistration = async (admin: Admin, wanted: WantedRegistration): Promise<Registration> => {
   const outcome: RegistrationOutcome =
     wanted.candidate === undefined
-      ? { kind: 'not-tried', manifest: checked(wanted.manifest, admin) }
+      ? { kind: 'not-tried', manifest: await manifestFrom(wanted.manifest, admin) }
       : await outcomeOf(admin, wanted.candidate, wanted.manifest)
   return { outcome, latest: latestIn(await admin.client.get('/services', admin.signal)) }
 }
+
+const defaultTimeoutMs = 13_000
 
 const checked = ({ json, ...manifest }: UncheckedManifest, { version }: Admin): Manifest => {
   const refusals = refusalsOf(json, version)
   return refusals.length === 0 ? manifest : { ...manifest, refusals }
 }
 
+const manifestFrom = async (source: ManifestSource, admin: Admin): Promise<Manifest> => {
+  if (!('copy' in source)) return checked(source, admin)
+  const { tls, timeoutMs = defaultTimeoutMs } = admin.endpoint
+  const { discoverCopy } = await import('./discover.ts')
+  return checked(
+    (await discoverCopy({ ...source.copy, ca: tls?.ca }, timeoutMs, admin.signal)).manifest,
+    admin,
+  )
+}
+
 const outcomeOf = async (
   admin: Admin,
   candidate: Candidate,
-  given: UncheckedManifest | undefined,
+  given: ManifestSource | undefined,
 ): Promise<RegistrationOutcome> => {
   const { client, endpoint, signal } = admin
   const tried = await dryRun(endpoint, candidate, signal)
@@ -60,7 +75,11 @@ const outcomeOf = async (
     ignored: ignoredOptions(candidate, connection),
     ...(given === undefined
       ? await manifestAt({ ...candidate, useHttp1 }, admin)
-      : { manifest: checked(given, admin) }),
+      : {
+          manifest: await manifestFrom(given, admin).catch((error: unknown) => ({
+            unread: toErrorRecord(error),
+          })),
+        }),
   }
 }
 
@@ -70,12 +89,16 @@ const manifestAt = async (
   admin: Admin,
 ): Promise<Pick<Extract<RegistrationOutcome, { readonly kind: 'known' }>, 'manifest' | 'isReached'>> => {
   const { endpoint, signal } = admin
-  // Only known addresses need this client, which takes long to load.
+  // Only known addresses and copies need this client, which takes long to load.
   const { discover } = await import('./discover.ts')
   try {
     return {
       manifest: checked(
-        await discover({ ...candidate, ca: endpoint.tls?.ca }, endpoint.timeoutMs ?? 13_000, signal),
+        await discover(
+          { ...candidate, ca: endpoint.tls?.ca },
+          endpoint.timeoutMs ?? defaultTimeoutMs,
+          signal,
+        ),
         admin,
       ),
     }

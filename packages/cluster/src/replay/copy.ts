@@ -1,14 +1,12 @@
-import { PreflightError } from '@restate-preflight/core'
 import {
   formatDuration,
   type Manifest,
-  messageOf,
   type PinnedCall,
   type ReplayAnswer,
 } from '@restate-preflight/core/host'
 import { Client, Pool } from 'undici'
-import { type Candidate, withoutSecrets } from '../deployments/candidate.ts'
-import { clientOptions, discover } from '../deployments/discover.ts'
+import type { Candidate } from '../deployments/candidate.ts'
+import { clientOptions, discoverCopy } from '../deployments/discover.ts'
 import { readBody } from '../http/body.ts'
 import { replayAnswerIn } from './answer.ts'
 
@@ -34,7 +32,7 @@ export const openCopy = (candidate: Candidate, timeoutMs: number, signal: AbortS
   signal.addEventListener('abort', end)
   return {
     discover: async () => {
-      const { manifest, useHttp1 } = await discoverWithEitherHttp(candidate, timeoutMs, signal)
+      const { manifest, useHttp1 } = await discoverCopy(candidate, timeoutMs, signal)
       const options = clientOptions({ ...candidate, useHttp1 }, timeoutMs)
       // A pool ignores `h2Options` when it connects.
       pool = new Pool(origin, { factory: () => new Client(origin, options) })
@@ -81,17 +79,3 @@ export const openCopy = (candidate: Candidate, timeoutMs: number, signal: AbortS
 }
 
 const unusable = (reason: string): ReplayAnswer => ({ kind: 'unusable', reason })
-
-/** The copy of a Lambda function, or one in a web framework, often supports only HTTP/1.1. */
-const discoverWithEitherHttp = async (candidate: Candidate, timeoutMs: number, signal: AbortSignal) => {
-  const reasons: string[] = []
-  for (const useHttp1 of [false, true]) {
-    try {
-      return { manifest: await discover({ ...candidate, useHttp1 }, timeoutMs, signal), useHttp1 }
-    } catch (error) {
-      reasons.push(withoutSecrets(messageOf(error), candidate))
-    }
-  }
-  const reason = reasons.find((text) => /HTTP \d{3}|manifest/.test(text)) ?? reasons[0] ?? ''
-  throw new PreflightError('RP4035', reason, { target: candidate.shown })
-}

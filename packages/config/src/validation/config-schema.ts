@@ -86,6 +86,7 @@ const cluster = settings<ClusterConfig>({
   kubeContext: text,
   adminUrl: text,
   adminTokenFile: text,
+  proxy: text,
   addressMap: tableSchema(text),
   singleAddress: z.boolean(),
   tls: settings({ ...tlsFiles, anyHost: z.boolean() }),

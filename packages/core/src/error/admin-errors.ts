@@ -19,7 +19,7 @@ export const adminErrors = {
   },
   RP1048: {
     title: "unusable configuration of Restate's CLI",
-    meaning: "Nothing names a cluster, and it is not known which one Restate's CLI would use.",
+    meaning: "It is not known which cluster Restate's CLI would use.",
     fix: ['Correct its configuration, which `restate whoami` shows, or name the cluster with --admin-url.'],
   },
   RP2420: {

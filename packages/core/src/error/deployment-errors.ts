@@ -1,4 +1,3 @@
-import { preflight } from '../advice/command.ts'
 import type { ErrorDefinition } from './error-definition.ts'
 
 /** Errors of the questions about deployments. */
@@ -11,7 +10,7 @@ export const deploymentErrors = {
   RP1051: {
     title: 'invalid manifest',
     meaning: 'The file is not the manifest that an endpoint returns for GET /discover.',
-    fix: [{ text: 'To see how to save a manifest, run', command: preflight('explain', 'RP1051') }],
+    fix: ['Start the service, and pass its URL instead: --manifest http://localhost:9080'],
   },
   RP1052: {
     title: 'no such deployment',
@@ -25,7 +24,7 @@ export const deploymentErrors = {
   },
   RP4035: {
     title: 'copy of the service not readable',
-    meaning: 'This machine could not read the manifest of the copy that calls should be replayed on.',
+    meaning: 'This machine could not read the manifest of the copy of a service.',
     fix: ['Start the copy without identity keys, wait until it listens, and run the command again.'],
   },
   RP4036: {
@@ -37,6 +36,6 @@ export const deploymentErrors = {
     title: 'manifest not readable',
     meaning:
       'The address is already registered, so Restate does not contact it. This machine could not read its manifest either.',
-    fix: ['Register the code at a new address, or also pass its manifest with --manifest FILE.'],
+    fix: ['Register the code at a new address, or also pass a running copy with --manifest URL.'],
   },
 } as const satisfies Readonly<Record<`RP${number}`, ErrorDefinition>>

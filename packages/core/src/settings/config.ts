@@ -88,10 +88,12 @@ export interface ClusterConfig {
   readonly namespace?: string
   /** The context of the kubeconfig for `namespace`. Default: the current one. */
   readonly kubeContext?: string
-  /** URL of the Admin API. Default: it is found from the nodes. Without `addresses`, only services are examined. */
+  /** URL of the Admin API, or `unix:PATH`. Default: it is found from the nodes. Without `addresses`, only services are examined. */
   readonly adminUrl?: string
   /** File with the bearer token for `adminUrl`, relative to this file. Default: the token in `RESTATE_AUTH_TOKEN`. */
   readonly adminTokenFile?: string
+  /** Forward proxy for `adminUrl`: a URL, or `env` to follow `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. Default: none. */
+  readonly proxy?: string
   /**
    * Maps advertised addresses to addresses that this machine can reach, for example through a port-forward:
    * `{ "http://10.0.0.2:5122": "http://localhost:15122" }`.

@@ -17,7 +17,12 @@ import { lostSettings } from './settings.ts'
 export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): DeploymentAnswer => {
   const { address, accept } = question
   const situation = registerSituation(snapshot, question)
-  const ruling = applyAllRules(registerRules, situation, consentOf(situation), accept)
+  const ruling = applyAllRules(
+    registerRules,
+    situation,
+    { ...consentOf(situation), ...doubtAbout(situation) },
+    accept,
+  )
   const needless = accept.filter((name) => !ruling.accepted.some(({ consequence }) => consequence === name))
   const isCompared = situation.outcome !== undefined && situation.outcome.kind !== 'refused'
   return {
@@ -59,6 +64,19 @@ const consentOf = (situation: RegisterSituation): Consent => {
       }
     : { rule, because: `${subject} breaks no use that Restate has seen ${window}, and resets no setting` }
 }
+
+/** Before a rollout, a fixed address still runs the old code. A yes about that code says nothing about the release. */
+const doubtAbout = ({ known, question }: RegisterSituation): Partial<Consent> =>
+  known?.signsOfOtherCode.length !== 0 ||
+  question.isManifestGiven === true ||
+  isLambdaVersion(question.address ?? '')
+    ? {}
+    : {
+        because: `the new version may not have been seen (show it with --manifest URL), because this address serves the manifest that is already registered as ${known.id}`,
+        steps: [
+          'If the old code still runs there, start a copy of the new code, and ask again with --manifest URL.',
+        ],
+      }
 
 /** The replaced services without a recent call. */
 const unusedIn = ({ services, uses }: RegisterSituation): readonly string[] =>

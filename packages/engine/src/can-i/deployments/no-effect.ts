@@ -34,7 +34,7 @@ export const changeIgnored = (situation: RegisterSituation): readonly Objection[
     reason: reason(shortList(ignored.map(optionText))),
     details: ['It would report success, and keep the registered options.'],
     consequence,
-    steps: updateSteps(ignored, `${adminUrl}/deployments/${id}`),
+    steps: updateSteps(ignored, curlTarget(adminUrl, `/deployments/${id}`)),
   }
   const ofCode: Objection = {
     reason: reason('its new code'),
@@ -74,8 +74,13 @@ const optionText = ({ kind, name }: IgnoredOption): string =>
     metadata: `the new value of the metadata ${name ?? ''}`,
   })[kind]
 
+const curlTarget = (adminUrl: string, path: string): readonly string[] =>
+  adminUrl.startsWith('unix:')
+    ? ['--unix-socket', adminUrl.slice('unix:'.length), `http://localhost${path}`]
+    : [adminUrl + path]
+
 /** The request that changes how Restate connects, and keeps the services. Values can be secrets, so they are placeholders. */
-const updateSteps = (ignored: readonly IgnoredOption[], url: string): readonly ActionText[] => {
+const updateSteps = (ignored: readonly IgnoredOption[], target: readonly string[]): readonly ActionText[] => {
   const has = (...kinds: readonly IgnoredOption['kind'][]) => ignored.some(({ kind }) => kinds.includes(kind))
   if (has('id-token', 'metadata'))
     return [
@@ -94,7 +99,7 @@ const updateSteps = (ignored: readonly IgnoredOption[], url: string): readonly A
       text: `Update the deployment instead.${replaces} If the Admin API requires a token, add it:`,
       command: {
         program: 'curl',
-        args: ['--fail-with-body', '-X', 'PATCH', url, '--json', JSON.stringify(body)],
+        args: ['--fail-with-body', '-X', 'PATCH', ...target, '--json', JSON.stringify(body)],
       },
     },
   ]

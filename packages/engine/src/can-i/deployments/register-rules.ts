@@ -1,4 +1,4 @@
-import { type ActionText, agree, counted, facts, valueOf } from '@restate-preflight/core'
+import { type ActionText, agree, counted, type ErrorRecord, facts, valueOf } from '@restate-preflight/core'
 import { changeCalls, restate, selectionOf } from '@restate-preflight/core/helpers'
 import { deploymentFacts, elapsed } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
@@ -15,11 +15,14 @@ import { callerName, callersText, together } from './uses.ts'
 
 type Objections = DeploymentRule<RegisterSituation>['objections']
 
+const subjectOf = ({ code }: ErrorRecord, usual: string): string =>
+  code === 'RP4035' ? 'the manifest of the copy' : usual
+
 const dryRunFailed: Objections = ({ snapshot }) => {
   const [ofApi] = errorsOf(snapshot, facts.adminApi)
   if (ofApi !== undefined) return [unreadObjection('the Admin API', ofApi)]
   return errorsOf(snapshot, deploymentFacts.registration).map((error) => {
-    const objection = unreadObjection('the result of the registration', error)
+    const objection = unreadObjection(subjectOf(error, 'the result of the registration'), error)
     const wait = 'Check that the Restate nodes reach the endpoint: the dry run waits for it.'
     return error.code === 'RP2423' ? { ...objection, steps: [wait, ...(objection.steps ?? [])] } : objection
   })
@@ -100,7 +103,12 @@ const settingReset: Objections = ({ services }) => services.flatMap(lostSettings
 const manifestUnread: Objections = ({ known }) =>
   known === undefined || known.unread === null
     ? []
-    : [unreadObjection(`this address is already registered as ${known.id}, and its manifest`, known.unread)]
+    : [
+        unreadObjection(
+          subjectOf(known.unread, `this address is already registered as ${known.id}, and its manifest`),
+          known.unread,
+        ),
+      ]
 
 /** Calls and subscriptions only matter if the new code can break them. */
 const usersUnread: Objections = ({ snapshot, breaking, known }) => {

@@ -26,6 +26,8 @@ export interface RegisterQuestion extends CustomChecks {
   /** The flags of the registration that change what Restate does with it. `force` implies `breaking`. Without it, new code is taken to be forced. */
   readonly force?: boolean | undefined
   readonly breaking?: boolean | undefined
+  /** Whether the manifest comes from a file or a copy, and not from whatever runs at a known address. */
+  readonly isManifestGiven?: boolean | undefined
   readonly sendsIdToken?: boolean | undefined
 }
 
