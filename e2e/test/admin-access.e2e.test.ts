@@ -163,7 +163,14 @@ it.each([
   const services = [{ name: 'Mail', ty: 'SERVICE', handlers: [{ name: 'send' }] }]
   const discover: RequestListener = ({ url, headers }, response) =>
     url === '/api/discover' && headers.authorization === undefined
-      ? response.end(JSON.stringify({ minProtocolVersion: 5, maxProtocolVersion: 6, services }))
+      ? response.end(
+          JSON.stringify({
+            protocolMode: 'REQUEST_RESPONSE',
+            minProtocolVersion: 5,
+            maxProtocolVersion: 6,
+            services,
+          }),
+        )
       : response.writeHead(404).end()
   const empty = await simulate({ services: { deployments: [], services: [] }, adminToken: token })
   onTestFinished(() => empty.stop())
