@@ -187,7 +187,7 @@ export const faulty: Readonly<Record<string, Change>> = {
   'a handler hangs after a step': (scene) =>
     register(scene, {
       bug: { in: 'add', run: (context) => context.run('step', () => undefined).then(hang) },
-      inactivityMs: 60_000,
+      inactivityMs: 300_000,
     }),
   'a handler hangs': (scene) => register(scene, { bug: { in: 'add', run: hang } }),
 }
