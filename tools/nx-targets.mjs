@@ -41,8 +41,8 @@ const endToEnd = {
 
 const special = {
   e2e: {
-    test: { ...endToEnd, command: 'node src/run-tests.ts --project clusters' },
-    'test-commands': { ...endToEnd, command: 'nice node src/run-tests.ts --project commands' },
+    test: { ...endToEnd, command: 'vitest run --project clusters' },
+    'test-commands': { ...endToEnd, command: 'nice vitest run --project commands' },
   },
   // Tests of the repository read all of it, so no list of inputs would be right.
   tools: {

@@ -8,7 +8,7 @@ const proofs = {
   advice: {
     about: 'runs the slow end-to-end tests, which follow the advice of checks and commands',
     needs: ['build'],
-    command: 'node e2e/src/run-tests.ts --project proofs',
+    command: 'vitest run --root e2e --project proofs',
   },
   audits: {
     about: 'audits a cluster 200 times while it changes',
@@ -146,7 +146,7 @@ export const tasks = {
   record: { needs: ['build'], command: 'env PREFLIGHT_RECORD=1 vitest run --root e2e' },
   release: { command: 'node tools/release.ts' },
   test: { needs: ['binaries'], command: 'nx run workspace:everything --output-style=static' },
-  'test:long': { needs: ['binaries', 'build', 'docs'], command: 'node e2e/src/run-tests.ts --project long' },
+  'test:long': { needs: ['binaries', 'build', 'docs'], command: 'vitest run --root e2e --project long' },
   proof: { group: proofs },
   bench: { group: benchmarks },
 }

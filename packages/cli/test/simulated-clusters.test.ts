@@ -48,20 +48,16 @@ describe('a simulated cluster', () => {
     })
   })
 
-  // On a busy machine, the metadata store may be too slow, so that caches are read as well.
-  it(
-    'is checked with less than 15 RPCs per node, and the probes, if it has 24 partitions',
-    { retry: 3 },
-    async () => {
-      await using cluster = await simulate({ startsAt, partitions: 24 })
-      const { report } = await checkSimulated(cluster)
-      const ofIngresses = ['/restate/health', '/restate/invocation/ID/output'].map((path) =>
-        cluster.asked().get(path),
-      )
-      expect(ofIngresses).toEqual([3, 3 * 24])
-      expect(report.run.rpcs - 3 - 3 * 24).toBeLessThan(15 * 3)
-    },
-  )
+  it('is checked with less than 15 RPCs per node, and the probes, if it has 24 partitions', async () => {
+    await using cluster = await simulate({ startsAt, partitions: 24 })
+    // The collector waits for the store, however busy the machine is, and does not turn to the caches.
+    const { report } = await checkSimulated(cluster, { sleep: () => new Promise(() => undefined) })
+    const ofIngresses = ['/restate/health', '/restate/invocation/ID/output'].map((path) =>
+      cluster.asked().get(path),
+    )
+    expect(ofIngresses).toEqual([3, 3 * 24])
+    expect(report.run.rpcs - 3 - 3 * 24).toBeLessThan(15 * 3)
+  })
 
   it('loses its features if a node of 1.6 joins, like a real one', async () => {
     await using cluster = await simulate({ startsAt })

@@ -32,6 +32,8 @@ export interface SimulatedCheckOptions {
   readonly reaching?: readonly string[]
   /** How long to wait for a silent node, in milliseconds of real time. Default: enough for a busy machine. */
   readonly patienceMs?: number
+  /** How the collector waits before it turns to other sources. Default: the time passes in the model, so at once. */
+  readonly sleep?: (ms: number) => Promise<void>
 }
 
 /**
@@ -50,6 +52,7 @@ export const checkSimulated = async (
     reaching = cluster.nodes.map(({ name }) => name),
     patienceMs = 10_000,
     settleMs = 0,
+    sleep = (ms) => cluster.advance(ms),
   }: SimulatedCheckOptions = {},
 ): Promise<{ readonly report: Report; readonly recording: Recording }> => {
   const given = through?.map((name) => cluster.node(name).address) ?? cluster.addresses.slice(0, 1)
@@ -68,7 +71,7 @@ export const checkSimulated = async (
     connectTimeoutMs: patienceMs,
     rpcTimeoutMs: patienceMs,
     now: () => cluster.now(),
-    sleep: (ms) => cluster.advance(ms),
+    sleep,
   })
   const unrecorded = new Set(
     capturableFacts.map(({ id }) => id).filter((id) => as !== undefined && !(id in as.facts)),

@@ -111,11 +111,12 @@ describe('a healthy cluster', () => {
     for (const node of ['N1', 'N2', 'N3']) expect(digest(facts.cachedNodesConfiguration, node)).toBe(stored)
   })
 
-  it('is not asked twice if a given address is an alias of an advertised one', { retry: 3 }, async () => {
+  it('is not asked twice if a given address is an alias of an advertised one', async () => {
     await using fake = await three()
     const { a, b, c } = fake
     const alias = a.address.replace('127.0.0.1', 'localhost')
-    await using cluster = clusterAt([alias, b.address])
+    // The grace for aliases never ends, so that a slow machine gives the same calls.
+    await using cluster = clusterAt([alias, b.address], { sleep: () => new Promise(() => undefined) })
     const snapshot = await cluster.collect({ needs: caches.union(new Set([facts.advertised.id])) })
     expect(nodeGists(snapshot)).toEqual({ N1: 'ok', N2: 'ok', N3: 'ok' })
     expect(a.calls.filter((call) => call.startsWith('GetMetadata')).toSorted()).toEqual([
