@@ -25,7 +25,7 @@ export const unusualServices = [
         if (index % 3 === 0) throw new TerminalError('invalid form', { errorCode: 400 })
       },
       poll: async () => {
-        throw new RetryableError('not ready', { retryAfter: 2_000 })
+        throw new RetryableError('not ready', { retryAfter: 2_000, errorCode: 425 })
       },
       render: async (context: Context) =>
         context.run('render', () => delay(120_000, undefined, { ref: false })),
@@ -56,8 +56,7 @@ export const startUnusualCalls = async (developer: Developer): Promise<void> => 
   await repeat(20, 'Printer/other/staple')
   await repeat(400, 'Printer/hall/print')
   await repeat(10, 'Printer/hall/staple')
-  for (let index = 0; index < 30; index++) await developer.call('Office/approve', true)
-  await repeat(15, 'Office/approve', () => false)
+  await repeat(45, 'Office/approve', (index) => index % 3 > 0)
   await repeat(15, 'Office/render')
   await repeat(3, 'Office/poll')
   await repeat(31, 'Office/validate', (index) => index)

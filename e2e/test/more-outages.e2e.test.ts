@@ -30,7 +30,7 @@ it('fails for calls that never start, although no check knows why', async () => 
   expect(problems(report)).toEqual(['services/calls-succeed all-stuck cluster'])
   expect(report.cluster.impact).toMatchObject({
     problem: 'all calls to Shop/view are stuck',
-    effect: expect.stringContaining('5 calls wait. The cause is not known.'),
+    effect: expect.stringContaining('5 calls wait. Calls were accepted, but Restate does not start them.'),
   })
 })
 

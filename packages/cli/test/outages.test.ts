@@ -102,7 +102,8 @@ describe('an outage that no check explains', () => {
     expect(await check(() => cart({ lastSuccessSeconds: 61, unmoved: [unmovedCalls()] }))).toMatchObject({
       exitCode: 1,
       found: ['services/calls-succeed all-stuck'],
-      effect: 'For 1 min. 5 calls wait. The cause is not known. The nodes are healthy.',
+      effect:
+        'For 1 min. 5 calls wait. Calls have reached the service, but it sends neither a step nor a result. The nodes are healthy.',
     })
   })
 

@@ -1,11 +1,10 @@
 import { facts } from '@restate-preflight/core'
-import { deploymentCalls, type EndedInPeriod } from '@restate-preflight/core/host'
-import type { FailingCalls } from '@restate-preflight/core/model'
+import type { CallGroup } from '@restate-preflight/core/model'
 import { verify } from '@restate-preflight/engine'
 import {
   clusterBuilder,
   deployment,
-  failingCalls,
+  handler,
   invocations,
   outcomes,
   service,
@@ -18,50 +17,50 @@ const { ciFormats, verifyForCi, verifyPretty } = await import('@restate-prefligh
 const startMs = Date.parse(clusterBuilder().build().takenAt)
 const at = (seconds: number): string => new Date(startMs + seconds * 1_000).toISOString()
 
-const calls = (revision: 7 | 8, handler: string, succeeded: number, failed = 0): EndedInPeriod => ({
-  service: 'Cart',
-  handler,
-  deployment: revision === 7 ? 'dp_14Ls' : 'dp_17cW',
-  lastAt: at(revision === 7 ? -1 : 1),
-  succeeded,
-  failed,
-  errors: failed === 0 ? [] : ['[409] out of stock'],
-})
-const before = [calls(7, 'add', 921, 19), calls(7, 'view', 902)]
+/** Calls of the seven minutes before the registration, or of the 14 s after it. */
+const calls = (revision: 7 | 8, name: string, count: number, fields: Partial<CallGroup> = {}): CallGroup => {
+  const ages = revision === 7 ? ([434, 15] as const) : ([13.9, 0.2] as const)
+  const pin = revision === 7 ? 'dp_14Ls' : 'dp_17cW'
+  return {
+    service: 'Cart',
+    handler: name,
+    deployment: pin,
+    state: 'succeeded',
+    count,
+    started: ages,
+    changed: ages,
+    seconds: name === 'add' ? 0.04 : 0.02,
+    ...fields,
+  }
+}
+const refused = { state: 'failed', error: { status: 409, reason: '[409] out of stock', kind: 0 } } as const
+const before = [calls(7, 'add', 921), calls(7, 'add', 19, refused), calls(7, 'view', 902)]
+const seconds = 14
 
 /** The calls appear after some seconds. */
-const reportOf = async (
-  seconds: number,
-  ended: readonly EndedInPeriod[],
-  failing: readonly FailingCalls[] = [],
-) => {
+const reportOf = async (...after: readonly CallGroup[]) => {
   let nowMs = startMs
   const snapshotOf = (isLate: boolean) =>
     clusterBuilder()
       .set(facts.adminApi, { address: 'http://restate:9070', version: '1.8.1' })
       .set(facts.deployments, [
         deployment({ id: 'dp_14Ls', address: 'http://cart-v7:9080/', createdAt: at(-3_600) }),
-        deployment({ id: 'dp_17cW', address: 'http://cart-v8:9080/', createdAt: at(0) }),
+        deployment({ id: 'dp_17cW', address: 'http://cart-v8:9080/', createdAt: at(0), revisions: [8] }),
       ])
-      .set(facts.services, [service({ deployment: 'dp_17cW', revision: 8 })])
+      .set(facts.services, [
+        service({
+          deployment: 'dp_17cW',
+          revision: 8,
+          handlers: ['add', 'expire', 'view'].map((name) => handler({ name })),
+        }),
+      ])
       .set(facts.invocations, invocations())
-      .set(facts.failingCalls, isLate ? failing : [])
-      .set(facts.outcomes, { ...outcomes(), now: at(seconds) })
-      .set(deploymentCalls, {
-        revisions: [
-          { deployment: 'dp_14Ls', service: 'Cart', revision: 7 },
-          { deployment: 'dp_17cW', service: 'Cart', revision: 8 },
-        ],
-        stalled: [],
-        inherited: [],
-        ended: [...before, ...(isLate ? ended : [])],
-      })
+      .set(facts.outcomes, { ...outcomes(), now: at(seconds), groups: [...before, ...(isLate ? after : [])] })
       .build()
   const [early, late] = [snapshotOf(false), snapshotOf(true)]
   const report = await verify({
     tool: { name: 'restate-preflight', version: '0.0.0' },
     source: { live: true, collect: async () => (nowMs < startMs + seconds * 1_000 ? early : late) },
-    withCalls: async (snapshot) => snapshot,
     deployment: null,
     forMs: 120_000,
     minCalls: 20,
@@ -73,17 +72,17 @@ const reportOf = async (
 
 it('shows the results of verify as in the golden file', async () => {
   const reason = 'TypeError: Cannot read properties of undefined'
-  const failing = failingCalls({ deployment: 'dp_17cW', count: 31, oldestSeconds: 13, reason })
-  const worse = await reportOf(14, [calls(8, 'view', 30)], [failing])
+  const failing = { state: 'retrying', error: { status: 500, reason, kind: 1 } } as const
+  const worse = await reportOf(calls(8, 'add', 20), calls(8, 'add', 11, failing), calls(8, 'view', 30))
   const screens = {
     'verify http://cart-v8:9080': verifyPretty(
-      await reportOf(6, [calls(8, 'add', 12, 1), calls(8, 'view', 14)]),
+      await reportOf(calls(8, 'add', 30), calls(8, 'add', 1, refused), calls(8, 'view', 30)),
       { width: 80 },
     ),
     verify: verifyPretty(worse, { width: 100 }),
     'failed, narrow': verifyPretty({ ...worse, nextSteps: [] }, { width: 60 }),
     'failed, as Markdown': ciFormats.markdown(verifyForCi({ ...worse, nextSteps: [] })),
-    inconclusive: verifyPretty(await reportOf(6, [calls(8, 'view', 4)]), { width: 80 }),
+    inconclusive: verifyPretty(await reportOf(calls(8, 'view', 4)), { width: 80 }),
   }
   const texts = Object.entries(screens).map(([name, text]) => `${`── ${name} `.padEnd(80, '─')}\n${text}`)
   await expect(texts.join('\n')).toMatchFileSnapshot('./screens/verify.txt')

@@ -1,7 +1,8 @@
 import { setMaxListeners } from 'node:events'
 import { errorRecord, factOf, facts, type ErrorRecord, type Snapshot } from '@restate-preflight/core'
 import { snapshotFormat, snapshotSchemaVersion } from '@restate-preflight/core/host'
-import { servicesReader } from './admin/with-services.ts'
+import { queryBudget } from './admin/query-budget.ts'
+import { adminFactsFor, servicesReader } from './admin/with-services.ts'
 import { assemble } from './assemble/assemble.ts'
 import { collect } from './collect/collect.ts'
 import type { CollectContext } from './collect/collection.ts'
@@ -34,7 +35,8 @@ export const openCluster = (options: ClusterOptions): Cluster => {
   const now = options.now ?? (() => new Date())
   const sessions = openSessions(options, now)
   const withProbes = createProber(options, now)
-  const withServices = servicesReader(options, now)
+  const budget = queryBudget()
+  const withServices = servicesReader(options, now, budget)
   const closing = new AbortController()
   let running = 0
   let failures: ReadonlyMap<string, ErrorRecord> = new Map()
@@ -54,8 +56,10 @@ export const openCluster = (options: ClusterOptions): Cluster => {
     const ending = AbortSignal.any([closing.signal, signal])
     // Each call adds a listener, which is not a leak.
     setMaxListeners(0, ending)
-    if (addresses.length === 0 && gateway === undefined)
-      return withServices(withoutNodes(now()), needs, ending)
+    const hasNodes = addresses.length > 0 || gateway !== undefined
+    // The rest comes first, so that all facts of the snapshot are from one time.
+    if (adminFactsFor(options, asked, hasNodes).length > 0) await budget.rest(ending)
+    if (!hasNodes) return withServices(withoutNodes(now()), asked, ending)
     running += 1
     // Other running collections still need their connections.
     if (running === 1) sessions.renew()
@@ -74,7 +78,7 @@ export const openCluster = (options: ClusterOptions): Cluster => {
       )
       remember(snapshot)
       const probed = plan.wants(facts.probes) ? await withProbes(snapshot, ending) : snapshot
-      const complete = await withServices(probed, needs, ending)
+      const complete = await withServices(probed, asked, ending)
       return (await gateway?.describe(complete)) ?? complete
     } finally {
       running -= 1

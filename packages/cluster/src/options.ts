@@ -49,6 +49,13 @@ export interface CollectOptions {
   readonly skip?: ReadonlySet<string> | undefined
   /** Do not read the epochs of partitions, even if `needs` includes stored metadata. Default: false. */
   readonly withoutEpochs?: boolean | undefined
+  /**
+   * Which calls to read if Restate stores many. `all`: never a sample. `if-few`: none, and their facts are unavailable. `none`: `needs` has no
+   * such fact, and no query has to show that the partitions answer. Default: a sample, where the server can provide one.
+   */
+  readonly calls?: 'all' | 'if-few' | 'none' | undefined
+  /** A release under test. The groups of calls are split at its time, and a sample has only its services. */
+  readonly release?: { readonly since: string; readonly services: readonly string[] } | undefined
   /** Ends the collection immediately. The snapshot then contains the data that was read so far. */
   readonly signal?: AbortSignal
 }

@@ -1,7 +1,7 @@
 import { developerAt, serveServices, startCluster } from '@restate-preflight/local-cluster'
 import { service } from '@restatedev/restate-sdk'
 import { expect, it, vi } from 'vitest'
-import { queries } from '../src/admin/queries.ts'
+import { openQuery } from '../src/admin/outcome-queries.ts'
 
 it('counts a call as failing while its next attempt has only just begun', { timeout: 120_000 }, async () => {
   await using local = await startCluster({ driver: 'processes', nodes: 1 })
@@ -20,8 +20,15 @@ it('counts a call as failing while its next attempt has only just begun', { time
   expect(call).toMatchObject({ status: 'running', retry_count: 1 })
   const failingAfter = (ms: number) => {
     const now = new Date(Date.parse(call!.last_start_at) + ms).toISOString()
-    return developer.sql(queries.failing.replaceAll('now()', `TIMESTAMP '${now}'`))
+    return developer.sql(
+      openQuery({ sample: undefined, splits: [], hasScheduler: true }).replaceAll(
+        'now()',
+        `TIMESTAMP '${now}'`,
+      ),
+    )
   }
-  expect(await failingAfter(100)).toMatchObject([{ handler: 'send', count: 1, code: 'RT0007' }])
-  expect(await failingAfter(1_500)).toEqual([])
+  expect(await failingAfter(100)).toMatchObject([
+    { handler: 'send', state: 'retrying', count: 1, code: 'RT0007' },
+  ])
+  expect(await failingAfter(1_500)).toMatchObject([{ state: 'running' }])
 })

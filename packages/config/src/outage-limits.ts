@@ -8,11 +8,15 @@ export const outageLimitsOf = ({ outages = {}, checks = {} }: Config): readonly 
     const [service = null, handler = null] = pattern.split('/').map((name) => (name === '*' ? null : name))
     if (setting === 'off') return { service, handler, isOff: true }
     const ms = setting.after === undefined ? null : parseDuration(setting.after)
+    const durationMs = setting.duration === undefined ? null : parseDuration(setting.duration)
     return {
       service,
       handler,
       ...(ms !== null && { seconds: ms / 1_000 }),
       ...(setting.calls !== undefined && { calls: setting.calls }),
+      ...(setting.codes !== undefined && { codes: setting.codes }),
+      ...(setting.failing !== undefined && { failingShare: Number.parseFloat(setting.failing) / 100 }),
+      ...(durationMs !== null && { durationSeconds: durationMs / 1_000 }),
     }
   }),
   ...defaultsIn(checks),

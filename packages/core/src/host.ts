@@ -8,6 +8,17 @@ export { cautionFor, withoutDanger } from './advice/dangerous-steps.ts'
 export { distinctSteps, maxPodsInAdvice, podsIn, stepToDiagnose } from './advice/pod-steps.ts'
 export { shellWord } from './advice/shell-word.ts'
 export { callErrorModes } from './calls/error-codes.ts'
+export { describeCalls, durationText } from './calls/judge/describe.ts'
+export { freshSeconds, quantileOf } from './calls/judge/fates.ts'
+export {
+  type CodeUnderTest,
+  handlerKey,
+  type HandlerVerdict,
+  handlerVerdicts,
+  retainsCalls,
+} from './calls/judge/handler-verdicts.ts'
+export { countOf } from './calls/judge/series.ts'
+export { pValueOf } from './calls/judge/shares.ts'
 export { roundedSeconds } from './calls/rounded-seconds.ts'
 export { sqlText } from './calls/selection.ts'
 export { neededFacts, pluginOf } from './checks/check.ts'
@@ -49,13 +60,6 @@ export { outsideOf } from './evaluate/outside.ts'
 export { fileThatCreated, messageWithPlace } from './evaluate/place.ts'
 export { isAboutServices, isWithoutNodes, noFabricAddress, whyServicesAreLeftOut } from './evaluate/scope.ts'
 export { checkCostText, costOf, requestsOf, typicalSize } from './facts/cost.ts'
-export {
-  type DeploymentCalls,
-  deploymentCalls,
-  type DeploymentCallsRequest,
-  type EndedInPeriod,
-  type InheritedCalls,
-} from './facts/deployment-calls.ts'
 export {
   deploymentFacts,
   type HandlerContract,
@@ -117,11 +121,10 @@ export {
 } from './metadata/reading.ts'
 export { mayHoldSecrets } from './metadata/secret-keys.ts'
 export type { BrokenPath } from './outages/broken-path.ts'
-export { handlerOutages, handlerProblem, outageLimitFor } from './outages/handlers.ts'
+export { handlerOutages, handlerProblem } from './outages/handlers.ts'
 export { isProbed } from './outages/ingress.ts'
 export type { ClusterOutage } from './outages/outage.ts'
 export { outagesIn } from './outages/outages-in.ts'
-export { suspendedAfterSeconds, unseenWaitSeconds } from './outages/unseen-waits.ts'
 export { composeCheckPage, confirmationOf } from './page/check-page.ts'
 export { composeErrorPage } from './page/error-page.ts'
 export { markdownTable } from './page/markdown-table.ts'

@@ -1,5 +1,5 @@
-import { counted } from '@restate-preflight/core'
-import { elapsed } from '@restate-preflight/core/host'
+import { agree, counted } from '@restate-preflight/core'
+import { durationText, elapsed } from '@restate-preflight/core/host'
 import type { VerifyReport } from '@restate-preflight/engine'
 import type { CiResult } from './ci.ts'
 import { clusterLine } from './cluster-line.ts'
@@ -25,13 +25,15 @@ export const verifyPretty = (original: VerifyReport, options: ReporterOptions = 
   const page = pageOf(options)
   const { glyph, tone } = marks[report.result]
   const sentence = (text: string): Block => wrap(text, textWidth(page) - 2).map((line) => `  ${line}`)
-  const ordered = report.handlers.toSorted((a, b) => ranks[a.result] - ranks[b.result])
+  const ordered = report.handlers
+    .filter(({ result }) => result !== 'not-called')
+    .sort((a, b) => ranks[a.result] - ranks[b.result])
   const shown = page.verbose ? ordered : ordered.slice(0, maxShown)
   const left = ordered.length - shown.length
   return joinBlocks([
     [
       ...beside(page, title(page, `${page.style[tone](glyph)} `, report.because), extentOf(report)),
-      ...[...Map.groupBy(shown, ({ service }) => service).values()].flatMap((own) => table(page, own, shown)),
+      ...table(page, shown),
       ...(left === 0 ? [] : sentence(`… and ${counted(left, 'more handler')} (use -v to list them)`)),
       ...report.notes.flatMap(sentence),
       ...stepsBlock(page, report.nextSteps, 2),
@@ -73,6 +75,14 @@ const marks = {
 
 const ranks = { worse: 0, failing: 1, undecided: 2, 'no-worse': 3, 'not-called': 4 } as const
 
+const handlerMarks = {
+  worse: 'failed',
+  failing: 'failed',
+  undecided: 'inconclusive',
+  'no-worse': 'passed',
+  'not-called': 'inconclusive',
+} as const
+
 const caseResults = {
   worse: 'failed',
   failing: 'failed',
@@ -94,39 +104,67 @@ const subjectOf = (report: VerifyReport): readonly string[] => {
   ]
 }
 
-/** The handlers of one service. The columns are as wide as `all` needs. An error follows its row if it does not fit next to it. */
-const table = (page: Page, handlers: readonly Handler[], all: readonly Handler[]): Block => {
-  const headOf = ({ before, after }: Handler) => [
-    '',
-    before === null ? '' : `revision ${before.revision}`,
-    `revision ${after.revision}`,
-  ]
-  const cellsOf = ({ service, handler, before, after }: Handler) => [
-    `${service}/${handler}`,
-    before === null ? '' : shareText(before),
-    shareText(after),
-  ]
-  const rows = all.flatMap((one) => [headOf(one), cellsOf(one)])
-  const widths = [0, 1, 2].map((column) => Math.max(...rows.map((row) => visibleWidth(row[column] ?? ''))))
-  const lineOf = (cells: readonly string[]): string =>
-    `  ${cells.flatMap((cell, column) => (widths[column] === 0 ? [] : padEnd(cell, widths[column] ?? 0))).join('   ')}`
-  return [
-    ...handlers.slice(0, 1).map((one) => page.style.faint(lineOf(headOf(one)).trimEnd())),
-    ...handlers.flatMap((one) => {
-      const line = lineOf(cellsOf(one))
-      if (one.error === null) return line.trimEnd()
-      return visibleWidth(`${line}   ${one.error}`) <= page.width
-        ? `${line}   ${one.error}`
-        : [line.trimEnd(), ...wrap(one.error, textWidth(page) - 4).map((part) => `    ${part}`)]
+/** A row for each handler, with its error below. Late calls get a column if there are any, and a narrow page loses the rate. */
+const table = (page: Page, handlers: readonly Handler[]): Block => {
+  const hasLate = handlers.some(({ after }) => (after.late ?? 0) > 0)
+  const shown = columns.filter(({ head }) => hasLate || head !== 'late')
+  const rows = [
+    ['', ...shown.map(({ head }) => head)],
+    ...handlers.map(({ service, handler, result, before, after }) => {
+      const { glyph, tone } = marks[handlerMarks[result]]
+      const sides = before === null || before.calls === 0 ? [after] : [before, after]
+      return [
+        `${page.style[tone](glyph)} ${service}/${handler}`,
+        ...shown.map(({ cell }) => sides.map(cell).join(' → ')),
+      ]
     }),
   ]
+  const widthOf = (column: number): number => Math.max(...rows.map((row) => visibleWidth(row[column] ?? '')))
+  const linesOf = (count: number) =>
+    rows.map((row) =>
+      `  ${row
+        .slice(0, count)
+        .map((cell, column) => padEnd(cell, widthOf(column)))
+        .join('   ')}`.trimEnd(),
+    )
+  const full = linesOf(shown.length + 1)
+  const [head = '', ...lines] = full.every((line) => visibleWidth(line) <= page.width)
+    ? full
+    : linesOf(shown.length)
+  return handlers.flatMap(({ error, isErrorNew }, index) => [
+    ...(index === 0 ? [page.style.faint(head)] : []),
+    lines[index] ?? '',
+    ...(error === null
+      ? []
+      : wrap(isErrorNew === true ? `New error: ${error}` : error, textWidth(page) - 6).map(
+          (part) => `      ${part}`,
+        )),
+  ])
 }
 
-/** `2% of 940 fail`, or `31 of 31 fail` where a percentage would hide something. */
-const shareText = ({ calls, failed }: Handler['after']): string => {
-  if (calls === 0) return 'no calls'
-  const percent = Math.round((100 * failed) / calls)
-  return grouped(`${calls > 100 && percent > 0 && percent < 100 ? `${percent}%` : failed} of ${calls} fail`)
+const columns: readonly { readonly head: string; readonly cell: (calls: Handler['after']) => string }[] = [
+  { head: 'failed', cell: ({ calls, failed, errors = failed }) => partText(errors, calls) },
+  { head: 'late', cell: ({ calls, late = 0 }) => partText(late, calls) },
+  { head: 'usual duration', cell: ({ usualMs }) => (usualMs == null ? '-' : durationText(usualMs)) },
+  {
+    head: 'calls a minute',
+    cell: ({ perMinute = 0 }) => grouped(String(perMinute < 10 ? perMinute : Math.round(perMinute))),
+  },
+]
+
+/** `35%`, or `3 of 7` where a percentage would hide something. */
+const partText = (part: number, calls: number): string => {
+  const percent = Math.round((100 * part) / calls)
+  const isExact = part === 0 || part === calls || (percent > 0 && percent < 100)
+  return calls >= 20 && isExact ? `${percent}%` : grouped(`${part} of ${calls}`)
 }
+
+/** `19 of 940 fail, 3 are late, usually 40 ms`. */
+const shareText = ({ calls, failed, errors = failed, late = 0, usualMs }: Handler['after']): string =>
+  [
+    calls === 0 ? 'no calls' : grouped(`${errors} of ${calls} fail`),
+    ...(late === 0 ? [] : [grouped(`${late} ${agree(late, 'is', 'are')} late`)]),
+    ...(usualMs == null ? [] : [`usually ${durationText(usualMs)}`]),
+  ].join(', ')
 
 const grouped = (text: string): string => text.replaceAll(/\B(?=(?:\d{3})+\b)/g, ',')

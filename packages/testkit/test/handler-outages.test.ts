@@ -32,8 +32,6 @@ interface Seen {
   readonly deployedSeconds?: number
   readonly retention?: string
   readonly ofHandler?: Partial<Handler>
-  readonly version?: string
-  readonly maxProtocol?: number
 }
 
 const outagesOf = ({
@@ -44,16 +42,13 @@ const outagesOf = ({
   deployedSeconds = 86_400,
   retention = '1d',
   ofHandler = {},
-  version = '1.8.1',
-  maxProtocol = 7,
 }: Seen) => {
   const handlers = ended.map((fields) => handlerOutcomes(fields))
   const successes = handlers.flatMap(({ lastSuccessSeconds }) => lastSuccessSeconds ?? [])
   const succeeded = successes.length === 0 ? [] : [{ service: 'Cart', lastSeconds: Math.min(...successes) }]
   const createdAt = new Date(Date.parse(testTime) - deployedSeconds * 1_000).toISOString()
   const snapshot = clusterBuilder()
-    .set(facts.adminApi, { address: 'http://127.0.0.1:9070', version })
-    .set(facts.deployments, [deployment({ id: 'dp_0' }), deployment({ createdAt, maxProtocol })])
+    .set(facts.deployments, [deployment({ id: 'dp_0' }), deployment({ createdAt })])
     .set(facts.services, [
       service({ revision: 8, journalRetention: retention, handlers: [handler(ofHandler)] }),
     ])
@@ -94,7 +89,7 @@ const aThirdFails = (inARow: number) => ({
 })
 const stuck = (fields: Parameters<typeof unmovedCalls>[0]) => ({ unmoved: [unmovedCalls(fields)] })
 
-describe('an outage of a handler', () => {
+describe('an outage of a handler in the sums of an earlier release', () => {
   it.each<[string, Seen, string]>([
     ['retries since the last success', { ended: [quiet], failing: [retried] }, 'add retried 60 s'],
     [
@@ -152,7 +147,7 @@ describe('an outage of a handler', () => {
       },
       'add failed 60 s',
     ],
-    ['nine errors in a row where a third is usual', { ended: [aThirdFails(9)] }, 'add failed 60 s'],
+    ['14 consecutive errors where a third is usual', { ended: [aThirdFails(14)] }, 'add failed 60 s'],
     [
       '14 errors without any success',
       { ended: [{ retained: { ...none, failed: 14 }, failedInARow: failedInARow({ count: 14 }) }] },
@@ -317,24 +312,6 @@ describe('an outage of a handler', () => {
     ],
   ])('is not found for %s', (_, seen) => {
     expect(brief(seen)).toEqual([])
-  })
-
-  it.each<[string, Seen, number]>([
-    ['Restate 1.7', { version: '1.7.12' }, 60],
-    ['an older SDK', { maxProtocol: 6 }, 60],
-    ['a longer timeout', { maxProtocol: 6, ofHandler: { inactivityTimeout: '2m 30s' } }, 150],
-  ])('is found for running calls only once a wait would be suspended, with %s', (_, seen, timeout) => {
-    const after = (seconds: number) =>
-      brief({
-        ...seen,
-        ended: [
-          {
-            lastSuccessSeconds: seconds,
-            ...stuck({ count: 50, minIdleSeconds: 12, maxIdleSeconds: seconds }),
-          },
-        ],
-      })
-    expect([after(timeout), after(timeout + 5)]).toEqual([[], [`add unmoved ${timeout + 5} s`]])
   })
 
   it('is found for each handler if no call of their service succeeds', () => {

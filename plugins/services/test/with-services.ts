@@ -1,7 +1,13 @@
 import { facts } from '@restate-preflight/core'
 import { type CallChange, type CallSelection, changeCalls } from '@restate-preflight/core/helpers'
 import { commandText } from '@restate-preflight/core/host'
-import type { FailingCalls, HandlerOutcomes, InvocationCounts } from '@restate-preflight/core/model'
+import type {
+  Ages,
+  CallGroup,
+  FailingCalls,
+  HandlerOutcomes,
+  InvocationCounts,
+} from '@restate-preflight/core/model'
 import {
   type ClusterBuilder,
   clusterBuilder,
@@ -31,6 +37,27 @@ export const succeededAgo = (lastSeconds: number): InvocationCounts =>
 /** The same with these outcomes of `Cart/add`. */
 export const withOutcomes = (...handlers: readonly Partial<HandlerOutcomes>[]): ClusterBuilder =>
   withCart().set(facts.outcomes, outcomes(handlers.map((fields) => handlerOutcomes(fields))))
+
+/** The same with these groups of calls, by default of `Cart/add`. Open calls have made no progress since they began. */
+export const withGroups = (
+  ...all: readonly (readonly [number, CallGroup['state'], Ages, Partial<CallGroup>?])[]
+): ClusterBuilder =>
+  withCart().set(facts.outcomes, {
+    ...outcomes(),
+    groups: all.map(([count, state, ages, fields]) => ({
+      service: 'Cart',
+      handler: 'add',
+      deployment: 'dp_1',
+      example: 'inv_1',
+      state,
+      count,
+      started: ages,
+      changed: ages,
+      seconds: state === 'succeeded' || state === 'failed' ? 0 : ages[1],
+      ...(state === 'failed' && { error: { status: 500, reason: '[500] no price', kind: 0 } }),
+      ...fields,
+    })),
+  })
 
 /** The time of the server. `dp_1` was registered 20 s before it in `afterFix`. */
 export const now = '2026-01-01T00:00:20.000Z'

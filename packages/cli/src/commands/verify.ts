@@ -14,7 +14,7 @@ const defaultMinCalls = 20
 
 export default class Verify extends PreflightCommand {
   static override summary = 'Watch the calls of a new deployment, and compare them with the one before.'
-  static override description = `Run it after restate deployments register. It compares how often each handler fails with the previous revision of its service, and ends as soon as the result is clear. It sends no calls, changes nothing, and needs only the Admin API.
+  static override description = `Run it after restate deployments register. It compares the failures and durations of each handler with the previous revision of its service, and ends as soon as the result is clear. It sends no calls, changes nothing, and needs only the Admin API.
 
 Exit codes: 0 it does no worse, 1 it does worse or does not work, 3 too few calls, or they could not be read.`
   static override examples = [
@@ -38,7 +38,7 @@ Exit codes: 0 it does no worse, 1 it does worse or does not work, 3 too few call
     }),
     for: Flags.string({ description: 'watch for at most this time (default: 2m)', helpValue: 'TIME' }),
     'min-calls': Flags.string({
-      description: `number of calls that must have ended (default: ${defaultMinCalls})`,
+      description: `number of calls that must have ended or reached their usual wait (default: ${defaultMinCalls})`,
       helpValue: 'N',
     }),
     output: formatFlag(ciFormatNames),
@@ -55,7 +55,7 @@ Exit codes: 0 it does no worse, 1 it does worse or does not work, 3 too few call
     const { verifyDeployment } = await import('../verify/verify-deployment.ts')
     const { verifyForCi, verifyPretty } = await import('@restate-preflight/reporters')
     using run = startRun(flags, settings, { prepared: null, timeoutMs: settings.timeoutMs + forMs })
-    const report = await verifyDeployment(run, settings, args.deployment, {
+    const report = await verifyDeployment(run, args.deployment, {
       tool: this.tool,
       forMs,
       minCalls,

@@ -15,9 +15,9 @@ export const openLive = async (
   const cluster = await connectWithAdmin(settings, now)
   return {
     live: true,
-    collect: ({ needs, silent, withoutEpochs, signal }) => {
+    collect: ({ silent, ...request }) => {
       progress.reading()
-      return cluster.collect({ needs, skip: silent, withoutEpochs, signal })
+      return cluster.collect({ ...request, skip: silent })
     },
     [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose](),
   }

@@ -1,7 +1,7 @@
 import { type FactDefinition, factOf, facts, type Snapshot } from '@restate-preflight/core'
-import { deploymentCalls, ofCluster, withFacts } from '@restate-preflight/core/host'
+import { ofCluster, withFacts } from '@restate-preflight/core/host'
 
-/** A snapshot whose facts contain no error text of a call. */
+/** A snapshot whose facts contain no error text and no key of a call. */
 export const withOnlyErrorCodes = (snapshot: Snapshot): Snapshot => {
   const changed = <T>(definition: FactDefinition<T, 'cluster'>, change: (value: T) => T) => {
     const fact = factOf(snapshot, definition)
@@ -11,12 +11,14 @@ export const withOnlyErrorCodes = (snapshot: Snapshot): Snapshot => {
     ...changed(facts.failingCalls, (all) =>
       all.map((calls) => ({ ...calls, reason: calls.reason === null ? null : onlyErrorCode(calls.reason) })),
     ),
-    ...changed(deploymentCalls, (calls) => ({
-      ...calls,
-      ended: calls.ended.map((ended) => ({ ...ended, errors: ended.errors.map(onlyErrorCode) })),
-    })),
     ...changed(facts.outcomes, (outcomes) => ({
       ...outcomes,
+      ...(outcomes.groups && {
+        groups: outcomes.groups.map(({ error, lock: _, ...rest }) => ({
+          ...rest,
+          ...(error && { error: { ...error, reason: onlyErrorCode(error.reason) } }),
+        })),
+      }),
       handlers: outcomes.handlers.map(({ failedInARow: row, ...rest }) => ({
         ...rest,
         failedInARow: row && { ...row, reason: onlyErrorCode(row.reason) },

@@ -1,5 +1,5 @@
 import { compareText } from '@restate-preflight/core'
-import { roundedSeconds } from '@restate-preflight/core/host'
+import { countOf, handlerKey, roundedSeconds } from '@restate-preflight/core/host'
 import type { InvocationStatus, OpenCalls } from '@restate-preflight/core/model'
 import { results } from './outcome-queries.ts'
 import { secondsSince } from './queries.ts'
@@ -11,22 +11,33 @@ export interface HandlerRow {
   readonly deployment?: string
 }
 
+/** The columns of both queries for calls. Times are in milliseconds since the epoch. */
+export interface GroupRow extends HandlerRow {
+  readonly is_sampled: boolean
+  readonly count: number
+  readonly caller?: string
+  readonly example?: string
+  readonly first_start: number
+  readonly last_start: number
+  /** The sum of their durations. */
+  readonly took_ms: number
+  /** When the first attempt of any of them failed. */
+  readonly erred?: number
+}
+
 /** A row of `countsQuery`. */
-export interface CountRow extends HandlerRow {
+export interface CountRow extends GroupRow {
   readonly status: InvocationStatus | 'completed'
   readonly invoked_by: string
-  readonly caller?: string
   readonly result: number
   readonly period: number
   /** How many of `durationSteps` the calls have reached. */
   readonly steps: number
   readonly in_a_row: boolean
-  readonly count: number
   /** The shortest and the longest time since one of the calls ended or made progress. */
   readonly last_ms: number
   readonly first_ms: number
   readonly reason?: string
-  readonly example?: string
   readonly created: string
   readonly last_created?: string
   readonly last_due?: string
@@ -60,9 +71,6 @@ export const openCallsIn = (rows: readonly CountRow[]): readonly OpenCalls[] =>
       ]
     })
 
-/** `Cart/add`. */
-export const handlerKey = ({ service, handler }: HandlerRow): string => `${service}/${handler}`
-
 /** The rows of successful calls, by their key. */
 export const successesBy = (
   rows: readonly CountRow[],
@@ -72,9 +80,6 @@ export const successesBy = (
 /** The time since the last of these calls ended, in seconds; infinite if there are none. */
 export const lastOf = (rows: readonly CountRow[] = []): number =>
   secondsOf(rows.reduce((last, { last_ms: ms }) => Math.min(last, ms), Infinity))
-
-export const countOf = (rows: readonly { readonly count: number }[] = []): number =>
-  rows.reduce((sum, { count }) => sum + count, 0)
 
 export const isSuccess = ({ result }: CountRow): boolean => result === results.succeeded
 

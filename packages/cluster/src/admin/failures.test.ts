@@ -1,7 +1,7 @@
 import { deployment } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import type { CountRow } from './counts.ts'
-import { failingCallsIn, type FailingRow, spanBeforeSuccess } from './failures.ts'
+import { failingCallsIn, type FailingRow } from './failures.ts'
 
 const now = '2026-01-01T12:00:00.000Z'
 const ago = (seconds: number): string => new Date(Date.parse(now) - seconds * 1_000).toISOString()
@@ -10,15 +10,12 @@ const row = (fields: Partial<FailingRow>): FailingRow => ({
   handler: 'add',
   count: 1,
   example: 'inv_1',
-  now,
-  is_paused: false,
+  state: 'retrying',
   code: 'RT0010',
   escaped_message: 'Connection refused',
-  since: ago(100),
-  newest: [ago(100)],
+  first_since: Date.parse(ago(100)),
+  newest: [],
   partition_keys: [],
-  lately: 0,
-  is_requested: false,
   ...fields,
 })
 const deployments = [
@@ -26,8 +23,8 @@ const deployments = [
   deployment({ createdAt: ago(30) }),
   deployment({ id: 'dp_mail', createdAt: ago(20), services: ['Mail'] }),
 ]
-const read = (rows: readonly FailingRow[], hidesRefusals = false) =>
-  failingCallsIn(rows, { deployments, usuallyRetried: new Set(), recovering: new Set(), hidesRefusals })
+const read = (rows: readonly FailingRow[], hidesRefusals = false, counts: readonly CountRow[] = []) =>
+  failingCallsIn(rows, { deployments, counts, nowMs: Date.parse(now), hidesRefusals })
 
 describe('the kind of a failure', () => {
   const calling = "error when calling 'http://dns-tls:9080/': "
@@ -51,7 +48,10 @@ describe('the kind of a failure', () => {
     const [shared, refused] = ['connection is closed', 'Connection refused (os error 111)'].map((text) =>
       row({ escaped_message: `${calling}h2 pool connection error: ${text}` }),
     ) as [FailingRow, FailingRow]
-    expect(read([shared, refused]).map(({ kind }) => kind)).toEqual(['unreachable', 'unreachable'])
+    expect(read([shared, { ...refused, handler: 'view' }]).map(({ kind }) => kind)).toEqual([
+      'unreachable',
+      'unreachable',
+    ])
   })
 
   it('takes a closed request stream for what other calls show, or for what it usually means', () => {
@@ -80,25 +80,30 @@ describe('the deployment that caused an error', () => {
   })
 })
 
-describe('spanBeforeSuccess', () => {
+describe('calls that wait for their next attempt', () => {
   const failed = row({ deployment: 'dp_1', attempted: ago(40) })
   const successes = (first: number, last: number, on = 'dp_1') =>
     [
-      { deployment: on, first_ms: first * 1_000, last_ms: last * 1_000, now },
+      {
+        service: 'Cart',
+        handler: 'add',
+        result: 0,
+        deployment: on,
+        first_ms: first * 1_000,
+        last_ms: last * 1_000,
+        now,
+      },
     ] as unknown as readonly CountRow[]
 
-  it('is the time of the failures if a success has followed them', () => {
-    expect(spanBeforeSuccess(failed, successes(500, 5))).toMatchObject({
-      fromMs: Date.parse(ago(98)),
-      toMs: Date.parse(ago(40)),
-    })
+  it('are recovering if a success has followed their failures', () => {
+    expect(read([failed], false, successes(500, 5))).toMatchObject([{ isRecovering: true }])
   })
 
   it.each([
     ['no success since', successes(500, 101)],
     ['a success in between', successes(60, 5)],
     ['a success on another deployment', successes(500, 5, 'dp_0')],
-  ])('is null with %s', (_, counts) => {
-    expect(spanBeforeSuccess(failed, counts)).toBeNull()
+  ])('are not recovering with %s', (_, counts) => {
+    expect(read([failed], false, counts)[0]).not.toHaveProperty('isRecovering')
   })
 })

@@ -1,24 +1,22 @@
-import type { Deployment, DeploymentFailure, FailingCalls } from '@restate-preflight/core/model'
-import { type CountRow, handlerKey } from './counts.ts'
+import { compareText } from '@restate-preflight/core'
+import { countOf, freshSeconds, handlerKey } from '@restate-preflight/core/host'
+import type { CallState, Deployment, DeploymentFailure, FailingCalls } from '@restate-preflight/core/model'
+import { type CountRow, type HandlerRow, secondsOf, successesBy } from './counts.ts'
 import { errorText } from './error-text.ts'
-import { freshSeconds } from './outcome-queries.ts'
-import { type FailureSpan, secondsSince, utcMs, vagueError } from './queries.ts'
+import { vagueError } from './outcome-queries.ts'
+import { utcMs } from './queries.ts'
 
-/** A row of `queries.failing`. */
-export interface FailingRow {
-  readonly service: string
-  readonly handler: string
-  readonly deployment?: string
+/** The columns of `openQuery` that describe a failure. */
+export interface FailingRow extends HandlerRow {
+  readonly state: CallState
   readonly count: number
   readonly example: string
-  readonly now: string
-  readonly is_paused: boolean
   readonly code?: string
-  readonly since: string
-  readonly newest: readonly string[]
-  readonly partition_keys: readonly (string | null)[]
-  readonly lately: number
-  readonly is_requested: boolean
+  readonly error_status?: number
+  /** When the first call and the 20 last calls began to fail or last moved, in milliseconds since the epoch. */
+  readonly first_since: number
+  readonly newest: readonly number[]
+  readonly partition_keys: readonly string[]
   /** The beginning of a JSON string, without the quotes. */
   readonly escaped_message?: string
   readonly last_failure?: string
@@ -32,73 +30,101 @@ export interface FailingRow {
 export interface FailureContext {
   /** Oldest first. */
   readonly deployments: readonly Deployment[]
-  /** The keys of the handlers whose successful calls were mostly retried too. */
-  readonly usuallyRetried: ReadonlySet<string>
-  readonly recovering: ReadonlySet<FailingRow>
+  readonly counts: readonly CountRow[]
+  readonly nowMs: number
   /** Whether the server reports refused connections as closed streams. */
   readonly hidesRefusals: boolean
 }
 
+/** The calls that are retried or paused, by handler, deployment and error code. */
 export const failingCallsIn = (
-  rows: readonly FailingRow[],
+  open: readonly FailingRow[],
   context: FailureContext,
 ): readonly FailingCalls[] => {
+  const keyOf = (row: FailingRow) =>
+    `${handlerKey(row)} ${row.deployment ?? '~'} ${row.state === 'paused'} ${row.code ?? '~'}`
+  const rows = [...Map.groupBy(open.filter(isFailing), keyOf)]
+    .sort(([a], [b]) => compareText(a, b))
+    .map(([, same]) => same.sort((a, b) => a.first_since - b.first_since).reduce(merged))
   const kindOf = kindsIn(rows, context.hidesRefusals)
+  const successes = successesBy(context.counts, handlerKey)
+  const ageOf = (ms: number): number => secondsOf(context.nowMs - ms)
   return rows.map((row) => {
     const { service, handler, deployment = null, count, example } = row
-    const ageOf = (time: string): number => Math.max(secondsSince(time, row.now), 0)
     const [message, kind, failedOn] = [
       messageOf(row),
       kindOf(row),
       earlierDeployment(row, context.deployments),
     ]
-    const isPolling = isThrown(row) && (row.is_requested || context.usuallyRetried.has(handlerKey(row)))
+    const own = successes.get(handlerKey(row)) ?? []
     return {
       service,
       handler,
       deployment,
       count,
       example,
-      status: row.is_paused ? 'paused' : 'retrying',
+      status: row.state === 'paused' ? 'paused' : 'retrying',
       code: row.code ?? null,
       reason: message === undefined ? null : errorText(message),
-      oldestSeconds: ageOf(row.since),
+      oldestSeconds: ageOf(row.first_since),
       newestSeconds: row.newest.map(ageOf),
       queued: row.queued ?? 0,
-      ...(isPolling && { isPolling }),
+      ...(isPolling(row, own) && { isPolling: true }),
       ...(kind !== undefined && { kind }),
       ...(failedOn !== undefined && { failedOn }),
-      ...(context.recovering.has(row) && { isRecovering: true }),
-      partitionKeys: row.partition_keys.flatMap((key) => (key === null ? [] : roughly(key))),
+      ...(isRecovering(row, own, context.nowMs) && { isRecovering: true }),
+      partitionKeys: row.partition_keys.map(roughly),
     }
   })
 }
 
-/** Whether the calls are retried because their handler has thrown an error. */
-export const isThrown = ({ code, is_paused: isPaused }: FailingRow): boolean => code === 'RT0007' && !isPaused
+/** Whether the calls are retried or paused. */
+export const isFailing = ({ state }: FailingRow): boolean => state === 'retrying' || state === 'paused'
 
-/**
- * The time in which the calls failed, if their handler has succeeded after it and is not known to have succeeded within it. Without a
- * success in that time, the handler was down and is back. Otherwise, these calls fail for a reason of their own. `ofHandler`
- * has the counts of its successes.
- */
-export const spanBeforeSuccess = (row: FailingRow, ofHandler: readonly CountRow[]): FailureSpan | null => {
-  if (row.is_paused || row.attempted === undefined) return null
-  const { service, handler, deployment } = row
-  // Calls that had started before a fault can succeed a moment after it.
-  const [fromMs, toMs] = [utcMs(row.since) + freshSeconds * 1_000, utcMs(row.attempted)]
-  const successes = ofHandler
-    .filter((one) => deployment === undefined || one.deployment === deployment)
-    .flatMap(({ first_ms: first, last_ms: last, now }) => [utcMs(now) - first, utcMs(now) - last])
-  return fromMs < toMs &&
-    successes.some((ms) => ms > toMs) &&
-    !successes.some((ms) => ms > fromMs && ms < toMs)
-    ? { service, handler, deployment, fromMs, toMs }
-    : null
+/** Both rows as one, with the last clear error. */
+const merged = (older: FailingRow, newer: FailingRow): FailingRow => {
+  const rank = (row: FailingRow) =>
+    isVague(row) || row.attempted === undefined ? -Number(isVague(row)) : utcMs(row.attempted)
+  return {
+    ...(rank(older) > rank(newer) ? older : newer),
+    count: older.count + newer.count,
+    queued: (older.queued ?? 0) + (newer.queued ?? 0),
+    example: older.example,
+    first_since: older.first_since,
+    newest: [...newer.newest, ...older.newest].sort((a, b) => b - a).slice(0, 20),
+    partition_keys: [...newer.partition_keys, ...older.partition_keys].slice(0, 20),
+  }
 }
 
-const messageOf = ({ escaped_message: escaped, last_failure: failure }: FailingRow): string | undefined =>
-  escaped === undefined ? failure : unescaped(escaped)
+const isVague = (row: FailingRow): boolean => vagueError.test(messageOf(row) ?? '')
+
+const isPolling = (
+  { state, code, error_status: status = 500 }: FailingRow,
+  successes: readonly CountRow[],
+): boolean => {
+  const polled = successes.filter(({ erred, steps }) => erred !== undefined && steps > 0)
+  return (
+    state === 'retrying' && code === 'RT0007' && (status < 500 || 4 * countOf(polled) > countOf(successes))
+  )
+}
+
+/** Whether the handler was down while these calls failed, and has succeeded since. Otherwise, they fail for a reason of their own. */
+const isRecovering = (row: FailingRow, successes: readonly CountRow[], nowMs: number): boolean => {
+  if (row.state === 'paused' || row.attempted === undefined) return false
+  // Calls that had started before a fault can succeed a moment after it.
+  const [fromMs, toMs] = [row.first_since + freshSeconds * 1_000, utcMs(row.attempted)]
+  const since = successes
+    .filter(({ deployment }) => row.deployment === undefined || deployment === row.deployment)
+    .flatMap(({ first_ms: first, last_ms: last }) => [nowMs - first, nowMs - last])
+    .filter((ms) => ms > fromMs)
+  return fromMs < toMs && since.length > 0 && since.every((ms) => ms > toMs)
+}
+
+/** The text of the last error; undefined after a pause by an operator. */
+export const messageOf = ({
+  escaped_message: escaped,
+  last_failure: failure,
+}: FailingRow): string | undefined => (escaped === undefined ? failure : unescaped(escaped))
 
 /** The server shortens the text, possibly in the middle of an escape sequence. */
 const unescaped = (text: string): string =>
@@ -123,13 +149,12 @@ const kinds: readonly (readonly [code: string, text: RegExp, DeploymentFailure])
  * Restate 1.6 reports most refused connections in this way.
  */
 const kindsIn = (rows: readonly FailingRow[], hidesRefusals: boolean) => {
-  const isVague = (row: FailingRow) => vagueError.test(messageOf(row) ?? '')
   const ownKind = (row: FailingRow) => {
     const text = messageOf(row)?.replace(/error when calling '\S*'/, '') ?? ''
     return kinds.find(([code, pattern]) => code === row.code && pattern.test(text))?.[2]
   }
   const clear = Map.groupBy(
-    rows.filter((row) => !row.is_paused && !isVague(row) && ownKind(row) !== undefined),
+    rows.filter((row) => row.state !== 'paused' && !isVague(row) && ownKind(row) !== undefined),
     ({ service }) => service,
   )
   return (row: FailingRow): DeploymentFailure | undefined => {
@@ -140,7 +165,7 @@ const kindsIn = (rows: readonly FailingRow[], hidesRefusals: boolean) => {
 }
 
 /** Where calls without a pin have failed, unless that is the latest deployment of their service. Null if it was removed. */
-const earlierDeployment = (row: FailingRow, all: readonly Deployment[]): string | null | undefined => {
+export const earlierDeployment = (row: FailingRow, all: readonly Deployment[]): string | null | undefined => {
   const { service, deployment, attempted, attempted_on: id } = row
   if (deployment !== undefined || attempted === undefined || messageOf(row) === undefined) return undefined
   const own = all.filter(({ services }) => services.includes(service))

@@ -1,51 +1,51 @@
 import { durationSteps } from '@restate-preflight/core/model'
 import { waitingColumn } from './ended-waits.ts'
 import { maxRows } from './queries.ts'
+import { rowsToRead, type Sample } from './sample.ts'
 
-/** The period for which reports count calls. Restate has no index on time, so the query scans all calls for any period. */
+/** The period for which reports count calls. */
 export const windowSeconds = 900
-
-/** Calls that made progress within this time are not stuck, so no further query is sent for them. */
-export const freshSeconds = 2
 
 /** The values of the columns `result` and `period`. Numbers are cheaper to group by than texts. `lately` is a part of the window. */
 export const results = { succeeded: 0, failed: 1, cancelled: 2, open: 3 } as const
 export const periods = { recent: 0, lately: 1, earlier: 2 } as const
 
-/** The failures of calls that an operator or a caller has ended, as a list in SQL. */
-export const cancellations = "'[409] Cancelled', '[409] cancelled', '[409] canceled', '[409] killed'"
+/** The errors of an attempt that only found its stream or a shared connection closed. They do not show the reason. */
+export const vagueError = /closed request stream|connection is closed/
 
-const msOf = (time: string): string => `CAST(${time} AS BIGINT)`
-const nowMs = `${msOf('now()')} / 1000000`
+/** Which calls the queries read. */
+export interface CallScope {
+  readonly sample: Sample | undefined
+  /** No row has calls from both sides of one of these times, which are in milliseconds since the epoch. */
+  readonly splits: readonly number[]
+  /** Whether the server has a scheduler, and shows what a running call waits for. */
+  readonly hasScheduler: boolean
+}
 
 /**
- * Counts all calls in one scan, which is most of the cost. Open calls are grouped by status. Successes are grouped by period and duration,
- * and failures by the tenth of a second, or by the minute outside of the window. That is enough to count the failures since the last
- * success. Calls that were not pinned are compared with the last success on any deployment. Restate fills `scheduled_start_at` only if a
- * query also reads `scheduled_at`.
+ * Counts the calls in one pass, by state, age and duration. Failures are first grouped by the tenth of a second, or by the minute outside of
+ * the window, to count those since the last success. Errors are grouped by their code and their first letter, because texts can be unique.
  */
-export const countsQuery = `-- restate-preflight: counts
+export const countsQuery = (scope: CallScope): string => `-- restate-preflight: counts
     WITH calls AS (
-      SELECT target_service_name AS service, target_handler_name AS handler, pinned_deployment_id AS deployment, status,
-        invoked_by, coalesce(invoked_by_service_name, invoked_by_subscription_id) AS caller,
-        CASE WHEN completed_at IS NULL THEN ${results.open} WHEN completion_failure IS NULL THEN ${results.succeeded}
-          WHEN completion_failure IN (${cancellations})
-          THEN ${results.cancelled} ELSE ${results.failed} END AS result,
-        ${nowMs} - ${msOf('coalesce(completed_at, modified_at)')} AS age,
-        ${msOf('completed_at')} - ${msOf('CASE WHEN scheduled_at IS NULL THEN created_at ELSE running_at END')} AS took,
-        completion_failure AS failure, id, created_at, scheduled_start_at
-      FROM sys_invocation
+      SELECT *, ${nowMs} - changed AS age, coalesce(ended, ${nowMs}) - started AS took,
+        CASE WHEN ended IS NULL THEN ${results.open} WHEN failure IS NULL THEN ${results.succeeded}
+          WHEN failure IN (${cancellations}) THEN ${results.cancelled} ELSE ${results.failed} END AS result
+      FROM ${callsIn(scope, false)} WHERE is_sampled OR ended IS NULL
     ), bins AS (
-      SELECT service, handler, deployment, status, invoked_by, caller, result,
+      SELECT service, handler, deployment, status, invoked_by, caller, result, is_sampled,
         CASE WHEN result = ${results.open} THEN ${periods.recent} WHEN age >= ${windowSeconds * 1_000} THEN ${periods.earlier}
           WHEN age BETWEEN 10000 AND 30000 THEN ${periods.lately} ELSE ${periods.recent} END AS period,
-        CASE WHEN result <> ${results.failed} THEN 0 WHEN age < ${windowSeconds * 1_000} THEN age / 100 ELSE age / 60000 END AS bin,
         CASE ${durationSteps.map((seconds, step) => `WHEN took < ${seconds * 1_000} THEN ${step}`).join(' ')}
           ELSE ${durationSteps.length} END AS steps,
+        ${binOf('age', 2)} AS age_bin, ${binOf('took', 2)} AS took_bin, ${eraOf(scope, 'changed')} AS era,
+        left(regexp_replace(left(failure, 80), ' \\S*\\d\\S*', '', 'g'), 7) AS kind,
+        CASE WHEN result <> ${results.failed} THEN 0 WHEN age < ${windowSeconds * 1_000} THEN age / 100 ELSE age / 60000 END AS moment,
         count(*) AS count, min(age) AS last, max(age) AS first, min(left(failure, 300)) AS reason,
-        min(CASE WHEN result <> ${results.succeeded} THEN id END) AS example,
+        min(CASE WHEN result <> ${results.succeeded} OR took >= 1000 THEN id END) AS example, min(erred) AS erred,
+        min(started) AS first_start, max(started) AS last_start, sum(took) AS took_ms,
         min(created_at) AS created, max(created_at) AS last_created, max(scheduled_start_at) AS last_due
-      FROM calls GROUP BY 1, 2, 3, 4, 5, 6, 7, 8, 9, 10
+      FROM calls GROUP BY ${columns(15)}
     ), compared AS (
       SELECT *, result = ${results.failed} AND first < coalesce(CASE WHEN deployment IS NULL
         THEN min(CASE WHEN result = ${results.succeeded} THEN last END) OVER (PARTITION BY service, handler)
@@ -53,40 +53,107 @@ export const countsQuery = `-- restate-preflight: counts
         END, first + 1) AS in_a_row
       FROM bins
     )
-    SELECT service, handler, deployment, status, invoked_by, caller, result, period, steps, in_a_row, sum(count) AS count,
-      min(last) AS last_ms, max(first) AS first_ms, min(CASE WHEN in_a_row THEN reason END) AS reason,
-      min(example) AS example, min(created) AS created, max(last_created) AS last_created,
-      max(last_due) AS last_due, now() AS now
-    FROM compared GROUP BY 1, 2, 3, 4, 5, 6, 7, 8, 9, 10 LIMIT ${maxRows + 1}`
+    SELECT service, handler, deployment, status, invoked_by, caller, result, is_sampled, period, steps, in_a_row, sum(count) AS count,
+      min(last) AS last_ms, max(first) AS first_ms, min(reason) AS reason, min(example) AS example, min(erred) AS erred,
+      min(first_start) AS first_start, max(last_start) AS last_start, sum(took_ms) AS took_ms,
+      min(created) AS created, max(last_created) AS last_created, max(last_due) AS last_due, now() AS now
+    FROM compared GROUP BY ${columns(11)}, age_bin, took_bin, era, kind LIMIT ${maxRows + 1}`
 
 /**
- * The open calls that have not moved, in groups whose ages differ by a fifth. A queue moves when a call at its head starts, and when one
- * ends that has waited in it; between two calls, none holds the key. With service protocol 7, SDKs report that a running call only waits, for
- * example for a sleep.
+ * Shows why the calls that are queued, running or paused have not ended.
+ *
+ * Since Restate 1.8, a call that waits for its next attempt is `ready` and has no `last_failure`, and paused calls never have one. The
+ * events of the journal show the errors in all versions. A call that runs again after one error may succeed, so it needs two, except in
+ * the first second of the attempt: Restate 1.8 starts attempts on whole seconds, so all failing calls can run at once. `selectionSql` lists
+ * the same calls for commands, without that exception.
+ *
+ * A queue moves when a call at its head starts, and when a call ends that has waited in it; between two calls, none holds the key.
  */
-export const unmovedQuery = (showsWaits: boolean): string => `-- restate-preflight: unmoved
+export const openQuery = (scope: CallScope): string => `-- restate-preflight: open
     WITH open AS (
-      SELECT id, target_service_name AS service, target_handler_name AS handler, status,
-        coalesce(pinned_deployment_id, CASE WHEN status = 'running' THEN last_attempt_deployment_id END) AS deployment,
-        ${showsWaits ? 'last_awaiting_on_future_json IS NOT NULL' : 'false'} AS waits,
-        greatest(${msOf('modified_at')}, ${msOf('CASE WHEN scheduled_at IS NOT NULL THEN scheduled_start_at END')}) AS changed,
-        min(CASE WHEN target_service_key IS NULL OR status IN ('pending', 'completed') THEN NULL
-          WHEN status IN ('running', 'suspended') THEN ${msOf('running_at')} ELSE ${msOf('modified_at')} END) OVER queue AS head_since,
-        max(${msOf('completed_at')}) OVER queue AS last_end,
-        bool_or(status IN ('running', 'suspended')) OVER queue AS head_works
-      FROM sys_invocation WHERE status <> 'scheduled' AND (completed_at IS NULL
-        OR (completed_at > now() - INTERVAL '30 seconds' AND ${msOf('running_at')} - ${msOf('created_at')} > 1000))
-      WINDOW queue AS (PARTITION BY target_service_name, target_service_key)
+      SELECT * FROM ${callsIn(scope, true)} WHERE status <> 'scheduled'
+        AND (ended IS NULL OR (ended > ${nowMs} - 30000 AND running - started > 1000))
+    ), errors AS (
+      SELECT ${carried}, min(${msOf('appended_at')}) AS failing_since, count(owner) AS errors,
+        last_value(event_json ORDER BY appended_at) AS event, greatest(last_start_at, max(appended_at)) AS attempted
+      FROM open LEFT JOIN (SELECT id AS owner, appended_at, event_json FROM ${errorEventsIn(scope, true)})
+        ON owner = id AND ${msOf('appended_at')} >= changed - 1
+      GROUP BY ${carried}
+    ), queues AS (
+      SELECT *, max(ended) OVER queue AS last_end, bool_or(status IN ('running', 'suspended')) OVER queue AS head_works,
+        min(CASE WHEN key IS NULL OR status IN ('pending', 'completed') THEN NULL
+          WHEN status IN ('running', 'suspended') THEN running ELSE changed END) OVER queue AS head_since,
+        count(CASE WHEN status = 'pending' THEN key END) OVER queue AS queued
+      FROM errors WINDOW queue AS (PARTITION BY service, key)
     ), states AS (
-      SELECT *, CASE WHEN status = 'running' THEN 'running'
-        WHEN status = 'ready' OR head_since IS NULL THEN 'unstarted'
+      SELECT *, CASE WHEN status = 'paused' THEN 'paused'
+        WHEN status = 'backing-off' OR (errors > 0 AND (status = 'ready' OR (status = 'running'
+          AND (errors > 1 OR retry_count > 2 OR attempted > now() - INTERVAL '1 second')))) THEN 'retrying'
+        WHEN status = 'running' THEN 'running' WHEN status = 'ready' OR head_since IS NULL THEN 'unstarted'
         WHEN head_works THEN 'behind-call' ELSE 'behind-failure' END AS state,
-        CASE WHEN status = 'running' THEN changed ELSE greatest(changed, head_since, last_end) END AS since
-      FROM open WHERE status IN ('pending', 'ready', 'running')
+        coalesce(failing_since, CASE WHEN status IN ('pending', 'ready') THEN greatest(changed, started, head_since, last_end) END, changed) AS since
+      FROM queues WHERE status NOT IN ('completed', 'suspended')
     )
-    SELECT service, handler, deployment, state, status = 'ready' AS is_ready,
-      floor(4 * log2(CAST(${nowMs} - since AS DOUBLE))) AS age, status = 'running' AND waits AS waits,
-      count(*) AS count, min(since) AS first_ms, max(since) AS last_ms, min(id) AS example, now() AS now,
-      ${waitingColumn("status = 'running' AND waits")}
-    FROM states WHERE ${nowMs} - since >= ${freshSeconds * 1_000}
-    GROUP BY 1, 2, 3, 4, 5, 6, 7 ORDER BY 1, 2, 3, 4, 5, 6, 7 LIMIT ${maxRows + 1}`
+    SELECT service, handler, deployment, caller, is_sampled, state, state = 'running' AND waits AS waits,
+      coalesce(regexp_match(event, '"restate_doc_error_code":"(\\w+)"')[1], last_failure_error_code) AS code,
+      CAST(regexp_match(event, '"error_code":(\\d+)')[1] AS INT) AS error_status,
+      count(*) AS count, first_value(id ORDER BY since) AS example, min(since) AS first_since, min(erred) AS erred,
+      min(started) AS first_start, max(started) AS last_start, sum(${nowMs} - started) AS took_ms,
+      array_slice(array_agg(since ORDER BY since DESC), 1, 20) AS newest,
+      array_slice(array_agg(CAST(partition_key AS VARCHAR) ORDER BY since DESC), 1, 20) AS partition_keys,
+      last_value(attempted ${byAttempt}) AS attempted, last_value(attempted_on ${byAttempt}) AS attempted_on,
+      last_value(left(regexp_match(event, '"error_message":"((?:[^"\\\\]|\\\\.)*)')[1], 1000) ${byAttempt}) AS escaped_message,
+      last_value(left(last_failure, 1000) ${byAttempt}) AS last_failure, sum(queued) AS queued,
+      last_value(CASE WHEN state LIKE 'behind%' THEN left(key, 100) END ORDER BY queued) AS lock,
+      ${scope.hasScheduler ? 'min(blocked_on)' : 'NULL'} AS blocked_on, ${waitingColumn("state = 'running' AND waits")}
+    FROM ${scope.hasScheduler ? '(SELECT id AS blocked, blocked_on FROM sys_scheduler) RIGHT JOIN states ON blocked = vqueue_id' : 'states'}
+    GROUP BY ${columns(9)}, ${binOf(`${nowMs} - since`, 2)}, ${binOf(`${nowMs} - started + 1`, 4)}, ${eraOf(scope, 'since')}, least(journal_size, 8)
+    LIMIT ${maxRows + 1}`
+
+/** The failures of calls that an operator or a caller has ended. */
+const cancellations = "'[409] Cancelled', '[409] cancelled', '[409] canceled', '[409] killed'"
+
+const carried = `id, partition_key, vqueue_id, service, key, handler, deployment, caller, is_sampled, status, started, running, changed,
+  ended, erred, journal_size, waits, retry_count, last_start_at, last_failure, last_failure_error_code, attempted_on`
+
+/** Puts the call that has failed last at the end, among those with a clear error. An attempt that still runs has not failed. */
+const byAttempt = `ORDER BY status <> 'running', coalesce(event, last_failure, '') !~ '${vagueError.source}', attempted NULLS FIRST`
+
+const msOf = (time: string): string => `CAST(${time} AS BIGINT)`
+const nowMs = `${msOf('now()')} / 1000000`
+
+const columns = (count: number): string => Array.from({ length: count }, (_, index) => index + 1).join(', ')
+
+/** Times below half a second share a bin. */
+const binOf = (ms: string, perDoubling: number): string =>
+  `floor(${perDoubling} * log2(CAST(greatest(${ms}, 500) AS DOUBLE)))`
+
+/** A number that differs between the sides of each split, and between calls with and without a failed attempt. */
+const eraOf = ({ splits }: CallScope, changed: string): string =>
+  [
+    'CAST(erred IS NULL AS INT)',
+    ...['started', changed, 'coalesce(erred, 0)'].flatMap((time, place) =>
+      splits.map((ms) => `CAST(${time} >= ${ms} AS INT) * ${100 ** (place + 1)}`),
+    ),
+  ].join(' + ')
+
+const errorEventsIn = ({ sample }: CallScope, onlyOpen: boolean): string =>
+  `${rowsToRead('sys_journal_events', sample, onlyOpen)} WHERE event_type IN ('TransientError', 'Paused')`
+
+/**
+ * One row for each call, with its times in milliseconds. The view `sys_invocation` lacks the partition key, so its status is derived here.
+ * Restate keeps the left side of a join in memory, and fills `scheduled_start_at` only if a query also reads `scheduled_at`.
+ */
+const callsIn = (scope: CallScope, onlyOpen: boolean): string => `(
+    SELECT c.id, c.partition_key, target_service_name AS service, target_service_key AS key, target_handler_name AS handler,
+      pinned_deployment_id AS deployment, invoked_by, coalesce(invoked_by_service_name, invoked_by_subscription_id) AS caller, is_sampled,
+      CASE WHEN status = 'inboxed' THEN 'pending' WHEN status <> 'invoked' THEN status
+        WHEN in_flight THEN 'running' WHEN retry_count > 0 THEN 'backing-off' ELSE 'ready' END AS status,
+      ${msOf('CASE WHEN scheduled_at IS NULL THEN created_at ELSE coalesce(scheduled_start_at, running_at, modified_at) END')} AS started,
+      ${msOf('running_at')} AS running, ${msOf('coalesce(completed_at, modified_at)')} AS changed, ${msOf('completed_at')} AS ended, erred,
+      completion_failure AS failure, created_at, scheduled_start_at, journal_size, retry_count, last_start_at, last_failure,
+      last_failure_error_code, last_attempt_deployment_id AS attempted_on,
+      ${scope.hasScheduler ? 'vqueue_id, last_awaiting_on_future_json IS NOT NULL' : "'' AS vqueue_id, false"} AS waits
+    FROM (SELECT id AS erring, min(${msOf('appended_at')}) AS erred FROM ${errorEventsIn(scope, onlyOpen)} GROUP BY 1)
+    RIGHT JOIN (sys_invocation_state s RIGHT JOIN ${rowsToRead('sys_invocation_status', scope.sample, onlyOpen)} c ON c.id = s.id) ON erring = c.id
+  )`

@@ -1,5 +1,5 @@
 import { compareText } from '@restate-preflight/core'
-import { suspendedAfterSeconds } from '@restate-preflight/core/host'
+import { countOf, freshSeconds, handlerKey } from '@restate-preflight/core/host'
 import {
   type Caller,
   type CallOutcomes,
@@ -7,42 +7,26 @@ import {
   type EndedCalls,
   type FailedInARow,
   type HandlerOutcomes,
-  type Service,
   type UnmovedCalls,
 } from '@restate-preflight/core/model'
-import {
-  countOf,
-  type CountRow,
-  handlerKey,
-  type HandlerRow,
-  isSuccess,
-  lastOf,
-  secondsOf,
-} from './counts.ts'
-import type { Waits } from './ended-waits.ts'
+import type { OpenRow } from './call-groups.ts'
+import { type CountRow, type HandlerRow, isSuccess, lastOf, secondsOf, successesBy } from './counts.ts'
 import { errorText } from './error-text.ts'
-import type { FailingRow } from './failures.ts'
+import { isFailing } from './failures.ts'
 import { periods, results } from './outcome-queries.ts'
-import { secondsSince, utcMs } from './queries.ts'
+import { secondsSince } from './queries.ts'
 
-/** A row of `unmovedQuery`. */
-export interface UnmovedRow extends HandlerRow, Waits {
-  readonly state: UnmovedCalls['state']
-  readonly is_ready: boolean
-  readonly count: number
-  /** When the first and the last of the calls stopped moving, in milliseconds since the epoch. */
-  readonly first_ms: number
-  readonly last_ms: number
-  readonly example: string
-  readonly now: string
-}
-
-/** One entry for each handler and deployment that occurs in any of the rows. */
+/** The sums for each handler and deployment whose calls have ended, fail or do not move. Custom checks read them, and the judge does not. */
 export const outcomesIn = (
   counts: readonly CountRow[],
-  failing: readonly FailingRow[],
-  unmoved: readonly UnmovedRow[],
+  open: readonly OpenRow[],
+  nowMs: number,
 ): readonly HandlerOutcomes[] => {
+  const ofHandlers = successesBy(counts, handlerKey)
+  const failing = open.filter(isFailing)
+  const unmoved = open.filter(
+    (row) => unmovedIn(row, nowMs).length > 0 && lastOf(ofHandlers.get(handlerKey(row))) >= freshSeconds,
+  )
   const ended = counts.filter(({ result }) => result !== results.open)
   const keyOf = (row: HandlerRow): string => `${handlerKey(row)} ${row.deployment ?? ''}`
   const [endedBy, failingBy, unmovedBy] = [
@@ -69,12 +53,11 @@ export const outcomesIn = (
         retried: countOf(retried),
         lately: {
           succeeded: countOf(successes.filter(({ period }) => period === periods.lately)),
-          retried: retried.reduce((sum, { lately }) => sum + lately, 0),
+          retried: countOf(
+            retried.filter(({ first_since: ms }) => nowMs - ms >= 10_000 && nowMs - ms <= 30_000),
+          ),
         },
-        // A call that waits for its next attempt is ready too.
-        unmoved: (unmovedBy.get(key) ?? [])
-          .filter((row) => !row.is_ready || retried.length === 0)
-          .map(unmovedIn),
+        unmoved: (unmovedBy.get(key) ?? []).flatMap((row) => unmovedIn(row, nowMs)),
         callers: callersIn(rows),
       }
     })
@@ -91,12 +74,6 @@ export const openCallersIn = (counts: readonly CountRow[]): Pick<CallOutcomes, '
       rows.slice(0, 1).map(({ service, handler }) => ({ service, handler, callers: callersIn(rows) })),
     )
   return openCallers.length === 0 ? {} : { openCallers }
-}
-
-/** Whether the calls may really wait. Those that are still running when Restate would have suspended them do not. */
-export const mayOnlyWait = (row: UnmovedRow, services: readonly Service[]): boolean => {
-  const service = services.find(({ name }) => name === row.service)
-  return row.waits === true && unmovedIn(row).maxIdleSeconds < suspendedAfterSeconds(service, row.handler)
 }
 
 const endedIn = (rows: readonly CountRow[]): EndedCalls => {
@@ -120,13 +97,17 @@ const failuresIn = (rows: readonly CountRow[]): FailedInARow | null => {
   }
 }
 
-const unmovedIn = ({ state, count, first_ms, last_ms, example, now }: UnmovedRow): UnmovedCalls => ({
-  state,
-  count,
-  minIdleSeconds: secondsOf(utcMs(now) - last_ms),
-  maxIdleSeconds: secondsOf(utcMs(now) - first_ms),
-  example,
-})
+const unmovedIn = (
+  { state, count, first_since, newest, example }: OpenRow,
+  nowMs: number,
+): readonly UnmovedCalls[] => {
+  if (state === 'retrying' || state === 'paused' || state === 'waiting' || state === 'in-step') return []
+  const [minIdleSeconds, maxIdleSeconds] = [
+    secondsOf(nowMs - Math.max(...newest)),
+    secondsOf(nowMs - first_since),
+  ]
+  return maxIdleSeconds < freshSeconds ? [] : [{ state, count, minIdleSeconds, maxIdleSeconds, example }]
+}
 
 /** The most frequent caller comes first. */
 const callersIn = (rows: readonly CountRow[]): readonly Caller[] =>

@@ -1,31 +1,29 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { compareText, type facts, PreflightError, type FactValue } from '@restate-preflight/core'
 import { hasAbility } from '@restate-preflight/core/helpers'
-import type { serviceFacts } from '@restate-preflight/core/host'
+import { countOf, freshSeconds, instantOf, type serviceFacts } from '@restate-preflight/core/host'
 import type { AdminApi, InvocationStatus } from '@restate-preflight/core/model'
+import type { CollectOptions } from '../options.ts'
 import type { AdminClient } from './admin-client.ts'
-import {
-  countOf,
-  type CountRow,
-  handlerKey,
-  type HandlerRow,
-  lastOf,
-  openCallsIn,
-  successesBy,
-} from './counts.ts'
+import { callGroupsIn, type OpenRow } from './call-groups.ts'
+import { type CountRow, lastOf, openCallsIn, successesBy } from './counts.ts'
 import { deadlocksIn, inCycles, type WaitRow } from './deadlocks.ts'
-import { withEndedWaits } from './ended-waits.ts'
-import { failingCallsIn, type FailingRow, isThrown, spanBeforeSuccess } from './failures.ts'
-import { countsQuery, freshSeconds, unmovedQuery, windowSeconds } from './outcome-queries.ts'
-import { mayOnlyWait, openCallersIn, outcomesIn, type UnmovedRow } from './outcomes.ts'
+import { falseWaitsIn } from './ended-waits.ts'
+import { failingCallsIn } from './failures.ts'
+import { type CallScope, countsQuery, openQuery, windowSeconds } from './outcome-queries.ts'
+import { openCallersIn, outcomesIn } from './outcomes.ts'
 import { maxRows, maxSuspects, queries, utcMs } from './queries.ts'
 import { deploymentsIn, registeredServicesIn, subscriptionsIn } from './registry.ts'
+import { chooseSample, hasManyCalls, maxScanned } from './sample.ts'
 import { readStalled, type SlotRow, withoutSlotIn } from './slots.ts'
 
 /** A function for each fact about services. Requests that several of them need are sent once. */
 export type ServiceReads = {
   readonly [Name in keyof typeof serviceFacts]: () => Promise<FactValue<(typeof facts)[Name]>>
 }
+
+/** The number of registrations at which the groups of calls are split exactly. */
+const maxSplits = 5
 
 /** Queries fail for a moment while a partition gets a new leader. */
 const retryPausesMs = [200, 500, 1_000]
@@ -46,72 +44,61 @@ export const readAdminApi = async (client: AdminClient, signal: AbortSignal): Pr
 }
 
 /** The reads of one snapshot. The counts show which of the other queries can find something. */
-export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSignal): ServiceReads => {
+export const serviceReads = (
+  client: AdminClient,
+  api: AdminApi,
+  { calls, release }: CollectOptions,
+  signal: AbortSignal,
+): ServiceReads => {
   const query = <Row>(sql: string) => rowsOf<Row>(client, sql, signal)
   const deployments = once(async () => deploymentsIn(await client.get('/deployments', signal)))
   const services = once(async () => registeredServicesIn(await client.get('/services', signal)))
   const subscriptions = once(async () => subscriptionsIn(await client.get('/subscriptions', signal)))
-  const counts = once(() => query<CountRow>(countsQuery))
+  const hasScheduler = hasAbility(api.version, 'scheduler')
+  const scope = once(async (): Promise<CallScope> => {
+    const maySample = calls !== 'all' && hasAbility(api.version, 'queue-counters')
+    const [registered, isLarge] = await Promise.all([
+      deployments(),
+      (maySample || calls === 'if-few') && hasManyCalls(query),
+    ])
+    if (isLarge && calls === 'if-few')
+      throw new PreflightError('RP4023', `Restate stores more than ${maxScanned} calls`)
+    const times = [
+      ...registered.slice(-maxSplits).map(({ createdAt }) => createdAt),
+      release?.since ?? [],
+    ].flat()
+    return {
+      hasScheduler,
+      splits: [...new Set(times.map(Date.parse))],
+      sample: isLarge ? await chooseSample(query, release?.services) : undefined,
+    }
+  })
+  const counts = once(async () => query<CountRow>(countsQuery(await scope())))
+  /** The time of the counts, from which the ages of later queries are measured too. It is 0 without any calls. */
+  const timeOf = ([first]: readonly CountRow[]): number => (first === undefined ? 0 : utcMs(first.now))
   const idle = async (...statuses: readonly InvocationStatus[]) =>
     (await counts()).filter(
       ({ status, first_ms: ms }) =>
         statuses.some((one) => one === status) && (status === 'paused' || ms >= freshSeconds * 1_000),
     )
-  const hasScheduler = hasAbility(api.version, 'scheduler')
-  /** Ages are compared with that of the last success, so those of later queries are measured from the time of the counts too. */
-  const asOfCounts = async <Row extends { readonly now: string }>(sql: string): Promise<readonly Row[]> => {
-    const [[first], rows] = await Promise.all([counts(), query<Row>(sql)])
-    return rows.map((row) => ({ ...row, now: first?.now ?? row.now }))
-  }
-  const failing = once(async () =>
-    (await idle('paused', 'ready', 'running', 'backing-off')).length === 0
-      ? []
-      : asOfCounts<FailingRow>(queries.failing),
-  )
-  const unmoved = async () => {
-    const [waiting, rows] = await Promise.all([idle('pending', 'ready', 'running'), counts()])
-    const successes = successesBy(rows, handlerKey)
-    const isQuiet = (row: HandlerRow) => lastOf(successes.get(handlerKey(row))) >= freshSeconds
-    if (!waiting.some(isQuiet)) return []
-    const found = (await asOfCounts<UnmovedRow>(unmovedQuery(hasScheduler))).filter(isQuiet)
-    const registered = found.some(({ waits }) => waits) ? await services() : []
-    const waiters = found.filter((row) => mayOnlyWait(row, registered))
-    const hanging = await withEndedWaits(
-      waiters.toSorted((a, b) => a.first_ms - b.first_ms),
+  const open = once(async (): Promise<readonly OpenRow[] | undefined> => {
+    if ((await idle('pending', 'paused', 'ready', 'running', 'backing-off')).length === 0) return undefined
+    const rows = await query<OpenRow>(openQuery(await scope()))
+    const idleSinceMs = timeOf(await counts()) - freshSeconds * 1_000
+    const waiting = new Set(rows.filter((row) => row.waits === true && row.first_since <= idleSinceMs))
+    const states = await falseWaitsIn(
+      [...waiting].sort((a, b) => a.first_since - b.first_since),
       query,
     )
-    return found.filter((row) => !mayOnlyWait(row, registered) || hanging.has(row))
-  }
-  /** The handlers whose calls mostly succeed after retries. Only sent if that could explain retries that last. */
-  const usuallyRetried = async (rows: readonly FailingRow[]): Promise<ReadonlySet<string>> => {
-    const successes = successesBy(await counts(), handlerKey)
-    const isMost = (row: HandlerRow, count: number) => 2 * count > countOf(successes.get(handlerKey(row)))
-    const isSlow = (row: HandlerRow) =>
-      isMost(row, countOf(successes.get(handlerKey(row))?.filter(({ steps }) => steps > 0)))
-    if (!rows.some((row) => isThrown(row) && !row.is_requested && isSlow(row))) return new Set()
-    const recovered = await query<HandlerRow & { readonly count: number }>(queries.recovered)
-    return new Set(recovered.filter((row) => isMost(row, row.count)).map(handlerKey))
-  }
-  /** The calls that wait for their next attempt after their handler was down. */
-  const recovering = async (rows: readonly FailingRow[]): Promise<ReadonlySet<FailingRow>> => {
-    const successes = successesBy(await counts(), handlerKey)
-    const suspects = rows
-      .flatMap((row) => {
-        const span = spanBeforeSuccess(row, successes.get(handlerKey(row)) ?? [])
-        return span === null ? [] : { row, span }
-      })
-      .slice(0, maxSuspects)
-    if (suspects.length === 0) return new Set()
-    const [found] = await query<{ readonly counts: readonly number[] }>(
-      queries.meanwhile(suspects.map(({ span }) => span)),
-    )
-    return new Set(suspects.flatMap(({ row }, index) => (found?.counts[index] === 0 ? row : [])))
-  }
+    return rows.map((row) => (waiting.has(row) ? { ...row, state: states.get(row) ?? 'waiting' } : row))
+  })
   const withoutSlot = once(async () =>
     (await idle('ready', 'pending')).length === 0 ||
     !(await counts()).some(({ status }) => status === 'running')
       ? []
-      : (await query<SlotRow>(hasScheduler ? queries.blocked : queries.ready)).map(withoutSlotIn),
+      : (await query<SlotRow>(hasScheduler ? queries.blocked((await scope()).sample) : queries.ready)).map(
+          withoutSlotIn,
+        ),
   )
   return {
     adminApi: async () => api,
@@ -119,42 +106,42 @@ export const serviceReads = (client: AdminClient, api: AdminApi, signal: AbortSi
     services,
     subscriptions,
     invocations: async () => {
-      const [rows, subscribed] = await Promise.all([counts(), subscriptions()])
-      const delivering =
-        subscribed.length === 0 ? [] : await query<{ readonly id: string }>(queries.delivering)
+      const rows = await counts()
+      const delivering = rows.flatMap((row) => (row.invoked_by === 'subscription' ? (row.caller ?? []) : []))
       const successes = [...successesBy(rows, ({ service }) => service)].sort(([a], [b]) => compareText(a, b))
       return {
         open: openCallsIn(rows),
         succeeded: successes.map(([service, own]) => ({ service, lastSeconds: lastOf(own) })),
-        delivering: delivering.map(({ id }) => id),
-        ...(rows[0] && { now: new Date(utcMs(rows[0].now)).toISOString() }),
+        delivering: [...new Set(delivering)].sort(compareText),
+        ...(rows.length > 0 && { now: instantOf(timeOf(rows)) }),
       }
     },
     outcomes: async () => {
-      const [rows, retried, still] = await Promise.all([counts(), failing(), unmoved()])
-      const now = rows[0]?.now
+      const [{ sample }, rows, details] = await Promise.all([scope(), counts(), open()])
+      const ended = countOf(rows.filter(({ status }) => status === 'completed'))
       return {
-        now: now === undefined ? null : new Date(utcMs(now)).toISOString(),
+        now: rows.length === 0 ? null : instantOf(timeOf(rows)),
         windowSeconds,
-        handlers: outcomesIn(rows, retried, still),
+        groups: callGroupsIn(rows, details, await deployments(), timeOf(rows)),
+        ...(sample && { sample: { calls: ended, retained: sample.retained } }),
+        handlers: outcomesIn(rows, details ?? [], timeOf(rows)),
         ...openCallersIn(rows),
       }
     },
-    failingCalls: async () => {
-      const rows = await failing()
-      return failingCallsIn(rows, {
-        deployments: rows.some(({ deployment }) => deployment === undefined) ? await deployments() : [],
-        usuallyRetried: rows.some(isThrown) ? await usuallyRetried(rows) : new Set(),
-        recovering: await recovering(rows),
+    failingCalls: async () =>
+      failingCallsIn((await open()) ?? [], {
+        deployments: await deployments(),
+        counts: await counts(),
+        nowMs: timeOf(await counts()),
         hidesRefusals: !hasAbility(api.version, 'connection-errors'),
-      })
-    },
+      }),
     callsWithoutSlot: withoutSlot,
-    stalledCalls: async () => ((await withoutSlot()).length === 0 ? [] : readStalled(query, hasScheduler)),
+    stalledCalls: async () =>
+      (await withoutSlot()).length === 0 ? [] : readStalled(query, hasScheduler, (await scope()).sample),
     deadlockedCalls: async () => {
       if (!(await idle('pending')).some((row) => row.invoked_by === 'service')) return []
       const registered = await services()
-      const suspects = inCycles(await query<WaitRow>(queries.waits), registered)
+      const suspects = inCycles(await query<WaitRow>(queries.waits((await scope()).sample)), registered)
       const callers = [...new Set(suspects.map(({ caller }) => caller))].slice(0, maxSuspects)
       if (callers.length === 0) return []
       const callees = new Set(
@@ -189,6 +176,8 @@ export const rowsOf = async <Row>(
     } catch (error) {
       const pauseMs = retryPausesMs[attempt]
       if (pauseMs === undefined || !PreflightError.is(error) || error.code !== 'RP4021') throw error
+      // A query that lacks memory would only load the server again.
+      if (/resources exhausted/i.test(error.message)) throw error
       // After the signal has fired, the next attempt fails with the reason.
       await delay(pauseMs, undefined, { signal }).catch(() => undefined)
     }

@@ -12,7 +12,7 @@ interface RawDeployment {
   readonly min_protocol_version: number
   readonly max_protocol_version: number
   readonly sdk_version?: string | null
-  readonly services: readonly { readonly name: string }[]
+  readonly services: readonly { readonly name: string; readonly revision: number }[]
 }
 
 /** The used fields of a service in `GET /services`. */
@@ -55,6 +55,7 @@ export const deploymentsIn = (body: unknown): readonly Deployment[] =>
       maxProtocol: raw.max_protocol_version,
       sdk: raw.sdk_version ?? null,
       services: raw.services.map(({ name }) => name).sort(compareText),
+      revisions: raw.services.toSorted(byName).map(({ revision }) => revision),
     }))
     .sort((a, b) => Date.parse(a.createdAt) - Date.parse(b.createdAt) || compareText(a.id, b.id))
 

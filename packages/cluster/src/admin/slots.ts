@@ -1,8 +1,10 @@
 import { instantOf } from '@restate-preflight/core/host'
 import type { CallsWithoutSlot, StalledCalls } from '@restate-preflight/core/model'
 import type { HandlerRow } from './counts.ts'
-import { type Waits, withEndedWaits } from './ended-waits.ts'
+import { falseWaitsIn, type Waits } from './ended-waits.ts'
 import { queries, secondsSince, utcMs } from './queries.ts'
+import type { Query } from './query-budget.ts'
+import type { Sample } from './sample.ts'
 
 /** A row of `queries.ready` and `queries.blocked`. */
 export interface SlotRow {
@@ -25,15 +27,19 @@ export const withoutSlotIn = ({ service, count, since, now }: SlotRow): CallsWit
 
 /** The running calls without progress. */
 export const readStalled = async (
-  query: <Row>(sql: string) => Promise<readonly Row[]>,
+  query: Query,
   showsWaits: boolean,
+  sample: Sample | undefined,
 ): Promise<readonly StalledCalls[]> => {
-  const rows = await query<StalledRow>(queries.stalled(showsWaits))
-  const hanging = await withEndedWaits(
+  const rows = await query<StalledRow>(queries.stalled(showsWaits, sample))
+  const hanging = await falseWaitsIn(
     rows.toSorted((a, b) => utcMs(a.since) - utcMs(b.since)),
     query,
   )
-  return rows.map((row) => ({ ...stalledIn(row), ...(hanging.has(row) && { hasWaitEnded: true }) }))
+  return rows.map((row) => ({
+    ...stalledIn(row),
+    ...(hanging.get(row) === 'running' && { hasWaitEnded: true }),
+  }))
 }
 
 const stalledIn = (row: StalledRow): StalledCalls => ({

@@ -19,18 +19,19 @@ import {
 } from '@restate-preflight/core/host'
 import type { AdminApi } from '@restate-preflight/core/model'
 import { listenerAddress, openListener } from '../listener-address.ts'
-import type { ClusterOptions } from '../options.ts'
+import type { ClusterOptions, CollectOptions } from '../options.ts'
 import { isBlocked } from '../passage.ts'
 import { currentTls } from '../tls.ts'
 import { openAdminClient, type AdminClient } from './admin-client.ts'
 import type { AdminEndpoint } from './exchange.ts'
+import type { QueryBudget } from './query-budget.ts'
 import { readAdminApi, serviceReads } from './read-services.ts'
 import { readStoredCalls } from './stored-calls.ts'
 
 /** Adds the wanted facts about services to a snapshot. Never rejects because of the cluster. */
 export type WithServices = (
   snapshot: Snapshot,
-  needs: ReadonlySet<string> | undefined,
+  asked: CollectOptions,
   signal: AbortSignal,
 ) => Promise<Snapshot>
 
@@ -48,7 +49,11 @@ const discoveryTimeoutMs = 1_000
 const maxCandidates = 3
 
 /** Reads services from the Admin API in the options, or else from that of a node. The token is only sent to the first. */
-export const servicesReader = (options: ClusterOptions, now: () => Date): WithServices => {
+export const servicesReader = (
+  options: ClusterOptions,
+  now: () => Date,
+  budget: QueryBudget,
+): WithServices => {
   const open = async (
     snapshot: Snapshot,
     given: Promise<AdminEndpoint> | undefined,
@@ -88,14 +93,8 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
     })
   }
 
-  return async (snapshot, needs, signal) => {
-    const wanted = needs === undefined ? undefined : withSources(needs)
-    // Without nodes, only the counts show whether the partitions answer.
-    const names = (Object.keys(adminFacts) as FactName[]).filter(
-      (name) =>
-        (wanted?.has(adminFacts[name].id) ?? (options.admin !== undefined && name in serviceFacts)) ||
-        (name === 'invocations' && snapshot.addresses.length === 0),
-    )
+  return async (snapshot, asked, signal) => {
+    const names = adminFactsFor(options, asked, snapshot.addresses.length > 0)
     if (names.length === 0) return snapshot
     const started = performance.now()
     const askedAt = now().toISOString()
@@ -103,8 +102,8 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
     const adminUrl = (await given?.catch(() => undefined))?.url
     const opening = open(snapshot, given, signal)
     const reads = opening.then(({ client, api }) => ({
-      ...serviceReads(client, api, signal),
-      storedCalls: () => readStoredCalls(client, snapshot, signal),
+      ...serviceReads(budget.charging(client), api, asked, signal),
+      storedCalls: () => readStoredCalls(budget.charging(client), snapshot, signal),
     }))
     const factOf = async (name: FactName): Promise<Fact<unknown>> => {
       try {
@@ -141,6 +140,20 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
       },
     )
   }
+}
+
+/** The facts of the Admin API that a collection reads. Without nodes, only the counts show whether the partitions answer. */
+export const adminFactsFor = (
+  { admin }: ClusterOptions,
+  { needs, calls }: CollectOptions,
+  hasNodes: boolean,
+): readonly FactName[] => {
+  const wanted = needs === undefined ? undefined : withSources(needs)
+  return (Object.keys(adminFacts) as FactName[]).filter(
+    (name) =>
+      (wanted?.has(adminFacts[name].id) ?? (admin !== undefined && name in serviceFacts)) ||
+      (name === 'invocations' && !hasNodes && calls !== 'none'),
+  )
 }
 
 /**

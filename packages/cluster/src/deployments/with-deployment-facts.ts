@@ -6,13 +6,7 @@ import {
   type Snapshot,
   PreflightError,
 } from '@restate-preflight/core'
-import {
-  collectedAt,
-  deploymentCalls,
-  type DeploymentCallsRequest,
-  deploymentFacts,
-  withFacts,
-} from '@restate-preflight/core/host'
+import { collectedAt, deploymentFacts, withFacts } from '@restate-preflight/core/host'
 import { openAdminClient, type AdminClient } from '../admin/admin-client.ts'
 import type { AdminEndpoint } from '../admin/exchange.ts'
 import { queries } from '../admin/queries.ts'
@@ -21,15 +15,12 @@ import { recordOf } from '../admin/with-services.ts'
 import { listenerAddress, openListener } from '../listener-address.ts'
 import type { ClusterOptions } from '../options.ts'
 import { currentTls } from '../tls.ts'
-import { readDeploymentCalls } from './deployment-calls.ts'
 import { readRegistration, type WantedRegistration } from './registration.ts'
 import { isBlocked } from '../passage.ts'
 
 /** What to read for a question. */
 export type DeploymentReads =
-  | { readonly fact: 'attempts' }
-  | { readonly fact: 'calls'; readonly request: DeploymentCallsRequest }
-  | ({ readonly fact: 'registration' } & WantedRegistration)
+  { readonly fact: 'attempts' } | ({ readonly fact: 'registration' } & WantedRegistration)
 
 /** How to reach the Admin API of a snapshot again. */
 export type AdminOptions = Pick<
@@ -44,7 +35,7 @@ export const withDeploymentFacts = async (
   options: AdminOptions,
   signal: AbortSignal,
 ): Promise<Snapshot> => {
-  const { id } = wanted.fact === 'calls' ? deploymentCalls : deploymentFacts[wanted.fact]
+  const { id } = deploymentFacts[wanted.fact]
   const withFact = (fact: Fact<unknown>): Snapshot =>
     withFacts(snapshot, { [id]: { [clusterSubject]: fact } })
   const api = factOf(snapshot, facts.adminApi)
@@ -53,28 +44,11 @@ export const withDeploymentFacts = async (
   try {
     const endpoint = await adminEndpointIn(snapshot, api.value.address, options, signal)
     using client = await openAdminClient(endpoint)
-    const collected = (...values: readonly (readonly [id: string, value: unknown])[]): Snapshot => {
-      const readAt = new Date().toISOString()
-      return withFacts(
-        snapshot,
-        Object.fromEntries(
-          values.map(([own, value]) => [own, { [clusterSubject]: collectedAt(value, readAt) }]),
-        ),
-      )
-    }
-    if (wanted.fact === 'attempts') return collected([id, await readAttempts(client, signal)])
-    if (wanted.fact === 'registration')
-      return collected([
-        id,
-        await readRegistration({ client, endpoint, version: api.value.version, signal }, wanted),
-      ])
-    const { value, replaced } = await readDeploymentCalls(
-      client,
-      { snapshot, api: api.value },
-      wanted.request,
-      signal,
-    )
-    return collected([id, value], ...replaced)
+    const value =
+      wanted.fact === 'attempts'
+        ? await readAttempts(client, signal)
+        : await readRegistration({ client, endpoint, version: api.value.version, signal }, wanted)
+    return withFact(collectedAt(value, new Date().toISOString()))
   } catch (error) {
     const gaveUpAt = new Date().toISOString()
     return withFact({ status: 'unavailable', error: recordOf(error, id), askedAt, gaveUpAt })

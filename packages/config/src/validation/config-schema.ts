@@ -151,6 +151,14 @@ const outage = z.union([
       'a whole number from 1 to 20',
       (value) => Number.isInteger(value) && Number(value) >= 1 && Number(value) <= 20,
     ),
+    codes: z.array(
+      accepted(
+        'a status code such as 404',
+        (value) => Number.isInteger(value) && Number(value) > 0 && Number(value) < 65_536,
+      ),
+    ),
+    failing: acceptedText('a percentage below 100, such as 5%', (text) => /^\d\d?(?:\.\d+)? ?%$/.test(text)),
+    duration,
   }),
 ])
 

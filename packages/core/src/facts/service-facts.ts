@@ -23,8 +23,9 @@ import type {
 const reads = {
   version: read('run', 1, sized(600), 'GET /version'),
   subscriptions: read('run', 1, sized(20), 'GET /subscriptions'),
-  counts: read('run', 1, sized(5_000), 'POST /query'),
-  /** Only if the counts show calls that may be stuck, or if there are subscriptions. */
+  deployments: read('run', 1, sized(2_000), 'GET /deployments'),
+  counts: read('run', 2, sized(5_000), 'POST /query'),
+  /** Only if the counts show calls that may be stuck, or if a sample is read. */
   details: rarely(read('run', 9, sized(1_000), 'POST /query')),
 }
 
@@ -61,7 +62,7 @@ export const serviceFacts = {
     'admin.deployments',
     'the registered deployments (GET /deployments)',
     sizeOf,
-    [read('run', 1, sized(2_000), 'GET /deployments')],
+    [reads.deployments],
   ),
   services: adminFact<readonly Service[]>(
     'admin.services',
@@ -79,11 +80,11 @@ export const serviceFacts = {
     'admin.invocations',
     'the number and age of open invocations by handler, deployment and status (POST /query)',
     ({ open }) => callsIn(open),
-    [reads.subscriptions, reads.counts],
+    [reads.deployments, reads.counts],
   ),
   outcomes: adminFact<CallOutcomes>(
     'admin.outcomes',
-    'how many calls succeeded, failed for good, are retried or have not moved, by handler and deployment, and who called (POST /query)',
+    'the calls by handler, deployment, state, age and duration, and who made them (POST /query)',
     ({ handlers }) => ({
       succeeded: handlers.reduce((sum, { recent }) => sum + recent.succeeded, 0),
       failed: handlers.reduce((sum, { recent }) => sum + recent.failed, 0),

@@ -1,5 +1,6 @@
 import { draftOf, toAction } from '../advice/action.ts'
 import { cautionFor, withoutDanger } from '../advice/dangerous-steps.ts'
+import { handlerDoubts } from '../outages/handlers.ts'
 import { outagesIn } from '../outages/outages-in.ts'
 import { podsIn, stepsInPods } from '../advice/pod-steps.ts'
 import type { Snapshot } from '../snapshot/snapshot.ts'
@@ -23,6 +24,7 @@ export const lifecycleOf = (snapshot: Snapshot): Lifecycle => {
         tasks: step.tasks,
         nodes: step.on === undefined ? undefined : [step.on],
       }))
+    const doubts = handlerDoubts(snapshot)
     return {
       state,
       because: judgement.because,
@@ -32,6 +34,7 @@ export const lifecycleOf = (snapshot: Snapshot): Lifecycle => {
       settling: isSettling(state, view),
       transitions: transitionsIn(state, judgement, view, nodes),
       outages: outagesIn(snapshot, { state, nodes }),
+      ...(doubts.length > 0 && { doubts }),
     }
   }
   throw new Error('the last state of a cluster always holds')

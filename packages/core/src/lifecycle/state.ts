@@ -1,5 +1,5 @@
 import type { Action } from '../advice/action.ts'
-import type { Outage } from '../outages/outage.ts'
+import type { HandlerDoubt, Outage } from '../outages/outage.ts'
 
 /** The states of a node. */
 export const nodeStates = [
@@ -55,6 +55,8 @@ export interface Lifecycle {
   readonly transitions: readonly string[]
   /** What does not work for callers. An outage comes before those that it can cause. */
   readonly outages: readonly Outage[]
+  /** The handlers without an outage that are not known to work. Missing if there are none. */
+  readonly doubts?: readonly HandlerDoubt[]
 }
 
 /** The state of a node, and the reason for it. */

@@ -3,6 +3,7 @@
  * others.
  * @packageDocumentation
  */
+export * from './call-groups.ts'
 export * from './call-probes.ts'
 export * from './cluster-state.ts'
 export * from './epoch-metadata.ts'

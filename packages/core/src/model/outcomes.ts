@@ -1,3 +1,4 @@
+import type { CallGroup } from './call-groups.ts'
 import type { Instant } from './scalar.ts'
 
 /** How calls end, counted by the server. Calls without a retention leave no trace, so a missing handler was not seen, whether or not it works. */
@@ -6,7 +7,11 @@ export interface CallOutcomes {
   readonly now: Instant | null
   /** The length of the period that `recent` covers. */
   readonly windowSeconds: number
-  /** The handlers with calls that have ended, are retried or have not moved. */
+  /** The calls by handler, state, age and duration. Missing in snapshots of older versions. */
+  readonly groups?: readonly CallGroup[]
+  /** Set if Restate retains too many calls to read them all. All counts of ended calls, and all groups, are then those of the sample. */
+  readonly sample?: { readonly calls: number; readonly retained: number }
+  /** Sums for the handlers with calls that have ended, are retried or have not moved. */
   readonly handlers: readonly HandlerOutcomes[]
   /** Who made the open calls of each handler. Missing if there are none, and in snapshots of older versions. */
   readonly openCallers?: readonly Pick<HandlerOutcomes, 'service' | 'handler' | 'callers'>[]
@@ -34,7 +39,7 @@ export interface HandlerOutcomes {
   readonly lately: { readonly succeeded: number; readonly retried: number }
   /**
    * Open calls without progress for at least 2 s, grouped by state and age. Calls that sleep or wait for a signal or another call are not
-   * among them. Not read for a handler that has succeeded within this time.
+   * among them. Empty for a handler that has succeeded within this time.
    */
   readonly unmoved: readonly UnmovedCalls[]
   /** Who made the retained calls. */
@@ -101,8 +106,14 @@ export interface OutageLimit {
   readonly handler: string | null
   /** Whether these calls are never an outage. */
   readonly isOff?: boolean
-  /** How long all calls must fail or stand still. */
+  /** How long calls must fail or stand still. */
   readonly seconds?: number
   /** How many calls must. */
   readonly calls?: number
+  /** The status codes of errors that are intended. */
+  readonly codes?: readonly number[]
+  /** The share of calls that may fail or be late, from 0 to 1. */
+  readonly failingShare?: number
+  /** The duration from which a call is late. */
+  readonly durationSeconds?: number
 }

@@ -21,6 +21,8 @@ export interface Deployment {
   readonly sdk: string | null
   /** The names of its services, also of those that now have a newer deployment. */
   readonly services: readonly string[]
+  /** The revision of each of these services. Missing in snapshots of older versions. */
+  readonly revisions?: readonly number[]
 }
 
 /** The latest revision of a service, with the settings that apply to it. */
@@ -118,7 +120,7 @@ export interface FailingCalls extends Calls {
   readonly newestSeconds: readonly number[]
   /** The number of calls that wait for the keys of these calls. Only calls of exclusive handlers block them. */
   readonly queued: number
-  /** Set if the retries look intended: the handler has asked for them, or most of its successful calls were retried too. */
+  /** Set if the retries look intended: their status code is from 400 to 499, or many successful calls of the handler were retried too. */
   readonly isPolling?: true
   /** Set if the request to the deployment has failed, and not the handler. Missing in snapshots of older versions. */
   readonly kind?: DeploymentFailure

@@ -1,85 +1,129 @@
-import { facts } from '../facts/facts.ts'
+import { describeCalls, awaitedBy } from '../calls/judge/describe.ts'
+import { isOpen, recentSeconds } from '../calls/judge/evidence.ts'
+import { handlerKey, type HandlerVerdict, handlerVerdicts } from '../calls/judge/handler-verdicts.ts'
+import { defaultOutageLimit } from '../calls/judge/limits.ts'
+import { countOf } from '../calls/judge/series.ts'
+import type { Trouble } from '../calls/judge/troubles.ts'
+import { roundedSeconds } from '../calls/rounded-seconds.ts'
 import { leadersOf } from '../cluster/leaders.ts'
+import { derived } from '../facts/derived.ts'
+import { facts } from '../facts/facts.ts'
+import type { CallGroup, FailingCalls } from '../model/index.ts'
 import { nodeKey, type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
-import { type HandlerRecord, troubledHandlers } from './handler-record.ts'
-import type { HandlerOutage } from './outage.ts'
-import { type Sign, signs } from './signs.ts'
+import type { HandlerDoubt, HandlerOutage } from './outage.ts'
 
-/** A restart of a service, with the pause before the next attempt, takes less time. Fewer calls may all have had a bad input. */
-export const defaultOutageLimit = { seconds: 10, calls: 3 } as const
-
-/** The handlers whose calls fail or stand still. Those that have lasted come first, and among them the one with the most calls. */
-export const handlerOutages = (snapshot: Snapshot): readonly HandlerOutage[] => {
-  const { open = [], succeeded = [] } = valueOf(snapshot, facts.invocations) ?? {}
-  const windowSeconds = valueOf(snapshot, facts.outcomes)?.windowSeconds ?? 0
-  const isAnyCallRunning = open.some(({ status }) => status === 'running')
-  const services = Map.groupBy(troubledHandlers(snapshot), ({ service }) => service)
-  const outages = [...services].flatMap(([name, siblings]) => {
-    const serviceQuietSeconds = succeeded.find(({ service }) => service === name)?.lastSeconds ?? Infinity
-    return siblings.flatMap((record) => {
-      const { isOff, seconds, calls: minCalls } = outageLimitFor(snapshot, record)
-      const surroundings = { minCalls, windowSeconds, siblings, serviceQuietSeconds, isAnyCallRunning }
-      const found = isOff ? [] : signs.flatMap((read) => read(record, surroundings) ?? [])
-      const lasting = found.find((sign) => sign.seconds >= seconds)
+/** The handlers whose calls fail, stand still or are slow. Those that have lasted come first, causes before effects, and then the largest. */
+export const handlerOutages = (snapshot: Snapshot): readonly HandlerOutage[] =>
+  verdictsIn(snapshot)
+    .flatMap((verdict) => {
+      const { trouble, limits } = verdict
+      if (trouble === undefined || !isCurrent(trouble.groups)) return []
       // A longer limit declares that shorter failures are normal, so they are not waited for.
-      const sign = lasting ?? (seconds <= defaultOutageLimit.seconds ? found[0] : undefined)
-      return sign === undefined ? [] : [outageOf(record, sign, lasting !== undefined, snapshot)]
+      const isAwaited = limits.seconds <= defaultOutageLimit.seconds
+      return trouble.hasLasted || isAwaited ? outageOf(verdict, trouble, snapshot) : []
     })
+    .sort(
+      (a, b) =>
+        Number(b.hasLasted) - Number(a.hasLasted) ||
+        Number('awaited' in a) - Number('awaited' in b) ||
+        b.calls - a.calls,
+    )
+
+/** The handlers without an outage that are not known to work. */
+export const handlerDoubts = (snapshot: Snapshot): readonly HandlerDoubt[] =>
+  verdictsIn(snapshot).flatMap((verdict): HandlerDoubt | [] => {
+    const { service, handler, trouble, doubt } = verdict
+    if (
+      trouble !== undefined ||
+      doubt === undefined ||
+      doubt.because === 'unsettled' ||
+      !isCurrent(doubt.groups)
+    )
+      return []
+    const { groups } = doubt
+    return {
+      service,
+      handler,
+      because: doubt.because,
+      calls: countOf(groups),
+      example: exampleIn(groups),
+      seen: describeCalls(groups, verdict, snapshot),
+      seconds: Math.max(...groups.map(({ changed }) => changed[0])),
+      state: groups[0]?.state ?? 'failed',
+    }
   })
-  return outages.sort((a, b) => Number(b.hasLasted) - Number(a.hasLasted) || b.calls - a.calls)
-}
 
 /** `all calls to Cart/add fail`. */
-export const handlerProblem = (because: HandlerOutage['because'], handlers: string): string =>
-  `${because === 'partly-retried' ? 'many' : 'all'} calls to ${handlers} ${because === 'unmoved' ? 'are stuck' : 'fail'}`
+export const handlerProblem = (
+  { because, share, isSlow }: Pick<HandlerOutage, 'because' | 'share' | 'isSlow'>,
+  handlers: string,
+): string =>
+  `${share?.failed === share?.calls ? 'all' : 'many'} calls to ${handlers} ${because !== 'unmoved' ? 'fail' : isSlow === true ? 'are slow' : 'are stuck'}`
 
-/** The setting `outages` for a handler. Its own entry has priority over that of its service, and that over the one for all. */
-export const outageLimitFor = (
-  snapshot: Snapshot,
-  { service, handler }: Pick<HandlerRecord, 'service' | 'handler'>,
-): { readonly isOff: boolean; readonly seconds: number; readonly calls: number } => {
-  const limits = valueOf(snapshot, facts.outageLimits) ?? []
-  const own = [
-    ...limits.filter((limit) => limit.service === service && limit.handler === handler),
-    ...limits.filter((limit) => limit.service === service && limit.handler === null),
-    ...limits.filter((limit) => limit.service === null),
-  ]
-  return {
-    isOff: own[0]?.isOff === true,
-    seconds: own.find(({ seconds }) => seconds !== undefined)?.seconds ?? defaultOutageLimit.seconds,
-    calls: own.find(({ calls }) => calls !== undefined)?.calls ?? defaultOutageLimit.calls,
-  }
+const verdictsIn = derived((snapshot: Snapshot) => handlerVerdicts(snapshot))
+
+const exampleIn = (groups: readonly CallGroup[]): string =>
+  (groups.find(isOpen) ?? groups.findLast(({ example }) => example !== undefined))?.example ?? ''
+
+/** Without further calls, ended calls describe a handler for 15 min. A handler that is rarely called keeps them for two of its intervals. */
+const isCurrent = (groups: readonly CallGroup[]): boolean => {
+  const ages = groups.flatMap(({ changed }) => changed)
+  const [first, last] = [Math.max(...ages), Math.min(...ages)]
+  return (
+    groups.some(isOpen) ||
+    last <= Math.max(recentSeconds, (2 * (first - last)) / Math.max(countOf(groups) - 1, 1))
+  )
 }
 
-const outageOf = (
-  record: HandlerRecord,
-  sign: Sign,
-  hasLasted: boolean,
-  snapshot: Snapshot,
-): HandlerOutage => {
-  const { service, handler, registered, isUnproven, deployedSeconds } = record
+const outageOf = (verdict: HandlerVerdict, trouble: Trouble, snapshot: Snapshot): HandlerOutage => {
+  const { service, handler, releaseSeconds } = verdict
+  const { fate, groups, calls, failed } = trouble
+  const registered = valueOf(snapshot, facts.services)?.find(({ name }) => name === service)
+  const failing = (valueOf(snapshot, facts.failingCalls) ?? []).filter(
+    (own) =>
+      handlerKey(own) === handlerKey(verdict) &&
+      own.reason !== null &&
+      own.failedOn === undefined &&
+      [null, registered?.deployment].includes(own.deployment),
+  )
+  const isShared = registered?.handlers.find(({ name }) => name === handler)?.kind === 'shared'
+  const waiting = failing.reduce((sum, { count, queued }) => sum + count + (isShared ? 0 : queued), 0)
+  const retried = failed === calls ? 'retried' : 'partly-retried'
+  const because = (
+    { retried, failed: 'failed', refused: 'failed', stuck: 'unmoved', late: 'unmoved' } as const
+  )[fate]
+  const awaited = [...new Set(awaitedBy(groups, snapshot).map((group) => group.service))]
+  const how = { because, share: { calls, failed }, isSlow: groups.some(({ state }) => state === 'succeeded') }
   return {
     kind: 'handler',
-    ...sign,
-    problem: handlerProblem(sign.because, `${service}/${handler}`),
-    nodes: sign.because === 'partly-retried' ? onlyNodeOf(record, snapshot) : [],
+    ...how,
+    ...(awaited.length > 0 && { awaited }),
+    isUnanswered:
+      groups.some(({ state }) => state === 'running') &&
+      groups.every(({ deployment }) => deployment === null),
+    problem: handlerProblem(how, handlerKey(verdict)),
+    nodes: because === 'partly-retried' ? onlyNodeOf(failing, snapshot) : [],
     partitions: [],
     service,
     handler,
     deployment: registered?.deployment ?? null,
-    hasLasted,
+    calls: fate === 'retried' ? Math.max(waiting, failed) : failed,
+    example: exampleIn(groups),
+    seen: describeCalls(groups, verdict, snapshot),
+    seconds: roundedSeconds(trouble.seconds * 1_000),
+    hasLasted: trouble.hasLasted,
     release:
-      isUnproven && registered !== undefined && deployedSeconds < Infinity
-        ? { revision: registered.revision, ageSeconds: Math.max(deployedSeconds, 0) }
+      trouble.beganWithRelease && registered !== undefined
+        ? { revision: registered.revision, ageSeconds: releaseSeconds }
         : null,
   }
 }
 
-/** Fewer calls are on one node by chance. */
+/** With fewer keys, all failures can fall on one node by chance. */
 const minKeys = 5
 
 /** The node that runs all of the failing calls, if other nodes lead partitions too. */
-const onlyNodeOf = ({ failing }: HandlerRecord, snapshot: Snapshot): readonly string[] => {
+const onlyNodeOf = (failing: readonly FailingCalls[], snapshot: Snapshot): readonly string[] => {
   const leaders = leadersOf(valuesOf(snapshot, facts.clusterState), valuesOf(snapshot, facts.epoch))
   const partitions = valueOf(snapshot, facts.partitionTable)?.partitions ?? []
   const keys = new Set(failing.flatMap(({ partitionKeys = [] }) => partitionKeys.map(BigInt)))

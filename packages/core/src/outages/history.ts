@@ -1,3 +1,4 @@
+import { firstCallSeconds } from '../calls/judge/fates.ts'
 import { durationSteps, type FailingCalls, type HandlerOutcomes } from '../model/index.ts'
 
 /** How a handler did before, on all deployments, as far as Restate retains its calls. */
@@ -33,21 +34,8 @@ export const handlerHistory = (all: readonly HandlerOutcomes[]): HandlerHistory 
   }
 }
 
-/** How long the first calls of a handler may wait or poll. */
-export const firstCallSeconds = 600
-
 /** Whether calls poll by retries, and have not done so for more than twice as long as any success took. */
 export const isUsualPolling = (
   { isPolling, oldestSeconds }: FailingCalls,
   { succeeded, longestSeconds }: HandlerHistory,
 ): boolean => isPolling === true && oldestSeconds < (succeeded === 0 ? firstCallSeconds : 2 * longestSeconds)
-
-/** How often a row of bad calls may be chance, and still count. */
-const chance = 1e-4
-
-/**
- * Whether this many bad calls in a row are too many to be chance, if `bad` of `all` earlier calls were bad too. One good and one bad call are
- * added to those (Laplace's rule), so that a short history proves little: without any, it takes 14 calls.
- */
-export const isUnusual = (inARow: number, bad: number, all: number): boolean =>
-  ((bad + 1) / (all + 2)) ** inARow < chance

@@ -1,3 +1,4 @@
+import type { CallState } from '../model/index.ts'
 import type { BrokenPath } from './broken-path.ts'
 
 /** Something that does not work for callers. It is derived from what was seen, and does not need a known cause. */
@@ -43,11 +44,19 @@ export interface HandlerOutage extends OutageParts {
   readonly kind: 'handler'
   /**
    * - `retried`: all calls fail, and are retried or paused.
-   * - `failed`: all calls end with an error.
-   * - `unmoved`: all calls stand still.
-   * - `partly-retried`: some calls succeed, but at least a fifth keeps failing.
+   * - `partly-retried`: many calls do, and others succeed.
+   * - `failed`: calls end with an error.
+   * - `unmoved`: calls stand still, or take far longer than usual.
    */
   readonly because: 'retried' | 'failed' | 'unmoved' | 'partly-retried'
+  /** How many calls there were since it began, and how many of them are affected. */
+  readonly share?: { readonly calls: number; readonly failed: number }
+  /** For `unmoved`: whether late calls still succeed. */
+  readonly isSlow?: boolean
+  /** For `unmoved`: the services whose calls these calls wait for. */
+  readonly awaited?: readonly string[]
+  /** For `unmoved`: whether the deployment has received the calls, and has sent nothing at all. */
+  readonly isUnanswered?: boolean
   readonly service: string
   readonly handler: string
   /** Null if the service is not registered. */
@@ -62,6 +71,17 @@ export interface HandlerOutage extends OutageParts {
   readonly seconds: number
   /** Whether it has lasted long enough to count. A run reads again until it has, or until it is over. */
   readonly hasLasted: boolean
-  /** Set if the handler worked on an earlier deployment, and never on this one. */
+  /** Set if the handler did better until this deployment was registered. */
   readonly release: { readonly revision: number; readonly ageSeconds: number } | null
+}
+
+/** A handler that has no outage, but is not known to work. */
+export interface HandlerDoubt extends Pick<
+  HandlerOutage,
+  'service' | 'handler' | 'calls' | 'example' | 'seen' | 'seconds'
+> {
+  /** It has a server error or late calls that it never had, few or none of its calls succeed, or its calls wait and few or none have ended. */
+  readonly because: 'new-error' | 'new-delay' | 'few-succeed' | 'few-end'
+  /** The state of the first of these calls. */
+  readonly state: CallState
 }

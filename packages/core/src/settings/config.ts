@@ -225,10 +225,16 @@ export interface CheckConfig {
 
 /** When the calls of a handler count as an outage. */
 export interface OutageConfig {
-  /** How long all of its calls must fail or stand still. Default `10s`. */
+  /** How long its calls must fail or stand still. Default `10s`. */
   readonly after?: Duration
   /** How many calls must, from 1 to 20. Default 3. It takes more if the handler has often failed before. */
   readonly calls?: number
+  /** Status codes of errors that are intended, such as `[404, 409]`. Calls that end with them count as answered. */
+  readonly codes?: readonly number[]
+  /** The share of calls that may fail or be late, such as `5%`. Default: the usual share of the handler. */
+  readonly failing?: string
+  /** How long a call may take, with its retries and waits. Default: three times the usual duration, and at least 2 s more. */
+  readonly duration?: Duration
 }
 
 /** Settings of one collector. Its plugin receives the options, but not the content of the `tls` files. */

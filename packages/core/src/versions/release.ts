@@ -80,6 +80,8 @@ export type Ability =
   | 'placement-policy'
   /** `sys_journal` has the bytes of each entry. */
   | 'raw-journals'
+  /** Each call has a queue, so `sys_vqueues` and `sys_vqueue_meta` find calls without a scan. */
+  | 'queue-counters'
   /** Service protocol 7 is the default, so running calls report what they wait for. */
   | 'reported-waits'
   /** `restatectl` calls its group `partitions leadership`, and `storage compact` has options. */

@@ -154,7 +154,7 @@ export const releases: readonly Release[] = [
       'Pausing a call aborts its attempt, so a step that is running is executed again.',
       'The migration drops changes of state from the Admin API that still wait for their key.',
     ],
-    adds: ['eager-state-keys', 'reported-waits', 'strict-patterns'],
+    adds: ['eager-state-keys', 'queue-counters', 'reported-waits', 'strict-patterns'],
   },
   { version: '1.8.1', source: notes('1.8.1'), isTested: true, features: ['preflight_signal_recording'] },
 ]

@@ -15,8 +15,6 @@ export interface Repetition<Result, Progress> {
   ) => Progress
   /** The part of a result whose change makes the pauses short again. Default: they only grow. */
   readonly stateOf?: (result: Result) => unknown
-  /** A pause lasts at least this multiple of the time that the last read took. Default 0. */
-  readonly restFactor?: number
 }
 
 export interface PreviousAttempt<Result> {
@@ -29,7 +27,7 @@ export interface PreviousAttempt<Result> {
 export const repeatUntil = <Result, Progress>(
   repetition: Repetition<Result, Progress>,
 ): Decide<Result, Progress> => {
-  const { attempt, isDone, untilMs = Infinity, progressOf, stateOf = () => null, restFactor = 0 } = repetition
+  const { attempt, isDone, untilMs = Infinity, progressOf, stateOf = () => null } = repetition
   const repeating =
     (
       decide: Decide<Result, Progress>,
@@ -44,8 +42,7 @@ export const repeatUntil = <Result, Progress>(
       if (now.isAborted || leftMs <= 0 || result === before?.result || isDone(result, now)) return next
 
       const streak = streakAfter(before?.streak, stateOf(result))
-      const { startedMs = 0, endedMs = 0 } = timeline.reads.at(-1) ?? {}
-      const restMs = Math.max(pauseMs(streak.unchangedCount, now.random), (endedMs - startedMs) * restFactor)
+      const restMs = pauseMs(streak.unchangedCount, now.random)
       const atMs = now.nowMs + Math.min(restMs, leftMs)
       const handOver = repeating(attempt({ result, pausedUntilMs: atMs }), { result, streak })
       const first = handOver({ startedMs: atMs, reads: [] }, now)

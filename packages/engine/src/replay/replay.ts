@@ -33,7 +33,7 @@ const request = fullRequest([...everyRunReads, facts.adminApi, facts.deployments
  * @throws PreflightError RP1007, RP1052 or RP1055.
  */
 export const replay = async (source: SnapshotSource, input: ReplayInput): Promise<ReplayReport> =>
-  replayIn(await source.collect({ ...request, signal: input.signal }), input)
+  replayIn(await source.collect({ ...request, calls: 'none', signal: input.signal }), input)
 
 /** The same for a snapshot with the deployments and services. */
 export const replayIn = async (snapshot: Snapshot, input: ReplayInput): Promise<ReplayReport> => {

@@ -1,14 +1,15 @@
-import { type ActionText, agree, counted, preflight, type Snapshot, valueOf } from '@restate-preflight/core'
-import { deploymentCalls } from '@restate-preflight/core/host'
-import { countOf, handlerNames } from '../can-i/deployments/calls-text.ts'
+import { type ActionText, agree, counted, preflight } from '@restate-preflight/core'
+import { countOf, type HandlerVerdict } from '@restate-preflight/core/host'
+import { handlerNames } from '../can-i/deployments/calls-text.ts'
 
 /** What to report about the calls that had failed before the registration, and have not recovered. */
 export const inheritanceIn = (
-  snapshot: Snapshot,
+  verdicts: readonly HandlerVerdict[],
 ): { readonly notes: readonly string[]; readonly steps: readonly ActionText[] } => {
-  const all = valueOf(snapshot, deploymentCalls)?.inherited ?? []
   const notes = [true, false].flatMap((isAgain) => {
-    const own = all.filter(({ hasFailedAgain }) => hasFailedAgain === isAgain)
+    const own = verdicts.flatMap(({ inherited, releaseSeconds }) =>
+      inherited.filter(({ changed }) => changed[0] <= releaseSeconds === isAgain),
+    )
     const count = countOf(own)
     const fate = isAgain ? 'failed on this deployment too' : 'not recovered yet'
     return count === 0

@@ -1,6 +1,7 @@
 import {
   type ActionText,
   agree,
+  compareText,
   counted,
   type ErrorRecord,
   type FactDefinition,
@@ -11,20 +12,21 @@ import {
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
-import { actionsFor, deploymentCalls, handlerOutages, toAction } from '@restate-preflight/core/host'
-import { callsThat, shortList } from '../can-i/deployments/calls-text.ts'
+import { hasAbility } from '@restate-preflight/core/helpers'
 import {
-  ageSecondsOf,
-  type HandlerCalls,
-  handlerCallsOf,
-  nowOf,
-  retains,
-  revisionOf,
-} from './handler-calls.ts'
+  actionsFor,
+  countOf,
+  handlerKey,
+  handlerVerdicts,
+  retainsCalls,
+  toAction,
+} from '@restate-preflight/core/host'
+import { callsThat, shortList } from '../can-i/deployments/calls-text.ts'
+import { sampleText } from '../report/scope/services.ts'
 import { inheritanceIn } from './inheritance.ts'
-import { judgeHandler } from './judge-handler.ts'
-import type { ServiceRelease } from './release.ts'
+import { codeOf, type ServiceRelease } from './release.ts'
 import { rollbackSteps } from './rollback.ts'
+import { verifiedHandler } from './verified-handler.ts'
 import type { VerifiedHandler, VerifyReport } from './verify-report.ts'
 
 /** What one read shows about a release. */
@@ -36,7 +38,7 @@ export interface ReleaseResult extends Pick<
   readonly waitsFor: string | null
 }
 
-/** The facts that a judgement needs, besides `deploymentCalls`. */
+/** The facts that a judgement needs. */
 export const verifyFacts: readonly FactDefinition<unknown, 'cluster'>[] = [
   facts.adminApi,
   facts.deployments,
@@ -48,7 +50,7 @@ export const verifyFacts: readonly FactDefinition<unknown, 'cluster'>[] = [
 
 /** A busy handler must not pass a release alone. For this time after the registration, each one that can expect enough calls to fail may collect this many. */
 const graceSeconds = 20
-const callsOfEach = 10
+const callsOfEach = 20
 
 /** The result if the run ended now. */
 export const judgeRelease = (
@@ -60,28 +62,27 @@ export const judgeRelease = (
   const registered = valueOf(snapshot, facts.deployments)
   if (registered?.some((one) => one.id === id && one.createdAt === createdAt) === false)
     return { ...nothingSeen, rule: 'replaced', because: `${id} was removed or replaced during the run` }
-  const [error] = [...verifyFacts, deploymentCalls].flatMap((fact) => {
+  const [error] = verifyFacts.flatMap((fact) => {
     const read = factOf(snapshot, fact)
     return read.status === 'unavailable' ? read.error : []
   })
   if (error !== undefined)
     return { ...unreadResult('the calls', error), waitsFor: 'the calls could not be read' }
 
-  const all = handlerCallsOf(snapshot, release)
-  const outages = handlerOutages(snapshot).filter(({ deployment }) => deployment === id)
-  const handlers = all.map((own) =>
-    judgeHandler(
-      own,
-      outages.find(({ service, handler }) => service === own.service && handler === own.handler),
-    ),
+  const all = handlerVerdicts(snapshot, codeOf(release)).toSorted((a, b) =>
+    compareText(handlerKey(a), handlerKey(b)),
   )
+  const revisions = new Map(release.services.map(({ name, revision }) => [name, revision]))
+  const handlers = all.map((own) => verifiedHandler(own, revisions.get(own.service) ?? 1, snapshot))
   const having = (result: VerifiedHandler['result']) => handlers.filter((one) => one.result === result)
-  const calls = handlers.reduce(
-    (sum, { after }, index) => sum + after.failed + (all[index]?.succeeded ?? 0),
-    0,
-  )
-  const inheritance = inheritanceIn(snapshot)
-  const seen = { ...nothingSeen, calls, handlers, notes: inheritance.notes }
+  const calls = all.reduce((sum, { provenCalls }) => sum + provenCalls, 0)
+  const inheritance = inheritanceIn(all)
+  const seen = {
+    ...nothingSeen,
+    calls: handlers.reduce((sum, { after }) => sum + after.calls - (after.open ?? 0), 0),
+    handlers,
+    notes: [...inheritance.notes, ...unseenNotes(snapshot, release, handlers)],
+  }
   const [worse, failing, undecided] = [having('worse'), having('failing'), having('undecided')]
   const broken = [...worse, ...failing]
   if (broken.length > 0)
@@ -94,7 +95,10 @@ export const judgeRelease = (
         release,
         all.filter((_, index) => broken.some((one) => one === handlers[index])),
         worse.length > 0,
-        nowOf(snapshot),
+        {
+          seenAt: valueOf(snapshot, facts.outcomes)?.now ?? snapshot.endedAt,
+          showsWaits: hasAbility(valueOf(snapshot, facts.adminApi)?.version ?? null, 'reported-waits'),
+        },
       ).map(toAction),
     }
 
@@ -103,9 +107,8 @@ export const judgeRelease = (
     isSuperseded && valueOf(snapshot, facts.invocations)?.open.every(({ deployment }) => deployment !== id)
   const notes = [
     ...(isSuperseded ? ['A newer deployment gets the new calls.'] : []),
-    ...inheritance.notes,
-    ...notesOn(all, handlers),
-    ...retentionNotes(snapshot, release, all),
+    ...seen.notes,
+    ...notesOn(handlers),
   ]
   const again: readonly ActionText[] = isSuperseded
     ? []
@@ -115,31 +118,54 @@ export const judgeRelease = (
           command: preflight('verify', id, '--for', '10m', '--min-calls', String(minCalls)),
         },
       ]
-  const inconclusive = (rule: string, because: string): ReleaseResult => ({
+  const inconclusive = (rule: string, because: string, ...steps: readonly ActionText[]): ReleaseResult => ({
     ...seen,
     rule,
     because,
     notes,
-    nextSteps: [...inheritance.steps, ...again].map(toAction),
+    nextSteps: [...inheritance.steps, ...again, ...steps].map(toAction),
     waitsFor: isOver === true ? null : because,
   })
-  if (undecided.length > 0)
+  const doubted = (because: string) => all.filter(({ doubt }) => doubt?.because === because)
+  const [erring, unproven] = [doubted('new-error'), doubted('few-succeed')]
+  if (erring.length > 0)
+    return inconclusive(
+      'undecided',
+      `${targetsOf(erring)} ${agree(erring.length, 'has a new error', 'have new errors')}`,
+    )
+  if (unproven.length > 0)
+    return inconclusive('undecided', `too few calls to ${targetsOf(unproven)} have succeeded`)
+  if (undecided.some(({ error }) => error !== null) || (undecided.length > 0 && calls >= minCalls))
     return inconclusive(
       'undecided',
       `${targetsOf(undecided)} may do worse, but there are too few calls to be sure`,
     )
+  if (calls < minCalls && seen.calls > calls)
+    return inconclusive('too-few-calls', `some of the first ${counted(minCalls, 'call')} have not ended`)
+  if (calls === 0) return inconclusive('too-few-calls', 'no call has ended')
   if (calls < minCalls)
     return inconclusive(
       'too-few-calls',
       `only ${calls} of ${counted(minCalls, 'call')} ${agree(calls, 'has', 'have')} ended`,
+      {
+        text: 'If the service gets few calls, ask for fewer:',
+        command: preflight('verify', id, '--min-calls', String(calls)),
+      },
     )
 
-  const rare = all.filter(({ lastMinute, succeeded, after, minFailures }) => {
-    const expected = Math.floor((lastMinute * graceSeconds) / 60)
-    return expected >= minFailures && succeeded + after.failed < Math.min(expected, callsOfEach, minCalls)
+  const rare = all.filter(({ groups, releaseSeconds, provenCalls, limits }) => {
+    const lastMinute = groups.filter(
+      ({ changed: [, age] }) => age > releaseSeconds && age <= releaseSeconds + 60,
+    )
+    const expected = Math.floor((countOf(lastMinute) * graceSeconds) / 60)
+    return (
+      releaseSeconds < graceSeconds &&
+      expected >= limits.calls &&
+      provenCalls < Math.min(expected, callsOfEach, minCalls)
+    )
   })
   const hasBefore = handlers.some(({ before, after }) => (before?.calls ?? 0) > 0 && after.calls > 0)
-  const { subject, earlier } = namesOf(snapshot, release)
+  const { subject, earlier } = namesOf(release)
   return {
     ...seen,
     result: 'passed',
@@ -154,7 +180,7 @@ export const judgeRelease = (
       })),
     ].map(toAction),
     waitsFor:
-      rare.length > 0 && isOver !== true && ageSecondsOf(snapshot, release) < graceSeconds
+      rare.length > 0 && isOver !== true
         ? `${targetsOf(rare)} ${agree(rare.length, 'has', 'have')} had few calls`
         : null,
   }
@@ -182,8 +208,7 @@ const nothingSeen = {
 
 type Place = Pick<VerifiedHandler, 'service' | 'handler'>
 
-const targetsOf = (places: readonly Place[]): string =>
-  shortList(places.map(({ service, handler }) => `${service}/${handler}`))
+const targetsOf = (places: readonly Place[]): string => shortList(places.map(handlerKey))
 
 const doesWorse = (worse: readonly VerifiedHandler[]): string => {
   const services = [...new Set(worse.map(({ service }) => service))]
@@ -198,50 +223,52 @@ const doesWorse = (worse: readonly VerifiedHandler[]): string => {
 const doesNotWork = (failing: readonly VerifiedHandler[]): string => {
   const isAll = failing.every(({ after }) => after.failed === after.calls)
   const hasFailedBefore = failing.every(({ before }) => (before?.failed ?? 0) > 0)
-  return `${isAll ? 'all' : 'many'} calls to ${targetsOf(failing)} fail${hasFailedBefore ? ', and the previous revision failed too' : ''}`
+  const verb = failing.some(({ after }) => after.errors !== 0) ? 'fail' : 'are late'
+  return `${isAll ? 'all' : 'many'} calls to ${targetsOf(failing)} ${verb}${hasFailedBefore ? ', and the previous revision failed too' : ''}`
 }
 
-const namesOf = (snapshot: Snapshot, { deployment: { id, services } }: ServiceRelease) => {
-  const [only, ...others] = services
-  if (only === undefined || others.length > 0)
-    return { subject: `the deployment of ${shortList(services)}`, earlier: 'the one before' }
-  const revision = revisionOf(snapshot, id, only)
-  return { subject: `${only}, revision ${revision},`, earlier: `revision ${revision - 1}` }
-}
+const namesOf = ({ deployment, services: [only, ...others] }: ServiceRelease) =>
+  only === undefined || others.length > 0
+    ? { subject: `the deployment of ${shortList(deployment.services)}`, earlier: 'the one before' }
+    : { subject: `${only.name}, revision ${only.revision},`, earlier: `revision ${only.revision - 1}` }
 
-const notesOn = (all: readonly HandlerCalls[], handlers: readonly VerifiedHandler[]): readonly string[] => {
-  const about = (places: readonly Place[], text: (targets: string) => string) =>
-    places.length === 0 ? [] : [text(targetsOf(places))]
-  const open = all.reduce((sum, { after, succeeded }) => sum + after.calls - after.failed - succeeded, 0)
-  const isPending =
-    handlers.some(({ result }) => result === 'undecided') || all.every(({ succeeded }) => succeeded === 0)
+const notesOn = (handlers: readonly VerifiedHandler[]): readonly string[] => {
+  const open = handlers.reduce(
+    (sum, { result, after }) => sum + (result === 'undecided' ? (after.open ?? 0) : 0),
+    0,
+  )
+  const first = handlers.filter(({ before, after }) => (before?.calls ?? 0) === 0 && after.calls > 0)
   return [
-    ...(open > 0 && isPending ? [`${callsThat(open, 'are')} still open.`] : []),
-    ...about(
-      handlers.filter(({ result }) => result === 'not-called'),
-      (targets) => `Not verified, because no call was seen: ${targets}.`,
-    ),
-    ...about(
-      all.filter(({ before, after }) => before.calls === 0 && after.calls > 0),
-      (targets) => `No earlier calls to compare with: ${targets}.`,
-    ),
+    ...(open === 0 ? [] : [`${callsThat(open, 'are')} still open.`]),
+    ...(first.length === 0 ? [] : [`No earlier calls to compare with: ${targetsOf(first)}.`]),
   ]
 }
 
-/** A service without a retention has no calls to be seen, so it is named even if `all` has none of its handlers. */
-const retentionNotes = (
+/** Names each handler whose calls were not seen, and the reason. */
+const unseenNotes = (
   snapshot: Snapshot,
-  { services }: ServiceRelease,
-  all: readonly HandlerCalls[],
+  { deployment }: ServiceRelease,
+  handlers: readonly VerifiedHandler[],
 ): readonly string[] => {
-  const names = services.flatMap(({ name }) =>
-    retains(snapshot, { service: name })
-      ? all
-          .filter(({ service, isRetained }) => service === name && !isRetained)
-          .map(({ handler }) => `${name}/${handler}`)
-      : name,
-  )
-  return names.length === 0
-    ? []
-    : [`Restate does not retain the ended calls of ${shortList(names)}. Set a journal retention.`]
+  const seen = new Set(handlers.filter(({ result }) => result !== 'not-called').map(handlerKey))
+  const unseen = (isRetained: boolean): readonly string[] =>
+    (valueOf(snapshot, facts.services) ?? [])
+      .filter(({ name }) => deployment.services.includes(name))
+      .flatMap((service) =>
+        service.handlers
+          .filter(({ name }) => retainsCalls(service, name) === isRetained)
+          .map(({ name }) => `${service.name}/${name}`),
+      )
+      .filter((key) => !seen.has(key))
+  const [idle, unretained] = [unseen(true), unseen(false)]
+  const sample = sampleText(snapshot)
+  return [
+    ...sample,
+    ...(idle.length === 0
+      ? []
+      : [`${sample.length === 0 ? 'Not called' : 'Not in the sample'}: ${idle.join(', ')}.`]),
+    ...(unretained.length === 0
+      ? []
+      : [`Restate does not retain the ended calls of ${shortList(unretained)}. Set a journal retention.`]),
+  ]
 }

@@ -1,8 +1,8 @@
 import { type ActionText, preflight } from '@restate-preflight/core'
 import { changeCalls, restate, stepsToMove } from '@restate-preflight/core/helpers'
-import type { Instant } from '@restate-preflight/core/model'
+import type { HandlerVerdict } from '@restate-preflight/core/host'
+import type { CallGroup, Instant } from '@restate-preflight/core/model'
 import { shortList } from '../can-i/deployments/calls-text.ts'
-import type { HandlerCalls } from './handler-calls.ts'
 import type { ServiceRelease } from './release.ts'
 
 /**
@@ -11,22 +11,26 @@ import type { ServiceRelease } from './release.ts'
  */
 export const rollbackSteps = (
   { deployment: { id }, services }: ServiceRelease,
-  broken: readonly HandlerCalls[],
+  broken: readonly HandlerVerdict[],
   hasWorked: boolean,
-  seenAt: Instant,
+  { seenAt, showsWaits }: { readonly seenAt: Instant; readonly showsWaits: boolean },
 ): readonly ActionText[] => {
   const [first] = broken
   const isOneService = broken.every(({ service }) => service === first?.service)
-  const previous = isOneService ? `revision ${(first?.revision ?? NaN) - 1}` : 'the previous deployment'
+  const previous = isOneService
+    ? `revision ${(services.find(({ name }) => name === first?.service)?.revision ?? NaN) - 1}`
+    : 'the previous deployment'
   const isLatest = services.some(
     ({ name, later }) => later === undefined && broken.some(({ service }) => service === name),
   )
   const stepsFor = (
-    isMeant: (calls: HandlerCalls) => boolean,
+    isMeant: (calls: CallGroup) => boolean,
     deployment: string | null,
     stepsOf: (targets: string, places: readonly Place[]) => readonly ActionText[],
   ): readonly ActionText[] => {
-    const places = broken.filter(isMeant).map(({ service, handler }) => ({ service, handler, deployment }))
+    const places = broken
+      .filter(has(isMeant))
+      .map(({ service, handler }) => ({ service, handler, deployment }))
     const targets = shortList(places.map(({ service, handler }) => `${service}/${handler}`))
     return places.length === 0 ? [] : stepsOf(targets, places)
   }
@@ -41,7 +45,7 @@ export const rollbackSteps = (
         }
       : { text: 'A newer deployment gets the new calls. Verify that one:', command: preflight('verify') },
     ...stepsFor(
-      ({ retriedWith }) => retriedWith.pin,
+      (calls) => isRetried(calls) && calls.deployment !== null,
       id,
       (targets, places) =>
         stepsToMove(`Then move the calls of ${targets} that fail on ${id} to the latest deployment`, {
@@ -54,14 +58,14 @@ export const rollbackSteps = (
       stepsToMove(`Then move the calls of ${targets} that hang on ${id} to the latest deployment`, {
         places,
         statuses: ['running'],
-        withoutWaiting: broken.filter(hangs).every(({ areWaitsHealthy }) => areWaitsHealthy),
+        withoutWaiting: showsWaits && !broken.some(has(({ state }) => state === 'in-step')),
         withEndedWaits: true,
         seenAt,
-        idleSeconds: Math.max(...broken.filter(hangs).map(({ silentSeconds }) => silentSeconds)),
+        idleSeconds: Math.max(...broken.filter(has(hangs)).map(({ lateSeconds }) => Math.floor(lateSeconds))),
       }),
     ),
     ...stepsFor(
-      ({ retriedWith }) => retriedWith.noPin,
+      (calls) => isRetried(calls) && calls.deployment === null,
       null,
       (targets, places) => [
         {
@@ -73,7 +77,15 @@ export const rollbackSteps = (
   ]
 }
 
-const hangs = ({ stalled, retried }: HandlerCalls): boolean => stalled > retried
+const has =
+  (isMeant: (calls: CallGroup) => boolean) =>
+  ({ trouble }: HandlerVerdict): boolean =>
+    trouble?.groups.some(isMeant) === true
+
+const isRetried = ({ state }: CallGroup): boolean => state === 'retrying' || state === 'paused'
+
+const hangs = ({ state, deployment }: CallGroup): boolean =>
+  deployment !== null && (state === 'running' || state === 'in-step')
 
 interface Place {
   readonly service: string

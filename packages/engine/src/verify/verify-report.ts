@@ -28,9 +28,9 @@ export interface VerifyReport {
   readonly exitCode: number
   /** The result in a sentence. */
   readonly because: string
-  /** The number of calls that have succeeded or failed on the deployment. */
+  /** The number of calls that have succeeded, failed or reached their usual wait on the deployment. */
   readonly calls: number
-  /** The handlers that were called before or after the registration. */
+  /** The handlers that were called before or after the registration. The notes name the others. */
   readonly handlers: readonly VerifiedHandler[]
   /** What was not seen, and why. */
   readonly notes: readonly string[]
@@ -44,9 +44,9 @@ export interface VerifiedHandler {
   readonly service: string
   readonly handler: string
   /**
-   * - `worse`: it clearly fails more often than before.
+   * - `worse`: clearly more of its calls fail or are late than before.
    * - `failing`: it does not work, and did not before or has no earlier calls.
-   * - `undecided`: it may be worse, or its open calls could make it so.
+   * - `undecided`: it may be worse, has a server error that it never had, or has had no success.
    */
   readonly result: 'no-worse' | 'worse' | 'failing' | 'undecided' | 'not-called'
   /** The calls of the previous revision; null for the first revision of a service. */
@@ -54,15 +54,26 @@ export interface VerifiedHandler {
   readonly after: RevisionCalls
   /** The result of Fisher's exact test; null without calls on both sides. */
   readonly pValue: number | null
-  /** One of the errors, if possible one that is new. It can contain payload. Null unless the result is worse, failing or undecided. */
+  /** One of the errors, if possible one that is new, or what the calls wait for. It can contain payload. Null unless the result is worse, failing or undecided. */
   readonly error: string | null
+  /** Whether the handler never had this error while it worked. Missing in reports of earlier versions. */
+  readonly isErrorNew?: boolean
 }
 
 /** The calls of a handler in one revision of its service. */
 export interface RevisionCalls {
   readonly revision: number
-  /** The calls that have ended or fail. After the registration, also those that are still running. */
+  /** The calls that have ended or are open. */
   readonly calls: number
   /** Those that have ended with an error, are paused, keep being retried, or are stuck. */
   readonly failed: number
+  /** Those that have ended with an error, or are retried or paused. This field and the next ones are missing in reports of earlier versions. */
+  readonly errors?: number
+  /** Those without an error that take or took far longer than usual. */
+  readonly late?: number
+  /** Those whose fate is not known yet. */
+  readonly open?: number
+  /** An estimate of the median duration of the successes; null if there are none. */
+  readonly usualMs?: number | null
+  readonly perMinute?: number
 }

@@ -1,14 +1,13 @@
 import { factOf, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import type { DeploymentCallsRequest } from '@restate-preflight/core/host'
 import { abortCause } from '../abort-cause.ts'
 import { fullRequest } from '../run/decide/requests.ts'
 import { type Decide, done } from '../drive/decide.ts'
 import { drive, type DriveInput } from '../drive/drive.ts'
 import { reportSchemaVersion } from '../report/report.ts'
 import { exitCodes, signalExitCode } from '../report/verdict.ts'
-import { everyRunReads, type SnapshotSource } from '../source.ts'
+import { everyRunReads } from '../source.ts'
 import { judgeRelease, type ReleaseResult, unreadResult, verifyFacts } from './judge-release.ts'
-import { releaseIn, requestFor, type ServiceRelease } from './release.ts'
+import { releaseIn, type ServiceRelease } from './release.ts'
 import type { VerifyReport } from './verify-report.ts'
 
 export interface VerifyInput extends DriveInput<VerifyProgress> {
@@ -17,12 +16,6 @@ export interface VerifyInput extends DriveInput<VerifyProgress> {
   readonly deployment: string | null
   readonly forMs: number
   readonly minCalls: number
-  /** Adds the fact `deploymentCalls` to a snapshot. */
-  readonly withCalls: (
-    snapshot: Snapshot,
-    request: DeploymentCallsRequest,
-    signal: AbortSignal,
-  ) => Promise<Snapshot>
 }
 
 /** Why the run goes on, as a clause after "because", and the milliseconds that are left. */
@@ -40,6 +33,7 @@ export const verify = async (input: VerifyInput): Promise<VerifyReport> => {
   const startedMs = clock.now()
   const first = await source.collect({
     ...fullRequest([...everyRunReads, facts.adminApi, facts.deployments]),
+    calls: 'none',
     signal,
   })
   const registry = factOf(first, facts.deployments)
@@ -65,19 +59,8 @@ export const verify = async (input: VerifyInput): Promise<VerifyReport> => {
   }
   if (registry.status === 'unavailable') return finish(unreadResult('the deployments', registry.error))
   const release = releaseIn(registry.value, input.deployment)
-  const watched: SnapshotSource = {
-    live: true,
-    collect: async (request) => {
-      const snapshot = await source.collect(request)
-      return input.withCalls(
-        snapshot,
-        requestFor(asOf(snapshot, release), valueOf(snapshot, facts.invocations)?.open ?? []),
-        request.signal,
-      )
-    },
-  }
   const decide = watching({ release, minCalls, untilMs: startedMs + forMs })
-  return finish(await drive(decide, { ...input, source: watched }), release)
+  return finish(await drive(decide, input), release)
 }
 
 /** Its neighbors can be registered and removed during the run. */
@@ -95,22 +78,23 @@ interface Kept {
   readonly last?: ReleaseResult
 }
 
-const request = fullRequest([...everyRunReads, ...verifyFacts])
-
-/** Counting calls is expensive for the server, so the run pauses for a multiple of the time that a read took. */
-const restFactor = 2
-const minRestMs = 1_000
+/** The source pauses for longer if its queries are slow. */
+const restMs = 1_000
 
 const watching =
   (kept: Kept): Decide<ReleaseResult, VerifyProgress> =>
   ({ reads }, now) => {
+    const { createdAt: since, services } = kept.release.deployment
+    const request = {
+      ...fullRequest([...everyRunReads, ...verifyFacts]),
+      release: { since, services },
+    }
     const read = reads.at(-1)
     if (read === undefined) return { kind: 'read', request }
     if (kept.last !== undefined && read.isCutShort) return done(kept.last)
     const last = judgeRelease(read.snapshot, asOf(read.snapshot, kept.release), kept.minCalls)
     const leftMs = kept.untilMs - now.nowMs
     if (last.waitsFor === null || now.isAborted || leftMs <= 0) return done(last)
-    const restMs = Math.max(minRestMs, (read.endedMs - read.startedMs) * restFactor)
     return {
       kind: 'read',
       request,

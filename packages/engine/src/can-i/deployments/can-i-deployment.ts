@@ -44,7 +44,6 @@ export const canIDeployment = async (input: CanIDeploymentInput): Promise<CanIDe
       isDone: (asked) => asked.judged.answer === 'yes',
       untilMs: clock.now() + waitMs,
       progressOf: (asked, { leftMs }) => ({ because: asked.judged.because, leftMs }),
-      restFactor,
     }),
     input,
   )
@@ -87,14 +86,15 @@ const requestFor = (question: DeploymentQuestion) =>
       : []),
   ])
 
-/** Counting calls is expensive for the server, so a wait pauses for this multiple of the time that a read took. */
-const restFactor = 4
-
 /** Decides on the reads of one attempt. `last` is the answer of the previous one. */
 const asking =
   (question: DeploymentQuestion, last: DeploymentAttempt | undefined): Decide<DeploymentAttempt> =>
   ({ reads }, now) => {
-    const request = requestFor(question)
+    // A sample could miss the only caller of a handler.
+    const request = {
+      ...requestFor(question),
+      calls: question.step === 'register' ? ('all' as const) : undefined,
+    }
     const read = reads.at(-1)
     if (read === undefined) return { kind: 'read', request }
     if (last !== undefined && read.isCutShort) return done(last)

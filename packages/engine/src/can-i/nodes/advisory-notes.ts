@@ -1,5 +1,5 @@
 import { counted, type Snapshot } from '@restate-preflight/core'
-import { lifecycleOf, neededFacts } from '@restate-preflight/core/host'
+import { isAboutServices, lifecycleOf, neededFacts } from '@restate-preflight/core/host'
 import { withoutExplained } from '../../judge/explained.ts'
 import { draftsIn, judgeSnapshot } from '../../judge/judge.ts'
 import { compareFindings, findingsOf } from '../../report/findings.ts'
@@ -15,6 +15,9 @@ export const withAdvisoryNotes = (
 ): { readonly source: SnapshotSource; readonly notes: () => readonly string[] } => {
   const advisory = checks.filter((planned) => planned.advisory === true)
   const ids = neededFacts(advisory.map(({ check }) => check)).map(({ id }) => id)
+  // A note is not worth a long scan.
+  const isNeeded = checks.some((planned) => planned.advisory !== true && isAboutServices(planned.check))
+  const calls = isNeeded ? undefined : 'if-few'
   let first: Snapshot | undefined
   return {
     source: {
@@ -22,7 +25,7 @@ export const withAdvisoryNotes = (
       // Later reads decide whether a node may stop now, so queries must not delay them.
       collect: async (request) =>
         first === undefined
-          ? (first = await source.collect({ ...request, needs: new Set([...request.needs, ...ids]) }))
+          ? (first = await source.collect({ ...request, calls, needs: new Set([...request.needs, ...ids]) }))
           : source.collect(request),
     },
     notes: () => (first === undefined ? [] : notesIn(first, advisory)),

@@ -11,7 +11,7 @@ import {
 } from '@restate-preflight/core/host'
 import { explainsOutage } from '../../judge/explained.ts'
 import type { Observations } from '../scope/examination.ts'
-import { draftsOf } from '../scope/services.ts'
+import { draftsOf, sampleText } from '../scope/services.ts'
 import type { OutageReport, Wording } from './outage-report.ts'
 
 const maxListed = 100
@@ -38,7 +38,7 @@ export const serviceOutages = (observations: Observations): readonly OutageRepor
 /** The first outage of a handler together with those of the same kind, for the headline. */
 export const firstHandlersWording = (observations: Observations): Wording => {
   const all = handlersIn(observations)
-  const kindOf = ({ because, hasLasted }: HandlerOutage) => `${handlerProblem(because, '')} ${hasLasted}`
+  const kindOf = (outage: HandlerOutage) => `${handlerProblem(outage, '')} ${outage.hasLasted}`
   const [alike = []] = Map.groupBy(all, kindOf).values()
   const wording = handlersWording(alike, observations.checks.flatMap(draftsOf), observations)
   const other = all.find((outage) => !alike.includes(outage))
@@ -61,17 +61,18 @@ const handlersWording = (
     cause === undefined && outages.every(({ because, hasLasted }) => because === 'unmoved' && hasLasted)
   return {
     problem: handlerProblem(
-      outages[0]?.because ?? 'retried',
+      outages[0] ?? { because: 'retried' },
       list(names.length > 3 ? [...names.slice(0, 2), `${names.length - 2} more handlers`] : names),
     ),
     effect: [
       beginningOf(outages),
       callsOf(outages),
+      ...sampleText(observations.snapshot),
       ...(nodes.length === 0 ? [] : [`They run on ${listNodes(nodes, nameOf)}.`]),
       ...(cause === undefined
         ? []
         : [`${renderMessage({ summary: cause.texts.summary }, [cause.data], nameOf).summary}.`]),
-      ...(isUnexplained ? ['The cause is not known.'] : []),
+      ...(isUnexplained ? [`${outages[0]?.seen}.`] : []),
       ...(nodes.length === 0 ? aboutNodes(observations) : []),
     ].join(' '),
     nodes,
@@ -91,12 +92,15 @@ const beginningOf = (outages: readonly HandlerOutage[]): string => {
 }
 
 const callsOf = (outages: readonly HandlerOutage[]): string => {
-  const total = (hasEnded: boolean) =>
-    outages.reduce((sum, { because, calls }) => sum + ((because === 'failed') === hasEnded ? calls : 0), 0)
-  const [waiting, failed] = [total(false), total(true)]
+  const kindOf = ({ because, isSlow }: HandlerOutage) =>
+    because === 'failed' ? because : isSlow === true ? 'slow' : 'waiting'
+  const total = (kind: ReturnType<typeof kindOf>) =>
+    outages.reduce((sum, outage) => sum + (kindOf(outage) === kind ? outage.calls : 0), 0)
+  const [waiting, failed, slow] = [total('waiting'), total('failed'), total('slow')]
   const clauses = [
     ...(waiting === 0 ? [] : [`${counted(waiting, 'call')} ${agree(waiting, 'waits', 'wait')}`]),
     ...(failed === 0 ? [] : [`${counted(failed, 'call')} ended with an error`]),
+    ...(slow === 0 ? [] : [`${counted(slow, 'call')} ${agree(slow, 'is', 'are')} late`]),
   ]
   return `${clauses.join(', and ')}.`
 }

@@ -1,4 +1,12 @@
-import { agree, counted, factOf, facts, type FindingDraft, valueOf } from '@restate-preflight/core'
+import {
+  agree,
+  counted,
+  factOf,
+  facts,
+  type FindingDraft,
+  type Snapshot,
+  valueOf,
+} from '@restate-preflight/core'
 import { isAboutServices, whyServicesAreLeftOut } from '@restate-preflight/core/host'
 import type { CallOutcomes } from '@restate-preflight/core/model'
 import { endedIn } from '../overview/services.ts'
@@ -47,13 +55,22 @@ const summaryOf = (
   const problems = found.length === 0 ? [] : [`The service checks found ${counted(found.length, 'problem')}.`]
   if (count === 0) return problems[0] ?? 'No service is registered.'
   if (count !== undefined && outcomes !== undefined)
-    return [endedText(outcomes, count), ...problems].join(' ')
+    return [endedText(outcomes, count), ...sampleText(snapshot), ...problems].join(' ')
   const stuck = [facts.failingCalls, facts.callsWithoutSlot, facts.deadlockedCalls]
   // A run with only some checks does not read all of these.
   if (count === undefined || !isComplete || stuck.some((fact) => valueOf(snapshot, fact) === undefined))
     return problems[0]
   return problems[0] ?? `${counted(count, 'service')} ${agree(count, 'has', 'have')} no stuck calls.`
 }
+
+/** A sentence if only a sample of the calls was read. */
+export const sampleText = (snapshot: Snapshot): readonly string[] =>
+  [valueOf(snapshot, facts.outcomes)?.sample ?? []]
+    .flat()
+    .map(
+      ({ calls, retained }) =>
+        `The counts are from a sample: ${withSeparators(calls)} of ${withSeparators(retained)} retained calls.`,
+    )
 
 const endedText = ({ handlers, windowSeconds }: CallOutcomes, services: number): string => {
   const { succeeded, failed } = endedIn(handlers)

@@ -11,7 +11,7 @@ import type {
   StalledCalls,
   Subscription,
 } from '@restate-preflight/core/model'
-import { openResult, outcomeRows, unmovedRows } from './outcome-rows.ts'
+import { openResult, outcomeRows, startColumns, unmovedRows } from './outcome-rows.ts'
 
 /** What the Admin API of a simulated cluster shows, as values of the facts with these names. Default: nothing is registered. */
 export interface SimulatedServices {
@@ -20,7 +20,7 @@ export interface SimulatedServices {
   readonly subscriptions?: readonly Subscription[]
   /** Further queries are only sent if calls in here have a status that suggests the problem, as on a real cluster. */
   readonly invocations?: InvocationCounts
-  /** Its counts of retried calls come from `failingCalls`. Default: one call for each of `invocations.succeeded`. */
+  /** Its counts of retried calls come from `failingCalls`, and its groups from its sums. Default: one call for each of `invocations.succeeded`. */
   readonly outcomes?: CallOutcomes
   readonly failingCalls?: readonly FailingCalls[]
   readonly callsWithoutSlot?: readonly CallsWithoutSlot[]
@@ -59,7 +59,10 @@ const rawDeployment = (deployment: Deployment) => ({
   min_protocol_version: deployment.minProtocol,
   max_protocol_version: deployment.maxProtocol,
   sdk_version: deployment.sdk,
-  services: deployment.services.map((name) => ({ name, revision: 1 })),
+  services: deployment.services.map((name, index) => ({
+    name,
+    revision: deployment.revisions?.[index] ?? 1,
+  })),
 })
 
 const types = {
@@ -128,6 +131,7 @@ export const adminRows = (
       return [
         ...open.map((calls) => ({
           ...columnsOf(calls),
+          ...startColumns(calls.count, calls.oldestSeconds, calls.minIdleSeconds, now),
           status: calls.status,
           invoked_by: waits.length > 0 ? 'service' : 'ingress',
           result: openResult,
@@ -137,30 +141,40 @@ export const adminRows = (
           last_due: calls.lastDueInSeconds === null ? undefined : ago(-calls.lastDueInSeconds),
         })),
         ...outcomeRows(shown, now),
+        ...delivering.map((id) => ({
+          ...shown.subscriptions?.find((one) => one.id === id),
+          invoked_by: 'subscription',
+          caller: id,
+          status: 'completed',
+          count: 0,
+          last_ms: 0,
+          now,
+        })),
       ]
-    case 'unmoved':
-      return unmovedRows(shown, now)
-    case 'recovered':
+    case 'size':
     case 'attempts':
     case 'protocols':
     case 'unmigrated':
       return []
-    case 'delivering':
-      return delivering.map((id) => ({ id }))
-    case 'failing':
-      return failingCalls.map((calls) => ({
-        ...columnsOf(calls),
-        is_paused: calls.status === 'paused',
-        code: calls.code ?? undefined,
-        last_failure: calls.reason ?? undefined,
-        since: ago(calls.oldestSeconds),
-        newest: calls.newestSeconds.map(ago),
-        partition_keys: calls.partitionKeys ?? [],
-        lately: calls.newestSeconds.filter((seconds) => seconds >= 10 && seconds <= 30).length,
-        is_requested: calls.isPolling === true,
-        queued: calls.queued,
-        ...(calls.failedOn !== undefined && { attempted: now, attempted_on: calls.failedOn ?? 'dp_removed' }),
-      }))
+    case 'open':
+      return [
+        ...unmovedRows(shown, now),
+        ...failingCalls.map((calls) => ({
+          ...columnsOf(calls),
+          ...startColumns(calls.count, calls.oldestSeconds, Math.min(...calls.newestSeconds), now),
+          state: calls.status,
+          code: calls.code ?? undefined,
+          error_status: calls.isPolling === true ? 425 : 500,
+          last_failure: calls.reason ?? undefined,
+          newest: calls.newestSeconds.map((seconds) => nowMs - seconds * 1_000),
+          partition_keys: calls.partitionKeys ?? [],
+          queued: calls.queued,
+          ...(calls.failedOn !== undefined && {
+            attempted: now,
+            attempted_on: calls.failedOn ?? 'dp_removed',
+          }),
+        })),
+      ]
     case 'ready':
     case 'blocked':
       return callsWithoutSlot.map(({ service, count, oldestSeconds }) => ({

@@ -1,4 +1,10 @@
-import type { CallOutcomes, HandlerOutcomes, InvocationCounts, Service } from '@restate-preflight/core/model'
+import {
+  type CallOutcomes,
+  durationSteps,
+  type HandlerOutcomes,
+  type InvocationCounts,
+  type Service,
+} from '@restate-preflight/core/model'
 import { handlerOutcomes } from '../../service-builders.ts'
 
 interface Shown {
@@ -28,7 +34,8 @@ export const outcomeRows = (shown: Shown, now: string): readonly object[] =>
       in_a_row: false,
       count,
       last_ms: lastMs,
-      first_ms: lastMs,
+      first_ms: count === 1 ? lastMs : lastMs + 600_000,
+      took_ms: 0,
       now,
       ...fields,
     })
@@ -42,7 +49,10 @@ export const outcomeRows = (shown: Shown, now: string): readonly object[] =>
     return [
       row(succeeded, inWindow, recent.succeeded - lately.succeeded - (slowSuccesses[0] ?? 0)),
       ...slowSuccesses.map((count, step) =>
-        row(succeeded, inWindow, count - (slowSuccesses[step + 1] ?? 0), { steps: step + 1 }),
+        row(succeeded, inWindow, count - (slowSuccesses[step + 1] ?? 0), {
+          steps: step + 1,
+          took_ms: (count - (slowSuccesses[step + 1] ?? 0)) * (durationSteps[step] ?? 0) * 1_000,
+        }),
       ),
       row(succeeded, ofLate, lately.succeeded),
       row(succeeded, earlier, retained.succeeded - recent.succeeded),
@@ -51,23 +61,40 @@ export const outcomeRows = (shown: Shown, now: string): readonly object[] =>
       row(failed, earlier, retained.failed - recent.failed),
       row(cancelled, inWindow, recent.cancelled),
       row(cancelled, earlier, retained.cancelled - recent.cancelled),
-    ].filter(({ count }) => count > 0)
+    ]
+      .filter(({ count }) => count > 0)
+      .map((one) => ({ ...startColumns(one.count, one.first_ms / 1_000, one.last_ms / 1_000, now), ...one }))
   })
 
-/** The rows of the query `unmoved`. */
+/** The rows for calls without progress in the query `open`. */
 export const unmovedRows = (shown: Shown, now: string): readonly object[] =>
   handlersIn(shown).flatMap((outcomes) =>
     outcomes.unmoved.map(({ state, count, minIdleSeconds, maxIdleSeconds, example }) => ({
       ...placeOf(outcomes),
       state,
-      is_ready: false,
       count,
-      first_ms: Date.parse(now) - maxIdleSeconds * 1_000,
-      last_ms: Date.parse(now) - minIdleSeconds * 1_000,
-      now,
+      ...startColumns(count, maxIdleSeconds, minIdleSeconds, now),
       example,
     })),
   )
+
+/** The times of calls that began within these ages, and have made no progress since. */
+export const startColumns = (
+  count: number,
+  oldestSeconds: number,
+  newestSeconds: number,
+  now: string,
+): object => {
+  const [first, last] = [oldestSeconds, newestSeconds].map((seconds) => Date.parse(now) - seconds * 1_000)
+  return {
+    is_sampled: true,
+    first_start: first,
+    last_start: last,
+    first_since: first,
+    newest: [last],
+    took_ms: count * (oldestSeconds + newestSeconds) * 500,
+  }
+}
 
 const placeOf = ({ service, handler, deployment }: HandlerOutcomes) => ({
   service,

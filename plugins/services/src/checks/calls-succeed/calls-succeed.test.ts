@@ -16,6 +16,7 @@ import {
   toLatest,
   withCart,
   withFailing,
+  withGroups,
   withOutcomes,
 } from '../../../test/with-services.ts'
 import { callsSucceed } from './calls-succeed.ts'
@@ -30,6 +31,8 @@ const retried = {
   statuses: ['ready', 'running', 'backing-off'],
   asOf: now,
 } as const
+
+const working = [300, 'succeeded', [600, 1]] as const
 
 checkTester(callsSucceed, {
   passes: [
@@ -61,6 +64,21 @@ checkTester(callsSucceed, {
     },
   ],
   finds: [
+    ...(
+      [
+        ['many-end-in-error', 'high', withGroups(working, [30, 'failed', [60, 1]])],
+        ['many-stuck', 'high', withGroups(working, [30, 'running', [60, 3]])],
+        ['slow', 'high', withGroups(working, [30, 'succeeded', [60, 1], { seconds: 8 }])],
+        ['new-error', 'medium', withGroups(working, [1, 'failed', [5, 5]])],
+        ['new-delay', 'medium', withGroups(working, [3, 'running', [40, 5]])],
+        ['few-succeed', 'medium', withGroups([2, 'failed', [60, 1]])],
+        ['few-end', 'medium', withGroups([9, 'behind-call', [60, 20]])],
+      ] as const
+    ).map(([message, severity, snapshot]) => ({
+      name: `groups of calls: ${message}`,
+      snapshot,
+      findings: [{ message, severity, targets: ['cluster'] }],
+    })),
     {
       name: 'calls that a fix has left on the earlier deployment, at once',
       snapshot: afterFix(pinned),

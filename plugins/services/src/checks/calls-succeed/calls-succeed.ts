@@ -29,12 +29,11 @@ import { noteOnPins, stepsForMismatch } from '../../steps.ts'
 import { messages, rollBack } from './messages.ts'
 import { pausedCalls, retriedCalls, stepToResume, waitingCalls } from './single-calls.ts'
 
-const messageFor = {
-  retried: 'all-fail',
-  'partly-retried': 'many-fail',
-  failed: 'all-end-in-error',
-  unmoved: 'all-stuck',
-} as const
+const messageFor = ({ because, share, isSlow }: HandlerOutage) => {
+  const extent = share?.failed === share?.calls ? 'all' : 'many'
+  if (because === 'unmoved') return isSlow === true ? 'slow' : (`${extent}-stuck` as const)
+  return because === 'failed' ? (`${extent}-end-in-error` as const) : (`${extent}-fail` as const)
+}
 
 const options = {
   maxSeconds: secondsOption('how long a single call may be retried without progress, in seconds'),
@@ -61,23 +60,25 @@ export const callsSucceed = defineCheck({
     const young = context.lifecycle.outages.find(({ kind }) => kind === 'handler')
     if (young !== undefined && outages.length === 0)
       context.unknown(`${young.problem}, but only for a moment so far`)
-    const groups = Map.groupBy(outages, ({ service, because }) => `${service} ${because}`)
+    const groups = Map.groupBy(outages, (outage) => `${outage.service} ${messageFor(outage)}`)
     for (const shows of [...groups.values()].slice(0, maxOfEach)) reportOutages(shows, context)
     reportSingleCalls(outages, context)
+    // A finding would hide that the check is unknown.
+    if (young === undefined || outages.length > 0) reportDoubts(context)
   },
 })
 
 type Context = CheckContext<typeof failureFacts, typeof messages, typeof options>
 
 /** A check may report 100 findings. */
-const maxOfEach = 50
+const maxOfEach = 33
 
 /** One finding for the handlers of a service that fail in the same way. */
 const reportOutages = (shows: readonly HandlerOutage[], { facts, report }: Context): void => {
   const [first] = shows
   if (first === undefined) return
-  const { service, example, because } = first
-  const message = messageFor[because]
+  const { service, example } = first
+  const message = messageFor(first)
   const count = shows.reduce((sum, { calls }) => sum + calls, 0)
   const failing = facts.failing.filter(
     (calls) =>
@@ -102,6 +103,7 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, report }: Conte
       seen: first.seen.replace(/[\s.:]+$/, ''),
       beginning: beginningOf(shows),
       waiting: callsThat(count, 'waits', 'wait'),
+      share: `${count} of ${shows.reduce((sum, { share }) => sum + (share?.calls ?? 0), 0)} calls`,
       ended: callsThat(count, 'has', 'have'),
       age: elapsed(Math.max(...shows.map(({ seconds }) => seconds)) * 1_000),
     },
@@ -113,6 +115,36 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, report }: Conte
       fix: shows.some(({ release }) => release !== null) ? [rollBack, ...steps] : steps,
     },
   )
+}
+
+/** Calls that are blocked for `maxSeconds`, or paused, have findings with more exact advice. */
+const reportDoubts = ({ lifecycle: { doubts = [] }, options, report }: Context): void => {
+  const left = doubts.filter(
+    ({ state, seconds }) =>
+      state !== 'paused' && !(['retrying', 'unstarted'].includes(state) && seconds >= options.maxSeconds),
+  )
+  const calls = left.map((doubt) => ({
+    ...doubt,
+    deployment: null,
+    count: doubt.calls,
+    oldestSeconds: doubt.seconds,
+  }))
+  for (const { all, first, count } of findingsBy(
+    calls,
+    ({ service, because }) => `${service} ${because}`,
+  ).slice(0, maxOfEach))
+    report(
+      first.because,
+      {
+        example: first.example,
+        handlers: all.map(({ service, handler }) => `${service}/${handler}`),
+        seen: first.seen.replace(/[\s.:]+$/, ''),
+        waiting: callsThat(count, 'waits', 'wait'),
+        ended: callsThat(count, 'has', 'have'),
+        age: oldestOf(all),
+      },
+      { key: first.service, magnitude: count, severity: 'medium' },
+    )
 }
 
 /** The calls that are paused or keep failing while their handler works. */
@@ -143,9 +175,11 @@ const reportSingleCalls = (
     const message = messageIdOf(first)
     const { count, isUpperBound, fix } = callsFor[message](all, facts, options.maxSeconds)
     const queued = waitingCount(all, services) - countOf(all)
-    // The calls of the handler are stuck behind these.
+    // Other calls wait for the keys of these calls, or for their results.
     const causes = outages.filter(
-      (outage) => outage.service === service && outage.because === 'unmoved' && queued > 0,
+      (outage) =>
+        outage.because === 'unmoved' &&
+        ((outage.service === service && queued > 0) || outage.awaited?.includes(service) === true),
     )
     const [one, many] = verbs[message]
     report(

@@ -25,23 +25,64 @@ const calls = {
 
 const outage = { ...calls, details: '{beginning}Deployment: {deployments}. Error: {seen}.' } as const
 
+const forErrors = [
+  { text: 'Find and fix the cause of the error. These calls are not retried:', command: describe },
+  ifIntended,
+] as const
+
+const forWaits = [
+  { text: 'Find out what one of the calls waits for:', command: describe },
+  ifIntended,
+] as const
+
+const late = {
+  details: '{beginning}Deployment: {deployments}. {seen}.',
+  impact: '{share} of the last {age} are late.',
+  fix: forWaits,
+} as const
+
+const doubt = {
+  details: 'Error: {seen}.',
+  impact: '{ended} failed in the last {age}. That is too few to be sure of an outage.',
+  fix: [inspect, ifIntended],
+} as const
+
 export const messages = {
   'all-fail': { ...outage, summary: 'All calls to {handlers} fail' },
   'many-fail': { ...outage, summary: 'Many calls to {handlers} fail' },
   'all-end-in-error': {
     ...outage,
     summary: 'All calls to {handlers} end with an error',
-    impact: '{ended} failed for good in the last {age}, and none has succeeded.',
-    fix: [
-      { text: 'Find and fix the cause of the error. These calls are not retried:', command: describe },
-      ifIntended,
-    ],
+    impact: '{ended} failed permanently in the last {age}, and none has succeeded.',
+    fix: forErrors,
+  },
+  'many-end-in-error': {
+    ...outage,
+    summary: 'Many calls to {handlers} end with an error',
+    impact: '{share} have failed permanently in the last {age}.',
+    fix: forErrors,
   },
   'all-stuck': {
     summary: 'All calls to {handlers} are stuck',
     details: '{beginning}Deployment: {deployments}. No call has succeeded for {age}. {seen}.',
     impact: '{waiting}.',
-    fix: [{ text: 'Find out what one of the calls waits for:', command: describe }, ifIntended],
+    fix: forWaits,
+  },
+  'many-stuck': { ...late, summary: 'Many calls to {handlers} are stuck' },
+  slow: { ...late, summary: 'Calls to {handlers} take far longer than usual' },
+  'new-error': { ...doubt, summary: 'Calls to {handlers} have a new error' },
+  'new-delay': {
+    summary: 'Some calls to {handlers} take far longer than before',
+    details: '{seen}.',
+    impact: '{ended} been late. That is too few to be sure of an outage.',
+    fix: forWaits,
+  },
+  'few-succeed': { ...doubt, summary: 'Few or no calls to {handlers} succeed' },
+  'few-end': {
+    summary: 'Calls to {handlers} wait, and few or none have ended',
+    details: '{seen}.',
+    impact: waiting,
+    fix: forWaits,
   },
   paused: { ...calls, summary: '{calls} paused in {service}' },
   retried: { ...calls, summary: '{calls} failing in {service}' },

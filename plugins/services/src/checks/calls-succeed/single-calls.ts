@@ -29,7 +29,12 @@ export const pausedCalls = (all: readonly FailingCalls[], facts: FailureFacts): 
     count: countOf(all),
     isUpperBound: false,
     fix: [
-      inspect,
+      all.some(({ reason }) => reason !== null)
+        ? inspect
+        : {
+            ...inspect,
+            text: 'An operator has paused the calls. Make sure that the reason for the pause is over:',
+          },
       ...stepsForMismatch(all),
       ...noteOnPins(current),
       ...stepToResume('Then resume', current, facts),

@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import { failingCalls } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
-import { afterFix, succeededAgo, withCart, withFailing } from '../../../test/with-services.ts'
+import { afterFix, succeededAgo, withCart, withFailing, withGroups } from '../../../test/with-services.ts'
 import { deploymentsAnswer } from './deployments-answer.ts'
 
 const refused = failingCalls({ code: 'RT0010', reason: 'connection refused', deployment: null })
@@ -20,6 +20,21 @@ checkTester(deploymentsAnswer, {
     { name: 'an outage within the limit', snapshot: withFailing([refused]), options: { maxSeconds: 601 } },
   ],
   finds: [
+    {
+      name: 'an endpoint that answers no call of two handlers',
+      snapshot: withGroups(
+        ...['add', 'view'].flatMap(
+          (handler) =>
+            [
+              [100, 'succeeded', [600, 61], { handler }],
+              [20, 'running', [60, 3], { handler, deployment: null }],
+            ] as const,
+        ),
+      ),
+      findings: [
+        { message: 'no-answer', targets: ['cluster'], magnitude: 40, data: { uri: 'http://cart:9080/' } },
+      ],
+    },
     ...(['denied', 'unavailable', 'broken'] as const).map((kind) => ({
       name: `requests that are ${kind}`,
       snapshot: withFailing([{ ...refused, kind }]),

@@ -1,5 +1,5 @@
-import { defineCheck } from '@restate-preflight/core'
-import { restate } from '@restate-preflight/core/helpers'
+import { type CheckContext, defineCheck } from '@restate-preflight/core'
+import { elapsed, type HandlerOutage, restate } from '@restate-preflight/core/helpers'
 import type { FailingCalls } from '@restate-preflight/core/model'
 import {
   beginningOf,
@@ -58,6 +58,15 @@ const messages = {
       describe,
     ],
   },
+  'no-answer': {
+    summary: 'The endpoint of {services} at {uri} answers no call',
+    details:
+      '{beginning}Deployment: {deployment}. It accepts the requests, but sends neither a step nor a result.',
+    impact: texts.impact,
+    fix: [
+      'Restart the endpoint at {uri}, and any proxy in front of it. Restate then connects again, and repeats the calls.',
+    ],
+  },
   broken: {
     ...texts,
     summary: 'Requests to {services} at {uri} are cut off',
@@ -86,6 +95,7 @@ export const deploymentsAnswer = defineCheck({
     const { facts, options, report } = context
     const { failing, deployments, services } = facts
     const outages = handlerOutagesOf(context)
+    reportUnanswered(outages, context)
     const failed = failing.filter((calls) => causeOf(calls, facts) === 'request')
     const keyOf = (calls: FailingCalls) => `${deploymentOf(calls, services)} ${messageIdOf(calls)}`
     for (const { all, first } of findingsBy(failed, keyOf)) {
@@ -130,6 +140,41 @@ export const deploymentsAnswer = defineCheck({
   },
 })
 
+/** A single handler without an answer may hang in its own code. Several, with no success since, point to their endpoint. */
+const reportUnanswered = (
+  outages: readonly HandlerOutage[],
+  { facts, report }: Pick<CheckContext<typeof failureFacts, typeof messages>, 'facts' | 'report'>,
+): void => {
+  const unanswered = Map.groupBy(
+    outages.filter(({ isUnanswered }) => isUnanswered),
+    ({ deployment }) => deployment,
+  )
+  for (const { id, address, services } of facts.deployments) {
+    const causes = unanswered.get(id) ?? []
+    const ages = causes.map(({ seconds }) => seconds)
+    if (
+      causes.length < 2 ||
+      facts.invocations.succeeded.some(
+        ({ service, lastSeconds }) => services.includes(service) && lastSeconds < Math.min(...ages) / 2,
+      )
+    )
+      continue
+    const count = causes.reduce((sum, { calls }) => sum + calls, 0)
+    report(
+      'no-answer',
+      {
+        services: servicesOf(causes),
+        deployment: id,
+        uri: address,
+        beginning: beginningOf(causes),
+        waiting: callsThat(count, 'waits', 'wait'),
+        age: elapsed(Math.max(...ages) * 1_000),
+      },
+      { key: id, magnitude: count, ...explaining(causes) },
+    )
+  }
+}
+
 /** Snapshots of older versions do not show the kind. */
-const messageIdOf = ({ kind = 'unreachable' }: FailingCalls): keyof typeof messages =>
+const messageIdOf = ({ kind = 'unreachable' }: FailingCalls): Exclude<keyof typeof messages, 'no-answer'> =>
   kind === 'unreachable' ? 'silent' : kind

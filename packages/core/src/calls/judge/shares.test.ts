@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { clearChance, hasRisen, pValueOf } from './comparison.ts'
+import { clearChance, hasRisen, pValueOf } from './shares.ts'
 
 const share = (failed: number, calls: number) => ({ failed, calls })
 

@@ -1,0 +1,58 @@
+import type { CallGroup } from '../../model/index.ts'
+import {
+  beforeDelay,
+  type Evidence,
+  isOpen,
+  isQueued,
+  largeRise,
+  newErrors,
+  recentSeconds,
+} from './evidence.ts'
+import type { Fate } from './fates.ts'
+import { countOf } from './series.ts'
+import { doubtfulChance, hasRisen } from './shares.ts'
+import type { Trend } from './trend.ts'
+
+/** Why a handler without a clear trouble is not known to work. `unsettled`: more calls will show whether a rise is chance. */
+export interface CallDoubt {
+  readonly because: 'new-error' | 'new-delay' | 'few-succeed' | 'few-end' | 'unsettled'
+  readonly groups: readonly CallGroup[]
+}
+
+/** The first doubt that applies. */
+export const doubtIn = (evidence: Evidence): CallDoubt | undefined => {
+  const { limits, trends, having, releaseSeconds, isOnProbation } = evidence
+  const { failed, retried, late } = trends
+  const { failingShare } = limits
+  const since = (...fates: readonly Fate[]) =>
+    having(...fates).filter(({ changed }) => changed[1] <= releaseSeconds)
+  const isLasting = ({ changed }: CallGroup): boolean => changed[0] >= limits.seconds
+  const exceeds = ({ sinceFirst: own }: Trend, share: number): boolean =>
+    own.failed >= limits.calls && own.failed > Math.max(share, failingShare ?? 0) * own.calls
+  const mayRise = ({ usual, now }: Trend): boolean =>
+    failingShare === undefined
+      ? hasRisen(usual, now, doubtfulChance) ||
+        (usual.calls > 0 && usual.failed === 0 && 50 * now.failed > now.calls)
+      : now.failed > failingShare * now.calls
+  const lasting = since('retried').filter(isLasting)
+  const errors = isOnProbation ? [...since('failed'), ...lasting] : failed.bad
+  const queued = since('open').filter(isQueued).filter(isLasting)
+  const hanging = late.bad.filter((group) => isOpen(group) && group.state !== 'waiting' && isLasting(group))
+  const hasSuccess = since('ok', 'late').some((group) => !isOpen(group) || group.state === 'waiting')
+  const prompt = beforeDelay(evidence) ?? { calls: 0, failed: 0 }
+  const wasPrompt = prompt.calls >= 10 && prompt.failed === 0 && late.onsetSeconds < recentSeconds
+  const rising = Object.values(trends).filter((trend) => (trend !== late || isOnProbation) && mayRise(trend))
+  const rules: readonly (readonly [CallDoubt['because'], applies: boolean, readonly CallGroup[]])[] = [
+    ['new-error', failingShare === undefined, errors.filter(newErrors(evidence))],
+    ['few-succeed', !hasSuccess, [...since('failed', 'refused'), ...lasting]],
+    ['few-succeed', exceeds(failed, 0.5) && 2 * failed.now.failed > failed.now.calls, failed.bad],
+    ['few-end', !hasSuccess && countOf(queued) >= limits.calls, queued],
+    ['new-delay', wasPrompt && exceeds(late, largeRise) && late.onsetSeconds >= limits.seconds, late.bad],
+    ['few-end', late.usual.calls === 0 && exceeds(late, 0.5), hanging],
+    ['unsettled', !hasSuccess, since('retried', 'stuck', 'late', 'deferred')],
+    ['unsettled', retried.now.failed >= largeRise * retried.now.calls, retried.bad],
+    ['unsettled', true, rising.flatMap(({ bad }) => bad)],
+  ]
+  const rule = rules.find(([, applies, groups]) => applies && groups.length > 0)
+  return rule && { because: rule[0], groups: rule[2] }
+}

@@ -1,0 +1,152 @@
+import type { CallGroup } from '../../model/index.ts'
+import { type CallLimits, defaultOutageLimit } from './limits.ts'
+import { counting, countOf, groupsIn, periodsOf, seriesOf, type Slice } from './series.ts'
+import { finePeriods, totalOf } from './shares.ts'
+
+/**
+ * What has become of a call.
+ * - `ok`: it has succeeded in time, ended with an expected code, or reached the wait that its handler usually has.
+ * - `open`: it is not known yet.
+ * - `failed`, `refused`: it has ended with a server error, or with a code from 400 to 499.
+ * - `deferred`: it has ended with a code that asks to try again later, and the handler has never succeeded after that code.
+ * - `retried`: it is retried or paused, and does not poll.
+ * - `stuck`: it is queued, and nothing that it could wait for makes progress.
+ * - `late`: it takes or took far longer than its handler usually does.
+ */
+export type Fate = 'ok' | 'open' | 'failed' | 'refused' | 'deferred' | 'retried' | 'stuck' | 'late'
+
+/** What is usual for a handler. */
+export interface Habits {
+  /** The duration from which a call is late; infinite if nothing shows how long calls take. */
+  readonly lateSeconds: number
+  /** For how long calls may poll by retries. */
+  readonly pollSeconds: number
+  readonly expectedCodes: ReadonlySet<number>
+}
+
+/** How long the first calls of a handler may poll, or stand in a queue. */
+export const firstCallSeconds = 600
+
+/** A call that has made progress within this time is not stuck. A late call takes at least this much longer than usual. */
+export const freshSeconds = 2
+
+const lateFactor = 3
+
+/** Timeouts of long polls, and rate limits. Their share depends on the load, and not on the code. */
+const tryLaterCodes = [408, 425, 429]
+
+/** A wait is usual if calls take 10 s. If they take a minute, they may wait for a person or a date, for any time. */
+const [usualWaitSeconds, longWaitSeconds] = [10 * lateFactor, 60 * lateFactor]
+
+/** The fate of calls, whether they have ended or not. `stuckStates` are the queues that cannot move. */
+export const fateOf = (
+  group: CallGroup,
+  habits: Habits,
+  stuckStates: readonly CallGroup['state'][],
+): Fate => {
+  const {
+    state,
+    seconds,
+    changed: [idleSeconds],
+    error,
+  } = group
+  const { lateSeconds, expectedCodes } = habits
+  const status = error?.status ?? 500
+  const isClientError = status >= 400 && status < 500
+  const unlessLate = (fate: Fate): Fate => (seconds >= lateSeconds ? 'late' : fate)
+  switch (state) {
+    case 'succeeded':
+      return unlessLate('ok')
+    case 'failed':
+      if (expectedCodes.has(status)) return 'ok'
+      if (tryLaterCodes.includes(status)) return 'deferred'
+      return isClientError ? 'refused' : 'failed'
+    case 'paused':
+      return 'retried'
+    case 'retrying': {
+      const byCode = isClientError || expectedCodes.has(status) ? firstCallSeconds : 0
+      const polls = error?.code === 'RT0007' && idleSeconds < Math.max(habits.pollSeconds, byCode)
+      return polls ? unlessLate('open') : 'retried'
+    }
+    case 'waiting':
+      return lateSeconds > longWaitSeconds ? 'ok' : unlessLate(lateSeconds > usualWaitSeconds ? 'ok' : 'open')
+    case 'running':
+    case 'in-step':
+      return unlessLate('open')
+    case 'behind-call':
+    case 'behind-failure':
+    case 'unstarted': {
+      const patience = lateSeconds === Infinity ? firstCallSeconds : Infinity
+      return idleSeconds >= (stuckStates.includes(state) ? freshSeconds : patience)
+        ? 'stuck'
+        : unlessLate('open')
+    }
+  }
+}
+
+/** The habits that `groups` show, unless the limits set them. `all` includes the calls under test. */
+export const habitsOf = (
+  groups: readonly CallGroup[],
+  all: readonly CallGroup[],
+  limits: CallLimits,
+): Habits => {
+  const successes = groups.filter(({ state }) => state === 'succeeded')
+  const lastSuccess = Math.min(...successes.map(({ changed }) => changed[1]))
+  const recurring = tryLaterCodes.filter((code) =>
+    groups.some(({ error, changed }) => error?.status === code && changed[0] > lastSuccess),
+  )
+  const usual = usualSecondsOf(groups.filter(({ state }) => state !== 'failed'))
+  // A long poll is open until its timeout.
+  const timeouts = all.filter(
+    ({ state, error }) => state === 'failed' && [408, ...limits.codes].includes(error?.status ?? 0),
+  )
+  // A longer time for outages declares that shorter delays are normal.
+  const allowed = limits.seconds > defaultOutageLimit.seconds ? limits.seconds : 0
+  return {
+    lateSeconds:
+      limits.durationSeconds ??
+      Math.max(
+        lateFactor * usual,
+        usual + freshSeconds,
+        allowed,
+        ...timeouts.map(({ seconds }) => 2 * seconds),
+      ),
+    pollSeconds: limits.durationSeconds ?? pollSecondsOf(successes),
+    expectedCodes: new Set([...limits.codes, ...recurring]),
+  }
+}
+
+/** The duration within which this share of the calls has succeeded; infinite if too many are open. */
+export const quantileOf = (parts: Slice['parts'], share: number): number => {
+  let left = share * countOf(parts)
+  const successes = parts.filter(({ group }) => group.state === 'succeeded')
+  const sorted = successes.sort((a, b) => a.group.seconds - b.group.seconds)
+  return sorted.find(({ count }) => (left -= count) < 1e-6)?.group.seconds ?? Infinity
+}
+
+const blockCalls = 10
+
+/** The time within which 9 of 10 calls succeeded when the handler was at its best, so that no incident adds to it. */
+const usualSecondsOf = (groups: readonly CallGroup[]): number => {
+  let [best, block]: [number, Slice['parts']] = [Infinity, []]
+  for (const { parts } of seriesOf(groups, 'started')) {
+    block = [...block, ...parts]
+    if (countOf(block) >= blockCalls) [best, block] = [Math.min(best, quantileOf(block, 0.9)), []]
+  }
+  if (best < Infinity || groups.some(({ state }) => state === 'waiting')) return best
+  const durations = groups.flatMap(({ state, seconds }) => (state === 'succeeded' ? seconds : []))
+  return durations.length === 0 ? Infinity : Math.max(...durations)
+}
+
+/** A handler polls if, outside of incidents, at least one in twenty successes came after retries. */
+const pollSecondsOf = (successes: readonly CallGroup[]): number => {
+  const wasRetried = ({ erredSeconds }: CallGroup): boolean => erredSeconds !== undefined
+  if (!successes.some(wasRetried)) return 0
+  // Calls that poll end late, so the newest successes are only the quick ones.
+  const newest = Math.min(...successes.filter(wasRetried).map(({ started }) => started[1]))
+  const series = seriesOf(successes, 'started').filter(({ ageSeconds }) => ageSeconds >= newest)
+  const fine = finePeriods(periodsOf(counting(series, wasRetried)))
+  const { calls, failed } = totalOf(fine)
+  const polled = groupsIn(fine.flatMap(({ slices }) => slices)).filter(wasRetried)
+  return 20 * failed < calls ? 0 : lateFactor * Math.max(0, ...polled.map(({ seconds }) => seconds))
+}

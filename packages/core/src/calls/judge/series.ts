@@ -1,0 +1,100 @@
+import type { CallGroup } from '../../model/index.ts'
+import { type Share, totalOf } from './shares.ts'
+
+/** The calls of one moment, or of a time in which their order is not known. Its counts can be fractions. */
+export interface Slice {
+  readonly ageSeconds: number
+  readonly parts: readonly { readonly group: CallGroup; readonly count: number }[]
+}
+
+/** A slice whose calls are counted as good or bad. */
+export interface CountedSlice extends Slice, Share {}
+
+/** The calls in the order of time, oldest first. Those between the first and the last call of a group are spread evenly. */
+export const seriesOf = (groups: readonly CallGroup[], by: 'started' | 'changed'): readonly Slice[] => {
+  const ages = [...new Set(groups.flatMap((group) => group[by]))].sort((a, b) => b - a)
+  const positions = new Map(ages.map((age, index) => [age, index]))
+  const parts = groups.flatMap((group) => {
+    const [oldest, newest] = group[by]
+    if (oldest <= newest || group.count < 2) return { group, count: group.count, age: oldest }
+    const within = ages.slice(positions.get(oldest), (positions.get(newest) ?? 0) + 1)
+    const between = within.slice(1).map((to, index) => {
+      const from = within[index] ?? to
+      return { group, count: ((group.count - 2) * (from - to)) / (oldest - newest), age: (from + to) / 2 }
+    })
+    return [{ group, count: 1, age: oldest }, ...between, { group, count: 1, age: newest }]
+  })
+  return [
+    ...Map.groupBy(
+      parts.filter(({ count }) => count > 0),
+      ({ age }) => age,
+    ),
+  ]
+    .map(([ageSeconds, own]) => ({ ageSeconds, parts: own }))
+    .sort((a, b) => b.ageSeconds - a.ageSeconds)
+}
+
+/** The number of calls in these groups. */
+export const countOf = (groups: readonly { readonly count: number }[]): number =>
+  groups.reduce((sum, { count }) => sum + count, 0)
+
+/** How many of these calls have at least this age. */
+export const countOlder = (
+  groups: readonly CallGroup[],
+  by: 'started' | 'changed',
+  seconds: number,
+): number =>
+  groups.reduce((sum, { count, [by]: [oldest, newest] }) => {
+    if (oldest < seconds) return sum
+    return (
+      sum +
+      (newest >= seconds ? count : 1 + Math.floor(((count - 1) * (oldest - seconds)) / (oldest - newest)))
+    )
+  }, 0)
+
+/** Counts the calls of each slice, and the bad ones among them. */
+export const counting = (
+  series: readonly Slice[],
+  isBad: (group: CallGroup) => boolean,
+): readonly CountedSlice[] =>
+  series.map((slice) => ({
+    ...slice,
+    calls: countOf(slice.parts),
+    failed: countOf(slice.parts.filter(({ group }) => isBad(group))),
+  }))
+
+/** The groups with calls in these slices, in their order. */
+export const groupsIn = (slices: readonly Slice[]): readonly CallGroup[] => [
+  ...new Set(slices.flatMap(({ parts }) => parts.map(({ group }) => group))),
+]
+
+/** A time in which the share of bad calls was steady. */
+export interface Period extends Share {
+  readonly slices: readonly CountedSlice[]
+}
+
+/** These slices as one period. */
+export const periodOf = (slices: readonly CountedSlice[]): Period => ({ slices, ...totalOf(slices) })
+
+const levels = [0.0005, 0.01, 0.03, 0.06, 0.12, 0.2, 0.3, 0.4, 0.5, 0.65, 0.8, 0.9, 0.97, 0.9995]
+
+/** A new period must make the calls this many times more likely. */
+const costOfChange = Math.log(1_000)
+
+/** Divides a series into the periods that explain it best, with the Viterbi algorithm. */
+export const periodsOf = (series: readonly CountedSlice[]): readonly Period[] => {
+  if (series.length === 0) return []
+  let paths = levels.map((level) => ({ level, cost: 0, starts: [0] }))
+  const cheapest = () => paths.reduce((best, path) => (path.cost < best.cost ? path : best))
+  for (const [index, { calls, failed }] of series.entries()) {
+    const best = cheapest()
+    const change = { cost: best.cost + costOfChange, starts: [...best.starts, index] }
+    paths = paths.map((path) => {
+      const { level } = path
+      const { cost, starts } = change.cost < path.cost ? change : path
+      return { level, starts, cost: cost - failed * Math.log(level) - (calls - failed) * Math.log(1 - level) }
+    })
+  }
+  const { starts } = cheapest()
+  return starts.map((start, index) => periodOf(series.slice(start, starts[index + 1])))
+}

@@ -1,0 +1,61 @@
+import type { CallGroup } from '../../model/index.ts'
+import { counting, groupsIn, type Period, periodOf, periodsOf, type Slice } from './series.ts'
+import { finePeriods, type Share, totalOf } from './shares.ts'
+
+/** How the share of one kind of bad calls has developed. */
+export interface Trend {
+  /** The last period. It begins no earlier than the release. */
+  readonly now: Period
+  /** The part of it from its first bad call on, and the bad calls since its last good call. */
+  readonly sinceFirst: Period
+  readonly streak: Period
+  /** The age of its first bad call. */
+  readonly onsetSeconds: number
+  /** The groups of its bad calls, oldest first. */
+  readonly bad: readonly CallGroup[]
+  /** The earlier periods that were fine. */
+  readonly usual: Period
+  /** The last period before the release, and all calls since the release. */
+  readonly before: Period
+  readonly after: Share
+  /** Whether the release has had no period that was much better than the last one. */
+  readonly isSinceRelease: boolean
+}
+
+/** The trend of a series that is split at the release. A period in which most calls failed is only usual if `mayBeMost` is set. */
+export const trendOf = (
+  series: readonly Slice[],
+  isBad: (group: CallGroup) => boolean,
+  releaseSeconds: number,
+  mayBeMost: boolean,
+): Trend => {
+  const counted = counting(series, isBad)
+  const before = periodsOf(counted.filter(({ ageSeconds }) => ageSeconds > releaseSeconds))
+  const after = periodsOf(counted.filter(({ ageSeconds }) => ageSeconds <= releaseSeconds))
+  const now = after.at(-1) ?? periodOf([])
+  const earlier = [...before, ...after.slice(0, -1)].filter(
+    ({ calls, failed }) => mayBeMost || 2 * failed <= calls,
+  )
+  const sinceFirst = periodOf(now.slices.slice(now.slices.findIndex(({ failed }) => failed > 0)))
+  const onsetSeconds = sinceFirst.slices[0]?.ageSeconds ?? 0
+  return {
+    now,
+    sinceFirst,
+    onsetSeconds,
+    streak: periodOf(now.slices.slice(now.slices.findLastIndex(({ calls, failed }) => failed < calls) + 1)),
+    bad: groupsIn(now.slices).filter(isBad),
+    usual: periodOf(finePeriods(earlier).flatMap(({ slices }) => slices)),
+    before: before.at(-1) ?? periodOf([]),
+    after: totalOf(after),
+    isSinceRelease: after.length === 1 || releaseSeconds - onsetSeconds <= warmUpSeconds,
+  }
+}
+
+/** A backlog or a leak takes a moment to show. */
+const warmUpSeconds = 30
+
+/** Whether the bad calls came without a good call between them, and good calls have followed. */
+export const hasRecovered = ({ sinceFirst: { slices } }: Trend): boolean => {
+  const firstGood = slices.findIndex(({ calls, failed }) => failed < calls)
+  return firstGood > slices.findLastIndex(({ failed }) => failed > 0)
+}

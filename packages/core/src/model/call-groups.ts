@@ -1,0 +1,60 @@
+/** Calls of one handler that have the same state, and about the same age and duration. Cancelled and scheduled calls are in no group. */
+export interface CallGroup {
+  readonly service: string
+  readonly handler: string
+  /** The pin of the calls. Without a pin, it is null, unless their last attempt has failed on an earlier deployment than the latest. */
+  readonly deployment: string | null
+  readonly state: CallState
+  readonly count: number
+  /** When the calls arrived, or came due. */
+  readonly started: Ages
+  /** When they ended, began to fail, or last made progress. A queued call makes progress if its queue does. */
+  readonly changed: Ages
+  /** Their mean duration so far, with the time in queues. */
+  readonly seconds: number
+  /** The time since the first failed attempt of any of them. Missing if none was retried. */
+  readonly erredSeconds?: number | undefined
+  readonly error?: CallError | undefined
+  /** The ID of one of the calls. Missing for quick successes. */
+  readonly example?: string | undefined
+  /** For open calls, the service that made them. */
+  readonly caller?: string | undefined
+  /** For queued calls, one of the keys that they wait for, or else the limit that holds them back, as Restate's scheduler names it. */
+  readonly lock?: string | undefined
+  readonly limit?: string | undefined
+}
+
+/** The ages of the oldest and the newest call of a group, in seconds. */
+export type Ages = readonly [oldest: number, newest: number]
+
+/**
+ * - `failed`: ended with a terminal error, or killed by its retry policy.
+ * - `retrying`, `paused`: has failed since its last progress. Calls that an operator has paused are in no group.
+ * - `running`: the service has the call. Before Restate 1.8 and with older SDKs, this includes a wait until the call is suspended.
+ * - `in-step`: the service reports that it executes a step.
+ * - `waiting`: sleeps, or waits for a signal or another call.
+ * - `behind-call`, `behind-failure`, `unstarted`: is queued, as in {@link UnmovedCalls}.
+ */
+export type CallState =
+  | 'succeeded'
+  | 'failed'
+  | 'retrying'
+  | 'paused'
+  | 'running'
+  | 'in-step'
+  | 'waiting'
+  | 'behind-call'
+  | 'behind-failure'
+  | 'unstarted'
+
+/** The error of one call in a group. */
+export interface CallError {
+  /** The status code that the handler has chosen; 500 for all other errors. */
+  readonly status: number
+  /** The error code of Restate, for example `RT0010`. Terminal errors have none. */
+  readonly code?: string | undefined
+  /** Its first line, which can contain payload. */
+  readonly reason: string
+  /** Within a snapshot, errors that begin with the same words have the same number. */
+  readonly kind: number
+}

@@ -1,0 +1,224 @@
+import { lifecycleOf } from '@restate-preflight/core/host'
+import { expect, it } from 'vitest'
+import { busyView, fresh, old, released, type Scene, verified } from '../../test/releases.ts'
+import { type Behavior, calls, some } from '../../test/traffic.ts'
+
+const error = { error: '[500] no price' }
+const invalid = { error: '[400] invalid' }
+const timeout = { error: '[408] timeout', takes: 20 }
+const hang = { takes: Infinity }
+const retry: Behavior = { takes: Infinity, open: 'retrying' }
+const poll: Behavior = { takes: 20, open: 'retrying' }
+const wait: Behavior = { takes: Infinity, open: 'waiting' }
+const queue =
+  (step: number) =>
+  (index: number): Behavior => ({ takes: 0.5 + index * step, open: 'behind-call' })
+const limited = (limit: object) => ({ limits: [{ service: 'Cart', handler: null, ...limit }] })
+
+/** The calls, the outage or doubt that `check` has, and the rule of `verify`. The release is 60 s old. */
+const cases: readonly (readonly [string, Scene['calls'], string, string, Partial<Scene>?])[] = [
+  ['successes', [old(900), fresh(20)], '', 'no-worse'],
+  ['too few calls', [old(900), fresh(19)], '', 'too-few-calls'],
+  ['no calls', [], '', 'too-few-calls'],
+  [
+    'a fifth of errors, as before',
+    [old(1_000, some(1, 5, error)), fresh(30, some(7, 30, error))],
+    '',
+    'no-worse',
+  ],
+  ['a first revision with some errors', [fresh(20, some(1, 4, error))], '', 'works'],
+  ['two errors in three calls', [old(200), fresh(90, some(2, 3, error))], 'many fail', 'does-worse'],
+  ['nine errors in ten calls', [old(200), fresh(100, some(9, 10, error))], 'many fail', 'does-worse'],
+  [
+    'a small rise with many calls',
+    [old(5_000, some(1, 100, error)), fresh(1_000, some(1, 20, error))],
+    'many fail',
+    'does-worse',
+  ],
+  [
+    'one success among 650 errors',
+    [old(100), fresh(651, (index) => (index === 600 ? {} : error))],
+    'many fail',
+    'does-worse',
+  ],
+  ['three errors', [old(900), fresh(3, error)], 'all fail', 'does-worse'],
+  [
+    'errors without a pin',
+    [old(900), fresh(40, some(1, 4, { ...error, deployment: null }))],
+    'many fail',
+    'does-worse',
+  ],
+  [
+    'errors after a forced registration',
+    [old(900, { deployment: 'dp_2' }), fresh(5, error)],
+    'all fail',
+    'does-worse',
+  ],
+  [
+    'failed code that is registered again',
+    [calls(200, [-900, -600]), old(100, some(1, 3, error)), fresh(60, some(1, 3, error))],
+    'many fail',
+    'does-not-work',
+  ],
+  ['a handler that has never worked', [old(900, error), fresh(40, error)], 'all fail', 'does-not-work'],
+  ['a first revision that mostly fails', [fresh(47, some(42, 47, error))], 'many fail', 'does-not-work'],
+  ['a quiet handler that has only failed', [old(4), fresh(2, error), busyView], 'new-error', 'undecided'],
+  ['a new error in a smoke test', [old(20), fresh(20, some(3, 20, error))], 'new-error', 'undecided'],
+  ['the only call of a handler, which is retried', [fresh(1, retry), busyView], 'few-succeed', 'undecided'],
+  [
+    'the quick errors of a slow handler',
+    [
+      old(900, (index) => (index % 10 === 0 ? error : { takes: 100 })),
+      fresh(80, (index) => (index % 10 === 0 ? error : { takes: 100 })),
+    ],
+    'few-succeed',
+    'undecided',
+  ],
+  ['an incident that is over', [calls(200, [-900, -600]), old(300, error), fresh(30)], '', 'no-worse'],
+  [
+    'one bad input, three times',
+    [old(20), fresh(23, (index) => (index < 20 ? {} : invalid))],
+    '',
+    'undecided',
+  ],
+  ['400 for every call', [old(200), fresh(20, invalid)], 'all fail', 'does-worse'],
+  [
+    'a limiter that refuses most calls',
+    [
+      old(900, some(81, 100, { error: '[429] slow down' })),
+      fresh(100, some(81, 100, { error: '[429] slow down' })),
+    ],
+    '',
+    'no-worse',
+  ],
+  [
+    'a long poll while nothing is published',
+    [old(100, some(1, 20, timeout)), fresh(40, timeout)],
+    '',
+    'no-worse',
+  ],
+  ['timeouts that are new', [old(100), fresh(40, timeout)], '', 'undecided'],
+  ['retries of a new handler', [fresh(28, retry)], 'all fail', 'does-not-work'],
+  ['retries of a quarter of the calls', [old(900), fresh(40, some(1, 4, retry))], 'many fail', 'does-worse'],
+  ['retries that have just begun', [old(900), calls(10, [58.5, 59.5], retry), busyView], '', 'undecided'],
+  ['calls that are paused', [old(900), fresh(4, { ...hang, open: 'paused' })], 'all fail', 'does-worse'],
+  [
+    'polling of half of the calls, as before',
+    [old(200, some(1, 2, poll)), fresh(60, some(1, 2, poll))],
+    '',
+    'no-worse',
+  ],
+  [
+    'first calls that poll with a code of their own',
+    [fresh(9, { ...retry, error: '[425] not ready' })],
+    '',
+    'too-few-calls',
+  ],
+  [
+    'retries like those of an earlier incident',
+    [
+      calls(200, [-900, -600]),
+      calls(100, [-600, -500], { ...poll, takes: 200 }),
+      calls(50, [-100, 0]),
+      fresh(20, retry),
+    ],
+    'all fail',
+    'does-worse',
+  ],
+  [
+    'a fix, while calls still have the old error',
+    [calls(900, [-900, -600]), old(50, retry), fresh(30)],
+    '',
+    'no-worse',
+  ],
+  ['a few calls that hang', [old(20), fresh(15, some(1, 5, hang))], 'new-delay', 'undecided'],
+  ['calls that hang', [old(900), fresh(30, hang), busyView], 'all are stuck', 'does-worse'],
+  ['four of five calls that hang', [old(200), fresh(250, some(4, 5, hang))], 'many are stuck', 'does-worse'],
+  [
+    'calls that are too young to be late',
+    [old(900), calls(60, [59, 60], some(1, 3, hang))],
+    '',
+    'too-few-calls',
+  ],
+  ['an instant handler that takes 8 s', [old(200), fresh(60, { takes: 8 })], 'all are slow', 'does-worse'],
+  ['the same in a smoke test', [old(200), calls(20, [1, 1.1], { takes: 8 })], 'all are slow', 'does-worse'],
+  ['an instant handler that takes 1 s', [old(200), fresh(60, { takes: 1 })], '', 'no-worse'],
+  [
+    'long steps, as before',
+    [old(900, some(1, 5, { takes: 50 })), fresh(60, some(1, 5, { takes: 50 }))],
+    '',
+    'no-worse',
+  ],
+  ['a backlog that grows', [old(200), fresh(240, queue(0.25))], 'all are slow', 'does-worse'],
+  ['a long queue that moves', [calls(400, [1, 3], queue(0.25))], '', 'works'],
+  [
+    'a standing queue',
+    [calls(40, [0, 0.1], queue(0.25)), fresh(240, { takes: 10, open: 'waiting' })],
+    '',
+    'works',
+  ],
+  ['first calls that wait for a slot', [fresh(79, { ...hang, open: 'unstarted' })], 'few-end', 'undecided'],
+  ['calls that wait for a person, as before', [old(40, wait), fresh(40, wait)], '', 'no-worse'],
+  ['a workflow that fails before its wait', [old(40, wait), fresh(40, retry)], 'all fail', 'does-worse'],
+  [
+    'a workflow that hangs before its wait',
+    [old(40, wait), fresh(40, { ...hang, open: 'in-step' }), busyView],
+    '',
+    'undecided',
+  ],
+  ['a quick handler whose calls now wait', [old(200), fresh(40, wait)], 'all are stuck', 'does-worse'],
+  ['retries without a retention', [fresh(5, retry)], '', 'too-few-calls', { journalRetention: '0s' }],
+  ['an expected code', [old(200), fresh(40, invalid)], '', 'no-worse', limited({ codes: [400] })],
+  [
+    'a share that is allowed',
+    [old(200), fresh(90, some(1, 3, error))],
+    '',
+    'no-worse',
+    limited({ failingShare: 0.4 }),
+  ],
+  [
+    'a usual share that is not allowed',
+    [old(200, some(1, 3, error)), fresh(90, some(1, 3, error))],
+    'many fail',
+    'does-not-work',
+    limited({ failingShare: 0.05 }),
+  ],
+  [
+    'a duration that is allowed',
+    [old(200), fresh(60, { takes: 8 })],
+    '',
+    'no-worse',
+    limited({ durationSeconds: 10 }),
+  ],
+  [
+    'a duration that is not allowed',
+    [fresh(60, { takes: 8 })],
+    'all are slow',
+    'does-not-work',
+    limited({ durationSeconds: 5 }),
+  ],
+  ['a handler whose outages are off', [old(200), fresh(40, error)], '', 'no-worse', limited({ isOff: true })],
+]
+
+it.for(cases)('check and verify agree on %s', async ([, all, ofCheck, rule, fields]) => {
+  const cluster = released({ calls: all, ...fields })
+  const { outages, doubts = [] } = lifecycleOf(cluster.build())
+  const found = [
+    ...outages.map(({ problem }) => problem.replace('calls to Cart/add ', '')),
+    ...doubts.map(({ because }) => because),
+  ]
+  expect([found.join(), (await verified([cluster], { forMs: 0 })).rule]).toEqual([ofCheck, rule])
+})
+
+it('names the key that a backlog waits for', () => {
+  expect(lifecycleOf(released({ calls: [old(200), fresh(240, queue(0.25))] }).build()).outages).toMatchObject(
+    [{ seen: expect.stringContaining('Calls wait for the key "main" of Cart'), release: { revision: 8 } }],
+  )
+})
+
+it('does not blame a fix for an outage that is older', () => {
+  const all = [calls(200, [-900, -600]), old(300, error), fresh(30, error)]
+  expect(lifecycleOf(released({ calls: all }).build()).outages).toMatchObject([
+    { release: null, seconds: 659 },
+  ])
+})

@@ -1,0 +1,78 @@
+import type { Snapshot } from '@restate-preflight/core'
+import {
+  countOf,
+  describeCalls,
+  type HandlerVerdict,
+  pValueOf,
+  quantileOf,
+} from '@restate-preflight/core/host'
+import type { CallGroup } from '@restate-preflight/core/model'
+import type { RevisionCalls, VerifiedHandler } from './verify-report.ts'
+
+/** A verdict as the report shows it. */
+export const verifiedHandler = (
+  verdict: HandlerVerdict,
+  revision: number,
+  snapshot: Snapshot,
+): VerifiedHandler => {
+  const { service, handler, groups, releaseSeconds, trouble, doubt } = verdict
+  const earlier = groups.filter(({ changed }) => changed[0] > releaseSeconds)
+  const recent = earlier.filter(({ changed }) => changed[1] <= releaseSeconds + recentSeconds)
+  const before = callsOf(countOf(recent) >= minRecentCalls ? recent : earlier, verdict, releaseSeconds)
+  const after = callsOf(
+    groups.filter(({ changed }) => changed[0] <= releaseSeconds),
+    verdict,
+    0,
+  )
+  const shown = (trouble ?? doubt)?.groups
+  return {
+    service,
+    handler,
+    result: resultOf(verdict, after.calls),
+    before: revision === 1 ? null : { revision: revision - 1, ...before },
+    after: { revision, ...after },
+    pValue: before.calls === 0 || after.calls === 0 ? null : pValueOf(before, after),
+    error: shown === undefined ? null : describeCalls(shown, verdict, snapshot),
+    isErrorNew:
+      doubt?.because === 'new-error' && shown?.some((group) => doubt.groups.includes(group)) === true,
+  }
+}
+
+/** The calls of this time stand for the previous revision, unless they are too few. */
+const [recentSeconds, minRecentCalls] = [900, 100]
+
+const resultOf = (verdict: HandlerVerdict, calls: number): VerifiedHandler['result'] => {
+  const { trouble, doubt, inherited, provenCalls, limits, releaseSeconds } = verdict
+  // Calls that have ended with an error or are paused do not recover, so there is nothing to wait for.
+  const isFinal = trouble?.groups.every(({ state }) => state === 'failed' || state === 'paused') === true
+  if (trouble?.beganWithRelease === true && (trouble.hasLasted || isFinal)) return 'worse'
+  if (trouble?.hasLasted === true) return 'failing'
+  if (trouble !== undefined || doubt !== undefined) return 'undecided'
+  if (provenCalls > 0) return 'no-worse'
+  // Inherited calls cannot fail a release. But a handler that has only failed on them is not known to work.
+  const failedAgain = countOf(inherited.filter(({ changed }) => changed[0] <= releaseSeconds))
+  return !limits.isOff && (calls > 0 || failedAgain >= limits.calls) ? 'undecided' : 'not-called'
+}
+
+const callsOf = (
+  groups: readonly CallGroup[],
+  { fates }: HandlerVerdict,
+  untilSeconds: number,
+): Omit<RevisionCalls, 'revision'> => {
+  const count = (...wanted: readonly string[]) =>
+    countOf(groups.filter((group) => wanted.includes(fates.get(group) ?? '')))
+  const successes = groups.flatMap((group) =>
+    group.state === 'succeeded' ? { group, count: group.count } : [],
+  )
+  const slow = countOf(successes.filter(({ group }) => fates.get(group) === 'late'))
+  const seconds = Math.max(...groups.map(({ changed }) => changed[0])) - untilSeconds
+  return {
+    calls: countOf(groups),
+    failed: count('failed', 'refused', 'deferred', 'retried', 'stuck', 'late') - slow,
+    late: count('stuck', 'late'),
+    errors: count('failed', 'refused', 'deferred', 'retried'),
+    open: count('open'),
+    usualMs: successes.length === 0 ? null : Math.round(1_000 * quantileOf(successes, 0.5)),
+    perMinute: Math.round((600 * countOf(groups)) / Math.max(seconds, 1)) / 10,
+  }
+}
