@@ -10,7 +10,7 @@ import { setTimeout } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { developerAt, serveServices, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { cliPath } from '@restate-preflight/local-cluster/harness'
-import { service } from '@restatedev/restate-sdk'
+import { service, TerminalError } from '@restatedev/restate-sdk'
 import { execa } from 'execa'
 
 const { values: options } = parseArgs({
@@ -107,19 +107,30 @@ const releases = async (cluster: LocalCluster): Promise<void> => {
   await using incomplete = await serveCart({ add: works })
   const deployments = [await developer.register(current)]
   const calls = await Promise.all(['2d', '4d', '6d'].map((delay) => developer.send('Cart/expire', { delay })))
-  for (let count = 0; count < 20; count++) await developer.call('Cart/add')
+  const callCart = async (): Promise<void> => {
+    for (let count = 0; count < 60; count++) await developer.call('Cart/add').catch(() => undefined)
+  }
+  await callCart()
   expectExit(5, await preflight('can-i', 'register', incomplete.uri, '--admin-url', node.adminUrl))
 
   showStep(
-    'Another version keeps the handler and is registered, but it has a bug in Cart/add.',
-    'All nodes are healthy. `check` sees how the calls end, and fails.',
+    'Another version keeps the handler and is registered, but it fails a third of the calls to Cart/add.',
+    'All nodes are healthy. `verify` compares the calls before and after the release, and fails.',
   )
-  const bug = () => Promise.reject(new TypeError("Cannot read properties of undefined (reading 'price')"))
-  await using broken = await serveCart({ add: bug, expire: works })
+  let count = 0
+  const add = async (): Promise<void> => {
+    if (++count % 3 === 0) throw new TerminalError("Cannot read properties of undefined (reading 'price')")
+  }
+  await using broken = await serveCart({ add, expire: works })
   deployments.push(await developer.register(broken))
-  for (let count = 0; count < 20; count++) calls.push(await developer.send('Cart/add'))
-  await setTimeout(2_000, undefined, { signal: interruption.signal })
-  expectExit(1, await preflight('check', '-s', node.address))
+  await callCart()
+  expectExit(1, await preflight('verify', '--admin-url', node.adminUrl))
+
+  showStep('The previous code is registered at a new address, as advised.')
+  await using restored = await serveCart({ add: works, expire: works })
+  deployments.push(await developer.register(restored))
+  await callCart()
+  expectExit(0, await preflight('verify', '--admin-url', node.adminUrl))
 
   for (const call of calls) await developer.admin('PATCH', `/invocations/${call}/kill`)
   for (const deployment of deployments) await developer.remove(deployment)
