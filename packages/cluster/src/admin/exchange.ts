@@ -1,34 +1,14 @@
 import { PreflightError } from '@restate-preflight/core'
-import { codeOf, formatDuration, type Passage } from '@restate-preflight/core/host'
+import { codeOf, formatDuration } from '@restate-preflight/core/host'
 import { classifyConnection, diagnosisOf } from '../errors/connection.ts'
 import { readBody } from '../http/body.ts'
 import type { FailedRequest } from '../http/request.ts'
 import { jsonFitsInMemory, tooLargeForMemory } from '../memory.ts'
-import type { TlsMaterial } from '../tls.ts'
 import { notePause, sitOutPause } from './pauses.ts'
-import { type Proxies, proxyAdvice } from './proxy.ts'
-import { openTransport } from './transport.ts'
+import { proxyAdvice } from './proxy.ts'
+import { type AdminEndpoint, openTransport } from './transport.ts'
 
-/** Where an Admin API is, and how to connect to it. */
-export interface AdminEndpoint {
-  /** As `parseAdminUrl` returns it. */
-  readonly url: string
-  /** A Unix socket to connect to instead of the host in the URL. */
-  readonly socketPath?: string | undefined
-  /** Where to connect instead of the host in the URL. */
-  readonly passage?: Passage<AbortSignal> | undefined
-  /** The forward proxies for `url`. With null, a failed connection suggests them. */
-  readonly proxies?: Proxies | null | undefined
-  /** Sent as a bearer token, only to `url`. */
-  readonly token?: string | undefined
-  /** User name and password in Base64. Sent if there is no token. */
-  readonly basicAuth?: string | undefined
-  readonly tls?: TlsMaterial | undefined
-  /** Default: 3000. */
-  readonly connectTimeoutMs?: number | undefined
-  /** Timeout for each request, including the connection. Default: 13000. */
-  readonly timeoutMs?: number | undefined
-}
+export type { AdminEndpoint }
 
 /** A response with any status. */
 export interface AdminReply {
