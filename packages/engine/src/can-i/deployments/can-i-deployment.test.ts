@@ -96,3 +96,11 @@ describe('can-i remove deployment', () => {
     expect(await ask(null, [cluster().lose(facts.invocations)])).toMatchObject({ exitCode: 3, unused: null })
   })
 })
+
+it.each([
+  ['http://cart-5d4f9b8c7.shop.svc.cluster.local:9080/', /^Leave dp_1 to the Restate operator/],
+  ['http://cart-3fa81c0e.shop.svc.cluster.local:9080/', /^Remove it/],
+])('knows who removes the deployment at %s', async (address, text) => {
+  const drained = cluster().set(facts.deployments, [deployment({ address }), deployment({ id: 'dp_2b' })])
+  expect((await ask('dp_1', [drained])).nextSteps).toMatchObject([{ text: expect.stringMatching(text) }])
+})

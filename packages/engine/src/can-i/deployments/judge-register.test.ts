@@ -302,3 +302,20 @@ it('notes what changes for callers', () => {
     ],
   })
 })
+
+it.each([true, false])('warns if only the address has shown an unchanged manifest (force: %s)', (force) => {
+  const snapshot = registering(known(manifestOf(cart()))).build()
+  const ask = (isManifestGiven: boolean) =>
+    judgeRegister(snapshot, {
+      step: 'register',
+      address: 'http://cart:9080',
+      accept: [],
+      force,
+      isManifestGiven,
+    })
+  expect(ask(false)).toMatchObject({
+    answer: 'yes',
+    because: expect.stringMatching(/may not have been seen.*--manifest/),
+  })
+  expect(ask(true).because).not.toContain('may not have been seen')
+})

@@ -18,6 +18,7 @@ import {
 import { deploymentFacts } from '@restate-preflight/core/host'
 import type { Deployment, OpenCalls } from '@restate-preflight/core/model'
 import { callsThat, countOf, handlerNames, oldestOf, shortList } from './calls-text.ts'
+import { operatorResourceOf } from './operator.ts'
 import { errorsOf } from './register-situation.ts'
 import { applyAllRules, type DeploymentAnswer, type DeploymentRule, unreadObjection } from './ruling.ts'
 
@@ -68,12 +69,12 @@ export const judgeRemoval = (
       ? {
           rule: 'unused-listed',
           because: `${unused.length} of ${counted(all?.length ?? 0, 'deployment')} can be removed`,
-          steps: unused.length === 0 ? [] : [removeStep('Remove each one', '<ID>')],
+          steps: removeSteps(unused, 'Remove each one', '<ID>'),
         }
       : {
           rule: 'drained',
           because: `no call needs ${named.id} (${named.address}), and its services have newer deployments`,
-          steps: [removeStep('Remove it', named.id)],
+          steps: removeSteps([named], 'Remove it', named.id),
         },
   )
   return {
@@ -88,24 +89,37 @@ export const judgeRemoval = (
   }
 }
 
-const removeStep = (text: string, id: string): ActionText => ({
-  text: `${text}, and then stop its endpoint:`,
-  command: restate('deployments', 'remove', id),
-})
+const removeSteps = (unused: readonly Deployment[], text: string, id: string): readonly ActionText[] => {
+  const managed = unused.filter((one) => operatorResourceOf(one) !== undefined).map((one) => one.id)
+  const byHand = {
+    text: `${managed.length === 0 ? text : 'Remove each of the others'}, and then stop its endpoint:`,
+    command: restate('deployments', 'remove', id),
+  }
+  return [
+    ...(managed.length === 0
+      ? []
+      : [`Leave ${shortList(managed)} to the Restate operator, which stops and removes drained versions.`]),
+    ...(managed.length === unused.length ? [] : [byHand]),
+  ]
+}
+
+/** The deployments with an ID or an address. Restate ignores the scheme when it compares addresses, and adds a slash to a URL without a path. */
+export const deploymentsMatching = (all: readonly Deployment[], word: string): readonly Deployment[] => {
+  const plain = (address: string) => address.replace(/^https?:\/\//i, '').replace(/\/$/, '')
+  const exact = all.filter(({ id, address }) => id === word || address === word)
+  return exact.length > 0
+    ? exact
+    : all.filter(({ id, address }) =>
+        word.startsWith('dp_') ? id.startsWith(word) : plain(address) === plain(word),
+      )
+}
 
 /**
- * The deployment with an ID or an address. Restate ignores the scheme when it compares addresses, and adds a slash to a URL without a path.
+ * The only deployment with an ID or an address.
  * @throws PreflightError RP1052
  */
 export const findDeployment = (all: readonly Deployment[], word: string): Deployment => {
-  const plain = (address: string) => address.replace(/^https?:\/\//i, '').replace(/\/$/, '')
-  const exact = all.filter(({ id, address }) => id === word || address === word)
-  const found =
-    exact.length > 0
-      ? exact
-      : all.filter(({ id, address }) =>
-          word.startsWith('dp_') ? id.startsWith(word) : plain(address) === plain(word),
-        )
+  const found = deploymentsMatching(all, word)
   const [only] = found
   if (only !== undefined && found.length === 1) return only
   const problem =

@@ -10,6 +10,8 @@ import { type DeploymentRule, type Objection, unreadObjection } from './ruling.t
 type Objections = DeploymentRule<RegisterSituation>['objections']
 
 const newAddress = 'Restore the old code at this address, and register the new code at a new one.'
+const keepOldCode =
+  'Keep the old code at this address until these calls have ended, or give the new code a new address.'
 const replayFirst = 'To test the calls, start a copy of the new code, and ask again with --replay-on URL.'
 
 export const replayFails: Objections = (situation) => fromReplay(situation, 'does-not-fit')
@@ -28,7 +30,7 @@ export const codeChanged: Objections = (situation) => {
         `Calls of ${handlerNames(pinned)} replay their journals on the new code, and can fail with RT0016. The oldest started ${oldestOf(pinned)} ago.`,
       ],
       consequence: `changed-code:${id}`,
-      steps: [newAddress, ...(replay === undefined ? [replayFirst] : [])],
+      steps: [stepAround(situation), ...(replay === undefined ? [replayFirst] : [])],
     },
   ]
 }
@@ -67,6 +69,10 @@ export const replayNotes = ({ snapshot, outcome }: RegisterSituation): readonly 
   return replay?.verdict === 'fits' ? [`${replay.because}.`, ...limitsOf(replay)] : []
 }
 
+/** If the question is about a copy, the old code may still run at the address. */
+const stepAround = ({ question }: RegisterSituation): string =>
+  question.isManifestGiven === true ? keepOldCode : newAddress
+
 const replayOf = ({ snapshot }: RegisterSituation): ReplayReport | undefined =>
   valueOf(snapshot, replayFact) ?? undefined
 
@@ -94,7 +100,7 @@ const fromReplay = (situation: RegisterSituation, verdict: ReplayReport['verdict
       ],
       consequence: `changed-code:${situation.known.id}`,
       ...(error !== null && { error }),
-      steps: verdict === 'unknown' ? nextSteps : [newAddress],
+      steps: verdict === 'unknown' ? nextSteps : [stepAround(situation)],
     },
   ]
 }
