@@ -116,11 +116,8 @@ describe('resolveSettings', () => {
   it('splits lists at commas, but not inside the braces of a glob', () => {
     const flags = { address: ['http://n1:5122, n2', 'n3'], select: ['health/{a,b}', 'tag:gate'] }
     const { addresses, select, skip } = resolved({ flags, env: { RESTATE_PREFLIGHT_SKIP: 'a/b,,c/*' } })
-    expect({ addresses, select, skip }).toEqual({
-      addresses: ['http://n1:5122', 'n2', 'n3'],
-      select: ['health/{a,b}', 'tag:gate'],
-      skip: ['a/b', 'c/*'],
-    })
+    expect(addresses).toEqual(['http://n1:5122', 'n2', 'n3'])
+    expect({ select, skip }).toEqual({ select: ['health/{a,b}', 'tag:gate'], skip: ['a/b', 'c/*'] })
   })
 
   it('treats an empty variable as not set', () => {
