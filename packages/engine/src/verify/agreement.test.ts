@@ -100,7 +100,12 @@ const cases: readonly (readonly [string, Scene['calls'], string, string, Partial
   ['timeouts that are new', [old(100), fresh(40, timeout)], '', 'undecided'],
   ['retries of a new handler', [fresh(28, retry)], 'all fail', 'does-not-work'],
   ['retries of a quarter of the calls', [old(900), fresh(40, some(1, 4, retry))], 'many fail', 'does-worse'],
-  ['retries that have just begun', [old(900), calls(10, [58.5, 59.5], retry), busyView], '', 'undecided'],
+  [
+    'retries that have just begun',
+    [old(900), calls(10, [58.5, 59.5], retry), busyView],
+    'all fail so far',
+    'undecided',
+  ],
   ['calls that are paused', [old(900), fresh(4, { ...hang, open: 'paused' })], 'all fail', 'does-worse'],
   [
     'polling of half of the calls, as before',
@@ -204,7 +209,11 @@ it.for(cases)('check and verify agree on %s', async ([, all, ofCheck, rule, fiel
   const cluster = released({ calls: all, ...fields })
   const { outages, doubts = [] } = lifecycleOf(cluster.build())
   const found = [
-    ...outages.map(({ problem }) => problem.replace('calls to Cart/add ', '')),
+    ...outages.map(
+      (outage) =>
+        outage.problem.replace('calls to Cart/add ', '') +
+        ('hasLasted' in outage && !outage.hasLasted ? ' so far' : ''),
+    ),
     ...doubts.map(({ because }) => because),
   ]
   expect([found.join(), (await verified([cluster], { forMs: 0 })).rule]).toEqual([ofCheck, rule])

@@ -63,7 +63,7 @@ it.each([0.2, 0.35, 0.6, 1])(
         hasAlarm(series, Math.max(series[onset + 99]!.at, series[onset]!.at + 12))
       )
     })
-    console.log('STAT', share, caught)
+    console.log(`caught ${caught} of 200 rises to ${share}`)
     expect(caught).toBeGreaterThanOrEqual(190)
   },
 )
@@ -71,7 +71,7 @@ it.each([0.2, 0.35, 0.6, 1])(
 it('raises an alarm for at most 1 of 1,000 steady series', { timeout: 400_000 }, () => {
   const habit = () => oneOf<Behavior>(error, slow, { error: '[404] unknown' })
   const alarms = countOf(1_000, () => everAlarms(seriesOf([400, oneOf(0.01, 0.05, 0.2, 0.33), habit()]), 100))
-  console.log('STAT steady', alarms)
+  console.log(`${alarms} of 1,000 steady series raised an alarm`)
   expect(alarms).toBeLessThanOrEqual(1)
 })
 
@@ -86,7 +86,7 @@ it(
         380,
       )
     })
-    console.log('STAT recovered', alarms)
+    console.log(`${alarms} of 1,000 recovered series raised an alarm`)
     expect(alarms).toBeLessThanOrEqual(1)
   },
 )
