@@ -70,7 +70,13 @@ inputs:
     description: Whether to replay on an SDK that is not tested, which may execute steps.
     default: 'false'
   verify:
-    description: Instead of running checks, watch the calls of the deployment with this ID, URL or ARN, and compare them with the one before.
+    description: Instead of running checks, watch the calls of the deployment with this ID, URL, ARN or service, and compare them with the one before.
+    default: ''
+  since:
+    description: With verify, the time at which the rollout began, or a duration before now.
+    default: ''
+  overlap:
+    description: With verify, how long old code may still answer, for example 30s. Its calls cannot pass the release.
     default: ''
   for:
     description: How long to watch the calls at most, for example 5m.
@@ -82,7 +88,7 @@ inputs:
     description: Instead of running checks, ask whether the deployment with this ID, URL or ARN can be removed.
     default: ''
   wait:
-    description: How long to wait until the deployment can be registered or removed, for example 5m.
+    description: How long to wait until the deployment can be registered or removed, for example 5m. With verify, how long to wait for its registration.
     default: ''
   profile:
     description: Built-in or configured profile, for example pre-deploy.
@@ -199,6 +205,8 @@ runs:
         INPUT_REPLAY_ON: ${{ inputs.replay-on }}
         INPUT_RISK_EXECUTING_STEPS: ${{ inputs.risk-executing-steps }}
         INPUT_VERIFY: ${{ inputs.verify }}
+        INPUT_SINCE: ${{ inputs.since }}
+        INPUT_OVERLAP: ${{ inputs.overlap }}
         INPUT_FOR: ${{ inputs.for }}
         INPUT_MIN_CALLS: ${{ inputs.min-calls }}
         INPUT_REMOVE: ${{ inputs.remove }}

@@ -32,6 +32,8 @@ const flags = Object.entries({
   GCP_AUDIENCE: 'gcp-audience',
   GCP_IMPERSONATE_SERVICE_ACCOUNT: 'gcp-impersonate-service-account',
   TUNNEL_NAME: 'tunnel-name',
+  SINCE: 'since',
+  OVERLAP: 'overlap',
   FOR: 'for',
   MIN_CALLS: 'min-calls',
   WAIT: 'wait',

@@ -54,7 +54,9 @@ export const verifyForCi = (report: VerifyReport): CiResult => ({
     result: caseResults[result],
     message: [
       ...[after, before].flatMap((calls) =>
-        calls === null ? [] : `Revision ${calls.revision}: ${shareText(calls)}.`,
+        calls === null
+          ? []
+          : `${report.run.since === undefined ? `Revision ${calls.revision}` : calls === after ? 'After' : 'Before'}: ${shareText(calls)}.`,
       ),
       ...(error === null ? [] : [error]),
     ].join(' '),

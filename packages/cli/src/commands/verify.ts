@@ -8,33 +8,48 @@ import { countInFlag, durationOf } from '../flags/flag-values.ts'
 import { configFlags, connectionFlags, formatFlag, outputFlags } from '../flags/flags.ts'
 import { forDeployments } from '../connect/for-deployments.ts'
 import { parseOutputs } from '../output/outputs.ts'
+import { parseSince } from '../verify/since.ts'
 
 const defaultForMs = 120_000
 const defaultMinCalls = 20
 
 export default class Verify extends PreflightCommand {
   static override summary = 'Watch the calls of a new deployment, and compare them with the one before.'
-  static override description = `Run it after restate deployments register. It compares the failures and durations of each handler with the previous revision of its service, and ends as soon as the result is clear. It sends no calls, changes nothing, and needs only the Admin API.
+  static override description = `Run it after restate deployments register, or with --since after any rollout. It compares the failures and durations of each handler with the previous revision of its service, and ends as soon as the result is clear. It sends no calls, changes nothing, and needs only the Admin API.
 
 Exit codes: 0 it does no worse, 1 it does worse or does not work, 3 too few calls, or they could not be read.`
   static override examples = [
     '<%= config.bin %> verify',
     '<%= config.bin %> verify http://cart-v8:9080 --admin-url http://localhost:9070',
+    '<%= config.bin %> verify http://cart:9080 --since 2m --overlap 30s',
+    '<%= config.bin %> verify Cart --since 2026-01-31T14:30:00Z --wait 10m',
     '<%= config.bin %> verify dp_17cW --for 10m --min-calls 500 -o pretty -o junit=verify.xml',
   ]
   static override args = {
     deployment: Args.string({
       ignoreStdin: true,
-      description: 'ID, URL or ARN of the deployment (default: the newest)',
+      description: 'ID, URL or ARN of the deployment, or one of its services (default: the newest)',
     }),
   }
   static override flags = {
     ...configFlags,
     ...connectionFlags,
     timeout: Flags.string({
-      description: 'time that the run may take beyond --for (default: 2m)',
+      description: 'time that the run may take beyond --wait, --overlap and --for (default: 2m)',
       helpValue: 'TIME',
       helpGroup: connectionFlags.timeout.helpGroup ?? '',
+    }),
+    since: Flags.string({
+      description: 'when the rollout began (default: at the registration)',
+      helpValue: 'TIME|DURATION',
+    }),
+    wait: Flags.string({
+      description: 'wait this long for a registration after --since, or else for the next one',
+      helpValue: 'TIME',
+    }),
+    overlap: Flags.string({
+      description: 'how long old code may still answer; only later calls can pass the release',
+      helpValue: 'TIME',
     }),
     for: Flags.string({ description: 'watch for at most this time (default: 2m)', helpValue: 'TIME' }),
     'min-calls': Flags.string({
@@ -52,13 +67,20 @@ Exit codes: 0 it does no worse, 1 it does worse or does not work, 3 too few call
     const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
     const forMs = durationOf('for', flags.for, '5m') ?? defaultForMs
     const minCalls = countInFlag('min-calls', flags['min-calls']) ?? defaultMinCalls
+    const since = flags.since === undefined ? undefined : parseSince(flags.since, Date.now())
+    const waitMs = durationOf('wait', flags.wait, '5m')
+    const overlapMs = durationOf('overlap', flags.overlap, '30s')
+    const timeoutMs = settings.timeoutMs + (waitMs ?? 0) + (overlapMs ?? 0) + forMs
     const { verifyDeployment } = await import('../verify/verify-deployment.ts')
     const { verifyForCi, verifyPretty } = await import('@restate-preflight/reporters')
-    using run = startRun(flags, settings, { prepared: null, timeoutMs: settings.timeoutMs + forMs })
+    using run = startRun(flags, settings, { prepared: null, timeoutMs })
     const report = await verifyDeployment(run, args.deployment, {
       tool: this.tool,
       forMs,
       minCalls,
+      since,
+      waitMs,
+      overlapMs,
     })
     await finishForCi(run, report, {
       outputs,

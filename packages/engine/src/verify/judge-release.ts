@@ -19,13 +19,17 @@ import {
   handlerKey,
   handlerVerdicts,
   retainsCalls,
+  secondOf,
   toAction,
 } from '@restate-preflight/core/host'
+import type { Instant } from '@restate-preflight/core/model'
+import { operatorResourceOf } from '../can-i/deployments/operator.ts'
 import { callsThat, shortList } from '../can-i/deployments/calls-text.ts'
 import { sampleText } from '../report/scope/services.ts'
 import { inheritanceIn } from './inheritance.ts'
-import { codeOf, type ServiceRelease } from './release.ts'
+import { codeOf, hasFixedAddress, type ServiceRelease } from './release.ts'
 import { rollbackSteps } from './rollback.ts'
+import { ownCallsOf, registeredSecondsOf, rolloutNotes, staleAgeOf } from './rollout.ts'
 import { verifiedHandler } from './verified-handler.ts'
 import type { VerifiedHandler, VerifyReport } from './verify-report.ts'
 
@@ -52,16 +56,17 @@ export const verifyFacts: readonly FactDefinition<unknown, 'cluster'>[] = [
 const graceSeconds = 20
 const callsOfEach = 20
 
-/** The result if the run ended now. */
+/** The result if the run ended now. Only calls of the last `aloneSeconds` can pass the release. */
 export const judgeRelease = (
   snapshot: Snapshot,
   release: ServiceRelease,
   minCalls: number,
+  aloneSeconds = Infinity,
 ): ReleaseResult => {
-  const { id, createdAt } = release.deployment
+  const { id } = release.deployment
   const registered = valueOf(snapshot, facts.deployments)
-  if (registered?.some((one) => one.id === id && one.createdAt === createdAt) === false)
-    return { ...nothingSeen, rule: 'replaced', because: `${id} was removed or replaced during the run` }
+  if (registered?.some((one) => one.id === id) === false)
+    return { ...nothingSeen, rule: 'replaced', because: `${id} was removed during the run` }
   const [error] = verifyFacts.flatMap((fact) => {
     const read = factOf(snapshot, fact)
     return read.status === 'unavailable' ? read.error : []
@@ -72,10 +77,10 @@ export const judgeRelease = (
   const all = handlerVerdicts(snapshot, codeOf(release)).toSorted((a, b) =>
     compareText(handlerKey(a), handlerKey(b)),
   )
-  const revisions = new Map(release.services.map(({ name, revision }) => [name, revision]))
-  const handlers = all.map((own) => verifiedHandler(own, revisions.get(own.service) ?? 1, snapshot))
+  const services = new Map(release.services.map((one) => [one.name, one]))
+  const handlers = all.map((own) => verifiedHandler(own, services.get(own.service) ?? {}, snapshot))
   const having = (result: VerifiedHandler['result']) => handlers.filter((one) => one.result === result)
-  const calls = all.reduce((sum, { provenCalls }) => sum + provenCalls, 0)
+  const calls = all.reduce((sum, own) => sum + ownCallsOf(own, aloneSeconds), 0)
   const inheritance = inheritanceIn(all)
   const seen = {
     ...nothingSeen,
@@ -90,12 +95,13 @@ export const judgeRelease = (
       ...seen,
       result: 'failed',
       rule: worse.length > 0 ? 'does-worse' : 'does-not-work',
-      because: worse.length > 0 ? doesWorse(worse) : doesNotWork(failing),
+      because: worse.length > 0 ? doesWorse(worse, release) : doesNotWork(failing),
       nextSteps: rollbackSteps(
         release,
         all.filter((_, index) => broken.some((one) => one === handlers[index])),
         worse.length > 0,
         {
+          isFixed: hasFixedAddress(release, all),
           seenAt: valueOf(snapshot, facts.outcomes)?.now ?? snapshot.endedAt,
           showsWaits: hasAbility(valueOf(snapshot, facts.adminApi)?.version ?? null, 'reported-waits'),
         },
@@ -110,12 +116,18 @@ export const judgeRelease = (
     ...seen.notes,
     ...notesOn(handlers),
   ]
+  const same = [
+    'verify',
+    id,
+    ...(release.since === undefined ? [] : ['--since', release.since]),
+    ...(aloneSeconds === Infinity ? [] : ['--overlap', '1s']),
+  ]
   const again: readonly ActionText[] = isSuperseded
     ? []
     : [
         {
           text: 'Call the service, or watch it for longer:',
-          command: preflight('verify', id, '--for', '10m', '--min-calls', String(minCalls)),
+          command: preflight(...same, '--for', '10m', '--min-calls', String(minCalls)),
         },
       ]
   const inconclusive = (rule: string, because: string, ...steps: readonly ActionText[]): ReleaseResult => ({
@@ -142,39 +154,53 @@ export const judgeRelease = (
     )
   if (calls < minCalls && seen.calls > calls)
     return inconclusive('too-few-calls', `some of the first ${counted(minCalls, 'call')} have not ended`)
-  if (calls === 0) return inconclusive('too-few-calls', 'no call has ended')
+  if (aloneSeconds <= 0) return inconclusive('too-few-calls', 'old code may still answer')
+  const ended = aloneSeconds === Infinity ? 'ended' : 'ended after the overlap'
+  if (calls === 0) return inconclusive('too-few-calls', `no call has ${ended}`)
   if (calls < minCalls)
     return inconclusive(
       'too-few-calls',
-      `only ${calls} of ${counted(minCalls, 'call')} ${agree(calls, 'has', 'have')} ended`,
+      `only ${calls} of ${counted(minCalls, 'call')} ${agree(calls, 'has', 'have')} ${ended}`,
       {
         text: 'If the service gets few calls, ask for fewer:',
-        command: preflight('verify', id, '--min-calls', String(calls)),
+        command: preflight(...same, '--min-calls', String(calls)),
       },
     )
 
-  const rare = all.filter(({ groups, releaseSeconds, provenCalls, limits }) => {
+  const registeredSeconds = registeredSecondsOf(snapshot, release)
+  const rare = all.filter((own) => {
+    const { groups, releaseSeconds, limits } = own
     const lastMinute = groups.filter(
       ({ changed: [, age] }) => age > releaseSeconds && age <= releaseSeconds + 60,
     )
     const expected = Math.floor((countOf(lastMinute) * graceSeconds) / 60)
     return (
-      releaseSeconds < graceSeconds &&
+      Math.min(releaseSeconds, registeredSeconds, aloneSeconds) < graceSeconds &&
       expected >= limits.calls &&
-      provenCalls < Math.min(expected, callsOfEach, minCalls)
+      ownCallsOf(own, aloneSeconds) < Math.min(expected, callsOfEach, minCalls)
     )
   })
   const hasBefore = handlers.some(({ before, after }) => (before?.calls ?? 0) > 0 && after.calls > 0)
   const { subject, earlier } = namesOf(release)
+  const staleAge = staleAgeOf(snapshot, release)
+  const named = staleAge === null ? subject : `${subject.replace(/,$/, '')}, registered ${staleAge} ago,`
+  const removable = release.previous.filter((old) =>
+    registered?.some((one) => one.id === old && operatorResourceOf(one) === undefined),
+  )
   return {
     ...seen,
     result: 'passed',
     rule: hasBefore ? 'no-worse' : 'works',
-    because: hasBefore ? `${subject} does no worse than ${earlier}` : `${subject} works`,
-    notes,
+    because: hasBefore ? `${named} does no worse than ${earlier}` : `${named} works`,
+    notes: [...notes, ...(staleAge === null ? rolloutNotes(snapshot, release, all, aloneSeconds) : [])],
     nextSteps: [
       ...inheritance.steps,
-      ...release.previous.map((old) => ({
+      ...(staleAge === null
+        ? []
+        : [
+            'To verify a newer rollout, add --since with the time at which it began, and --wait if it is not registered yet.',
+          ]),
+      ...removable.map((old) => ({
         text: 'Before you remove the old deployment, wait for its calls:',
         command: preflight('can-i', 'remove', 'deployment', old, '--wait', '1h'),
       })),
@@ -196,6 +222,19 @@ export const unreadResult = (what: string, error: ErrorRecord): ReleaseResult =>
   error,
 })
 
+/** The result if the awaited registration has not come. */
+export const unregisteredResult = (word: string | null, since: Instant | undefined): ReleaseResult => ({
+  ...nothingSeen,
+  rule: 'not-registered',
+  because: `${word === null ? 'nothing was' : `${word} was not`} registered since ${since === undefined ? 'the run began' : secondOf(since)}`,
+  nextSteps: [
+    'Check the rollout. If it keeps its address and does not register by force, use --since without --wait.',
+    ...(since === undefined
+      ? ['To include earlier registrations, add --since with the time at which the rollout began.']
+      : []),
+  ].map(toAction),
+})
+
 const nothingSeen = {
   result: 'inconclusive',
   calls: 0,
@@ -210,8 +249,10 @@ type Place = Pick<VerifiedHandler, 'service' | 'handler'>
 
 const targetsOf = (places: readonly Place[]): string => shortList(places.map(handlerKey))
 
-const doesWorse = (worse: readonly VerifiedHandler[]): string => {
+const doesWorse = (worse: readonly VerifiedHandler[], { since }: ServiceRelease): string => {
   const services = [...new Set(worse.map(({ service }) => service))]
+  if (since !== undefined)
+    return `${shortList(services)} ${agree(services.length, 'does', 'do')} worse than before ${secondOf(since)}`
   const revision = worse[0]?.after.revision ?? NaN
   return agree(
     services.length,
@@ -227,10 +268,14 @@ const doesNotWork = (failing: readonly VerifiedHandler[]): string => {
   return `${isAll ? 'all' : 'many'} calls to ${targetsOf(failing)} ${verb}${hasFailedBefore ? ', and the previous revision failed too' : ''}`
 }
 
-const namesOf = ({ deployment, services: [only, ...others] }: ServiceRelease) =>
-  only === undefined || others.length > 0
-    ? { subject: `the deployment of ${shortList(deployment.services)}`, earlier: 'the one before' }
-    : { subject: `${only.name}, revision ${only.revision},`, earlier: `revision ${only.revision - 1}` }
+const namesOf = ({ deployment, since, services: [only, ...others] }: ServiceRelease) => {
+  const isOne = only !== undefined && others.length === 0
+  const subject = isOne ? only.name : `the deployment of ${shortList(deployment.services)}`
+  if (since !== undefined) return { subject, earlier: `before ${secondOf(since)}` }
+  return isOne
+    ? { subject: `${subject}, revision ${only.revision},`, earlier: `revision ${only.earlierRevision}` }
+    : { subject, earlier: 'the one before' }
+}
 
 const notesOn = (handlers: readonly VerifiedHandler[]): readonly string[] => {
   const open = handlers.reduce(

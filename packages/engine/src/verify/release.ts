@@ -1,11 +1,11 @@
-import { PreflightError } from '@restate-preflight/core'
-import type { CodeUnderTest } from '@restate-preflight/core/host'
-import type { Deployment } from '@restate-preflight/core/model'
-import { findDeployment } from '../can-i/deployments/judge-removal.ts'
+import type { CodeUnderTest, HandlerVerdict } from '@restate-preflight/core/host'
+import type { Deployment, Instant } from '@restate-preflight/core/model'
 
 /** A deployment, with those around it. */
 export interface ServiceRelease {
   readonly deployment: Deployment
+  /** When the rollout began, if the user has named that time. */
+  readonly since: Instant | undefined
   /** The deployments that it has replaced, if no service has one of them as its latest. */
   readonly previous: readonly string[]
   readonly services: readonly ServiceOfRelease[]
@@ -15,28 +15,34 @@ export interface ServiceRelease {
 export interface ServiceOfRelease {
   readonly name: string
   readonly revision: number
+  /** The revision that served before the release; 0 if there was none. */
+  readonly earlierRevision: number
   readonly earlier: Deployment | undefined
   readonly later: Deployment | undefined
 }
 
-/**
- * The deployment with this ID or address, or else the newest. `all` is sorted by age.
- * @throws PreflightError RP1052
- */
-export const releaseIn = (all: readonly Deployment[], word: string | null): ServiceRelease => {
-  const deployment = word === null ? all.at(-1) : findDeployment(all, word)
-  if (deployment === undefined) throw new PreflightError('RP1052', 'No deployment is registered.')
-  const index = all.indexOf(deployment)
-  const services = deployment.services.map((name, position) => ({
-    name,
-    revision: deployment.revisions?.[position] ?? 1,
-    earlier: all.findLast((one, at) => at < index && one.services.includes(name)),
-    later: all.find((one, at) => at > index && one.services.includes(name)),
-  }))
+/** `all` is sorted by age. It can have a later registration of the same deployment, which belongs to the same release. */
+export const releaseOf = (
+  all: readonly Deployment[],
+  deployment: Deployment,
+  since?: Instant,
+): ServiceRelease => {
+  const index = all.findIndex(({ id }) => id === deployment.id)
+  const services = deployment.services.map((name, position) => {
+    const revision = deployment.revisions?.[position] ?? 1
+    return {
+      name,
+      revision,
+      earlierRevision: isUnregistered({ deployment, since }) ? revision : revision - 1,
+      earlier: all.findLast((one, at) => at < index && one.services.includes(name)),
+      later: all.find((one, at) => at > index && one.services.includes(name)),
+    }
+  })
   const latest = new Map(all.flatMap((one) => one.services.map((name) => [name, one.id])))
   const inUse = new Set(latest.values())
   return {
     deployment,
+    since,
     previous: [...new Set(services.flatMap(({ earlier }) => earlier?.id ?? []))].filter(
       (id) => !inUse.has(id),
     ),
@@ -44,14 +50,27 @@ export const releaseIn = (all: readonly Deployment[], word: string | null): Serv
   }
 }
 
+/** Whether the code has replaced other code at its address without a registration. */
+export const isUnregistered = ({
+  deployment,
+  since,
+}: Pick<ServiceRelease, 'deployment' | 'since'>): boolean =>
+  since !== undefined && Date.parse(deployment.createdAt) < Date.parse(since)
+
+/** Whether the address has also served the code before the release. */
+export const hasFixedAddress = (release: ServiceRelease, verdicts: readonly HandlerVerdict[]): boolean =>
+  isUnregistered(release) ||
+  verdicts.some(({ groups, releaseSeconds }) =>
+    groups.some(
+      ({ deployment, state, changed }) =>
+        deployment === release.deployment.id && state === 'succeeded' && changed[1] > releaseSeconds,
+    ),
+  )
+
 /** What the judge has to test, by service. */
 export const codeOf = ({
   deployment: { id, createdAt },
+  since = createdAt,
   services,
 }: ServiceRelease): ReadonlyMap<string, CodeUnderTest> =>
-  new Map(
-    services.map(({ name, later }) => [
-      name,
-      { since: createdAt, until: later?.createdAt, deployments: [id] },
-    ]),
-  )
+  new Map(services.map(({ name, later }) => [name, { since, until: later?.createdAt, deployments: [id] }]))

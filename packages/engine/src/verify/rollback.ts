@@ -3,6 +3,7 @@ import { changeCalls, restate, stepsToMove } from '@restate-preflight/core/helpe
 import type { HandlerVerdict } from '@restate-preflight/core/host'
 import type { CallGroup, Instant } from '@restate-preflight/core/model'
 import { shortList } from '../can-i/deployments/calls-text.ts'
+import { operatorResourceOf } from '../can-i/deployments/operator.ts'
 import type { ServiceRelease } from './release.ts'
 
 /**
@@ -10,39 +11,62 @@ import type { ServiceRelease } from './release.ts'
  * rollback, so the commands select by conditions, and the texts name no number. `seenAt` is the time of the server at the last read.
  */
 export const rollbackSteps = (
-  { deployment: { id }, services }: ServiceRelease,
+  { deployment: { id, address }, services, since }: ServiceRelease,
   broken: readonly HandlerVerdict[],
   hasWorked: boolean,
-  { seenAt, showsWaits }: { readonly seenAt: Instant; readonly showsWaits: boolean },
+  {
+    seenAt,
+    showsWaits,
+    isFixed,
+  }: { readonly isFixed: boolean; readonly seenAt: Instant; readonly showsWaits: boolean },
 ): readonly ActionText[] => {
   const [first] = broken
   const isOneService = broken.every(({ service }) => service === first?.service)
-  const previous = isOneService
-    ? `revision ${(services.find(({ name }) => name === first?.service)?.revision ?? NaN) - 1}`
-    : 'the previous deployment'
+  const previous =
+    isOneService && since === undefined
+      ? `revision ${(services.find(({ name }) => name === first?.service)?.revision ?? NaN) - 1}`
+      : 'the previous deployment'
   const isLatest = services.some(
     ({ name, later }) => later === undefined && broken.some(({ service }) => service === name),
   )
   const stepsFor = (
     isMeant: (calls: CallGroup) => boolean,
-    deployment: string | null,
+    deployment: Place['deployment'] | undefined,
     stepsOf: (targets: string, places: readonly Place[]) => readonly ActionText[],
   ): readonly ActionText[] => {
     const places = broken
       .filter(has(isMeant))
-      .map(({ service, handler }) => ({ service, handler, deployment }))
+      .map(({ service, handler }) => ({ service, handler, ...(deployment !== undefined && { deployment }) }))
     const targets = shortList(places.map(({ service, handler }) => `${service}/${handler}`))
     return places.length === 0 ? [] : stepsOf(targets, places)
   }
-  return [
-    isLatest
+  const resource = operatorResourceOf({ address })
+  const begin = (rollBack: string, fix: string): string =>
+    hasWorked ? `To roll back, ${rollBack}` : `Fix the cause. If it is in the code, ${fix}`
+  if (isLatest && isFixed && resource === undefined)
+    return [
+      {
+        text: `${begin('deploy the previous code', 'deploy the fix')} at ${address}. Unless it registers itself, register it with your usual flags:`,
+        command: restate('deployments', 'register', '--force', address),
+      },
+      ...stepsFor(isRetried, undefined, (targets, places) => [
+        {
+          text: `Calls of ${targets} reach that code with their next retry. Resume those that are paused:`,
+          command: changeCalls('resume', { places, failing: true, withError: true, statuses: ['paused'] }),
+        },
+      ]),
+    ]
+  // Restate ignores the registration of an address that it knows, also one by the operator.
+  const replace: ActionText =
+    resource === undefined
       ? {
-          // Restate ignores the registration of an address that it knows.
-          text: hasWorked
-            ? `To roll back, run the code of ${previous} at a new address, and register that one:`
-            : 'Fix the cause. If it is in the code, run the fix at a new address, and register that one:',
+          text: `${begin(`run the code of ${previous}`, 'run the fix')} at a new address, and register that one:`,
           command: restate('deployments', 'register', '<URL>'),
         }
+      : `${begin(`revert the RestateDeployment ${resource}, and change an annotation of its pods`, `update the RestateDeployment ${resource}`)}. The operator then registers that code at a new address.`
+  return [
+    isLatest
+      ? replace
       : { text: 'A newer deployment gets the new calls. Verify that one:', command: preflight('verify') },
     ...stepsFor(
       (calls) => isRetried(calls) && calls.deployment !== null,
@@ -90,5 +114,5 @@ const hangs = ({ state, deployment }: CallGroup): boolean =>
 interface Place {
   readonly service: string
   readonly handler: string
-  readonly deployment: string | null
+  readonly deployment?: string | null
 }

@@ -7,12 +7,13 @@ import {
   quantileOf,
 } from '@restate-preflight/core/host'
 import type { CallGroup } from '@restate-preflight/core/model'
+import type { ServiceOfRelease } from './release.ts'
 import type { RevisionCalls, VerifiedHandler } from './verify-report.ts'
 
 /** A verdict as the report shows it. */
 export const verifiedHandler = (
   verdict: HandlerVerdict,
-  revision: number,
+  { revision = 1, earlierRevision = 0 }: Partial<ServiceOfRelease>,
   snapshot: Snapshot,
 ): VerifiedHandler => {
   const { service, handler, groups, releaseSeconds, trouble, doubt } = verdict
@@ -29,7 +30,7 @@ export const verifiedHandler = (
     service,
     handler,
     result: resultOf(verdict, after.calls),
-    before: revision === 1 ? null : { revision: revision - 1, ...before },
+    before: earlierRevision === 0 ? null : { revision: earlierRevision, ...before },
     after: { revision, ...after },
     pValue: before.calls === 0 || after.calls === 0 ? null : pValueOf(before, after),
     error: shown === undefined ? null : describeCalls(shown, verdict, snapshot),

@@ -14,10 +14,12 @@ export interface VerifyReport {
     /** The values of `--for` and `--min-calls`. */
     readonly forMs: number
     readonly minCalls: number
+    /** The time that `--since` names. Without it, the calls are divided at the registration. */
+    readonly since?: Instant
   }
   /** The version of Restate behind the Admin API; empty if none answered. */
   readonly cluster: { readonly versions: readonly string[] }
-  /** Null if the deployments could not be read. */
+  /** Null if the deployments could not be read, or the awaited registration did not come. */
   readonly deployment: Pick<Deployment, 'id' | 'address' | 'createdAt'> | null
   /** The IDs of the deployments that it has replaced as the latest of all their services. They can be removed once their calls have ended. */
   readonly previous: readonly string[]
