@@ -39,6 +39,7 @@ const commands = files(
 const long = files(
   'chart-pods',
   'cut-off',
+  'deployment-recipes',
   'docs-site',
   'external-metadata',
   'first-look',

@@ -106,6 +106,15 @@ describe('the action', () => {
     expect({ exitCode, verdict: outputs['verdict'] }).toEqual({ exitCode: 0, verdict: 'degraded' })
   })
 
+  it.each([
+    ['since', 'Invalid time for --since'],
+    ['overlap', 'Invalid duration for --overlap'],
+    ['proxy', 'Invalid proxy in --proxy'],
+  ])('passes %s to verify', async (name, error) => {
+    const { logs } = await run({ verify: 'Cart', 'admin-url': 'http://127.0.0.1:1', [name]: 'not valid' })
+    expect(logs['check']).toContain(error)
+  })
+
   it('accepts addresses by either name of the input, but not by both', async () => {
     // Nothing listens on this port. An unreachable address in the report shows that it was used.
     const closedPort = 'http://127.0.0.1:9'

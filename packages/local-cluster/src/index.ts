@@ -17,3 +17,4 @@ export {
   type ServiceEndpoint,
 } from './services.ts'
 export { type Postgres, startPostgres, whyNoPostgres } from './postgres.ts'
+export { startServiceContainer } from './containers/service-container.ts'
