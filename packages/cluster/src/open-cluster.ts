@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events'
-import { errorRecord, factOf, facts, type ErrorRecord, type Snapshot } from '@restate-preflight/core'
+import { errorRecord, factOf, facts, type ErrorRecord, type Snapshot, valueOf } from '@restate-preflight/core'
 import { snapshotFormat, snapshotSchemaVersion } from '@restate-preflight/core/host'
-import { queryBudget } from './admin/query-budget.ts'
+import { forgive, rest } from './admin/query-budget.ts'
 import { adminFactsFor, servicesReader } from './admin/with-services.ts'
 import { assemble } from './assemble/assemble.ts'
 import { collect } from './collect/collect.ts'
@@ -35,8 +35,8 @@ export const openCluster = (options: ClusterOptions): Cluster => {
   const now = options.now ?? (() => new Date())
   const sessions = openSessions(options, now)
   const withProbes = createProber(options, now)
-  const budget = queryBudget()
-  const withServices = servicesReader(options, now, budget)
+  let lastRead = { adminUrl: '', hasCounted: false }
+  const withServices = servicesReader(options, now)
   const closing = new AbortController()
   let running = 0
   let failures: ReadonlyMap<string, ErrorRecord> = new Map()
@@ -56,10 +56,11 @@ export const openCluster = (options: ClusterOptions): Cluster => {
     const ending = AbortSignal.any([closing.signal, signal])
     // Each call adds a listener, which is not a leak.
     setMaxListeners(0, ending)
-    const hasNodes = addresses.length > 0 || gateway !== undefined
-    // The rest comes first, so that all facts of the snapshot are from one time.
-    if (adminFactsFor(options, asked, hasNodes).length > 0) await budget.rest(ending)
-    if (!hasNodes) return withServices(withoutNodes(now()), asked, ending)
+    if (addresses.length === 0 && gateway === undefined)
+      return withServices(withoutNodes(now()), asked, ending)
+    // The rest comes first, so that all facts of the snapshot are from one time. After a query has failed, the nodes may show why.
+    if (lastRead.hasCounted && adminFactsFor(options, asked, true).length > 0)
+      await rest(lastRead.adminUrl, ending)
     running += 1
     // Other running collections still need their connections.
     if (running === 1) sessions.renew()
@@ -79,6 +80,13 @@ export const openCluster = (options: ClusterOptions): Cluster => {
       remember(snapshot)
       const probed = plan.wants(facts.probes) ? await withProbes(snapshot, ending) : snapshot
       const complete = await withServices(probed, asked, ending)
+      const api = factOf(complete, facts.adminApi)
+      if (api.status === 'collected')
+        lastRead = {
+          adminUrl: api.value.address,
+          hasCounted: valueOf(complete, facts.invocations) !== undefined,
+        }
+      else if (api.error.code === 'RP4023') forgive(lastRead.adminUrl)
       return (await gateway?.describe(complete)) ?? complete
     } finally {
       running -= 1

@@ -13,6 +13,7 @@ import { failingCallsIn } from './failures.ts'
 import { type CallScope, countsQuery, openQuery, windowSeconds } from './outcome-queries.ts'
 import { openCallersIn, outcomesIn } from './outcomes.ts'
 import { maxRows, maxSuspects, queries, utcMs } from './queries.ts'
+import { restMs } from './query-budget.ts'
 import { deploymentsIn, registeredServicesIn, subscriptionsIn } from './registry.ts'
 import { chooseSample, hasManyCalls, maxScanned } from './sample.ts'
 import { readStalled, type SlotRow, withoutSlotIn } from './slots.ts'
@@ -56,6 +57,8 @@ export const serviceReads = (
   const subscriptions = once(async () => subscriptionsIn(await client.get('/subscriptions', signal)))
   const hasScheduler = hasAbility(api.version, 'scheduler')
   const scope = once(async (): Promise<CallScope> => {
+    if (calls === 'if-few' && restMs(client.url) > 1_000)
+      throw new PreflightError('RP4023', 'the last queries were slow')
     const maySample = calls !== 'all' && hasAbility(api.version, 'queue-counters')
     const [registered, isLarge] = await Promise.all([
       deployments(),

@@ -24,7 +24,7 @@ import { isBlocked } from '../passage.ts'
 import { currentTls } from '../tls.ts'
 import { openAdminClient, type AdminClient } from './admin-client.ts'
 import type { AdminEndpoint } from './exchange.ts'
-import type { QueryBudget } from './query-budget.ts'
+import { withBudget } from './query-budget.ts'
 import { readAdminApi, serviceReads } from './read-services.ts'
 import { readStoredCalls } from './stored-calls.ts'
 
@@ -49,11 +49,7 @@ const discoveryTimeoutMs = 1_000
 const maxCandidates = 3
 
 /** Reads services from the Admin API in the options, or else from that of a node. The token is only sent to the first. */
-export const servicesReader = (
-  options: ClusterOptions,
-  now: () => Date,
-  budget: QueryBudget,
-): WithServices => {
+export const servicesReader = (options: ClusterOptions, now: () => Date): WithServices => {
   const open = async (
     snapshot: Snapshot,
     given: Promise<AdminEndpoint> | undefined,
@@ -102,8 +98,8 @@ export const servicesReader = (
     const adminUrl = (await given?.catch(() => undefined))?.url
     const opening = open(snapshot, given, signal)
     const reads = opening.then(({ client, api }) => ({
-      ...serviceReads(budget.charging(client), api, asked, signal),
-      storedCalls: () => readStoredCalls(budget.charging(client), snapshot, signal),
+      ...serviceReads(withBudget(client), api, asked, signal),
+      storedCalls: () => readStoredCalls(withBudget(client), snapshot, signal),
     }))
     const factOf = async (name: FactName): Promise<Fact<unknown>> => {
       try {

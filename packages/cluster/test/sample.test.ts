@@ -1,0 +1,50 @@
+import { developerAt, serveServices, startCluster } from '@restate-preflight/local-cluster'
+import { service } from '@restatedev/restate-sdk'
+import { expect, it, vi } from 'vitest'
+import { type AdminClient, openAdminClient } from '../src/admin/admin-client.ts'
+import { serviceReads } from '../src/admin/read-services.ts'
+
+const handlers = { run: async () => undefined, fail: () => Promise.reject(new Error('down')) }
+
+it(
+  'reads a sample of the ended calls and all open calls from a large cluster',
+  { timeout: 120_000 },
+  async () => {
+    await using local = await startCluster({ driver: 'processes', nodes: 1 })
+    await local.provision({ partitions: 2 })
+    await local.waitUntilServing({ settled: false })
+    await using endpoint = await serveServices(['Cart', 'Mail'].map((name) => service({ name, handlers })))
+    const { adminUrl: url } = local.node('n1')
+    const developer = developerAt(local.node('n1'))
+    await developer.register(endpoint)
+    for (const name of ['Cart', 'Mail']) await developer.call(`${name}/run`)
+    for (let count = 0; count < 5; count++) await developer.send('Mail/fail')
+    await developer.send('Mail/run', { delay: '1h' })
+
+    using real = await openAdminClient({ url, tls: {} })
+    // Only the size is made up.
+    const large: AdminClient = {
+      ...real,
+      query: (sql, signal) => real.query(sql.includes(': size') ? 'SELECT 1000000 AS count' : sql, signal),
+    }
+    const read = (options: Parameters<typeof serviceReads>[2]) =>
+      serviceReads(large, { address: url, version: '1.8.1' }, options, AbortSignal.timeout(60_000))
+    const reads = await vi.waitFor(
+      async () => {
+        const own = read({ release: { since: new Date().toISOString(), services: ['Cart'] } })
+        expect(await own.failingCalls()).toMatchObject([{ service: 'Mail', count: 5, reason: 'down' }])
+        return own
+      },
+      { timeout: 60_000, interval: 500 },
+    )
+    expect(await reads.outcomes()).toMatchObject({
+      sample: { calls: 1 },
+      groups: [{ service: 'Cart', state: 'succeeded', count: 1 }],
+    })
+    expect((await reads.invocations()).open).toContainEqual(
+      expect.objectContaining({ status: 'scheduled', count: 1 }),
+    )
+    expect(await read({ calls: 'all' }).outcomes()).not.toHaveProperty('sample')
+    await expect(read({ calls: 'if-few' }).outcomes()).rejects.toMatchObject({ code: 'RP4023' })
+  },
+)
