@@ -1,24 +1,23 @@
 /**
- * Measures what it costs `check` to read how calls have ended, on a real server with many completed calls, and what calls that
- * are retried add to it.
+ * Measures what `check` costs a real server that retains 100,000 and 1,000,000 calls, while 200 calls are retried, and how busy a command
+ * that waits keeps it. The figures are medians of the server's CPU time, and the largest growth of its resident memory in one run.
  *
  *   npm run bench -- outcomes [--calls 1000000 --rounds 5 --data DIR]
  *
- * Making the calls takes most of the time. With `--data`, the server keeps them in this folder, and the next run only adds the missing ones.
- * The exit code is 1 if the budget is exceeded.
+ * Making the calls takes most of the time. With `--data`, the servers keep them in this folder, and the next run only adds the missing calls.
+ * The exit code is 1 if a goal is missed.
  */
+import { readFileSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { facts } from '@restate-preflight/core'
-import { developerAt, startCluster } from '@restate-preflight/local-cluster'
-import { batch, complete, serveLoad } from './outcomes/load.ts'
-import { check, printRead, withAndWithout } from './services/measure.ts'
+import { type Developer, developerAt, type LocalNode, startCluster } from '@restate-preflight/local-cluster'
+import { runCli } from '@restate-preflight/local-cluster/harness'
+import { complete, serveLoad } from './outcomes/load.ts'
+import { check, median, serverCpuMs } from './services/measure.ts'
 
-const budgetMs = 2_000
+const goals = { cpuRatio: 2, megabytes: 50 }
 const failingCalls = 200
-/** Calls that have just started to fail cause no further query. */
-const failingForMs = 5_000
 
 const { values: options } = parseArgs({
   options: {
@@ -28,58 +27,81 @@ const { values: options } = parseArgs({
   },
 })
 
-await using local = await startCluster({
-  driver: 'processes',
-  nodes: 1,
-  clusterName: 'outcomes',
-  env: {
-    RESTATE_ROCKSDB_TOTAL_MEMORY_SIZE: '2GB',
-    RESTATE_LOG_SERVER__ROCKSDB_DISABLE_WAL_FSYNC: 'true',
-    ...(options.data !== undefined && { RESTATE_BASE_DIR: resolve(options.data) }),
-  },
-})
-await local.provision({ partitions: 4 })
-await local.waitUntilServing()
-await using endpoint = await serveLoad()
-const node = local.node('n1')
-const developer = developerAt(node)
-await developer.register(endpoint)
+interface Cost {
+  readonly cpuMs: number
+  readonly megabytes: number
+}
 
-const killOpenCalls = async (): Promise<void> => {
+const megabytesOf = ({ pid }: LocalNode, field: 'VmRSS' | 'VmHWM'): number =>
+  Number(new RegExp(`${field}:\\s*(\\d+)`).exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1_024
+
+const costOf = async (node: LocalNode, work: () => Promise<unknown>): Promise<Cost> => {
+  // Resets the peak of the resident memory.
+  writeFileSync(`/proc/${node.pid}/clear_refs`, '5')
+  const [cpuMs, megabytes] = [serverCpuMs(node), megabytesOf(node, 'VmRSS')]
+  await work()
+  return { cpuMs: serverCpuMs(node) - cpuMs, megabytes: megabytesOf(node, 'VmHWM') - megabytes }
+}
+
+const killOpenCalls = async (developer: Developer): Promise<void> => {
   const open = `SELECT id FROM sys_invocation_status WHERE status <> 'completed'`
   for (const { id } of await developer.sql<{ readonly id: string }>(open))
     await developer.admin('PATCH', `/invocations/${id}/kill`).catch(() => undefined)
 }
 
-// An interrupted run leaves calls to its endpoint, which would be retried and cause further queries.
-await killOpenCalls()
+const measure = async (calls: number): Promise<Cost> => {
+  await using local = await startCluster({
+    driver: 'processes',
+    nodes: 1,
+    clusterName: 'outcomes',
+    env: {
+      RESTATE_ROCKSDB_TOTAL_MEMORY_SIZE: '2GB',
+      RESTATE_LOG_SERVER__ROCKSDB_DISABLE_WAL_FSYNC: 'true',
+      ...(options.data !== undefined && { RESTATE_BASE_DIR: resolve(options.data, String(calls)) }),
+    },
+  })
+  await local.provision({ partitions: 4 })
+  await local.waitUntilServing()
+  await using endpoint = await serveLoad()
+  const node = local.node('n1')
+  const developer = developerAt(node)
+  await developer.register(endpoint)
+  // An interrupted run leaves calls to its endpoint.
+  await killOpenCalls(developer)
+  const [stored] = await developer.sql<{ readonly count: number }>(
+    'SELECT count(*) AS count FROM sys_invocation_status',
+  )
+  await complete(Math.max(calls - (stored?.count ?? 0), 0), developer, endpoint)
+  for (let sent = 0; sent < failingCalls; sent++) await developer.send('Load/fail')
+  // By then, the outage counts, and retries are rare.
+  await delay(20_000)
 
-const completed = async (): Promise<number> => {
-  const query = `SELECT count(*) AS count FROM sys_invocation_status WHERE status = 'completed'`
-  return (await developer.sql<{ readonly count: number }>(query))[0]?.count ?? 0
+  const findsThem = async (): Promise<void> => {
+    const screen = await check(node)
+    if (!/All calls to Load\/fail fail/.test(screen) || !screen.includes(`${failingCalls} calls wait`))
+      throw new Error(screen)
+  }
+  const costs: Cost[] = []
+  for (let round = 0; round < Number(options.rounds); round++) costs.push(await costOf(node, findsThem))
+  const waiting = await costOf(node, () =>
+    runCli(['wait', '--for', 'services/calls-succeed', '--timeout', '30s', '-s', node.address]),
+  )
+  const cost = {
+    cpuMs: median(costs.map(({ cpuMs }) => cpuMs)),
+    megabytes: Math.max(...costs.map(({ megabytes }) => megabytes)),
+  }
+  console.log(
+    `${calls} calls: check costs ${cost.cpuMs} ms and ${costs.map(({ megabytes }) => megabytes.toFixed(0)).join(', ')} MB; during wait, the server uses ${(waiting.cpuMs / 30_000).toFixed(2)} cores`,
+  )
+  await killOpenCalls(developer)
+  // A killed server would have to repeat its last writes at the next start.
+  await node.stopGracefully()
+  return cost
 }
 
-// A folder that is full gets new calls too, so that some have ended recently.
-const missing = batch + Math.max(0, Number(options.calls) - (await completed()))
-console.log(`making ${missing} calls`)
-await complete(missing, developer, endpoint)
-console.log(`${await completed()} completed calls`)
-
-await printRead(node, facts.outcomes)
-const [all, nodesOnly] = await withAndWithout(node, Number(options.rounds))
-// One scan counts open and ended calls, so the budget applies to all reads of services.
-const outcomesMs = all - nodesOnly
-console.log(`  all reads of services: ${outcomesMs.toFixed(0)} ms, budget ${budgetMs} ms\n`)
-console.log(await check(node))
-// The difference would hide the cost if both runs read the outcomes.
-if (/calls succeeded/u.test(await check(node, '--skip', 'services')))
-  throw new Error('`check --skip services` has read how calls have ended')
-if (outcomesMs > budgetMs) process.exitCode = 1
-
-console.log(`\nwith ${failingCalls} calls that are retried`)
-for (let sent = 0; sent < failingCalls; sent++) await developer.send('Load/fail')
-await delay(failingForMs)
-await printRead(node, facts.outcomes)
-await killOpenCalls()
-// A killed server would have to repeat its last writes at the next start.
-await node.stopGracefully()
+const small = await measure(Number(options.calls) / 10)
+const large = await measure(Number(options.calls))
+const ratio = large.cpuMs / small.cpuMs
+console.log(`CPU time: ratio ${ratio.toFixed(2)}, goal ${goals.cpuRatio}`)
+console.log(`memory: ${large.megabytes.toFixed(0)} MB, goal ${goals.megabytes} MB`)
+if (ratio > goals.cpuRatio || large.megabytes > goals.megabytes) process.exitCode = 1

@@ -3,7 +3,7 @@ import { until } from '@restate-preflight/local-cluster/harness'
 import { type Context, createEndpointHandler, service } from '@restatedev/restate-sdk'
 
 /** The number of calls that `complete` makes at once. */
-export const batch = 1_000
+const batch = 1_000
 
 const handlers = ['add', 'remove', 'list', 'pay'] as const
 const done = async (): Promise<void> => undefined

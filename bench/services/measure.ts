@@ -46,7 +46,7 @@ export const check = async ({ address }: LocalNode, ...args: readonly string[]):
   return stdout
 }
 
-const median = (values: readonly number[]): number =>
+export const median = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN
 
 const timed = async (work: () => Promise<unknown>): Promise<number> => {
@@ -56,7 +56,7 @@ const timed = async (work: () => Promise<unknown>): Promise<number> => {
 }
 
 /** Unlike the time of a read, this does not depend on the load of the machine. Linux counts it in steps of 10 ms. */
-const serverCpuMs = ({ pid }: LocalNode): number => {
+export const serverCpuMs = ({ pid }: LocalNode): number => {
   const [user, system] =
     readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ').slice(11, 13) ?? []
   return 10 * (Number(user) + Number(system))

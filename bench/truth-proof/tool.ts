@@ -37,7 +37,7 @@ export const runTool = async (
   const addresses = through.map(({ address }) => address).join(',')
   const asksGate = random() < 0.2
   const args = [
-    ...[asksGate ? 'gate' : 'check', '-s', addresses],
+    ...[asksGate ? 'gate' : 'check', '-s', addresses, '--config', join(import.meta.dirname, 'limits.yaml')],
     ...['-o', `json=${join(folder, 'report.json')}`, '-o', `pretty=${join(folder, 'report.txt')}`],
     ...(asksGate ? ['--', 'true'] : ['--save-snapshot', join(folder, 'snapshot.json')]),
   ]

@@ -97,8 +97,7 @@ export const serveUnusualServices = (): Promise<ServiceEndpoint> =>
       handlers: {
         provision: async (context: Context, { readyAtMs }: { readonly readyAtMs: number }) =>
           context.run('poll', () => {
-            if (Date.now() < readyAtMs)
-              throw new RetryableError('not ready yet', { errorCode: 425, retryAfter: 5_000 })
+            if (Date.now() < readyAtMs) throw new RetryableError('not ready yet', { retryAfter: 5_000 })
           }),
       },
     }),
