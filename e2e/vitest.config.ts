@@ -49,12 +49,16 @@ const long = files(
   'locations',
   'namespace',
   'node-versions',
+  'register',
   'release-c7e92b09',
   'release-results',
+  'replay',
   'rollout',
   'states',
   'tls',
   'upgrade',
+  'verify',
+  'waiting-calls',
 )
 
 /** Neither part of `npm test` nor of CI: `npm run proof -- advice`. */
@@ -74,17 +78,15 @@ const proofs = files(
   'more-outages',
   'old-calls',
   'outdated-server',
-  'register',
-  'replay',
   'serve-services',
   'single-node',
   'starved-nodes',
-  'verify',
   'whole-deployment',
 )
 
 /** They start first, so that none of them runs alone at the end. See the durations that `npm test` prints. */
 const longest = files(
+  'verify',
   'states',
   'install',
   'upgrade',

@@ -5,7 +5,6 @@ import {
   handlers,
   object,
   type ObjectContext,
-  RetryableError,
   service,
   TerminalError,
 } from '@restatedev/restate-sdk'
@@ -23,9 +22,6 @@ export const unusualServices = [
       remind: async (context: Context) => context.sleep({ days: 30 }),
       validate: async (_: Context, index: number) => {
         if (index % 3 === 0) throw new TerminalError('invalid form', { errorCode: 400 })
-      },
-      poll: async () => {
-        throw new RetryableError('not ready', { retryAfter: 2_000, errorCode: 425 })
       },
       render: async (context: Context) =>
         context.run('render', () => delay(120_000, undefined, { ref: false })),
@@ -58,7 +54,6 @@ export const startUnusualCalls = async (developer: Developer): Promise<void> => 
   await repeat(10, 'Printer/hall/staple')
   await repeat(45, 'Office/approve', (index) => index % 3 > 0)
   await repeat(15, 'Office/render')
-  await repeat(3, 'Office/poll')
   await repeat(31, 'Office/validate', (index) => index)
   for (const id of (await repeat(30, 'Office/remind')).slice(10))
     await developer.admin('PATCH', `/invocations/${id}/cancel`)

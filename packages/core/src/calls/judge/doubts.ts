@@ -1,13 +1,5 @@
 import type { CallGroup } from '../../model/index.ts'
-import {
-  beforeDelay,
-  type Evidence,
-  isOpen,
-  isQueued,
-  largeRise,
-  newErrors,
-  recentSeconds,
-} from './evidence.ts'
+import { beforeDelay, type Evidence, isOpen, largeRise, newErrors, recentSeconds } from './evidence.ts'
 import type { Fate } from './fates.ts'
 import { countOf } from './series.ts'
 import { doubtfulChance, hasRisen } from './shares.ts'
@@ -36,7 +28,9 @@ export const doubtIn = (evidence: Evidence): CallDoubt | undefined => {
       : now.failed > failingShare * now.calls
   const lasting = since('retried').filter(isLasting)
   const errors = isOnProbation ? [...since('failed'), ...lasting] : failed.bad
-  const queued = since('open').filter(isQueued).filter(isLasting)
+  const queued = since('open')
+    .filter(({ state }) => state === 'unstarted')
+    .filter(isLasting)
   const hanging = late.bad.filter((group) => isOpen(group) && group.state !== 'waiting' && isLasting(group))
   const hasSuccess = since('ok', 'late').some((group) => !isOpen(group) || group.state === 'waiting')
   const prompt = beforeDelay(evidence) ?? { calls: 0, failed: 0 }

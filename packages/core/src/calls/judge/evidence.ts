@@ -35,7 +35,7 @@ export const recentSeconds = 900
 export const isOpen = ({ state }: CallGroup): boolean => state !== 'succeeded' && state !== 'failed'
 
 /** Whether these calls are in a queue that can move. */
-export const isQueued = ({ state }: CallGroup): boolean => state === 'behind-call' || state === 'unstarted'
+const isQueued = ({ state }: CallGroup): boolean => state === 'behind-call' || state === 'unstarted'
 
 /** With more kinds than this, the texts of a handler are too varied to call one of them new. */
 const maxKinds = 10

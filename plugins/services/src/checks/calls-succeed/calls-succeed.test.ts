@@ -72,7 +72,14 @@ checkTester(callsSucceed, {
         ['new-error', 'medium', withGroups(working, [1, 'failed', [5, 5]])],
         ['new-delay', 'medium', withGroups(working, [3, 'running', [40, 5]])],
         ['few-succeed', 'medium', withGroups([2, 'failed', [60, 1]])],
-        ['few-end', 'medium', withGroups([9, 'behind-call', [60, 20]])],
+        [
+          'few-end',
+          'medium',
+          withGroups([9, 'unstarted', [50, 20]]).set(
+            facts.invocations,
+            invocations([openCalls({ status: 'running' })]),
+          ),
+        ],
       ] as const
     ).map(([message, severity, snapshot]) => ({
       name: `groups of calls: ${message}`,
