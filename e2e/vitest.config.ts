@@ -64,6 +64,7 @@ const long = files(
 /** Neither part of `npm test` nor of CI: `npm run proof -- advice`. */
 const proofs = files(
   'advice',
+  'blind-spots',
   'call-advice',
   'causes',
   'cloud-flags',

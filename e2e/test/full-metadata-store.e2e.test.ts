@@ -9,6 +9,7 @@ import { solve } from '../src/solve.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
 
 const refused = 'health/metadata-writes-accepted writes-refused'
+const unhealthy = 'health/metadata-writes-accepted store-unhealthy'
 
 // Skipped only if the program is not installed, which the output shows, and never with CI=true.
 describe.skipIf(etcd.skip !== undefined)('a cluster whose etcd reaches its quota', () => {
@@ -41,11 +42,27 @@ describe.skipIf(etcd.skip !== undefined)('a cluster whose etcd reaches its quota
     )
   })
 
-  it('says that the store was not seen to accept writes while the nodes have none', async () => {
+  it('says that etcd is healthy', async () => {
     // Leaders and logs can move at any time.
     await vi.waitFor(async () => {
-      expect(await shown('can-i', 'restart', 'n2')).toMatch(/^0 ✓ Yes: .* was not seen to accept writes/)
+      expect(await shown('can-i', 'restart', 'n2')).toMatch(/^0 ✓ Yes: .* etcd reports that it is healthy/)
     }, eventually)
+  })
+
+  it('allows no restart once the store is full, although the nodes have nothing to write', async () => {
+    await store.fill()
+    expect(await shown('check')).toMatch(/^1 .* reports at \/health that it is unhealthy/)
+    expect(await shown('can-i', 'restart', 'n2')).toMatch(/^5 ✗ No: .* the metadata store refuses writes/)
+    await solve(cluster, {
+      args: [],
+      faults: [
+        {
+          fault: 'The metadata is in etcd, which has reached its quota while the cluster is idle',
+          finds: [unhealthy],
+          byHand: { after: () => store.free() },
+        },
+      ],
+    })
   })
 
   it('is an outage for all commands while the writes of the nodes fail, until the advice is followed', async () => {
@@ -58,7 +75,8 @@ describe.skipIf(etcd.skip !== undefined)('a cluster whose etcd reaches its quota
     }, eventually)
     expect(await shown('status')).toContain('✗ metadata stored outside of the cluster · refuses writes')
     await solve(cluster, {
-      args: [],
+      // etcd is not asked then, so only the counters of the nodes show it.
+      args: ['--single-address'],
       faults: [
         {
           fault: 'The metadata is in etcd, which has reached its quota',

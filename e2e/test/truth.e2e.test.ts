@@ -49,7 +49,7 @@ describe.concurrent('a cluster that executes no calls', () => {
       expect(report.gate.exitCode).toBe(1)
       const finding = findingOf(report, 'health/partition-led')
       expect(finding).toMatchObject({ message: 'no-replica-starts', severity: 'critical', causedBy: null })
-      expect(stepsText(finding.actions)).toContain('Check that the snapshot repository answers')
+      expect(stepsText(finding.actions)).toContain('the snapshot repository does not answer')
       expect(findingOf(report, 'consistency/partition-has-log').causedBy).toBe(finding.id)
     }, eventually)
     await solve(cluster, {

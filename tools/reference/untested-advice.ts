@@ -17,11 +17,23 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
   },
   {
     reason: 'The finding is for causes that no check knows, so its advice is only where to look',
-    findings: ['health/outages-explained unexplained'],
+    findings: [
+      'consistency/replicas-run replica-stuck',
+      'health/outages-explained unexplained',
+      'provisioning/nodes-find-their-cluster not-joining',
+    ],
   },
   {
     reason: 'The finding is tested on a real cluster, but its cure depends on the cause, or is a new cluster',
     findings: ['health/no-restart-loop loop', 'provisioning/log-provider-replicated data-split'],
+  },
+  {
+    reason: 'The advice is followed on a real server, which then has another address',
+    findings: ['provisioning/nodes-find-their-cluster own-address'],
+  },
+  {
+    reason: 'The tests have no Restate 1.5',
+    findings: ['consistency/versions-agree too-old'],
   },
   {
     reason: 'The tests have no Kafka broker',
@@ -81,6 +93,7 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
       'health/calls-answered ingress-silent',
       'health/calls-answered link-broken',
       'health/calls-answered partition-silent',
+      'health/calls-answered port-silent',
       'health/ingress-available ingress-down',
       'health/ingress-available no-ingress',
       'health/log-servers-reached link-broken',

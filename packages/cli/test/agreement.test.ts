@@ -1,8 +1,6 @@
-import { facts, type Snapshot } from '@restate-preflight/core'
 import { lifecycleOf, type Recording, waitingLeaders } from '@restate-preflight/core/host'
 import {
   canI,
-  type Clock,
   conditionOf as waitCondition,
   isAvailable,
   isServiceOutage,
@@ -13,68 +11,16 @@ import {
 } from '@restate-preflight/engine'
 import { openHistory } from '@restate-preflight/history'
 import { headlineOf, pretty, statusPretty } from '@restate-preflight/reporters'
-import {
-  clusterBuilder,
-  deployment,
-  failedInARow,
-  failingCalls,
-  handlerOutcomes,
-  outcomes,
-  sampleClusters,
-  service,
-  unmovedCalls,
-} from '@restate-preflight/testkit'
+import { sampleClusters } from '@restate-preflight/testkit'
 import { scenarios as simulated, simulate } from '@restate-preflight/testkit/simulation'
 import { describe, expect, it } from 'vitest'
 import { temporaryFolder } from './folder.ts'
 import { judge, statusOf } from './judge.ts'
 import { recordingOf, scenarios } from './scenarios.ts'
 import { checkSimulated } from './simulated.ts'
+import { outages, replayed } from './outage-clusters.ts'
 
 const { alertConditionOf, timelineOf } = await import('@restate-preflight/server')
-
-const everywhere = (
-  change: (builder: ReturnType<typeof clusterBuilder>, node: string) => unknown,
-): Snapshot => {
-  const builder = clusterBuilder()
-  for (const node of ['N1', 'N2', 'N3']) change(builder, node)
-  return builder.build()
-}
-
-const withCart = (fields: Parameters<typeof handlerOutcomes>[0]) =>
-  clusterBuilder()
-    .set(facts.deployments, [deployment()])
-    .set(facts.services, [service()])
-    .set(facts.outcomes, outcomes([handlerOutcomes({ lastSuccessSeconds: 700, ...fields })]))
-
-/** Outages that no recording has. */
-const outages: Readonly<Record<string, Snapshot>> = {
-  'no partition answers': everywhere((builder, node) => builder.unanswered(node, [0, 1, 2, 3])),
-  'one link is broken': clusterBuilder().unanswered('N2', [2]).build(),
-  'all ingresses refuse': everywhere((builder, node) => builder.refusing(node, 429)),
-  'no node is an ingress': clusterBuilder()
-    .forget(facts.probes)
-    .change(facts.nodesConfiguration, (configuration) => ({
-      ...configuration,
-      nodes: configuration.nodes.map((node) => ({
-        ...node,
-        roles: node.roles.filter((role) => role !== 'http-ingress'),
-      })),
-    }))
-    .build(),
-  'appends do not arrive': clusterBuilder()
-    .forget(facts.brokenLogLinks)
-    .change(facts.logletTails, (tails) => ({
-      ...tails,
-      copies: tails.copies.map((copy) => (copy.node === 1 ? copy : { ...copy, silentSeconds: 120 })),
-    }))
-    .build(),
-  'a handler throws': withCart({})
-    .set(facts.failingCalls, [failingCalls({ count: 3 })])
-    .build(),
-  'a handler ends with errors': withCart({ failedInARow: failedInARow() }).build(),
-  'a handler hangs': withCart({ unmoved: [unmovedCalls()] }).build(),
-}
 
 describe('all commands agree on whether callers are affected', () => {
   it.each(Object.entries(outages))('if %s', async (_, snapshot) => {
@@ -147,22 +93,6 @@ const agreedOn = async (recording: Recording): Promise<readonly string[]> => {
     expect(isServing.wait).toBe(true)
   }
   return [...new Set(outages.map(({ kind }) => kind))]
-}
-
-/** The reads of a recording as a live cluster, with a clock that ends the command after a minute. */
-const replayed = (recording: Recording) => {
-  const deadline = new AbortController()
-  let elapsedMs = 0
-  const clock: Clock = {
-    random: () => 0,
-    now: () => Date.parse(recording.endedAt) + elapsedMs,
-    sleep: async (ms) => {
-      elapsedMs += ms
-      if (elapsedMs > 60_000) deadline.abort()
-    },
-  }
-  const source = { live: true, collect: async () => recording }
-  return { source, clock, signal: deadline.signal }
 }
 
 /** Whether `wait --for serving` is met, and whether a plan ends whose nodes have all restarted. */

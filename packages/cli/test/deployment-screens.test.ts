@@ -1,7 +1,12 @@
 import { parseManifest } from '@restate-preflight/cluster/deployments'
 import { facts } from '@restate-preflight/core'
-import { deploymentFacts } from '@restate-preflight/core/host'
-import { canIDeployment, type DeploymentQuestion, systemClock } from '@restate-preflight/engine'
+import { deploymentFacts, type Recording } from '@restate-preflight/core/host'
+import {
+  canIDeployment,
+  type DeploymentQuestion,
+  recordedSource,
+  systemClock,
+} from '@restate-preflight/engine'
 import {
   type ClusterBuilder,
   clusterBuilder,
@@ -14,6 +19,7 @@ import {
 } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { onSameCluster } from '../src/advice/same-cluster.ts'
+import { gapsIn, readsWith, singleGaps } from './gaps.ts'
 
 const { canIDeploymentPretty } = await import('@restate-preflight/reporters')
 
@@ -95,15 +101,34 @@ const screens: Readonly<Record<string, readonly [ClusterBuilder, DeploymentQuest
   'remove deployment --unused': [shop(), { step: 'remove-deployment', deployment: null }],
 }
 
+const ask = (question: DeploymentQuestion, recording: Recording) =>
+  canIDeployment({
+    tool: { name: 'restate-preflight', version: '0.0.0' },
+    source: { ...recordedSource(recording), live: true },
+    question,
+    signal: new AbortController().signal,
+    clock: { ...systemClock, sleep: async () => undefined },
+  })
+
+it.each(Object.entries(screens))(
+  'less knowledge gives no better answer to %s',
+  async (_, [cluster, question]) => {
+    const snapshot = cluster.build()
+    const full = await ask(question, snapshot)
+    const better = []
+    for (const gaps of [...gapsIn(snapshot), ...singleGaps(snapshot)])
+      for (const reads of readsWith(snapshot, gaps)) {
+        const { answer, unused } = await ask(question, reads)
+        if (answer === 'yes' && (full.answer !== 'yes' || (unused?.length ?? 0) > (full.unused?.length ?? 0)))
+          better.push(gaps)
+      }
+    expect(better).toEqual([])
+  },
+)
+
 it('shows the answers about deployments as in the golden file', async () => {
   const texts = Object.entries(screens).map(async ([words, [cluster, question]]) => {
-    const report = await canIDeployment({
-      tool: { name: 'restate-preflight', version: '0.0.0' },
-      source: { live: true, collect: async () => cluster.build() },
-      question,
-      signal: new AbortController().signal,
-      clock: { ...systemClock, sleep: async () => undefined },
-    })
+    const report = await ask(question, cluster.build())
     const copied = onSameCluster(report, {}, { addresses: [], addressMap: {}, tls: {} })
     return `${`── can-i ${words} `.padEnd(80, '─')}\n${canIDeploymentPretty(copied, { width: 80 })}`
   })

@@ -48,8 +48,8 @@ export const judge = async (recording: Recording, options?: JudgeOptions): Promi
   (await runChecks(await inputFor(recording, options))).report
 
 /** The result of `status --from`. */
-export const statusOf = async (recording: Recording): Promise<StatusReport> =>
-  runStatus(await inputFor(recording))
+export const statusOf = async (recording: Recording, options?: JudgeOptions): Promise<StatusReport> =>
+  runStatus(await inputFor(recording, options))
 
 const inputFor = async (
   recording: Recording,

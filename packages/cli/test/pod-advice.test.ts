@@ -45,7 +45,7 @@ it('does not ask to start servers, but shows why Kubernetes has not', async () =
       "health/node-alive": [
         "Read why restate-1 ended: \`kubectl logs restate-1 --previous --tail 50\`",
         "Check the replicas and the events of the StatefulSet of restate-2: \`kubectl describe statefulset restate\`",
-        "If n2 (N2) and n3 (N3) are gone for good, see how to remove them: \`restate-preflight explain health/node-alive\`",
+        "If n2 (N2) and n3 (N3) do not start or are permanently gone, see how to repair or remove them: \`restate-preflight explain health/node-alive\`",
       ],
       "health/partition-led": [
         "Read why restate-1 ended: \`kubectl logs restate-1 --previous --tail 50\`",
@@ -84,7 +84,7 @@ it('reads the log of a pod that runs without answering, and can restart it', asy
         "Read the log of restate-2: \`kubectl logs restate-2 --tail 50\`",
         "If it runs but does not answer on its own host either, restart it. To restart the pod: \`kubectl delete pod restate-2\`",
         "If it answers there, check whether this machine can reach http://127.0.0.1:5003.",
-        "If n3 (N3) is gone for good, see how to remove it: \`restate-preflight explain health/node-alive\`",
+        "If n3 (N3) does not start or is permanently gone, see how to repair or remove it: \`restate-preflight explain health/node-alive\`",
       ],
       "health/partition-led": [
         "Restart restate-server on n3 (N3). To restart the pod: \`kubectl delete pod restate-2\`",

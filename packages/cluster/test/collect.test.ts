@@ -44,6 +44,8 @@ describe('a healthy cluster', () => {
         pp_epoch_1: 'ok',
       },
       'metadata.stored-after': { cluster: 'ok' },
+      'metadata.store-health': { cluster: 'ok' },
+      'partitions.crashing-replicas': { cluster: 'ok' },
       'metadata.write-counts': { cluster: 'ok' },
       'node.clock': perNode,
       'metadata.nodes-config': { cluster: 'ok' },

@@ -21,6 +21,8 @@ describe('an unprovisioned cluster', () => {
       'node.cluster-state': { [address]: 'RP4004' },
       'node.linearizable-read': { [address]: 'RP4001' },
       'metadata.stored': Object.fromEntries(wellKnownKeys.map((key) => [key, 'RP4001'])),
+      'metadata.store-health': { cluster: 'RP4001' },
+      'partitions.crashing-replicas': { cluster: 'RP4001' },
       'metadata.write-counts': { cluster: 'RP4001' },
       'node.clock': { [address]: 'ok' },
       'metadata.stored-after': { cluster: 'RP4001' },

@@ -5,7 +5,13 @@
 export { actionText, commandOf, toAction } from './advice/action.ts'
 export { commandText } from './advice/command.ts'
 export { cautionFor, withoutDanger } from './advice/dangerous-steps.ts'
-export { distinctSteps, maxPodsInAdvice, podsIn, stepToDiagnose } from './advice/pod-steps.ts'
+export {
+  distinctSteps,
+  maxPodsInAdvice,
+  podsIn,
+  stepToDiagnose,
+  type ServerStep,
+} from './advice/pod-steps.ts'
 export { shellWord } from './advice/shell-word.ts'
 export { callErrorModes } from './calls/error-codes.ts'
 export { describeCalls, durationText } from './calls/judge/describe.ts'
@@ -194,3 +200,5 @@ export {
   withoutCredentials,
 } from './words/without-credentials.ts'
 export { capitalized, instantOf, minuteOf, secondOf } from './words/words.ts'
+export { whyTooOld } from './versions/too-old.ts'
+export { shownSetting } from './metadata/shown-setting.ts'

@@ -10,8 +10,8 @@ export const serverPackages = {
 
 export type ServerVersion = keyof typeof serverPackages
 
-/** Versions from which a proof starts an upgrade. They are installed separately, so that `npm test` does not download them. */
-export const earlierPackages = { '1.7.2': 'restate-server-1-7-2' } as const
+/** Versions that only proofs run. They are installed separately, so that `npm test` does not download them. */
+export const earlierPackages = { '1.7.2': 'restate-server-1-7-2', '1.3.2': 'restate-server-1-3' } as const
 
 /** A version that a local cluster can run. */
 export type RunnableVersion = ServerVersion | keyof typeof earlierPackages

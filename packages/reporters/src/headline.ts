@@ -34,7 +34,8 @@ export const caveatsOf = (report: Report): string => {
   return `This outage does not count${where}. ${notExaminedText(report)}`.trim()
 }
 
-const notExaminedText = ({ scope }: Report): string => {
+/** The parts of the cluster that a run has not seen, in sentences. */
+export const notExaminedText = ({ scope }: Pick<Report, 'scope'>): string => {
   if (scope === undefined) return ''
   const parts = (['nodes', 'calls', 'services'] as const).map((name) => ({ name, ...scope[name] }))
   const byReason = Map.groupBy(
@@ -56,10 +57,13 @@ const clauseOf = ({ cluster, verdict, scope, findings }: Report): string | null 
   const cause = verdict === 'failing' ? findings.find(isCounted) : undefined
   if (cause !== undefined) return asClause(cause.summary)
   if (verdict !== 'ok') return null
+  if (scope?.services.status === 'examined' && scope.services.leftOut !== undefined)
+    return `${wasExamined('nodes', scope) ? 'the nodes are healthy, but ' : ''}the services could not be checked completely`
   const { succeeded = 0, failed = 0 } = cluster.services?.ended ?? {}
   if (succeeded === 0 && failed > 0) return 'nothing is stuck'
   if (wasExamined('calls', scope)) return null
   if (wasExamined('nodes', scope)) return 'the nodes are healthy'
+  if (!wasExamined('services', scope)) return 'the checks that ran have passed'
   return succeeded > 0 ? 'the services work' : 'nothing is stuck'
 }
 

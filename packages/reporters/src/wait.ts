@@ -18,7 +18,10 @@ export const waitPretty = (original: WaitReport, options: ReporterOptions = {}):
   const goals = report.conditions.map((condition) => condition.for).join(' and ')
   const effort = `${secondsText(report.durationMs)}, ${counted(report.polls, 'snapshot')}, ${counted(report.rpcs, 'RPC')}`
   if (report.met) {
-    return joinBlocks([hanging(`${style.good('✓')} `, wrap(`${goals}, after ${effort}`, width - 2))])
+    const lines = [`${goals}, after ${effort}`, ...(report.notes ?? [])].flatMap((text) =>
+      wrap(text, width - 2),
+    )
+    return joinBlocks([hanging(`${style.good('✓')} `, lines)])
   }
   const { nextSteps } = report.cluster
   return joinBlocks([

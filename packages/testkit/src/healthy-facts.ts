@@ -59,6 +59,8 @@ export const healthyFacts = ({
     clusterState: ofNodes(clusterStateView(ids, partitions)),
     metrics: ofNodes(nodeMetrics(ids)),
     writeCounts: ofCluster([]),
+    storeHealth: ofCluster({ healthy: 0, unhealthy: 0, unknown: 0 }),
+    crashingReplicas: ofCluster([]),
     metadataWrites: ofCluster({ state: 'not-seen' }),
     clock: ofNodes({ minAheadMs: -5, maxAheadMs: 5 }),
     gossip: ofNodes(gossipView(ids)),

@@ -9,6 +9,7 @@ export const nodeIsDown = of('health/node-alive')
 export const roleIsNotReady = of('health/roles-ready')
 export const storageIsLost = of('health/log-storage-intact')
 export const addressIsWrong = of('health/advertised-address-reachable')
+export const partitionsAreBlocked = of('health/partitions-not-blocked')
 export const clockIsWrong = of('health/clocks-agree')
 export const nodeWasRemoved = of('consistency/removed-nodes-unused')
 /** A member of the metadata store has lost its data. */

@@ -1,13 +1,21 @@
-import { type ActionDraft, type ActionText, counted, preflight } from '@restate-preflight/core'
+import { type ActionDraft, type ActionText, counted, type Fact, preflight } from '@restate-preflight/core'
 import {
   type CallQuery,
   type CallSelection,
   changeCalls,
   invokedStatuses,
+  isBefore,
+  releasesOfMinor,
   selectionOf,
   stepsToMove,
 } from '@restate-preflight/core/helpers'
-import type { Calls, FailingCalls, InvocationCounts, InvocationStatus } from '@restate-preflight/core/model'
+import type {
+  AdminApi,
+  Calls,
+  FailingCalls,
+  InvocationCounts,
+  InvocationStatus,
+} from '@restate-preflight/core/model'
 import { countOf } from './calls.ts'
 
 /** Calls that a step changes, with the words for them. */
@@ -66,6 +74,20 @@ export const stepsForMismatch = (groups: readonly FailingCalls[]): readonly Acti
       command: preflight('replay', '<URL>', '--deployment', deployment),
     }),
   )
+
+/** For a journal mismatch on a server that is known to cause one by itself; nothing otherwise. */
+export const stepsForServerBug = (
+  groups: readonly FailingCalls[],
+  api: Fact<AdminApi>,
+): readonly ActionText[] => {
+  if (api.status === 'unavailable' || !groups.some(({ code }) => code === 'RT0016')) return []
+  const running = api.value.version
+  return releasesOfMinor(running).flatMap(({ version, fixesMismatchOf: calls }) =>
+    calls !== undefined && isBefore(running, version)
+      ? `If the code has not changed, the server may be the cause: Restate ${running} breaks the journals of ${calls}. Upgrade to ${version}, which fixes this for new calls.`
+      : [],
+  )
+}
 
 /** The last resort. `condition` is the beginning of its sentence. */
 export const stepToKill = (condition: string, { selection, named, them }: Chosen): ActionDraft => ({

@@ -52,8 +52,8 @@ export const jsonOf = (
 ): unknown => {
   // A proxy can repeat the headers of the request in its response.
   const hidden = (shown: string): string => (token === undefined ? shown : shown.replaceAll(token, '***'))
-  const failure = (code: ErrorCode, reason: string) =>
-    new PreflightError(code, `${what}: ${reason}`, { target: url })
+  const failure = (code: ErrorCode, reason: string, fix?: string) =>
+    new PreflightError(code, `${what}: ${reason}`, { target: url, ...(fix !== undefined && { fix }) })
   if (status === 401 || status === 403)
     throw failure(
       'RP4020',
@@ -68,7 +68,10 @@ export const jsonOf = (
   }
   const { message } = Object(body) as { readonly message?: unknown }
   const reason = typeof message === 'string' ? `: ${errorText(hidden(message))}` : ''
-  throw failure(status >= 500 || status === 429 ? 'RP4021' : 'RP2422', `HTTP ${status}${reason}`)
+  const fix = reason.includes('Resources exhausted')
+    ? 'The query engine has too little memory. Increase `admin.query-engine.memory-size` on the admin nodes.'
+    : undefined
+  throw failure(status >= 500 || status === 429 ? 'RP4021' : 'RP2422', `HTTP ${status}${reason}`, fix)
 }
 
 const parsed = (text: string): unknown => {

@@ -85,7 +85,9 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
         listeners.map((listener) => listener?.way).find(isBlocked)?.message ?? 'no Admin API was found',
       )
     return firstToAnswer(endpoints, signal).catch((error: unknown) => {
-      throw signal.aborted || !PreflightError.is(error) ? error : leftOut(whyUnusable(error), error)
+      throw signal.aborted || !PreflightError.is(error) || error.code === 'RP2423'
+        ? error
+        : leftOut(whyUnusable(error), error)
     })
   }
 

@@ -1,8 +1,8 @@
 import {
   errorRecord,
-  facts,
   type Fact,
   type FactDefinition,
+  facts,
   type MetadataDigest,
 } from '@restate-preflight/core'
 import {
@@ -11,6 +11,7 @@ import {
   type MetadataKey,
   type MetadataValue,
 } from '@restate-preflight/core/model'
+import { collectedAt } from '@restate-preflight/core/host'
 import type { AllCollected } from '../collect/admin-readers.ts'
 import type { Collected } from '../collect/collected.ts'
 import type { NodeReplies, Route } from '../collect/contact.ts'
@@ -20,6 +21,7 @@ import type { Reply } from '../transport/reply.ts'
 import { digestOf, factOfReply, notRead, unavailable, undecodable } from './fact-of-reply.ts'
 import { newest, type SnapshotMembers } from './members.ts'
 import { writeCountsFact } from './write-counts.ts'
+import { crashingReplicasOf } from './crashing-replicas.ts'
 
 type Put = (fact: FactDefinition<unknown>, subject: string, value: Fact<unknown>) => void
 
@@ -66,11 +68,11 @@ export const putClusterFacts = (collected: AllCollected, membership: SnapshotMem
   }
   for (const [fact, factsOf] of collected.throughAdmin)
     for (const [subject, value] of factsOf(assembly)) put(fact, subject, value)
-  wanted(
-    facts.writeCounts,
-    'cluster',
-    configuration.status === 'collected' ? writeCountsFact(collected, membership) : configuration,
-  )
+  const ofMembers = (definition: FactDefinition<unknown>, fact: Fact<unknown>) =>
+    wanted(definition, 'cluster', configuration.status === 'collected' ? fact : configuration)
+  ofMembers(facts.writeCounts, writeCountsFact(collected, membership))
+  ofMembers(facts.storeHealth, collectedAt(collected.storeHealth, collected.endedAt))
+  ofMembers(facts.crashingReplicas, collectedAt(crashingReplicasOf(membership), collected.endedAt))
   const after = collected.versionsAfter
   if (after !== undefined) {
     const failed = after.via === null && nodes?.reply.ok === false ? nodes.reply : after.reply

@@ -14,7 +14,7 @@ const told = (message: string) =>
       via,
       reply: {
         ok: true,
-        value: { byNode: new Map(), warnings: [{ node: 'N2', message }] },
+        value: { byNode: new Map(), etcd: [], warnings: [{ node: 'N2', message }] },
         askedAt: at,
         readAt: at,
         tookMs: 1,

@@ -23,6 +23,7 @@ import { readNames } from './names.ts'
 import { findOutOfReach } from './out-of-reach.ts'
 import { readEpoch, readLater, readStore } from './store.ts'
 import { readVersionsAfter } from './versions-after.ts'
+import { readStoreHealth } from './store-health.ts'
 
 /**
  * Reads a cluster in rounds. Round A reads everything from the given addresses. Round B reads the nodes that an answer names, as soon
@@ -109,7 +110,7 @@ export const collect = async (context: CollectContext): Promise<AllCollected> =>
     contacts: [...collection.contacts.values()],
     nodesConfiguration: store.nodesConfiguration,
   })
-  const [versionsAfter, throughAdmin, outOfReach] = await Promise.all([
+  const [versionsAfter, throughAdmin, outOfReach, storeHealth] = await Promise.all([
     plan.versionsAfter
       ? readVersionsAfter(collection, membership.own, {
           nodes_config: membership.stored,
@@ -120,6 +121,7 @@ export const collect = async (context: CollectContext): Promise<AllCollected> =>
       : undefined,
     queried,
     findOutOfReach(collection, membership),
+    readStoreHealth(collection, membership),
     completeMetrics(collection, membership),
     plan.wants(facts.clock) &&
       readClocks(
@@ -145,6 +147,7 @@ export const collect = async (context: CollectContext): Promise<AllCollected> =>
     epochs: epochs.reads,
     versionsAfter,
     throughAdmin,
+    storeHealth,
     cost: meter.cost(performance.now() - startedAt),
   }
 }

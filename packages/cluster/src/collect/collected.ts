@@ -6,6 +6,7 @@ import type {
   MetadataValue,
   NodesConfiguration,
   PartitionTable,
+  StoreHealth,
 } from '@restate-preflight/core/model'
 import type { SnapshotCost } from '@restate-preflight/core/host'
 import type { Address } from '../address.ts'
@@ -33,6 +34,7 @@ export interface Collected {
   readonly later: ReadonlyMap<LaterKey, StoreRead<MetadataValue<Versioned> | null>>
   readonly epochs: ReadonlyMap<number, StoreRead<MetadataValue<EpochMetadata> | null>>
   readonly versionsAfter: StoreRead<StoredVersions> | undefined
+  readonly storeHealth: StoreHealth
   readonly cost: SnapshotCost
 }
 

@@ -7,6 +7,7 @@ import type { Reply } from '../transport/reply.ts'
 import type { Collection } from './collection.ts'
 import type { Contact } from './contact.ts'
 import { nodeNameIn } from './names.ts'
+import { inactiveReplicas } from '../assemble/crashing-replicas.ts'
 
 type Asking = Pick<Collection, 'call'>
 
@@ -22,13 +23,15 @@ export const completeMetrics = async (
   collection: Pick<Collection, 'call' | 'context'>,
   membership: Pick<SnapshotMembers, 'members'>,
 ): Promise<void> => {
-  if (collection.context.plan.wants(facts.writeCounts) && needsWriteCounts(membership))
-    await Promise.all(
-      membership.members.map(async ({ contact }) => {
-        if (contact?.replies.ident?.ok === true)
-          contact.replies.metrics ??= await readMetrics(contact, collection)
-      }),
-    )
+  const { plan } = collection.context
+  const needsAll = plan.wants(facts.writeCounts) && needsWriteCounts(membership)
+  const inactive = plan.wants(facts.crashingReplicas) ? inactiveReplicas(membership) : undefined
+  await Promise.all(
+    membership.members.map(async ({ entry, contact }) => {
+      if (contact?.replies.ident?.ok === true && (needsAll || inactive?.has(entry.id) === true))
+        contact.replies.metrics ??= await readMetrics(contact, collection)
+    }),
+  )
   await correctMetrics(collection, membership)
 }
 

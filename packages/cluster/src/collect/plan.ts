@@ -49,7 +49,7 @@ export const planFor = (needs: ReadonlySet<string> | undefined, withoutEpochs = 
     cachedPartitionTable: wants(facts.cachedPartitionTable) || (partitionTable && 'instead'),
     cachedLogs: wants(facts.cachedLogs) || (logs && 'instead'),
     metadataServer: wants(facts.metadataServer),
-    clusterState: wants(facts.clusterState) || wants(facts.clock),
+    clusterState: wants(facts.clusterState) || wants(facts.clock) || wants(facts.crashingReplicas),
     linearizableRead,
     metrics: wants(facts.metrics),
     gossip: wants(facts.gossip),

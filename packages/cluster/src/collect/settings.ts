@@ -1,7 +1,8 @@
 import type { NodeSettings } from '@restate-preflight/core/model'
 import { toNodeSettings } from '@restate-preflight/wire'
 import { createHash } from 'node:crypto'
-import type { QueryWarning } from '../transport/query.ts'
+import { derived } from '@restate-preflight/core'
+import type { QueryAnswer, QueryWarning } from '../transport/query.ts'
 import { isBrokenOff } from '../errors/services.ts'
 import { isTimeout, mapReply, type Reply } from '../transport/reply.ts'
 import type { CallContext } from '../transport/session.ts'
@@ -18,6 +19,8 @@ export interface SettingsRead {
 export interface SettingsOfNodes {
   /** By plain node id. */
   readonly byNode: ReadonlyMap<number, NodeSettings>
+  /** The values of `metadata-client.addresses` on nodes that use etcd. They can contain secrets, and never become a fact. */
+  readonly etcd: readonly string[]
   /** Nodes that did not return their settings. */
   readonly warnings: readonly QueryWarning[]
 }
@@ -27,9 +30,9 @@ const maxAdmins = 3
 
 /**
  * Reads the settings through the first suitable admin node that has answered; undefined if there is none. This node asks the others,
- * and waits three seconds for one that hangs.
+ * and waits three seconds for one that hangs. A collection reads them only once.
  */
-export const readSettings = async (collection: Collection): Promise<SettingsRead | undefined> => {
+export const readSettings = derived(async (collection: Collection): Promise<SettingsRead | undefined> => {
   const { call, tasks } = collection
   const tried = new Set<Contact>()
   let first: SettingsRead | undefined
@@ -44,7 +47,7 @@ export const readSettings = async (collection: Collection): Promise<SettingsRead
     // The others may not have answered yet.
     await tasks.settled()
   }
-}
+})
 
 const readThrough = async ({ session }: Contact, call: CallContext): Promise<Reply<SettingsOfNodes>> => {
   const ask = () => session.query('config', call)
@@ -52,7 +55,20 @@ const readThrough = async ({ session }: Contact, call: CallContext): Promise<Rep
   // After a node has hung, the first query still fails.
   const reply =
     first.ok && first.value.warnings.some(({ message }) => isBrokenOff(message)) ? await ask() : first
-  return mapReply(reply, ({ rows, warnings }) => ({ byNode: toNodeSettings(rows, sha256), warnings }))
+  return mapReply(reply, ({ rows, warnings }) => ({
+    byNode: toNodeSettings(rows, sha256),
+    etcd: etcdIn(rows),
+    warnings,
+  }))
+}
+
+const etcdIn = (rows: QueryAnswer['rows']): readonly string[] => {
+  const users = new Set(
+    rows.flatMap(([node, key, value]) => (key === 'metadata-client.type' && value === 'etcd' ? [node] : [])),
+  )
+  return rows.flatMap(([node, key, value]) =>
+    key === 'metadata-client.addresses' && users.has(node) ? (value ?? []) : [],
+  )
 }
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex')

@@ -40,6 +40,7 @@ const names = {
   nodesSeen: 'restate_failure_detector_nodes_total',
   lonely: 'restate_failure_detector_lonely',
   blocked: 'restate_partition_blocked_flare',
+  stops: 'restate_partition_stop_total',
   poolUsage: 'restate_memory_pool_usage_bytes',
   poolCapacity: 'restate_memory_pool_capacity_bytes',
   snapshotAge: 'restate_partition_snapshot_age_seconds',
@@ -52,9 +53,10 @@ const olderNames = { delayedWrites: 'restate_rocksdb_actual_delayed_write_rate' 
 
 const wanted: ReadonlySet<string> = new Set([...Object.values(names), ...Object.values(olderNames)])
 
-/** Exported only after a partition was blocked, with a view of its partitions, after a write, or since 1.7. */
+/** Exported only after a partition was blocked or has stopped, with a view of its partitions, after a write, or since 1.7. */
 const onlySometimes: ReadonlySet<string> = new Set([
   names.blocked,
+  names.stops,
   names.snapshotAge,
   names.blobFiles,
   names.puts,
@@ -79,6 +81,7 @@ export const toNodeMetrics = (text: string): NodeMetrics | null => {
         reason: labels.get('reason') ?? 'unknown',
       }))
       .toSorted((a, b) => Number(a.partition) - Number(b.partition) || compareText(a.reason, b.reason)),
+    ...replicaErrorsIn(all),
     memoryPools: memoryPoolsIn(all),
     snapshotAgeSeconds: single(
       all(names.snapshotAge).filter(({ labels }) => labels.get('quantile') === '0.5'),
@@ -165,6 +168,14 @@ const failureDetectorIn = (all: Samples): FailureDetectorMetrics | null => {
     ),
     lonely: lonely === null ? null : lonely !== 0,
   }
+}
+
+const replicaErrorsIn = (all: Samples): Pick<NodeMetrics, 'replicaErrors'> => {
+  const errors = all(names.stops).filter(({ labels }) => labels.get('type') !== 'normal')
+  const byPartition = [...Map.groupBy(errors, ({ labels }) => labels.get('partition') ?? 'unknown')]
+  return errors.length === 0
+    ? {}
+    : { replicaErrors: Object.fromEntries(byPartition.map(([id, own]) => [id, total(own) ?? 0])) }
 }
 
 /** The quantiles of the duration cover the last 40 to 60 s, and are 0 without a write in that time. */

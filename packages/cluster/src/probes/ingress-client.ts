@@ -57,7 +57,8 @@ export const openIngressClient = (endpoint: IngressEndpoint, limits: ClientLimit
   }
 }
 
-const startOf = async (response: IncomingMessage): Promise<string> => {
+/** The first few KiB of a body. */
+export const startOf = async (response: IncomingMessage): Promise<string> => {
   let body = ''
   for await (const chunk of response.setEncoding('utf8') as AsyncIterable<string>) {
     body += chunk

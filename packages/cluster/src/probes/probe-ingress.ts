@@ -13,22 +13,27 @@ export interface Ingress {
   readonly client: IngressClient
   readonly address: Address
   readonly passage?: Passage<AbortSignal> | undefined
+  /** Whether the user has named it. */
+  readonly isConfigured?: boolean
   readonly meter: Meter
   readonly signal: AbortSignal
 }
 
 /** What an ingress has shown. */
-export type Results = Pick<IngressProbes, 'answered' | 'unanswered' | 'refusedWith' | 'error'>
+export type Results = Pick<IngressProbes, 'answered' | 'unanswered' | 'refusedWith' | 'isSilent' | 'error'>
 
 /**
- * Null if a server accepts requests at the address, or else the refusal or the reason. The ingress answers this request by itself. Without
- * it, silence could also come from a firewall or a forwarded port, and would show nothing about the cluster.
+ * Null if a server accepts requests at the address, or else the refusal or the reason. The ingress answers this request by itself, so
+ * silence here is not caused by a partition.
  */
 export const greet = async (ingress: Ingress): Promise<Results | null> => {
   const response = await ask(ingress, '/restate/health')
   // A proxy may forward only the path of the probes.
   if (response.kind === 'response') return response.status < 500 ? null : refused(response.status)
-  return withoutResults((await causeInPassage(ingress)) ?? errorOf(response, ingress))
+  const cause = await causeInPassage(ingress)
+  return response.kind === 'silent' && cause === undefined
+    ? { answered: [], unanswered: [], isSilent: true, error: null }
+    : withoutResults(cause ?? errorOf(response, ingress))
 }
 
 export const withoutResults = (error: ErrorRecord): Results => ({ answered: [], unanswered: [], error })
@@ -108,14 +113,16 @@ const resultOf = (response: IngressResponse): Result => {
   return response.status === 404 && response.body.includes('invocation not found') ? 'answered' : 'unclear'
 }
 
-const errorOf = (response: IngressResponse, { address, signal }: Ingress): ErrorRecord => {
+const errorOf = (
+  response: IngressResponse,
+  { address, signal, isConfigured = false }: Ingress,
+): ErrorRecord => {
   if (signal.aborted) return endOfRun(signal)
   const { url: target } = address
   switch (response.kind) {
     case 'closed':
-      return errorRecord('RP2401', { target, message: closedText(address, response.cause) })
+      return errorRecord('RP2401', { target, message: closedText(address, response.cause, isConfigured) })
     case 'silent':
-      return errorRecord('RP2402', { target, message: `${target} does not respond to GET /restate/health` })
     case 'broken':
       return errorRecord('RP2402', { target, message: `${target} closed the connection` })
     case 'response': {
@@ -128,5 +135,7 @@ const errorOf = (response: IngressResponse, { address, signal }: Ingress): Error
 const blocked = new Set(['ECONNREFUSED', 'ETIMEDOUT', 'EHOSTUNREACH', 'ENETUNREACH'])
 
 /** A closed port has the same text on all nodes, so that a report shows it once. */
-const closedText = ({ url, port }: Address, cause: string): string =>
-  blocked.has(cause) ? `port ${port} is closed to this machine` : `the connection to ${url} failed (${cause})`
+const closedText = ({ url, port }: Address, cause: string, isConfigured: boolean): string =>
+  blocked.has(cause) && !isConfigured
+    ? `port ${port} is closed to this machine`
+    : `the connection to ${url} failed (${cause})`

@@ -72,7 +72,14 @@ export const createProber = (options: ClusterOptions, now: () => Date): Prober =
           const tls =
             endpoint.address.scheme === 'https' ? await currentTls(options.tls).catch(() => ({})) : {}
           const client = clients.use(openIngressClient({ ...endpoint, passage: way, tls }, limits))
-          const ingress = { client, address: endpoint.address, passage: way, meter, signal }
+          const ingress = {
+            client,
+            address: endpoint.address,
+            passage: way,
+            isConfigured: node === null,
+            meter,
+            signal,
+          }
           return { node, ingress, results: await greetOnce(ingress) }
         },
       ),

@@ -11,7 +11,7 @@ import {
 } from './message.ts'
 import type { PodView } from '../model/pods.ts'
 import type { NameOf } from '../words/node-names.ts'
-import { stepsInPods } from '../advice/pod-steps.ts'
+import { type ServerStep, stepsInPods } from '../advice/pod-steps.ts'
 import { reported } from './reported.ts'
 import { shellWord } from '../advice/shell-word.ts'
 import { firstOf, list, secondOf } from '../words/words.ts'
@@ -35,6 +35,7 @@ export const renderMessage = (
   findings: readonly Data[],
   nameOf: NameOf,
   pods: readonly PodView[] = [],
+  revise: (steps: readonly ServerStep[]) => readonly ServerStep[] = (steps) => steps,
 ): FindingText => {
   const byNode = inOrderOfNodes(findings, nameOf)
   const all = byNode ?? findings
@@ -70,7 +71,7 @@ export const renderMessage = (
     summary: renderEach(summary),
     details: renderEach(details),
     impact: isText ? renderEach(impact) : render(impact, values),
-    actions: stepsInPods(steps, pods),
+    actions: stepsInPods(revise(steps), pods),
   }
 }
 

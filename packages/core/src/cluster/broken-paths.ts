@@ -35,7 +35,10 @@ export const brokenPaths = derived(({ partitions, ingresses }: CallProbes): read
     const isUseless = reached.size === 0 && own.filter(({ part }) => part !== 'partition').length > 1
     return isUseless ? [{ part: 'ingress', ingress, partitions: results.unanswered } as const] : own
   })
-  return merged(paths)
+  const silent = ingresses
+    .filter(({ isSilent }) => isSilent)
+    .map(({ node }): PathWithoutNodes => ({ part: 'ingress', ingress: node, partitions: [] }))
+  return merged([...paths, ...silent])
 })
 
 /** `calls through n2 (N2) do not reach n3 (N3)`. `total` is the number of partitions in the cluster. */
@@ -57,9 +60,9 @@ export const brokenPathText = (path: BrokenPath, nameOf: NameOf, total: number):
 export const hasResults = ({ answered, unanswered }: IngressProbes): boolean =>
   answered.length + unanswered.length > 0
 
-/** Whether the ingress has shown what happens to calls. A refusal shows it too. */
+/** Whether the ingress has shown what happens to calls. A refusal or silence shows it too. */
 export const wasExamined = (ingress: IngressProbes): boolean =>
-  hasResults(ingress) || ingress.refusedWith !== undefined
+  hasResults(ingress) || ingress.refusedWith !== undefined || ingress.isSilent === true
 
 /** The keys of the nodes that accept calls, according to their roles. */
 export const ingressNodes = ({ nodes }: NodesConfiguration): readonly string[] =>

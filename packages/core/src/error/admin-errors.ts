@@ -24,7 +24,7 @@ export const adminErrors = {
   },
   RP2420: {
     title: 'Admin API not reachable',
-    meaning: 'This machine cannot connect to the Admin API, so services are not examined.',
+    meaning: 'This machine cannot connect to the Admin API, so the checks of services cannot run.',
     fix: [
       'Check that this machine can reach the admin port (default: 9070), or pass its URL with --admin-url.',
     ],

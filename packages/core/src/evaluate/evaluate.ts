@@ -13,6 +13,7 @@ import type { EvaluationInput, Judgement, Outcome } from './outcome.ts'
 import { messageWithPlace } from './place.ts'
 import { outOfScope } from './scope.ts'
 import { targetsOf } from './targets.ts'
+import { whyTooOld } from '../versions/too-old.ts'
 
 /** Maximum number of findings for one target. */
 const maxFindingsPerTarget = 100
@@ -25,6 +26,14 @@ export const evaluateCheck = (check: Check, input: EvaluationInput): readonly Ju
   const reason = phaseMismatch(check, input.lifecycle) ?? outOfScope(check, input.snapshot)
   if (reason !== null) {
     return [{ target: wholeKind(check), outcome: { kind: 'skipped', reason } }]
+  }
+  const message = whyTooOld(input.snapshot)
+  if (message !== null) {
+    const error = errorRecord('RP6004', {
+      message,
+      fix: 'Upgrade Restate to 1.6 or later, one minor version at a time.',
+    })
+    return [{ target: wholeKind(check), outcome: { kind: 'unknown', error } }]
   }
   const targets = targetsOf(check.per, input.snapshot)
   if (targets.status === 'unavailable') {

@@ -1,6 +1,5 @@
 import type { Check } from '../checks/check.ts'
 import { collectorOf } from '../checks/collector.ts'
-import type { ErrorRecord } from '../error/index.ts'
 import { facts } from '../facts/facts.ts'
 import { factOf, type Snapshot, valueOf } from '../snapshot/snapshot.ts'
 
@@ -30,8 +29,8 @@ const needsNodes = (check: Check): boolean => {
 }
 
 /**
- * Why services only narrow the scope, as a clause; null if they were examined, or should have been. A denied token, for example, is a mistake
- * that must not let a gate pass.
+ * Why services only narrow the scope, as a clause; null if they were examined, or should have been. A denied token, a silent port or a
+ * configured URL that does not answer must not let a gate pass.
  */
 export const whyServicesAreLeftOut = (snapshot: Snapshot): string | null => {
   const api = factOf(snapshot, facts.adminApi)
@@ -39,10 +38,6 @@ export const whyServicesAreLeftOut = (snapshot: Snapshot): string | null => {
   // Snapshots of earlier releases have none of these facts.
   const isAbsent =
     ['RP6003', 'RP1210'].includes(api.error.code) && valueOf(snapshot, facts.services) === undefined
-  return isAbsent ? 'the Admin API was not read' : reasonIn(api.error)
-}
-
-const reasonIn = ({ code, message, target }: ErrorRecord): string | null => {
-  if (code === 'RP4023') return message
-  return code === 'RP2420' ? `${target ?? 'the Admin API'} is closed to this machine` : null
+  if (isAbsent) return 'the Admin API was not read'
+  return api.error.code === 'RP4023' ? api.error.message : null
 }

@@ -6,11 +6,12 @@
 import { briefMetrics } from '../snapshot/brief-metrics.ts'
 import { builtInFact, rarely, read, sized } from './fact-origin.ts'
 import {
-  formatNodeId,
   type CallProbes,
   type ClusterStateView,
+  type CrashingReplica,
   type DecodeFailure,
   type EpochMetadata,
+  formatNodeId,
   type GenerationalNodeId,
   type GossipView,
   type Ident,
@@ -22,17 +23,28 @@ import {
   type MetadataWrites,
   type NodeClock,
   type NodeMetrics,
-  type NodeSettings,
   type NodesConfiguration,
+  type NodeSettings,
   type OutageLimit,
   type PartitionTable,
   type Pods,
+  type StoreHealth,
   type U64,
   type WritesOfNode,
 } from '../model/index.ts'
 import { earlierRunFacts } from './earlier-run-facts.ts'
 import { restarts } from './restarts-fact.ts'
 import { serviceFacts } from './service-facts.ts'
+import {
+  getIdent,
+  getMetadata,
+  logsBytes,
+  nodesBytes,
+  proxyGet,
+  query,
+  reads,
+  tableBytes,
+} from './shared-reads.ts'
 
 /** The node that answered on a given address. */
 export interface AddressContact {
@@ -101,26 +113,6 @@ const briefDigest = (value: MetadataDigest) => ({
   bytes: value.bytes,
   ...(value.failure === null ? {} : { failure: `${value.failure.path}: ${value.failure.reason}` }),
 })
-
-const getIdent = 'NodeCtlSvc.GetIdent'
-const getMetadata = 'NodeCtlSvc.GetMetadata'
-const proxyGet = 'MetadataProxySvc.Get'
-const query = 'ClusterCtrlSvc.Query'
-
-const nodesBytes = sized(150, 330)
-const tableBytes = sized(150, 0, 70)
-const logsBytes = sized(250, 0, 330)
-
-/** The requests that several facts share. */
-const reads = {
-  ident: read('node', 1, sized(260), getIdent),
-  linearizable: read('node', 1, nodesBytes, proxyGet),
-  view: read('node', 1, sized(0, 30, 180), 'ClusterCtrlSvc.GetClusterState'),
-  metrics: read('node', 1, sized(165_000, 0, 3_600), 'GET /metrics'),
-  table: read('run', 1, tableBytes, proxyGet),
-  logs: read('run', 1, logsBytes, proxyGet),
-  epochs: read('partition', 1, sized(330), proxyGet),
-}
 
 const readFacts = {
   addressContact: builtInFact<AddressContact, 'address'>({
@@ -229,6 +221,20 @@ const readFacts = {
       'how many metadata writes of each node have succeeded and failed; only read for an external store',
     reads: [rarely(reads.metrics)],
     brief: (counts) => counts.slice(0, 10).map((own) => ({ ...own })),
+  }),
+  crashingReplicas: builtInFact<readonly CrashingReplica[], 'cluster'>({
+    id: 'partitions.crashing-replicas',
+    per: 'cluster',
+    summary:
+      'the replicas that are starting after several errors; only read from nodes with a replica that is not active',
+    reads: [reads.view, rarely(reads.metrics)],
+    brief: (replicas) => replicas.slice(0, 10).map((own) => ({ ...own })),
+  }),
+  storeHealth: builtInFact<StoreHealth, 'cluster'>({
+    id: 'metadata.store-health',
+    per: 'cluster',
+    summary: 'what etcd reports about itself at the addresses in the settings of the nodes (GET /health)',
+    reads: [rarely(read('run', 4, sized(300, 2_600), query, 'GET /health'))],
   }),
   clock: builtInFact<NodeClock, 'node'>({
     id: 'node.clock',
@@ -377,6 +383,7 @@ export const facts = {
     per: 'cluster',
     summary: 'whether an external metadata store accepts writes; derived from the re-checks of the run',
     compares: [readFacts.writeCounts],
+    uses: [readFacts.storeHealth],
   }),
   restarts,
   ...serviceFacts,

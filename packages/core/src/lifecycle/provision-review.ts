@@ -9,6 +9,7 @@ import { factOf, type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.t
 import { agree } from '../words/words.ts'
 import { planProvision, provisionCommand, type ProvisionPlan } from './provision-plan.ts'
 import type { AnsweringNode, ReviewLine, ReviewTopic } from './review-line.ts'
+import { cutOffFromThemselves } from '../cluster/own-address.ts'
 
 /** A review of an unprovisioned cluster: whether it is ready to be provisioned. */
 export interface ProvisionReview {
@@ -172,6 +173,14 @@ const metadataAddressesLine = (
   nodes: readonly AnsweringNode[],
   asked: AskedPeers,
 ): ReviewLine => {
+  const [cutOff] = cutOffFromThemselves(snapshot)
+  if (cutOff !== undefined)
+    return line(
+      'metadata addresses',
+      'warning',
+      `${cutOff.node} cannot connect to its own address ${cutOff.address}`,
+      `Set bind-ip so that the node listens at ${cutOff.address}, or correct its advertised-address. Then restart it.`,
+    )
   const known = new Set(
     [
       ...snapshot.addresses,

@@ -34,6 +34,8 @@ export interface IngressProbes {
   readonly unanswered: readonly number[]
   /** Set if it answered no probe, and refused requests with this HTTP status: 429, or one from 500. */
   readonly refusedWith?: number
+  /** Set if it accepts connections, but does not even answer the request for its health. */
+  readonly isSilent?: true
   /** Why some or all probes have no result, for example a closed port; null if all have one. */
   readonly error: ErrorRecord | null
 }

@@ -14,12 +14,20 @@ export interface WritesOfNode extends WriteCounts {
   readonly generation: number
 }
 
+/** How many addresses of etcd gave each answer. All are 0 for other stores, and if the nodes do not report their settings. */
+export interface StoreHealth {
+  readonly healthy: number
+  readonly unhealthy: number
+  /** Not reachable from this machine without credentials. */
+  readonly unknown: number
+}
+
 /** What became of the writes to an external metadata store during a run. A cluster only writes when something changes. */
 export type MetadataWrites =
   | { readonly state: 'accepted' | 'not-seen' }
   | {
       readonly state: 'refused'
-      /** The keys of the nodes whose writes failed. */
+      /** The keys of the nodes whose writes failed. Empty if the store itself reports that it is unhealthy. */
       readonly nodes: readonly string[]
       /** The number of writes that failed during the run. */
       readonly failed: number

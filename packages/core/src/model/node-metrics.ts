@@ -12,6 +12,8 @@ export interface NodeMetrics {
   readonly failureDetector: FailureDetectorMetrics | null
   /** Partitions that this node cannot run, with the reason. Restate exports them only while a partition is blocked. */
   readonly blockedPartitions: readonly { readonly partition: string; readonly reason: string }[]
+  /** How often the replica of each partition has stopped with an error since the start of the process. Missing if none has. */
+  readonly replicaErrors?: { readonly [partition: string]: number }
   readonly memoryPools: readonly MemoryPoolMetrics[] | null
   /**
    * The median age of the latest snapshots, over the partitions of this node whose latest snapshot it knows. Null if there are none;
@@ -22,6 +24,15 @@ export interface NodeMetrics {
   readonly metadataWrites?: WriteCounts | null
   /** Names of wanted metrics that this node does not export. */
   readonly absent: readonly string[]
+}
+
+/** A replica that does not run, and has stopped with an error several times. */
+export interface CrashingReplica {
+  /** The key of its node. */
+  readonly node: string
+  readonly partition: number
+  /** Since the start of the node. */
+  readonly errors: number
 }
 
 /** One RocksDB database of a node. */

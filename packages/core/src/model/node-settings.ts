@@ -5,6 +5,7 @@
  */
 export const settingKinds = {
   'auto-provision': 'plain',
+  'base-dir': 'place',
   'bifrost.default-provider': 'plain',
   'bifrost.record-size-limit': 'plain',
   'bifrost.replicated-loglet.sequencer-inactivity-timeout': 'plain',
@@ -31,6 +32,7 @@ export const settingKinds = {
   'gossip-time-skew-threshold': 'plain',
   'metadata-client.addresses': 'place',
   'metadata-client.message-size-limit': 'plain',
+  'metadata-client.path': 'place',
   'metadata-client.type': 'plain',
   'metadata-server.raft-election-tick': 'plain',
   'metadata-server.raft-tick-interval': 'plain',

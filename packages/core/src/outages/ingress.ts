@@ -4,11 +4,13 @@ import { facts } from '../facts/facts.ts'
 import { nodeNames } from '../words/node-names.ts'
 import { factOf, type Snapshot, valueOf } from '../snapshot/snapshot.ts'
 import type { IngressOutage, Outage } from './outage.ts'
+import { whyTooOld } from '../versions/too-old.ts'
 
 /** No node accepts calls: none has the role, or those that have it are down. */
 export const missingIngress = (snapshot: Snapshot): readonly IngressOutage[] => {
   const configuration = valueOf(snapshot, facts.nodesConfiguration)
   if (configuration === undefined || valueOf(snapshot, facts.probes)?.ingresses.some(hasResults)) return []
+  if (whyTooOld(snapshot) !== null) return []
   const nodes = ingressNodes(configuration)
   const outage = { kind: 'ingress', nodes, partitions: [] } as const
   if (nodes.length === 0)

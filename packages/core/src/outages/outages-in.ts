@@ -10,6 +10,7 @@ import type { ClusterOutage, MetadataOutage, Outage } from './outage.ts'
 import { handlerOutages } from './handlers.ts'
 import { missingIngress, refusals, unansweredProbes } from './ingress.ts'
 import { stalledPartitions, unreachedLogs } from './partitions.ts'
+import { cutOffFromThemselves } from '../cluster/own-address.ts'
 
 /**
  * What does not work for callers. This is the only place that decides it: states, reports, `wait`, `can-i`, `plan` and alerts filter this
@@ -22,7 +23,7 @@ export const outagesIn = (
   const stalled = stalledPartitions(snapshot, nodes)
   const executesCalls = stalled.length === 0 && valueOf(snapshot, facts.partitionTable) !== undefined
   return [
-    ...withoutCluster(state, executesCalls),
+    ...withoutCluster(state, executesCalls).map((outage) => withCause(outage, snapshot)),
     ...refusedWrites(snapshot),
     ...stalled,
     ...(state === 'metadata-unavailable' ? [metadataUnreadable] : []),
@@ -58,6 +59,19 @@ const withoutCluster = (state: ClusterState, executesCalls: boolean): readonly C
     default:
       return []
   }
+}
+
+/** A cluster whose node cannot connect to itself neither starts by waiting, nor can it be provisioned. */
+const withCause = (outage: ClusterOutage, snapshot: Snapshot): ClusterOutage => {
+  const cutOff = outage.because === 'split' ? [] : cutOffFromThemselves(snapshot)
+  const [first] = cutOff
+  return first === undefined
+    ? outage
+    : {
+        ...outage,
+        problem: `a node cannot connect to its own address ${first.address}`,
+        nodes: cutOff.map(({ node }) => node),
+      }
 }
 
 /** The store answers reads, but none of the writes that the nodes try succeeds. Stopping a node does not end this. */

@@ -23,6 +23,8 @@ export interface Release {
   readonly oneWaySettings?: readonly SettingName[]
   /** What callers, scripts and dashboards may notice, in sentences. */
   readonly changes?: readonly string[]
+  /** The calls whose journals earlier patch releases break, so that unchanged code fails with RT0016. */
+  readonly fixesMismatchOf?: string
   readonly adds?: readonly Ability[]
 }
 

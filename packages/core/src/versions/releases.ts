@@ -16,7 +16,12 @@ export const releases: readonly Release[] = [
     protocols: { oldest: 5, newest: 6 },
     features: ['journal_v2'],
   },
-  { version: '1.6.2', source: notes('1.6.2'), isTested: true },
+  {
+    version: '1.6.2',
+    source: notes('1.6.2'),
+    isTested: true,
+    fixesMismatchOf: 'calls that list the keys of lazy state',
+  },
   {
     version: '1.7.0',
     source: `${notes('1.7.0')}, crates/types/src/config/common.rs, downgrades of real servers`,

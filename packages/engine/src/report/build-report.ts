@@ -22,6 +22,7 @@ import {
   stuckPartitions,
   type Tolerance,
   toleranceOf,
+  whyTooOld,
   worstSeverity,
 } from '@restate-preflight/core/host'
 import { firstReasons } from './first-names.ts'
@@ -179,6 +180,7 @@ const checkReport = (
     outcome: outcomeOf(judged),
     severity: worstSeverity(own.map(({ severity }) => severity)),
     required: judged.required,
+    ...(judged.onlyInOutage && { onlyInOutage: true }),
     durationMs: judged.durationMs,
     findings: own.map(({ id }) => id),
     reason: reasonOf(judged),
@@ -228,9 +230,8 @@ const clusterReport = (input: ReportInput, examined: Examinations, advise: Advis
   const { snapshot, lifecycle, withStore } = input
   const configuration = valueOf(snapshot, facts.nodesConfiguration)
   const idents = snapshot.nodes.flatMap(({ key }) => valueOf(snapshot, facts.ident, key) ?? [])
-  const versions =
-    configuration?.nodes.flatMap(({ binaryVersion }) => binaryVersion ?? []) ??
-    [valueOf(snapshot, facts.adminApi)?.version ?? []].flat()
+  const reported = configuration?.nodes.map(({ binaryVersion }) => binaryVersion) ?? [null]
+  const versions = reported.flatMap((version) => version ?? valueOf(snapshot, facts.adminApi)?.version ?? [])
   const services = servicesReportOf(snapshot)
   const { state, because, waitsFor, nextSteps, settling, transitions } = lifecycle
   const details = nodeDetails(snapshot)
@@ -241,7 +242,7 @@ const clusterReport = (input: ReportInput, examined: Examinations, advise: Advis
     versions: [...new Set(versions)].sort(compareText),
     ...(services === undefined ? {} : { services }),
     lifecycle: { state, because, since: null, waitsFor, nextSteps, settling, transitions },
-    metadata: metadataServiceOf(snapshot),
+    metadata: whyTooOld(snapshot) === null ? metadataServiceOf(snapshot) : null,
     store: withStore === true ? metadataStoreOf(snapshot, advise) : null,
     partitions: partitionsOf(snapshot, lifecycle, stuck),
     logs: logsOf(snapshot, lifecycle),

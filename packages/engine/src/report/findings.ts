@@ -26,6 +26,7 @@ import type { Waiver } from '../waive/waiver.ts'
 import { byGravity, rootsIn, type Entry } from './fold.ts'
 import { applicableCount, type JudgedCheck, severityOf } from './judged-check.ts'
 import { fingerprintHash } from './fingerprint-hash.ts'
+import { withSafeRestarts } from './safe-restarts.ts'
 
 /** Further evidence is not listed. */
 const maxEvidence = 100
@@ -59,10 +60,17 @@ export const findingsOf = (
     [entry, root(entry)].map((one) => one && `${kindOf(one)} ${cover.waiverOf(one)?.id ?? ''}`).join(' < '),
   )
   const [nameOf, pods] = [nodeNames(snapshot.nodes), podsIn(snapshot)]
+  const danger = entries.find(
+    ({ draft, confirmation }) => draft.texts.keepNodesRunning === true && confirmation !== 'transient',
+  )
   const render: Render = (entry, drafts) => {
     const fix = withoutDanger(stepsOf(drafts), cautionFor(snapshot, entry))
     const values = drafts.map(({ data }) => data)
-    return renderMessage({ ...entry.draft.texts, fix }, values, nameOf, pods)
+    const targets = drafts.flatMap((draft) => draft.targets)
+    const forbiddenBy = entry.draft.texts.keepNodesRunning === true ? undefined : danger?.check
+    return renderMessage({ ...entry.draft.texts, fix }, values, nameOf, pods, (steps) =>
+      withSafeRestarts(steps, { snapshot, targets, forbiddenBy }),
+    )
   }
   const made = [...groups.values()].map((group) => ({ group, ...gradedFinding(group, cover, render) }))
   const idOf = new Map(made.flatMap(({ group, finding }) => group.map((entry) => [entry, finding.id])))

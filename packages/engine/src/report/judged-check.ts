@@ -18,6 +18,8 @@ export interface JudgedCheck {
   /** The severity from the configuration, which replaces the severity of the check. */
   readonly severity?: Severity
   readonly required: boolean
+  /** Set if the check is not part of the profile, and only ran to explain an outage. */
+  readonly onlyInOutage?: true
   /** Whether its findings are shown without counting. */
   readonly advisory?: true | undefined
   readonly durationMs: number

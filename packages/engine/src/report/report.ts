@@ -112,6 +112,8 @@ export interface StatusReport extends Pick<
 > {
   /** The findings on which a check of the same reads would fail. They have not been re-checked. */
   readonly failures?: readonly Pick<Finding, 'check' | 'severity' | 'summary' | 'targets'>[]
+  /** The IDs of the checks that the gate needs, but that could not run. Missing if there are none. */
+  readonly unknownChecks?: readonly string[]
 }
 
 /** What the state of a cluster means for its callers: what every format shows first. */
@@ -196,6 +198,8 @@ export interface CheckReport {
   /** The highest severity of its findings; null if there are none. */
   readonly severity: Severity | null
   readonly required: boolean
+  /** Set if the check is not part of the profile, and only ran to explain an outage. */
+  readonly onlyInOutage?: true
   readonly durationMs: number
   /** IDs of its findings. */
   readonly findings: readonly string[]

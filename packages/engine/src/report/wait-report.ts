@@ -19,6 +19,8 @@ export interface WaitReport {
   /** Why the conditions are not met; null if they are. */
   readonly reason: string | null
   readonly conditions: readonly { readonly for: string; readonly met: boolean; readonly because: string }[]
+  /** What was not examined, although `serving` is met. Missing if there is nothing. */
+  readonly notes?: readonly string[]
   readonly startedAt: Instant
   readonly endedAt: Instant
   readonly durationMs: number

@@ -1,8 +1,9 @@
 import { isCounted } from '@restate-preflight/core/host'
-import type { StatusReport } from '../report/report.ts'
+import type { CheckReport, StatusReport } from '../report/report.ts'
 import { fails } from '../report/verdict.ts'
 import type { RunInput } from './run-types.ts'
 import { runChecks } from './run.ts'
+import { isAwaited } from '../report/gate.ts'
 
 /**
  * The state of a cluster. It is a check that does not wait, so the two cannot contradict each other about the same reads. A recording
@@ -18,5 +19,21 @@ export const runStatus = async (input: RunInput): Promise<StatusReport> => {
   const failures = findings
     .filter((finding) => isCounted(finding) && fails(finding.severity, input.policy.failOn))
     .map(({ check, severity, summary, targets }) => ({ check, severity, summary, targets }))
-  return { schemaVersion, tool, run, scope, cluster, failures, errors }
+  const unknownChecks = report.checks
+    .filter((check) => isAwaited(check, report) && !onlyNeedsTime(check))
+    .map(({ id }) => id)
+  return {
+    schemaVersion,
+    tool,
+    run,
+    scope,
+    cluster,
+    failures,
+    ...(unknownChecks.length > 0 && { unknownChecks }),
+    errors,
+  }
 }
+
+/** Whether nothing has failed to be read, and the check only waits for a later read. */
+const onlyNeedsTime = ({ outcome, unknown }: CheckReport): boolean =>
+  outcome !== 'error' && unknown.every(({ error }) => ['RP6007', 'RP6009'].includes(error.code))

@@ -36,6 +36,7 @@ const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
   const compared = new Set<string>()
   const decide = decideRun({
     checks: plan.planned.map((each) => notingPrevious(each, compared)),
+    explaining: plan.explaining,
     needs: [...everyRunReads, ...neededFacts(plan.planned.map(({ check }) => check)), ...also],
     settleMs,
     mode: input.confirm,

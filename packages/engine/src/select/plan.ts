@@ -8,7 +8,7 @@ import {
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
-import { type EvaluationInput, neededFacts, pluginOf } from '@restate-preflight/core/host'
+import { compareSeverity, type EvaluationInput, neededFacts, pluginOf } from '@restate-preflight/core/host'
 import { matchesPattern } from './matches-pattern.ts'
 
 /** The settings of a check in the configuration. */
@@ -52,6 +52,8 @@ export interface PlannedCheck {
 export interface Plan {
   readonly planned: readonly PlannedCheck[]
   readonly left: readonly LeftOut[]
+  /** The checks that are only left out for their cost, and can find the cause of an outage. Default: none. */
+  readonly explaining?: readonly PlannedCheck[]
 }
 
 /** A check that the selection or the configuration excludes. */
@@ -71,17 +73,20 @@ export const planChecks = (plugins: readonly Plugin[], selection: Selection): Pl
   for (const selector of [...selection.select, ...selection.skip])
     if (!advisory.includes(selector)) refuseUnmatched(selector, checks)
   const planned: PlannedCheck[] = []
+  const explaining: PlannedCheck[] = []
   const left: { check: Check; reason: string }[] = []
   for (const check of checks) {
-    if (waitsForRequest(check, selection)) continue
     const setting = selection.settings[check.id]
     const reason = reasonToLeave(check, selection, setting)
-    if (reason !== null) left.push({ check, reason })
+    if (waitsForRequest(check, selection)) {
+      if (reason === null && canExplain(check))
+        explaining.push({ ...plannedCheck(check, setting), required: false })
+    } else if (reason !== null) left.push({ check, reason })
     else if (matchesAny(advisory, check) && !matchesAny(counted, check))
       planned.push({ ...plannedCheck(check, setting), required: false, advisory: true })
     else planned.push(plannedCheck(check, setting))
   }
-  return { planned, left }
+  return { planned, left, explaining }
 }
 
 /** Checks that compare snapshots run only if there is an earlier snapshot. */
@@ -95,6 +100,10 @@ const waitsForRequest = (check: Check, { costly, onRequest, select }: Selection)
   ((check.onRequest === true && onRequest !== true) ||
     (costly !== true && neededFacts([check]).some((fact) => fact.costly === true))) &&
   !select.some((selector) => !isWholePlugin(selector) && matches(selector, check))
+
+/** The findings of a transitional check are symptoms of an outage. */
+const canExplain = ({ onRequest, transitional, severity }: Check): boolean =>
+  onRequest !== true && !transitional && compareSeverity(severity, 'high') >= 0
 
 /** `health` or `health/*`. Selecting a whole plugin does not request these checks. */
 const isWholePlugin = (selector: string): boolean => /^(?:[^/:]+|[^/]+\/\*+)$/.test(selector)

@@ -1,7 +1,9 @@
-import { agree, type Lifecycle, type Snapshot } from '@restate-preflight/core'
+import { agree, factOf, facts, type Lifecycle, type Snapshot } from '@restate-preflight/core'
 import { outagesIn, waitingLeaders } from '@restate-preflight/core/host'
 import { factsInDoubt, withDerivedFacts } from '../run/confirm/derived-facts.ts'
 import { doubtAboutWrites } from './recent-writes.ts'
+import { hasFailed, unreadText } from '../report/scope/unread.ts'
+import { examineCalls } from '../report/scope/calls.ts'
 
 /**
  * Why calls may not get through the cluster; null if they do. A wait is stricter than a check: it goes on until records have been seen to
@@ -12,6 +14,10 @@ export const whyCallsWait = (
   lifecycle: Lifecycle,
   before: Snapshot | undefined,
 ): string | null => {
+  const unread = [facts.nodesConfiguration, facts.partitionTable, facts.logs].find((fact) =>
+    hasFailed(factOf(snapshot, fact)),
+  )
+  if (unread !== undefined) return `${unread.id} could not be read`
   const doubt = doubtAboutWrites(snapshot)
   if (doubt !== null) return doubt
   const idle = new Set(
@@ -28,4 +34,11 @@ export const whyCallsWait = (
   const outage = outagesIn(compared, lifecycle).find(({ kind }) => kind !== 'handler')
   if (outage !== undefined) return outage.problem
   return factsInDoubt(compared).length > 0 ? 'records are waiting, and have not been seen to move yet' : null
+}
+
+/** What a cluster that serves was not seen to do, in sentences. */
+export const caveatsOfServing = (snapshot: Snapshot, lifecycle: Lifecycle): readonly string[] => {
+  const { scope } = examineCalls({ snapshot, lifecycle, checks: [] })
+  const calls = scope.status === 'examined' ? scope.leftOut : `Calls were not tried, because ${scope.reason}.`
+  return [calls, unreadText(snapshot)].filter((text) => text != null)
 }

@@ -3,6 +3,7 @@ import {
   canFollow,
   clusterStateTable,
   instantOf,
+  isWithoutNodes,
   lifecycleOf,
   secondsText,
   stageReached,
@@ -16,6 +17,7 @@ import type { SnapshotSource } from '../source.ts'
 import { pauseMs, type Streak, streakAfter } from '../drive/backoff.ts'
 import { judgeCondition, needsOf, type Condition, type ConditionOutcome } from './condition.ts'
 import { recentWrites, withMetadataWrites } from './recent-writes.ts'
+import { caveatsOfServing } from './not-serving.ts'
 
 export interface WaitInput {
   readonly source: SnapshotSource
@@ -96,7 +98,13 @@ const decideWait =
     if (end !== null) {
       const unchangedMs = nowMs - watched.changedMs
       const outcome = outcomeOf(end, seen, conditions, { startedMs, nowMs, unchangedMs })
-      return done({ outcome: { ...outcome, polls, rpcs, timeline }, progress: { ...progress, unchangedMs } })
+      const isServing =
+        outcome.met && !isWithoutNodes(seen.snapshot) && conditions.some(({ word }) => word === 'serving')
+      const notes = isServing ? caveatsOfServing(seen.snapshot, seen.lifecycle) : []
+      return done({
+        outcome: { ...outcome, ...(notes.length > 0 && { notes }), polls, rpcs, timeline },
+        progress: { ...progress, unchangedMs },
+      })
     }
     const pause = pauseMs(watched.streak.unchangedCount, random)
     return {

@@ -28,6 +28,8 @@ export const observationsOf = (report: Report): readonly SubjectState[] => {
     }),
     ...findings
       .filter(({ confirmation }) => confirmation !== 'transient')
+      // No later run would show the end of these findings.
+      .filter(({ check }) => !report.checks.some(({ id, onlyInOutage }) => id === check && onlyInOutage))
       .flatMap((finding) =>
         subjectsOf(finding).map(
           (subject) =>

@@ -130,7 +130,8 @@ export class ProcessNode implements DriverNode {
     const pidFile = workspace.pidFile(this.name)
     const log = openSync(this.#logFile(), 'a')
     try {
-      const arguments_ = ['-c', SERVER_WRAPPER, 'sh', workspace.directory, pidFile, binary, '--no-logo']
+      const flags = this.version === '1.3.2' ? [] : ['--no-logo']
+      const arguments_ = ['-c', SERVER_WRAPPER, 'sh', workspace.directory, pidFile, binary, ...flags]
       const child = spawn('sh', arguments_, {
         env,
         cwd: workspace.directory,

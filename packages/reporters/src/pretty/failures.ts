@@ -9,10 +9,12 @@ const maxFailures = 5
 export const isUntroubled = ({ cluster, failures = [] }: StatusReport): boolean =>
   cluster.lifecycle.state === 'serving' && cluster.impact.problem === null && failures.length === 0
 
-/** The mark of the state. Nodes that are all serving do not earn a tick if something else fails. */
+/** The mark of the state. Nodes that are all serving do not earn a tick if something else fails, or could not be read. */
 export const statusMark = (report: StatusReport): Pick<ScreenMark, 'glyph' | 'tone'> => {
   const { state } = report.cluster.lifecycle
-  return state === 'serving' && !isUntroubled(report) ? { glyph: '✗', tone: 'bad' } : stateMarks[state]
+  if (state !== 'serving') return stateMarks[state]
+  if (!isUntroubled(report)) return { glyph: '✗', tone: 'bad' }
+  return report.unknownChecks === undefined ? stateMarks.serving : { glyph: '?', tone: 'notice' }
 }
 
 /** A line for each finding on which `check` would fail. */

@@ -1,5 +1,6 @@
 import { type ClusterState, counted } from '@restate-preflight/core'
 import type { StatusReport } from '@restate-preflight/engine'
+import { isBefore } from '@restate-preflight/core/helpers'
 import { wrap, wrapParts } from './layout.ts'
 import { beside, textWidth, title, type Block, type ScreenMark, type Page } from './page.ts'
 
@@ -21,11 +22,19 @@ export const headerLines = (
 }
 
 /** `3 nodes · Restate 1.8.1`, as far as it is known. */
-export const sizeOf = ({ nodes, versions }: StatusReport['cluster']): string =>
-  [
+export const sizeOf = ({ nodes, versions }: StatusReport['cluster']): string => {
+  // Older nodes register no version. The Admin API shows it only if one of them serves the request.
+  const isOld = nodes.some(({ name, id, version }) => name !== null && /^N\d+$/.test(id) && version === null)
+  const isUnnamed =
+    isOld &&
+    nodes.some(({ version }) => version !== null) &&
+    !versions.some((version) => isBefore(version, '1.6'))
+  const all = [...versions, ...(isUnnamed ? ['a version before 1.6'] : [])]
+  return [
     ...(nodes.length === 0 ? [] : [counted(nodes.length, 'node')]),
-    ...(versions.length === 0 ? [] : [`Restate ${versions.join(' and ')}`]),
+    ...(all.length === 0 ? [] : [`Restate ${all.join(' and ')}`]),
   ].join(' · ')
+}
 
 /** The cluster, and the time and cost of the run. */
 const runLines = (page: Page, { cluster, run }: Pick<StatusReport, 'cluster' | 'run'>): Block =>

@@ -1,5 +1,6 @@
 import { capitalized } from '@restate-preflight/core/host'
 import type { StatusReport } from '@restate-preflight/engine'
+import { counted } from '@restate-preflight/core'
 import { withNamedServers } from '../node-names.ts'
 import { clusterTitle } from '../phrases.ts'
 import type { ReporterOptions } from '../reporter.ts'
@@ -13,6 +14,7 @@ import { printable } from './printable.ts'
 import { registrationLines } from './registration.ts'
 import { reviewLines } from './review.ts'
 import { subsystemLines } from './subsystems.ts'
+import { notExaminedText } from '../headline.ts'
 
 /**
  * The state of the cluster, the impact on callers, its nodes, and the next steps. With `problemsOnly`, the text is empty for a
@@ -23,7 +25,8 @@ export const statusPretty = (original: StatusReport, options: ReporterOptions = 
   const page = pageOf(options)
   const { nodes, lifecycle, impact } = report.cluster
   const problemsOnly = options.problemsOnly === true
-  if (problemsOnly && isUntroubled(report) && !report.run.aborted) return ''
+  if (problemsOnly && isUntroubled(report) && report.unknownChecks === undefined && !report.run.aborted)
+    return ''
   const unharmed =
     lifecycle.state === 'serving' ? 'The nodes are serving, but a check would fail.' : impact.effect
   const effect = impact.problem === null ? unharmed : `${capitalized(impact.problem)}. ${impact.effect}`
@@ -33,7 +36,7 @@ export const statusPretty = (original: StatusReport, options: ReporterOptions = 
       report,
       statusMark(report),
       `${clusterTitle(report)} · ${lifecycle.state}`,
-      isUntroubled(report) ? '' : effect,
+      isUntroubled(report) ? gapsText(report) : effect,
     ),
     nodeLines(page, problemsOnly ? nodes.filter(({ state }) => state !== 'serving') : nodes),
     subsystemLines(page, report),
@@ -43,4 +46,11 @@ export const statusPretty = (original: StatusReport, options: ReporterOptions = 
     reviewLines(page, report),
     nodes.length === 0 ? errorLines(page, report.errors, 2) : stepsBlock(page, lifecycle.nextSteps),
   ])
+}
+
+/** What `serving` does not cover. */
+const gapsText = (report: StatusReport): string => {
+  const count = report.unknownChecks?.length ?? 0
+  const unknown = count === 0 ? '' : `Run \`check\` to see why ${counted(count, 'check')} could not run.`
+  return `${notExaminedText(report)} ${unknown}`.trim()
 }

@@ -221,6 +221,7 @@ const settingsLine = (settings: NodeSettings, _: string, { snapshot }: NamedSnap
     'metadata-client.addresses': addresses,
     // Local clusters set them.
     'auto-provision': _provisions,
+    'base-dir': _folder,
     'rocksdb-total-memory-size': _memory,
     'bifrost.replicated-loglet.sequencer-inactivity-timeout': _missingInOlderRecordings,
     ...others

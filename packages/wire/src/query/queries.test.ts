@@ -11,7 +11,7 @@ describe('queries', () => {
       tails:
         "select loglet_id, plain_node_id, arrow_cast(staging_local_tail, 'Utf8') as tail, arrow_cast(known_global_tail, 'Utf8') as global_tail, arrow_cast(is_sealed, 'Utf8') as sealed, arrow_cast(to_unixtime(now()) - to_unixtime(last_request_at), 'Utf8') as silent_seconds from loglet_workers where is_active",
       config:
-        "select plain_node_id, key, value from config where key in ('auto-provision', 'bifrost.default-provider', " +
+        "select plain_node_id, key, value from config where key in ('auto-provision', 'base-dir', 'bifrost.default-provider', " +
         "'bifrost.record-size-limit', 'bifrost.replicated-loglet.sequencer-inactivity-timeout', " +
         "'cluster-name', 'default-num-partitions', 'default-replication', " +
         "'experimental-enable-invoker-yield', 'experimental-enable-kafka-scope', " +
@@ -21,7 +21,7 @@ describe('queries', () => {
         "'experimental-enable-unique-random-seeds', 'experimental-enable-vqueue-obsolete-cleanup', 'experimental-enable-vqueues', " +
         "'experimental-enable-vqueues-migration-skip-completed', 'gossip-failure-threshold', " +
         "'gossip-loneliness-threshold', 'gossip-suspect-interval', 'gossip-tick-interval', " +
-        "'gossip-time-skew-threshold', 'metadata-client.addresses', 'metadata-client.message-size-limit', 'metadata-client.type', " +
+        "'gossip-time-skew-threshold', 'metadata-client.addresses', 'metadata-client.message-size-limit', 'metadata-client.path', 'metadata-client.type', " +
         "'metadata-server.raft-election-tick', 'metadata-server.raft-tick-interval', " +
         "'networking.connect-retry-policy.factor', 'networking.connect-retry-policy.initial-interval', " +
         "'networking.connect-retry-policy.interval', 'networking.connect-retry-policy.max-attempts', " +

@@ -141,6 +141,7 @@ const requestFor = (checks: readonly PlannedCheck[], silent?: ReadonlySet<string
       ...everyRunReads,
       facts.trimPoint,
       facts.metrics,
+      facts.crashingReplicas,
       facts.settings,
       facts.gossip,
       facts.clock,

@@ -1,18 +1,22 @@
 import {
+  type Action,
   agree,
   canStoreLogs,
   type ClusterParts,
+  componentsOf,
   counted,
   list,
   nodeKey,
   preflight,
   restatectl,
+  without,
 } from '@restate-preflight/core'
 import {
   canPlaceReplicas,
   cautionFor,
   destinationOf,
   isActiveWorker,
+  isDown,
   spareLogServer,
   toAction,
   withoutDanger,
@@ -40,26 +44,44 @@ export const tooFewNodesLeft = ({ parts, question: { step, nodes } }: Modelled):
 }
 
 /** Without snapshots, Restate keeps the old records on the nodes that leave. Old versions do not report their settings. */
-export const snapshotsMissing = ({ parts, question }: Modelled): Judged | null => {
+export const snapshotsMissing = (situation: Modelled): Judged | null => {
+  const { parts, question } = situation
   const { step, nodes } = question
   if (step !== 'remove' || !remainsOn(parts, nodes).hasRecords) return null
   const unable = parts.configuration.nodes
     .filter(
       ({ id, roles }) => !nodes.has(id) && roles.includes('worker') && destinationOf(parts, id) === null,
     )
-    .map(({ id }) => parts.nameOf(id))
+    .map(({ id }) => id)
   if (unable.length === 0) return null
   return {
     ...noDetails,
     answer: 'no',
-    because: `the removal requires snapshots, but ${list(unable)} ${agree(unable.length, 'has', 'have')} no snapshot destination`,
+    because: `the removal requires snapshots, but ${list(unable.map(parts.nameOf))} ${agree(unable.length, 'has', 'have')} no snapshot destination`,
     nextSteps: [
+      ...stepsBeforeRestarts(situation, unable),
       toAction({
         text: 'Set `destination` and `snapshot-interval` in the section `[worker.snapshots]` of the configuration, and restart the workers one at a time. Then ask again:',
         command: sameQuestion(parts.configuration, question),
       }),
     ],
   }
+}
+
+/** With a node down, the other nodes may be unable to restart. */
+const stepsBeforeRestarts = ({ parts }: Modelled, restarted: readonly number[]): readonly Action[] => {
+  const down = parts.configuration.nodes
+    .map(({ id }) => nodeKey(id))
+    .filter((key) => isDown(parts.identOf(key)))
+  const components = componentsOf(parts)
+  if (down.length === 0 || restarted.every((id) => without(components, new Set([id])).answer === 'yes'))
+    return []
+  return [
+    toAction({
+      text: `Before the next step, bring ${list(down.map(parts.nameOf))} back, or add a node with the same roles. Until then, restarting a worker stops calls. If a node does not start, see:`,
+      command: preflight('explain', 'health/node-alive'),
+    }),
+  ]
 }
 
 /** The nodes still have replicas, records or a vote, or can get them. */

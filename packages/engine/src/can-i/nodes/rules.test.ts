@@ -168,6 +168,7 @@ const table: readonly Row[] = [
   ['node-may-not-start-again', 'no', clusterBuilder().lose(facts.logs), stop(1), { danger: objection('no') }],
   ['metadata-unread', 'unknown', clusterBuilder().lose(facts.logs), stop(1)],
   ['version-unsupported', 'no', clusterBuilder(), { ...pause(1), step: 'upgrade', to: '1.6.2' }],
+  ['version-unknown', 'unknown', withVersions(null), { ...pause(1), step: 'upgrade', to: '1.6.2' }],
   [
     'migration-too-long',
     'no',
@@ -194,6 +195,14 @@ const table: readonly Row[] = [
   ['node-disputed', 'not-now', denying(['N1'], [3]), stop(2)],
   ['node-disputed', 'not-now', clusterBuilder(), stop(2), after(outcast())],
   ['node-disputed', 'not-now', clockBehind(), stop(2)],
+  [
+    'replica-crashing',
+    'no',
+    withReplicas(0, (node) => (node === 2 ? { replayStatus: 'starting' } : {})).set(facts.crashingReplicas, [
+      { node: 'N2', partition: 0, errors: 5 },
+    ]),
+    stop(1),
+  ],
   [
     'node-not-ready',
     'not-now',

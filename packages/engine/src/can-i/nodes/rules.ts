@@ -14,6 +14,8 @@ import { callsUnread, versionUnsupported } from './upgrade/refusals.ts'
 import { writesInDoubt, writesRefused } from './writes.ts'
 import { othersTakeOver } from './yes.ts'
 import { recordsStuck } from './progress.ts'
+import { versionUnknown } from './upgrade/path.ts'
+import { unreadText } from '../../report/scope/unread.ts'
 
 /** An answer with the name of the rule that gave it. */
 export interface Ruling extends Judged {
@@ -24,7 +26,10 @@ export interface Ruling extends Judged {
 export const applyRules = (situation: NodeSituation): Ruling => {
   for (const { name, judge } of rules) {
     const judged = judge(situation)
-    if (judged !== null) return { ...judged, rule: name }
+    if (judged === null) continue
+    const stopsNodes = judged.answer === 'yes' && !('unread' in situation) && !situation.areDown
+    const unread = stopsNodes ? unreadText(situation.snapshot) : null
+    return { ...judged, rule: name, notes: unread === null ? judged.notes : [...judged.notes, unread] }
   }
   throw new Error('the last rule of can-i always applies')
 }
@@ -77,6 +82,7 @@ export const rules: readonly NodeRule<NodeSituation>[] = [
   { name: 'metadata-unread', judge: metadataUnread },
   ...modelled([
     { name: 'version-unsupported', judge: versionUnsupported },
+    { name: 'version-unknown', judge: versionUnknown },
     { name: 'migration-too-long', judge: migrationTooLong },
     { name: 'no-node-left', judge: removal.noNodeLeft },
     { name: 'too-few-nodes-left', judge: removal.tooFewNodesLeft },
@@ -92,6 +98,7 @@ export const rules: readonly NodeRule<NodeSituation>[] = [
       { name: 'node-hidden', judge: nodeHidden },
       { name: 'node-unread', judge: stopping.nodeUnread },
       { name: 'node-disputed', judge: nodeDisputed },
+      { name: 'replica-crashing', judge: stopping.replicaCrashing },
       { name: 'node-not-ready', judge: stopping.nodeNotReady },
       { name: 'connection-broken', judge: stopping.connectionBroken },
       { name: 'node-out-of-reach', judge: nodeOutOfReach },

@@ -4,12 +4,15 @@ import {
   compareText,
   counted,
   type Effect,
+  facts,
   hasExternalMetadataStore,
   list,
   type NameOf,
   nodeKey,
+  preflight,
   restatectl,
   type Subsystem,
+  valueOf,
   workWithout,
 } from '@restate-preflight/core'
 import { isSilent } from '@restate-preflight/core/helpers'
@@ -73,6 +76,27 @@ export const nodeUnread = (situation: Modelled): Judged | null => {
   const [first] = effect.dependsOn
   const node = first === undefined ? 'a node' : parts.nameOf(first.node)
   return { ...withLosses(situation), nextSteps: [findOutWhy(`Find out why ${node} could not be read:`)] }
+}
+
+/** The step needs a replica that keeps failing to start, so waiting does not help. */
+export const replicaCrashing = (situation: Modelled): Judged | null => {
+  const { effect, parts, snapshot, question } = situation
+  const needed = new Set(
+    effect.blockers.flatMap(({ subsystem, ids }) => (subsystem === 'partitions' ? ids : [])),
+  )
+  const crashing = (valueOf(snapshot, facts.crashingReplicas) ?? []).filter(({ partition }) =>
+    needed.has(String(partition)),
+  )
+  const nodes = new Set(crashing.map(({ node }) => node)).difference(
+    new Set([...question.nodes].map(nodeKey)),
+  )
+  if (nodes.size === 0) return null
+  return {
+    ...withLosses(situation),
+    answer: 'no',
+    because: `the replicas on ${listNodes(nodes, parts.nameOf)} would have to take over, but keep failing to start`,
+    nextSteps: [toAction({ text: 'Repair them first. For the steps:', command: preflight('check') })],
+  }
 }
 
 /** Something would stop unless a node first finishes starting, catches up, or stores again. */

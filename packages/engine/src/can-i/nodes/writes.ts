@@ -48,6 +48,8 @@ export const writesInDoubt = (situation: Modelled): Judged | null => {
 /** What a yes knows about an external metadata store; null for Restate's own. */
 export const externalStoreNote = (situation: Modelled): string | null => {
   if (!hasExternalMetadataStore(situation.parts.configuration)) return null
+  if ((valueOf(situation.snapshot, facts.storeHealth)?.healthy ?? 0) > 0)
+    return 'The metadata is stored outside of the cluster, and etcd reports that it is healthy.'
   return valueOf(compared(situation), facts.metadataWrites)?.state === 'accepted'
     ? 'The metadata is stored outside of the cluster, and the store has just accepted a write.'
     : 'The metadata is stored outside of the cluster. The store answers reads, but was not seen to accept writes, which a node needs to start. Check that it is not full.'

@@ -43,7 +43,14 @@ const wordingOf = (
     case 'split':
     case 'unprovisioned':
     case 'starting':
-      return { problem, effect: withoutCluster[first.because], nodes }
+      return {
+        problem,
+        effect:
+          nodes.length > 0
+            ? 'The cluster does not start, and calls get no answer.'
+            : withoutCluster[first.because],
+        nodes,
+      }
     case 'no-leader':
     case 'leader-silent':
     case 'no-progress':

@@ -48,6 +48,7 @@ const effectOf = (path: BrokenPath, snapshot: Snapshot): string => {
   if (path.part === 'partition')
     return length < total ? `Calls to ${agree(length, 'its', 'their')} keys wait.` : 'All calls wait.'
   const own = ingresses.filter(({ node }) => node === path.ingress)
+  if (length === 0) return `The port of ${ingressNames(own, snapshot)} accepts connections, but stays silent.`
   const working = ingresses.filter(({ answered }) => path.partitions.every((id) => answered.includes(id)))
   return [
     `${length} of ${counted(total, 'partition')} ${agree(length, 'does', 'do')} not answer through ${ingressNames(own, snapshot)}.`,

@@ -1,17 +1,22 @@
 import { facts, valuesOf } from '@restate-preflight/core'
-import { isWithoutNodes, noFabricAddress } from '@restate-preflight/core/host'
+import { isWithoutNodes, noFabricAddress, whyTooOld } from '@restate-preflight/core/host'
 import { examineCalls } from './calls.ts'
 import { type ExaminedPart, unexaminedPart, type Observations, type Scope } from './examination.ts'
 import { examineServices } from './services.ts'
+import { unreadText } from './unread.ts'
 
 export type Examinations = { readonly [Part in keyof Scope]: ExaminedPart }
 
 /** What a run has seen of nodes, calls and services. */
-export const examine = (observations: Observations): Examinations => ({
-  nodes: isWithoutNodes(observations.snapshot) ? unexaminedPart(noFabricAddress) : examineNodes(observations),
-  calls: isWithoutNodes(observations.snapshot) ? unexaminedPart(noFabricAddress) : examineCalls(observations),
-  services: examineServices(observations),
-})
+export const examine = (observations: Observations): Examinations => {
+  const tooOld = whyTooOld(observations.snapshot)
+  const reason = isWithoutNodes(observations.snapshot) ? noFabricAddress : tooOld
+  return {
+    nodes: reason === null ? examineNodes(observations) : unexaminedPart(reason),
+    calls: reason === null ? examineCalls(observations) : unexaminedPart(reason),
+    services: tooOld === null ? examineServices(observations) : unexaminedPart(tooOld),
+  }
+}
 
 export const scopeOf = ({ nodes, calls, services }: Examinations): Scope => ({
   nodes: nodes.scope,
@@ -19,7 +24,9 @@ export const scopeOf = ({ nodes, calls, services }: Examinations): Scope => ({
   services: services.scope,
 })
 
-const examineNodes = ({ snapshot }: Observations): ExaminedPart =>
-  valuesOf(snapshot, facts.ident).size === 0
-    ? unexaminedPart('no node answers')
-    : { scope: { status: 'examined' } }
+const examineNodes = ({ snapshot, lifecycle }: Observations): ExaminedPart => {
+  if (valuesOf(snapshot, facts.ident).size === 0) return unexaminedPart('no node answers')
+  // In other states, the report names what is wrong, and gaps follow from that.
+  const leftOut = lifecycle.state === 'serving' ? unreadText(snapshot) : null
+  return { scope: { status: 'examined', ...(leftOut !== null && { leftOut }) } }
+}

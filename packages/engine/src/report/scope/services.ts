@@ -12,6 +12,7 @@ import type { CallOutcomes } from '@restate-preflight/core/model'
 import { endedIn } from '../overview/services.ts'
 import { applicableCount, judgedCount, type JudgedCheck, severityOf } from '../judged-check.ts'
 import { type ExaminedPart, unexaminedPart, type Observations } from './examination.ts'
+import { hasFailed } from './unread.ts'
 
 /** What the checks that read the Admin API have seen. Without such checks, nothing is claimed about services. */
 export const examineServices = (observations: Observations): ExaminedPart => {
@@ -27,12 +28,14 @@ export const examineServices = (observations: Observations): ExaminedPart => {
   const unknown = checks.filter((judged) => judgedCount(judged) === 0).length
   if (unknown === checks.length) return unexaminedPart('the Admin API could not be read')
   const found = checks.flatMap(draftsOf)
+  const unread = [facts.outcomes, facts.failingCalls].some((fact) => hasFailed(factOf(snapshot, fact)))
+  const gaps = [
+    ...(unread ? ['The calls of the services could not be read.'] : []),
+    ...(unknown > 0 ? [`${counted(unknown, 'check')} of services could not run.`] : []),
+  ]
   return {
-    scope:
-      unknown === 0
-        ? { status: 'examined' }
-        : { status: 'examined', leftOut: `${counted(unknown, 'check')} of services could not run.` },
-    summary: summaryOf(found, observations, unknown === 0),
+    scope: { status: 'examined', ...(gaps.length > 0 && { leftOut: gaps.join(' ') }) },
+    summary: summaryOf(found, observations, gaps.length === 0),
   }
 }
 

@@ -100,3 +100,13 @@ it('ignores a success from before the last 6 s', () => {
   const reads = [at(0, [[8, 0]]), at(2, [[9, 0]]), at(5, [[9, 2]]), at(8, [[9, 4]])]
   expect(stateFrom(reads.at(-1), reads)).toEqual({ state: 'refused', nodes: ['N1'], failed: 4 })
 })
+
+it.each([
+  [{ healthy: 0, unhealthy: 2, unknown: 1 }, 'refused'],
+  [{ healthy: 1, unhealthy: 2, unknown: 0 }, 'not-seen'],
+  [{ healthy: 0, unhealthy: 1, unknown: 2 }, 'not-seen'],
+])('takes the health %j of an idle etcd as %s', (health, state) => {
+  expect(metadataWritesIn(clusterBuilder().set(facts.storeHealth, health).build(), [])).toMatchObject({
+    value: { state },
+  })
+})

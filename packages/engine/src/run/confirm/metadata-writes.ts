@@ -1,6 +1,6 @@
 /**
- * Derives whether an external metadata store accepts writes, from the counters of the nodes. A counter of failures alone proves nothing:
- * it includes old failures, and races that another node has won.
+ * Derives whether an external metadata store accepts writes, from its own health and the counters of the nodes. A counter of failures
+ * alone proves nothing: it includes old failures, and races that another node has won.
  * @packageDocumentation
  */
 
@@ -14,9 +14,12 @@ export const metadataWritesIn = (
   snapshot: Snapshot,
   others: readonly OtherSnapshot[],
 ): Fact<MetadataWrites> => {
+  const result = (value: MetadataWrites) => collectedAt(value, snapshot.endedAt)
+  // An alarm makes all members unhealthy. A minority may only be cut off from the others.
+  const { healthy = 0, unhealthy = 0, unknown = 0 } = valueOf(snapshot, facts.storeHealth) ?? {}
+  if (healthy === 0 && unhealthy > unknown) return result({ state: 'refused', nodes: [], failed: 0 })
   const own = factOf(snapshot, facts.writeCounts)
   if (own.status === 'unavailable') return own
-  const result = (value: MetadataWrites) => collectedAt(value, snapshot.endedAt)
   const reads = [{ counts: own.value, atMs: Date.parse(snapshot.endedAt), isConclusive: false }]
   for (const other of nearestFirst(snapshot, others)) {
     if (hasCompleted(own.value, other.counts)) return result({ state: 'accepted' })

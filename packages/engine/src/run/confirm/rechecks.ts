@@ -14,6 +14,8 @@ import { withDerivedFacts } from './derived-facts.ts'
 import { isInDoubt } from './doubt.ts'
 import { isSameFinding } from './same-finding.ts'
 import { stuckAfterMs } from './stuck-leaders.ts'
+import { withUnreadAsBefore } from './unread-again.ts'
+import type { PlannedCheck } from '../../select/plan.ts'
 
 /** The results of one snapshot, and what its re-checks have shown about them. */
 export interface Confirming {
@@ -54,19 +56,21 @@ export const startConfirming = (
   return { snapshot, judged, findings, schedule: [...times].sort((a, b) => a - b), rechecks: [] }
 }
 
-/** A finding that a re-check no longer finds is transient. One that is still there after its time is confirmed. */
+/** A finding that a re-check shows to be over is transient. One that is still there after its time is confirmed. */
 export const afterRecheck = (before: Confirming, recheck: Recheck): Confirming => {
   const { snapshot, afterMs } = recheck
   const due = new Set(dueAt(before, afterMs))
   const plan = [...new Set([...due].map(({ planned }) => planned))]
-  const outcomes = new Map(
-    judgeSnapshot(plan, snapshot, lifecycleOf(snapshot)).map((judged) => [judged.planned, byTarget(judged)]),
-  )
+  const outcomes = outcomesOf(plan, snapshot)
+  const filled = withUnreadAsBefore(before.snapshot, snapshot, neededFacts(plan.map(({ check }) => check)))
+  const ifUnchanged = filled === null ? outcomes : outcomesOf(plan, filled)
   const findings = before.findings.map((finding): TrackedFinding => {
     if (!due.has(finding)) return finding
     const { planned, target, draft } = finding
-    const seen = compare(planned.check, draft, outcomes.get(planned)?.get(keyOf(target)))
-    if (seen === 'gone') return { ...finding, state: 'transient' }
+    const [seen, assumed] = [outcomes, ifUnchanged].map((all) =>
+      compare(planned.check, draft, all.get(planned)?.get(keyOf(target))),
+    )
+    if (seen === 'gone' && assumed !== 'there') return { ...finding, state: 'transient' }
     return seen === 'there' && afterMs >= planned.check.settleMs
       ? { ...finding, state: 'confirmed' }
       : finding
@@ -152,9 +156,7 @@ const withDoubtsResolved = (before: Confirming, ageMs: number): Confirming => {
     .filter(({ judgements }) => judgements.some(isDoubtful))
     .map(({ planned }) => planned)
   const snapshot = withDerivedFacts(before.snapshot, others, neededFacts(plan.map(({ check }) => check)))
-  const again = new Map(
-    judgeSnapshot(plan, snapshot, lifecycleOf(snapshot)).map((judged) => [judged.planned, byTarget(judged)]),
-  )
+  const again = outcomesOf(plan, snapshot)
   const judged = before.judged.map((each) => ({
     ...each,
     judgements: each.judgements.map((judgement) => {
@@ -175,6 +177,14 @@ const isDoubtful = ({ outcome }: { readonly outcome: Outcome }): boolean =>
 /** Whether an admin node has asked the nodes for their state in between. The views differ by some milliseconds even if it has not. */
 const isRefreshed = (first: Snapshot, later: Snapshot): boolean =>
   (lastRefreshMs(later) ?? 0) - (lastRefreshMs(first) ?? 0) > 500
+
+const outcomesOf = (
+  plan: readonly PlannedCheck[],
+  snapshot: Snapshot,
+): ReadonlyMap<PlannedCheck, ReadonlyMap<string, Outcome>> =>
+  new Map(
+    judgeSnapshot(plan, snapshot, lifecycleOf(snapshot)).map((judged) => [judged.planned, byTarget(judged)]),
+  )
 
 const byTarget = ({ judgements }: JudgedPlan): ReadonlyMap<string, Outcome> =>
   new Map(judgements.map(({ target, outcome }) => [keyOf(target), outcome]))

@@ -8,6 +8,7 @@ import { silentNodes } from '../sightings.ts'
 import { fullRequest, pollRequest } from './requests.ts'
 import { firstRule, type RuleInput, type RunStep, settleLeftMs } from './rules.ts'
 import { type RunPlan, type RunSituation, situationAfter } from './situation.ts'
+import { checksWithCauses, unreadForCauses, withFurtherFacts } from './causes.ts'
 
 /** The results of a run, before waivers and the gate. */
 export interface RunFindings {
@@ -61,25 +62,31 @@ const carryOut = (step: RunStep, input: RuleInput): Next<RunFindings, RunProgres
       const read = recheckRead(situation, step.afterMs, nowMs)
       return { ...read, progress: { ...read.progress, kind: 'confirming', snapshot } }
     }
+    case 'read-causes':
+      return {
+        kind: 'read',
+        request: {
+          ...fullRequest(unreadForCauses(situation, plan), silentNodes(snapshot)),
+          isForCauses: true,
+        },
+      }
     case 'start-over':
       return { kind: 'read', request: fullRequest(plan.needs) }
     case 'report':
-      return done(observed(situation, confirmedChecks(situation)))
+      return done(observed(situation, checksWithCauses(situation, plan)))
     case 'report-passes-as-unknown':
       return done(observed(situation, confirmedChecks(situation).map(withoutPasses)))
   }
 }
 
-const observed = (
-  { snapshot, lifecycle, read, rechecks }: RunSituation,
-  checks: readonly JudgedCheck[],
-): RunFindings => ({
-  snapshot,
-  lifecycle,
-  checks,
-  first: read.snapshot,
-  rereads: rechecks.map((recheck) => recheck.snapshot),
-})
+const observed = (situation: RunSituation, checks: readonly JudgedCheck[]): RunFindings => {
+  const { snapshot, lifecycle, read, rechecks } = situation
+  // Costly facts are large, so they are only saved if they have shown a cause.
+  const first = checks.some(({ onlyInOutage }) => onlyInOutage)
+    ? withFurtherFacts(read.snapshot, situation)
+    : read.snapshot
+  return { snapshot, lifecycle, checks, first, rereads: rechecks.map((recheck) => recheck.snapshot) }
+}
 
 /** Turns outdated passes into unknown outcomes. Findings that count are kept. */
 const withoutPasses = (judged: JudgedCheck): JudgedCheck => ({

@@ -67,6 +67,17 @@ const tooEarly: Check = {
   run: ({ unknown }) => unknown(errorRecord('RP6009')),
 }
 
+const inOutage = clusterBuilder().unanswered('N2', [2])
+const withCostly = {
+  explaining: [
+    {
+      check: { ...certain, facts: { large: { ...facts.metrics, id: 'test.large' } } },
+      required: false,
+      options: {},
+    },
+  ],
+}
+
 const report: RunStep = { kind: 'report' }
 const startOver: RunStep = { kind: 'start-over' }
 const unknown: RunStep = { kind: 'report-passes-as-unknown' }
@@ -113,6 +124,10 @@ const cases: readonly Case[] = [
   { rule: 'failure-stands', when: 'a hung node would make a quick re-check slow', reads: [[0, clusterBuilder().down('N3', 'RP3001')]], checks: [slow, certain], plan: noSettling, step: report },
   { rule: 'failure-stands', when: 'confirmation is off', reads: [[0, healthy]], checks: [slow], plan: { mode: 'off' }, step: report },
   { rule: 'failure-stands', when: 'something else fails as well', reads: [[0, down('N3')], recheck(2, down('N3').down('N2'))], step: report },
+
+  { rule: 'causes-unread', when: 'the gate fails with an outage', reads: [[0, inOutage]], checks: [certain], plan: withCostly, step: { kind: 'read-causes' } },
+  { rule: 'failure-stands', when: 'its causes were asked for', reads: [[0, inOutage], [1, inOutage, { isForCauses: true }]], checks: [certain], plan: withCostly, step: report },
+  { rule: 'failure-stands', when: 'there is no outage to explain', reads: [[0, healthy]], checks: [certain], plan: withCostly, step: report },
 
   { rule: 'new-failure', when: 'another node is down at the re-check', reads: flapping(1), step: startOver },
   { rule: 'new-failure', when: 'a connection breaks', reads: [[0, healthy], recheck(2, cut)], checks: [minor], step: startOver },

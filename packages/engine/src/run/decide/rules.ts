@@ -6,6 +6,7 @@ import { overdueViews } from '../overdue-views.ts'
 import { awaitedIn, notKnownYet } from './awaited.ts'
 import { awaitedRestarts, showsLoop } from './restarts.ts'
 import type { RunPlan, RunSituation } from './situation.ts'
+import { unreadForCauses } from './causes.ts'
 
 /** What a run does next. */
 export type RunStep =
@@ -13,6 +14,7 @@ export type RunStep =
   /** Without `asksSilentNodes`, the nodes that did not answer are not waited for again. */
   | { readonly kind: 'read-all'; readonly asksSilentNodes: boolean }
   | { readonly kind: 'recheck'; readonly afterMs: number }
+  | { readonly kind: 'read-causes' }
   | { readonly kind: 'start-over' }
   | { readonly kind: 'report' }
   | { readonly kind: 'report-passes-as-unknown' }
@@ -90,6 +92,13 @@ export const runRules = [
     name,
     step: ({ situation, plan }: RuleInput) => recheck(afterMs(situation, plan)),
   })),
+  {
+    name: 'causes-unread',
+    step: ({ situation, plan, isLive }) =>
+      isLive && situation.furtherFacts === undefined && unreadForCauses(situation, plan).length > 0
+        ? { kind: 'read-causes' }
+        : null,
+  },
   {
     name: 'failure-stands',
     step: ({ situation, plan }) => (failingIn(situation, plan).length > 0 ? report : null),

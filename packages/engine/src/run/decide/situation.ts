@@ -1,4 +1,4 @@
-import type { FactDefinition, Lifecycle } from '@restate-preflight/core'
+import type { FactDefinition, Lifecycle, Snapshot } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
 import { withDerivedFacts } from '../confirm/derived-facts.ts'
 import { afterRecheck, type Confirming, startConfirming } from '../confirm/rechecks.ts'
@@ -13,6 +13,8 @@ import { type Glimpses, glimpsesAfter, withRestarts } from './restarts.ts'
 /** What a run is asked to do. */
 export interface RunPlan extends ConfirmPolicy {
   readonly checks: readonly PlannedCheck[]
+  /** Further checks for a run that fails with an outage. Default: none. */
+  readonly explaining?: readonly PlannedCheck[] | undefined
   readonly needs: readonly FactDefinition<unknown>[]
   /** How long to wait for a changing cluster, in milliseconds; 0 checks the first snapshot. */
   readonly settleMs: number
@@ -32,6 +34,8 @@ export interface RunSituation extends Confirming {
   readonly roundsStartedMs: readonly number[]
   /** Whether an earlier round ended with a leader that was falling behind. */
   readonly wasBehind: boolean
+  /** What was read for the checks in `explaining`. */
+  readonly furtherFacts?: Snapshot['facts']
 }
 
 /** Adds a read to the situation. */
@@ -40,6 +44,8 @@ export const situationAfter = (
   given: TimedRead,
   plan: RunPlan,
 ): RunSituation => {
+  if (before !== undefined && given.request.isForCauses === true)
+    return { ...before, furtherFacts: given.snapshot.facts }
   const glimpses = glimpsesAfter(before?.glimpses, given.snapshot)
   const { recheckAfterMs } = given.request
   if (before !== undefined && recheckAfterMs !== undefined) {

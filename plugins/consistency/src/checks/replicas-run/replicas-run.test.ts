@@ -10,8 +10,14 @@ const dead = clusterBuilder({ partitions: 1 })
   .change(facts.clusterState, seeingDead(2), 'N1')
   .change(facts.clusterState, seeingDead(2), 'N3')
 
+const starting = () => seen(0, 2, { replayStatus: 'starting', lastAppliedLsn: null })
+const placed = (modifiedAt: string) =>
+  epochOfPartition0(({ current }) => ({ current: { ...current, modifiedAt } }), starting())
+const justPlaced = () => placed(clusterBuilder().build().takenAt)
+
 testCheck({ describe, it }, replicasRun, {
   passes: [
+    { name: 'a replica that has just been placed, and is starting', snapshot: justPlaced() },
     { name: 'processors on the nodes of the replica set', snapshot: clusterBuilder() },
     {
       name: 'processors that are moving to a new replica set',
@@ -32,6 +38,16 @@ testCheck({ describe, it }, replicasRun, {
     },
   ],
   finds: [
+    {
+      name: 'a replica that keeps failing, however young it is',
+      snapshot: justPlaced().set(facts.crashingReplicas, [{ node: 'N2', partition: 0, errors: 5 }]),
+      findings: [{ message: 'replica-crashing', severity: 'high', targets: ['0', 'N2'] }],
+    },
+    {
+      name: 'a replica that has been starting for a long time without errors',
+      snapshot: placed('2020-01-01T00:00:00.000Z'),
+      findings: [{ message: 'replica-stuck', severity: 'medium', targets: ['0', 'N2'] }],
+    },
     {
       name: 'a replica that does not run on a node that is alive',
       snapshot: seen(0, 2, null),

@@ -11,6 +11,7 @@ export const settingSeverities: { readonly [Name in SettingName]: Severity | nul
   'worker.invoker.concurrent-invocations-limit': null,
   'worker.invoker.in-memory-queue-length-limit': null,
   // They only concern the files and traces of the node.
+  'base-dir': null,
   'tracing-filter': null,
   'tracing-json-path': null,
   'tracing-runtime-endpoint': null,
@@ -73,6 +74,7 @@ export const settingSeverities: { readonly [Name in SettingName]: Severity | nul
   // A leader with this setting migrates its partitions permanently. Nodes without it keep rejecting the features that need it.
   'experimental-enable-vqueues': 'high',
   // A node that uses a different place does not find what the others have written.
+  'metadata-client.path': 'medium',
   'metadata-client.type': 'high',
   'worker.snapshots.destination': 'high',
 }

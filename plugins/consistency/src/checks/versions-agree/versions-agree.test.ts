@@ -22,11 +22,13 @@ const startedAgo = (hours: number, builder: ClusterBuilder): ClusterBuilder => {
 }
 
 testCheck({ describe, it }, versionsAgree, {
-  passes: [
-    { name: 'the same version on all nodes', snapshot: clusterBuilder() },
-    { name: 'servers that do not register a version', snapshot: running() },
-  ],
+  passes: [{ name: 'the same version on all nodes', snapshot: clusterBuilder() }],
   finds: [
+    {
+      name: 'servers that are too old to register a version',
+      snapshot: running('1.6.2'),
+      findings: [{ message: 'too-old', severity: 'medium', targets: ['cluster', 'N2', 'N3'] }],
+    },
     {
       name: 'an upgrade that has reached one node of three',
       snapshot: running('1.9.2', '1.10.0', '1.9.2'),
@@ -77,6 +79,7 @@ testCheck({ describe, it }, versionsAgree, {
     },
   ],
   unknown: [
+    { name: 'a cluster in which all servers are too old', snapshot: running(), targets: ['cluster'] },
     {
       name: 'a nodes_config that cannot be read',
       snapshot: clusterBuilder().lose(facts.nodesConfiguration),

@@ -31,6 +31,12 @@ export const versionsAgree = defineCheck({
         },
       ],
     },
+    'too-old': {
+      summary: '{node} {node|runs|run} a version of Restate before 1.6',
+      details: 'Such versions are not supported, and do not register their number. {versions}.',
+      impact: 'Results about {node} can be wrong, and upgrades cannot be judged.',
+      fix: ['Upgrade {node} to 1.6, one minor version at a time.'],
+    },
     'minor-skipped': {
       summary: 'Restate {oldest} and {newest} are not supported in the same cluster',
       details: '{versions}.',
@@ -48,6 +54,16 @@ export const versionsAgree = defineCheck({
   run({ target, facts, available, nameOf, report }) {
     const [newest, ...older] = versionsInUse(facts.register)
     const oldest = older.at(-1)
+    const unsupported = facts.register.nodes.filter(({ binaryVersion }) => binaryVersion === null)
+    if (newest !== undefined && unsupported.length > 0)
+      report(
+        'too-old',
+        {
+          node: unsupported.map(({ id }) => nodeKey(id)),
+          versions: describeVersions([newest, ...older], nameOf),
+        },
+        { targets: [target, ...nodeTargets(unsupported)], severity: 'medium' },
+      )
     if (newest === undefined || oldest === undefined) return
     const remaining = older.flatMap(({ nodes }) => nodes)
     const versions = describeVersions([newest, ...older], nameOf)

@@ -1,6 +1,7 @@
 import { errorRecord, facts } from '@restate-preflight/core'
 import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
 import { describe, it } from 'vitest'
+import type { IngressProbes } from '@restate-preflight/core/model'
 import { callsAnswered } from './calls-answered.ts'
 
 /** N1 leads 0 and 3, N2 leads 1 and 4, N3 leads 2 and 5. */
@@ -17,12 +18,26 @@ const closed = (...nodes: readonly string[]) =>
     ),
   }))
 
+const withConfigured = (results: Partial<IngressProbes>) =>
+  cluster().change(facts.probes, (probes) => ({
+    ...probes,
+    ingresses: [
+      { node: null, address: 'http://shop:8080', answered: [], unanswered: [], error: null, ...results },
+      ...probes.ingresses,
+    ],
+  }))
+
 testCheck({ describe, it }, callsAnswered, {
   passes: [
     { name: 'a cluster whose partitions answer through all ingresses', snapshot: cluster() },
     { name: 'an ingress port that is closed to this machine', snapshot: closed('N2') },
   ],
   finds: [
+    {
+      name: 'a port that accepts connections and stays silent',
+      snapshot: withConfigured({ isSilent: true }),
+      findings: [{ message: 'port-silent', targets: ['cluster'] }],
+    },
     {
       name: 'calls through a node with a wrong clock, with the clock as the cause',
       snapshot: cluster()
@@ -123,6 +138,11 @@ testCheck({ describe, it }, callsAnswered, {
     },
   ],
   unknown: [
+    {
+      name: 'a configured URL that does not answer',
+      snapshot: withConfigured({ error: errorRecord('RP2401') }),
+      targets: ['cluster'],
+    },
     {
       name: 'a run that timed out',
       snapshot: cluster().lose(facts.probes, 'cluster', 'RP6001'),

@@ -49,6 +49,16 @@ export const callsAnswered = defineCheck({
         },
       ],
     },
+    'port-silent': {
+      summary: 'Calls through {ingress} get no answer',
+      details:
+        '{address} {address|accepts|accept} connections, but {address|does|do} not answer GET /restate/health.',
+      impact: 'All calls that arrive there wait.',
+      fix: [
+        'Check which program listens at {address}, for example with `ss -ltnp`. If it is not Restate or a working proxy, stop it, or give the ingress another port.',
+        { text: 'If it is Restate, check its load and its log.', tasks: ['read-log'], on: '{ingress}' },
+      ],
+    },
     refused: {
       summary: '{ingress} refuses calls with HTTP {status}',
       details: 'It has refused all probes, as it does with calls.',
@@ -83,6 +93,10 @@ export const callsAnswered = defineCheck({
         : notApplicable(`calls were not examined: ${error.message}`)
     }
     const { ingresses } = probes.value
+    const configured = ingresses.find((ingress) => ingress.node === null && !wasExamined(ingress))?.error
+    const isFailing = ingresses.some(isRefusing) || brokenPaths(probes.value).length > 0
+    // A proxy that asks for a token has answered.
+    if (configured != null && configured.code !== 'RP2403' && !isFailing) return unknown(configured)
     if (!ingresses.some(wasExamined))
       return notApplicable(
         `calls were not examined: ${ingresses[0]?.error?.message ?? 'nothing could be tried'}`,
@@ -101,7 +115,7 @@ export const callsAnswered = defineCheck({
       const down = downAmong(path.nodes, lifecycle)
       const about = {
         targets: [target, ...path.nodes.map((id): Target => ({ kind: 'node', id }))],
-        magnitude: partition.length,
+        magnitude: Math.max(partition.length, 1),
         follows: down.length > 0 ? down : clocksAmong(path.nodes, available('clocks')),
       }
       if (path.part === 'link') {
@@ -109,7 +123,10 @@ export const callsAnswered = defineCheck({
         report('link-broken', { ingress, leader, partition }, { ...about, key: `${ingress}>${leader}` })
       } else if (path.part === 'ingress') {
         const ingress = path.ingress ?? 'the configured ingress'
-        report('ingress-silent', { ingress, partition }, { ...about, key: path.ingress ?? 'configured' })
+        const details = { ...about, key: path.ingress ?? 'configured' }
+        const address = ingresses.find(({ node, isSilent }) => node === path.ingress && isSilent)?.address
+        if (address == null) report('ingress-silent', { ingress, partition }, details)
+        else report('port-silent', { ingress, address }, details)
       } else {
         const leader = path.leader ?? 'unknown'
         report('partition-silent', { partition, leader }, { ...about, severity: 'critical' })

@@ -20,6 +20,11 @@ testCheck({ describe, it }, metadataWritesAccepted, {
   ],
   finds: [
     {
+      name: 'an etcd that reports that it is unhealthy',
+      snapshot: external().set(facts.metadataWrites, { state: 'refused', nodes: [], failed: 0 }),
+      findings: [{ message: 'store-unhealthy', targets: ['cluster'] }],
+    },
+    {
       name: 'a store that refuses writes',
       snapshot: external().set(facts.metadataWrites, { state: 'refused', nodes: ['N1'], failed: 4 }),
       findings: [{ message: 'writes-refused', targets: ['cluster'], data: { nodes: ['N1'], failed: 4 } }],

@@ -1,5 +1,10 @@
 import { defineCheck, facts, hasExternalMetadataStore } from '@restate-preflight/core'
 
+const impact =
+  'Partitions get no new leader, logs cannot move, nodes cannot start, and nothing can be deployed.'
+const keepRunning =
+  'Until the store accepts writes, keep the nodes running. Then start those that have exited.'
+
 export const metadataWritesAccepted = defineCheck({
   id: 'health/metadata-writes-accepted',
   should: 'an external metadata store does not refuse the writes of the nodes',
@@ -7,15 +12,14 @@ export const metadataWritesAccepted = defineCheck({
   severity: 'critical',
   facts: { writes: facts.metadataWrites, configuration: facts.nodesConfiguration },
   absence: { spared: ['writes'] },
-  // The fact only shows a refusal that has lasted for 6 s.
+  // The fact only shows a refusal that has lasted for seconds.
   settleMs: 0,
   required: false,
   messages: {
     'writes-refused': {
       summary: 'The metadata store refuses writes',
       details: 'During this run, {failed} writes of {nodes} failed, and none succeeded.',
-      impact:
-        'Partitions get no new leader, logs cannot move, nodes cannot start, and nothing can be deployed.',
+      impact,
       fix: [
         {
           text: 'Search the {nodes|log|logs} of {nodes} for "metadata store" to see the error.',
@@ -23,7 +27,17 @@ export const metadataWritesAccepted = defineCheck({
           on: '{nodes}',
         },
         'If etcd has reached its quota, compact and defragment it, and then run `etcdctl alarm disarm`. For an object store, check the quota of the bucket and the permission to write.',
-        'Until the store accepts writes, keep the nodes running. Then start those that have exited.',
+        keepRunning,
+      ],
+    },
+    'store-unhealthy': {
+      summary: 'The metadata store refuses writes',
+      details: 'etcd answers the reads of the nodes, but reports at /health that it is unhealthy.',
+      impact,
+      fix: [
+        'Run `etcdctl alarm list` for the addresses in `metadata-client.addresses`. If it lists no alarm, read the log of etcd.',
+        'For the alarm NOSPACE, compact and defragment etcd, and then run `etcdctl alarm disarm`.',
+        keepRunning,
       ],
     },
   },
@@ -38,6 +52,7 @@ export const metadataWritesAccepted = defineCheck({
     if (writes.value.state !== 'refused') return
     const { nodes, failed } = writes.value
     const causes = lifecycle.outages.filter(({ because }) => because === 'unwritable')
-    report('writes-refused', { nodes, failed }, { causes })
+    if (nodes.length === 0) report('store-unhealthy', {}, { causes })
+    else report('writes-refused', { nodes, failed }, { causes })
   },
 })

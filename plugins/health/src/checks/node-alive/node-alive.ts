@@ -15,7 +15,7 @@ import { registrationOf } from '../../registration.ts'
 const start = { text: 'Start restate-server on {node}.', tasks: ['start'], on: '{node}' } as const
 
 const removeIfGone = {
-  text: 'If {node} {node|is|are} gone for good, see how to remove {node|it|them}:',
+  text: 'If {node} {node|does|do} not start or {node|is|are} permanently gone, see how to repair or remove {node|it|them}:',
   command: preflight('explain', 'health/node-alive'),
 } as const
 

@@ -118,7 +118,12 @@ testCheck({ describe, it }, partitionLed, {
       name: 'a partition whose replicas wait for a snapshot repository that does not answer',
       snapshot: notStarting('s3:#0c5f2d'),
       findings: [
-        { message: 'no-replica-starts', targets: ['0'], data: { replicas: ['N1', 'N2'] }, follows: [] },
+        {
+          message: 'no-replica-starts',
+          targets: ['0'],
+          data: { replicas: ['N1', 'N2'] },
+          follows: ['health/partitions-not-blocked N1', 'health/partitions-not-blocked N2'],
+        },
       ],
     },
     {

@@ -12,7 +12,7 @@ import {
 } from '@restate-preflight/core'
 import { canCreateLogs } from '@restate-preflight/core/helpers'
 import { epochKey, freezeReason, type ClusterStateView } from '@restate-preflight/core/model'
-import { hasNoPlace, hasNoReplicas, logIsMissing, nodeIsDown } from '../../causes.ts'
+import { hasNoPlace, hasNoReplicas, logIsMissing, nodeIsDown, partitionsAreBlocked } from '../../causes.ts'
 import { claimsOf, newestClaimants } from './claims.ts'
 import { causesOfLoss } from './causes-of-loss.ts'
 import { stepsToStart } from './start-steps.ts'
@@ -147,7 +147,7 @@ export const partitionLed = defineCheck({
             ...(lifecycle.state === 'bootstrapping' ? ['Right after provisioning, wait 30 s.'] : []),
             ...stepsToStart(replicas.map((node) => settings.get(node))),
           ],
-          follows: lacksLogServers ? [logIsMissing(partition)] : [],
+          follows: lacksLogServers ? [logIsMissing(partition)] : replicas.map(partitionsAreBlocked),
         },
       )
     }

@@ -2,13 +2,13 @@ import { type ActionText, restatectl } from '@restate-preflight/core'
 import type { NodeSettings } from '@restate-preflight/core/model'
 
 const checkDisk: ActionText = {
-  text: 'Check whether the disk of {replicas} is full or failing. Once it works and has free space, restart {replicas}.',
+  text: 'A possible cause is that the disk of {replicas} is full or failing. If so, restart {replicas} once it works and has free space.',
   tasks: ['inspect', 'restart'],
   on: '{replicas}',
 }
 
 const checkStore: ActionText = {
-  text: 'Check that the snapshot repository answers {replicas} and accepts the credentials. A replica without local data waits for it. To show its address:',
+  text: 'A possible cause is that the snapshot repository does not answer {replicas}, or refuses the credentials. A replica without local data waits for it. To show its address:',
   command: restatectl(
     'sql',
     "select plain_node_id, value from config where key = 'worker.snapshots.destination'",
@@ -26,11 +26,11 @@ const readLog: ActionText = {
 
 /**
  * What to do about replicas that do not start, from the settings of their nodes (undefined if unknown). A replica needs its disk, and the
- * snapshot repository only if there is one.
+ * snapshot repository only if there is one. Both are guesses, so they come after the log.
  */
 export const stepsToStart = (settings: readonly (NodeSettings | undefined)[]): readonly ActionText[] => {
   const destinations = settings.map((own) => own?.['worker.snapshots.destination'])
   if (destinations.some((destination) => typeof destination === 'string'))
-    return [checkStore, checkDisk, readLog]
-  return destinations.includes(undefined) ? [checkDisk, checkPossibleStore, readLog] : [checkDisk, readLog]
+    return [readLog, checkStore, checkDisk]
+  return destinations.includes(undefined) ? [readLog, checkDisk, checkPossibleStore] : [readLog, checkDisk]
 }

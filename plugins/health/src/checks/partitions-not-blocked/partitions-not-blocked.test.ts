@@ -80,7 +80,9 @@ it('has steps for each reason', () => {
     { partition: '3', reason: 'full_moon' },
   ])
   expect(stepsIn(partitionsNotBlocked, snapshot.build())).toEqual([
-    ['Upgrade N2 to the newest version in the cluster, which has written data that N2 cannot read.'],
+    [
+      'Upgrade N2 to the newest version that has ever run in the cluster. That version has written data that N2 cannot read.',
+    ],
     ['Search the log of N2 for the partition and this reason.'],
   ])
 })

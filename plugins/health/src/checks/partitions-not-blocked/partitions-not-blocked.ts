@@ -53,7 +53,9 @@ export const partitionsNotBlocked = defineCheck({
 const fixes: ReadonlyMap<string, readonly ActionText[]> = new Map([
   [
     'version_barrier',
-    ['Upgrade {node} to the newest version in the cluster, which has written data that {node} cannot read.'],
+    [
+      'Upgrade {node} to the newest version that has ever run in the cluster. That version has written data that {node} cannot read.',
+    ],
   ],
   [
     'migration_barrier',

@@ -37,7 +37,12 @@ export const clusterProvisioned = defineCheck({
       const [error = register.error] = answering.length === 0 ? silent.values() : []
       return unknown(error)
     }
+    const follows = lifecycle.outages
+      .flatMap(({ kind, nodes }) => (kind === 'cluster' ? nodes : []))
+      .map(
+        (id) => ({ check: 'provisioning/nodes-find-their-cluster', target: { kind: 'node', id } }) as const,
+      )
     if (silent.size > 0) report('not-provisioned-where-seen', { answering, silent: [...silent.keys()] })
-    else report('not-provisioned', { answering }, { fix: lifecycle.nextSteps })
+    else report('not-provisioned', { answering }, { fix: lifecycle.nextSteps, follows })
   },
 })

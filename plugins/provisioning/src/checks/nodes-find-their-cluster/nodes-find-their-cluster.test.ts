@@ -1,10 +1,34 @@
-import { facts } from '@restate-preflight/core'
+import { errorRecord, facts, type Snapshot } from '@restate-preflight/core'
 import { addressOf, clusterBuilder, testCheck, unprovisionedBuilder } from '@restate-preflight/testkit'
 import { describe, it } from 'vitest'
 import { nodesFindTheirCluster } from './nodes-find-their-cluster.ts'
 
 const orphan = addressOf(9)
 const withOrphan = () => clusterBuilder().waiting(9)
+const joining = (ageSeconds: number) =>
+  withOrphan()
+    .set(
+      facts.linearizableRead,
+      { version: 5, clusterFingerprint: '12345678901234567891', tookMs: 3 },
+      orphan,
+    )
+    .change(facts.ident, (ident) => ({ ...ident, ageSeconds }), orphan)
+
+const own = 'http://[::1]:5122'
+const cutOffFromItself = (): Snapshot => {
+  const snapshot = unprovisionedBuilder()
+    .change(facts.ident, (ident) => ({ ...ident, advertisedAddresses: [`${own}/`] }), addressOf(1))
+    .build()
+  const error = { ...errorRecord('RP4011'), peer: own }
+  const read = {
+    status: 'unavailable',
+    error,
+    askedAt: snapshot.takenAt,
+    gaveUpAt: snapshot.endedAt,
+  } as const
+  const { id } = facts.linearizableRead
+  return { ...snapshot, facts: { ...snapshot.facts, [id]: { ...snapshot.facts[id], [addressOf(1)]: read } } }
+}
 
 testCheck({ describe, it }, nodesFindTheirCluster, {
   passes: [
@@ -15,14 +39,20 @@ testCheck({ describe, it }, nodesFindTheirCluster, {
     },
     {
       name: 'a node that reads the metadata of the cluster and is about to join',
-      snapshot: withOrphan().set(
-        facts.linearizableRead,
-        { version: 5, clusterFingerprint: '12345678901234567891', tookMs: 3 },
-        orphan,
-      ),
+      snapshot: joining(20),
     },
   ],
   finds: [
+    {
+      name: 'a node that has been about to join for minutes',
+      snapshot: joining(200),
+      findings: [{ message: 'not-joining', severity: 'high', targets: [orphan] }],
+    },
+    {
+      name: 'a node that cannot connect to its own address',
+      snapshot: cutOffFromItself(),
+      findings: [{ message: 'own-address', targets: [addressOf(1)] }],
+    },
     {
       name: 'a node that waits next to its cluster',
       snapshot: withOrphan(),

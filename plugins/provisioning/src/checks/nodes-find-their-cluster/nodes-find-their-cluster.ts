@@ -1,4 +1,4 @@
-import { defineCheck, facts, restatectl } from '@restate-preflight/core'
+import { defineCheck, facts, isSilence, restatectl } from '@restate-preflight/core'
 import type { Ident } from '@restate-preflight/core/model'
 
 export const nodesFindTheirCluster = defineCheck({
@@ -31,13 +31,53 @@ export const nodesFindTheirCluster = defineCheck({
         },
       ],
     },
+    'own-address': {
+      summary: '{node} {node|does|do} not listen at {node|its|their} own address',
+      details:
+        'The node advertises the address of its metadata server, but gets no connection to it: {answer}.',
+      impact: 'The node cannot start, and the cluster cannot be provisioned through it.',
+      fix: [
+        {
+          text: 'Set `bind-ip` (RESTATE_BIND_IP) of {node} to the IP address that {node|it advertises|they advertise}, or correct `advertised-address`. `0.0.0.0` does not include IPv6, and `bind-address` overrides `bind-ip`. Then restart {node|it|them}.',
+          tasks: ['configure'],
+        },
+      ],
+    },
+    'not-joining': {
+      summary: '{node} {node|has|have} not joined the cluster after more than a minute',
+      details:
+        'A node usually joins within a second. The result of a metadata read through {node}: {answer}.',
+      impact: '{node|This node does|These nodes do} no work.',
+      fix: [
+        {
+          text: 'Check the {node|log|logs} of {node} to see what {node|it is|they are} waiting for.',
+          tasks: ['read-log'],
+          on: '{node}',
+        },
+      ],
+    },
   },
   run({ target, nodes, lifecycle, facts, available, look, report, unknown, notApplicable }) {
-    const { nodeId, clusterName: cluster } = facts.idents
+    const { nodeId, clusterName: cluster, ageSeconds } = facts.idents
     if (nodeId !== null) return
+    const metadata = look('reads')
+    const answer =
+      metadata.status === 'unavailable'
+        ? metadata.error.message
+        : `the key is ${metadata.value.version === null ? 'absent' : 'present'}`
+    if (lifecycle.outages.some((outage) => outage.kind === 'cluster' && outage.nodes.includes(target.id)))
+      return report('own-address', { node: target.id, answer })
     if (lifecycle.state === 'unprovisioned') return notApplicable('the cluster is not provisioned yet')
     const { state, because = '' } = lifecycle.nodes.get(target.id) ?? {}
-    if (state === 'booting' || state === 'joining') return notApplicable(because)
+    if (state === 'booting' || state === 'joining') {
+      // Other checks report a registered node that is not ready, and a metadata store that is down.
+      const isReported =
+        lifecycle.state === 'metadata-unavailable' ||
+        nodes.some(({ key, registered }) => key === target.id && registered)
+      if (ageSeconds <= joinSeconds || isReported) return notApplicable(because)
+      if (metadata.status === 'unavailable' && !isSilence(metadata.error)) return unknown(metadata.error)
+      return report('not-joining', { node: target.id, answer }, { severity: 'high' })
+    }
     if (state === 'awaiting-provisioning')
       return unknown(
         `no node of the cluster "${cluster}" answers, so it is not known whether the cluster exists`,
@@ -45,11 +85,11 @@ export const nodesFindTheirCluster = defineCheck({
     if (state !== 'orphan') return
     const [joined = 'another node'] = membersOf(cluster, available('idents'))
     const address = nodes.find(({ key }) => key === joined)?.address ?? joined
-    const metadata = look('reads')
-    const answer = metadata.status === 'unavailable' ? metadata.error.message : 'the key is absent'
     report('orphan', { node: target.id, cluster, joined, address, answer })
   },
 })
+
+const joinSeconds = 60
 
 const membersOf = (cluster: string, idents: ReadonlyMap<string, Ident>): readonly string[] =>
   [...idents].flatMap(([node, { nodeId, clusterName }]) =>

@@ -1,4 +1,4 @@
-import { type CheckContext, defineCheck } from '@restate-preflight/core'
+import { type CheckContext, defineCheck, facts } from '@restate-preflight/core'
 import {
   defaultOutageLimit,
   elapsed,
@@ -25,7 +25,7 @@ import {
   handlerOutagesOf,
   waitingCount,
 } from '../../failures.ts'
-import { noteOnPins, stepsForMismatch } from '../../steps.ts'
+import { noteOnPins, stepsForMismatch, stepsForServerBug } from '../../steps.ts'
 import { messages, rollBack } from './messages.ts'
 import { pausedCalls, retriedCalls, stepToResume, waitingCalls } from './single-calls.ts'
 
@@ -46,13 +46,15 @@ const options = {
   },
 } as const
 
+const used = { ...failureFacts, api: facts.adminApi }
+
 export const callsSucceed = defineCheck({
   id: 'services/calls-succeed',
   should: 'the calls of every handler succeed as they did before, and none is paused or keeps failing',
   tags: ['services'],
   settleMs: 0,
-  facts: failureFacts,
-  absence: { spared: ['outcomes'] },
+  facts: used,
+  absence: { spared: ['outcomes', 'api'] },
   options,
   messages,
   run(context) {
@@ -68,13 +70,13 @@ export const callsSucceed = defineCheck({
   },
 })
 
-type Context = CheckContext<typeof failureFacts, typeof messages, typeof options>
+type Context = CheckContext<typeof used, typeof messages, typeof options>
 
 /** A check may report 100 findings. */
 const maxOfEach = 33
 
 /** One finding for the handlers of a service that fail in the same way. */
-const reportOutages = (shows: readonly HandlerOutage[], { facts, report }: Context): void => {
+const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }: Context): void => {
   const [first] = shows
   if (first === undefined) return
   const { service, example } = first
@@ -89,6 +91,7 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, report }: Conte
   )
   const paused = failing.filter(({ status }) => status === 'paused')
   const steps = [
+    ...stepsForServerBug(failing, look('api')),
     ...messages[message].fix,
     ...stepsForMismatch(failing),
     ...noteOnPins(failing),
@@ -154,7 +157,7 @@ const reportSingleCalls = (
 ): void => {
   const { failing, services } = facts
   const retried = Map.groupBy(outages.filter(isRetried), ({ deployment }) => deployment)
-  const outcomes = look('outcomes')
+  const [outcomes, api] = [look('outcomes'), look('api')]
   const known = outcomes.status === 'collected' ? outcomes.value.handlers : []
   const historyFor = (calls: FailingCalls) => handlerHistory(known.filter((one) => isAmong(calls, [one])))
   const hasLasted = (calls: FailingCalls): boolean =>
@@ -173,7 +176,8 @@ const reportSingleCalls = (
   for (const { all, first } of groups.slice(0, maxOfEach)) {
     const { service, example } = first
     const message = messageIdOf(first)
-    const { count, isUpperBound, fix } = callsFor[message](all, facts, options.maxSeconds)
+    const { count, isUpperBound, fix: steps } = callsFor[message](all, facts, options.maxSeconds)
+    const fix = [...stepsForServerBug(all, api), ...steps]
     const queued = waitingCount(all, services) - countOf(all)
     // Other calls wait for the keys of these calls, or for their results.
     const causes = outages.filter(

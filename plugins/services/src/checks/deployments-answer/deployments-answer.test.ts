@@ -110,7 +110,7 @@ checkTester(deploymentsAnswer, {
   skipped: [
     {
       name: 'a closed admin port',
-      snapshot: withCart().lose(facts.adminApi, 'cluster', 'RP2420'),
+      snapshot: withCart().lose(facts.adminApi, 'cluster', 'RP4023'),
       targets: ['cluster'],
     },
     {

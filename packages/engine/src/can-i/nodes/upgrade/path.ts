@@ -10,7 +10,8 @@ import { isBefore, minorOf, releasesOfMinor } from '@restate-preflight/core/help
 import { type Release, releasesBetween, toAction } from '@restate-preflight/core/host'
 import type { NodesConfiguration, RegisteredNode } from '@restate-preflight/core/model'
 import { parse } from 'semver'
-import type { Judged } from '../question.ts'
+import { type Judged, noDetails } from '../question.ts'
+import type { Modelled } from '../situation.ts'
 
 /** Why an upgrade is refused, and the way out. */
 export type UpgradeRefusal = Pick<Judged, 'because' | 'nextSteps'>
@@ -38,7 +39,7 @@ export const pathRefusal = (
 
 /** If an upgrade was begun from versions that are too old, the other nodes must be able to go to the version in between. */
 const downgradeRefusal = (
-  { configuration, nameOf }: ClusterParts,
+  { configuration, views, nameOf }: ClusterParts,
   asked: ReadonlySet<number>,
   to: string,
 ): UpgradeRefusal | null => {
@@ -51,9 +52,28 @@ const downgradeRefusal = (
   const nodes = newer.flatMap((own) => own.nodes).filter(({ id }) => !isCatchingUp || asked.has(id))
   if (nodes.length === 0) return null
   const names = list(nodes.map(({ id }) => nameOf(id)))
+  const replicas = [...views.values()].flatMap((view) =>
+    view.nodes.flatMap((node) => (node.state === 'alive' ? node.partitions : [])),
+  )
+  const enabled = new Set([
+    ...(configuration.features ?? []),
+    ...replicas.flatMap(({ enabledFeatures = [] }) => enabledFeatures),
+  ])
+  const lacking = releasesBetween(to, newest.version).flatMap(({ features = [] }) =>
+    features.filter((feature) => enabled.has(feature)),
+  )
+  const barrier =
+    lacking.length === 0
+      ? ''
+      : `. Restate ${to} does not support ${list(lacking)}, which the cluster has enabled`
   return {
-    because: `${names} already ${agree(nodes.length, 'runs', 'run')} ${oldestOf(nodes)}, which is newer than ${to}`,
-    nextSteps: [],
+    because: `${names} already ${agree(nodes.length, 'runs', 'run')} ${oldestOf(nodes)}, which is newer than ${to}${barrier}`,
+    nextSteps: [
+      toAction({
+        text: 'To see what a downgrade needs:',
+        command: preflight('check', 'consistency/downgrade-possible'),
+      }),
+    ],
   }
 }
 
@@ -76,16 +96,36 @@ const gapRefusal = ({ configuration, nameOf }: ClusterParts, to: string): Upgrad
   return {
     because: `${who}, and ${why}. Upgrade to ${next} first`,
     nextSteps: [
-      toAction({
-        text: `Upgrade these nodes to ${next}:`,
-        command: preflight('plan', 'upgrade', '--to', next),
-      }),
+      oldest === null
+        ? upgradeByHand
+        : toAction({
+            text: `Upgrade these nodes to ${next}:`,
+            command: preflight('plan', 'upgrade', '--to', next),
+          }),
     ],
   }
 }
 
 /** Nodes report their version since this one. */
 const unreported = '1.6'
+
+const upgradeByHand = {
+  text: `Find the version with \`restate-server --version\`. Up to ${unreported}, install one minor version after the other, as the release notes of Restate describe.`,
+}
+
+/** A node that does not report its version may be more than one minor version behind, and would then not start. */
+export const versionUnknown = ({ parts: { configuration, nameOf }, question }: Modelled): Judged | null => {
+  const names = configuration.nodes.flatMap(({ id, binaryVersion }) =>
+    binaryVersion === null ? nameOf(id) : [],
+  )
+  if (question.step !== 'upgrade' || names.length === 0) return null
+  return {
+    ...noDetails,
+    answer: 'unknown',
+    because: `${list(names)} ${agree(names.length, 'runs', 'run')} a version before ${unreported}, which is too old to judge`,
+    nextSteps: [upgradeByHand],
+  }
+}
 
 /** Restate does not start on data that is more than one minor version older. Source: `crates/types/src/cluster_marker.rs`. */
 const canReach = (from: string | null, to: string): boolean =>

@@ -36,7 +36,6 @@ describe('the way to a version', () => {
     [['1.7.2'], '1.9.0', `${all} run 1.7.2, and Restate cannot skip a minor version`, '1.7.12'],
     [['1.7.3'], '1.9.0', `${all} run 1.7.3, and Restate cannot skip a minor version`, '1.8.1'],
     [['1.8.1'], '1.10.0', `${all} run 1.8.1, and Restate cannot skip a minor version`, '1.9.0'],
-    [[null], '1.7.12', `${all} run a version before 1.6, and Restate cannot skip a minor version`, '1.6.2'],
   ])('from %j to %s leads through another one', (versions, to, reason, next) => {
     expect(ask(withVersions(...versions), to)).toMatchObject({
       answer: 'no',
@@ -47,13 +46,20 @@ describe('the way to a version', () => {
   })
 
   it.each([
-    [null, '1.6.2'],
     ['1.6.2', '1.7.12'],
     ['1.7.2', '1.7.12'],
     ['1.7.3', '1.8.1'],
     ['1.8.0', '1.8.1'],
   ])('from %s to %s is free', (from, to) => {
     expect(ask(withVersions(from), to).answer).toBe('yes')
+  })
+
+  it.each([
+    ['1.6.2', 'unknown'],
+    ['1.7.12', 'no'],
+  ])('from a version before 1.6 to %s is %s, and no plan is advised', (to, answer) => {
+    expect(ask(withVersions(null), to).answer).toBe(answer)
+    expect(commandsOf(withVersions(null), to)).toEqual([undefined])
   })
 
   it('does not lead back', () => {
