@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises'
 import { serverBinary, serverVersions, startCluster } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
 import { describe, expect, it } from 'vitest'
+import { dirname } from 'node:path'
 import { fixture, preflight } from '../src/preflight.ts'
 
 interface Key {
@@ -136,7 +137,9 @@ describe.each(serverVersions)('the keys of Restate %s', (version) => {
   it('are compared with a cluster, whose node does not start with another name for the cluster', async () => {
     await using cluster = await startCluster({ driver: 'processes', nodes: 1, version, clusterName: 'shop' })
     const compare = (text: string) => ask(server, text, '-s', cluster.node('n1').address)
-    const names = 'cluster-name = "shop"\nnode-name = "n1"\n'
+    const names = `cluster-name = "shop"\nnode-name = "n1"\nbase-dir = "${dirname(cluster.node('n1').dataDir ?? '')}"\n`
+    const withoutEffect = ({ notes }: { readonly notes: readonly string[] }) =>
+      notes.filter((note) => note.includes('has no effect')).map((note) => note.split('. ')[1])
     expect(await compare(names)).toMatchObject({
       exitCode: 0,
       notes: ['The cluster is not provisioned, so nothing was compared.'],
@@ -144,12 +147,13 @@ describe.each(serverVersions)('the keys of Restate %s', (version) => {
     await cluster.provision({ partitions: 2 })
     await cluster.waitUntilServing({ settled: false })
 
-    expect(await compare(`${names}default-num-partitions = 2\ndefault-replication = 1`)).toMatchObject({
-      exitCode: 0,
-      notes: ['These are the settings of n1 (N1).'],
-    })
+    const same = await compare(`${names}default-num-partitions = 2\ndefault-replication = 1`)
+    expect([same.exitCode, same.notes[0], ...withoutEffect(same)]).toEqual([
+      0,
+      'These are the settings of n1 (N1).',
+    ])
     const changed = await compare(`${names}default-num-partitions = 48\ndefault-replication = 2`)
-    expect([changed.exitCode, ...changed.notes.slice(1).map((note) => note.split('. ')[1])]).toEqual([
+    expect([changed.exitCode, ...withoutEffect(changed)]).toEqual([
       0,
       'The number of partitions stays 2, not 48.',
       'The replication of logs stays {node: 1}, not {node: 2}',

@@ -44,6 +44,26 @@ describe('can-i configure', () => {
     ])
   })
 
+  it('judges each server of a Compose file, and gives no answer about a value that it cannot know', async () => {
+    const ask = async (variable: string) => {
+      const services = ['RESTATE_NODE_NAME=${NAME}', variable].map(
+        (one, index) => `  n${index}:\n    image: restatedev/restate\n    environment:\n      - ${one}\n`,
+      )
+      const file = await saved('compose.yaml', `services:\n${services.join('')}`)
+      const { exitCode, stdout, stderr } = await preflight(['can-i', 'configure', file, '--server', server])
+      return `${exitCode} ${stdout} ${stderr}`.replaceAll(/\s+/g, ' ')
+    }
+    expect(await ask('RESTATE_LOG_FORMAT=json')).toMatch(
+      /^0 .* reads all 2 settings.* compose.yaml:5: .* was not checked/,
+    )
+    expect(await ask('RESTATE_LOG_FROMAT=json')).toMatch(
+      /^5 .* compose.yaml:9: RESTATE_LOG_FROMAT is ignored/,
+    )
+    expect(await ask('RESTATE_LOG_FORMAT=${FORMAT}')).toMatch(
+      /^2 .*compose.yaml:9: .* only known at the start/,
+    )
+  })
+
   it('runs a command that never starts the server, gets no other variables, and leaves no files', async () => {
     const log = fixture('server-runs.log')
     const wrapper = await saved('wrapper.sh', `#!/bin/sh\n{ echo "run $2"; env; } >> '${log}'\nexec "$@"\n`)

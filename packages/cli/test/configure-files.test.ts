@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
-import { envSettings } from '../src/configure/env-settings.ts'
-import { readConfiguration } from '../src/configure/read-configuration.ts'
+import { settingsAmong, variablesIn } from '../src/configure/env-settings.ts'
+import { type Configuration, readConfigurations } from '../src/configure/read-configuration.ts'
 import { tomlSettings, tomlText } from '../src/configure/toml-settings.ts'
 import { temporaryFolder } from './folder.ts'
 
@@ -9,8 +9,10 @@ const read = async (toml: string | Buffer, env: string | Buffer = 'RESTATE_A=1')
   await using folder = await temporaryFolder()
   await writeFile(folder.file('r.toml'), toml)
   await writeFile(folder.file('r.env'), env)
-  return readConfiguration(folder.file('r.toml'), [folder.file('r.env')])
+  return (await readConfigurations(folder.file('r.toml'), [folder.file('r.env')]))[0] as Configuration
 }
+
+const envSettings = (source: string, file: string) => settingsAmong(variablesIn(source, file))
 
 describe('the keys of a TOML file', () => {
   const source = `roles = [

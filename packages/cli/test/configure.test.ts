@@ -2,7 +2,7 @@ import { type Settings, settingTable } from '@restate-preflight/config'
 import { describe, expect, it } from 'vitest'
 import { subjectOf } from '../src/can-i/subject.ts'
 import { namesNodes } from '../src/configure/answer-about-configuration.ts'
-import { envSettings } from '../src/configure/env-settings.ts'
+import { settingsAmong, variablesIn } from '../src/configure/env-settings.ts'
 import { examineConfiguration } from '../src/configure/examine.ts'
 import { withoutValues } from '../src/configure/secrets.ts'
 import { commandWords, dumpCommand } from '../src/configure/server-command.ts'
@@ -48,7 +48,7 @@ const server: Server = {
 }
 
 const examined = (toml: string, env = '') => {
-  const settings = [...tomlSettings(toml, 'r.toml'), ...envSettings(env, 'r.env').settings]
+  const settings = [...tomlSettings(toml, 'r.toml'), ...settingsAmong(variablesIn(env, 'r.env')).settings]
   return examineConfiguration({ toml: null, settings, invalid: null, notes: [] }, server)
 }
 

@@ -13,7 +13,7 @@ import { type CommandRun, type RunFlags, startRun } from '../running/command-run
 import { ciFormatNames, finishForCi } from '../output/ci-outputs.ts'
 import { parseOutputs } from '../output/outputs.ts'
 import { examineConfiguration } from './examine.ts'
-import { type Configuration, readConfiguration } from './read-configuration.ts'
+import { type Configuration, readConfigurations } from './read-configuration.ts'
 import { serverProgram } from './server-program.ts'
 import { isEmptyTable } from './setting.ts'
 
@@ -34,20 +34,23 @@ export const answerAboutConfiguration = async (
   const { server = 'restate-server', 'env-file': envFiles = [], accept = [] } = flags
   const files = [...names, ...envFiles]
   if (files.length === 0) throw usage('Name the settings: can-i configure FILE, or use --env-file FILE.')
-  if (names.length > 1) throw usage(`can-i configure takes one TOML file, but ${names.length} were given.`)
+  if (names.length > 1) throw usage(`can-i configure takes one file, but ${names.length} were given.`)
   if (server.trim() === '') throw usage('--server is empty. Name the program, for example ./restate-server.')
   const hasCluster = namesNodes(flags, settings)
   const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
-  const configuration = readConfiguration(names[0], envFiles)
-  const count = configuration.settings.filter((setting) => !isEmptyTable(setting)).length
+  const configurations = await readConfigurations(names[0], envFiles)
+  const written = configurations.flatMap((one) => one.settings).filter((setting) => !isEmptyTable(setting))
+  const count = new Set(written.map(({ file, line, key }) => `${file}:${line} ${key}`)).size
   using run = startRun(flags, settings, { prepared: null })
-  const examination = await examined(configuration, server, run, count)
+  const examinations: Examination[] = []
+  for (const configuration of configurations)
+    examinations.push(await examined(configuration, server, run, count))
   await using source = hasCluster && !run.signal.aborted ? await run.open() : null
   const report = await canIConfigure({
     tool,
     files,
     settings: count,
-    examination,
+    examinations,
     accept: accept
       .flatMap((value) => value.split(','))
       .map((key) => key.trim())

@@ -8,6 +8,7 @@ import { maxRefusals, sortOutRefused } from './refused-settings.ts'
 import { isPublic, withoutWholeValues } from './secrets.ts'
 import type { Dump, ServerComplaint, Server } from './server.ts'
 import { byId, idOf, keyFor, type Path, type Setting, type SettingsById } from './setting.ts'
+import { notUnderstood } from './launch.ts'
 
 /** Asks the server which settings it refuses, and which it ignores. */
 export const examineConfiguration = async (
@@ -32,6 +33,7 @@ export const examineConfiguration = async (
     return refused([syntaxProblem(first, toml?.file ?? null)])
   const defaults: SettingsById = plain.kind === 'dump' ? plain.settings : new Map()
   const { problems, rest } = await sortOutRefused(server, configuration.settings, first, defaults)
+  refuseOpen(configuration.settings.filter(({ key }) => problems.some((problem) => problem.key === key)))
   if (rest === null)
     return refused(
       problems,
@@ -42,6 +44,7 @@ export const examineConfiguration = async (
   const ignored = await ignoredAmong(server, current, settings, dump)
   const read = current.filter((setting) => !ignored.includes(setting))
   const unknown = ignored.filter(({ id }) => !dump.settings.has(id))
+  refuseOpen(ignored.filter((setting) => !unknown.includes(setting)))
   // An ignored `type` stays, because the key that it lacks may be the misspelled one.
   const known = current.filter((setting) => !unknown.includes(setting))
   const meant = await meantKeys(server, unknown, known, dump)
@@ -67,6 +70,17 @@ export const examineConfiguration = async (
     ],
     applied: first.kind === 'refusal' ? null : appliedIn(values),
   }
+}
+
+/** If the server rejects a stand-in, that shows nothing about the real value. */
+const refuseOpen = (rejected: readonly Setting[]): void => {
+  const open = rejected.find(({ isOpen }) => isOpen)
+  if (open !== undefined)
+    throw notUnderstood(
+      open,
+      `the value of ${open.key} is only known at the start`,
+      'Render the file first, or set this variable in a further --env-file.',
+    )
 }
 
 interface Values {
@@ -172,9 +186,13 @@ const appliedIn = ({ dump, given }: Values): Examination['applied'] => {
   const originOf = (id: string) =>
     given.get(id) ?? [...given.values()].find((one) => one.id.startsWith(`${id}.`))
   return new Map(
-    [...dump.settings].map(([id, { scalar, text }]) => [
+    [...dump.settings].map(([id, { scalar, text, contents }]) => [
       id,
-      { value: scalar ?? text, origin: originOf(id) ?? null },
+      {
+        value: scalar ?? (text.startsWith('[') ? JSON.stringify(contents) : text),
+        origin: originOf(id) ?? null,
+        ...(originOf(id)?.isOpen && { isOpen: true }),
+      },
     ]),
   )
 }

@@ -1,35 +1,52 @@
-import { isUtf8 } from 'node:buffer'
-import { encodingOf, type FileLimits, pastLimit, readAtMost } from '@restate-preflight/config'
-import { PreflightError } from '@restate-preflight/core'
-import { fileProblem } from '@restate-preflight/core/host'
-import { placeOf, type SettingProblem, settingProblem } from '@restate-preflight/engine'
-import { ParseError } from 'toml-eslint-parser'
-import { envSettings } from './env-settings.ts'
-import { byId, isEmptyTable, type Setting } from './setting.ts'
-import { maxNesting, tomlSettings } from './toml-settings.ts'
+import { existsSync } from 'node:fs'
+import { pastLimit } from '@restate-preflight/config'
+import { placeOf } from '@restate-preflight/engine'
+import { settingsAmong } from './env-settings.ts'
+import { formOf, launchesIn } from './forms.ts'
+import { type Launch, nextTo, notUnderstood, type TomlSource } from './launch.ts'
+import { noToml, readToml, type Toml } from './read-toml.ts'
+import { byId, isEmptyTable } from './setting.ts'
+import { bytesOf, limits, textOf } from './settings-file.ts'
 
-/** What the user has written. */
-export interface Configuration {
-  /** The TOML file with its text; null if there are only variables. */
-  readonly toml: { readonly file: string; readonly source: string } | null
-  /** Without those that a later one overrides. */
-  readonly settings: readonly Setting[]
-  /** Why the TOML file cannot be parsed. */
-  readonly invalid: SettingProblem | null
+/** What the user has written for one server, without the settings that a later one overrides. */
+export interface Configuration extends Toml {
   readonly notes: readonly string[]
 }
 
 /**
- * Reads a TOML file and files of variables. As in Restate, variables override the file.
+ * Reads the settings of each server that the files define. As in Restate, variables override the TOML file.
  * @throws PreflightError RP1081, or RP1026 past a limit.
  */
-export const readConfiguration = (file: string | undefined, envFiles: readonly string[]): Configuration => {
-  const { toml, settings: keys, invalid } = file === undefined ? noToml : readToml(file)
-  const variables = envFiles.map((envFile) => {
-    const bytes = bytesOf(envFile)
-    return envSettings(new TextDecoder(encodingOf(bytes)).decode(bytes), envFile)
-  })
-  const all = [...keys, ...variables.flatMap(({ settings }) => settings)]
+export const readConfigurations = async (
+  argument: string | undefined,
+  envFiles: readonly string[],
+): Promise<readonly Configuration[]> => {
+  let toml: Toml | undefined
+  let servers: readonly (readonly Launch[])[] = [[]]
+  for (const [index, file] of [argument, ...envFiles].entries()) {
+    if (file === undefined) continue
+    const bytes = bytesOf(file)
+    const text = textOf(bytes)
+    const form = formOf(file, text, index === 0 ? 'toml' : 'variables')
+    if (form === 'toml') toml = readToml(file, bytes)
+    else {
+      const launches = await launchesIn(form, file, text)
+      if (servers.length > 1 && launches.length > 1)
+        throw notUnderstood(
+          { file },
+          'only one of the files may define several servers',
+          'Merge the files first, for example with `docker compose config`.',
+        )
+      servers = servers.flatMap((before) => launches.map((launch) => [...before, launch]))
+    }
+  }
+  return servers.map((launches) => configurationOf(toml, launches))
+}
+
+const configurationOf = (given: Toml | undefined, launches: readonly Launch[]): Configuration => {
+  const { toml, settings: keys, invalid } = given ?? namedToml(launches)
+  const variables = settingsAmong(launches.flatMap((launch) => launch.variables))
+  const all = [...keys, ...variables.settings]
   const excess = all[limits.values]
   if (excess !== undefined) throw pastLimit(excess.file, limits, limits.values, 'settings')
   const last = byId(all)
@@ -39,70 +56,47 @@ export const readConfiguration = (file: string | undefined, envFiles: readonly s
       ? []
       : `${placeOf(setting)}: ${setting.key} is overridden by ${later.key} in ${placeOf(later)}.`
   })
+  const settings = all.filter((setting) => last.get(setting.id) === setting)
+  const replaced = given?.toml == null ? undefined : configVariable(launches)
   return {
     toml,
-    settings: all.filter((setting) => last.get(setting.id) === setting),
+    settings,
     invalid,
     notes: [
+      ...(replaced === undefined
+        ? []
+        : [`${placeOf(replaced)}: ${toml?.file} was read instead of this configuration file.`]),
       ...overridden,
-      ...variables.flatMap(({ settings, notes }, index) =>
-        settings.length + notes.length === 0 ? `${envFiles[index]} has no RESTATE_ variables.` : notes,
+      ...settings.flatMap((one) =>
+        one.isOpen
+          ? `${placeOf(one)}: the value of ${one.key} is only known at the start, and was not checked.`
+          : [],
       ),
+      ...variables.notes,
+      ...launches.flatMap(({ notes = [] }) => notes),
     ],
   }
 }
 
-const limits: FileLimits = { kind: "Restate's settings", bytes: 256 * 1024, values: 1000 }
+const configVariable = (launches: readonly Launch[]) =>
+  launches.flatMap(({ variables }) => variables).findLast(({ key }) => key === 'RESTATE_CONFIG')
 
-type Toml = Omit<Configuration, 'notes'>
-
-const noToml: Toml = { toml: null, settings: [], invalid: null }
-
-const readToml = (file: string): Toml => {
-  const bytes = bytesOf(file)
-  const refused = (reason: string, more: Partial<SettingProblem>): Toml => ({
-    ...noToml,
-    invalid: settingProblem('file-refused', reason, { file, ...more }),
-  })
-  const isUtf16 = encodingOf(bytes) !== 'utf-8'
-  if (isUtf16 || !isUtf8(bytes))
-    return refused(`the file is ${isUtf16 ? 'UTF-16' : 'not UTF-8'}`, {
-      details: ['Restate only reads UTF-8. Save the file in this encoding.'],
-    })
-  // The byte order mark stays in the text for the server.
-  const source = bytes.toString()
-  const text = source.replace(/^\uFEFF/, '')
-  try {
-    return { toml: { file, source }, settings: tomlSettings(text, file), invalid: null }
-  } catch (error) {
-    if (error instanceof RangeError) throw pastLimit(file, limits, maxNesting, 'levels of nesting')
-    if (!(error instanceof ParseError)) throw error
-    const { lineNumber: line, column, message } = error
-    return refused(`invalid TOML in column ${column + 1}: ${message}`, {
-      line,
-      details: hintsFor(text, error.index),
-    })
-  }
-}
-
-/** Causes that an editor does not show. */
-const hintsFor = (text: string, index: number): readonly string[] => {
-  if (/^\s*(?:export )?RESTATE_\w+=/m.test(text)) return ['For a file of variables, use --env-file.']
-  if (/\r(?!\n)/.test(text)) return ['A line ends with CR alone. Save the file with LF or CRLF.']
-  const code = text.codePointAt(index) ?? 0
-  if (code < 128) return []
-  return [
-    `The character there is U+${code.toString(16).toUpperCase().padStart(4, '0')}. Type it again as ASCII.`,
-  ]
-}
-
-const bytesOf = (file: string): Buffer => {
-  try {
-    const bytes = readAtMost(file, limits.bytes)
-    if (bytes !== null) return bytes
-  } catch (cause) {
-    const message = `Cannot read ${file === '' ? '""' : file}: ${fileProblem(cause)}`
-    throw new PreflightError('RP1081', message, { target: file, cause })
-  }
-  throw pastLimit(file, limits, limits.bytes / 1024, 'KiB')
+/** The file in `RESTATE_CONFIG` or `--config-file`. */
+const namedToml = (launches: readonly Launch[]): Toml => {
+  const named = configVariable(launches)
+  if (named === undefined) return noToml
+  const { text: path = '' } = named
+  const { mounted } = launches.find(({ variables }) => variables.includes(named)) ?? {}
+  const source: TomlSource | undefined =
+    mounted === undefined ? { file: nextTo(named.file, path) } : mounted(path)
+  // Empty lines in front give each key the line that it has in the outer file.
+  if (source?.embedded !== undefined)
+    return readToml(source.file, Buffer.from('\n'.repeat(source.embedded.line - 1) + source.embedded.text))
+  if (source !== undefined && path !== '' && existsSync(source.file))
+    return readToml(source.file, bytesOf(source.file))
+  throw notUnderstood(
+    named,
+    `the configuration file "${source?.file ?? path}" was not found on this machine`,
+    'Give a copy of that TOML file as the argument, and this file with --env-file.',
+  )
 }

@@ -15,6 +15,8 @@ export interface Setting extends Origin {
   readonly scalar: string | null
   /** All strings and numbers in the value. */
   readonly contents: readonly string[]
+  /** Set if `text` has a stand-in for a part that is only filled in when the server starts. */
+  readonly isOpen?: true
 }
 
 /** Settings by their `id`. */

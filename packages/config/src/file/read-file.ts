@@ -1,6 +1,7 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { encodingOf } from '@restate-preflight/core/host'
 import { type FileLimits, mebibyte, pastLimit } from './limits.ts'
+import type { locatedYaml } from './located-yaml.ts'
 
 /**
  * Reads a text file. A carriage return alone ends a line, as in YAML.
@@ -36,3 +37,8 @@ export const readAtMost = (path: string, maxBytes: number): Buffer | null => {
 
 /** Decodes UTF-8, or UTF-16 as `>` in Windows PowerShell writes it. Removes the byte order mark. */
 export const decodeText = (bytes: Uint8Array): string => new TextDecoder(encodingOf(bytes)).decode(bytes)
+
+/** See `locatedYaml`. The parser is loaded on first use, because most runs do not need it. */
+export const readLocatedYaml = async (
+  ...input: Parameters<typeof locatedYaml>
+): Promise<ReturnType<typeof locatedYaml>> => (await import('./located-yaml.ts')).locatedYaml(...input)

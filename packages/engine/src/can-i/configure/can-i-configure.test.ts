@@ -1,6 +1,9 @@
 import { facts } from '@restate-preflight/core'
 import { type ClusterBuilder, clusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
+import type { NodeSettings } from '@restate-preflight/core/model'
+import { shownSetting } from '@restate-preflight/core/host'
+import { createHash } from 'node:crypto'
 import { sourceOf, testClock } from '../../../test/runs.ts'
 import { canIConfigure } from './can-i-configure.ts'
 import type { SettingProblem } from './configure-report.ts'
@@ -19,18 +22,20 @@ const ask = ({ given = {}, problems = [], cluster, accept = [], hostName = 'lapt
     tool: { name: 'restate-preflight', version: '0.0.0' },
     files: ['r.toml'],
     settings: 5,
-    examination: {
-      version: '1.8.1',
-      problems,
-      notes: [],
-      applied: new Map<string, AppliedSetting>([
-        ['cluster-name', { value: 'localcluster', origin: null }],
-        ['default-num-partitions', { value: '1000', origin: null }],
-        ...Object.entries(given).map(
-          ([key, value]) => [key, { value, origin: { key, file: 'r.toml', line: 1 } }] as const,
-        ),
-      ]),
-    },
+    examinations: [
+      {
+        version: '1.8.1',
+        problems,
+        notes: [],
+        applied: new Map<string, AppliedSetting>([
+          ['cluster-name', { value: 'localcluster', origin: null }],
+          ['default-num-partitions', { value: '1000', origin: null }],
+          ...Object.entries(given).map(
+            ([key, value]) => [key, { value, origin: { key, file: 'r.toml', line: 1 } }] as const,
+          ),
+        ]),
+      },
+    ],
     accept,
     source: cluster === undefined ? null : sourceOf(cluster).source,
     hostName,
@@ -38,8 +43,13 @@ const ask = ({ given = {}, problems = [], cluster, accept = [], hostName = 'lapt
     clock: testClock().clock,
   })
 
-const cluster = () =>
-  clusterBuilder().change(facts.nodesConfiguration, (config) => ({ ...config, clusterName: 'shop' }))
+const cluster = (running: NodeSettings = {}) =>
+  ['N1', 'N2', 'N3']
+    .reduce(
+      (builder, node) => builder.set(facts.settings, { 'base-dir': null, ...running }, node),
+      clusterBuilder(),
+    )
+    .change(facts.nodesConfiguration, (config) => ({ ...config, clusterName: 'shop' }))
 const atAddress = (addressOf: (name: string) => string) =>
   cluster().change(facts.nodesConfiguration, (config) => ({
     ...config,
@@ -107,5 +117,29 @@ describe('can-i configure', () => {
           `r.toml:1: default-replication has no effect after provisioning. The replication of ${what} stays {node: 2}, not {zone: 2, node: 3}. Only \`restatectl config set\` changes it.`,
       ),
     )
+  })
+})
+
+describe('the running settings', () => {
+  const etcd = (...addresses: readonly string[]) => ({
+    'metadata-client.type': 'etcd',
+    'metadata-client.addresses': JSON.stringify(addresses),
+  })
+  const digest = (text: string) => createHash('sha256').update(text).digest('hex')
+  const onEtcd = () =>
+    cluster({
+      ...etcd(),
+      'metadata-client.addresses': shownSetting('metadata-client.addresses', '["a","b"]', digest),
+    })
+
+  it.each([
+    [etcd('b', 'a'), []],
+    [etcd('b', 'c'), []],
+    [etcd('c'), ['metadata-client.addresses']],
+    [{ 'metadata-client.type': 'replicated' }, ['metadata-client.type']],
+    [{ ...etcd('a', 'b'), 'base-dir': '/new' }, ['base-dir']],
+  ])('with %j cut the node off through %j', async (given, keys) => {
+    const { blockers } = await ask({ cluster: onEtcd(), given: { ...n1, ...given } })
+    expect(blockers).toMatchObject(keys.map((key) => ({ key, rule: 'cut-off-from-data' })))
   })
 })

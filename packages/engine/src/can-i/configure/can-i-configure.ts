@@ -15,12 +15,13 @@ import { reportSchemaVersion } from '../../report/report.ts'
 import { signalExitCode } from '../../report/verdict.ts'
 import { everyRunReads, type SnapshotSource } from '../../source.ts'
 import { exitCodeByAnswer } from '../nodes/build-can-i-report.ts'
-import { type ClusterFit, compareWithCluster } from './compare-with-cluster.ts'
+import { compareWithCluster } from './compare-with-cluster.ts'
 import type { CanIConfigureReport, SettingProblem } from './configure-report.ts'
 import type { Examination } from './examination.ts'
 
 export interface CanIConfigureInput extends Pick<CanIConfigureReport, 'tool' | 'files' | 'settings'> {
-  readonly examination: Examination
+  /** One for each server that the files define. */
+  readonly examinations: readonly Examination[]
   /** The keys and variables whose problems are accepted. */
   readonly accept: readonly string[]
   /** Null without a cluster. */
@@ -33,14 +34,13 @@ export interface CanIConfigureInput extends Pick<CanIConfigureReport, 'tool' | '
 
 /** Whether a configuration can be used, from what the server program has shown and from the cluster, if there is one. */
 export const canIConfigure = async (input: CanIConfigureInput): Promise<CanIConfigureReport> => {
-  const { examination, accept, source, signal } = input
-  const { applied, version } = examination
-  const snapshot = applied === null ? undefined : await source?.collect({ ...request, signal })
-  const comparison =
-    applied === null || snapshot === undefined
-      ? notCompared
-      : compareWithCluster(applied, snapshot, input.hostName)
-  const problems = [...examination.problems, ...comparison.problems].toSorted(
+  const { examinations, accept, source, signal } = input
+  const applied = examinations.flatMap((one) => one.applied ?? [])
+  const isRefused = applied.length < examinations.length
+  const snapshot = isRefused ? undefined : await source?.collect({ ...request, signal })
+  const comparisons =
+    snapshot === undefined ? [] : applied.map((one) => compareWithCluster(one, snapshot, input.hostName))
+  const problems = distinct([...examinations, ...comparisons].flatMap((one) => one.problems)).toSorted(
     (a, b) =>
       rules[a.rule].rank - rules[b.rule].rank ||
       input.files.indexOf(a.file ?? '') - input.files.indexOf(b.file ?? '') ||
@@ -51,14 +51,14 @@ export const canIConfigure = async (input: CanIConfigureInput): Promise<CanIConf
   const [first] = blockers
   const answer = first === undefined ? 'yes' : rules[first.rule].answer
   const cluster = snapshot && valueOf(snapshot, facts.nodesConfiguration)
-  const needless = applied === null ? [] : accept.filter((key) => !problems.some((one) => one.key === key))
+  const needless = isRefused ? [] : accept.filter((key) => !problems.some((one) => one.key === key))
   return {
     schemaVersion: reportSchemaVersion,
     tool: input.tool,
     step: 'configure',
     files: input.files,
     settings: input.settings,
-    serverVersion: version,
+    serverVersion: examinations[0]?.version ?? null,
     cluster:
       cluster === undefined
         ? null
@@ -76,18 +76,27 @@ export const canIConfigure = async (input: CanIConfigureInput): Promise<CanIConf
     blockers,
     accepted,
     notes: [
-      ...comparison.notes,
-      ...(applied === null && source !== null ? ['The settings were not compared with the cluster.'] : []),
-      ...examination.notes,
+      ...distinct(comparisons.flatMap(({ notes }) => notes)),
+      ...(isRefused && source !== null ? ['The settings were not compared with the cluster.'] : []),
+      ...distinct(examinations.flatMap(({ notes }) => notes)),
       ...needless.map((key) => `--accept ${key} matches no problem.`),
     ],
-    nextSteps: [...stepsFor(blockers), ...comparison.steps].map(toAction),
+    nextSteps: [...stepsFor(blockers), ...(comparisons[0]?.steps ?? [])].map(toAction),
   }
 }
 
-const request = fullRequest([...everyRunReads, facts.nodesConfiguration, facts.partitionTable, facts.logs])
+const request = fullRequest([
+  ...everyRunReads,
+  facts.nodesConfiguration,
+  facts.partitionTable,
+  facts.logs,
+  facts.settings,
+])
 
-const notCompared: ClusterFit = { problems: [], notes: [], steps: [] }
+/** Servers can share lines of a file. */
+const distinct = <T>(all: readonly T[]): readonly T[] => [
+  ...new Map(all.map((one) => [JSON.stringify(one), one])).values(),
+]
 
 interface SettingRule {
   /** The problem with the lowest rank gives the answer. */
@@ -114,9 +123,9 @@ const isIgnored = ({ rule }: SettingProblem): boolean => rule === 'key-ignored' 
 const becauseOf = (
   blockers: readonly SettingProblem[],
   accepted: readonly SettingProblem[],
-  { examination, settings }: CanIConfigureInput,
+  { examinations: [examination], settings }: CanIConfigureInput,
 ): string => {
-  const restate = examination.version === null ? 'Restate' : `Restate ${examination.version}`
+  const restate = examination?.version == null ? 'Restate' : `Restate ${examination.version}`
   const share = (count: number) => `${count} of ${counted(settings, 'setting')}`
   const ignored = blockers.filter(isIgnored).length
   const refused = blockers.filter(({ rule }) => rule === 'value-refused').length

@@ -9,6 +9,7 @@ import {
 } from '@restate-preflight/core/model'
 import type { SettingProblem } from './configure-report.ts'
 import { type AppliedSetting, placeOf, settingProblem } from './examination.ts'
+import { compareWithRunning } from './running-settings.ts'
 
 /** What a configuration means for a cluster that exists. */
 export interface ClusterFit {
@@ -32,15 +33,24 @@ export const compareWithCluster = (applied: Applied, snapshot: Snapshot, hostNam
   }
   const cluster = fact.value
   const node = cluster.nodes.find(({ name }) => name === applied.get('node-name')?.value)
-
+  // Settings without a fixed name are those of all nodes.
+  const isShared = applied.get('node-name')?.isOpen ?? !applied.has('node-name')
+  const local = cluster.nodes.filter(({ name }) => name === hostName)
+  const running = compareWithRunning(
+    applied,
+    isShared ? (local.length > 0 ? local : cluster.nodes) : [node ?? []].flat(),
+    snapshot,
+  )
   return {
     problems: [
       ...otherClusterName(applied, cluster),
       ...(node === undefined ? otherNodeName(applied, cluster, hostName) : otherNodeId(applied, node)),
+      ...running.problems,
     ],
     notes: [
       ...(node === undefined ? [] : [`These are the settings of ${node.name} (N${node.id}).`]),
       ...withoutEffect(applied, snapshot),
+      ...running.notes,
     ],
     steps: [],
   }
@@ -48,7 +58,7 @@ export const compareWithCluster = (applied: Applied, snapshot: Snapshot, hostNam
 
 const otherClusterName = (applied: Applied, { clusterName }: NodesConfiguration): SettingProblem[] => {
   const setting = applied.get('cluster-name')
-  if (setting === undefined || setting.value === clusterName) return []
+  if (setting === undefined || setting.isOpen === true || setting.value === clusterName) return []
   const given = setting.origin === null ? `not set, so it is "${setting.value}"` : `"${setting.value}"`
   return [
     settingProblem('cut-off-from-data', `cluster-name is ${given}, but the cluster is "${clusterName}"`, {
@@ -65,6 +75,7 @@ const otherNodeName = (
   hostName: string,
 ): SettingProblem[] => {
   const setting = applied.get('node-name')
+  if (setting?.isOpen === true) return []
   const names = nodes.map(({ name }) => name)
   const known = list(names.length > 8 ? firstOf(names, 7) : names)
   if (setting !== undefined)

@@ -12,7 +12,10 @@ export interface Examination {
 
 /** A setting in the output of `--dump-config`. */
 export interface AppliedSetting {
+  /** A list of texts is in JSON. */
   readonly value: string
+  /** Whether the value is a stand-in, because the real one is only set when the server starts. */
+  readonly isOpen?: boolean
   /** Null for a default. */
   readonly origin: Origin | null
 }

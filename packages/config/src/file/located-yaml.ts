@@ -1,0 +1,52 @@
+import { isAlias, isMap, isNode, isScalar, isSeq } from 'yaml'
+import type { FileLimits } from './limits.ts'
+import { parseYaml, type Yaml } from './parse-yaml.ts'
+
+/** A YAML value with its line, after aliases and merge keys were resolved. */
+export interface Located {
+  /** For a block of text, the line on which the text begins. */
+  readonly line: number
+  /** A scalar as it was written, without quotes. Missing for null. */
+  readonly text?: string
+  readonly items?: readonly Located[]
+  readonly fields?: ReadonlyMap<string, Located>
+}
+
+/**
+ * The documents in a file of another program, or the line of its first mistake. The reason is left out, because it can quote a secret.
+ * @throws PreflightError RP1026.
+ */
+export const locatedYaml = (
+  text: string,
+  label: string,
+  limits: FileLimits,
+): readonly Located[] | { readonly invalidLine: number } => {
+  const documents: Located[] = []
+  let before = 0
+  for (const part of text.split(/^(?=---(?:\s|$))/m)) {
+    const yaml = parseYaml(part, label, limits)
+    if ('reason' in yaml) return { invalidLine: before + (yaml.position?.line ?? 1) }
+    if (yaml.value !== null) documents.push(locate(yaml.document.contents, yaml, before))
+    before += part.split('\n').length - 1
+  }
+  return documents
+}
+
+const locate = (node: unknown, yaml: Yaml, before: number): Located => {
+  const within = (child: unknown): Located => locate(child, yaml, before)
+  if (isAlias(node)) return within(node.resolve(yaml.document))
+  const line = before + yaml.lines.linePos(isNode(node) ? (node.range?.[0] ?? 0) : 0).line
+  if (isSeq(node)) return { line, items: node.items.map(within) }
+  if (isScalar(node) && node.value !== null)
+    return { line: line + Number(node.type === 'BLOCK_LITERAL'), text: node.source ?? '' }
+  if (!isMap(node)) return { line }
+  const pairs = node.items.map(({ key, value }) => [within(key).text ?? '', within(value)] as const)
+  const merged = pairs.flatMap(([key, value]) => (key === '<<' ? (value.items ?? value) : [])).toReversed()
+  return {
+    line,
+    fields: new Map([
+      ...merged.flatMap(({ fields = [] }) => [...fields]),
+      ...pairs.filter(([key]) => key !== '<<'),
+    ]),
+  }
+}
