@@ -4,7 +4,6 @@ import { join } from 'node:path'
 import {
   findFreePorts,
   type LocalCluster,
-  type LocalClusterOptions,
   serverBinary,
   startCluster,
 } from '@restate-preflight/local-cluster'
@@ -42,7 +41,10 @@ const untilShown = (cluster: LocalCluster, args: readonly string[], pattern: Reg
 
 const atOnce = ['check', '--settle', '0', '--confirm', 'off']
 
-const singleNode = ({ env, ...options }: Partial<LocalClusterOptions> = {}): Promise<LocalCluster> =>
+const singleNode = ({
+  env,
+  ...options
+}: Partial<Parameters<typeof startCluster>[0]> = {}): Promise<LocalCluster> =>
   startCluster({
     driver: 'processes',
     nodes: 1,
