@@ -8,7 +8,7 @@
  * that fits failed. Exit code 1 if unchanged code or a call that succeeded was reported, or if the run had no call of either kind.
  */
 import { parseArgs } from 'node:util'
-import { type ReplayGroup, type ReplayReport, testedSdks } from '@restate-preflight/engine'
+import type { ReplayGroup, ReplayReport } from '@restate-preflight/engine'
 import {
   developerAt,
   type ServerVersion,
@@ -19,7 +19,7 @@ import { runCli } from '@restate-preflight/local-cluster/harness'
 import { openCalls, resumeCalls, rowsOf } from './replay-proof/calls.ts'
 import { serveHelper, servePrograms, worldOf } from './replay-proof/handlers.ts'
 import { casesOf, secret } from './replay-proof/programs.ts'
-import { loadSdk } from './replay-proof/sdks.ts'
+import { loadSdk, testedSdks } from './replay-proof/sdks.ts'
 import { randomOf } from './truth-proof/random.ts'
 
 const { values: options } = parseArgs({

@@ -72,6 +72,11 @@ const proofs = {
     needs: ['cli', 'binaries'],
     command: `${source} bench/rolling-proof.ts`,
   },
+  sdks: {
+    about: 'tests the commands with services in six languages (needs their toolchains)',
+    needs: ['cli', 'binaries'],
+    command: `${source} bench/sdk-proof.ts`,
+  },
   truth: {
     about: 'breaks nodes and services, and compares each verdict with what callers see',
     needs: ['cli', 'binaries'],

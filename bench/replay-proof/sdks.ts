@@ -1,13 +1,12 @@
 import type * as Newest from '@restatedev/restate-sdk'
-import type { testedSdks } from '@restate-preflight/engine'
+import { sdkOf } from '@restate-preflight/core/host'
 
 /** The handlers use only what all versions have, or test for it. */
 export type Sdk = typeof Newest
 
-export type SdkVersion = (typeof testedSdks)[number]
+export const testedSdks: readonly string[] = sdkOf('restate-sdk-typescript').replayed
 
-/** The compiler requires a package for each version that `replay` accepts. */
-const packages: Readonly<Record<SdkVersion, () => Promise<unknown>>> = {
+const packages: Readonly<Record<string, () => Promise<unknown>>> = {
   '1.9': () => import('restate-sdk-1-9'),
   '1.10': () => import('restate-sdk-1-10'),
   '1.11': () => import('restate-sdk-1-11'),
@@ -17,4 +16,8 @@ const packages: Readonly<Record<SdkVersion, () => Promise<unknown>>> = {
   '1.17': () => import('@restatedev/restate-sdk'),
 }
 
-export const loadSdk = async (version: SdkVersion): Promise<Sdk> => (await packages[version]()) as Sdk
+export const loadSdk = async (version: string): Promise<Sdk> => {
+  const load = packages[version]
+  if (load === undefined) throw new Error(`Add a package for version ${version} of the SDK.`)
+  return (await load()) as Sdk
+}

@@ -17,6 +17,9 @@ import {
   type ObjectContext,
   serde,
   service,
+  workflow,
+  type WorkflowContext,
+  type WorkflowSharedContext,
 } from '@restatedev/restate-sdk'
 import { execa } from 'execa'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
@@ -76,7 +79,7 @@ it('names the callers that a version would break, and they do break', async () =
   const hold = (context: ObjectContext) => context.sleep(3_600_000)
   const cart = object({
     name: 'Cart',
-    handlers: { add: handlers.object.exclusive(input(), nothing), expire: nothing, hold, unused: nothing },
+    handlers: { add: handlers.object.exclusive(input(), nothing), expire: nothing, hold },
   })
   const pay = (context: Context) => context.objectClient(cart, 'a').expire()
   await developer.register(await serve(cart, service({ name: 'Checkout', handlers: { pay } })))
@@ -103,7 +106,9 @@ it('names the callers that a version would break, and they do break', async () =
     ],
   })
   await soon(async () =>
-    expect(await ask(next.uri, '--used-within', '1s', '--accept', 'input:Cart/add')).toMatchObject({
+    expect(
+      await ask(next.uri, '--used-within', '1s', '--accept', 'input:Cart/add,removed:Cart/expire'),
+    ).toMatchObject({
       exitCode: 0,
       notes: expect.arrayContaining(['No call of Cart was seen in the last 1 s.']) as unknown,
     }),
@@ -119,6 +124,23 @@ it('names the callers that a version would break, and they do break', async () =
       ),
     ).not.toEqual([]),
   )
+})
+
+it('does not say yes to removing the handler that an open workflow waits for', async () => {
+  const run = async (context: WorkflowContext) => context.promise('approval').get()
+  const approve = (context: WorkflowSharedContext) => context.promise<string>('approval').resolve('yes')
+  await developer.register(await serve(workflow({ name: 'Loan', handlers: { run, approve } })))
+  const next = await serve(workflow({ name: 'Loan', handlers: { run } }))
+  expect(await ask(next.uri)).toMatchObject({ exitCode: 0 })
+
+  const id = await soon(() => developer.send('Loan/a/run'))
+  await soon(async () =>
+    expect(await developer.sql(`SELECT id FROM sys_journal WHERE id = '${id}'`)).toHaveLength(2),
+  )
+  expect(await ask(next.uri)).toMatchObject({
+    exitCode: 3,
+    blockers: [{ consequence: 'removed:Loan/approve' }],
+  })
 })
 
 it('protects a waiting call of a handler that starts to lock its key', async () => {

@@ -153,7 +153,14 @@ describe('Restate 1.8', () => {
     expect(await canI('--replay-on', await copyOf('Known', 'new'))).toMatchObject({
       exitCode: 5,
       rule: 'replay-fails',
-      blockers: [{ details: ['Known/run, 1 call: step 2 was a sleep, and is now the run "scan".'] }],
+      blockers: [
+        {
+          details: [
+            'Known/run, 1 call: step 2 was a sleep, and is now the run "scan".',
+            'Code outside of steps has run in the copy, with the payloads of real calls.',
+          ],
+        },
+      ],
     })
     const refused = await preflight([
       'can-i',
@@ -219,6 +226,35 @@ describe('Restate 1.8', () => {
     })
     expect(await ask(node, 'replay', (await serve('new', 'copy')).uri)).toMatchObject({
       calls: { fit: 1, doNotFit: 1 },
+    })
+  })
+
+  it('accepts a timeout that has fired while the service was failing', async () => {
+    const late = (isDown: boolean) =>
+      serveServices([
+        service({
+          name: 'Late',
+          handlers: {
+            run: async (ctx: Context) => {
+              try {
+                await ctx.awakeable().promise.orTimeout(1)
+              } catch (error) {
+                throw isDown ? new Error('down') : error
+              }
+            },
+          },
+        }),
+      ])
+    await developer.register(resources.use(await late(true)))
+    const id = await vi.waitFor(() => developer.send('Late/run'), 60_000)
+    const fired = `SELECT id FROM sys_journal WHERE id = '${id}' AND entry_type = 'Notification: Sleep'`
+    await vi.waitFor(async () => expect(await developer.sql(fired)).toHaveLength(1), {
+      timeout: 60_000,
+      interval: 300,
+    })
+    expect(await ask(node, 'replay', resources.use(await late(false)).uri)).toMatchObject({
+      exitCode: 0,
+      calls: { fit: 1 },
     })
   })
 

@@ -12,6 +12,7 @@ import { faultMatrixPage } from './fault-matrix-page.ts'
 import { formatsPage } from './formats-page.ts'
 import { messagesPage } from './messages-page.ts'
 import { schemaPage } from './schema-page.ts'
+import { sdksPage } from './sdks-page.ts'
 
 /** The reference pages that are generated completely, by file name in `docs/reference`. */
 export const referencePages = async (
@@ -31,6 +32,7 @@ export const referencePages = async (
     ['formats', formatsPage([...reportSchemas().keys()])],
     ['messages', messagesPage(checks, pageOf)],
     ['metadata-fields', metadataFieldsPage(root)],
+    ['sdks', sdksPage()],
     ...[...reportSchemas()].map(([name, schema]) => [`schema-${name}`, schemaPage(name, schema)] as const),
   ]
   return new Map(await Promise.all(pages.map(async ([name, text]) => [`${name}.md`, await text] as const)))

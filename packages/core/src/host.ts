@@ -181,6 +181,15 @@ export {
   type Tolerance,
   toleranceOf,
 } from './what-if/index.ts'
+export {
+  type Decoder,
+  decoderOf,
+  type ErrorWords,
+  isReplayed,
+  type Sdk,
+  sdkOf,
+  sdks,
+} from './versions/sdks.ts'
 export { listNodes } from './words/node-names.ts'
 export {
   ageText,

@@ -15,7 +15,7 @@ type Word = string
 const stepOf = (word: Word): JournalStep =>
   word === 'sleep' ? { kind: 'sleep', name: null } : { kind: 'run', name: word }
 
-/** A journal with these steps, and code that responds like an SDK. Besides steps, the code can `wait`, `throw`, `retry` or `fail`. */
+/** A journal with these steps, and code that responds like an SDK. Besides steps, the code can `get` state, `wait`, `throw`, `retry`, `timeout` or `fail`. */
 export const journalOf = (
   recorded: readonly Word[],
   code: readonly Word[] | ((seed: bigint) => readonly Word[]),
@@ -23,14 +23,25 @@ export const journalOf = (
 ): Journal => ({
   steps: [{ kind: 'input', name: null }, ...recorded.map(stepOf)],
   hasFailure: false,
+  hasFiredTimer: false,
   seeds: { likely: [1n], unlikely: [2n], isComplete: true },
   replay: async (steps, seed): Promise<ReplayAnswer> => {
     const words = [...(typeof code === 'function' ? code(seed) : code), 'return']
     const at = words.findIndex((word, index) => index >= steps - 1 || word !== recorded[index])
     const word = words[at] ?? ''
+    if (word === 'get') return { kind: 'reads-state', isAtEnd: at === steps - 1 }
     if (word === 'wait') return { kind: 'waits' }
     if (word === 'throw' || word === 'retry')
       return { kind: 'throws', errorName: 'TypeError', asksForRetry: word === 'retry' }
+    if (word === 'timeout')
+      return {
+        kind: 'differs',
+        index: at + 1,
+        now: { kind: 'output', name: null },
+        fields: [],
+        isFailure: true,
+        isTimeout: true,
+      }
     const now: JournalStep =
       word === 'return' || word === 'fail' ? { kind: 'output', name: null } : stepOf(word)
     return { kind: 'differs', index: at + 1, now, fields: [], isFailure: word === 'fail' }

@@ -55,6 +55,10 @@ it('shows the example of the guide as in the golden file', async () => {
     {
       ...report,
       because: '8 of 214 open calls cannot continue on this code',
+      notes: [
+        'Code outside of steps has run in the copy, with the payloads of real calls.',
+        'The calls that cannot continue are pinned to dp_14Ls, and safe as long as the original code runs there.',
+      ],
       groups: report.groups.slice(0, 1).map((one) => ({ ...one, calls })),
       nextSteps: [
         {

@@ -24,7 +24,7 @@ export const registerFlags = {
   }),
   'replay-on': Flags.string({
     description:
-      'for register: replay the calls that are pinned to the address on this copy of the new code; code outside ctx.run does run',
+      'for register: replay the calls that are pinned to the address on this copy of the new code; code outside of steps does run',
     helpValue: 'URL',
     helpGroup,
   }),

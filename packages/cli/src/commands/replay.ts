@@ -14,9 +14,9 @@ import { parseOutputs } from '../output/outputs.ts'
 
 export default class Replay extends PreflightCommand {
   static override summary = 'Check whether new code can continue the open calls.'
-  static override description = `Code outside ctx.run does run, as in each retry, and it gets the payloads of real calls. No step is executed, and Restate only gets queries.
+  static override description = `Code outside of steps does run, as in each retry, and it gets the payloads of real calls. No step is executed, and Restate only gets queries.
 
-It reads the journals of open calls through the Admin API, and replays them on a copy of the service at URL. A registered address is refused. It needs Restate 1.7 or later, and a tested version of the TypeScript SDK.
+It reads the journals of open calls through the Admin API, and replays them on a copy of the service at URL. A registered address is refused. It needs Restate 1.7 or later, and a tested version of an SDK.
 
 Exit codes: 0 all calls can continue, 1 some cannot, 3 unknown.`
   static override examples = [

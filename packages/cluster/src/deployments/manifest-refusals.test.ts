@@ -30,6 +30,7 @@ it.each<[string, object]>([
   ['#/properties/n/type has an invalid value', input({ properties: { n: { type: 'int' } } })],
   ['#/items has an invalid value', input({ items: [{}] })],
   ['names #/$defs/Line, which does not exist', input({ items: { $ref: '#/$defs/Line' } })],
+  ['is not a valid URI', input({ $ref: '#/$defs/Page[int]', $defs: { 'Page[int]': {} } })],
   ['names another document', input({ $defs: { a: { $ref: 'line.json' } } })],
   ['invalid pattern', input({ pattern: '(' })],
   ['#/definitions/a has an invalid pattern', input({ ...draft7, definitions: { a: { pattern: '(' } } })],

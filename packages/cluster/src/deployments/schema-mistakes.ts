@@ -136,6 +136,8 @@ const unresolved = (parts: readonly Part[], draft: number): readonly string[] =>
     const ref = refOf(part)
     const target = ref?.startsWith('#') === true ? (anchors.get(ref) ?? pointedAt(ref, root.schema)) : true
     if (target === undefined) mistakes.push(`${part.path}/$ref names ${ref ?? ''}, which does not exist`)
+    // The names of generic types can have brackets, which a URI must escape.
+    else if (/[[\]]/.test(ref ?? '')) mistakes.push(`${part.path}/$ref is not a valid URI`)
     // Before 2019, the keywords next to a reference are ignored.
     const isIgnored = draft < 2019 && '$ref' in objectIn(part.schema)
     if (!isIgnored && !patternsIn(part.schema).every(isPattern))

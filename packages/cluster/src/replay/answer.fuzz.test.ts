@@ -1,3 +1,4 @@
+import { sdkOf } from '@restate-preflight/core/host'
 import { serviceMessages } from '@restate-preflight/wire'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
@@ -9,6 +10,8 @@ const fuzz = {
   numRuns: 500,
   ...(JSON.parse(process.env['FUZZ'] ?? '{ "seed": 1 }') as fc.Parameters<unknown>),
 }
+
+const { errors } = sdkOf('restate-sdk-typescript')
 
 const frame = fc.record({ type: fc.oneof(fc.nat(7), fc.nat(0xffff)), body: fc.uint8Array({ maxLength: 40 }) })
 
@@ -32,7 +35,9 @@ it('gives an answer for any bytes', () => {
   )
   fc.assert(
     fc.property(bytes, (body) => {
-      expect(['differs', 'waits', 'throws', 'left-replay', 'unusable']).toContain(replayAnswerIn(body).kind)
+      expect(['differs', 'waits', 'throws', 'left-replay', 'unusable']).toContain(
+        replayAnswerIn(body, errors).kind,
+      )
     }),
     fuzz,
   )
@@ -57,10 +62,11 @@ it('neither repeats a payload nor takes it for the text of the SDK', () => {
     fc.property(payload, (text) => {
       const mismatch = replayAnswerIn(
         errorWith(570, `Mismatch.\nWhy.\n- Difference:\n   value: '${text}' != '1'`, ''),
+        errors,
       )
       expect(mismatch).toMatchObject({ kind: 'differs', index: 2, now: { kind: 'set-state', name: null } })
       expect(JSON.stringify(mismatch)).not.toContain('SECRET')
-      expect(replayAnswerIn(errorWith(500, text, `TypeError: ${text}`))).toEqual({
+      expect(replayAnswerIn(errorWith(500, text, `TypeError: ${text}`), errors)).toEqual({
         kind: 'throws',
         errorName: 'TypeError',
         asksForRetry: false,

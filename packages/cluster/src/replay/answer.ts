@@ -1,15 +1,14 @@
-import type { ReplayAnswer } from '@restate-preflight/core/host'
+import type { ErrorWords, ReplayAnswer } from '@restate-preflight/core/host'
 import { serviceMessages } from '@restate-preflight/wire'
 import { controlTypes, type Frame, framesIn, stepKinds } from './frames.ts'
-import { stopMessage } from './request.ts'
 
 /** What the body of a response says. The texts of an SDK quote payloads, so only numbers, names and known words are taken from them. */
-export const replayAnswerIn = (body: Buffer): ReplayAnswer => {
+export const replayAnswerIn = (body: Buffer, words: ErrorWords): ReplayAnswer => {
   for (const { type, body: message } of framesIn(body)) {
     if (type === controlTypes.awaiting) continue
-    // SDKs up to 1.9 suspend where later ones report a mismatch.
+    // Older SDKs suspend where later ones report a mismatch.
     if (type === controlTypes.suspension) return { kind: 'waits' }
-    if (type === controlTypes.error) return errorIn(message)
+    if (type === controlTypes.error) return errorIn(message, words)
     if (type === controlTypes.runResult || stepKinds.has(type)) return { kind: 'left-replay' }
     return unusable(`the response has a message of type ${type}`)
   }
@@ -20,27 +19,34 @@ const unusable = (reason: string): ReplayAnswer => ({ kind: 'unusable', reason }
 
 const journalMismatch = 570
 const protocolViolation = 571
+const timedOut = 408
 
-const errorIn = (bytes: Frame['body']): ReplayAnswer => {
+const errorIn = (bytes: Frame['body'], words: ErrorWords): ReplayAnswer => {
   const error = decoded(bytes)
   if (error === undefined) return unusable('the response is not valid protobuf')
   const { code, message, stacktrace, relatedCommandIndex: index, relatedCommandType: type = 0 } = error
-  if (code === protocolViolation) return unusable('the SDK reports a violation of the protocol')
-  if (code !== journalMismatch) {
-    const errorName = /^(?:[A-Z]\w{0,60})?Error\b/.exec(stacktrace)?.[0] ?? null
-    return { kind: 'throws', errorName, asksForRetry: errorName === 'RetryableError' }
+  if (code === protocolViolation) {
+    const read = words.stateRead?.exec(message)
+    return read
+      ? { kind: 'reads-state', isAtEnd: read[1] !== undefined }
+      : unusable('the SDK reports a violation of the protocol')
   }
-  // Payloads only come after the second line.
-  if (/^.*\n.*await.* could not be replayed/.test(message)) return { kind: 'waits' }
+  if (code !== journalMismatch) {
+    const errorName = words.className?.exec(stacktrace)?.[1] ?? null
+    return { kind: 'throws', errorName, asksForRetry: errorName === words.retryClass }
+  }
+  if (words.waits.test(message)) return { kind: 'waits' }
   const kind = stepKinds.get(type)
   if (index === undefined || kind === undefined)
     return unusable('the SDK does not name the step that differs')
+  const status = kind === 'output' ? words.failure.exec(message)?.[1] : undefined
   return {
     kind: 'differs',
     index,
     now: { kind, name: error.relatedCommandName || null },
     fields: knownFields.filter((field) => message.includes(`\n   ${field}: `)),
-    isFailure: kind === 'output' && message.includes(`${stopMessage}' != error`),
+    isFailure: status !== undefined,
+    ...(Number(status) === timedOut && { isTimeout: true }),
   }
 }
 

@@ -3,6 +3,7 @@ import {
   type Manifest,
   type PinnedCall,
   type ReplayAnswer,
+  sdkOf,
 } from '@restate-preflight/core/host'
 import { Client, Pool } from 'undici'
 import type { Candidate } from '../deployments/candidate.ts'
@@ -27,6 +28,7 @@ const maxMiB = 32
 export const openCopy = (candidate: Candidate, timeoutMs: number, signal: AbortSignal): Copy => {
   const { origin, pathname } = new URL(candidate.address)
   let pool: Pool | undefined
+  let sdk = sdkOf(null)
   // This ends all requests, also those that still connect.
   const end = () => void pool?.destroy()
   signal.addEventListener('abort', end)
@@ -36,6 +38,7 @@ export const openCopy = (candidate: Candidate, timeoutMs: number, signal: AbortS
       const options = clientOptions({ ...candidate, useHttp1 }, timeoutMs)
       // A pool ignores `h2Options` when it connects.
       pool = new Pool(origin, { factory: () => new Client(origin, options) })
+      sdk = sdkOf(manifest.sdk)
       return manifest
     },
     invoke: async ({ id, service, handler, protocol }, body) => {
@@ -59,7 +62,9 @@ export const openCopy = (candidate: Candidate, timeoutMs: number, signal: AbortS
         })
         const answer = await readBody(response.body, maxMiB * 2 ** 20)
         if (response.statusCode !== 200) return unusable(`the copy responds with HTTP ${response.statusCode}`)
-        return answer.refusal === undefined ? replayAnswerIn(answer.bytes) : unusable(answer.refusal)
+        return answer.refusal === undefined
+          ? replayAnswerIn(answer.bytes, sdk.errors)
+          : unusable(answer.refusal)
       } catch (error) {
         const { name, code = name } = error as NodeJS.ErrnoException
         return unusable(

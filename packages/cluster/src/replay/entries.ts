@@ -12,7 +12,10 @@ export interface EntryRow {
 
 /** The frames of a journal with what can be shown of them, or why they cannot be sent as Restate would. */
 export type Entries =
-  | ({ readonly kind: 'read'; readonly frames: readonly Frame[] } & Pick<Journal, 'steps' | 'hasFailure'>)
+  | ({ readonly kind: 'read'; readonly frames: readonly Frame[] } & Pick<
+      Journal,
+      'steps' | 'hasFailure' | 'hasFiredTimer'
+    >)
   | Exclude<JournalRead, { readonly kind: 'read' }>
 
 export const withoutJournals = 'Restate shows journals only since 1.7'
@@ -30,7 +33,13 @@ export const entriesIn = (rows: readonly EntryRow[]): Entries => {
     frames.push({ type, body: Buffer.from(raw, 'hex') })
   }
   try {
-    return { kind: 'read', frames, steps: frames.flatMap(stepOf), hasFailure: hasFailure(frames) }
+    return {
+      kind: 'read',
+      frames,
+      steps: frames.flatMap(stepOf),
+      hasFailure: hasFailure(frames),
+      hasFiredTimer: hasFiredTimer(frames),
+    }
   } catch {
     return unreadable('the journal has an entry that is not valid protobuf')
   }
@@ -46,6 +55,10 @@ const stepOf = ({ type, body }: Frame): readonly JournalStep[] => {
   const { serviceName, handlerName } = serviceMessages.callCommand.decode(body)
   return [{ kind, name: `${serviceName}/${handlerName}` }]
 }
+
+const hasFiredTimer = (frames: readonly Frame[]): boolean =>
+  frames.findLastIndex(({ type }) => type === entryTypes.get('Notification: Sleep')) >
+  frames.findLastIndex(({ type }) => stepKinds.has(type))
 
 const cancelSignal = 1
 

@@ -77,12 +77,15 @@ export const openReplayer = async (
       calls.map((call): readonly [string, JournalRead] => {
         const entries = entriesIn(byCall.get(call.id) ?? [])
         if (entries.kind !== 'read') return [call.id, entries]
-        const { frames, steps, hasFailure } = entries
+        const { frames, steps, hasFailure, hasFiredTimer } = entries
         const replay = (count: number, seed: bigint) =>
           copy.invoke(call, requestBody(call, frames, count, seed))
         return [
           call.id,
-          { kind: 'read', journal: { steps, hasFailure, seeds: seedsOf(call, origins), replay } },
+          {
+            kind: 'read',
+            journal: { steps, hasFailure, hasFiredTimer, seeds: seedsOf(call, origins), replay },
+          },
         ]
       }),
     )

@@ -12,7 +12,7 @@ export interface Start {
 }
 
 /** The message of an output that no code produces. */
-export const stopMessage = 'restate-preflight: end of replay'
+const stopMessage = 'restate-preflight: end of replay'
 
 /**
  * An SDK executes no step while recorded commands are left, and no code issues these two. So each attempt ends in a mismatch before a

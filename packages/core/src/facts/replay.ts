@@ -54,7 +54,11 @@ export type ReplayAnswer =
       readonly fields: readonly string[]
       /** Whether the code ends the call with a terminal error. Only known after the last step that was sent. */
       readonly isFailure: boolean
+      /** Set if that error has the status of a timeout. */
+      readonly isTimeout?: true
     }
+  /** The code reads state instead of a step that the SDK does not name, or after the last step that was sent. */
+  | { readonly kind: 'reads-state'; readonly isAtEnd: boolean }
   | { readonly kind: 'waits' }
   | { readonly kind: 'throws'; readonly errorName: string | null; readonly asksForRetry: boolean }
   /** The SDK has left its replay phase, so it may have executed a step. */
@@ -67,6 +71,8 @@ export interface Journal {
   readonly steps: readonly JournalStep[]
   /** Whether a cancellation or an error has arrived since the last step. */
   readonly hasFailure: boolean
+  /** Whether a sleep or a timeout has ended since the last step. */
+  readonly hasFiredTimer: boolean
   /** Restate does not show the seed of `ctx.rand`, so it is computed. */
   readonly seeds: {
     readonly likely: readonly bigint[]

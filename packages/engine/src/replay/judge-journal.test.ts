@@ -6,7 +6,7 @@ import { changedStepText } from './step-text.ts'
 
 const recorded = ['a', 'sleep', 'c', 'd', 'e']
 
-it.each([['wait'], ['f'], ['retry'], []])(
+it.each([['wait'], ['f'], ['retry'], ['get'], []])(
   'fits if the code repeats all steps, and then does %j',
   async (...next) => {
     expect(await judgeJournal(journalOf(recorded, [...recorded, ...next]))).toEqual(fits)
@@ -23,6 +23,7 @@ it('fits if a canceled call ends with an error', async () => {
 
 it.each([
   [['a', 'scan'], 'differs', 2, 'step 2 was a sleep, and is now the run "scan"'],
+  [['a', 'get'], 'differs', 2, 'step 2 was a sleep, and is now a state read'],
   [['b'], 'differs', 1, 'step 1 was the run "a", and is now the run "b"'],
   [['a'], 'differs', 2, 'step 2 was a sleep, and now the handler returns or fails before it'],
   [
@@ -53,6 +54,26 @@ it.each([
     step,
     reason,
   })
+})
+
+it.each([
+  ['timeout', true, 'fits'],
+  ['timeout', false, 'does-not-fit'],
+  ['fail', true, 'unknown'],
+])('judges the end "%s" by whether a timer has fired (%s)', async (end, hasFiredTimer, verdict) => {
+  expect(await judgeJournal(journalOf(['sleep'], ['sleep', end], { hasFiredTimer }))).toMatchObject({
+    verdict,
+  })
+})
+
+it.each([
+  ['throw', fits],
+  ['b', { verdict: 'unknown', cause: 'differs' }],
+])('does not blame the seed if only the first attempt does "%s"', async (first, expected) => {
+  const attempts = [[first]]
+  expect(await judgeJournal(journalOf(['a'], () => attempts.shift() ?? ['a', 'wait']))).toMatchObject(
+    expected,
+  )
 })
 
 it('names the parts of a step that differ', () => {

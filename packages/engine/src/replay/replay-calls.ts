@@ -1,5 +1,6 @@
 import type { ErrorRecord } from '@restate-preflight/core'
 import {
+  isReplayed,
   type ReplaySelection,
   type Manifest,
   type PinnedCall,
@@ -9,7 +10,7 @@ import {
 import { abortCause } from '../abort-cause.ts'
 import { judgeJournal } from './judge-journal.ts'
 import { doesNotFit, leftReplay, type Replayed, type ReplayedCall, unknown } from './outcome.ts'
-import { isTestedSdk, untestedSdk } from './sdks.ts'
+import { untestedSdk } from './sdks.ts'
 
 export interface ReplayOptions {
   /** Of the copy, without secrets. */
@@ -85,7 +86,7 @@ const judgeAll = async (
     if (outcome !== undefined) outcomes.set(call.id, outcome)
   }
   const wanted = sample.filter(({ id }) => !outcomes.has(id))
-  const isTested = isTestedSdk(manifest.sdk)
+  const isTested = isReplayed(manifest.sdk)
   if (wanted.length > 0 && !isTested && !allowsUntestedSdk)
     return { outcomes, error: toErrorRecord(untestedSdk(manifest.sdk, address)) }
   let hasLeftReplay = false

@@ -45,7 +45,7 @@ export interface ReplayGroup {
   readonly service: string
   readonly handler: string
   readonly verdict: ReplayVerdict
-  /** Why the calls do not fit (the first six), or why that is unknown; null if they fit. */
+  /** Why the calls do not fit, or why that is unknown; null if they fit. */
   readonly cause:
     | 'differs'
     | 'waits'

@@ -37,10 +37,10 @@ it.each<[readonly Stored[], number, string]>([
     0,
     'There are no open calls of Cart to replay',
   ],
-  [[fitting], 0, 'The 1 open call can continue on this code'],
-  [[fitting, fitting], 0, 'All 2 open calls can continue on this code'],
-  [[fitting, unreadable], 3, 'It is not known whether 1 of 2 open calls can continue on this code'],
-  [[fitting, unreadable, broken], 1, '1 of 3 open calls cannot continue on this code'],
+  [[fitting], 0, 'The 1 open call of Cart can continue on this code'],
+  [[fitting, fitting], 0, 'All 2 open calls of Cart can continue on this code'],
+  [[fitting, unreadable], 3, 'It is not known whether 1 of 2 open calls of Cart can continue on this code'],
+  [[fitting, unreadable, broken], 1, '1 of 3 open calls of Cart cannot continue on this code'],
 ])('case %# exits with its code and says why', async (calls, exitCode, because) => {
   expect(await replay(replayerOf(calls))).toMatchObject({
     exitCode,
@@ -87,9 +87,14 @@ describe('a sample', () => {
   it('has each sequence, even beyond the limit, and is called a sample', async () => {
     const calls = [...times(5, fitting), { ...fitting, sequence: 'b' }, { ...broken, sequence: 'c' }]
     expect(await replay(replayerOf(calls), { limit: 2 })).toMatchObject({
-      because: '1 of 3 calls in a sample of 7 open calls cannot continue on this code',
+      because: '1 of 3 calls in a sample of 7 open calls of Cart cannot continue on this code',
       calls: { open: 7, fit: 2, doNotFit: 1, unknown: 0, leftOut: 4 },
-      notes: ['The sample has every distinct sequence of steps. Use --limit to replay more calls.'],
+      notes: [
+        'Code outside of steps has run in the copy, with the payloads of real calls.',
+        'The call that cannot continue is pinned to dp_1, and safe as long as the original code runs there.',
+        'The copy lacks Mail of the same deployment, whose calls were not replayed. Use --deployment to include them.',
+        'The sample has every distinct sequence of steps. Use --limit to replay more calls.',
+      ],
     })
   })
 
@@ -99,9 +104,7 @@ describe('a sample', () => {
       ...(await replayer.pinnedCalls(selection)),
       count: 5,
     })
-    expect((await replay({ ...replayer, pinnedCalls })).notes).toEqual([
-      expect.stringContaining('4 calls were not compared'),
-    ])
+    expect((await replay({ ...replayer, pinnedCalls })).notes.at(-1)).toContain('4 calls were not compared')
   })
 })
 
@@ -111,6 +114,8 @@ describe('an SDK that is not tested', () => {
   it.each([
     null,
     'restate-sdk-java/1.17.2',
+    'restate-sdk-python/1.5.5',
+    'restate-sdk-go/unknown',
     'restate-sdk-typescript/1.7.3',
     'restate-sdk-typescript/1.170.0',
     'restate-sdk-typescript/1.17.0-rc.1',

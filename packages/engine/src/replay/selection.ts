@@ -12,7 +12,7 @@ export const requireCopy = (address: string, deployments: readonly Deployment[])
   if (registered === undefined) return
   throw new PreflightError(
     'RP1055',
-    `${address} is registered as ${registered.id}. A replay runs code outside ctx.run, and can crash the process that serves real calls.`,
+    `${address} is registered as ${registered.id}. A replay runs code outside of steps, and can crash the process that serves real calls.`,
     { target: address },
   )
 }

@@ -1,11 +1,18 @@
-import { type ActionText, agree, compareText, counted, type Snapshot } from '@restate-preflight/core'
-import { actionsFor, toAction } from '@restate-preflight/core/host'
+import {
+  type ActionText,
+  agree,
+  compareText,
+  counted,
+  facts,
+  type Snapshot,
+  valueOf,
+} from '@restate-preflight/core'
+import { actionsFor, isReplayed, toAction } from '@restate-preflight/core/host'
 import { shortList } from '../can-i/deployments/calls-text.ts'
 import { moveSteps } from './move-steps.ts'
 import { leftReplay, type Replayed } from './outcome.ts'
 import type { ReplayResults } from './replay-calls.ts'
 import type { ReplayGroup, ReplayReport, ReplayVerdict } from './replay-report.ts'
-import { isTestedSdk } from './sdks.ts'
 
 type Summary = Pick<
   ReplayReport,
@@ -32,6 +39,7 @@ export const summarize = (results: ReplayResults, asked: ReplayScope): Summary =
   const isUnknown = calls.unknown > 0 || error !== null
   const verdict = calls.doNotFit > 0 ? 'does-not-fit' : isUnknown ? 'unknown' : 'fits'
   const groups = groupsOf(replayed)
+  const lacking = lackingServices(results, asked)
   const moves =
     asked.deployment === undefined
       ? []
@@ -43,7 +51,7 @@ export const summarize = (results: ReplayResults, asked: ReplayScope): Summary =
         )
   return {
     verdict,
-    because: headline(verdict, calls, subjectOf(results, asked)),
+    because: headline(verdict, calls, subjectOf(results, asked), lacking.length > 0),
     calls,
     noStepExecuted: replayed.some(({ outcome }) => outcome === leftReplay)
       ? false
@@ -52,12 +60,52 @@ export const summarize = (results: ReplayResults, asked: ReplayScope): Summary =
         : true,
     groups,
     error,
-    notes: notesOf(results),
+    notes: [
+      ...(replayed.some(wasSent) ? [otherCodeRan] : []),
+      ...pinnedNotes(having('does-not-fit')),
+      ...(lacking.length === 0
+        ? []
+        : [
+            `The copy lacks ${shortList(lacking)} of the same deployment, whose calls were not replayed. Use --deployment to include them.`,
+          ]),
+      ...notesOf(results),
+    ],
     nextSteps: [
       ...(error === null ? [] : actionsFor(error)),
       ...[...adviceFor(groups), ...moves].map(toAction),
     ],
   }
+}
+
+export const otherCodeRan = 'Code outside of steps has run in the copy, with the payloads of real calls.'
+
+const unsent: readonly ReplayGroup['cause'][] = ['handler-gone', 'protocol', 'journal-unread', 'not-replayed']
+
+const wasSent = ({ outcome }: Replayed): boolean => !unsent.includes(outcome.cause)
+
+const pinnedNotes = (misfits: readonly Replayed[]): readonly string[] => {
+  const ids = [...new Set(misfits.map(({ call }) => call.deployment))].sort(compareText)
+  const subject = agree(
+    misfits.length,
+    'The call that cannot continue is',
+    'The calls that cannot continue are',
+  )
+  return ids.length === 0
+    ? []
+    : [`${subject} pinned to ${shortList(ids)}, and safe as long as the original code runs there.`]
+}
+
+/** By default, only the services of the copy are selected. These are registered together with them. */
+const lackingServices = (
+  { manifest }: ReplayResults,
+  { snapshot, deployment, hasServices }: ReplayScope,
+): readonly string[] => {
+  if (hasServices || deployment !== undefined) return []
+  const offered = new Set(manifest?.services.map(({ name }) => name))
+  const together = (valueOf(snapshot, facts.deployments) ?? []).flatMap(({ services }) =>
+    services.some((name) => offered.has(name)) ? services : [],
+  )
+  return [...new Set(together).difference(offered)].sort(compareText)
 }
 
 const order: readonly ReplayVerdict[] = ['does-not-fit', 'unknown', 'fits']
@@ -92,12 +140,18 @@ const subjectOf = ({ manifest }: ReplayResults, { deployment, hasServices }: Rep
   return deployment ?? (offered.length === 0 ? 'this code' : shortList(offered))
 }
 
-const headline = (verdict: ReplayVerdict, calls: Summary['calls'], subject: string): string => {
+const headline = (
+  verdict: ReplayVerdict,
+  calls: Summary['calls'],
+  subject: string,
+  isPartial: boolean,
+): string => {
   const { open, fit, doNotFit, unknown, leftOut } = calls
-  const all =
+  const count =
     leftOut === 0
       ? counted(open, 'open call')
       : `${counted(open - leftOut, 'call')} in a sample of ${open} open calls`
+  const all = isPartial ? `${count} of ${subject}` : count
   if (verdict === 'does-not-fit') return `${doNotFit} of ${all} cannot continue on this code`
   if (verdict === 'unknown')
     return `It is not known whether ${unknown === 0 ? 'the open calls' : `${unknown} of ${all}`} can continue on this code`
@@ -106,7 +160,7 @@ const headline = (verdict: ReplayVerdict, calls: Summary['calls'], subject: stri
 }
 
 const isUntested = ({ manifest, replayed, error }: ReplayResults): boolean =>
-  manifest !== null && !isTestedSdk(manifest.sdk) && replayed.length > 0 && error?.code !== 'RP4036'
+  manifest !== null && !isReplayed(manifest.sdk) && replayed.length > 0 && error?.code !== 'RP4036'
 
 const notesOf = (results: ReplayResults): readonly string[] => {
   const { open, unlisted, replayed } = results

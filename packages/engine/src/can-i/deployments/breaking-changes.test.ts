@@ -49,7 +49,7 @@ const timeouts = (ms: number) => ({ times: { 'inactivity-timeout': 60_000, 'abor
 const short = { times: { 'inactivity-timeout': 1_000 } }
 
 it.each<[string, ServiceContract, ServiceContract, string | null, readonly string[]]>([
-  ['a required field', add(), add({ input: { required: ['a'] } }), 'input:Cart/add', all],
+  ['a required field', add({ input: {} }), add({ input: { required: ['a'] } }), 'input:Cart/add', all],
   ['an optional field', add({ input: {} }), add({ input: { properties: { a: {} } } }), null, []],
   ['another input type', add(), add({ inputType: 'image/png' }), 'input:Cart/add', all],
   ['a wider input type', add({ inputType: 'image/png' }), add({ inputType: 'image/*' }), null, []],
@@ -100,6 +100,44 @@ it('protects the callers of a handler that starts locking, if they can wait for 
   const held = cluster().set(facts.invocations, invocations([openCalls({ handler: 'hold' })]))
   expect(judge(calledBy(held, client)).answer).toBe('no')
   expect(judge(calledBy(cluster(), { ...checkout, name: 'Cart' })).answer).toBe('no')
+})
+
+it('does not know whether a handler in use accepts its inputs once its schema is gone', () => {
+  const cluster = () => changing(add({ input: { type: 'object' } }), add())
+  expect(judge(calledBy(cluster(), client))).toMatchObject({ answer: 'unknown', rule: 'schema-not-compared' })
+  expect(judge(calledBy(cluster(), client), { accept: ['input:Cart/add'] }).answer).toBe('yes')
+  expect(judge(cluster()).answer).toBe('yes')
+})
+
+it('says that inputs without a schema were not compared', () => {
+  expect(judge(calledBy(changing(add(), add()), client))).toMatchObject({
+    answer: 'yes',
+    notes: ['The inputs of Cart/add have no schema, and were not compared.'],
+  })
+})
+
+it('knows the outputs and the options of the SDK', () => {
+  const manifest = { ...manifestOf(add({ outputType: null })), sdk: 'restate-sdk-python/1.5.5' }
+  const cluster = registering({ kind: 'new', manifest }, { latest: [add({}, { isPublic: false })] })
+  const { blockers, nextSteps } = judge(calledBy(cluster, client))
+  expect(blockers.map(({ rule }) => rule)).toEqual(['setting-reset', 'schema-not-compared'])
+  expect(nextSteps[0]?.text).toContain('ingress_private')
+})
+
+it.each([
+  ['workflow', { status: 'running' }, 'unknown'],
+  ['virtual-object', { status: 'suspended' }, 'unknown'],
+  ['virtual-object', { status: 'running', oldestSeconds: 30 }, 'unknown'],
+  ['virtual-object', { status: 'running' }, 'yes'],
+  ['virtual-object', { service: 'Checkout' }, 'unknown'],
+  ['virtual-object', { service: 'Unrelated' }, 'yes'],
+] as const)('judges the removal of an unused handler of a %s with the open call %j', (kind, call, answer) => {
+  const cluster = calledBy(changing(cart({ kind }), add({}, { kind })), checkout).set(
+    facts.invocations,
+    invocations([openCalls({ oldestSeconds: 0, ...call })]),
+  )
+  expect(judge(cluster).answer).toBe(answer)
+  expect(judge(cluster, { accept: ['removed:Cart/expire'] }).answer).toBe('yes')
 })
 
 describe('a removed handler', () => {

@@ -1,9 +1,10 @@
-import type { HandlerContract, ServiceContract } from '@restate-preflight/core/host'
+import type { HandlerContract, Sdk, ServiceContract } from '@restate-preflight/core/host'
 import { durationSteps, type HandlerOutcomes, type OpenCalls } from '@restate-preflight/core/model'
+import { assumptionText, inputChange, outputChange } from './bodies.ts'
 import { shortList } from './calls-text.ts'
 import { handlerPairs, type Pair } from './changes.ts'
 import type { Consequence } from './ruling.ts'
-import { rejectedInputs, unexpectedOutputs } from './schemas.ts'
+import type { SchemaChange } from './schemas/compare.ts'
 import { builtInMs, timeText, wordsOf } from './settings.ts'
 import type { Use } from './uses.ts'
 
@@ -20,12 +21,17 @@ export interface BreakingChange {
   readonly affects: (caller: Use) => boolean
   /** Whether it affects calls that Restate has accepted, and that have not started yet. */
   readonly affectsWaiting: boolean
+  /** Set if it is not known whether the change breaks these calls. */
+  readonly isUncertain?: boolean
 }
 
 /** The calls of one service. Some changes only harm calls that take long. */
 export interface ServiceCalls {
   readonly open: readonly OpenCalls[]
   readonly ended: readonly HandlerOutcomes[]
+  /** The SDK of the new code, and those of the services that can call it. */
+  readonly sdk: Sdk
+  readonly callerSdks: ReadonlyMap<string | null, Sdk>
 }
 
 /** What can break the callers of a service. `docs/reference/register.md` has the same decisions as a table. */
@@ -120,57 +126,59 @@ const lostAccess = (
     : hidden.map((target) => of(target, [target]))
 }
 
-const otherInput: HandlerChanges = ({ target, before, after }) => {
-  const isTypeKept = acceptsType(after.inputType, before.inputType)
-  const differences = isTypeKept
-    ? rejectedInputs(before.input, after.input)
-    : [typeText(before.inputType, after.inputType)]
+const otherInput: HandlerChanges = ({ target, before, after, calls }) => {
   // A handler without input ignores what services and subscriptions send, but the ingress rejects a body.
   const isRead = after.inputType !== null
-  return differences.length === 0
+  return otherBody(target, 'input', inputChange(before, after, calls.sdk), {
+    change: `${target} no longer accepts its old input`,
+    step: `Accept the old input of ${target} too, or add a handler for the new one.`,
+    affects: isRead ? allCallers : clients,
+    affectsWaiting: isRead,
+  })
+}
+
+/** An output that most callers can read still breaks the services whose decoders are strict. */
+const otherOutput: HandlerChanges = ({ target, before, after, calls: { sdk, callerSdks } }) => {
+  const affecting = (change: SchemaChange, affects: BreakingChange['affects']) =>
+    otherBody(target, 'output', change, {
+      change: `${target} returns an incompatible output`,
+      step: `Keep the old output of ${target}, or add a handler for the new one.`,
+      affects,
+      affectsWaiting: false,
+    })
+  const forAll = outputChange(before, after, sdk)
+  return [
+    ...affecting(forAll, allButSubscriptions),
+    ...[...new Set(callerSdks.values())].flatMap((reader) => {
+      const change = outputChange(before, after, sdk, reader)
+      return change.verdict === forAll.verdict
+        ? []
+        : affecting(change, ({ name }) => callerSdks.get(name) === reader)
+    }),
+  ]
+}
+
+const otherBody = (
+  target: string,
+  side: 'input' | 'output',
+  compared: SchemaChange,
+  effect: Pick<BreakingChange, 'change' | 'step' | 'affects' | 'affectsWaiting'>,
+): readonly BreakingChange[] =>
+  compared.verdict === 'compatible'
     ? []
     : [
         {
-          consequence: `input:${target}`,
+          consequence: `${side}:${target}`,
           targets: [target],
-          change: `${target} no longer accepts its old input`,
-          details: [`In this version, ${shortList(differences)}.`],
-          step: `Accept the old input of ${target} too, or add a handler for the new one.`,
-          affects: isRead ? allCallers : clients,
-          affectsWaiting: isRead,
+          details: [`In this version, ${shortList(compared.clauses)}.`, ...assumptionText(compared)],
+          ...effect,
+          ...(compared.verdict === 'not-compared' && {
+            isUncertain: true,
+            change: `the ${side} of ${target} has a change that cannot be compared`,
+            step: `Test the new ${side} of ${target} with its callers.`,
+          }),
         },
       ]
-}
-
-/** A caller that did not expect a result ignores one. */
-const otherOutput: HandlerChanges = ({ target, before, after }) => {
-  if (before.outputType === null) return []
-  const differences = acceptsType(before.outputType, after.outputType)
-    ? unexpectedOutputs(before.output, after.output)
-    : [typeText(before.outputType, after.outputType)]
-  return differences.length === 0
-    ? []
-    : [
-        {
-          consequence: `output:${target}`,
-          targets: [target],
-          change: `${target} returns an incompatible output`,
-          details: [`In this version, ${shortList(differences)}.`],
-          step: `Keep the old output of ${target}, or add a handler for the new one.`,
-          affects: allButSubscriptions,
-          affectsWaiting: false,
-        },
-      ]
-}
-
-/** Whether a content type, which can have wildcards, includes another one. */
-const acceptsType = (range: string | null, type: string | null): boolean => {
-  const [wide, narrow] = [range, type].map((one) => one?.replace(/\s*;.*/s, ''))
-  return wide === narrow || wide === '*/*' || wide === narrow?.replace(/\/.*/s, '/*')
-}
-
-const typeText = (before: string | null, after: string | null): string =>
-  `the body is ${after ?? 'empty'} instead of ${before ?? 'empty'}`
 
 /** A handler that stops locking its key rejects no call. One that starts to lock it only harms calls if the key is held for long. */
 const otherHandlerType: HandlerChanges = ({ target, before, after, old, calls }) => {

@@ -2,11 +2,12 @@ import { isDeepStrictEqual } from 'node:util'
 import {
   type HandlerContract,
   type Manifest,
+  type Sdk,
   type ServiceContract,
   timeSettings,
 } from '@restate-preflight/core/host'
+import { assumptionText, inputChange, outputChange } from './bodies.ts'
 import { shortList } from './calls-text.ts'
-import { rejectedInputs, unexpectedOutputs } from './schemas.ts'
 import { serviceSettingNotes, timeText, wordsOf } from './settings.ts'
 
 /** Two revisions of a service or a handler. One of them is missing if it is added or removed. */
@@ -71,7 +72,7 @@ const signOfHandler = ({ name, before, after }: Pair<HandlerContract>): readonly
 }
 
 /** Sentences about what changes for the callers of a service. */
-export const contractNotes = (service: Pair<ServiceContract>): readonly string[] => {
+export const contractNotes = (service: Pair<ServiceContract>, sdk: Sdk): readonly string[] => {
   const { name, before, after } = service
   if (before === undefined || after === undefined)
     return [`${after === undefined ? 'Removes' : 'Adds'} the service ${name}.`]
@@ -82,7 +83,7 @@ export const contractNotes = (service: Pair<ServiceContract>): readonly string[]
       if (pair.before === undefined) return []
       if (pair.after === undefined) return `Removes ${pair.name}: new calls to it will fail.`
       return [
-        ...schemaNotes(pair.name, pair.before, pair.after),
+        ...schemaNotes(pair.name, pair.before, pair.after, sdk),
         ...optionNotes(pair.name, pair.before, pair.after, before.isPublic === after.isPublic),
       ]
     }),
@@ -91,13 +92,20 @@ export const contractNotes = (service: Pair<ServiceContract>): readonly string[]
   ]
 }
 
-const schemaNotes = (target: string, before: HandlerContract, after: HandlerContract): readonly string[] =>
+const schemaNotes = (
+  target: string,
+  before: HandlerContract,
+  after: HandlerContract,
+  sdk: Sdk,
+): readonly string[] =>
   (['input', 'output'] as const).flatMap((side) => {
     const [from, to] = [before[`${side}Type`], after[`${side}Type`]]
     if (from !== to) return `The ${side} of ${target} changes from ${from ?? 'none'} to ${to ?? 'none'}.`
     if (isDeepStrictEqual(before[side], after[side])) return []
-    const differences = (side === 'input' ? rejectedInputs : unexpectedOutputs)(before[side], after[side])
-    return `The ${side} schema of ${target} ${differences.length === 0 ? 'changes' : `is incompatible: ${shortList(differences)}`}.`
+    const change = (side === 'input' ? inputChange : outputChange)(before, after, sdk)
+    const subject = `The ${side} schema of ${target}`
+    if (change.verdict === 'compatible') return [`${subject} changes.`, ...assumptionText(change)].join(' ')
+    return `${subject} ${change.verdict === 'breaking' ? 'is incompatible' : 'was not compared'}: ${shortList(change.clauses)}.`
   })
 
 /** Only code can set the options of a handler, so a change is not a reset. */

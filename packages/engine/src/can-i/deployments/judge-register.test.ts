@@ -35,6 +35,7 @@ const scheduled = openCalls({
   lastDueInSeconds: 60,
 })
 const pinned = openCalls({ handler: 'expire' })
+const brief = openCalls({ handler: 'expire', status: 'running', oldestSeconds: 1 })
 const subscribed = [subscription({ handler: 'expire' })]
 const isPrivate = { latest: [cart({ isPublic: false })] }
 
@@ -44,7 +45,7 @@ describe.each<[rule: string, answer: string, cases: Record<string, ClusterBuilde
     'yes',
     {
       'the first deployment': registering(fresh(cart()), { latest: [] }),
-      'a removed handler whose calls are pinned': registering(fresh(withoutExpire), { open: [pinned] }),
+      'a removed handler whose brief calls are pinned': registering(fresh(withoutExpire), { open: [brief] }),
       'a service that stays on its deployment': registering(fresh(cart({ name: 'Mail' })), {
         open: [scheduled],
       }),
@@ -283,7 +284,7 @@ it('notes what changes for callers', () => {
       handlerOf('view'),
     ],
   })
-  const state = { latest: [before, cart({ name: 'Mail' })], open: [pinned] }
+  const state = { latest: [before, cart({ name: 'Mail' })], open: [brief] }
   expect(judge(registering(fresh(after, cart({ name: 'Tax' })), state))).toMatchObject({
     answer: 'yes',
     notes: [

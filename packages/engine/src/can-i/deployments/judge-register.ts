@@ -1,7 +1,7 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { elapsed } from '@restate-preflight/core/host'
+import { elapsed, type Sdk } from '@restate-preflight/core/host'
 import { callsThat, countOf, shortList } from './calls-text.ts'
-import { contractNotes, pairsOf } from './changes.ts'
+import { contractNotes, handlerPairs, pairsOf } from './changes.ts'
 import { replayNotes } from './pinned-code.ts'
 import { registerRules } from './register-rules.ts'
 import {
@@ -33,8 +33,8 @@ export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): D
       ...replayNotes(situation),
       ...limitNotes(situation),
       ...situation.checks.notes,
-      ...situation.services.flatMap(contractNotes),
-      ...(ruling.answer === 'yes' ? useNotes(situation) : []),
+      ...situation.services.flatMap((service) => contractNotes(service, situation.sdk)),
+      ...(ruling.answer === 'yes' ? [...useNotes(situation), ...untypedNotes(situation)] : []),
       ...callerNotes(situation),
       ...leftBehindNotes(situation),
     ],
@@ -109,8 +109,21 @@ const useNotes = (situation: RegisterSituation): readonly string[] => {
   ]
 }
 
+const untypedNotes = ({ services, uses, waiting }: RegisterSituation): readonly string[] => {
+  const untyped = services
+    .flatMap(handlerPairs)
+    .filter(
+      ({ before, after }) => before?.input === null && after?.input === null && after.inputType !== null,
+    )
+    .map(({ name }) => name)
+    .filter((name) => waiting.has(name) || (uses.get(name) ?? []).length > 0)
+  return untyped.length === 0
+    ? []
+    : [`The inputs of ${shortList(untyped)} have no schema, and were not compared.`]
+}
+
 /** What the answer does not cover. */
-const limitNotes = ({ outcome, known, question }: RegisterSituation): readonly string[] => {
+const limitNotes = ({ outcome, known, question, sdk }: RegisterSituation): readonly string[] => {
   const { address, force = false } = question
   const isImmutable = isLambdaVersion(address ?? '')
   if (outcome?.kind === 'not-tried')
@@ -129,7 +142,7 @@ const limitNotes = ({ outcome, known, question }: RegisterSituation): readonly s
     ...(isSame && !isImmutable && known.pinned.length === 0
       ? ['The manifest is unchanged, but the code can still differ.']
       : []),
-    ...(isSame && !force ? forceNotes(outcome) : []),
+    ...(isSame && !force ? forceNotes(outcome, sdk) : []),
     ...(outcome?.kind === 'known' && outcome.isReached === true
       ? []
       : ['Restate does not contact a known address, so it is not known whether it can reach this one.']),
@@ -137,11 +150,11 @@ const limitNotes = ({ outcome, known, question }: RegisterSituation): readonly s
 }
 
 /** What a registration that changes nothing would do if it were forced. */
-const forceNotes = (outcome: RegisterSituation['outcome']): readonly string[] => {
+const forceNotes = (outcome: RegisterSituation['outcome'], sdk: Sdk): readonly string[] => {
   if (outcome?.kind !== 'known' || 'unread' in outcome.manifest)
     return ['With --force, Restate would reset what was set on the server.']
   return pairsOf(outcome.registered.services, outcome.manifest.services)
-    .flatMap(lostSettings)
+    .flatMap((service) => lostSettings(service, sdk))
     .map(({ reason }) => `With --force, ${reason}.`)
 }
 

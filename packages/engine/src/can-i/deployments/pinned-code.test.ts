@@ -66,7 +66,10 @@ it('shows the step that differs', async () => {
   expect((await judge(same(), broken)).blockers).toMatchObject([
     {
       reason: '1 of 1 open call cannot continue on this code',
-      details: ['Cart/add, 1 call: step 1 was the run "a", and is now the run "b".'],
+      details: [
+        'Cart/add, 1 call: step 1 was the run "a", and is now the run "b".',
+        'Code outside of steps has run in the copy, with the payloads of real calls.',
+      ],
     },
   ])
 })

@@ -1,5 +1,6 @@
 import { counted, facts, valueOf } from '@restate-preflight/core'
 import type { ReplayReport } from '../../replay/replay-report.ts'
+import { otherCodeRan } from '../../replay/summary.ts'
 import { replayFact } from '../../replay/with-replay.ts'
 import { callsThat, countOf, handlerNames, oldestOf, shortList } from './calls-text.ts'
 import { errorsOf, isLambdaVersion, type RegisterSituation } from './register-situation.ts'
@@ -105,5 +106,7 @@ const fromReplay = (situation: RegisterSituation, verdict: ReplayReport['verdict
   ]
 }
 
-const limitsOf = ({ noStepExecuted }: ReplayReport): readonly string[] =>
-  noStepExecuted === true ? [] : ['The SDK of the copy is not tested, and may have executed steps.']
+const limitsOf = ({ noStepExecuted, notes }: ReplayReport): readonly string[] => [
+  ...notes.filter((note) => note === otherCodeRan),
+  ...(noStepExecuted === true ? [] : ['The SDK of the copy is not tested, and may have executed steps.']),
+]

@@ -2,7 +2,9 @@ import { type ActionText, agree, counted, type ErrorRecord, facts, valueOf } fro
 import { changeCalls, restate, selectionOf } from '@restate-preflight/core/helpers'
 import { deploymentFacts, elapsed } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
-import { callsThat, countOf, shortList } from './calls-text.ts'
+import type { BreakingChange } from './breaking-changes.ts'
+import { callsThat, countOf, handlerNames, shortList } from './calls-text.ts'
+import { handlerPairs } from './changes.ts'
 import { findingSummaryOf } from './custom-checks.ts'
 import { changeIgnored, idTokenIgnored, rollbackHasNoEffect } from './no-effect.ts'
 import { codeChanged, codeUnknown, replayFails } from './pinned-code.ts'
@@ -77,8 +79,26 @@ const subscriptionNeedsHandler: Objections = ({ removed, snapshot }) =>
     },
   )
 
-const breaksCallers: Objections = ({ breaking, uses, waiting }) =>
-  breaking.flatMap(
+const breaksCallers: Objections = (situation) =>
+  withVictims(
+    situation.breaking.filter(({ isUncertain }) => isUncertain !== true),
+    situation,
+    'would',
+  )
+
+const schemaNotCompared: Objections = (situation) =>
+  withVictims(
+    situation.breaking.filter(({ isUncertain }) => isUncertain === true),
+    situation,
+    'may',
+  )
+
+const withVictims = (
+  changes: readonly BreakingChange[],
+  { uses, waiting }: RegisterSituation,
+  verb: string,
+): readonly Objection[] =>
+  changes.flatMap(
     ({ consequence, targets, change, details, step, affects, affectsWaiting }): readonly Objection[] => {
       const callers = together(targets.flatMap((target) => uses.get(target) ?? []).filter(affects))
       const count = affectsWaiting ? countOf(targets.flatMap((target) => waiting.get(target) ?? [])) : 0
@@ -86,7 +106,7 @@ const breaksCallers: Objections = ({ breaking, uses, waiting }) =>
       if (victims.length === 0) return []
       return [
         {
-          reason: `${change}, which would break ${shortList(victims)}`,
+          reason: `${change}, which ${verb} break ${shortList(victims)}`,
           details: [...(callers.length === 0 ? [] : [callersText(callers)]), ...details],
           consequence,
           callers,
@@ -96,9 +116,46 @@ const breaksCallers: Objections = ({ breaking, uses, waiting }) =>
     },
   )
 
+/** A busy service always has open calls. What the brief ones need is known from the calls that have ended. */
+const briefSeconds = 10
+
+/** An open call can wait for a handler that has had no call yet, or can call it later. Handlers with callers have their own rules. */
+const handlerMayBeNeeded: Objections = ({ services, removed, open, uses, waiting }) =>
+  services.flatMap((service) => {
+    const targets = handlerPairs(service).map(({ name }) => name)
+    const related = new Set([
+      ...services.map(({ name }) => name),
+      ...targets.flatMap((target) => uses.get(target) ?? []).map(({ name }) => name),
+    ])
+    const isLasting = (calls: OpenCalls) =>
+      calls.status === 'suspended' ||
+      calls.status === 'paused' ||
+      calls.oldestSeconds >= briefSeconds ||
+      (calls.service === service.name && service.before?.kind === 'workflow')
+    const calls = open.filter(
+      (one) =>
+        related.has(one.service) && (one.deployment !== null || one.status === 'running') && isLasting(one),
+    )
+    return targets
+      .filter(
+        (target) =>
+          calls.length > 0 &&
+          removed.has(target) &&
+          !waiting.has(target) &&
+          (uses.get(target) ?? []).length === 0,
+      )
+      .map((target): Objection => ({
+        reason: `${counted(countOf(calls), 'open call')} may still need the handler ${target}, which this version removes`,
+        details: [`No recent call was seen, but ${handlerNames(calls)} can wait for it or call it later.`],
+        consequence: `removed:${target}`,
+        steps: [`Keep ${target} until the open calls have ended.`],
+      }))
+  })
+
 const callsKilled: Objections = ({ services }) => services.flatMap(killedCalls)
 
-const settingReset: Objections = ({ services }) => services.flatMap(lostSettings)
+const settingReset: Objections = ({ services, sdk }) =>
+  services.flatMap((service) => lostSettings(service, sdk))
 
 const manifestUnread: Objections = ({ known }) =>
   known === undefined || known.unread === null
@@ -160,5 +217,7 @@ export const registerRules: readonly DeploymentRule<RegisterSituation>[] = [
   { name: 'manifest-unread', answer: 'unknown', objections: manifestUnread },
   { name: 'code-unknown', answer: 'unknown', objections: codeUnknown },
   { name: 'calls-unread', answer: 'unknown', objections: usersUnread },
+  { name: 'schema-not-compared', answer: 'unknown', objections: schemaNotCompared },
+  { name: 'handler-may-be-needed', answer: 'unknown', objections: handlerMayBeNeeded },
   { name: 'custom-check-unknown', answer: 'unknown', objections: unknownChecks },
 ]

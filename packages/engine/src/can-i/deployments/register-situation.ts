@@ -6,6 +6,8 @@ import {
   type Manifest,
   type Registration,
   type RegistrationOutcome,
+  type Sdk,
+  sdkOf,
   type ServiceContract,
 } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
@@ -39,6 +41,8 @@ export interface RegisterSituation {
   readonly outcome: RegistrationOutcome | undefined
   /** What the endpoint offers; undefined if that is not known. */
   readonly manifest: Manifest | undefined
+  /** The SDK of the new code. A file does not name one, so it is taken to be that of the code that it replaces. */
+  readonly sdk: Sdk
   readonly latest: Registration['latest']
   /** Set if the address is already registered. */
   readonly known: Known | undefined
@@ -81,11 +85,15 @@ export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion
   ).filter(({ before, after }) => after !== undefined || before?.deployment === known?.id)
   const openBy = Map.groupBy(open, ({ service }) => service)
   const endedBy = Map.groupBy(valueOf(snapshot, facts.outcomes)?.handlers ?? [], ({ service }) => service)
+  const headers = new Map(valueOf(snapshot, facts.deployments)?.map(({ id, sdk }) => [id, sdk]))
+  const callerSdks = new Map(latest.map(({ name, deployment }) => [name, sdkOf(headers.get(deployment))]))
+  const sdk = sdkOf(manifest?.sdk ?? headers.get(services[0]?.before?.deployment ?? ''))
   return {
     snapshot,
     question,
     outcome,
     manifest,
+    sdk,
     latest,
     known,
     services,
@@ -98,7 +106,12 @@ export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion
     ),
     open,
     breaking: services.flatMap((pair) =>
-      breakingChanges(pair, { open: openBy.get(pair.name) ?? [], ended: endedBy.get(pair.name) ?? [] }),
+      breakingChanges(pair, {
+        open: openBy.get(pair.name) ?? [],
+        ended: endedBy.get(pair.name) ?? [],
+        sdk,
+        callerSdks,
+      }),
     ),
     uses: usesIn(snapshot, usedWithinMs),
     usedWithinMs,

@@ -1,6 +1,7 @@
 import {
   dayMs,
   elapsed,
+  type Sdk,
   type ServiceContract,
   type TimeSetting,
   timeSettings,
@@ -29,11 +30,11 @@ interface Revisions {
 }
 
 /** The settings that a new revision loses. A service of another type is refused for that reason. */
-export const lostSettings = ({ before, after }: Revisions): readonly Objection[] =>
+export const lostSettings = ({ before, after }: Revisions, sdk: Sdk): readonly Objection[] =>
   before === undefined || after?.kind !== before.kind
     ? []
     : [
-        ...(!before.isPublic && after.isPublic ? [becomesPublic(before.name)] : []),
+        ...(!before.isPublic && after.isPublic ? [becomesPublic(before.name, sdk)] : []),
         ...timeChanges(before, after)
           .filter(isLoss)
           .map((change): Objection => ({
@@ -58,11 +59,11 @@ export const serviceSettingNotes = (before: ServiceContract, after: ServiceContr
 
 const isReset = 'Registering resets what was set on the server to what the code sets.'
 
-const becomesPublic = (name: string): Objection => ({
+const becomesPublic = (name: string, { privateOption }: Sdk): Objection => ({
   reason: `the private service ${name} would become public`,
   details: [isReset],
   consequence: `public:${name}`,
-  steps: [`Make ${name} private in its code, with the option ingressPrivate.`],
+  steps: [`Make ${name} private in its code, with the option ${privateOption}.`],
 })
 
 const timeChanges = (before: ServiceContract, after: ServiceContract): readonly TimeChange[] =>

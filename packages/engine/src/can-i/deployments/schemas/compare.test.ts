@@ -1,6 +1,14 @@
+import { decoderOf, sdkOf } from '@restate-preflight/core/host'
 import type { Json } from '@restate-preflight/core/model'
 import { expect, it } from 'vitest'
-import { rejectedInputs, unexpectedOutputs } from './schemas.ts'
+import { compareInputs, compareOutputs, type SchemaChange } from './compare.ts'
+
+const validator = { name: 'Ajv', unknownFields: 'as-declared', missingFields: 'as-declared' } as const
+const clausesOf = ({ verdict, clauses }: SchemaChange) =>
+  clauses.map((clause) => (verdict === 'breaking' ? clause : `? ${clause}`))
+const rejectedInputs = (before: Json, after: Json) => clausesOf(compareInputs(before, after, validator))
+const unexpectedOutputs = (before: Json, after: Json) =>
+  clausesOf(compareOutputs(before, after, { ...validator, unknownFields: 'ignored' }))
 
 const lines = (sku: Json): Json => ({ properties: { lines: { items: { properties: { sku } } } } })
 
@@ -8,9 +16,10 @@ const tree = (value: Json): Json => ({
   $ref: '#/$defs/Node',
   $defs: { Node: { type: 'object', properties: { value, children: { items: { $ref: '#/$defs/Node' } } } } },
 })
-const event = (kind: string, ...required: string[]): Json => ({
+const event = (kind: string): Json => ({
+  type: 'object',
   properties: { kind: { const: kind } },
-  required,
+  required: ['kind'],
 })
 const [text, nothing] = [{ type: 'string' }, { type: 'null' }]
 
@@ -27,9 +36,30 @@ it.each<[Json, Json, readonly string[]]>([
     ['constructor is no longer allowed'],
   ],
   [{ properties: { a: {} } }, { properties: {} }, []],
-  [null, { required: ['a'] }, ['a is now required']],
-  [null, text, ['the input must be string instead of any value']],
-  [text, null, []],
+  [null, text, ['? the input has its first schema']],
+  [text, null, ['? the input no longer has a schema']],
+  [null, null, []],
+  [{}, text, ['the input must be string instead of any value']],
+  [text, { ...text, format: 'uuid' }, ['? the input differs in the keyword format']],
+  [{ ...text, format: 'uuid' }, text, []],
+  [{ pattern: '^a' }, { pattern: '^[ab]' }, ['? the input differs in the keyword pattern']],
+  [{ prefixItems: [text] }, { prefixItems: [nothing] }, ['? the input differs in the keyword prefixItems']],
+  [
+    { additionalProperties: true },
+    { additionalProperties: false },
+    ['? the input differs in the keyword additionalProperties'],
+  ],
+  [text, { $ref: 'other.json' }, ['? the input differs in the keyword $ref']],
+  [text, { oneOf: [text, { maxLength: 1 }] }, ['? the input differs in the keyword oneOf']],
+  [{ exclusiveMinimum: 0 }, { minimum: 0 }, []],
+  [{ minimum: 0 }, { exclusiveMinimum: 0 }, ['the input now has the limit exclusiveMinimum 0']],
+  [{ type: 'integer', exclusiveMinimum: 0 }, { minimum: 1 }, []],
+  [{ enum: ['a', 'bc'] }, { ...text, minLength: 1, maxLength: 2 }, []],
+  [{ enum: ['a', 'b'] }, { oneOf: [{ const: 'a' }, { const: 'b' }] }, []],
+  [{ type: 'integer', format: 'uint8' }, { format: 'int32' }, []],
+  [{ format: 'int64' }, { format: 'int32' }, ['the input now has the limit format int32']],
+  [{}, { properties: { a: { readOnly: true } }, required: ['a'] }, []],
+  [{ items: { $ref: '#/' }, maxItems: 1 }, { items: { $ref: '#/' } }, []],
   [{}, { properties: { a: { default: 1 } }, required: ['a'] }, []],
   [{ properties: { a: { default: 1 } }, required: ['a'] }, { required: ['a'] }, ['a is now required']],
   [{ properties: {} }, { properties: { added: text } }, []],
@@ -60,7 +90,19 @@ it.each<[Json, Json, readonly string[]]>([
   [{ enum: ['a'] }, { enum: ['a', 'b'] }, ['the output can now be b']],
   [{ additionalProperties: false }, { properties: { added: text } }, []],
   [null, text, []],
-  [text, null, []],
+  [text, null, ['? the output no longer has a schema']],
 ])('compares the output %j with %j', (before, after, expected) => {
   expect(unexpectedOutputs(before, after)).toEqual(expected)
+})
+
+it.each([
+  ['Order', 'compatible'],
+  ['shop.v1.Order', 'breaking'],
+])('finds the decoder of a Go type named %s that loses a field', (name, verdict) => {
+  const having = (properties: Json): Json => ({
+    $ref: `#/$defs/${name}`,
+    $defs: { [name]: { type: 'object', properties, additionalProperties: false } },
+  })
+  const decoder = decoderOf(sdkOf('restate-sdk-go/unknown'), having({}))
+  expect(compareInputs(having({ note: text }), having({}), decoder).verdict).toBe(verdict)
 })

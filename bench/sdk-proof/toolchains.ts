@@ -1,0 +1,81 @@
+import { globSync, readFileSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { delimiter, join } from 'node:path'
+import { execa } from 'execa'
+
+export type Command = readonly [file: string, ...args: string[]]
+
+/** Installs the dependencies of a service, lints and builds it, and returns the command that starts it. */
+type Build = () => Promise<Command>
+
+const sources = join(import.meta.dirname, '../../e2e/sdks')
+const cache = join(homedir(), '.cache/restate-preflight-sdks')
+
+/** Short runs of the JVM are faster without its optimizing compiler. */
+const quickJvm = '-XX:TieredStopAtLevel=1'
+
+const shellIn = (folder: string) =>
+  execa({
+    cwd: join(sources, folder),
+    timeout: 20 * 60_000,
+    stdin: 'ignore',
+    env: { JAVA_TOOL_OPTIONS: quickJvm },
+  })
+
+const python = async (version: string): Promise<Command> => {
+  const [$, home] = [shellIn('python'), join(cache, `python-${version}`)]
+  await $`python3 -m venv ${home}`
+  await $`${home}/bin/pip install --requirement requirements.txt restate-sdk==${version}`
+  await $`${home}/bin/ruff check --no-cache`
+  await $`${home}/bin/ruff format --no-cache --check`
+  return [`${home}/bin/python`, join(sources, 'python/service.py')]
+}
+
+const go = async (modules: string): Promise<Command> => {
+  const [$, program] = [shellIn('go'), join(cache, 'go', modules)]
+  await $`go build -modfile ${modules}.mod -buildvcs=false -o ${program}`
+  await $`go vet -modfile ${modules}.mod`
+  const { stdout: unformatted } = await $`gofmt -l .`
+  if (unformatted !== '') throw new Error(`Run gofmt on ${unformatted}.`)
+  return [program]
+}
+
+const rust = async (folder: string, name: string): Promise<Command> => {
+  const [$, target] = [shellIn(folder), join(cache, 'rust')]
+  await $`cargo build --locked --target-dir ${target}`
+  // Both crates have the same source.
+  if (name === 'newest') await $`cargo clippy --locked --target-dir ${target} -- --deny warnings`
+  await $`cargo fmt --check`
+  return [join(target, 'debug', name)]
+}
+
+const jvm = async (folder: string, plugin: string, java: string): Promise<Command> => {
+  await shellIn(folder)`mvn --batch-mode --quiet spotless:check ${plugin}:compile dependency:build-classpath`
+  const target = join(sources, folder, 'target')
+  const path = [join(target, 'classes'), readFileSync(join(target, 'classpath'), 'utf8')]
+  return [java, quickJvm, '-Xmx256m', '-cp', path.join(delimiter), 'Main']
+}
+
+const jdk = (version: number): string => {
+  const variable = `JAVA_HOME_${version}_X64`
+  const home = process.env[variable] ?? globSync(`/usr/lib/jvm/*-${version}-*`)[0]
+  if (home === undefined) throw new Error(`JDK ${version} was not found. Set ${variable} to its folder.`)
+  return join(home, 'bin/java')
+}
+
+/** The services of the proof. `old` is a version of the SDK from 2025. */
+export const toolchains: ReadonlyMap<string, Build> = new Map<string, Build>([
+  [
+    'typescript',
+    async () => [process.execPath, ...process.execArgv, join(import.meta.dirname, 'typescript-service.ts')],
+  ],
+  ['python', () => python('1.5.5')],
+  ['python-old', () => python('0.13.2')],
+  ['go', () => go('go')],
+  ['go-old', () => go('old')],
+  ['java-17', () => jvm('java', 'compiler', jdk(17))],
+  ['java-25', () => jvm('java', 'compiler', jdk(25))],
+  ['kotlin', () => jvm('kotlin', 'kotlin', jdk(17))],
+  ['rust', () => rust('rust', 'newest')],
+  ['rust-old', () => rust('rust/old', 'old')],
+])
