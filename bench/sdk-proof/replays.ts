@@ -1,7 +1,7 @@
 import { buffer } from 'node:stream/consumers'
+import { controlTypes, decodeError, framesIn } from '@restate-preflight/cluster/replay'
 import type { ReplayGroup, ReplayReport } from '@restate-preflight/engine'
 import { serveEndpoint } from '@restate-preflight/local-cluster'
-import { serviceMessages } from '@restate-preflight/wire'
 import { exchange, type Revision } from './revisions.ts'
 import { type Findings, settle, type Stage } from './stage.ts'
 
@@ -136,13 +136,12 @@ const replayOn = async (stage: Stage, code: Revision): Promise<Replay> => {
   }
 }
 
-const [headerBytes, errorType] = [8, 2]
-
 /** The indented lines of a stack trace are left out, because they name local files. */
 const firstMessage = (body: Buffer): object => {
-  const type = body.readUInt16BE(0)
-  if (type !== errorType) return { type }
-  const error = serviceMessages.error.decode(body.subarray(headerBytes, headerBytes + body.readUInt32BE(4)))
+  const [frame] = framesIn(body)
+  const type = frame?.type
+  const error = frame?.type === controlTypes.error ? decodeError(frame.body) : undefined
+  if (error === undefined) return { type }
   return {
     type,
     error: {

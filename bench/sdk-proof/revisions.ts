@@ -30,7 +30,7 @@ export const startRevision = async ([file, ...args]: Command, revision: 0 | 1): 
         () => undefined,
         () => `${file} does not respond:\n${log.slice(-2_000)}`,
       ),
-    { timeoutMs: 90_000 },
+    { timeoutMs: 180_000 },
   ).catch(async (error: unknown) => {
     await stop()
     throw error

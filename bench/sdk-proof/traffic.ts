@@ -7,6 +7,8 @@ const pollMs = 20_000
 
 /** Runs `check` and `verify` while calls poll, for a release of the same code and then for a broken one. */
 export const proveTraffic = async (stage: Stage): Promise<Findings> => {
+  // The first call of a process can take so long that a poll would need no retry.
+  await stage.call('Jobs/work', 'job')
   const stop = new AbortController()
   const traffic = keepCalling(stage, stop.signal)
   await using stack = new AsyncDisposableStack()

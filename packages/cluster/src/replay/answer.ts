@@ -22,7 +22,7 @@ const protocolViolation = 571
 const timedOut = 408
 
 const errorIn = (bytes: Frame['body'], words: ErrorWords): ReplayAnswer => {
-  const error = decoded(bytes)
+  const error = decodeError(bytes)
   if (error === undefined) return unusable('the response is not valid protobuf')
   const { code, message, stacktrace, relatedCommandIndex: index, relatedCommandType: type = 0 } = error
   if (code === protocolViolation) {
@@ -50,7 +50,10 @@ const errorIn = (bytes: Frame['body'], words: ErrorWords): ReplayAnswer => {
   }
 }
 
-const decoded = (bytes: Frame['body']) => {
+/** The fields of an error message; undefined if it is not valid protobuf. */
+export const decodeError = (
+  bytes: Frame['body'],
+): ReturnType<typeof serviceMessages.error.decode> | undefined => {
   try {
     return serviceMessages.error.decode(bytes)
   } catch {
