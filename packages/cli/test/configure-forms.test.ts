@@ -139,6 +139,7 @@ describe.each(['argument', 'env-file'] as const)('as the %s', (as) => {
     ['env:\n  - name: RESTATE_A\n    value: *secret', /:3: invalid YAML/],
     ['env:\n  - name: RESTATE_A\n    value: {{ .secret }}', /:3: .* template/],
     ['RESTATE_A={{ secret }}', /:1: .* template/],
+    ['export RESTATE_A=1\u00A0RESTATE_B=secret', /:1: a value contains another variable/],
     ['RESTATE_CONFIG=missing.toml', /missing.toml" was not found/],
     ['[Service]\nExecStart=/usr/bin/docker run -e RESTATE_A=secret restate', /:2: ExecStart does not run/],
     ['[Service]\nEnvironmentFile=missing.env', /:2: .* was not found/],
@@ -158,6 +159,10 @@ it.each(['a = {{ size }}', 'a = "${NAME}"', '{% if x %}\na = 1', 'a = $SIZE'])(
     await expect(read({ 'r.toml': text })).rejects.toThrow(/r.toml:1: .* template/)
   },
 )
+
+it('does not take an empty unit for TOML', async () => {
+  await expect(read({ 'r.service': '' })).rejects.toThrow('no settings of Restate were found')
+})
 
 it('does not take TOML for a file without variables', async () => {
   await expect(read({ 'r.toml': 'node-name = "n1"' }, 'env-file')).rejects.toThrow('expected NAME=VALUE')

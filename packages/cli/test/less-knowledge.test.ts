@@ -62,6 +62,19 @@ describe('less knowledge never gives a better answer', () => {
   )
 })
 
+it.each([
+  ['1.5.3', 'Restate 1.5.3 and 1.6.2'],
+  ['1.6.2', 'Restate 1.6.2 and a version before 1.6'],
+])('shows nodes that register no version, if the Admin API has %s', async (version, header) => {
+  const cluster = clusterBuilder()
+    .set(facts.adminApi, { address: 'http://restate:9070', version })
+    .change(facts.nodesConfiguration, (own) => ({
+      ...own,
+      nodes: own.nodes.map((node) => ({ ...node, binaryVersion: node.id === 1 ? '1.6.2' : null })),
+    }))
+  expect(pretty(await judge(cluster.build()), wide)).toContain(header)
+})
+
 it('counts the finding of a custom check if the saved re-check has no facts of services', async () => {
   const first = outages['a handler ends with errors'] as Snapshot
   const {

@@ -59,6 +59,12 @@ export const settingsAmong = (variables: readonly Variable[]): Variables => {
       notes.push(`${placeOf(origin)}: ${key} is not a setting of the server, and was left out.`)
     else if (text === undefined) notes.push(`${placeOf(origin)}: ${key} has no value, and was left out.`)
     else if (/\{\{|<%.*%>/.test(text)) throw notRendered(origin)
+    else if (/\sRESTATE_\w+=/.test(text))
+      throw notUnderstood(
+        origin,
+        'a value contains another variable',
+        'Check the quotes, and put each variable on its own line.',
+      )
     else if (/[\0\s=]/.test(key) || text.includes('\0')) throw notUnderstood(origin, 'expected NAME=VALUE')
     else {
       const path = pathOfVariable(key)

@@ -11,6 +11,7 @@ type Form = 'toml' | 'variables' | 'systemd' | 'yaml'
 /** The form of a file, from its name and its first line. `usual` is the form for its place on the command line. */
 export const formOf = (file: string, text: string, usual: 'toml' | 'variables'): Form => {
   if (/\.toml$/i.test(file)) return usual
+  if (file.endsWith('.service')) return 'systemd'
   const first = /^[ \t]*([^#;\s].*)/m.exec(text)?.[1] ?? ''
   if (/\.(?:ya?ml|json)$/i.test(file) || /^(?:---|\{\s*(?:"|$)|["']?[\w.-]+["']?:(?:\s|$))/.test(first))
     return 'yaml'
@@ -21,7 +22,7 @@ export const formOf = (file: string, text: string, usual: 'toml' | 'variables'):
 }
 
 const unknownForm =
-  'this is not TOML, a file of variables, a systemd unit, a Compose file, a RestateCluster, or Helm values with a list `env`'
+  'this is not TOML, a file of variables, a systemd unit, a Compose file, a RestateCluster, or Helm values with RESTATE_ variables in `env`'
 
 /** The servers that a file defines; at least one. */
 export const launchesIn = async (
