@@ -152,7 +152,7 @@ export const judgeRelease = (
       'undecided',
       `${targetsOf(undecided)} may do worse, but there are too few calls to be sure`,
     )
-  if (calls < minCalls && seen.calls > calls)
+  if (aloneSeconds === Infinity && calls < minCalls && seen.calls > calls)
     return inconclusive('too-few-calls', `some of the first ${counted(minCalls, 'call')} have not ended`)
   if (aloneSeconds <= 0) return inconclusive('too-few-calls', 'old code may still answer')
   const ended = aloneSeconds === Infinity ? 'ended' : 'ended after the overlap'

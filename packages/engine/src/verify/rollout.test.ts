@@ -54,7 +54,14 @@ it.each([
 ])('lets only the calls after the overlap pass a release (%#)', async (how, exitCode) => {
   const all = [old(900), calls(650, [0, 65]), calls(200, [65, 85], how)]
   const reads = Array.from({ length: 25 }, (_, index) => fixed(-600, all, 60 + index))
-  const report = await verified(reads, { since, overlapMs: 5_000, forMs: 20_000 })
+  const waits: string[] = []
+  const report = await verified(reads, {
+    since,
+    overlapMs: 5_000,
+    forMs: 20_000,
+    onProgress: ({ because }) => waits.push(because),
+  })
+  expect(waits[0]).toBe('old code may still answer')
   expect(report.exitCode).toBe(exitCode)
   expect(report.run.durationMs).toBeGreaterThan(5_000)
 })

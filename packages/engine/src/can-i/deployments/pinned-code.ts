@@ -25,7 +25,7 @@ export const codeChanged: Objections = (situation) => {
   const { id, pinned, signsOfOtherCode } = known
   return [
     {
-      reason: `the code at this address has changed, and ${callsThat(countOf(pinned), 'are')} pinned to it`,
+      reason: `the code at this address ${situation.question.isManifestGiven === true ? 'would change' : 'has changed'}, and ${callsThat(countOf(pinned), 'are')} pinned to it`,
       details: [
         `Since it was registered as ${id}, ${shortList(signsOfOtherCode)}.`,
         `Calls of ${handlerNames(pinned)} replay their journals on the new code, and can fail with RT0016. The oldest started ${oldestOf(pinned)} ago.`,
