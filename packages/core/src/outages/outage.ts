@@ -1,4 +1,4 @@
-import type { CallState } from '../model/index.ts'
+import type { CallState } from '../model/call-groups.ts'
 import type { BrokenPath } from './broken-path.ts'
 
 /** Something that does not work for callers. It is derived from what was seen, and does not need a known cause. */

@@ -137,6 +137,22 @@ const cases: readonly (readonly [string, Scene['calls'], string, string, Partial
     'no-worse',
   ],
   ['a few calls that hang', [old(20), fresh(15, some(1, 5, hang))], 'new-delay', 'undecided'],
+  [
+    'polling, although the first calls needed no retry',
+    [old(50, (index) => (index < 5 ? { takes: 20 } : poll)), fresh(60, poll)],
+    '',
+    'no-worse',
+  ],
+  [
+    'a standing queue that a slow sender has filled',
+    [
+      calls(3, [0, 2]),
+      calls(400, [3, 9], queue(1)),
+      calls(25, [10, 60], { takes: 400, open: 'behind-call' }),
+    ],
+    '',
+    'works',
+  ],
   ['calls that hang', [old(900), fresh(30, hang), busyView], 'all are stuck', 'does-worse'],
   ['four of five calls that hang', [old(200), fresh(250, some(4, 5, hang))], 'many are stuck', 'does-worse'],
   [

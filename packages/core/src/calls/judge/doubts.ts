@@ -1,5 +1,13 @@
 import type { CallGroup } from '../../model/index.ts'
-import { beforeDelay, type Evidence, isOpen, largeRise, newErrors, recentSeconds } from './evidence.ts'
+import {
+  beforeDelay,
+  type Evidence,
+  isOpen,
+  largeRise,
+  minPromptCalls,
+  newErrors,
+  recentSeconds,
+} from './evidence.ts'
 import type { Fate } from './fates.ts'
 import { countOf } from './series.ts'
 import { doubtfulChance, hasRisen } from './shares.ts'
@@ -31,10 +39,12 @@ export const doubtIn = (evidence: Evidence): CallDoubt | undefined => {
   const queued = since('open')
     .filter(({ state }) => state === 'unstarted')
     .filter(isLasting)
-  const hanging = late.bad.filter((group) => isOpen(group) && group.state !== 'waiting' && isLasting(group))
+  const hanging = late.bad.filter(
+    (group) => isOpen(group) && ['running', 'in-step'].includes(group.state) && isLasting(group),
+  )
   const hasSuccess = since('ok', 'late').some((group) => !isOpen(group) || group.state === 'waiting')
   const prompt = beforeDelay(evidence) ?? { calls: 0, failed: 0 }
-  const wasPrompt = prompt.calls >= 10 && prompt.failed === 0 && late.onsetSeconds < recentSeconds
+  const wasPrompt = prompt.calls >= minPromptCalls && prompt.failed === 0 && late.onsetSeconds < recentSeconds
   const rising = Object.values(trends).filter((trend) => (trend !== late || isOnProbation) && mayRise(trend))
   const rules: readonly (readonly [CallDoubt['because'], applies: boolean, readonly CallGroup[]])[] = [
     ['new-error', failingShare === undefined, errors.filter(newErrors(evidence))],

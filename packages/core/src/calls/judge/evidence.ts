@@ -31,6 +31,9 @@ export const largeRise = 0.1
 /** For this time, an error or a delay that a handler never had is new. */
 export const recentSeconds = 900
 
+/** Fewer calls do not show that a handler was prompt. */
+export const minPromptCalls = 10
+
 /** Whether these calls have not ended. */
 export const isOpen = ({ state }: CallGroup): boolean => state !== 'succeeded' && state !== 'failed'
 
@@ -86,11 +89,12 @@ export const beforeDelay = ({
     bad.every((group) => !isOpen(group) && group.erredSeconds === undefined)
   if ((isBatch || isBrief) && !isAllSlow) return undefined
   // The first calls in a queue are quick, but show nothing about the time before it.
-  return totalOf(
+  const earlier = totalOf(
     [...late.usual.slices, ...late.now.slices].filter(
       ({ ageSeconds, parts }) =>
         parts.every(({ group }) => ageSeconds - (isMoving ? group.seconds : 0) > onsetSeconds) ||
         ageSeconds > onsetSeconds + lateSeconds,
     ),
   )
+  return isMoving && earlier.calls < minPromptCalls ? totalOf([]) : earlier
 }

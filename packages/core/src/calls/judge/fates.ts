@@ -145,7 +145,10 @@ const pollSecondsOf = (successes: readonly CallGroup[]): number => {
   // Calls that poll end late, so the newest successes are only the quick ones.
   const newest = Math.min(...successes.filter(wasRetried).map(({ started }) => started[1]))
   const series = seriesOf(successes, 'started').filter(({ ageSeconds }) => ageSeconds >= newest)
-  const fine = finePeriods(periodsOf(counting(series, wasRetried)))
+  const periods = periodsOf(counting(series, wasRetried))
+  // A few calls can find at once what others poll for.
+  const long = periods.filter(({ calls }) => calls >= 2 * blockCalls)
+  const fine = long.length === 0 ? periods : finePeriods(long)
   const { calls, failed } = totalOf(fine)
   const polled = groupsIn(fine.flatMap(({ slices }) => slices)).filter(wasRetried)
   return 20 * failed < calls ? 0 : lateFactor * Math.max(0, ...polled.map(({ seconds }) => seconds))

@@ -64,7 +64,7 @@ const messages = {
       '{beginning}Deployment: {deployment}. It accepts the requests, but sends neither a step nor a result.',
     impact: texts.impact,
     fix: [
-      'Restart the endpoint at {uri}, and any proxy in front of it. Restate then connects again, and repeats the calls.',
+      'Stop the endpoint at {uri} and start it again, and do the same for any proxy in front of it. Restate then connects again, and repeats the calls.',
     ],
   },
   broken: {
