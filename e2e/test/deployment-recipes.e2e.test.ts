@@ -80,6 +80,27 @@ const ways = [
   { title: 'A RestateDeployment', platform: likeTheOperator, advice: 'revert the RestateDeployment cart' },
 ]
 
+/** Its pauses grow on a busy machine, because a fixed address needs moments without an open call. */
+const keepCalling = (call: (number: number) => Promise<unknown>) => {
+  const answers: unknown[] = []
+  const stopping = new AbortController()
+  const repeat = async (): Promise<void> => {
+    while (!stopping.signal.aborted) {
+      const beganMs = performance.now()
+      answers.push(await call(answers.length))
+      await delay(Math.min(150 + performance.now() - beganMs, 1_000))
+    }
+  }
+  const ended = repeat()
+  return {
+    answers,
+    [Symbol.asyncDispose]: () => {
+      stopping.abort()
+      return ended
+    },
+  }
+}
+
 const runRecipe = async (title: string, node: LocalNode, rollOut: Rollout, release: Release) => {
   const [, recipe = 'false'] = new RegExp(`### ${title}\n.*?\`{3}sh\n(.*?)\`{3}`, 's').exec(guide) ?? []
   const PORT = String((await findFreePorts(1))[0])
@@ -127,9 +148,8 @@ describe.skipIf(reason !== undefined)(
         const call = (number: number) => developer.call('Cart/add', number).catch(() => 'error')
         await until('the service answers', async () => (await call(1)) === 'v1')
 
-        const answers: unknown[] = []
-        let count = 0
-        using _callers = setInterval(() => void call(++count).then((answer) => answers.push(answer)), 200)
+        await using caller = keepCalling(call)
+        const { answers } = caller
         await until('the service has a past', () => answers.length >= 40)
         const release = (CODE: string, VERSION: string) => runRecipe(title, node, rollOut, { CODE, VERSION })
 
