@@ -33,7 +33,7 @@ const commands = files(
 )
 
 /**
- * Special set-ups, for which the 20 minutes of `npm test` have no CPU time left. CI runs them beside the short proofs:
+ * Special set-ups, for which the 20 minutes of `npm test` have no CPU time left. CI runs them after it:
  * `npm run test:long`.
  */
 const long = files(
@@ -50,6 +50,7 @@ const long = files(
   'namespace',
   'node-versions',
   'register',
+  'release-44f0dd9b',
   'release-c7e92b09',
   'release-results',
   'replay',

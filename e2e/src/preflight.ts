@@ -113,6 +113,7 @@ export const preflight = async (
   args: readonly string[],
   options: {
     readonly env?: Readonly<Record<string, string>>
+    readonly cwd?: string
     readonly signal?: AbortSignal
     readonly timeoutMs?: number
     /** A command that runs it, with the arguments that come before it. */
@@ -124,7 +125,7 @@ export const preflight = async (
   const installation = inject('installation')
   const [command, ...before] = [...(options.within ?? []), binary()]
   const running = execa(command ?? binary(), [...before, ...args], {
-    cwd: installation,
+    cwd: options.cwd ?? installation,
     reject: false,
     // Only ends a hang. A busy machine may need long.
     timeout: options.timeoutMs ?? 180_000,

@@ -35,9 +35,9 @@ const union = (a: readonly string[] = [], b: readonly string[] = []) => [...new 
 const merged = (a: Lists, b: Lists): Lists =>
   Object.fromEntries(Object.keys({ ...a, ...b }).map((key) => [key, union(a[key], b[key])]))
 
-describe('the installed package keeps what 937a8ccf and c7e92b09 offered:', () => {
+describe('the installed package keeps what earlier releases offered:', () => {
   const files = release('c7e92b09')
-  const surface = [release('937a8ccf'), files]
+  const surface = [release('937a8ccf'), files, release('44f0dd9b')]
     .map((one) => one.json<Surface>('surface.json'))
     .reduce((a, b) => ({
       commands: merged(a.commands, b.commands),
@@ -128,7 +128,13 @@ describe('the installed package keeps what 937a8ccf and c7e92b09 offered:', () =
     const statusOf = async (route: string) => {
       const url = /serving (http:\S+)/u.exec(stderr)?.[1] ?? expect.fail(stderr)
       const latest = (await (await fetch(`${url}/api/clusters/gone`)).json()) as { run: { id: string } }
-      const response = await fetch(url + route.replace(':name', 'gone').replace(':run', latest.run.id))
+      const response = await fetch(
+        url +
+          route
+            .replace('/checks/:id', '/checks/health/node-alive')
+            .replace(':name', 'gone')
+            .replace(':run', latest.run.id),
+      )
       await response.body?.cancel()
       return `${route} ${response.status}`
     }
