@@ -36,6 +36,22 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     findings: ['consistency/versions-agree too-old'],
   },
   {
+    reason: 'The cure is a change in the code of the service, so the advice is only where to look',
+    findings: [
+      'services/calls-succeed few-end',
+      'services/calls-succeed few-succeed',
+      'services/calls-succeed many-end-in-error',
+      'services/calls-succeed many-stuck',
+      'services/calls-succeed new-delay',
+      'services/calls-succeed new-error',
+      'services/calls-succeed slow',
+    ],
+  },
+  {
+    reason: 'The advice is followed on a real server in `waiting-calls.e2e.test.ts`, which records no times',
+    findings: ['services/deployments-answer no-answer'],
+  },
+  {
     reason: 'The tests have no Kafka broker',
     findings: ['services/subscriptions-deliver idle'],
   },

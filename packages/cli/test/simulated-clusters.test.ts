@@ -1,7 +1,7 @@
 import { facts, valueOf } from '@restate-preflight/core'
 import { isCounted } from '@restate-preflight/core/host'
 import { comparable, simulate } from '@restate-preflight/testkit/simulation'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { checkSimulated } from './simulated.ts'
 import { summary } from './summary.ts'
 
@@ -50,8 +50,11 @@ describe('a simulated cluster', () => {
 
   it('is checked with less than 15 RPCs per node, and the probes, if it has 24 partitions', async () => {
     await using cluster = await simulate({ startsAt, partitions: 24 })
-    // The collector waits for the store, however busy the machine is, and does not turn to the caches.
-    const { report } = await checkSimulated(cluster, { sleep: () => new Promise(() => undefined) })
+    // The collector waits for the store, however busy the machine is, and does not turn to other nodes or the caches.
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+    const { report } = await checkSimulated(cluster, { sleep: () => new Promise(() => undefined) }).finally(
+      () => vi.useRealTimers(),
+    )
     const ofIngresses = ['/restate/health', '/restate/invocation/ID/output'].map((path) =>
       cluster.asked().get(path),
     )
