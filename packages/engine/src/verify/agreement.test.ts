@@ -153,6 +153,16 @@ const cases: readonly (readonly [string, Scene['calls'], string, string, Partial
     '',
     'works',
   ],
+  ['first calls that get no answer', [fresh(6, { ...hang, deployment: null })], 'few-end', 'undecided'],
+  [
+    'retries of a quiet handler after a short incident',
+    [
+      calls(37, [-75, 0], (index) => (index > 11 && index < 17 ? { ...poll, takes: 40 - 2 * index } : {})),
+      fresh(30, some(1, 5, { ...poll, takes: 45 })),
+    ],
+    'many fail',
+    'does-worse',
+  ],
   ['calls that hang', [old(900), fresh(30, hang), busyView], 'all are stuck', 'does-worse'],
   ['four of five calls that hang', [old(200), fresh(250, some(4, 5, hang))], 'many are stuck', 'does-worse'],
   [

@@ -39,6 +39,10 @@ export const doubtIn = (evidence: Evidence): CallDoubt | undefined => {
   const queued = since('open')
     .filter(({ state }) => state === 'unstarted')
     .filter(isLasting)
+  // A call is pinned by the first message of its service.
+  const unanswered = since('open').filter(
+    (group) => group.state === 'running' && group.deployment === null && isLasting(group),
+  )
   const hanging = late.bad.filter(
     (group) => isOpen(group) && ['running', 'in-step'].includes(group.state) && isLasting(group),
   )
@@ -51,6 +55,7 @@ export const doubtIn = (evidence: Evidence): CallDoubt | undefined => {
     ['few-succeed', !hasSuccess, [...since('failed', 'refused'), ...lasting]],
     ['few-succeed', exceeds(failed, 0.5) && 2 * failed.now.failed > failed.now.calls, failed.bad],
     ['few-end', !hasSuccess && countOf(queued) >= limits.calls, queued],
+    ['few-end', !hasSuccess && countOf(unanswered) >= limits.calls, unanswered],
     ['new-delay', wasPrompt && exceeds(late, largeRise) && late.onsetSeconds >= limits.seconds, late.bad],
     ['few-end', late.usual.calls === 0 && exceeds(late, 0.5), hanging],
     ['unsettled', !hasSuccess, since('retried', 'stuck', 'late', 'deferred')],

@@ -143,11 +143,13 @@ const pollSecondsOf = (successes: readonly CallGroup[]): number => {
   const wasRetried = ({ erredSeconds }: CallGroup): boolean => erredSeconds !== undefined
   if (!successes.some(wasRetried)) return 0
   // Calls that poll end late, so the newest successes are only the quick ones.
-  const newest = Math.min(...successes.filter(wasRetried).map(({ started }) => started[1]))
+  const retried = successes.filter(wasRetried)
+  const longest = Math.max(...retried.map(({ seconds }) => seconds))
+  const newest = Math.min(2 * longest, ...retried.map(({ started }) => started[1]))
   const series = seriesOf(successes, 'started').filter(({ ageSeconds }) => ageSeconds >= newest)
-  const periods = periodsOf(counting(series, wasRetried))
+  const periods = periodsOf(counting(series, wasRetried), 'past')
   // A few calls can find at once what others poll for.
-  const long = periods.filter(({ calls }) => calls >= 2 * blockCalls)
+  const long = periods.filter(({ calls }) => calls >= blockCalls)
   const fine = long.length === 0 ? periods : finePeriods(long)
   const { calls, failed } = totalOf(fine)
   const polled = groupsIn(fine.flatMap(({ slices }) => slices)).filter(wasRetried)

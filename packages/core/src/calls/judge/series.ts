@@ -78,17 +78,20 @@ export const periodOf = (slices: readonly CountedSlice[]): Period => ({ slices, 
 
 const levels = [0.0005, 0.01, 0.03, 0.06, 0.12, 0.2, 0.3, 0.4, 0.5, 0.65, 0.8, 0.9, 0.97, 0.9995]
 
-/** A new period must make the calls this many times more likely. */
-const costOfChange = Math.log(1_000)
+/** A new period must make the calls this many times more likely. In the past, a short incident must not hide in a longer period. */
+const oddsOfChange = { present: 1_000, past: 50 }
 
 /** Divides a series into the periods that explain it best, with the Viterbi algorithm. */
-export const periodsOf = (series: readonly CountedSlice[]): readonly Period[] => {
+export const periodsOf = (
+  series: readonly CountedSlice[],
+  time: keyof typeof oddsOfChange,
+): readonly Period[] => {
   if (series.length === 0) return []
   let paths = levels.map((level) => ({ level, cost: 0, starts: [0] }))
   const cheapest = () => paths.reduce((best, path) => (path.cost < best.cost ? path : best))
   for (const [index, { calls, failed }] of series.entries()) {
     const best = cheapest()
-    const change = { cost: best.cost + costOfChange, starts: [...best.starts, index] }
+    const change = { cost: best.cost + Math.log(oddsOfChange[time]), starts: [...best.starts, index] }
     paths = paths.map((path) => {
       const { level } = path
       const { cost, starts } = change.cost < path.cost ? change : path

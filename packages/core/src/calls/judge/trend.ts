@@ -30,8 +30,14 @@ export const trendOf = (
   mayBeMost: boolean,
 ): Trend => {
   const counted = counting(series, isBad)
-  const before = periodsOf(counted.filter(({ ageSeconds }) => ageSeconds > releaseSeconds))
-  const after = periodsOf(counted.filter(({ ageSeconds }) => ageSeconds <= releaseSeconds))
+  const before = periodsOf(
+    counted.filter(({ ageSeconds }) => ageSeconds > releaseSeconds),
+    'past',
+  )
+  const after = periodsOf(
+    counted.filter(({ ageSeconds }) => ageSeconds <= releaseSeconds),
+    'present',
+  )
   const now = after.at(-1) ?? periodOf([])
   const earlier = [...before, ...after.slice(0, -1)].filter(
     ({ calls, failed }) => mayBeMost || 2 * failed <= calls,
