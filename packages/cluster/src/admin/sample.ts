@@ -1,10 +1,11 @@
 import { countOf, sqlText } from '@restate-preflight/core/host'
 import type { Query } from './query-budget.ts'
 
-/** Up to this number of stored calls, all of them are read. A sample has at most this size too. */
+/** Up to this number of stored calls, all of them are read. */
 export const maxScanned = 100_000
 
-const [maxKeys, maxOpenCalls] = [1_000, 10_000]
+/** A call costs more in a sample than in a scan. */
+const [maxSampled, maxKeys, maxOpenCalls] = [40_000, 1_000, 10_000]
 
 /** The calls that are read in place of all: those with some partition keys, and all open calls. Restate finds both without a scan. */
 export interface Sample {
@@ -28,13 +29,13 @@ export const chooseSample = async (
   const queues = await query<QueueRow>(queuesQuery(services))
   const turns = [...Map.groupBy(queues, ({ service }) => service).values()].flatMap((own) => {
     let taken = 0
-    const fitting = own.filter(({ count }) => count <= maxScanned)
+    const fitting = own.filter(({ count }) => count <= maxSampled)
     return (fitting.length > 0 ? fitting : own.slice(0, 1)).map((queue) => ({
       ...queue,
       before: (taken += queue.count) - queue.count,
     }))
   })
-  let left = maxScanned
+  let left = maxSampled
   const keys = turns
     .sort((a, b) => a.before - b.before)
     .flatMap(({ key, count, before }) => ((left -= count) >= 0 || before === 0 ? key : []))
