@@ -10,7 +10,7 @@ export const deploymentErrors = {
   RP1051: {
     title: 'invalid manifest',
     meaning: 'The file is not the manifest that an endpoint returns for GET /discover.',
-    fix: ['Start the service, and pass its URL instead: --manifest http://localhost:9080'],
+    fix: ['Start the service, and pass its URL to --manifest instead.'],
   },
   RP1052: {
     title: 'no such deployment',

@@ -5,7 +5,7 @@ export interface Share {
 }
 
 /** The test is repeated with each read and for each handler, so a single test must rarely be wrong. */
-export const clearChance = 1e-6
+export const clearChance = 1e-4
 /** Below this chance, a rise is not passed, although it is not clear yet. */
 export const doubtfulChance = 0.05
 

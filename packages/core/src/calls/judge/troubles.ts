@@ -37,7 +37,7 @@ const blocked = (fate: 'retried' | 'stuck', evidence: Evidence): Trouble | undef
     trends: { [fate]: trend },
   } = evidence
   const { now, sinceFirst, streak } = trend
-  const lasting = Math.min(countOlder(trend.bad, 'changed', limits.seconds), now.failed)
+  const lasting = now.failed - (countOf(trend.bad) - countOlder(trend.bad, 'changed', limits.seconds))
   const isMany = now.failed >= (limits.failingShare ?? largeRise) * sinceFirst.calls
   if (isMany && lasting >= limits.calls && !hasRecovered(trend)) return troubleOf(fate, sinceFirst, evidence)
   const minCalls = isServiceDown && fate === 'retried' ? 1 : limits.calls
@@ -57,7 +57,7 @@ const endedBadly = (fate: 'failed' | 'refused', evidence: Evidence): Trouble | u
   const now = { calls: trend.now.calls + countOf(open), failed: trend.now.failed }
   const hasClearRise = isClearRise(trend.usual, now, trouble, evidence)
   if (limits.failingShare !== undefined) return hasClearRise ? trouble : undefined
-  const isMost = now.failed >= limits.calls && hasRisen(fixedShare(0.5), now, 1e-4)
+  const isMost = now.failed >= limits.calls && hasRisen(fixedShare(0.5), now, clearChance)
   if (fate === 'failed') return hasClearRise || isMost ? trouble : undefined
   const isBlamed = (isOnProbation && trouble.beganWithRelease) || 2 * now.failed > now.calls
   const hasNeverWorked = isMost && having('ok', 'late').length === 0
@@ -83,11 +83,11 @@ const isClearRise = (
   { limits, isOnProbation }: Evidence,
 ): boolean => {
   if (now.failed < limits.calls) return false
-  if (limits.failingShare !== undefined) return hasRisen(fixedShare(limits.failingShare), now, 1e-4)
+  if (limits.failingShare !== undefined) return hasRisen(fixedShare(limits.failingShare), now, clearChance)
   const isBlamed = isOnProbation && beganWithRelease
   const isTotal = usual.failed === 0 && now.failed === now.calls
   // The time of a release is known. Any other beginning was searched for, which finds more rises by chance.
-  const chance = isTotal ? 1e-3 : isBlamed ? 1e-4 : usual.failed === 0 ? 1e-5 : clearChance
+  const chance = isTotal ? 1e-3 : isBlamed ? clearChance : usual.failed === 0 ? 1e-5 : 1e-6
   return hasRisen(usual, now, chance, isBlamed ? undefined : largeRise)
 }
 
