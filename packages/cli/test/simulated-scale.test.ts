@@ -21,23 +21,26 @@ const largeCluster = () =>
 const besides = (findings: readonly string[]) =>
   findings.filter((finding) => !finding.includes('health/metadata-reads-are-quick'))
 
+/** No node is silent here, and one process answers for all of them. */
+const patient = { confirm: 'off', patienceMs: 120_000 } as const
+
 /** `npm run bench -- scale` checks larger ones. */
 describe('a cluster of 30 nodes and 1,024 partitions', () => {
-  it('is checked completely, with one RPC per partition', { timeout: 60_000 }, async () => {
+  it('is checked completely, with one RPC per partition', { timeout: 300_000 }, async () => {
     await using cluster = await largeCluster()
-    const { report } = await checkSimulated(cluster, { confirm: 'off' })
+    const { report } = await checkSimulated(cluster, patient)
     const { counted, unknown, error } = summary(report)
     expect({ counted: besides(counted), unknown, error }).toEqual({ counted: [], unknown: [], error: [] })
     expect(report.cluster.lifecycle.state).toBe('serving')
     expect(report.run.rpcs).toBeLessThan(rpcBudget)
   })
 
-  it('with two lost nodes reports these, and no others', { timeout: 60_000 }, async () => {
+  it('with two lost nodes reports these, and no others', { timeout: 300_000 }, async () => {
     await using cluster = await largeCluster()
     await cluster.kill('n7')
     await cluster.kill('n8')
     await cluster.advance(300)
-    const { report } = await checkSimulated(cluster, { confirm: 'off' })
+    const { report } = await checkSimulated(cluster, patient)
     const alive = report.cluster.nodes.filter(({ state }) => state === 'serving').length
     expect(alive).toBe(size.nodes - 2)
     expect(report.verdict).toBe('failing')

@@ -66,7 +66,7 @@ export const checkSimulated = async (
         ),
       ),
     ),
-    ingress: { probes: as === undefined || facts.probes.id in as.facts },
+    ingress: { probes: as === undefined || facts.probes.id in as.facts, timeoutMs: patienceMs },
     singleAddress: alone,
     connectTimeoutMs: patienceMs,
     rpcTimeoutMs: patienceMs,

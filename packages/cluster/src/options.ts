@@ -39,6 +39,8 @@ export interface IngressOptions {
   readonly token?: string | undefined
   /** Whether to send probes. Default: true. */
   readonly probes?: boolean | undefined
+  /** Timeout for the connection of a probe, and for its answer. Default: 1000 and 3000. */
+  readonly timeoutMs?: number | undefined
 }
 
 /** Options of a collection. */

@@ -59,7 +59,12 @@ export const createProber = (options: ClusterOptions, now: () => Date): Prober =
       return refuse(errorRecord('RP2404', { message: 'probes are switched off' }))
     const table = factOf(snapshot, facts.partitionTable)
     if (table.status === 'unavailable') return table
-    const limits = { connectMs, answerMs: Math.min(answerMs, options.rpcTimeoutMs ?? answerMs), signal }
+    const { timeoutMs } = options.ingress ?? {}
+    const limits = {
+      connectMs: timeoutMs ?? connectMs,
+      answerMs: timeoutMs ?? Math.min(answerMs, options.rpcTimeoutMs ?? answerMs),
+      signal,
+    }
     using clients = new DisposableStack()
     const greeted = await Promise.all(
       (await endpointsOf(snapshot, options, signal)).map(
