@@ -134,7 +134,9 @@ export const describeOutages = (version: ServerVersion): void => {
     })
 
     it('waits for an endpoint that has just stopped, and fails only if it stays down', async () => {
-      const ping = (name: string) => [service({ name, handlers: { ping: async () => undefined } })]
+      // With the default policy, the attempt after the restart can come later than 10 s after the first.
+      const options = { retryPolicy: { maxAttempts: 1_000, maxInterval: 1_000 } }
+      const ping = (name: string) => [service({ name, handlers: { ping: async () => undefined }, options })]
       const [back, gone] = await Promise.all([serveServices(ping('Back')), serveServices(ping('Gone'))])
       const stop = async (name: string, endpoint: typeof back) => {
         await developer.register(endpoint)
@@ -147,7 +149,8 @@ export const describeOutages = (version: ServerVersion): void => {
         running.use(await serveServices(ping('Back'), back.port)),
       )
       await delay(2_500)
-      expect((await judged()).gate.exitCode).toBe(0)
+      const passed = await judged()
+      expect(passed.gate.exitCode, outagesIn(passed).join()).toBe(0)
       await restarted
 
       await stop('Gone', gone)

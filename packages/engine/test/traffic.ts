@@ -56,7 +56,7 @@ export const groupsAt = (all: readonly Call[], now: number): readonly CallGroup[
     const seconds = Math.min(takes, age)
     // A queue whose calls will end is moving.
     const idle =
-      age >= takes ? age - takes : open === 'behind-call' && takes < Infinity ? Math.min(age, 0.3) : age
+      age >= takes ? age - takes : open.startsWith('behind') && takes < Infinity ? Math.min(age, 0.3) : age
     const hasErred = open === 'retrying' || open === 'paused'
     const key = `${handler}${deployment}${state}${error}${hasErred}${at < 0}${idle > now}${bin(idle, 2)} ${bin(seconds, age < takes ? 4 : 2)}`
     const {

@@ -163,6 +163,12 @@ const cases: readonly (readonly [string, Scene['calls'], string, string, Partial
     'many fail',
     'does-worse',
   ],
+  [
+    'a moving queue whose next call is about to start',
+    [old(20), calls(10, [1, 1.1], { takes: 100, open: 'behind-failure' })],
+    '',
+    'undecided',
+  ],
   ['calls that hang', [old(900), fresh(30, hang), busyView], 'all are stuck', 'does-worse'],
   ['four of five calls that hang', [old(200), fresh(250, some(4, 5, hang))], 'many are stuck', 'does-worse'],
   [

@@ -37,8 +37,8 @@ export const minPromptCalls = 10
 /** Whether these calls have not ended. */
 export const isOpen = ({ state }: CallGroup): boolean => state !== 'succeeded' && state !== 'failed'
 
-/** Whether these calls are in a queue that can move. */
-const isQueued = ({ state }: CallGroup): boolean => state === 'behind-call' || state === 'unstarted'
+/** Whether these calls are in a queue. Its head counts as failing for the moment before it starts. */
+const isQueued = ({ state }: CallGroup): boolean => state.startsWith('behind') || state === 'unstarted'
 
 /** With more kinds than this, the texts of a handler are too varied to call one of them new. */
 const maxKinds = 10
