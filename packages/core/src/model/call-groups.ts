@@ -33,7 +33,7 @@ export type Ages = readonly [oldest: number, newest: number]
  * - `running`: the service has the call. Before Restate 1.8 and with older SDKs, this includes a wait until the call is suspended.
  * - `in-step`: the service reports that it executes a step.
  * - `waiting`: sleeps, or waits for a signal or another call.
- * - `behind-call`, `behind-failure`, `unstarted`: is queued, as in {@link UnmovedCalls}.
+ * - `behind-call`, `behind-failure`, `unstarted`: is queued, as in `UnmovedCalls`.
  */
 export type CallState =
   | 'succeeded'
