@@ -24,3 +24,10 @@ it.for(table.map((row) => row.slice(1)))('%s exits with %s', async ([line = '', 
   expect(`${stdout} ${stderr}`.replaceAll(/\s+/g, ' ')).toContain(shown)
   expect(exitCode).toBe(Number(code))
 })
+
+it('keeps the finding of a custom check that a saved snapshot cannot show again', async () => {
+  const args = ['check', 'acme', '--config', 'own.yaml', '--from', 'snapshot-handler-fails.json']
+  expect(await preflight(args, { cwd: files.path('.'), env: { ALERTS_TOKEN: 'any' } })).toMatchObject({
+    exitCode: 1,
+  })
+})
