@@ -169,6 +169,12 @@ const cases: readonly (readonly [string, Scene['calls'], string, string, Partial
     '',
     'undecided',
   ],
+  [
+    'a first revision that fails half of its calls',
+    [fresh(60, some(1, 2, error))],
+    'few-succeed',
+    'undecided',
+  ],
   ['calls that hang', [old(900), fresh(30, hang), busyView], 'all are stuck', 'does-worse'],
   ['four of five calls that hang', [old(200), fresh(250, some(4, 5, hang))], 'many are stuck', 'does-worse'],
   [

@@ -19,6 +19,9 @@ export interface CallDoubt {
   readonly groups: readonly CallGroup[]
 }
 
+/** A share above this may be a majority with the next few calls. */
+const nearlyHalf = 0.4
+
 /** The first doubt that applies. */
 export const doubtIn = (evidence: Evidence): CallDoubt | undefined => {
   const { limits, trends, having, releaseSeconds, isOnProbation } = evidence
@@ -53,7 +56,11 @@ export const doubtIn = (evidence: Evidence): CallDoubt | undefined => {
   const rules: readonly (readonly [CallDoubt['because'], applies: boolean, readonly CallGroup[]])[] = [
     ['new-error', failingShare === undefined, errors.filter(newErrors(evidence))],
     ['few-succeed', !hasSuccess, [...since('failed', 'refused'), ...lasting]],
-    ['few-succeed', exceeds(failed, 0.5) && 2 * failed.now.failed > failed.now.calls, failed.bad],
+    [
+      'few-succeed',
+      exceeds(failed, nearlyHalf) && failed.now.failed > nearlyHalf * failed.now.calls,
+      failed.bad,
+    ],
     ['few-end', !hasSuccess && countOf(queued) >= limits.calls, queued],
     ['few-end', !hasSuccess && countOf(unanswered) >= limits.calls, unanswered],
     ['new-delay', wasPrompt && exceeds(late, largeRise) && late.onsetSeconds >= limits.seconds, late.bad],

@@ -78,7 +78,7 @@ export const messages = {
     impact: '{ended} been late. That is too few to be sure of an outage.',
     fix: forWaits,
   },
-  'few-succeed': { ...doubt, summary: 'Few or no calls to {handlers} succeed' },
+  'few-succeed': { ...doubt, summary: 'Too few calls to {handlers} succeed' },
   'few-end': {
     summary: 'Calls to {handlers} wait, and few or none have ended',
     details: '{seen}.',
