@@ -17,7 +17,7 @@ export const verifiedHandler = (
   snapshot: Snapshot,
 ): VerifiedHandler => {
   const { service, handler, groups, releaseSeconds, trouble, doubt } = verdict
-  const earlier = groups.filter(({ changed }) => changed[0] > releaseSeconds)
+  const earlier = ofLastDeployment(groups.filter(({ changed }) => changed[0] > releaseSeconds))
   const recent = earlier.filter(({ changed }) => changed[1] <= releaseSeconds + recentSeconds)
   const before = callsOf(countOf(recent) >= minRecentCalls ? recent : earlier, verdict, releaseSeconds)
   const after = callsOf(
@@ -41,6 +41,17 @@ export const verifiedHandler = (
 
 /** The calls of this time stand for the previous revision, unless they are too few. */
 const [recentSeconds, minRecentCalls] = [900, 100]
+
+/** The calls of the deployment that was called last, and the calls without a pin. */
+const ofLastDeployment = (groups: readonly CallGroup[]): readonly CallGroup[] => {
+  const pinned = groups.filter(
+    ({ deployment, erredSeconds }) => deployment !== null && erredSeconds === undefined,
+  )
+  const [last] = pinned.sort((a, b) => a.started[1] - b.started[1])
+  return groups.filter(
+    ({ deployment }) => last === undefined || deployment === null || deployment === last.deployment,
+  )
+}
 
 const resultOf = (verdict: HandlerVerdict, calls: number): VerifiedHandler['result'] => {
   const { trouble, doubt, inherited, provenCalls, limits, releaseSeconds } = verdict

@@ -57,6 +57,13 @@ describe('verify', () => {
     })
   })
 
+  it('shows only the previous revision as the calls before', async () => {
+    const all = [calls(60, [-800, -700], { deployment: 'dp_0' }), old(60, some(1, 3, refusal)), fresh(60)]
+    expect((await verified([released({ calls: all })])).handlers).toMatchObject([
+      { before: { calls: 60, failed: 20 } },
+    ])
+  })
+
   it('names a handler that it has not seen', async () => {
     expect(await verified([released({ calls: [old(900), busyView] })])).toMatchObject({
       exitCode: 0,
