@@ -212,7 +212,7 @@ describe('the template', () => {
     const ours = { 'restate-preflight': `^${version}` }
     const { devDependencies: others } = read(join(root, 'package.json'))
     const tools = ['@types/node', 'typescript', 'vitest'].map((name) => [name, others?.[name]])
-    expect(peerDependencies).toEqual(ours)
+    expect(peerDependencies).toEqual({ 'restate-preflight': `>=${version}` })
     expect(devDependencies).toEqual({ ...ours, ...Object.fromEntries(tools) })
   })
 })

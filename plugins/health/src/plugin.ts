@@ -91,5 +91,5 @@ export default definePlugin(
     leadersStay,
     limitsAreDistant,
   ],
-  { name: '@restate-preflight/plugin-health', version: '0.1.0' },
+  { name: '@restate-preflight/plugin-health', version: '0.1.1' },
 )

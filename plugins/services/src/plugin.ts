@@ -23,5 +23,5 @@ export default definePlugin(
     subscriptionsDeliver,
     subscriptionsUnique,
   ],
-  { name: '@restate-preflight/plugin-services', version: '0.1.0' },
+  { name: '@restate-preflight/plugin-services', version: '0.1.1' },
 )
