@@ -8,6 +8,7 @@ const tests = [
   'e2e/**/*.ts',
   'tools/**/*.ts',
   'bench/**/*.ts',
+  'proofs/**/*.ts',
   'docs/**/*.ts',
 ]
 

@@ -13,74 +13,74 @@ const proofs = {
   audits: {
     about: 'audits a cluster 200 times while it changes',
     needs: ['cli'],
-    command: `${source} bench/audit-proof.ts`,
+    command: `${source} proofs/audits.ts`,
   },
   'can-i': {
     about: 'compares the answers of `can-i stop` with clusters that lose these nodes',
     needs: ['cli'],
-    command: `${source} bench/can-i-proof.ts`,
+    command: `${source} proofs/can-i.ts`,
   },
   compose: {
     about: 'starts the Compose file with images from local files (needs Docker with Compose)',
     needs: ['cli', 'binaries'],
-    command: `${source} bench/compose-proof.ts`,
+    command: `${source} proofs/compose.ts`,
   },
   deploy: {
     about: 'asks about 44 deployments of a service in use, makes each one, and compares the results',
     needs: ['cli', 'binaries'],
-    command: `${source} bench/deploy-proof.ts`,
+    command: `${source} proofs/deploy.ts`,
   },
   fleet: {
     about: 'kills a worker and PostgreSQL while three `serve` processes watch 301 clusters',
     needs: ['cli', 'binaries'],
-    command: `${source} bench/fleet-proof.ts`,
+    command: `${source} proofs/fleet.ts`,
   },
   fuzz: {
     about: 'gives damaged input to the parsers for five minutes, with a new seed',
-    command: 'node bench/fuzz-proof.ts',
+    command: 'node proofs/fuzz.ts',
   },
   healthy: {
     about: 'checks healthy clusters under load 20 times, and expects no findings',
     needs: ['cli'],
-    command: `${source} bench/healthy-proof.ts`,
+    command: `${source} proofs/healthy.ts`,
   },
   image: {
     about: 'builds the container image and runs it (needs Docker)',
-    command: 'tools/image-proof.sh',
+    command: 'proofs/image.sh',
   },
   kubernetes: {
     about: 'installs the chart on a real Kubernetes, and stops pods and machines (needs root)',
     needs: ['cli', 'binaries'],
-    command: `${source} bench/kubernetes-proof.ts`,
+    command: `${source} proofs/kubernetes.ts`,
   },
   lifecycle: {
     about: 'bootstraps 50 clusters and polls their state',
-    command: `${source} bench/lifecycle-proof.ts`,
+    command: `${source} proofs/lifecycle.ts`,
   },
   manifests: {
     about: 'compares the answers of `can-i register --manifest` with the dry run of real servers',
     needs: ['binaries'],
-    command: `${source} bench/manifest-proof.ts`,
+    command: `${source} proofs/manifests.ts`,
   },
   replay: {
     about: 'replays calls on changed handlers with each tested SDK, then resumes them there',
     needs: ['cli', 'binaries'],
-    command: `${source} bench/replay-proof.ts`,
+    command: `${source} proofs/replay.ts`,
   },
   rolling: {
     about: 'calls a service while `plan` restarts five nodes and upgrades three',
     needs: ['cli', 'binaries'],
-    command: `${source} bench/rolling-proof.ts`,
+    command: `${source} proofs/rolling.ts`,
   },
   sdks: {
     about: 'tests the commands with services in six languages (needs their toolchains)',
     needs: ['cli', 'binaries'],
-    command: `${source} bench/sdk-proof.ts`,
+    command: `${source} proofs/sdks.ts`,
   },
   truth: {
     about: 'breaks nodes and services, and compares each verdict with what callers see',
     needs: ['cli', 'binaries'],
-    command: `${source} bench/truth-proof.ts`,
+    command: `${source} proofs/truth.ts`,
   },
 }
 
@@ -88,7 +88,7 @@ const benchmarks = {
   check: {
     about: 'compares the time of `check` with the same reads by restatectl (needs hyperfine)',
     needs: ['cli'],
-    command: `${source} bench/whole-check.ts`,
+    command: `${source} bench/check.ts`,
   },
   configure: {
     about: 'measures `can-i configure` with files of 100 settings',
@@ -102,12 +102,12 @@ const benchmarks = {
   },
   forecasts: {
     about: 'measures the accuracy of forecasts',
-    command: `${source} bench/forecast-coverage.ts`,
+    command: `${source} bench/forecasts.ts`,
   },
   history: {
     about: 'measures the space that 14 days of a cluster take',
     needs: ['cli', 'binaries'],
-    command: `${source} bench/history-size.ts`,
+    command: `${source} bench/history.ts`,
   },
   migration: {
     about: 'measures how long Restate 1.8 takes to migrate 100,000 calls',
@@ -127,7 +127,7 @@ const benchmarks = {
   scale: {
     about: 'measures `check` on large simulated clusters',
     needs: ['cli'],
-    command: `${source} bench/simulated-scale.ts`,
+    command: `${source} bench/scale.ts`,
   },
   serve: {
     about: 'measures `serve` with 50 simulated clusters',

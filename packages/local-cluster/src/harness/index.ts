@@ -1,4 +1,4 @@
-/** What the proofs in `bench` and the tests in `e2e` put around a real cluster. */
+/** What the proofs, the benchmarks and the tests in `e2e` put around a real cluster. */
 export { type Pace, type Callers, callAll } from './callers.ts'
 export { cliPath, runCli, measureCli, wrongClock } from './cli.ts'
 export { type CounterService, serveCounter, registerService } from './counter-service.ts'

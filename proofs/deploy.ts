@@ -11,7 +11,7 @@ import { mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { proveSteps } from './deploy-proof/steps.ts'
+import { proveSteps } from './deploy/steps.ts'
 import { proveShares } from './shares/prove.ts'
 
 const { values: options } = parseArgs({

@@ -16,11 +16,11 @@ import {
   startCluster,
 } from '@restate-preflight/local-cluster'
 import { runCli } from '@restate-preflight/local-cluster/harness'
-import { openCalls, resumeCalls, rowsOf } from './replay-proof/calls.ts'
-import { serveHelper, servePrograms, worldOf } from './replay-proof/handlers.ts'
-import { casesOf, secret } from './replay-proof/programs.ts'
-import { loadSdk, testedSdks } from './replay-proof/sdks.ts'
-import { randomOf } from './truth-proof/random.ts'
+import { openCalls, resumeCalls, rowsOf } from './replay/calls.ts'
+import { serveHelper, servePrograms, worldOf } from './replay/handlers.ts'
+import { casesOf, secret } from './replay/programs.ts'
+import { loadSdk, testedSdks } from './replay/sdks.ts'
+import { randomOf } from './truth/random.ts'
 
 const { values: options } = parseArgs({
   options: {

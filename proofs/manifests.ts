@@ -22,7 +22,7 @@ import {
 } from '@restate-preflight/local-cluster'
 import { object } from '@restatedev/restate-sdk'
 import fc from 'fast-check'
-import { manifests } from './manifest-proof/manifests.ts'
+import { manifests } from './manifests/manifests.ts'
 
 const { values } = parseArgs({
   options: {

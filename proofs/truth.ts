@@ -7,7 +7,7 @@
  *   npm run proof -- truth --seeds 1 --only endpoint-stops,blip     only these faults of services, or `services` for all of them
  *   npm run proof -- truth --only shares     only faults that affect a share of the calls, 3 min for a seed; `rounds` is all the rest
  *
- * The exit code is 1 if a result was wrong, and 2 if one of them was a false pass. The rules are in truth-proof/judgement.ts and
+ * The exit code is 1 if a result was wrong, and 2 if one of them was a false pass. The rules are in truth/judgement.ts and
  * shares/demand.ts, and described in docs/reference/figures.md.
  */
 import { mkdir, mkdtemp } from 'node:fs/promises'
@@ -17,11 +17,11 @@ import { parseArgs } from 'node:util'
 import { mountDisk } from '@restate-preflight/local-cluster'
 import { enterOwnNetwork, serveCounter, whyNoCuts } from '@restate-preflight/local-cluster/harness'
 import { proveShares } from './shares/prove.ts'
-import { layoutOf } from './truth-proof/layouts.ts'
-import { randomOf } from './truth-proof/random.ts'
-import { play, type Played, type Setting } from './truth-proof/round.ts'
-import { scheduleOf } from './truth-proof/schedule.ts'
-import { serviceFaultsNamed } from './truth-proof/service-faults.ts'
+import { layoutOf } from './truth/layouts.ts'
+import { randomOf } from './truth/random.ts'
+import { play, type Played, type Setting } from './truth/round.ts'
+import { scheduleOf } from './truth/schedule.ts'
+import { serviceFaultsNamed } from './truth/service-faults.ts'
 import {
   closingLine,
   falsePassesOf,
@@ -30,7 +30,7 @@ import {
   partTallyOf,
   tableOf,
   type Tally,
-} from './truth-proof/summary.ts'
+} from './truth/summary.ts'
 
 const partitions = 8
 

@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseEnv } from 'node:util'
 import { execa } from 'execa'
-import { makeImages } from './compose-proof/images.ts'
+import { makeImages } from './compose/images.ts'
 
 const inDocs = (path: string) => new URL(`../docs/${path}`, import.meta.url)
 

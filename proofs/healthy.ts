@@ -10,8 +10,8 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { startCluster } from '@restate-preflight/local-cluster'
 import { callAll, registerService, serveCounter } from '@restate-preflight/local-cluster/harness'
-import { randomOf } from './truth-proof/random.ts'
-import { findingsIn, runTool } from './truth-proof/tool.ts'
+import { randomOf } from './truth/random.ts'
+import { findingsIn, runTool } from './truth/tool.ts'
 
 const partitions = 8
 

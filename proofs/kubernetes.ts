@@ -3,7 +3,7 @@
  * cluster down. Also follows the how-to guides for Kubernetes. Needs root.
  *
  *   npm run proof -- kubernetes [--short]
- *   npm run proof -- kubernetes --day NAME [--day NAME]      only these days of kubernetes-proof/days
+ *   npm run proof -- kubernetes --day NAME [--day NAME]      only these days of kubernetes/days
  *
  * The exit code is 2 if a pod stopped unsafely with the guard, and 1 for any other failure.
  */
@@ -15,11 +15,11 @@ import {
   startKubernetes,
   whyNoKubernetes,
 } from '@restate-preflight/local-cluster/kubernetes'
-import { addImage } from './kubernetes-proof/chart.ts'
-import { clearStage } from './kubernetes-proof/days/day.ts'
-import { days } from './kubernetes-proof/days/index.ts'
-import { announce, guardLog, stageOn } from './kubernetes-proof/stage.ts'
-import { proveStops } from './kubernetes-proof/stops.ts'
+import { addImage } from './kubernetes/chart.ts'
+import { clearStage } from './kubernetes/days/day.ts'
+import { days } from './kubernetes/days/index.ts'
+import { announce, guardLog, stageOn } from './kubernetes/stage.ts'
+import { proveStops } from './kubernetes/stops.ts'
 
 const { short: isShort, day: named } = parseArgs({
   options: { short: { type: 'boolean', default: false }, day: { type: 'string', multiple: true } },

@@ -5,7 +5,7 @@
  *   npm run proof -- can-i [--clusters 3x2,roles --partitions 8 --sets 31 --jobs 1]      exit code 1 after an unsafe yes,
  *                                                            or if more than 5% of the answers are a careful no
  *
- * The clusters are in can-i-proof/layouts.ts.
+ * The clusters are in can-i/layouts.ts.
  *
  * Unsafe yes: the tool answers yes, and a partition or the metadata store then does not answer within 40 s. Careful no: the tool does not
  * answer yes, and everything works. Sets that are certain to stop the cluster are only asked for: those that leave no majority of the
@@ -26,7 +26,7 @@ import {
   startObjectStore,
   whyNoCuts,
 } from '@restate-preflight/local-cluster/harness'
-import { type Layout, layoutNamed, layoutNames } from './can-i-proof/layouts.ts'
+import { type Layout, layoutNamed, layoutNames } from './can-i/layouts.ts'
 
 const noCuts = whyNoCuts()
 if (noCuts === undefined) enterOwnNetwork()

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { developerAt, type LocalNode, serveServices } from '@restate-preflight/local-cluster'
 import { until } from '@restate-preflight/local-cluster/harness'
 import { type Context, service, TerminalError } from '@restatedev/restate-sdk'
-import { randomOf } from '../truth-proof/random.ts'
+import { randomOf } from '../truth/random.ts'
 import { type Case, type Fault, lots } from './cases.ts'
 import type { SeenCall } from './demand.ts'
 

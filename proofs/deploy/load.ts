@@ -1,7 +1,7 @@
 import { type Developer, serveServices } from '@restate-preflight/local-cluster'
 import { within } from '@restate-preflight/local-cluster/harness'
 import { type Context, service, TerminalError } from '@restatedev/restate-sdk'
-import type { Random } from '../truth-proof/random.ts'
+import type { Random } from '../truth/random.ts'
 import { type Order, outOfStock } from './cart.ts'
 
 /** Clients and the service `Checkout`, which keep calling. */

@@ -2,7 +2,7 @@
 # Builds the image of the Dockerfile and runs it. If the base image cannot be pulled, one with the Node.js and npm of this machine
 # takes its place during the test.
 #
-#   tools/image-proof.sh
+#   proofs/image.sh
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

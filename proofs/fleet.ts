@@ -14,8 +14,8 @@ import { openHistory } from '@restate-preflight/history'
 import { startCluster, startPostgres } from '@restate-preflight/local-cluster'
 import { startReceiver, startRelay } from '@restate-preflight/local-cluster/harness'
 import { simulate } from '@restate-preflight/testkit/simulation'
-import { doubledRuns, type Run, waitsOf } from './fleet-proof/verdicts.ts'
-import { startWorker, type Worker } from './fleet-proof/worker.ts'
+import { doubledRuns, type Run, waitsOf } from './fleet/verdicts.ts'
+import { startWorker, type Worker } from './fleet/worker.ts'
 
 const { values: options } = parseArgs({
   options: {

@@ -10,12 +10,12 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { markdownTable } from '@restate-preflight/core/host'
-import { proveChanges } from './sdk-proof/changes.ts'
-import { proveReplays } from './sdk-proof/replays.ts'
-import { discover, startRevision } from './sdk-proof/revisions.ts'
-import { type Findings, openStage, type Stage } from './sdk-proof/stage.ts'
-import { type Command, toolchains } from './sdk-proof/toolchains.ts'
-import { proveTraffic } from './sdk-proof/traffic.ts'
+import { proveChanges } from './sdks/changes.ts'
+import { proveReplays } from './sdks/replays.ts'
+import { discover, startRevision } from './sdks/revisions.ts'
+import { type Findings, openStage, type Stage } from './sdks/stage.ts'
+import { type Command, toolchains } from './sdks/toolchains.ts'
+import { proveTraffic } from './sdks/traffic.ts'
 
 interface Part {
   readonly prove: (stage: Stage) => Promise<Findings & { readonly recorded?: object }>

@@ -1,4 +1,4 @@
-import { between, type Random, randomOf, shuffled } from '../truth-proof/random.ts'
+import { between, type Random, randomOf, shuffled } from '../truth/random.ts'
 
 const kinds = ['error', 'retry', 'hang', 'slow'] as const
 const pasts = ['none', 'clean', 'incident'] as const

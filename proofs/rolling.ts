@@ -4,8 +4,8 @@
  *   npm run proof -- rolling [--only restart|upgrade]      exit code 1 if a part fails
  */
 import { parseArgs } from 'node:util'
-import { proveRestart } from './rolling-proof/restart.ts'
-import { proveUpgrade } from './rolling-proof/upgrade.ts'
+import { proveRestart } from './rolling/restart.ts'
+import { proveUpgrade } from './rolling/upgrade.ts'
 
 const { values: options } = parseArgs({
   options: {

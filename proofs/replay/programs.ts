@@ -1,4 +1,4 @@
-import { between, type Random, shuffled } from '../truth-proof/random.ts'
+import { between, type Random, shuffled } from '../truth/random.ts'
 
 /** What a handler does before and after the place where its call stays open. */
 const actions = [

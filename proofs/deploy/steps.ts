@@ -10,7 +10,7 @@ import { faulty, mild, type Operation, risky } from './changes.ts'
 import { cleanUp, harmOf, refusalOf } from './harm.ts'
 import { startLoad } from './load.ts'
 import { type Deployed, openStage } from './stage.ts'
-import { randomOf } from '../truth-proof/random.ts'
+import { randomOf } from '../truth/random.ts'
 
 /** Each round has every change once. Risky and mild ones take turns, and each third turn has a faulty one, so that a short run has all kinds. */
 const schedule = (steps: number, seed: number) =>
