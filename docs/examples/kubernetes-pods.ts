@@ -1,3 +1,5 @@
+// Runs in a pod with `automountServiceAccountToken: true`, whose account may get StatefulSets and list PodDisruptionBudgets.
+// Set `tls.ca` of the collector to /var/run/secrets/kubernetes.io/serviceaccount/ca.crt.
 import { readFile } from 'node:fs/promises'
 import { defineCheck, defineFact, definePlugin, facts } from 'restate-preflight'
 

@@ -1,3 +1,4 @@
+// Needs aws4fetch, and AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY with the permissions s3:GetObject and s3:ListBucket.
 import { defineCheck, defineFact, definePlugin, PreflightError } from 'restate-preflight'
 import { AwsClient } from 'aws4fetch'
 
