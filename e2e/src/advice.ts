@@ -19,7 +19,8 @@ export const followAdvice = async (
     .map(({ command = '' }) => command.replaceAll(/<([A-Z]+)>/g, (all, name: string) => choices[name] ?? all))
     .filter(
       (command) =>
-        /^(RESTATE_\w+=("[^"]*"|\S*) )*restate(ctl)? |^echo inv_/.test(command) && !/<[A-Z]+>/.test(command),
+        /^(RESTATE_\w+=("[^"]*"|\S*) )*restate(ctl)? |^echo inv_|^\(export RESTATE_/.test(command) &&
+        !/<[A-Z]+>/.test(command),
     )
     .filter((command) => kills || !command.includes(' invocations kill'))
   for (const command of commands) await run(command)

@@ -181,7 +181,7 @@ describe('a pipeline', () => {
   it('lists and changes the calls of the same cluster', () => {
     const url = 'RESTATE_ADMIN_URL=http://shop:9070'
     expect(completeCommand(killAll, { flags: {}, adminUrl: 'http://shop:9070' })).toBe(
-      `${url} ${listAll} | ${url} xargs -rn1 -P4 restate -y invocations kill`,
+      `(export ${url}; ${listAll} | xargs -rn1 -P4 restate -y invocations kill)`,
     )
   })
 })

@@ -3,6 +3,8 @@
  * @packageDocumentation
  */
 export { actionText, commandOf, toAction } from './advice/action.ts'
+export { commandLines } from './advice/command-lines.ts'
+export { withoutOtherCaveats } from './calls/call-commands.ts'
 export { commandText } from './advice/command.ts'
 export { cautionFor, withoutDanger } from './advice/dangerous-steps.ts'
 export {

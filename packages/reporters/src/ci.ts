@@ -4,9 +4,9 @@
  */
 
 import { type Action, counted } from '@restate-preflight/core'
-import { actionText } from '@restate-preflight/core/host'
+import { stepParts } from './finding-text.ts'
 import { workflowCommandOf } from './github.ts'
-import { inline, table } from './markdown/escape.ts'
+import { inline, listItem, table } from './markdown/escape.ts'
 import { printable } from './pretty/printable.ts'
 import { element, escapeXml } from './xml.ts'
 
@@ -36,7 +36,7 @@ export interface CiCase {
 const junit = (original: CiResult): string => {
   const { command, result, headline, details, cases, nextSteps, startedAt, durationMs } = printable(original)
   const name = `restate-preflight ${command}`
-  const text = escapeXml([headline, ...details, ...nextSteps.map(actionText)].join('\n'))
+  const text = escapeXml([headline, ...details, ...nextSteps.map(stepParts).flat(2)].join('\n'))
   const ofRun = {
     passed: element('system-out', {}, text),
     failed: element('failure', { type: command, message: headline }, text),
@@ -93,7 +93,8 @@ const markdown = (original: CiResult): string => {
     // A shortened command could not be copied.
     nextSteps
       .slice(0, maxRows)
-      .map((step, index) => `${index + 1}. ${inline(actionText(step))}`)
+      .map(stepParts)
+      .map(([text, command], index) => listItem(`${index + 1}.`, inline(text), command))
       .join('\n'),
   ]
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`
@@ -110,7 +111,7 @@ const github = (original: CiResult): string => {
     workflowCommandOf({
       level: levels[result],
       title: `restate-preflight ${command}`,
-      message: [headline, ...details, ...nextSteps.map(actionText)].join('\n'),
+      message: [headline, ...details, ...nextSteps.map(stepParts).flat(2)].join('\n'),
     }),
     ...cases
       .filter((one) => one.result === 'failed')

@@ -1,5 +1,5 @@
-import type { Finding } from '@restate-preflight/core'
-import { actionText } from '@restate-preflight/core/host'
+import type { Action, Finding } from '@restate-preflight/core'
+import { actionText, commandLines } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { targetText } from './phrases.ts'
 import { standingText } from './standing.ts'
@@ -8,15 +8,21 @@ import { standingText } from './standing.ts'
 export const findingTexts = (
   finding: Finding,
   report: Pick<Report, 'cluster' | 'findings' | 'gate'>,
-): readonly (readonly [label: string, text: string])[] =>
+): readonly (readonly [label: string, text: string, command?: readonly string[]])[] =>
   [
     ['details', finding.details] as const,
     ['impact', finding.impact] as const,
-    ...finding.actions.map((action) => ['fix', actionText(action)] as const),
+    ...finding.actions.map((action) => ['fix', ...stepParts(action)] as const),
     ['targets', targetText(finding.targets, report)] as const,
     ['note', finding.note ?? ''] as const,
     ['more', `\`${docsOf(finding.check)}\``] as const,
   ].filter(([, text]) => text !== '')
+
+/** The text of a step, and the lines of its command if it is too long to be part of the text. */
+export const stepParts = (action: Action): readonly [text: string, command: readonly string[]] => {
+  const lines = commandLines(action.command ?? '')
+  return lines.length > 1 ? [action.text, lines] : [actionText(action), []]
+}
 
 /** A finding as lines of plain text, for formats that only support text. */
 export const findingText = (
@@ -27,7 +33,7 @@ export const findingText = (
     [finding.severity, finding.summary] as const,
     ['standing', standingText(finding, report)] as const,
     ...findingTexts(finding, report),
-  ].flatMap(([label, text]) => (text === '' ? [] : [`${label}: ${text}`]))
+  ].flatMap(([label, text, command = []]) => (text === '' ? [] : [`${label}: ${text}`, ...command]))
 
 /** The command that shows the documentation of a check. */
 export const docsOf = (checkId: string): string => `restate-preflight explain ${checkId}`

@@ -9,7 +9,13 @@ import {
   type Target,
   valueOf,
 } from '@restate-preflight/core'
-import { actionsFor, commandOf, commandText, shellWord } from '@restate-preflight/core/host'
+import {
+  actionsFor,
+  commandOf,
+  commandText,
+  shellWord,
+  withoutOtherCaveats,
+} from '@restate-preflight/core/host'
 import type { StatusReport } from '@restate-preflight/engine'
 import { ownShell, tokenSourceOf, tokenVariables } from '../connect/admin-token.ts'
 import { type ClusterFlags, preflightFlags, restatectlFlags } from '../flags/cluster-flags.ts'
@@ -98,13 +104,14 @@ export const onSameClusters = <All extends { readonly reports: readonly StatusRe
   }),
 })
 
-/** Completes the commands of steps, and leaves out steps whose command does not exist. */
+/** Completes the commands of steps, and leaves out commands and caveats for other versions of Restate. */
 export const completeSteps = (actions: readonly Action[], to: Destination): readonly Action[] =>
   actions.flatMap((action) => {
     const given = commandOf(action)
-    if (given === undefined) return action
+    const text = withoutOtherCaveats(action.text, to.versions ?? [])
+    if (given === undefined) return text === '' ? [] : { ...action, text }
     const command = completeCommand(given, to)
-    return command === null ? [] : { ...action, command }
+    return command === null ? [] : { ...action, text, command }
   })
 
 /**
@@ -113,11 +120,25 @@ export const completeSteps = (actions: readonly Action[], to: Destination): read
  */
 export const completeCommand = (given: Command | string, to: Destination): string | null => {
   if (typeof given === 'string' || given.input === undefined) return completeStage(given, to, 'terminal')
-  const stages = stagesOf(given).map((stage, index) =>
-    completeStage(stage, to, index === 0 ? 'none' : 'pipe'),
+  const stages = stagesOf(given)
+  const shared = stages.filter(usesRestate).length > 1 ? variablesFor(to) : []
+  const texts = stages.map((stage, index) =>
+    completeStage(
+      stage,
+      shared.length > 0 ? { ...to, adminUrl: undefined } : to,
+      index === 0 ? 'none' : 'pipe',
+    ),
   )
-  return stages.includes(null) ? null : stages.join(' | ')
+  if (texts.includes(null)) return null
+  // The subshell keeps the variables from redirecting the user's later commands.
+  return shared.length > 0 ? `(export ${shared.join(' ')}; ${texts.join(' | ')})` : texts.join(' | ')
 }
+
+const usesRestate = ({ program, args }: Command): boolean =>
+  program === 'restate' || (program === 'xargs' && args.includes('restate'))
+
+const variablesFor = ({ adminUrl, kubernetes, tokenVariables }: Destination): readonly string[] =>
+  adminUrl && !kubernetes ? [...(tokenVariables?.() ?? []), `RESTATE_ADMIN_URL=${shellWord(adminUrl)}`] : []
 
 const stagesOf = ({ input, ...last }: Command): readonly Command[] => [
   ...(input === undefined ? [] : stagesOf(input)),
@@ -131,14 +152,9 @@ const completeStage = (given: Command | string, to: Destination, stdin: Stdin): 
   if (existing === null) return null
   const text =
     typeof given === 'string' ? [existing.program, ...existing.args].join(' ') : commandText(existing)
-  const program =
-    existing.program === 'xargs' && existing.args.includes('restate') ? 'restate' : existing.program
-  if (to.kubernetes !== undefined && ['restatectl', 'restate'].includes(program))
+  if (to.kubernetes !== undefined && (existing.program === 'restatectl' || usesRestate(existing)))
     return `${commandText(inPod(to.kubernetes, to.serving, stdin))} ${text}`
-  const variables =
-    program === 'restate' && to.adminUrl
-      ? [...(to.tokenVariables?.() ?? []), `RESTATE_ADMIN_URL=${shellWord(to.adminUrl)}`]
-      : []
+  const variables = usesRestate(existing) ? variablesFor(to) : []
   return [...variables, text, ...flagsFor(existing, to).map(shellWord)].join(' ')
 }
 

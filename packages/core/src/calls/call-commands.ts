@@ -6,6 +6,7 @@
 import type { ActionDraft } from '../advice/action.ts'
 import { type Command, restate } from '../advice/command.ts'
 import type { InvocationStatus } from '../model/index.ts'
+import { isBefore } from '../versions/lookup.ts'
 import { type CallSelection, invokedStatuses, selectionSql } from './selection.ts'
 
 /** What a command does to calls. `resume` also retries them at once. `resumeOn` is the ID of a deployment, or `latest`. */
@@ -63,5 +64,11 @@ const afterLatePause = '. Repeat this if a pause takes effect late, as it can be
 /** Restate 1.6.2 does not release the invoker slot of a call that is paused between two attempts. */
 const afterRetry =
   '. On Restate 1.6, each retried call that you pause takes a slot of the invoker until its node restarts'
+
+/** The text of a step without the caveats that concern none of these versions. All caveats stay if no version is known. */
+export const withoutOtherCaveats = (text: string, versions: readonly string[]): string =>
+  Object.entries({ [noteOnPause]: '1.8.0', [afterLatePause]: '1.8.0', [afterRetry]: '1.7.0' })
+    .filter(([, fixed]) => versions.length > 0 && !versions.some((version) => isBefore(version, fixed)))
+    .reduce((rest, [caveat]) => rest.replace(caveat, '').trimStart(), text)
 
 const resting: readonly InvocationStatus[] = ['suspended']

@@ -54,12 +54,16 @@ export interface CallPlace {
 /** The statuses of calls that Restate is executing or retrying. They can be paused, and must be before they can move. */
 export const invokedStatuses: readonly InvocationStatus[] = ['ready', 'running', 'backing-off']
 
-/** The calls of these groups, which `query` must describe. A single call is selected by its ID. */
+/** The calls of these groups, which `query` must describe. A few calls are selected by their IDs, if all of these are known. */
 export const selectionOf = (groups: readonly Calls[], query: CallQuery): CallSelection => {
-  const [first, ...others] = groups
-  if (first?.count !== 1 || others.length > 0) return query
-  return { ids: [first.example], ...(query.statuses && { statuses: query.statuses }) }
+  // A list of IDs does not show which of its calls must be paused before they move.
+  const areAlike = new Set(query.statuses?.map((status) => invokedStatuses.includes(status))).size === 1
+  const areFew = groups.length > 0 && groups.length <= (areAlike ? maxIds : 1)
+  if (!areFew || groups.some(({ count }) => count !== 1)) return query
+  return { ids: groups.map(({ example }) => example), ...(query.statuses && { statuses: query.statuses }) }
 }
+
+const maxIds = 10
 
 /** The query for the IDs of these calls. */
 export const selectionSql = (query: CallQuery): string => {

@@ -66,9 +66,9 @@ export const findingArticle = (finding: Finding, report: Report, checkUrl?: stri
   const counts = standingOf(finding) === 'counted'
   const rows = html`<dl>
     ${findingTexts(finding, report).map(
-      ([label, text], index, all) =>
+      ([label, text, command = []], index, all) =>
         html`${label === all[index - 1]?.[0] ? null : html`<dt>${capitalized(label)}</dt>`}
-          <dd>${prose(text)}</dd>`,
+          <dd>${prose(text)}${command.length === 0 ? null : html`<pre>${command.join('\n')}</pre>`}</dd>`,
     )}
   </dl>`
   const standing = standingText(finding, report)

@@ -11,8 +11,9 @@ export const style = `
 * { box-sizing: border-box }
 body { margin: 0 auto; max-width: 72rem; padding: 1.25rem clamp(1rem, 4vw, 2.5rem) 3rem; background: var(--page); color: var(--ink);
   font: 1rem/1.55 system-ui, -apple-system, "Segoe UI", Roboto, sans-serif; overflow-wrap: anywhere }
-code, .id { font-family: ui-monospace, SFMono-Regular, Menlo, Consolas, monospace; font-size: .9em }
-code { background: var(--panel); border: 1px solid var(--line); border-radius: .3rem; padding: .05em .3em }
+pre { margin: .3rem 0; white-space: pre-wrap }
+pre, code, .id { font-family: ui-monospace, SFMono-Regular, Menlo, Consolas, monospace; font-size: .9em }
+pre, code { background: var(--panel); border: 1px solid var(--line); border-radius: .3rem; padding: .05em .3em }
 td, th, dd, code, bdi { unicode-bidi: isolate }
 a { color: var(--link) }
 :focus-visible { outline: 3px solid var(--link); outline-offset: 2px; border-radius: .2rem }

@@ -8,14 +8,24 @@ export const inline = (text: string): string =>
     .map((part, index) => (index % 2 === 1 ? code(part.slice(1, -1)) : words(part)))
     .join('')
 
-/** Formats a text as code. The fence is longer than any sequence of backticks in it. */
+/** Formats a text as code. */
 export const code = (text: string): string => {
-  const longest = Math.max(0, ...(text.match(/`+/gu) ?? []).map(({ length }) => length))
-  const fence = '`'.repeat(longest + 1)
+  const fence = fenceFor(text, 1)
   // Markdown removes one space at each end, if there is one at both.
   const room = /^`|`$|^ .*\S.* $/u.test(text) ? ' ' : ''
   return `${fence}${room}${text}${room}${fence}`
 }
+
+/** An item of a list, with the lines of a command as a code block. `markdown` must already be escaped. */
+export const listItem = (marker: string, markdown: string, command: readonly string[] = []): string => {
+  const fence = fenceFor(command.join(' '), 3)
+  const block = command.length === 0 ? [] : [`${fence}sh`, ...command, fence]
+  return [`${marker} ${markdown}`, ...block].join(`\n ${' '.repeat(marker.length)}`)
+}
+
+/** A fence is longer than any sequence of backticks in its text. */
+const fenceFor = (text: string, minLength: number): string =>
+  '`'.repeat(Math.max(minLength, ...(text.match(/`+/gu) ?? []).map(({ length }) => length + 1)))
 
 const words = (text: string): string =>
   text

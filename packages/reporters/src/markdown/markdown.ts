@@ -10,7 +10,7 @@ import { findingTexts } from '../finding-text.ts'
 import { resultText } from '../result.ts'
 import { countedFirst, standingOf, standingText } from '../standing.ts'
 import { suitesOf, type TestCase } from '../test-case.ts'
-import { code, inline, table } from './escape.ts'
+import { code, inline, listItem, table } from './escape.ts'
 
 /** GitHub accepts comments of up to 65,536 characters. */
 const commentLength = 60_000
@@ -135,9 +135,12 @@ const detail = (finding: Finding, report: Report): string => {
   return [
     `<details><summary>${severity} <code>${check}</code></summary>`,
     findingTexts(finding, report)
-      .map(
-        ([label, text]) =>
-          `- **${capitalized(label)}:** ${label === 'fix' ? inline(clipped(text, maxStep)) : safe(text)}`,
+      .map(([label, text, command]) =>
+        listItem(
+          '-',
+          `**${capitalized(label)}:** ${label === 'fix' ? inline(clipped(text, maxStep)) : safe(text)}`,
+          command,
+        ),
       )
       .join('\n'),
     '</details>',

@@ -6,7 +6,16 @@ import { namesIn } from '../node-names.ts'
 import { countedFirst, standingOf, standingText } from '../standing.ts'
 import { wrap } from './layout.ts'
 import { severityMarks } from './marks.ts'
-import { beside, labelled, stepsBlock, textWidth, title, type Block, type Page } from './page.ts'
+import {
+  beside,
+  type Block,
+  commandBlock,
+  labelled,
+  type Page,
+  stepsBlock,
+  textWidth,
+  title,
+} from './page.ts'
 
 /** For each check. Further findings rarely add information. */
 const maxPerCheck = 10
@@ -75,7 +84,10 @@ const allTexts = (page: Page, report: Report, finding: Finding): Block => {
       .slice(0, maxEvidence)
       .map((item) => ['evidence', evidenceText(item, namesIn(report))] as const),
     ...(left > 0 ? [['evidence', `and ${left} more in the JSON report`] as const] : []),
-  ].flatMap(([label, value]) => labelled(page, label, value, indent))
+  ].flatMap(([label, value, command = []]) => [
+    ...labelled(page, label, value, indent),
+    ...commandBlock(page, command, indent + 10),
+  ])
 }
 
 const evidenceText = ({ fact, subject, node, value, readAt }: Evidence, name: NameOf): string => {

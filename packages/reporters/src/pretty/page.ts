@@ -1,4 +1,5 @@
 import type { Action } from '@restate-preflight/core'
+import { commandLines } from '@restate-preflight/core/host'
 import type { ReporterOptions } from '../reporter.ts'
 import { hanging, padEnd, padStart, visibleWidth, wrap } from './layout.ts'
 import { styleOf, type Style, type Tone } from './style.ts'
@@ -55,15 +56,18 @@ export const beside = (page: Page, lines: Block, aside: string): Block => {
 export const title = (page: Page, head: string, text: string): Block =>
   hanging(head, wrap(text, textWidth(page) - visibleWidth(head)).map(page.style.strong))
 
-/** `→ Start the node.` A command is on its own line, so that it can be copied. */
+/** `→ Start the node.` A command is on its own lines, so that it can be copied. */
 export const stepsBlock = (page: Page, actions: readonly Action[], indent = 0): Block =>
   actions.flatMap(({ text, command }) => {
     const words = command === undefined || /[:.]$/.test(text) ? text : `${text}:`
     return [
       ...hanging(`${' '.repeat(indent)}→ `, wrap(words, textWidth(page) - indent - 2)),
-      ...(command === undefined ? [] : [' '.repeat(indent + 2) + page.style.strong(command)]),
+      ...(command === undefined ? [] : commandBlock(page, commandLines(command), indent + 2)),
     ]
   })
+
+export const commandBlock = ({ style }: Page, lines: Block, indent: number): Block =>
+  lines.map((line) => ' '.repeat(indent) + style.strong(line))
 
 /** `CRITICAL` is the longest word. */
 const wordWidth = 8

@@ -1,4 +1,5 @@
 import MarkdownIt from 'markdown-it'
+import { commandLines } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { parse, type DefaultTreeAdapterTypes } from 'parse5'
 import { describe, expect, it } from 'vitest'
@@ -110,5 +111,5 @@ it('contains a long command completely', () => {
   const command = `echo ${'inv_1 '.repeat(200)}| xargs -rn1 restate -y invocations cancel`
   const report = mixed()
   const findings = report.findings.map((one) => ({ ...one, actions: [{ text: 'Cancel them:', command }] }))
-  expect(textIn(markdown({ ...report, findings }))).toContain(command)
+  expect(textIn(markdown({ ...report, findings }))).toContain(commandLines(command).join('\n'))
 })

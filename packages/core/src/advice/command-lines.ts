@@ -1,0 +1,63 @@
+/** Commands up to this length stay on one line. */
+const maxLength = 100
+/** Leaves room for the indentation on a screen. */
+const width = 86
+
+/**
+ * A long command as lines that do the same in a POSIX shell, however they are indented. Quoted values are never split. A command with
+ * syntax that is not known here, such as a comment, stays on one line.
+ */
+export const commandLines = (command: string): readonly string[] => {
+  const words = command.length > maxLength ? (command.match(word) ?? []) : []
+  if (words.length === 0 || words.join('') !== command) return [command]
+  return runsOf(words, (before) => /^\| $|[^\\]; $/.test(before)).flatMap((stage, index) =>
+    stageLines(stage).map((line) => (index === 0 ? line : `  ${line}`)),
+  )
+}
+
+/** A word with the space after it. */
+const word = /(?:'[^']*'|"(?:\$\([^"()`\\#]*\)|\$\w|[^"$`\\])*"|\\.|[^\s'"\\`#$])+(?: |$)/gy
+
+const stageLines = (words: readonly string[]): readonly string[] => {
+  // A flag stays with its value, and a pipe with the word before it.
+  const parts = runsOf(
+    words,
+    (before, next) => next !== '| ' && (!/^--?\w/.test(before) || next.startsWith('-')),
+  )
+  return filled(
+    parts.map((part) => part.map((one) => withBreaks(one, words.includes('sql '))).join('')),
+    '\\\n',
+  )
+    .split('\n')
+    .map((line, index) => `${index === 0 ? '' : '  '}${line.replace(/(?<!\\) $/, '')}`)
+}
+
+/** Inside of double quotes, only a query and a pipeline may continue on the next line. */
+const withBreaks = (text: string, isSql: boolean): string => {
+  const words = text.match(/(?:'[^']*'|[^ ])+ */g) ?? []
+  const split = (isBreak: Boundary) => runsOf(words, isBreak)
+  if (/^\w+="\$\([^"()]*\)";? $/.test(text))
+    return split((before) => before === '| ')
+      .map((stage) => stage.join(''))
+      .join('\n')
+  if (!isSql || !/^"select [^"$]*" ?$/i.test(text) || text.includes('--')) return text
+  const clauses = split(
+    (before, next) => /^(?:LEFT|JOIN|WHERE|AND|GROUP|HAVING) $/.test(next) && before !== 'LEFT ',
+  )
+  return clauses.map((clause) => filled(clause, '\n')).join('\n')
+}
+
+type Boundary = (before: string, next: string) => boolean
+
+const runsOf = (words: readonly string[], isBoundary: Boundary): readonly (readonly string[])[] => {
+  const starts = [...words.keys()].filter(
+    (at) => at === 0 || isBoundary(words[at - 1] ?? '', words[at] ?? ''),
+  )
+  return starts.map((start, index) => words.slice(start, starts[index + 1]))
+}
+
+const filled = (parts: readonly string[], lineBreak: string): string =>
+  parts.reduce((text, part) => {
+    const length = text.length - text.lastIndexOf('\n') + `${part}\n`.indexOf('\n') - 1
+    return `${text}${length > width ? lineBreak : ''}${part}`
+  })
