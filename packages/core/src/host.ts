@@ -203,6 +203,7 @@ export {
   percent,
   periodText,
   secondsText,
+  restateDurationMs,
 } from './words/quantities.ts'
 export { codeOf, isRecord, messageOf } from './words/unknown-values.ts'
 export {

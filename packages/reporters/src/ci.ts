@@ -4,6 +4,7 @@
  */
 
 import { type Action, counted } from '@restate-preflight/core'
+import { handlerKey } from '@restate-preflight/core/host'
 import { stepParts } from './finding-text.ts'
 import { workflowCommandOf } from './github.ts'
 import { inline, listItem, table } from './markdown/escape.ts'
@@ -58,7 +59,7 @@ const junit = (original: CiResult): string => {
   const body = [
     element('testcase', { classname: 'restate-preflight', name: command, time: totals.time }, ofRun[result]),
     ...cases.map((one) =>
-      element('testcase', { classname: one.service, name: targetOf(one), time: '0.000' }, ofCase(one)),
+      element('testcase', { classname: one.service, name: handlerKey(one), time: '0.000' }, ofCase(one)),
     ),
   ]
   const suite = element(
@@ -80,7 +81,7 @@ const markdown = (original: CiResult): string => {
   const safe = (text: string): string => inline(text.length > maxText ? `${text.slice(0, maxText)}…` : text)
   const rows = failedFirst(cases)
     .slice(0, maxRows)
-    .map((one) => [glyphs[one.result], safe(targetOf(one)), safe(one.message)])
+    .map((one) => [glyphs[one.result], safe(handlerKey(one)), safe(one.message)])
   const left = cases.length - rows.length
   const blocks = [
     `## ${glyphs[result]} ${safe(headline)}`,
@@ -116,7 +117,7 @@ const github = (original: CiResult): string => {
     ...cases
       .filter((one) => one.result === 'failed')
       .slice(0, maxFailures)
-      .map((one) => workflowCommandOf({ level: 'error', title: targetOf(one), message: one.message })),
+      .map((one) => workflowCommandOf({ level: 'error', title: handlerKey(one), message: one.message })),
   ]
     .map((line) => `${line}\n`)
     .join('')
@@ -124,8 +125,6 @@ const github = (original: CiResult): string => {
 
 /** The reporters by the name of their format. */
 export const ciFormats = { junit, markdown, github } as const
-
-const targetOf = ({ service, handler }: CiCase): string => `${service}/${handler}`
 
 const failedFirst = (cases: readonly CiCase[]): readonly CiCase[] =>
   cases.toSorted((a, b) => Number(b.result === 'failed') - Number(a.result === 'failed'))

@@ -1,4 +1,5 @@
 import { counted } from '@restate-preflight/core'
+import { handlerKey } from '@restate-preflight/core/host'
 import type { ReplayGroup, ReplayReport } from '@restate-preflight/engine'
 import type { CiResult } from './ci.ts'
 import { clusterLine } from './cluster-line.ts'
@@ -25,7 +26,7 @@ export const replayPretty = (original: ReplayReport, options: ReporterOptions = 
       ...title(page, `${page.style[tone](glyph)} `, `${headlineOf(report)}.`),
       ...errorOf(report).flatMap((text) => lines(text)),
       ...shown.flatMap((group) => [
-        ...lines(`${group.service}/${group.handler}, ${groupText(group)}`),
+        ...lines(`${handlerKey(group)}, ${groupText(group)}`),
         ...(page.verbose ? lines(group.calls.join(' '), 4).map(page.style.faint) : []),
       ]),
       ...(left === 0 ? [] : lines(`… and ${counted(left, 'more group')} (use -v to list them)`)),
@@ -44,15 +45,14 @@ export const replayForCi = (report: ReplayReport): CiResult => ({
   result: verdicts[report.verdict].result,
   headline: headlineOf(report),
   details: [...errorOf(report), ...report.notes, ...clusterLine(report)],
-  cases: [...Map.groupBy(report.groups, ({ service, handler }) => `${service}/${handler}`).values()].flatMap(
-    (groups) =>
-      // The first group of a handler is its worst.
-      groups.slice(0, 1).map(({ service, handler, verdict }) => ({
-        service,
-        handler,
-        result: verdicts[verdict].ofCase,
-        message: groups.slice(0, maxShown).map(groupText).join(' '),
-      })),
+  cases: [...Map.groupBy(report.groups, handlerKey).values()].flatMap((groups) =>
+    // The first group of a handler is its worst.
+    groups.slice(0, 1).map(({ service, handler, verdict }) => ({
+      service,
+      handler,
+      result: verdicts[verdict].ofCase,
+      message: groups.slice(0, maxShown).map(groupText).join(' '),
+    })),
   ),
   nextSteps: report.nextSteps,
   startedAt: report.run.startedAt,

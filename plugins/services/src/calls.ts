@@ -30,6 +30,9 @@ export const reportable = <T>(all: readonly T[]): readonly T[] => all.slice(0, m
 export const countOf = (calls: readonly { readonly count: number }[]): number =>
   calls.reduce((sum, { count }) => sum + count, 0)
 
+export const handlerKey = ({ service, handler }: Pick<Calls, 'service' | 'handler'>): string =>
+  `${service}/${handler}`
+
 /** `1 call waits`, `24 calls wait`. */
 export const callsThat = (count: number, one: string, many: string): string =>
   `${counted(count, 'call')} ${agree(count, one, many)}`

@@ -1,3 +1,4 @@
+import { handlerKey } from '@restate-preflight/core/host'
 import type { DeadlockedCalls, Service } from '@restate-preflight/core/model'
 import { secondsSince } from './queries.ts'
 
@@ -23,7 +24,7 @@ export const inCycles = (rows: readonly WaitRow[], services: readonly Service[])
       handlers.flatMap((handler) => (handler.kind === 'shared' ? [`${name}/${handler.name}`] : [])),
     ),
   )
-  let left = rows.filter((row) => row.holder === undefined || !shared.has(`${row.service}/${row.handler}`))
+  let left = rows.filter((row) => row.holder === undefined || !shared.has(handlerKey(row)))
   // A call in a cycle waits for another one in it, and so does its caller.
   for (;;) {
     const waiting = new Set(left.map(({ caller }) => caller))
@@ -39,7 +40,7 @@ export const deadlocksIn = (rows: readonly WaitRow[]): readonly DeadlockedCalls[
   const holders = new Map(
     rows.flatMap((row) => (row.holder === undefined ? [] : [[row.holder, row] as const])),
   )
-  const groups = Map.groupBy(holders.values(), (row) => `${row.service}/${row.handler} ${row.deployment}`)
+  const groups = Map.groupBy(holders.values(), (row) => `${handlerKey(row)} ${row.deployment}`)
   return [...groups.values()].flatMap((group) =>
     group.slice(0, 1).map(({ service, handler, deployment = null, holder }) => ({
       service,

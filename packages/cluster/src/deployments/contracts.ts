@@ -1,5 +1,12 @@
 import { compareText } from '@restate-preflight/core'
-import type { Manifest, Registration, Retries, ServiceContract, Times } from '@restate-preflight/core/host'
+import {
+  type Manifest,
+  type Registration,
+  restateDurationMs,
+  type Retries,
+  type ServiceContract,
+  type Times,
+} from '@restate-preflight/core/host'
 import type { Handler, Json, Service } from '@restate-preflight/core/model'
 
 interface RawOptions {
@@ -107,15 +114,8 @@ const timesOf = (raw: RawOptions): Times => ({
   'abort-timeout': msOf(raw.abort_timeout),
 })
 
-const unitMs = new Map(
-  Object.entries({ d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1, µs: 1e-3, ns: 1e-6 }),
-)
-
-/** Parses a duration as Restate formats it, for example `1d 12h`. */
-const msOf = (text: string | null | undefined): number | undefined =>
-  text?.split(' ').reduce((sum, part) => {
-    const [, amount, unit = ''] = /^([\d.]+)(\D+)$/.exec(part) ?? []
-    const ms = unitMs.get(unit)
-    if (ms === undefined) throw new TypeError(`invalid duration: ${text}`)
-    return sum + Number(amount) * ms
-  }, 0)
+const msOf = (text: string | null | undefined): number | undefined => {
+  const ms = text == null ? undefined : restateDurationMs(text)
+  if (Number.isNaN(ms)) throw new TypeError(`invalid duration: ${text}`)
+  return ms
+}

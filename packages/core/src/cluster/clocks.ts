@@ -1,3 +1,4 @@
+import { restateDurationMs } from '../words/quantities.ts'
 import type { NodeClock, NodeSettings } from '../model/index.ts'
 
 /** A node whose clock certainly differs so much from those of the others that gossip between them is ignored. */
@@ -76,11 +77,6 @@ const medianOf = (group: readonly NodeClock[]): NodeClock =>
 
 const defaultLimitMs = 1_000
 
-const unitsMs: Readonly<Record<string, number>> = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1 }
-
-/** Restate prints durations such as `1s 500ms`. Before 1.7, it does not report its settings. */
+/** Before 1.7, Restate does not report its settings. */
 const limitIn = (settings: NodeSettings | undefined): number =>
-  [...(settings?.['gossip-time-skew-threshold'] ?? '').matchAll(/(\d+)\s*([a-z]+)/g)].reduce(
-    (sum, [, count, unit = '']) => sum + Number(count) * (unitsMs[unit] ?? 0),
-    0,
-  ) || defaultLimitMs
+  restateDurationMs(settings?.['gossip-time-skew-threshold'] ?? '') || defaultLimitMs

@@ -66,3 +66,14 @@ const elapsedUnits = [
   { ...hour, next: minute },
   { ...minute, next: null },
 ] as const
+
+const unitMs = new Map(
+  Object.entries({ d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1, µs: 1e-3, ns: 1e-6 }),
+)
+
+/** Parses a duration as Restate prints it, for example `1d 12h`. NaN for any other text. */
+export const restateDurationMs = (text: string): number =>
+  text.split(' ').reduce((sum, part) => {
+    const [, amount, unit = ''] = /^([\d.]+)(\D+)$/.exec(part) ?? []
+    return sum + Number(amount) * (unitMs.get(unit) ?? NaN)
+  }, 0)

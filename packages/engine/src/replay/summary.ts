@@ -7,7 +7,7 @@ import {
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
-import { actionsFor, isReplayed, toAction } from '@restate-preflight/core/host'
+import { actionsFor, handlerKey, isReplayed, toAction } from '@restate-preflight/core/host'
 import { shortList } from '../can-i/deployments/calls-text.ts'
 import { moveSteps } from './move-steps.ts'
 import { leftReplay, type Replayed } from './outcome.ts'
@@ -111,12 +111,7 @@ const lackingServices = (
 const order: readonly ReplayVerdict[] = ['does-not-fit', 'unknown', 'fits']
 
 const groupsOf = (replayed: readonly Replayed[]): readonly ReplayGroup[] =>
-  [
-    ...Map.groupBy(
-      replayed,
-      ({ call, outcome }) => `${call.service}/${call.handler}/${outcome.reason}`,
-    ).values(),
-  ]
+  [...Map.groupBy(replayed, ({ call, outcome }) => `${handlerKey(call)}/${outcome.reason}`).values()]
     .flatMap((alike) =>
       alike.slice(0, 1).map(({ call: { service, handler }, outcome }) => ({
         service,
@@ -129,7 +124,7 @@ const groupsOf = (replayed: readonly Replayed[]): readonly ReplayGroup[] =>
       (a, b) =>
         order.indexOf(a.verdict) - order.indexOf(b.verdict) ||
         b.calls.length - a.calls.length ||
-        compareText(`${a.service}/${a.handler}`, `${b.service}/${b.handler}`) ||
+        compareText(handlerKey(a), handlerKey(b)) ||
         (a.step ?? 0) - (b.step ?? 0),
     )
 

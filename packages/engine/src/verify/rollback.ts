@@ -1,6 +1,6 @@
 import { type ActionText, preflight } from '@restate-preflight/core'
 import { changeCalls, restate, stepsToMove } from '@restate-preflight/core/helpers'
-import type { HandlerVerdict } from '@restate-preflight/core/host'
+import { handlerKey, type HandlerVerdict } from '@restate-preflight/core/host'
 import type { CallGroup, Instant } from '@restate-preflight/core/model'
 import { shortList } from '../can-i/deployments/calls-text.ts'
 import { operatorResourceOf } from '../can-i/deployments/operator.ts'
@@ -37,7 +37,7 @@ export const rollbackSteps = (
     const places = broken
       .filter(has(isMeant))
       .map(({ service, handler }) => ({ service, handler, ...(deployment !== undefined && { deployment }) }))
-    const targets = shortList(places.map(({ service, handler }) => `${service}/${handler}`))
+    const targets = shortList(places.map(handlerKey))
     return places.length === 0 ? [] : stepsOf(targets, places)
   }
   const resource = operatorResourceOf({ address })

@@ -1,10 +1,7 @@
 import { agree, counted, list } from '@restate-preflight/core'
 import { firstOf } from '@restate-preflight/core/helpers'
-import { elapsed } from '@restate-preflight/core/host'
+import { elapsed, handlerKey } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
-
-export const countOf = (calls: readonly Pick<OpenCalls, 'count'>[]): number =>
-  calls.reduce((sum, { count }) => sum + count, 0)
 
 /** `1 call needs`, `41 scheduled calls need`. `verb` is in the plural. */
 export const callsThat = (count: number, verb: string, noun = 'call'): string => {
@@ -18,7 +15,7 @@ export const oldestOf = (calls: readonly OpenCalls[]): string =>
 
 /** `Cart/add and Checkout/run`. */
 export const handlerNames = (calls: readonly Pick<OpenCalls, 'service' | 'handler'>[]): string =>
-  shortList([...new Set(calls.map(({ service, handler }) => `${service}/${handler}`))])
+  shortList([...new Set(calls.map(handlerKey))])
 
 const maxListed = 3
 

@@ -1,6 +1,6 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { elapsed, type Sdk } from '@restate-preflight/core/host'
-import { callsThat, countOf, shortList } from './calls-text.ts'
+import { countOf, elapsed, type Sdk } from '@restate-preflight/core/host'
+import { callsThat, shortList } from './calls-text.ts'
 import { contractNotes, handlerPairs, pairsOf } from './changes.ts'
 import { replayNotes } from './pinned-code.ts'
 import { registerRules } from './register-rules.ts'

@@ -15,9 +15,9 @@ import {
   selectionOf,
   stepsToMove,
 } from '@restate-preflight/core/helpers'
-import { deploymentFacts } from '@restate-preflight/core/host'
+import { countOf, deploymentFacts } from '@restate-preflight/core/host'
 import type { Deployment, OpenCalls } from '@restate-preflight/core/model'
-import { callsThat, countOf, handlerNames, oldestOf, shortList } from './calls-text.ts'
+import { callsThat, handlerNames, oldestOf, shortList } from './calls-text.ts'
 import { operatorResourceOf } from './operator.ts'
 import { errorsOf } from './register-situation.ts'
 import { applyAllRules, type DeploymentAnswer, type DeploymentRule, unreadObjection } from './ruling.ts'

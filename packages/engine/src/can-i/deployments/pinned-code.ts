@@ -1,8 +1,9 @@
 import { counted, facts, valueOf } from '@restate-preflight/core'
+import { countOf } from '@restate-preflight/core/host'
 import type { ReplayReport } from '../../replay/replay-report.ts'
 import { otherCodeRan } from '../../replay/summary.ts'
 import { replayFact } from '../../replay/with-replay.ts'
-import { callsThat, countOf, handlerNames, oldestOf, shortList } from './calls-text.ts'
+import { callsThat, handlerNames, oldestOf, shortList } from './calls-text.ts'
 import { errorsOf, isLambdaVersion, type RegisterSituation } from './register-situation.ts'
 import { type DeploymentRule, type Objection, unreadObjection } from './ruling.ts'
 

@@ -2,6 +2,7 @@ import { type ErrorRecord, factOf, facts, type Snapshot, valueOf } from '@restat
 import {
   dayMs,
   deploymentFacts,
+  handlerKey,
   type IgnoredOption,
   type Manifest,
   type Registration,
@@ -102,7 +103,7 @@ export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion
     ),
     waiting: Map.groupBy(
       open.filter(({ deployment }) => deployment === null),
-      ({ service, handler }) => `${service}/${handler}`,
+      handlerKey,
     ),
     open,
     breaking: services.flatMap((pair) =>

@@ -1,6 +1,6 @@
 import { agree, counted, facts, list, type Snapshot, valueOf } from '@restate-preflight/core'
 import { firstOf } from '@restate-preflight/core/helpers'
-import { elapsed } from '@restate-preflight/core/host'
+import { elapsed, handlerKey } from '@restate-preflight/core/host'
 import type { Caller } from '@restate-preflight/core/model'
 
 /** A caller of a handler, with all its calls that Restate retains. */
@@ -28,10 +28,7 @@ export const usesIn = (snapshot: Snapshot, windowMs: number): ReadonlyMap<string
     handler,
     callers: [{ kind: 'subscription', name: id, count: 0, lastSeconds: null } as const],
   }))
-  const byHandler = Map.groupBy(
-    [...handlers, ...openCallers, ...subscribed],
-    ({ service, handler }) => `${service}/${handler}`,
-  )
+  const byHandler = Map.groupBy([...handlers, ...openCallers, ...subscribed], handlerKey)
   return new Map(
     [...byHandler].map(([target, own]) => [
       target,

@@ -3,6 +3,7 @@ import type { HandlerOutage } from '@restate-preflight/core/helpers'
 import {
   compareSeverity,
   elapsed,
+  handlerKey,
   handlerProblem,
   instantOf,
   isAboutServices,
@@ -54,7 +55,7 @@ const handlersWording = (
   observations: Observations,
 ): Wording => {
   const nameOf = nodeNames(observations.snapshot.nodes)
-  const names = outages.map(({ service, handler }) => `${service}/${handler}`)
+  const names = outages.map(handlerKey)
   const cause = drafts.find((draft) => outages.some((outage) => explainsOutage(draft, outage)))
   const nodes = [...new Set(outages.flatMap((outage) => outage.nodes))]
   const isUnexplained =

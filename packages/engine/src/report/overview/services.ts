@@ -1,4 +1,5 @@
 import { compareText, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { countOf } from '@restate-preflight/core/host'
 import type {
   Deployment,
   HandlerOutcomes,
@@ -73,8 +74,7 @@ export const servicesReportOf = (snapshot: Snapshot): ServicesReport | undefined
   const countsOf = (all: typeof open): CallCounts => {
     const having = (statuses: readonly InvocationStatus[]) =>
       all.filter(({ status }) => statuses.includes(status))
-    const count = (statuses: readonly InvocationStatus[]) =>
-      having(statuses).reduce((sum, calls) => sum + calls.count, 0)
+    const count = (statuses: readonly InvocationStatus[]) => countOf(having(statuses))
     return {
       running: count(['running']),
       sleeping: count(['suspended', 'scheduled']),

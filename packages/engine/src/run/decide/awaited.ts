@@ -1,5 +1,5 @@
 import { type ErrorRecord, type Lifecycle, nodeNames } from '@restate-preflight/core'
-import { errorKind, isAboutServices } from '@restate-preflight/core/host'
+import { errorKind, handlerKey, isAboutServices } from '@restate-preflight/core/host'
 import { isNotKnownYet } from '../confirm/rechecks.ts'
 import type { JudgedPlan } from '../../judge/judge.ts'
 import { severityOf } from '../../report/judged-check.ts'
@@ -45,7 +45,7 @@ const youngOutages = ({ outages }: Lifecycle, checks: readonly JudgedPlan[]): re
   checks.some(({ planned }) => planned.advisory !== true && isAboutServices(planned.check))
     ? outages.flatMap((outage) =>
         outage.kind === 'handler' && !outage.hasLasted
-          ? `calls to ${outage.service}/${outage.handler} to succeed again`
+          ? `calls to ${handlerKey(outage)} to succeed again`
           : [],
       )
     : []

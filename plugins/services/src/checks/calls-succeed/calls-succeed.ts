@@ -13,6 +13,7 @@ import {
   countOf,
   explaining,
   findingsBy,
+  handlerKey,
   oldestOf,
   secondsOption,
 } from '../../calls.ts'
@@ -140,7 +141,7 @@ const reportDoubts = ({ lifecycle: { doubts = [] }, options, report }: Context):
       first.because,
       {
         example: first.example,
-        handlers: all.map(({ service, handler }) => `${service}/${handler}`),
+        handlers: all.map(handlerKey),
         seen: first.seen.replace(/[\s.:]+$/, ''),
         waiting: callsThat(count, 'waits', 'wait'),
         ended: callsThat(count, 'has', 'have'),

@@ -4,6 +4,7 @@ import {
   callsThat,
   explaining,
   findingsBy,
+  handlerKey,
   handlerOf,
   lastingHandlerOutages,
   oldestOf,
@@ -43,10 +44,7 @@ export const handlersExist = defineCheck({
       (calls) =>
         calls.deployment === null && calls.status !== 'running' && handlerOf(services, calls) === undefined,
     )
-    for (const { key, all, first, count } of findingsBy(
-      orphans,
-      ({ service, handler }) => `${service}/${handler}`,
-    )) {
+    for (const { key, all, first, count } of findingsBy(orphans, handlerKey)) {
       const { service, handler, lastDueInSeconds } = first
       const deployment = serviceNamed(services, service)?.deployment
       const data = {

@@ -1,6 +1,14 @@
 import { agree, counted, defineCheck, facts } from '@restate-preflight/core'
 import { changeCalls } from '@restate-preflight/core/helpers'
-import { callsThat, explaining, findingsBy, oldestOf, secondsOption, standstillsOf } from '../../calls.ts'
+import {
+  callsThat,
+  explaining,
+  findingsBy,
+  handlerKey,
+  oldestOf,
+  secondsOption,
+  standstillsOf,
+} from '../../calls.ts'
 
 const change = 'Change the handler, so that it sends a one-way message or calls a shared handler.'
 
@@ -29,10 +37,7 @@ export const noDeadlocks = defineCheck({
       ({ service, oldestSeconds }) =>
         oldestSeconds >= options.maxSeconds || standstillsOf(lifecycle, [service]).length > 0,
     )
-    for (const { key, all, first, count } of findingsBy(
-      lasting,
-      ({ service, handler }) => `${service}/${handler}`,
-    )) {
+    for (const { key, all, first, count } of findingsBy(lasting, handlerKey)) {
       const waiting = all.reduce((sum, { queued }) => sum + queued, count)
       const ids = all.flatMap(({ example, ids: own = [example] }) => own)
       const cancel = {

@@ -1,7 +1,7 @@
 import { compareText, defineCheck, facts } from '@restate-preflight/core'
 import { restate } from '@restate-preflight/core/helpers'
 import type { Subscription } from '@restate-preflight/core/model'
-import { reportable } from '../../calls.ts'
+import { handlerKey, reportable } from '../../calls.ts'
 
 export const subscriptionsUnique = defineCheck({
   id: 'services/subscriptions-unique',
@@ -30,7 +30,7 @@ export const subscriptionsUnique = defineCheck({
   },
   run({ facts: { subscriptions }, report, unknown, notApplicable }) {
     if (subscriptions.length === 0) return notApplicable('there is no subscription')
-    const alike = [...Map.groupBy(subscriptions, (one) => `${one.source} ${sinkOf(one)}`).values()]
+    const alike = [...Map.groupBy(subscriptions, (one) => `${one.source} ${handlerKey(one)}`).values()]
     const pairs = alike.flatMap((all) => {
       const [original, ...later] = all.toSorted(byAge)
       return original === undefined ? [] : later.map((subscription) => ({ original, subscription }))
@@ -43,14 +43,12 @@ export const subscriptionsUnique = defineCheck({
       const { id, source } = subscription
       report(
         'duplicate',
-        { subscription: id, original: original.id, source, sink: sinkOf(subscription) },
+        { subscription: id, original: original.id, source, sink: handlerKey(subscription) },
         { key: id },
       )
     }
   },
 })
-
-const sinkOf = ({ service, handler }: Subscription): string => `${service}/${handler}`
 
 /** The oldest one is kept: a newer consumer group may have skipped events that it has yet to deliver. */
 const byAge = (a: Subscription, b: Subscription): number => compareText(a.createdAt ?? '', b.createdAt ?? '')

@@ -1,6 +1,6 @@
 import { agree, counted, factOf, facts, list, type Snapshot, valueOf } from '@restate-preflight/core'
 import { changeCalls, rejectedDeployments, restate } from '@restate-preflight/core/helpers'
-import { storedCalls, type StoredCalls, toAction } from '@restate-preflight/core/host'
+import { countOf, storedCalls, type StoredCalls, toAction } from '@restate-preflight/core/host'
 import { type Judged, noDetails, sameQuestion } from '../question.ts'
 import type { Modelled } from '../situation.ts'
 import { endedProtocol, mayHaveEndedCalls, whyUncounted } from './ended-calls.ts'
@@ -76,7 +76,7 @@ const endedCallsRefusal = (snapshot: Snapshot, to: string): UpgradeRefusal | nul
   const ended = started.filter((calls) => calls.protocol <= protocol)
   const [first] = ended
   if (first === undefined) return null
-  const count = ended.reduce((sum, calls) => sum + calls.count, 0)
+  const count = countOf(ended)
   const cancel = cancelOnly(ended, started)
   return {
     because: `Restate ${to} would end ${counted(count, 'open call')} with service protocol ${protocol} or older (RT0020)${agree(count, ':', ', for example')} ${first.example} on deployment ${first.deployment}`,
