@@ -26,6 +26,7 @@ export {
   retainsCalls,
 } from './calls/judge/handler-verdicts.ts'
 export { countOf } from './calls/judge/series.ts'
+export { jsonErrorPosition } from './error/json-position.ts'
 export { pValueOf } from './calls/judge/shares.ts'
 export { roundedSeconds } from './calls/rounded-seconds.ts'
 export { sqlText } from './calls/selection.ts'

@@ -48,7 +48,8 @@ describe('a manifest', () => {
 
   it.each([
     ['\n', 'it is empty'],
-    ['<html>', 'it is not valid JSON'],
+    ['<html>', 'it is not valid JSON (line 1, column 1)'],
+    ['{\n"services": [1,]\n}', 'it is not valid JSON (line 2, column 16)'],
     ['[]', 'it is not an object'],
     [`${'['.repeat(128)}${']'.repeat(128)}`, 'it is nested more than 127 levels deep'],
     ['{}', 'services is missing or invalid'],

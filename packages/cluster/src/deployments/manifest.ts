@@ -1,5 +1,10 @@
 import { PreflightError } from '@restate-preflight/core'
-import type { Manifest, ServiceContract, Times } from '@restate-preflight/core/host'
+import {
+  jsonErrorPosition,
+  type Manifest,
+  type ServiceContract,
+  type Times,
+} from '@restate-preflight/core/host'
 import type { Json } from '@restate-preflight/core/model'
 import * as z from 'zod/mini'
 // `z.core` would add all translations of zod to the bundle.
@@ -22,7 +27,12 @@ export const parseManifest = (text: string, origin: string): UncheckedManifest =
   const tooLarge = () => new PreflightError('RP1051', `${origin} is ${tooLargeForMemory}`, { target: origin })
   if (!jsonFitsInMemory(text)) throw tooLarge()
   const json = jsonIn(text)
-  if (json === undefined) throw invalid(text.trim() === '' ? 'it is empty' : 'it is not valid JSON')
+  if (json === undefined) {
+    const { line, column } = jsonErrorPosition(text)
+    throw invalid(
+      text.trim() === '' ? 'it is empty' : `it is not valid JSON (line ${line}, column ${column})`,
+    )
+  }
   if (isDeeperThan(maxDepth, json)) throw invalid(`it is nested more than ${maxDepth} levels deep`)
   if (!fitsInMemory(bytesToValidate(json))) throw tooLarge()
   const { data, error } = manifestSchema.safeParse(json, untilFirstError)
