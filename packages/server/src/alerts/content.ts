@@ -32,6 +32,22 @@ export const alertContentOf = (cluster: string, report: Report, waived: readonly
   }
 }
 
+/** The headline of a report names its worst problem. If the last alert had the same one, the new finding comes first. */
+export const worseAnswer = (
+  answer: string,
+  last: string,
+  known: readonly string[],
+  report: Report,
+): string => {
+  const added = report.findings
+    .filter(isCounted)
+    .find((one) => problemsIn([one]).some((key) => !known.includes(key)))
+  const [, title, problem = ''] = /^(.*?): (.*)$/.exec(answer) ?? []
+  return added && title && last.endsWith(problem)
+    ? `${title}: ${added.summary}; as before, ${problem}`
+    : answer
+}
+
 /** What an alert reports if no run is its cause. */
 export const contentWithoutRun = (
   text: Pick<AlertContent, 'answer' | 'effect' | 'fix'>,

@@ -89,6 +89,13 @@ describe('an incident', () => {
     expect((await play(...reports)).alerts).toEqual(alerts)
   })
 
+  it('names the new problem first when it gets worse', async () => {
+    const { alerts } = await play(
+      ...[['N1'], ['N1', 'N5'], ['N1', 'N5']].map((nodes) => seen(down(...nodes))),
+    )
+    expect(alerts[1]?.answer).toMatch(/^shop: [^;]*n5 \(N5\).*; as before, .* stalled/)
+  })
+
   it('names its worst problem when it is resolved', async () => {
     const { alerts } = await play(...[['N1'], ['N1', 'N2'], ['N1'], []].map((nodes) => seen(down(...nodes))))
     const [, worst, , resolved = expect.unreachable()] = alerts

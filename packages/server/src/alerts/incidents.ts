@@ -12,7 +12,7 @@ import {
   overlooks,
   waivedProblems,
 } from './condition.ts'
-import { alertContentOf, contentWithoutRun } from './content.ts'
+import { alertContentOf, contentWithoutRun, worseAnswer } from './content.ts'
 
 /** What is remembered about a cluster between its checks. It is stored as JSON. */
 export interface AlertState {
@@ -125,7 +125,11 @@ const judged = (before: AlertState, watched: Watched, report: Report): Transitio
   if (change === 'resolved' && suspicion === undefined && open !== null && overlooks(report, open))
     return suspected(open)
   const content = alertContentOf(watched.cluster, report, waived)
-  return reported(state, watched, { change, condition, waived, content, since })
+  const answer =
+    change === 'worse' && incident
+      ? worseAnswer(content.answer, incident.last.answer, known, report)
+      : content.answer
+  return reported(state, watched, { change, condition, waived, content: { ...content, answer }, since })
 }
 
 /** Reports that no check has ended since `checkedAt`, unless another process has recorded one within `maxAgeMs`. */
