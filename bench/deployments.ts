@@ -83,11 +83,11 @@ const measure = async (args: readonly string[], exitCode: number, text: RegExp):
   assert.ok(connections.most <= 4)
 }
 
-await measure(['check'], 0, /the 500 services were not seen at work/)
+await measure(['check'], 0, /The 500 services had no traffic/)
 await measure(
   ['check', 'audit', '-s', node.address, '--fail-on', 'never'],
   0,
-  /the 500 services were not seen at work/,
+  /The 500 services had no traffic/,
 )
 await measure(['can-i', 'register', next.uri], 0, /Yes/)
 await measure(['can-i', 'register', first.uri], 5, /No/)

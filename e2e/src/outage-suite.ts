@@ -105,7 +105,7 @@ export const describeOutages = (version: ServerVersion): void => {
       ])
       expect(gate).toMatchObject({ exitCode: 0, stdout: 'deployed' })
       expect(gate.stderr).toMatch(
-        /^▲ gate passed: .*all calls to [^]*This outage does not count in the profile pre-deploy\. Not examined: nodes/,
+        /^▲ gate passed: .*all calls to [^]*This outage does not count in the profile pre-deploy\. Not checked: nodes/,
       )
       expect(outagesIn(limited)).toEqual(['all calls to Shop/pay fail'])
     })

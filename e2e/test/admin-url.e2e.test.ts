@@ -50,7 +50,7 @@ describe('an Admin API that requires a token', () => {
       preflight(['status', '-o', 'json'], { env: { ...env, RESTATE_ADMIN_URL: url } }),
     ])
     expect(words(check.stdout)).toContain(
-      'No call has ended in the last 15 min, so the service was not seen at work. 7 checks passed. Not examined: nodes and calls, because no fabric address was given.',
+      'The service had no traffic in the last 15 min. 7 checks passed. Not checked: nodes and ingress, because no fabric address was given.',
     )
     expect(check.stdout).toContain(`✓ Restate at ${url}: nothing is stuck`)
     expect(JSON.parse(status.stdout)).toMatchObject({
@@ -73,7 +73,7 @@ describe('an Admin API that requires a token', () => {
     const { stdout, exitCode } = await preflight(['check', '-s', cluster.addresses[0] ?? ''], {
       env: { ...env, RESTATE_ADMIN_URL: url },
     })
-    expect(words(stdout)).toMatch(/Not examined: services, because port \d+ requires a token\./)
+    expect(words(stdout)).toMatch(/Not checked: services, because port \d+ requires a token\./)
     expect(exitCode).toBe(0)
   })
 

@@ -52,7 +52,7 @@ describe('the output of the gate', () => {
   it('says what was not examined if the gate passes without findings', () => {
     expect(passLines(healthy)).toEqual([
       '✓ gate passed: shop: the nodes are healthy',
-      '  Not examined: calls, because no ingress was tried; services, because the Admin API was not read.',
+      '  Not checked: ingress, because no ingress was tried; services, because the Admin API was not read.',
     ])
   })
 

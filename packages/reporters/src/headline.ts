@@ -43,10 +43,11 @@ export const notExaminedText = ({ scope }: Pick<Report, 'scope'>): string => {
     ({ reason }) => reason,
   )
   const clauses = [...byReason].map(
-    ([reason, same]) => `${list(same.map(({ name }) => name))}, because ${reason}`,
+    ([reason, same]) =>
+      `${list(same.map(({ name }) => (name === 'calls' ? 'ingress' : name)))}, because ${reason}`,
   )
   return [
-    ...(clauses.length === 0 ? [] : [`Not examined: ${clauses.join('; ')}.`]),
+    ...(clauses.length === 0 ? [] : [`Not checked: ${clauses.join('; ')}.`]),
     ...parts.flatMap((part) => (part.status === 'examined' ? (part.leftOut ?? []) : [])),
   ].join(' ')
 }

@@ -21,7 +21,7 @@ export const ingressErrors = {
   },
   RP2404: {
     title: 'probes are switched off',
-    meaning: 'The configuration sets `ingress.probes` to false, so calls were not examined.',
+    meaning: 'The configuration sets `ingress.probes` to false, so the ingress was not checked.',
     fix: ['Remove `ingress.probes` from the configuration to examine calls.'],
   },
 } as const satisfies Readonly<Record<`RP${number}`, ErrorDefinition>>

@@ -169,7 +169,7 @@ describe('a removed handler', () => {
   it('gets a yes that says so if there was no use within the window', () => {
     expect(judge(calledBy(removing(), client), { usedWithinMs: 3_600_000 })).toMatchObject({
       answer: 'yes',
-      because: expect.stringContaining('there was no use to check in the last 1 h') as string,
+      because: expect.stringContaining('there were no calls to check in the last 1 h') as string,
     })
   })
 

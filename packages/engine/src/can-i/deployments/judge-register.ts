@@ -60,9 +60,9 @@ const consentOf = (situation: RegisterSituation): Consent => {
   return unusedIn(situation).length === replaced.length
     ? {
         rule,
-        because: `${subject} breaks no waiting call and resets no setting, but there was no use to check ${window}`,
+        because: `${subject} breaks no waiting call and resets no setting, but there were no calls to check ${window}`,
       }
-    : { rule, because: `${subject} breaks no use that Restate has seen ${window}, and resets no setting` }
+    : { rule, because: `${subject} is compatible with all callers ${window}, and resets no setting` }
 }
 
 /** Before a rollout, a fixed address still runs the old code. A yes about that code says nothing about the release. */

@@ -7,7 +7,7 @@ import {
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
-import { isAboutServices, whyServicesAreLeftOut } from '@restate-preflight/core/host'
+import { isAboutServices, retainsCalls, whyServicesAreLeftOut } from '@restate-preflight/core/host'
 import type { CallOutcomes } from '@restate-preflight/core/model'
 import { endedIn } from '../overview/services.ts'
 import { applicableCount, judgedCount, type JudgedCheck, severityOf } from '../judged-check.ts'
@@ -58,7 +58,7 @@ const summaryOf = (
   const problems = found.length === 0 ? [] : [`The service checks found ${counted(found.length, 'problem')}.`]
   if (count === 0) return problems[0] ?? 'No service is registered.'
   if (count !== undefined && outcomes !== undefined)
-    return [endedText(outcomes, count), ...sampleText(snapshot), ...problems].join(' ')
+    return [endedText(outcomes, snapshot), ...sampleText(snapshot), ...problems].join(' ')
   const stuck = [facts.failingCalls, facts.callsWithoutSlot, facts.deadlockedCalls]
   // A run with only some checks does not read all of these.
   if (count === undefined || !isComplete || stuck.some((fact) => valueOf(snapshot, fact) === undefined))
@@ -75,15 +75,18 @@ export const sampleText = (snapshot: Snapshot): readonly string[] =>
         `The counts are from a sample: ${withSeparators(calls)} of ${withSeparators(retained)} retained calls.`,
     )
 
-const endedText = ({ handlers, windowSeconds }: CallOutcomes, services: number): string => {
+const endedText = ({ handlers, windowSeconds }: CallOutcomes, snapshot: Snapshot): string => {
   const { succeeded, failed } = endedIn(handlers)
   const window = `in the last ${Math.round(windowSeconds / 60)} min`
   const calls = (count: number) => `${withSeparators(count)} ${agree(count, 'call', 'calls')}`
   if (succeeded > 0)
     return `${calls(succeeded)} succeeded ${window}${failed === 0 ? '' : `, and ${withSeparators(failed)} ended with an error`}.`
   if (failed > 0) return `No call has succeeded ${window}, and ${withSeparators(failed)} ended with an error.`
-  const who = agree(services, 'the service was', `the ${services} services were`)
-  return `No call has ended ${window}, so ${who} not seen at work.`
+  const services = valueOf(snapshot, facts.services) ?? []
+  const isIdle =
+    valueOf(snapshot, facts.invocations)?.open.length === 0 && services.every((one) => retainsCalls(one))
+  const who = agree(services.length, 'service', `${services.length} services`)
+  return isIdle ? `The ${who} had no traffic ${window}.` : `Restate shows no call that ended ${window}.`
 }
 
 /** `1,204`. Intl takes too long to load. */

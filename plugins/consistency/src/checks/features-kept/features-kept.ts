@@ -39,7 +39,7 @@ export const featuresKept = defineCheck({
       summary: 'Servers older than 1.7 can delete the features of the cluster',
       details: 'nodes_config has these features: {after}. Registered servers that drop features: {servers}.',
       impact:
-        'The features are lost for good the next time that such a server changes nodes_config, for example when it restarts.',
+        'The features are permanently lost the next time that such a server changes nodes_config, for example when it restarts.',
       fix: ['Upgrade or stop the older servers now.', 'Never start an older server in this cluster.'],
     },
     'features-unknown': {

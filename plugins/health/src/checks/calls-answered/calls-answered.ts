@@ -90,7 +90,7 @@ export const callsAnswered = defineCheck({
       const { error } = probes
       return isCutShort(error.code)
         ? unknown(error)
-        : notApplicable(`calls were not examined: ${error.message}`)
+        : notApplicable(`the ingress was not checked: ${error.message}`)
     }
     const { ingresses } = probes.value
     const configured = ingresses.find((ingress) => ingress.node === null && !wasExamined(ingress))?.error
@@ -99,7 +99,7 @@ export const callsAnswered = defineCheck({
     if (configured != null && configured.code !== 'RP2403' && !isFailing) return unknown(configured)
     if (!ingresses.some(wasExamined))
       return notApplicable(
-        `calls were not examined: ${ingresses[0]?.error?.message ?? 'nothing could be tried'}`,
+        `the ingress was not checked: ${ingresses[0]?.error?.message ?? 'nothing could be tried'}`,
       )
     for (const { node, refusedWith: status } of ingresses.filter(isRefusing).slice(0, maxFindings)) {
       const targets = [target, ...(node === null ? [] : [{ kind: 'node', id: node } as const])]

@@ -37,7 +37,7 @@ export const logStorageIntact = defineCheck({
         },
         { text: 'Then start restate-server on {node}.', tasks: ['restart'], on: '{node}', dangerous: true },
         {
-          text: 'If the data is gone for good, keep all other log servers running. To replace {node}, see:',
+          text: 'If the data is permanently gone, keep all other log servers running. To replace {node}, see:',
           command: preflight('explain', 'health/log-storage-intact'),
         },
       ],
