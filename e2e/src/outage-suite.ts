@@ -52,7 +52,7 @@ export const describeOutages = (version: ServerVersion): void => {
       expect(await alone('check')).toMatchObject({
         exitCode: 0,
         stdout: expect.stringMatching(
-          /^✓ .*: nothing is stuck[^]*No call has ended in the last 15 min, so the 2 services were not seen/,
+          /^✓ .*: nothing is stuck[^]*The 2 services had no traffic in the last 15 min/,
         ),
       })
     })

@@ -54,7 +54,9 @@ describe.each(reports)('any screen of %s', (_, report) => {
   it('fits the width, except for words that cannot be broken', () => {
     for (const options of everyWay) {
       for (const command of Object.values(commands)) {
-        const lines = command(report, options).split('\n')
+        const lines = command(report, options)
+          .replaceAll(/\\\n +/g, '')
+          .split('\n')
         const tooLong = lines.filter((line) => line.length > (options.width ?? 0) && !isUnbreakable(line))
         expect(tooLong).toEqual([])
       }

@@ -42,7 +42,7 @@ const withBreaks = (text: string, isSql: boolean): string => {
       .join('\n')
   if (!isSql || !/^"select [^"$]*" ?$/i.test(text) || text.includes('--')) return text
   const clauses = split(
-    (before, next) => /^(?:LEFT|JOIN|WHERE|AND|GROUP|HAVING) $/.test(next) && before !== 'LEFT ',
+    (before, next) => /^(?:LEFT|JOIN|WHERE|AND|OR|FILTER|GROUP|HAVING) $/.test(next) && before !== 'LEFT ',
   )
   return clauses.map((clause) => filled(clause, '\n')).join('\n')
 }

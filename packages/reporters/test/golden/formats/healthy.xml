@@ -4,7 +4,7 @@
   <properties><property name="cluster" value="test"/><property name="state" value="serving"/><property name="profile" value="default"/><property name="verdict" value="ok"/><property name="grade" value="grade A 100"/><property name="coverage" value="100%"/><property name="exitCode" value="0"/></properties>
   <testcase classname="restate-preflight" name="run is complete" time="0.312"/>
   <system-out>test works
-All 4 partitions answer through 3 ingresses. Survives the loss of any one node. Not examined: services, because no check of services was run.
+All 4 partitions answer through 3 ingresses. Survives the loss of any one node. Not checked: services, because no check of services was run.
 Passed · grade A · exit 0</system-out>
 </testsuite>
 <testsuite name="consistency" tests="1" failures="0" errors="0" skipped="0" timestamp="2026-01-01T12:00:00" time="0.312">
