@@ -1,6 +1,7 @@
 import nx from '@nx/eslint-plugin'
 import { defineConfig, globalIgnores } from 'eslint/config'
 import tseslint from 'typescript-eslint'
+import { noLazyCycle } from './tools/no-lazy-cycle.mjs'
 
 const tests = [
   '**/*.test.ts',
@@ -107,8 +108,9 @@ export default defineConfig(
   {
     files: ['**/*.ts'],
     extends: [tseslint.configs.recommended],
-    plugins: { '@nx': nx },
+    plugins: { '@nx': nx, local: { rules: { 'no-lazy-cycle': noLazyCycle } } },
     rules: {
+      'local/no-lazy-cycle': 'error',
       '@nx/enforce-module-boundaries': boundaries(mayImport),
       '@typescript-eslint/consistent-type-imports': ['error', { fixStyle: 'inline-type-imports' }],
       '@typescript-eslint/no-import-type-side-effects': 'error',

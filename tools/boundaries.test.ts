@@ -89,6 +89,13 @@ describe('imports between packages', { timeout: 60_000 }, () => {
   })
 })
 
+it('a file may not lazily import a file that imports its types', { timeout: 60_000 }, async () => {
+  const file = 'packages/config/src/load-config.ts'
+  const loads = (path: string) => rulesBroken(file, `export const load = () => import('${path}')\n`)
+  expect(await loads('./kubernetes-settings.ts')).toEqual(['local/no-lazy-cycle'])
+  expect(await loads('./validation/config-schema.ts')).toEqual([])
+})
+
 describe('pure packages', { timeout: 60_000 }, () => {
   it.each([
     ['the clock', 'export const at = Date.now()\n', 'no-restricted-properties'],

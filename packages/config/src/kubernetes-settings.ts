@@ -1,18 +1,7 @@
 import type { ClusterConfig } from '@restate-preflight/core/host'
-import { firstSet, said, type Layer, type Parse, type Sourced, type TextReader } from './layers.ts'
+import { firstSet, said, type Layer, type Sourced, type TextReader } from './layers.ts'
 import { asText } from './parse-text.ts'
 import type { SettingFlags } from './settings.ts'
-import { shown } from './validation/mistake.ts'
-
-export const namespaceWords = 'a Kubernetes namespace (lowercase letters, digits and hyphens)'
-
-/** Whether Kubernetes allows this name for a namespace. */
-export const isNamespace = (text: string): boolean => /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/.test(text)
-
-export const asNamespace: Parse<string> = (text) =>
-  isNamespace(text)
-    ? { ok: true, value: text }
-    : { ok: false, reason: `${shown(text)} is not ${namespaceWords}` }
 
 interface KubernetesInput {
   /** From `--namespace` or its variable. */

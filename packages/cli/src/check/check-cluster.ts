@@ -15,7 +15,7 @@ import { throughKnownNodes } from '../connect/known-nodes.ts'
 import { openOrExplain } from '../connect/open-or-explain.ts'
 import type { Prepared } from './prepare.ts'
 import type { Progress } from '../output/progress.ts'
-import type { OpenSource } from '../connect/source.ts'
+import type { OpenSource } from '../connect/disposable-source.ts'
 
 export interface CheckClusterInput extends Pick<RunInput, 'signal' | 'onPause' | 'untilPassed'> {
   readonly settings: Settings

@@ -2,7 +2,7 @@ import { readTlsFiles } from '@restate-preflight/cluster'
 import { openHttpClient } from '@restate-preflight/cluster/http'
 import { systemClock, type PlannedCollector } from '@restate-preflight/engine'
 import { withOwnFacts, type OpenClient } from '@restate-preflight/engine/collect'
-import type { OpenSource } from '../connect/source.ts'
+import type { OpenSource } from '../connect/disposable-source.ts'
 
 /** A source with the custom facts of plugins. Loaded only if there are any. */
 export const collecting = (

@@ -2,7 +2,7 @@ import type { Settings } from '@restate-preflight/config'
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import type { SnapshotSource } from '@restate-preflight/engine'
 import type { RecordedCluster } from '@restate-preflight/history'
-import type { OpenSource } from './source.ts'
+import type { OpenSource } from './disposable-source.ts'
 
 interface KnownNodesInput {
   readonly settings: Settings

@@ -1,7 +1,7 @@
 import type { Settings } from '@restate-preflight/config'
 import { connectWithAdmin } from './connection.ts'
 import type { Progress } from '../output/progress.ts'
-import type { OpenSource } from './source.ts'
+import type { OpenSource } from './disposable-source.ts'
 
 /**
  * The cluster in the settings. Connections stay open for re-checks.

@@ -11,7 +11,8 @@ import {
 } from '@restate-preflight/core/host'
 import type { PlannedCollector } from '@restate-preflight/engine'
 import { showProgress } from '../output/progress.ts'
-import { openSource, type OpenSource } from './source.ts'
+import type { OpenSource } from './disposable-source.ts'
+import { openSource } from './source.ts'
 
 /**
  * Opens a cluster. If its settings are unusable, for example because of a missing certificate, its report contains the error, and the

@@ -19,9 +19,7 @@ import { withFormerServices } from '../compat/former-services.ts'
 import type { Progress } from '../output/progress.ts'
 import { suspect } from '../saved/suspects.ts'
 import { withOnlyErrorCodes } from './only-error-codes.ts'
-
-/** A source that keeps connections open until it is disposed. */
-export type OpenSource = SnapshotSource & AsyncDisposable
+import type { OpenSource } from './disposable-source.ts'
 
 /**
  * The cluster in the settings with its custom facts, or a saved snapshot.

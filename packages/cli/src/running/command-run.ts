@@ -6,7 +6,8 @@ import { type Output, writeReport } from '../output/outputs.ts'
 import type { Prepared } from '../check/prepare.ts'
 import { type Progress, showProgress } from '../output/progress.ts'
 import { onSameCluster, onSameClusters } from '../advice/same-cluster.ts'
-import { type OpenSource, openSource } from '../connect/source.ts'
+import type { OpenSource } from '../connect/disposable-source.ts'
+import { openSource } from '../connect/source.ts'
 import { standardStreams, type Streams, type StreamTraits } from '../output/streams.ts'
 
 /** What every command that reads a cluster does at its start and at its end. Until it is disposed, it handles Ctrl-C and SIGTERM. */

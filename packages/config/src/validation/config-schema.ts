@@ -28,7 +28,7 @@ import { nameMistakes } from './names.ts'
 import { accepted, acceptedText, filledList, mistakesIn, settings, tableSchema } from './schema.ts'
 import { isLabel, labelWords } from '../label.ts'
 import { serveNameMistakes } from './serve-names.ts'
-import { isNamespace, namespaceWords } from '../kubernetes-settings.ts'
+import { isNamespace, namespaceWords } from '../namespace.ts'
 
 /** All errors in a configuration. */
 export const configMistakes = (value: unknown): readonly Mistake[] => [
