@@ -154,6 +154,20 @@ it('the page of a schema has nested fields and references', async () => {
   expect(page).toContain('## instant\n\nstring like `^a$`.')
 })
 
+it('the page of a schema links to what an earlier page defines in the same way', async () => {
+  const properties = { id: { type: 'string' } }
+  const first = { properties, definitions: { Same: { type: 'string' }, Other: { type: 'string' } } }
+  const definitions = { First: { properties }, Same: { type: 'string' }, Other: { type: 'number' } }
+  const anyOf = Object.keys(definitions).map((name) => ({ $ref: `#/definitions/${name}` }))
+  const page = await schemaPage('x', { required: ['a'], properties: { a: { anyOf } }, definitions }, [
+    ['first', first],
+  ])
+  expect(row(page, '`a`')?.[0]).toBe(
+    '[First](schema-first.md#fields) or [Same](schema-first.md#same) or [Other](#other)',
+  )
+  expect(page.match(/^## .*/gm)).toEqual(['## Fields', '## Other'])
+})
+
 it('the page of commands distinguishes the flags of a command from shared ones', async () => {
   const shared = { description: 'for each call' }
   const page = await cliPage(

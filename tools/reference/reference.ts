@@ -33,7 +33,10 @@ export const referencePages = async (
     ['messages', messagesPage(checks, pageOf)],
     ['metadata-fields', metadataFieldsPage(root)],
     ['sdks', sdksPage()],
-    ...[...reportSchemas()].map(([name, schema]) => [`schema-${name}`, schemaPage(name, schema)] as const),
+    ...[...reportSchemas()].map(
+      ([name, schema], index, all) =>
+        [`schema-${name}`, schemaPage(name, schema, all.slice(0, index))] as const,
+    ),
   ]
   return new Map(await Promise.all(pages.map(async ([name, text]) => [`${name}.md`, await text] as const)))
 }

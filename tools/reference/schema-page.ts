@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { markdownTable } from '@restate-preflight/core/host'
 import { anchorOf, code, referencePage } from './page.ts'
 
@@ -23,27 +24,58 @@ export interface Schema {
   readonly definitions?: { readonly [name: string]: Schema }
 }
 
-/** The page of a report format, from its JSON schema, with a section for each object and a row for each field. */
-export const schemaPage = (name: string, schema: Schema): Promise<string> =>
-  referencePage(
+/**
+ * The page of a report format, from its JSON schema, with a section for each object and a row for each field. Definitions that one of the
+ * `earlier` schemas has too are links to its page.
+ */
+export const schemaPage = (
+  name: string,
+  schema: Schema,
+  earlier: readonly NamedSchema[] = [],
+): Promise<string> => {
+  const definitions = Object.entries(schema.definitions ?? {})
+  const linkTo: LinkTo = (definition) => {
+    const own = schema.definitions?.[definition]
+    for (const [page, other] of earlier) {
+      if (own?.properties !== undefined && isDeepStrictEqual(own.properties, other.properties))
+        return `schema-${page}.md#fields`
+      if (isDeepStrictEqual(own, other.definitions?.[definition]))
+        return `schema-${page}.md#${anchorOf(definition)}`
+    }
+    return `#${anchorOf(definition)}`
+  }
+  // `explain` does not show the links in tables.
+  const linked = earlier
+    .filter(([page]) =>
+      definitions.some(([definition]) => linkTo(definition).startsWith(`schema-${page}.md`)),
+    )
+    .map(([page]) => `[${page}](schema-${page}.md)`)
+  return referencePage(
     { title: `Schema: ${name.replaceAll('-', ' ')}`, from: 'packages/engine/schema.mjs' },
     schema.description ?? '',
     `The schema itself is \`restate-preflight/dist/schema/${name}-v2.schema.json\`.`,
+    linked.length === 0 ? '' : `For shared types, see ${linked.join(', ')}.`,
     '## Fields',
-    fieldsOf(schema),
-    ...Object.entries(schema.definitions ?? {}).flatMap(([definition, own]) => [
-      `## ${definition}`,
-      own.description ?? '',
-      own.properties === undefined ? `${kindOf(own)}.` : fieldsOf(own),
-    ]),
+    fieldsOf(schema, linkTo),
+    ...definitions
+      .filter(([definition]) => linkTo(definition).startsWith('#'))
+      .flatMap(([definition, own]) => [
+        `## ${definition}`,
+        own.description ?? '',
+        own.properties === undefined ? `${kindOf(own, linkTo)}.` : fieldsOf(own, linkTo),
+      ]),
   )
+}
 
-const fieldsOf = (schema: Schema): string =>
+type NamedSchema = readonly [name: string, schema: Schema]
+type LinkTo = (definition: string) => string
+
+const fieldsOf = (schema: Schema, linkTo: LinkTo): string =>
   markdownTable(
     ['field', 'type', 'meaning'],
     rowsOf(schema, '').map(({ path, optional, schema: field }) => [
       `${code(path)}${optional ? ' (may be absent)' : ''}`,
-      kindOf(field),
+      kindOf(field, linkTo),
       field.description ?? '',
     ]),
   )
@@ -72,23 +104,23 @@ const innerRows = (schema: Schema, path: string): readonly Row[] => {
 }
 
 /** A type as text, with its limits. */
-const kindOf = (schema: Schema): string => {
-  if (schema.$ref !== undefined) return referenceOf(schema.$ref)
+const kindOf = (schema: Schema, linkTo: LinkTo): string => {
+  if (schema.$ref !== undefined) return referenceOf(schema.$ref, linkTo)
   if (schema.const !== undefined) return code(JSON.stringify(schema.const))
   if (schema.enum !== undefined) return schema.enum.map((word) => code(String(word))).join(', ')
   const choices = schema.anyOf ?? schema.oneOf
-  if (choices !== undefined) return choices.map(kindOf).join(' or ')
+  if (choices !== undefined) return choices.map((choice) => kindOf(choice, linkTo)).join(' or ')
   if (schema.type === 'array') {
-    return `list of ${schema.items === undefined ? 'anything' : kindOf(schema.items)}${range(schema.minItems, schema.maxItems)}`
+    return `list of ${schema.items === undefined ? 'anything' : kindOf(schema.items, linkTo)}${range(schema.minItems, schema.maxItems)}`
   }
   const types = [schema.type ?? (schema.properties === undefined ? 'anything' : 'object')].flat()
   const { pattern } = schema
   return `${types.join(' or ')}${range(schema.minimum, schema.maximum)}${pattern === undefined ? '' : ` like ${code(pattern)}`}`
 }
 
-const referenceOf = (reference: string): string => {
+const referenceOf = (reference: string, linkTo: LinkTo): string => {
   const name = reference.replace(/^.*\//, '')
-  return `[${name}](#${anchorOf(name)})`
+  return `[${name}](${linkTo(name)})`
 }
 
 const range = (least: number | undefined, most: number | undefined): string => {
