@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, readdir, rm, symlink, writeFile } from 'node:fs/promises'
+import { copyFile, mkdtemp, readFile, readdir, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -6,7 +6,7 @@ import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simu
 import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest'
 import { parse } from 'yaml'
-import { binary, findingOf, type Report } from '../src/preflight.ts'
+import { binary, findingOf, fixture, type Report } from '../src/preflight.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const example = join(root, 'docs/examples/a-plugin-of-your-own')
@@ -79,6 +79,31 @@ beforeAll(async () => {
 afterAll(async () => {
   await cluster.stop()
   await rm(workshop, { recursive: true, force: true })
+})
+
+it('a plugin with the peer range of 0.1.0 installs and loads', async () => {
+  const consumer = await mkdtemp(join(workshop, 'consumer-'))
+  const source = await mkdtemp(join(workshop, 'earlier-'))
+  const manifest = { name: 'earlier', version: '1.0.0', type: 'module', exports: './plugin.js' }
+  const peerDependencies = { 'restate-preflight': '^0.1.0' }
+  await writeFile(join(source, 'package.json'), JSON.stringify({ ...manifest, peerDependencies }))
+  await copyFile(fixture('releases/44f0dd9b/acme-outcomes.ts'), join(source, 'plugin.js'))
+  await writeFile(join(consumer, 'package.json'), '{}')
+  await writeFile(join(consumer, 'restate-preflight.config.yaml'), 'plugins: [earlier]')
+  const strict = ['--strict-peer-deps', '--legacy-peer-deps=false']
+  await done(consumer, 'npm', 'install', '--install-links', ...strict, inject('tarball'), source)
+  const snapshot = fixture('releases/44f0dd9b/snapshot-admin-only.json.gz')
+  const { exitCode, text } = await run(
+    consumer,
+    'npx',
+    'restate-preflight',
+    'check',
+    'acme',
+    '--from',
+    snapshot,
+  )
+  expect(text).toContain('acme/error-budget')
+  expect(exitCode).toBe(1)
 })
 
 describe('plugin new', () => {

@@ -18,6 +18,7 @@ it.each([
   ['5edecae', '113bb23c7928892d'],
   ['937a8ccf', '08cf9cc76c25b85d'],
   ['c7e92b09', 'bc85b62e069ac67b'],
+  ['44f0dd9b', 'e2cb9876cd87506d'],
 ])('the files of %s are unchanged', (commit, digest) => {
   const hash = createHash('sha256')
   for (const name of readdirSync(fixture(`releases/${commit}`)).toSorted())
@@ -30,7 +31,7 @@ describe('the table of results', () => {
     const codes = results.map(({ cluster, run, earlier }) => [cluster, run, earlier])
     const digest = createHash('sha256').update(JSON.stringify(codes)).digest('hex').slice(0, 16)
     expect(digest, 'Update it only for new lines or a new release').toMatchInlineSnapshot(
-      `"be96df750dce13da"`,
+      `"32aaba1e31f19318"`,
     )
   })
 

@@ -106,9 +106,12 @@ describe('a gate with the report of an earlier release', () => {
     }).filter((wanted) => checks.every((check) => check.id !== wanted))
   }
 
-  it.each(['937a8ccf', 'c7e92b09'])('does not require checks that %s did not have', async (release) => {
-    expect(await missing(release, {})).toEqual([])
-  })
+  it.each(['937a8ccf', 'c7e92b09', '44f0dd9b'])(
+    'does not require checks that %s did not have',
+    async (release) => {
+      expect(await missing(release, {})).toEqual([])
+    },
+  )
 
   it('requires a check that the release had, or that the user names', async () => {
     const added = 'health/calls-answered'
