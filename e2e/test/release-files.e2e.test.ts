@@ -35,18 +35,20 @@ describe('the table of results', () => {
     )
   })
 
-  it('differs from a release only if the changelog says why its result was wrong', () => {
+  it('differs from a release only if the changelog has the case, with exactly its codes and an action', () => {
     const changelog = readFileSync(new URL('../../CHANGELOG.md', import.meta.url), 'utf8')
-    const entries = changelog.split(/^(?=- |#)/mu).map((entry) => entry.replaceAll(/\s+/gu, ' '))
-    const unexplained = results.flatMap(({ run, earlier, today, corrected }) => {
-      const entry = entries.find((text) => text.startsWith(`- **${corrected}** `) && /\bwrong\b/u.test(text))
-      return Object.entries(earlier)
-        .filter(([, exitCode]) => exitCode !== today)
-        .map(([commit, exitCode]) => `\`${commit}\`: ${exitCode} → ${today}`)
-        .filter((change) => entry?.includes(change) !== true)
-        .map((change) => `${run} (${change})`)
-    })
-    expect(unexplained).toEqual([])
+    const rows = changelog.split('\n').map((line) => line.split(/ *\| */u).slice(1, -1))
+    const changes = results.flatMap(({ run, earlier, today, corrected = run }) =>
+      Object.values(earlier).flatMap((before) => (before === today ? [] : { corrected, before, today })),
+    )
+    const listed = (codes: readonly number[]) => [...new Set(codes)].toSorted((a, b) => a - b).join(', ')
+    for (const [name, own] of Map.groupBy(changes, ({ corrected }) => corrected))
+      expect(rows.find(([first]) => first === name)).toEqual([
+        name,
+        listed(own.map(({ before }) => before)),
+        listed(own.map(({ today }) => today)),
+        expect.stringMatching(/.\.$/u),
+      ])
   })
 })
 
