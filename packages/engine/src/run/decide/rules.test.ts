@@ -194,10 +194,7 @@ describe('the rules of a run', () => {
   })
 
   it('are documented in their order', () => {
-    const page = readFileSync(
-      new URL('../../../../../docs/explanation/confirmation.md', import.meta.url),
-      'utf8',
-    )
+    const page = readFileSync(new URL('./README.md', import.meta.url), 'utf8')
     expect([...page.matchAll(/^\| `([a-z-]+)`/gm)].map(([, name]) => name)).toEqual(names)
   })
 })

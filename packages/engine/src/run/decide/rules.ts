@@ -39,7 +39,7 @@ const maxLateRounds = 4
 
 /**
  * A finding counts once it has lasted its time, and a pass stands unless a later read contradicts it. The first rule that applies
- * decides. docs/explanation/confirmation.md explains each of them.
+ * decides. README.md in this folder explains each of them.
  */
 export const runRules = [
   {
