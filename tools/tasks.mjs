@@ -142,7 +142,8 @@ const benchmarks = {
 }
 
 export const tasks = {
-  binaries: { command: 'node packages/local-cluster/src/install-binaries.ts' },
+  server: { command: 'node packages/local-cluster/src/install-binaries.ts' },
+  binaries: { command: 'node packages/local-cluster/src/install-binaries.ts --all' },
   build: { command: 'nx run-many -t build' },
   cli: { command: 'nx run restate-preflight:build' },
   demo: { needs: ['cli'], command: `${source} tools/demo.ts` },

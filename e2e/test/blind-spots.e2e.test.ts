@@ -5,6 +5,7 @@ import {
   findFreePorts,
   type LocalCluster,
   serverBinary,
+  lacksServer,
   startCluster,
 } from '@restate-preflight/local-cluster'
 import {
@@ -148,7 +149,8 @@ describe('a single node', () => {
     )
   })
 
-  it('that was downgraded shows the version barrier in the default profile', async () => {
+  it('that was downgraded shows the version barrier in the default profile', async ({ skip }) => {
+    skip(lacksServer('1.6.2'))
     await using cluster = await singleNode({
       version: '1.7.12',
       env: { RESTATE_EXPERIMENTAL_ENABLE_VQUEUES: 'true' },
@@ -164,7 +166,8 @@ describe('a single node', () => {
     await untilShown(cluster, ['check'], /^0 /)
   })
 
-  it('that does not listen at its own address starts once it does', async () => {
+  it('that does not listen at its own address starts once it does', async ({ skip }) => {
+    skip(lacksServer('1.6.2'))
     await using cluster = await singleNode({ version: '1.6.2', nodes: [{ deferred: true }] })
     const node = cluster.node('n1')
     const own = node.address.replace('127.0.0.1', '[::1]')

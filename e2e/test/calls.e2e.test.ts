@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
-import { serverVersions, startCluster, type NodeOptions } from '@restate-preflight/local-cluster'
+import { availableVersions, startCluster, type NodeOptions } from '@restate-preflight/local-cluster'
 import { listen, whyNoCuts } from '@restate-preflight/local-cluster/harness'
 import { describe, expect, it, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
@@ -117,7 +117,7 @@ it('probes as the configuration says: through a URL with a token, or not at all'
   })
 })
 
-it.each(serverVersions)(
+it.each(availableVersions())(
   'gets an answer from each partition of Restate %s, and appends to no log',
   async (version) => {
     await using cluster = await startCluster({ driver: 'processes', version, nodes: 1 })

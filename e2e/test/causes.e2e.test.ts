@@ -1,5 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { developerAt, type LocalNode, serverVersions, startCluster } from '@restate-preflight/local-cluster'
+import {
+  developerAt,
+  type LocalNode,
+  availableVersions,
+  startCluster,
+} from '@restate-preflight/local-cluster'
 import { counterIn, snapshotSettings, startObjectStore } from '@restate-preflight/local-cluster/harness'
 import { expect, it, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
@@ -162,7 +167,7 @@ it('passes a node that provisions itself once the nodes that it lists have joine
   })
 })
 
-it.each(serverVersions)('deletes only the newer of two equal subscriptions on %s', async (version) => {
+it.each(availableVersions())('deletes only the newer of two equal subscriptions on %s', async (version) => {
   // Nothing listens on this port.
   const env = { RESTATE_INGRESS__KAFKA_CLUSTERS: '[{name="main",brokers=["PLAINTEXT://127.0.0.1:1"]}]' }
   await using cluster = await startCluster({ driver: 'processes', nodes: 1, version, env })

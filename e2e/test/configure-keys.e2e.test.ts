@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { writeFile } from 'node:fs/promises'
-import { serverBinary, serverVersions, startCluster } from '@restate-preflight/local-cluster'
+import { serverBinary, availableVersions, startCluster } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
 import { describe, expect, it } from 'vitest'
 import { dirname } from 'node:path'
@@ -60,7 +60,7 @@ const seeded = (seed: number): ((limit: number) => number) => {
   }
 }
 
-describe.each(serverVersions)('the keys of Restate %s', (version) => {
+describe.each(availableVersions())('the keys of Restate %s', (version) => {
   const server = serverBinary(version)
   const run = execa({ extendEnv: false, reject: false, timeout: 60_000 })
   const ownDump = async () => (await run(server, ['--dump-config'])).stdout

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import { lacksServer, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { until } from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { check, findingOf, fixture, isRecording, preflight, problems, type Report } from '../src/preflight.ts'
@@ -7,7 +7,7 @@ import { solve } from '../src/solve.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
 
 /** One cluster. Its metadata is changed, then damaged in several ways. Each step leaves it as the next one expects it. */
-describe('the consistency checks on a real cluster', () => {
+describe.skipIf(lacksServer('1.6.2'))('the consistency checks on a real cluster', () => {
   stopAfterFailure()
   let cluster: LocalCluster
   let address = ''

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises'
-import { serverVersions, startCluster } from '@restate-preflight/local-cluster'
+import { availableVersions, startCluster } from '@restate-preflight/local-cluster'
 import { expect, it, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
 import { check, preflight } from '../src/preflight.ts'
@@ -47,7 +47,7 @@ interface SavedClocks {
 }
 
 // All nodes use the clock of this machine, so each true offset is 0.
-it.each(serverVersions)(
+it.each(availableVersions())(
   'the clocks of Restate %s are read, with and without the admin role',
   async (version) => {
     await using cluster = await startCluster({

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import {
   defaultVersion,
   developerAt,
-  serverVersions,
+  availableVersions,
   serveServices,
   startCluster,
 } from '@restate-preflight/local-cluster'
@@ -13,7 +13,7 @@ import { check, problems } from '../src/preflight.ts'
 import { solve } from '../src/solve.ts'
 import { release } from '../src/workloads.ts'
 
-for (const version of serverVersions) if (version !== defaultVersion) describeOutages(version)
+for (const version of availableVersions()) if (version !== defaultVersion) describeOutages(version)
 
 it('fails for calls that never start, although no check knows why', async () => {
   const env = { RESTATE_WORKER__DISABLE_SCHEDULER: 'true' }

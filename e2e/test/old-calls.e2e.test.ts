@@ -1,4 +1,10 @@
-import { developerAt, serveEndpoint, serveServices, startCluster } from '@restate-preflight/local-cluster'
+import {
+  developerAt,
+  serveEndpoint,
+  serveServices,
+  lacksServer,
+  startCluster,
+} from '@restate-preflight/local-cluster'
 import { service } from '@restatedev/restate-sdk'
 import * as oldSdk from 'restate-sdk-1-4'
 import { expect, it, vi } from 'vitest'
@@ -16,7 +22,8 @@ interface Answer {
 it(
   'refuses 1.8 until a call with an old protocol has ended, and names the way back',
   { timeout: 480_000 },
-  async () => {
+  async ({ skip }) => {
+    skip(lacksServer('1.6.2'))
     const sleeping = oldSdk.service({
       name: 'Old',
       handlers: { run: (context: oldSdk.Context) => context.sleep(86_400_000) },

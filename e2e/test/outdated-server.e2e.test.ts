@@ -1,8 +1,9 @@
-import { startCluster } from '@restate-preflight/local-cluster'
+import { lacksServer, startCluster } from '@restate-preflight/local-cluster'
 import { it } from 'vitest'
 import { solve } from '../src/solve.ts'
 
-it('the advice for a server that is too old for its partitions solves it', async () => {
+it('the advice for a server that is too old for its partitions solves it', async ({ skip }) => {
+  skip(lacksServer('1.6.2'))
   await using cluster = await startCluster({
     driver: 'processes',
     version: '1.7.12',

@@ -1,12 +1,15 @@
 import { writeFile } from 'node:fs/promises'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import { whyNoOwnNetwork } from '@restate-preflight/local-cluster/harness'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
+import { skippedFor } from '../src/own-network.ts'
 import { behindPortForward, forwardNode, type ForwardedNode } from '../src/port-forward.ts'
 import { check, findingOf, fixture, preflight, problems } from '../src/preflight.ts'
 import { startRecordingProxy } from '../src/recording-proxy.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
 
+const skipped = skippedFor(whyNoOwnNetwork())
 const queryPath = '/restate.cluster_ctrl.ClusterCtrlSvc/Query'
 
 /** All requests that restate-preflight may ever send to a node. */
@@ -95,7 +98,10 @@ describe('a cluster behind a proxy', () => {
     return { within: behindPortForward({ 5122: n1 }) }
   }
 
-  it('passes through a port-forward if it is healthy, and lists the nodes that cannot be reached', async () => {
+  it('passes through a port-forward if it is healthy, and lists the nodes that cannot be reached', async ({
+    skip,
+  }) => {
+    skip(skipped !== undefined)
     const report = await check('http://localhost:5122', throughOne())
     expect(problems(report)).toEqual([])
     expect(report.gate).toMatchObject({ exitCode: 0, reasons: [] })
@@ -111,7 +117,8 @@ describe('a cluster behind a proxy', () => {
     expect(text.stdout).not.toMatch(advice)
   })
 
-  it('is read completely if its addresses are mapped', async () => {
+  it('is read completely if its addresses are mapped', async ({ skip }) => {
+    skip(skipped !== undefined)
     const ports = cluster.addresses.map((address, index) => [address, 15_120 + index] as const)
     const config = fixture('port-forward.config.json')
     const addressMap = Object.fromEntries(ports.map(([at, port]) => [at, `http://localhost:${port}`]))
@@ -130,7 +137,8 @@ describe('a cluster behind a proxy', () => {
     expect(listed).toMatchObject({ exitCode: 0 })
   })
 
-  it('reports a node that hangs or dies, and no other', async () => {
+  it('reports a node that hangs or dies, and no other', async ({ skip }) => {
+    skip(skipped !== undefined)
     const n3 = cluster.node('n3')
     for (const end of ['pause', 'kill'] as const) {
       await n3[end]()

@@ -6,6 +6,7 @@ import {
   serveEndpoint,
   type ServerVersion,
   serveServices,
+  lacksServer,
   startCluster,
 } from '@restate-preflight/local-cluster'
 import { type Context, createEndpointHandler, service } from '@restatedev/restate-sdk'
@@ -269,7 +270,8 @@ describe('Restate 1.8', () => {
   })
 })
 
-it('is unknown on Restate 1.6, unless no call is open', async () => {
+it('is unknown on Restate 1.6, unless no call is open', async ({ skip }) => {
+  skip(lacksServer('1.6.2'))
   await using own = new AsyncDisposableStack()
   const node = await start('1.6.2', own)
   const developer = developerAt(node)

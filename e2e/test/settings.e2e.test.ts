@@ -1,4 +1,4 @@
-import { startCluster } from '@restate-preflight/local-cluster'
+import { lacksServer, startCluster } from '@restate-preflight/local-cluster'
 import { describe, expect, it, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
 import { check } from '../src/preflight.ts'
@@ -41,7 +41,10 @@ describe.concurrent('the settings of the nodes', () => {
     ])
   })
 
-  it('are not compared for 1.6.2, which does not report them, and some metrics are unknown', async () => {
+  it('are not compared for 1.6.2, which does not report them, and some metrics are unknown', async ({
+    skip,
+  }) => {
+    skip(lacksServer('1.6.2'))
     await using cluster = await startCluster({ driver: 'processes', nodes: 2, version: '1.6.2' })
     await cluster.provision({ partitions: 1 })
     await cluster.waitUntilServing({ settled: false })

@@ -1,5 +1,10 @@
 import { readFile } from 'node:fs/promises'
-import { startCluster, type LocalCluster, type ServerVersion } from '@restate-preflight/local-cluster'
+import {
+  lacksServer,
+  startCluster,
+  type LocalCluster,
+  type ServerVersion,
+} from '@restate-preflight/local-cluster'
 import { comparable, simulate, type SimulatedCluster, type Step } from '@restate-preflight/testkit/simulation'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
@@ -146,4 +151,7 @@ const compare = (version: keyof typeof stagesOf): void => {
 
 const title = 'the same script on a real and on a simulated cluster of %s'
 // Two at a time, because they mostly wait. A third would slow the nodes down enough to cause alarms.
-describe.concurrent.each(['1.8.1', '1.6.2'] as const)(title, compare)
+describe.concurrent.each((['1.8.1', '1.6.2'] as const).filter((version) => !lacksServer(version)))(
+  title,
+  compare,
+)

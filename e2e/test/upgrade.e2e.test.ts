@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import {
   serveRestarts,
+  lacksServer,
   startCluster,
   type LocalCluster,
   type RestartService,
@@ -129,7 +130,10 @@ describe.concurrent('versions of nodes', () => {
     ])
   })
 
-  it('are reported if they are two minor versions apart, until the older nodes are upgraded', async () => {
+  it('are reported if they are two minor versions apart, until the older nodes are upgraded', async ({
+    skip,
+  }) => {
+    skip(lacksServer('1.6.2'))
     await using cluster = await startCluster({
       driver: 'processes',
       nodes: [{}, { deferred: true }],

@@ -5,7 +5,7 @@ import {
   developerAt,
   type LocalNode,
   serveEndpoint,
-  serverVersions,
+  availableVersions,
   serveServices,
   startCluster,
 } from '@restate-preflight/local-cluster'
@@ -47,7 +47,7 @@ interface Verified {
   readonly nextSteps: readonly { readonly text: string; readonly command?: string }[]
 }
 
-describe.each(serverVersions)('verify on Restate %s', (version) => {
+describe.each(availableVersions())('verify on Restate %s', (version) => {
   const resources = new AsyncDisposableStack()
   let node: LocalNode
   let developer: Developer

@@ -7,7 +7,7 @@ import { acceptedProtocols, deploymentFacts } from '@restate-preflight/core/host
 import {
   developerAt,
   serveEndpoint,
-  serverVersions,
+  availableVersions,
   serveServices,
   startCluster,
 } from '@restate-preflight/local-cluster'
@@ -57,7 +57,7 @@ const recordingProxy = async (target: string) => {
   return { url, writes, [Symbol.dispose]: () => server.close().closeAllConnections() }
 }
 
-it.each(serverVersions)(
+it.each(availableVersions())(
   'leaves the registry of Restate %s unchanged',
   { timeout: 240_000 },
   async (version) => {

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { facts, valueOf } from '@restate-preflight/core'
 import { serviceFacts } from '@restate-preflight/core/host'
-import { developerAt, serverVersions, serveServices, startCluster } from '@restate-preflight/local-cluster'
+import { developerAt, availableVersions, serveServices, startCluster } from '@restate-preflight/local-cluster'
 import {
   type Context,
   handlers,
@@ -56,7 +56,7 @@ const definitions = [
 const needs = new Set(Object.values(serviceFacts).map(({ id }) => id))
 const eventually = { timeout: 60_000, interval: 500 }
 
-it.each(serverVersions)(
+it.each(availableVersions())(
   'reads the services of Restate %s, through the Admin API of a node',
   { timeout: 240_000 },
   async (version) => {

@@ -3,7 +3,7 @@ export type { LocalCluster, LocalNode, NodeOptions, NodeRole, StartOptions, Driv
 export { defaultVersion, serverVersions, type ServerVersion } from './versions.ts'
 export { createAuthority, type CertificateOptions } from './certificates.ts'
 export { findFreePorts } from './free-ports.ts'
-export { restateBinary, restatectlBinary, serverBinary } from './binaries.ts'
+export { availableVersions, lacksServer, restateBinary, restatectlBinary, serverBinary } from './binaries.ts'
 export { getMetadata } from './raw-metadata.ts'
 export { failed } from './restatectl.ts'
 export { whyNoContainers } from './containers/engine.ts'

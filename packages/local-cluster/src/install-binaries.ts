@@ -1,4 +1,10 @@
-/** `npm run binaries` installs the binaries in advance, so that no test has to wait for them. */
-import { installBinaries } from './binaries.ts'
+/** Installs the default server in advance, or with `--all` each tested version, so that no download counts against a test's timeout. */
+import { availableVersions, restateBinary, restatectlBinary, serverBinary } from './binaries.ts'
+import { defaultVersion } from './versions.ts'
 
-installBinaries()
+restatectlBinary()
+serverBinary(defaultVersion)
+if (process.argv.includes('--all')) {
+  restateBinary()
+  availableVersions().forEach(serverBinary)
+}

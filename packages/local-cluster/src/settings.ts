@@ -22,6 +22,8 @@ export function serverEnvironment(
     PATH: process.env['PATH'] ?? '/usr/bin:/bin',
     DO_NOT_TRACK: '1',
     RESTATE_DISABLE_TELEMETRY: 'true',
+    // Restate 1.6 looks for a newer release at each start, and has no setting against it.
+    HTTPS_PROXY: 'http://127.0.0.1:1',
     RESTATE_LOG_DISABLE_ANSI_CODES: 'true',
     // The default takes gigabytes per node. This is the minimum with which the server works well.
     RESTATE_ROCKSDB_TOTAL_MEMORY_SIZE: '256MB',

@@ -12,9 +12,9 @@ import { TestClient } from './client.ts'
 import { decoders } from './digest.ts'
 import { record, recordedKeys, startLab } from './lab.ts'
 import { expectSameAsPrinted, expectSameRules } from './oracle.ts'
-import { serverVersions } from '@restate-preflight/local-cluster'
+import { availableVersions } from '@restate-preflight/local-cluster'
 
-describe.each(serverVersions)('on a real %s cluster', (version) => {
+describe.each(availableVersions())('on a real %s cluster', (version) => {
   it('decodes every key to the output of restatectl', { timeout: 120_000 }, async () => {
     await using cluster = await startLab(version)
     const recording = await record(cluster)

@@ -2,7 +2,7 @@ import type { DescEnum, DescField, DescFile, DescMessage, DescService } from '@b
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { definitions } from './definitions.ts'
 import { reflectServer, type Announced } from './reflect-server.ts'
-import { serverVersions, startCluster, type ServerVersion } from '@restate-preflight/local-cluster'
+import { availableVersions, startCluster, type ServerVersion } from '@restate-preflight/local-cluster'
 
 /** What we read, but 1.6.2 does not have yet, with the version that introduced it. */
 const newerThan162: Readonly<Record<string, string>> = {
@@ -30,7 +30,7 @@ const at = (version: ServerVersion): Announced => {
 }
 
 beforeAll(async () => {
-  for (const version of serverVersions) {
+  for (const version of availableVersions()) {
     await using cluster = await startCluster({ driver: 'processes', nodes: 1, version })
     announced.set(version, await reflectServer(cluster.node('n1').address))
   }
@@ -38,7 +38,7 @@ beforeAll(async () => {
 
 afterAll(() => announced.clear())
 
-describe.each(serverVersions)('a real %s server', (version) => {
+describe.each(availableVersions())('a real %s server', (version) => {
   it('has every message, field, enum value and method that we define, with the same number and type', () => {
     const { differences, missing } = compare(ownFiles, at(version))
     expect(differences).toEqual([])
