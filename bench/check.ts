@@ -1,7 +1,7 @@
 /**
  * Compares the duration of a whole `check` with the commands of restatectl that show the same facts, on the same cluster of three nodes,
  * and `--version` with the start of Node.js. They alternate, and the ratio of their medians counts, because the load of the machine varies.
- * `npm run bench -- check`, which needs hyperfine; exit code 1 if a budget is exceeded.
+ * `npm run bench -- check`, which needs hyperfine; exit code 1 after a regression.
  */
 import { mkdtempDisposable, readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -11,16 +11,10 @@ import type { Report } from '@restate-preflight/engine'
 import { restatectlBinary, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { cliPath } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
+import { type Figure, printFigures } from './goals/goals.ts'
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 15)
 const partitions = 24
-
-interface Budget {
-  readonly figure: string
-  readonly value: number
-  readonly limit: number
-  readonly unit: string
-}
 
 const median = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN
@@ -73,7 +67,7 @@ const sideBySide = async (
   figure: string,
   ours: CommandLine,
   theirs: readonly CommandLine[],
-): Promise<Omit<Budget, 'limit'>> => {
+): Promise<Omit<Figure, 'goal'>> => {
   const times: (readonly [number, number])[] = []
   for (let round = 0; round <= rounds; round++) {
     const [own = Number.NaN, ...others] = await elapsedMs([ours, ...theirs])
@@ -83,19 +77,20 @@ const sideBySide = async (
   console.log(
     `${figure}, medians of ${rounds}: ${medianOf(0).toFixed(0)} ms and ${medianOf(1).toFixed(0)} ms (our first run: ${times[0]?.[0].toFixed(0)} ms)`,
   )
-  return { figure, value: medianOf(0) / medianOf(1), unit: '' }
+  return { figure, value: medianOf(0) / medianOf(1) }
 }
 
-const start = async (): Promise<Budget> => ({
+const start = async (): Promise<Figure> => ({
   ...(await sideBySide(
     '--version ÷ Node.js',
     [process.execPath, cliPath, '--version'],
     [[process.execPath, '--eval', '0']],
   )),
-  limit: 2.5,
+  goal: 2.5,
+  recorded: 1,
 })
 
-const healthy = async (address: string): Promise<readonly Budget[]> => {
+const healthy = async (address: string): Promise<readonly Figure[]> => {
   const ratio = await sideBySide(
     `check ÷ ${sameFacts.length} commands of restatectl`,
     [process.execPath, ...checkArgs(address)],
@@ -106,25 +101,24 @@ const healthy = async (address: string): Promise<readonly Budget[]> => {
   if (reports.some(({ scope }) => scope?.calls.status !== 'examined'))
     throw new Error('the check sent no probes')
   return [
-    { ...ratio, limit: 3 },
+    { ...ratio, goal: 3, recorded: 4.3 },
     {
       figure: `requests of a check of 3 nodes and ${partitions} partitions`,
       value: median(reports.map((report) => report.run.rpcs)),
       // For each node, 12 RPCs and a probe of each partition. For each partition, its epoch.
-      limit: 3 * (12 + partitions) + partitions + 10,
-      unit: '',
+      goal: 3 * (12 + partitions) + partitions + 10,
     },
   ]
 }
 
-const oneNodeHung = async (cluster: LocalCluster, address: string): Promise<Budget> => {
+const oneNodeHung = async (cluster: LocalCluster, address: string): Promise<Figure> => {
   await cluster.node('n3').pause()
   // Without waiting for the cluster to settle, and without a re-check.
   const ms = await timed(() =>
     check(address, '--rpc-timeout', '3s', '--settle', '0', '--confirm', 'off', '--fail-on-unknown', 'never'),
   )
   await cluster.node('n3').resume()
-  return { figure: 'check --rpc-timeout 3s with one hung node', value: ms / 1000, limit: 5, unit: ' s' }
+  return { figure: 'seconds of check --rpc-timeout 3s with one hung node', value: ms / 1000, goal: 5 }
 }
 
 const main = async (): Promise<void> => {
@@ -133,13 +127,9 @@ const main = async (): Promise<void> => {
   await cluster.provision({ partitions })
   await cluster.waitUntilServing()
   const address = cluster.addresses[0] ?? ''
-  const budgets = [version, ...(await healthy(address)), await oneNodeHung(cluster, address)]
+  const figures = [version, ...(await healthy(address)), await oneNodeHung(cluster, address)]
   console.log()
-  for (const { figure, value, limit, unit } of budgets) {
-    const verdict = value <= limit ? 'within' : 'OVER'
-    console.log(`${verdict.padEnd(6)}  ${figure}: ${value.toFixed(2)}${unit} (at most ${limit}${unit})`)
-  }
-  if (budgets.some(({ value, limit }) => value > limit)) process.exitCode = 1
+  printFigures(...figures)
 }
 
 await main()

@@ -9,9 +9,9 @@ import { join } from 'node:path'
 import { defaultVersion, serverBinary } from '@restate-preflight/local-cluster'
 import { runCli } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
+import { printFigures } from './goals/goals.ts'
 
 const server = serverBinary(defaultVersion)
-const goalMs = 10_000
 
 await using cleanup = new AsyncDisposableStack()
 const folder = cleanup.adopt(await mkdtemp(join(tmpdir(), 'preflight-configure-')), (path) =>
@@ -51,9 +51,7 @@ for (const [title, mistakes, change] of cases) {
   await writeFile(runs, '')
   const args = ['can-i', 'configure', file, '--server', counter, '-o', 'json']
   const { stdout, durationMs } = await runCli(args, { cwd: folder })
-  console.log(
-    `${title}: ${(durationMs / 1_000).toFixed(1)} s, ${(await readFile(runs)).length} runs of the server`,
-  )
   assert.equal((JSON.parse(stdout) as { readonly blockers: readonly unknown[] }).blockers.length, mistakes)
-  if (durationMs > goalMs) process.exitCode = 1
+  const figure = `${title}, seconds for ${(await readFile(runs)).length} runs of the server`
+  printFigures({ figure, value: durationMs / 1_000, goal: 10 })
 }

@@ -75,7 +75,7 @@ const measure = async (args: readonly string[], exitCode: number, text: RegExp):
     `${(result.durationMs / 1_000).toFixed(1)} s`,
     `${((used.userCPUTime + used.systemCPUTime) / 1e6).toFixed(1)} s of CPU time`,
     `${(used.maxRSS / 1_000).toFixed(0)} MB`,
-    `${connections.most} connections`,
+    `${connections.most} connections (goal: at most 4)`,
   ]
   console.log(`${args.join(' ')}: ${figures.join(', ')}`)
   assert.match(result.stdout.replaceAll(/\s+/g, ' '), text)

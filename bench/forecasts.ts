@@ -122,6 +122,7 @@ const measure = (name: string, disturbance: Disturbance): number => {
   return percent
 }
 
+console.log('Goal: 75 to 85 %')
 for (const [name, disturbance] of Object.entries(predictable)) {
   const percent = measure(name, disturbance)
   if (percent < 75 || percent > 85) process.exitCode = 1

@@ -13,6 +13,7 @@ import type { Report } from '@restate-preflight/engine'
 import { copyHistory, openHistory } from '@restate-preflight/history'
 import { startCluster, startPostgres } from '@restate-preflight/local-cluster'
 import { callAll, registerService, runCli, serveCounter } from '@restate-preflight/local-cluster/harness'
+import { printFigures } from './goals/goals.ts'
 
 const partitions = 24
 const minutes = 14 * 24 * 60
@@ -71,8 +72,7 @@ const judge = async (name: string, location: string, bytes: number, hour: readon
   for await (const { report } of history.export(cluster?.id ?? 0))
     if (JSON.stringify(report) === JSON.stringify(runAt(hour, whole).report)) whole++
   if (whole !== minutes) throw new Error(`run ${whole} is not whole in ${name}`)
-  console.log(`${name}: ${minutes} runs, all whole: ${(bytes / 1e6).toFixed(1)} MB (limit ${limitMegabytes})`)
-  if (bytes / 1e6 > limitMegabytes) process.exitCode = 1
+  printFigures({ figure: `MB of ${minutes} whole runs in ${name}`, value: bytes / 1e6, goal: limitMegabytes })
 }
 
 const folder = await mkdtemp(join(tmpdir(), 'bench-history-'))

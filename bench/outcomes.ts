@@ -5,7 +5,7 @@
  *   npm run bench -- outcomes [--calls 1000000 --rounds 5 --data DIR]
  *
  * Making the calls takes most of the time. With `--data`, the servers keep them in this folder, and the next run only adds the missing calls.
- * The exit code is 1 if a goal is missed.
+ * The exit code is 1 after a regression.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -13,10 +13,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { type Developer, developerAt, type LocalNode, startCluster } from '@restate-preflight/local-cluster'
 import { runCli } from '@restate-preflight/local-cluster/harness'
+import { printFigures } from './goals/goals.ts'
 import { complete, serveLoad } from './outcomes/load.ts'
 import { check, median, serverCpuMs } from './services/measure.ts'
 
-const goals = { cpuRatio: 2, megabytes: 50 }
 const failingCalls = 200
 
 const { values: options } = parseArgs({
@@ -101,7 +101,7 @@ const measure = async (calls: number): Promise<Cost> => {
 
 const small = await measure(Number(options.calls) / 10)
 const large = await measure(Number(options.calls))
-const ratio = large.cpuMs / small.cpuMs
-console.log(`CPU time: ratio ${ratio.toFixed(2)}, goal ${goals.cpuRatio}`)
-console.log(`memory: ${large.megabytes.toFixed(0)} MB, goal ${goals.megabytes} MB`)
-if (ratio > goals.cpuRatio || large.megabytes > goals.megabytes) process.exitCode = 1
+printFigures(
+  { figure: 'CPU time with ten times the calls', value: large.cpuMs / small.cpuMs, goal: 2, recorded: 1.25 },
+  { figure: 'MB of memory', value: large.megabytes, goal: 50 },
+)

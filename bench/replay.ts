@@ -11,6 +11,7 @@ import type { ReplayReport } from '@restate-preflight/engine'
 import { developerAt, serveServices, startCluster } from '@restate-preflight/local-cluster'
 import { measureCli } from '@restate-preflight/local-cluster/harness'
 import { type Context, service } from '@restatedev/restate-sdk'
+import { printFigures } from './goals/goals.ts'
 
 const { values: options } = parseArgs({ options: { calls: { type: 'string', default: '1000' } } })
 const calls = Number(options.calls)
@@ -68,13 +69,16 @@ const measure = async (
   const [seconds, megabytes] = [durationMs / 1_000, (used.maxRSS * 1_024) / 1e6]
   const cpu = (microseconds: number) => `${(microseconds / 1e6).toFixed(1)} s`
   console.log(
-    `${title}: ${seconds.toFixed(1)} s, ${megabytes.toFixed(0)} MB; CPU time: ${cpu(used.userCPUTime + used.systemCPUTime)} in the command, ${cpu(ofCopy.user + ofCopy.system)} in the copy`,
+    `${title}: CPU time: ${cpu(used.userCPUTime + used.systemCPUTime)} in the command, ${cpu(ofCopy.user + ofCopy.system)} in the copy`,
   )
   assert.equal((JSON.parse(stdout) as ReplayReport).calls[expected], calls)
   assert.equal(executed, executedBefore)
-  if (seconds > goal.seconds || megabytes > goal.megabytes) process.exitCode = 1
+  printFigures(
+    { figure: 'seconds', value: seconds, goal: goal.seconds },
+    { figure: 'MB of memory', value: megabytes, goal: goal.megabytes },
+  )
 }
 
-console.log(`${calls} open calls of 20 steps; goal: ${goal.seconds} s and ${goal.megabytes} MB`)
+console.log(`${calls} open calls of 20 steps`)
 await measure('all fit', 'pause', 'fit')
 await measure('none fits', 'renamed', 'doNotFit')

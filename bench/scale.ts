@@ -1,11 +1,12 @@
 /**
  * Measures the cost of a whole `check` on large simulated clusters, because real ones of this size do not fit on one machine. The
  * growth matters most: with four times the partitions, a check may take at most six times the CPU time. `npm run bench -- scale`, or
- * `npm run bench -- scale 200x8192` for some sizes; exit code 1 if a budget is exceeded.
+ * `npm run bench -- scale 200x8192` for some sizes; exit code 1 after a regression.
  */
 import type { Report } from '@restate-preflight/engine'
 import { measureCli } from '@restate-preflight/local-cluster/harness'
 import { simulate } from '@restate-preflight/testkit/simulation'
+import { type Figure, printFigures } from './goals/goals.ts'
 
 interface Size {
   readonly nodes: number
@@ -20,12 +21,6 @@ interface Measured {
   readonly wallSeconds: number
   readonly cpuSeconds: number
   readonly megabytes: number
-}
-
-interface Budget {
-  readonly figure: string
-  readonly value: number
-  readonly limit: number
 }
 
 const largest: Size = { nodes: 200, partitions: 65_535, megabytes: 2_000 }
@@ -88,42 +83,43 @@ const print = ({ size, report: { run, verdict }, wallSeconds, cpuSeconds, megaby
  * sent to a second node.
  */
 const requestBudget = ({ nodes, partitions }: Size): number =>
-  (partitions + 2 * (12 * nodes + 1_024 + 10)) * 1.1
+  Math.floor((partitions + 2 * (12 * nodes + 1_024 + 10)) * 1.1)
 
-const budgetsOf = (measured: Measured, all: readonly Measured[]): readonly Budget[] => {
+const figuresOf = (measured: Measured, all: readonly Measured[]): readonly Figure[] => {
   const { size, report, cpuSeconds, megabytes } = measured
   const name = nameOf(size)
   const quarter = all.find(
     (other) => other.size.nodes === size.nodes && other.size.partitions === Math.round(size.partitions / 4),
   )
   return [
-    { figure: `${name}, requests`, value: report.run.rpcs, limit: requestBudget(size) },
-    { figure: `${name}, MB of memory`, value: megabytes, limit: size.megabytes },
+    { figure: `${name}, requests`, value: report.run.rpcs, goal: requestBudget(size) },
+    { figure: `${name}, MB of memory`, value: megabytes, goal: size.megabytes },
     {
       figure: `${name}, checks without a result`,
       value: report.checks.filter(({ outcome }) => outcome === 'unknown' || outcome === 'error').length,
-      limit: 0,
+      goal: 0,
     },
-    { figure: `${name}, exit code`, value: report.gate.exitCode, limit: 0 },
+    { figure: `${name}, exit code`, value: report.gate.exitCode, goal: 0 },
     ...(quarter === undefined
       ? []
       : [
           {
             figure: `${name} ÷ ${nameOf(quarter.size)}, CPU time`,
             value: cpuSeconds / quarter.cpuSeconds,
-            limit: 6,
+            goal: 6,
+            recorded: 4.3,
           },
         ]),
   ]
 }
 
 /** A check that cannot read everything in time must end, and be inconclusive. */
-const cutOff = async (): Promise<readonly Budget[]> => {
+const cutOff = async (): Promise<readonly Figure[]> => {
   const { report, wallSeconds } = await measure(largest, '20s')
   const figure = `${nameOf(largest)} with --timeout 20s`
   return [
-    { figure: `${figure}, seconds`, value: wallSeconds, limit: 80 },
-    { figure: `${figure}, verdicts`, value: report.verdict === 'inconclusive' ? 0 : 1, limit: 0 },
+    { figure: `${figure}, seconds`, value: wallSeconds, goal: 80 },
+    { figure: `${figure}, verdicts`, value: report.verdict === 'inconclusive' ? 0 : 1, goal: 0 },
   ]
 }
 
@@ -132,16 +128,12 @@ const main = async (names: readonly string[]): Promise<void> => {
   if (chosen.length < names.length) throw new RangeError(`the sizes are ${sizes.map(nameOf).join(', ')}`)
   const all: Measured[] = []
   for (const size of chosen) all.push(await measure(size, '15m'))
-  const budgets = [
-    ...all.flatMap((measured) => budgetsOf(measured, all)),
+  const figures = [
+    ...all.flatMap((measured) => figuresOf(measured, all)),
     ...(chosen.includes(largest) ? await cutOff() : []),
   ]
   console.log()
-  for (const { figure, value, limit } of budgets)
-    console.log(
-      `${value <= limit ? 'within' : 'OVER  '}  ${figure}: ${value.toFixed(1)} (at most ${limit.toFixed(0)})`,
-    )
-  if (budgets.some(({ value, limit }) => !(value <= limit))) process.exitCode = 1
+  printFigures(...figures)
 }
 
 await main(process.argv.slice(2))

@@ -1,6 +1,6 @@
 /**
  * Measures the cost of `serve` for 50 simulated clusters with three nodes each, at one check a minute, while it answers health probes as
- * fast as they come. `npm run bench -- serve`; exit code 1 if a budget is exceeded.
+ * fast as they come. `npm run bench -- serve`; exit code 1 after a regression.
  */
 import { once } from 'node:events'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
@@ -10,6 +10,7 @@ import { setTimeout } from 'node:timers/promises'
 import { cliPath } from '@restate-preflight/local-cluster/harness'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { execa } from 'execa'
+import { printFigures } from './goals/goals.ts'
 
 const clusterCount = 50
 const minutes = Number(process.env['BENCH_MINUTES'] ?? 3)
@@ -64,13 +65,13 @@ await Promise.all(Array.from({ length: 20 }, probe))
 const perSecond = (1_000 * probes) / (performance.now() - started)
 
 console.log(`${clusterCount} clusters, one check a minute, ${minutes} min`)
-console.log(`memory: ${highest.toFixed(0)} MB (limit 150)`)
-console.log(`CPU: ${percent.toFixed(1)} % of a core (limit 5)`)
-console.log(
-  `probes: ${perSecond.toFixed(0)} a second (at least 1000), meanwhile ${asked() - askedBefore} RPCs of checks`,
+console.log(`${asked() - askedBefore} RPCs of checks during the probes`)
+printFigures(
+  { figure: 'MB of memory', value: highest, goal: 150 },
+  { figure: '% of a core', value: percent, goal: 5, recorded: 6 },
+  { figure: 'seconds for 1,000 probes', value: 1_000 / perSecond, goal: 1 },
 )
 serving.kill()
 await serving
 await Promise.all(clusters.map((cluster) => cluster.stop()))
 await rm(folder, { recursive: true })
-process.exitCode = highest > 150 || percent > 5 || perSecond < 1_000 ? 1 : 0

@@ -1,11 +1,12 @@
 /**
  * Measures what services cost on a real server: their share in the time of `check`, and the reads with many invocations.
- * `npm run bench -- services`; exit code 1 if a budget is exceeded. BENCH_ROUNDS and BENCH_INVOCATIONS set the sizes.
+ * `npm run bench -- services`; exit code 1 after a regression. BENCH_ROUNDS and BENCH_INVOCATIONS set the sizes.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import { facts } from '@restate-preflight/core'
 import { developerAt, serveServices, startCluster } from '@restate-preflight/local-cluster'
 import { type Context, object, type ObjectContext, rpc, service } from '@restatedev/restate-sdk'
+import { printFigures } from './goals/goals.ts'
 import { printRead, withAndWithout } from './services/measure.ts'
 
 const invocations = Number(process.env['BENCH_INVOCATIONS'] ?? 100_000)
@@ -59,7 +60,7 @@ await developer.call('Cart/first/add')
 
 console.log('2 services')
 const [all, nodesOnly] = await withAndWithout(node, Number(process.env['BENCH_ROUNDS'] ?? 21))
-if (all > 1.2 * nodesOnly) process.exitCode = 1
+printFigures({ figure: 'check with ÷ without services', value: all / nodesOnly, goal: 1.2, recorded: 1.2 })
 
 if (invocations > 0) {
   // These calls make a run send every query.

@@ -3,7 +3,7 @@
  * cluster down. Also follows the how-to guides for Kubernetes. Needs root.
  *
  *   npm run proof -- kubernetes [--short]
- *   npm run proof -- kubernetes --day NAME [--day NAME]      only these days of kubernetes/days
+ *   npm run proof -- kubernetes --scenario NAME [--scenario NAME]      only these scenarios of kubernetes/days
  *
  * The exit code is 2 if a pod stopped unsafely with the guard, and 1 for any other failure.
  */
@@ -21,21 +21,20 @@ import { days } from './kubernetes/days/index.ts'
 import { announce, guardLog, stageOn } from './kubernetes/stage.ts'
 import { proveStops } from './kubernetes/stops.ts'
 
-const { short: isShort, day: named } = parseArgs({
-  options: { short: { type: 'boolean', default: false }, day: { type: 'string', multiple: true } },
+const { short: isShort, scenario: named } = parseArgs({
+  options: { short: { type: 'boolean', default: false }, scenario: { type: 'string', multiple: true } },
 }).values
 const chosen = (named ?? (isShort ? ['hung-nodes'] : [...days.keys()])).map((name) => {
   const day = days.get(name)
   if (day !== undefined) return { name, day }
-  console.error(`Unknown day "${name}". Use one of: ${[...days.keys()].join(', ')}`)
+  console.error(`Unknown scenario "${name}". Use one of: ${[...days.keys()].join(', ')}`)
   process.exit(1)
 })
 
 const obstacle = whyNoKubernetes()
 if (obstacle !== undefined) {
-  console.log(`SKIPPED: Kubernetes cannot run here: ${obstacle}`)
-  // The short form is part of a pipeline, which also runs in containers without user namespaces.
-  process.exit(isShort ? 0 : 1)
+  console.error(`Kubernetes cannot run here: ${obstacle}`)
+  process.exit(1)
 }
 await enterOwnNamespaces()
 
@@ -51,7 +50,7 @@ await Promise.all([kubernetes.addImage(restateImage('1.8.1')), addImage(stage)])
 if (named === undefined) await proveStops(stage, service, isShort)
 for (const { name, day } of chosen) {
   await clearStage(stage)
-  announce(`Day ${name}`)
+  announce(`Scenario ${name}`)
   try {
     console.log(`  ${await day(stage, service)}`)
   } catch (error) {

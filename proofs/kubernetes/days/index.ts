@@ -5,7 +5,7 @@ import { lostMachineOfAll, lostMachineOfOne, lostMachineOfThree } from './lost-m
 import { operatorObjects } from './operator.ts'
 import { appliedTemplate, renewedCertificate } from './renewed-certificate.ts'
 
-/** The days on which the guard must not become the outage, by their names for `--day`. Each has a new cluster. */
+/** The days on which the guard must not become the outage, by their names for `--scenario`. Each has a new cluster. */
 export const days: ReadonlyMap<string, Day> = new Map([
   ['lost-machine-of-one', lostMachineOfOne],
   ['lost-machine-of-three', lostMachineOfThree],
