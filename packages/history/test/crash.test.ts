@@ -26,15 +26,15 @@ interface Written {
   readonly interrupted: readonly string[]
 }
 
-/** Starts a writer, and kills it this long after it has started to record runs. */
-const writeUntilKilled = async (file: string, afterMs: number): Promise<Written> => {
+/** Starts a writer, and kills it shortly after this number of runs, so that a slow machine needs no more writers. */
+const writeUntilKilled = async (file: string, runs: number, afterMs: number): Promise<Written> => {
   const child = spawn(process.execPath, ['--conditions=@restate-preflight/source', writer, file], {
     stdio: ['ignore', 'pipe', 'inherit'],
   })
   const closed = once(child, 'close')
   let printed = ''
   child.stdout.on('data', (chunk) => (printed += String(chunk)))
-  await Promise.race([once(child.stdout, 'data'), closed])
+  while (child.exitCode === null && printed.split('started').length <= runs + 1) await setTimeout(5)
   await setTimeout(afterMs)
   child.kill('SIGKILL')
   expect(await closed).toEqual([null, 'SIGKILL'])
@@ -47,12 +47,12 @@ const writeUntilKilled = async (file: string, afterMs: number): Promise<Written>
 describe('several writers that are killed at random moments', { timeout: 120_000 }, () => {
   it('lose no run that was reported as recorded', async () => {
     const file = join(folder, 'history.db')
-    const moments = fc.sample(fc.noBias(fc.nat(2_000)), { numRuns: 300 })
+    const moments = fc.sample(fc.noBias(fc.tuple(fc.nat(80), fc.nat(50))), { numRuns: 300 })
     const written: Written[] = []
     const recorded = () => written.flatMap((one) => one.recorded)
     while (recorded().length < 500) {
       const next = moments.splice(0, 3)
-      written.push(...(await Promise.all(next.map((moment) => writeUntilKilled(file, moment)))))
+      written.push(...(await Promise.all(next.map((moment) => writeUntilKilled(file, ...moment)))))
     }
     const interrupted = written.flatMap((one) => one.interrupted)
     expect(interrupted).not.toEqual([])
