@@ -2,10 +2,12 @@ import { rename, rm, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import {
+  developerAt,
   findFreePorts,
   type LocalCluster,
-  serverBinary,
   lacksServer,
+  serverBinary,
+  serveServices,
   startCluster,
 } from '@restate-preflight/local-cluster'
 import {
@@ -15,6 +17,7 @@ import {
   snapshotSettings,
   startObjectStore,
 } from '@restate-preflight/local-cluster/harness'
+import { object, type ObjectContext } from '@restatedev/restate-sdk'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { followAdvice } from '../src/advice.ts'
 import { eventually } from '../src/eventually.ts'
@@ -149,6 +152,28 @@ describe('a single node', () => {
     )
   })
 
+  it('with Restate 1.6.1 names the release that fixes its journal mismatch', async ({ skip }) => {
+    skip(lacksServer('1.6.1'))
+    await using cluster = await singleNode({ version: '1.6.1' })
+    await cluster.waitUntilServing({ settled: false })
+    const list = async (context: ObjectContext) => {
+      const keys = await context.stateKeys()
+      await context.sleep(500)
+      return keys
+    }
+    const options = { enableLazyState: true, inactivityTimeout: 0 }
+    await using endpoint = await serveServices([object({ name: 'Cart', handlers: { list }, options })])
+    const node = cluster.node('n1')
+    const developer = developerAt(node)
+    await developer.register(endpoint)
+    for (const key of ['a', 'b', 'c']) await vi.waitFor(() => developer.send(`Cart/${key}/list`), eventually)
+    await untilShown(cluster, atOnce, /^1 .* Cart\/list .* Upgrade to 1.6.2/)
+    await node.stopGracefully()
+    await node.start({ version: '1.6.2' })
+    await cluster.waitUntilServing({ settled: false })
+    expect(await developer.call('Cart/d/list')).toEqual([])
+  })
+
   it('that was downgraded shows the version barrier in the default profile', async ({ skip }) => {
     skip(lacksServer('1.6.2'))
     await using cluster = await singleNode({
@@ -187,6 +212,19 @@ describe('a single node', () => {
 })
 
 describe('one of three nodes', () => {
+  it('with Restate 1.6.2 does not hide that the others have 1.5.3', async ({ skip }) => {
+    skip(lacksServer('1.5.3'))
+    await using cluster = await startCluster({ driver: 'processes', version: '1.5.3' })
+    await cluster.provision({ partitions: 2 })
+    const node = cluster.node('n3')
+    await node.stopGracefully()
+    await node.start({ version: '1.6.2' })
+    const through = (name: string) => [...atOnce, '--admin-url', cluster.node(name).adminUrl]
+    await untilShown(cluster, through('n1'), /Restate 1.5.3 and 1.6.2/)
+    await untilShown(cluster, through('n3'), /Restate 1.6.2 and a version before 1.6/)
+    expect(await shown(cluster, 'can-i', 'upgrade', 'n1', '--to', '1.7.12')).toMatch(/^[35] /)
+  })
+
   it('whose replicas crash on a damaged snapshot is found, and healed by the advice', async () => {
     await using store = await startObjectStore()
     await using cluster = await startCluster({ driver: 'processes', env: snapshotSettings(store) })

@@ -1,10 +1,13 @@
+import { parseManifest } from '@restate-preflight/cluster/deployments'
 import { defineCheck, definePlugin, facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import type { Recording } from '@restate-preflight/core/host'
+import { deploymentFacts, type Recording } from '@restate-preflight/core/host'
 import {
   canI,
   canIConfigure,
+  canIDeployment,
   type CanIReport,
   conditionOf,
+  type DeploymentQuestion,
   planChecks,
   recordedSource,
   type Report,
@@ -144,7 +147,8 @@ it.each([
 )
 
 /** The cluster does not change between the reads, so whatever gets better is due to the gaps. */
-const improvementsOn = async ({ rereads: _, ...snapshot }: Recording): Promise<readonly string[]> => {
+const improvementsOn = async ({ rereads: _, ...first }: Recording): Promise<readonly string[]> => {
+  const snapshot = withDryRun(first)
   const full = await judge(snapshot, { plugins })
   const refusing: (readonly [string, Command])[] = []
   for (const entry of Object.entries(commands)) if ((await entry[1](snapshot)) === null) refusing.push(entry)
@@ -164,6 +168,34 @@ const improvementsOn = async ({ rereads: _, ...snapshot }: Recording): Promise<r
     }
   return found
 }
+
+/** Adds what only questions about deployments read. The new version replaces the handler `add` of each service. */
+const withDryRun = (snapshot: Snapshot): Snapshot => {
+  const registered = valueOf(snapshot, facts.services) ?? []
+  if (registered.length === 0) return snapshot
+  const manifestWith = (handler: string) => {
+    const services = registered.map(({ name }) => ({ name, ty: 'SERVICE', handlers: [{ name: handler }] }))
+    return parseManifest(
+      JSON.stringify({ minProtocolVersion: 5, maxProtocolVersion: 7, services }),
+      'manifest',
+    )
+  }
+  const { attempts, registration } = deploymentFacts
+  const built = clusterBuilder()
+    .set(attempts, {})
+    .set(registration, {
+      latest: manifestWith('add').services.map((one) => ({ ...one, deployment: latestIn(snapshot) })),
+      outcome: { kind: 'new', manifest: manifestWith('put') },
+    })
+    .build()
+  const added = Object.entries(built.facts).filter(([id]) => id === attempts.id || id === registration.id)
+  return { ...snapshot, facts: { ...snapshot.facts, ...Object.fromEntries(added) } }
+}
+
+const latestIn = (snapshot: Snapshot): string =>
+  valueOf(snapshot, facts.services)?.[0]?.deployment ??
+  valueOf(snapshot, facts.deployments)?.at(-1)?.id ??
+  'dp_1'
 
 const goneIn = ({ findings }: Report): ReadonlySet<string> =>
   new Set(findings.flatMap(({ check, confirmation }) => (confirmation === 'transient' ? check : [])))
@@ -196,7 +228,21 @@ const aboutFirstNode =
     return notesOfYes((await canI({ ...live(reads), ...question, checks, nodes: { names } })).report)
   }
 
+const aboutDeployment =
+  (questionOn: (reads: Recording) => DeploymentQuestion): Command =>
+  async (reads) =>
+    notesOfYes(await canIDeployment({ ...live(reads), question: questionOn(reads) }))
+
 const commands: Readonly<Record<string, Command>> = {
+  verify: async (reads) =>
+    (await verify({ ...live(reads), deployment: null, forMs: 5_000, minCalls: 1 })).exitCode === 0
+      ? ''
+      : null,
+  'can-i register': aboutDeployment(() => ({ step: 'register', address: 'http://next:9080', accept: [] })),
+  'can-i remove deployment': aboutDeployment((reads) => ({
+    step: 'remove-deployment',
+    deployment: latestIn(reads),
+  })),
   status: async (reads) => {
     const screen = statusPretty(await statusOf(reads, { plugins }), wide)
     return screen.startsWith('✓') ? screen : null

@@ -130,7 +130,7 @@ export class ProcessNode implements DriverNode {
     const pidFile = workspace.pidFile(this.name)
     const log = openSync(this.#logFile(), 'a')
     try {
-      const flags = this.version === '1.3.2' ? [] : ['--no-logo']
+      const flags = ['1.3.2', '1.5.3'].includes(this.version) ? [] : ['--no-logo']
       const arguments_ = ['-c', SERVER_WRAPPER, 'sh', workspace.directory, pidFile, binary, ...flags]
       const child = spawn('sh', arguments_, {
         env,
