@@ -8,7 +8,7 @@ const dropped = (...names: readonly string[]): readonly SettingChange[] =>
 const replaced = (names: Readonly<Record<string, string>>): readonly SettingChange[] =>
   Object.entries(names).map(([name, instead]) => ({ kind: 'dropped', name, instead }))
 
-/** All that restate-preflight knows about the versions of Restate, oldest first. CONTRIBUTING.md explains how to add one. */
+/** All that restate-preflight knows about the versions of Restate, oldest first. MAINTAINING.md explains how to add one. */
 export const releases: readonly Release[] = [
   {
     version: '1.6.0',
