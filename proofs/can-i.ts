@@ -24,6 +24,7 @@ import {
   runCli,
   serveCounter,
   startObjectStore,
+  skippedFor,
   whyNoCuts,
 } from '@restate-preflight/local-cluster/harness'
 import { type Layout, layoutNamed, layoutNames } from './can-i/layouts.ts'
@@ -150,7 +151,7 @@ const prove = async (shape: string, service: CounterService): Promise<readonly A
   await using repository = await startObjectStore()
   const layout = layoutNamed(shape, repository)
   if (layout.cuts === true && noCuts !== undefined) {
-    console.log(`${shape} is skipped, because connections cannot be cut: ${noCuts}`)
+    skippedFor(`${shape} needs to cut connections: ${noCuts}`)
     return []
   }
   await using cluster = await startCluster({

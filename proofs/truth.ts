@@ -8,14 +8,19 @@
  *   npm run proof -- truth --only shares     only faults that affect a share of the calls, 3 min for a seed; `rounds` is all the rest
  *
  * The exit code is 1 if a result was wrong, and 2 if one of them was a false pass. The rules are in truth/judgement.ts and
- * shares/demand.ts, and described in docs/reference/figures.md.
+ * shares/demand.ts, and described in README.md.
  */
 import { mkdir, mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { mountDisk } from '@restate-preflight/local-cluster'
-import { enterOwnNetwork, serveCounter, whyNoCuts } from '@restate-preflight/local-cluster/harness'
+import {
+  enterOwnNetwork,
+  serveCounter,
+  skippedFor,
+  whyNoCuts,
+} from '@restate-preflight/local-cluster/harness'
 import { proveShares } from './shares/prove.ts'
 import { layoutOf } from './truth/layouts.ts'
 import { randomOf } from './truth/random.ts'
@@ -54,7 +59,7 @@ const say = (kind: string, text: string): void => {
 
 const canMountDisk = (): boolean => {
   using disk = asDisposable(mountDisk())
-  if (disk.reason !== undefined) say('note', `disk-full faults are skipped: ${disk.reason}`)
+  if (disk.reason !== undefined) skippedFor(`cannot fill a disk: ${disk.reason}`)
   return disk.reason === undefined
 }
 
@@ -68,7 +73,7 @@ const asDisposable = (mounted: ReturnType<typeof mountDisk>) => ({
 const canCutConnections = (): boolean => {
   const reason = whyNoCuts()
   if (reason === undefined) enterOwnNetwork()
-  else say('note', `cut connections are skipped: ${reason}`)
+  else skippedFor(`cannot cut connections: ${reason}`)
   return reason === undefined
 }
 

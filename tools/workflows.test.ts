@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { globSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, parse } from 'node:path'
 import { expect, it } from 'vitest'
 
 const root = join(import.meta.dirname, '..')
@@ -27,4 +27,14 @@ it('publishes with provenance and without a stored token, from a job that runs n
   expect(build).not.toContain('id-token')
   expect(build).toMatch(/repository\.url=git\+\$GITHUB_SERVER_URL\/\$GITHUB_REPOSITORY.*npm run release/s)
   expect(publish).toMatch(/id-token: write.*npm publish --provenance/s)
+})
+
+it('runs every proof and the long tests each week', () => {
+  const { stdout } = spawnSync(process.execPath, ['tools/set-up.mjs', 'proof'], { cwd: root, encoding: 'utf8' })
+  const proofs = stdout.match(/(?<=^ {2})\S+/gm) ?? []
+  const scripts = globSync('*.{ts,sh}', { cwd: join(root, 'proofs') }).map((file) => parse(file).name)
+  expect(proofs).toEqual(expect.arrayContaining(scripts))
+  const workflow = readFileSync(join(root, '.github/workflows/weekly.yml'), 'utf8')
+  expect(workflow.match(/(?<=- proof -- )\S+/g)).toEqual(proofs)
+  expect(workflow).toContain('- test:long')
 })

@@ -1,10 +1,10 @@
 import { writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { availableVersions, startCluster, type NodeOptions } from '@restate-preflight/local-cluster'
-import { listen, whyNoCuts } from '@restate-preflight/local-cluster/harness'
+import { listen, skippedFor, whyNoCuts } from '@restate-preflight/local-cluster/harness'
 import { describe, expect, it, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
-import { runInOwnNetwork, skippedFor } from '../src/own-network.ts'
+import { runInOwnNetwork } from '../src/own-network.ts'
 import { binary, check, findingOf, fixture, type Outcome, type Report } from '../src/preflight.ts'
 import { tokenProxy } from '../src/token-proxy.ts'
 

@@ -1,7 +1,7 @@
-import { whyNoOwnNetwork } from '@restate-preflight/local-cluster/harness'
+import { skippedFor, whyNoOwnNetwork } from '@restate-preflight/local-cluster/harness'
 import { expect, it } from 'vitest'
 import { withHost } from '../src/hosts-file.ts'
-import { runInOwnNetwork, skippedFor } from '../src/own-network.ts'
+import { runInOwnNetwork } from '../src/own-network.ts'
 import { binary, fixture } from '../src/preflight.ts'
 
 const hosts = await withHost('201k0.env.eu.restate.cloud tunnel.eu.restate.cloud', ['http://127.0.0.1'])

@@ -8,7 +8,7 @@ import {
   startPostgres,
   whyNoPostgres,
 } from '@restate-preflight/local-cluster'
-import { startRelay, whyNoOwnNetwork } from '@restate-preflight/local-cluster/harness'
+import { startRelay, skippedFor, whyNoOwnNetwork } from '@restate-preflight/local-cluster/harness'
 import { deployment, invocations, openCalls, service } from '@restate-preflight/testkit'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { object } from '@restatedev/restate-sdk'
@@ -16,7 +16,7 @@ import { describe, expect, it, vi } from 'vitest'
 import { parse } from 'yaml'
 import { chartFolder, noHelm, render } from '../src/chart.ts'
 import { eventually } from '../src/eventually.ts'
-import { runInOwnNetwork, skippedFor } from '../src/own-network.ts'
+import { runInOwnNetwork } from '../src/own-network.ts'
 import { apartFromPace, binary, preflight, problems, type Report } from '../src/preflight.ts'
 import { lostFields, release } from '../src/release.ts'
 

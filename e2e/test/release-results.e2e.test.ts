@@ -1,8 +1,8 @@
 import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
-import { whyNoOwnNetwork } from '@restate-preflight/local-cluster/harness'
+import { skippedFor, whyNoOwnNetwork } from '@restate-preflight/local-cluster/harness'
 import { expect, it } from 'vitest'
-import { runInOwnNetwork, skippedFor } from '../src/own-network.ts'
+import { runInOwnNetwork } from '../src/own-network.ts'
 import { binary } from '../src/preflight.ts'
 import { results } from '../src/results-table.ts'
 

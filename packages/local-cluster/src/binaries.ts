@@ -7,6 +7,7 @@ import { hash } from 'node:crypto'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { skippedFor } from './skip.ts'
 import { type RunnableVersion, type ServerVersion, serverVersions, toolsVersion } from './versions.ts'
 
 /** The path of the server binary for this platform. */
@@ -19,13 +20,9 @@ export const restateBinary = (): string => binary('restate', toolsVersion)
 export const restatectlBinary = (): string => binary('restatectl', toolsVersion)
 
 /** Whether to skip tests that need this server. It prints the reason, or throws it if CI=true. */
-export const lacksServer = (version: RunnableVersion): boolean => {
-  if (checksumOf('restate-server', version) !== undefined) return false
-  const reason = noBuild('restate-server', version)
-  if (process.env['CI'] === 'true') throw new Error(`With CI=true, tests are not skipped: ${reason}`)
-  console.warn(`SKIPPED tests: ${reason}`)
-  return true
-}
+export const lacksServer = (version: RunnableVersion): boolean =>
+  checksumOf('restate-server', version) === undefined &&
+  skippedFor(noBuild('restate-server', version)) !== undefined
 
 /** The tested versions that run on this platform. */
 export const availableVersions = (): readonly ServerVersion[] =>

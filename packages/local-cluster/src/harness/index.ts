@@ -9,6 +9,7 @@ export { type ObjectStore, startObjectStore, snapshotSettings } from './object-s
 export { whyNoOwnNetwork, enterOwnNetwork } from './own-network.ts'
 export { startReceiver } from './receiver.ts'
 export { type Relay, startRelay } from './relay.ts'
+export { skippedFor } from '../skip.ts'
 export { within, untilNoComplaint, until } from './until.ts'
 export {
   type Call,
