@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
-import { join, relative } from 'node:path'
-import { defineConfig, type ViteUserConfig } from 'vitest/config'
+import { dirname, join, relative } from 'node:path'
+import { defaultExclude, defineConfig, type ViteUserConfig } from 'vitest/config'
 import type { Reporter } from 'vitest/node'
 
 /**
@@ -9,14 +9,15 @@ import type { Reporter } from 'vitest/node'
  */
 const conditions = ['@restate-preflight/source', 'node', 'default']
 
-/** Stores the duration of each test file, which `npm test` prints at its end (`tools/durations.ts`). */
-const durations: Reporter = {
+/** Stores the result of each test file, for the totals of `tools/run-tests.ts`. */
+const results: Reporter = {
   onTestModuleEnd: (module) => {
-    const folder = join(import.meta.dirname, 'node_modules/.cache/test-durations')
-    const name = relative(import.meta.dirname, module.moduleId).replaceAll('/', '+')
+    const file = relative(import.meta.dirname, module.moduleId)
+    const path = join(import.meta.dirname, '.vitest/results', `${file}.json`)
     const { collectDuration, duration } = module.diagnostic()
-    mkdirSync(folder, { recursive: true })
-    writeFileSync(join(folder, name), String(collectDuration + duration))
+    const states = Array.from(module.children.allTests(), (test) => test.result().state)
+    mkdirSync(dirname(path), { recursive: true })
+    writeFileSync(path, JSON.stringify({ file, ms: collectDuration + duration, states }))
   },
 }
 
@@ -27,8 +28,9 @@ const base = defineConfig({
   ssr: { resolve: { conditions, externalConditions: conditions } },
   test: {
     include,
+    exclude: [...defaultExclude, ...(process.env['EXCLUDED_TESTS']?.match(/\S+/g) ?? [])],
     passWithNoTests: false,
-    reporters: ['default', durations],
+    reporters: ['default', results],
     restoreMocks: true,
     setupFiles: [join(import.meta.dirname, 'tools/seed-properties.ts')],
     // The environments of Restate's CLI on this machine must not select a cluster or a token.

@@ -4,7 +4,10 @@ import base from '../vitest.base.ts'
 
 const files = (...names: readonly string[]) => names.map((name) => `test/${name}.e2e.test.ts`)
 
-/** Files without a real cluster. They use more CPU time than clusters, so `npm test` runs them with a lower priority. */
+/** `npm test` runs these files. */
+const quick = files('every-command', 'release-files', 'release-surface')
+
+/** Files without a real cluster. `npm run test:long` runs them, and then all files that no list names. */
 const commands = files(
   'action',
   'admin-access',
@@ -21,9 +24,7 @@ const commands = files(
   'plugin-new',
   'plugins',
   'recipes',
-  'release-files',
   'release-forms',
-  'release-surface',
   'release-history',
   'simulation-example',
   'start',
@@ -32,37 +33,7 @@ const commands = files(
   'usage',
 )
 
-/**
- * Special set-ups, for which the 20 minutes of `npm test` have no CPU time left. CI runs them after it:
- * `npm run test:long`.
- */
-const long = files(
-  'chart-pods',
-  'cut-off',
-  'deployment-recipes',
-  'docs-site',
-  'external-metadata',
-  'first-look',
-  'guard',
-  'install',
-  'kubernetes',
-  'locations',
-  'namespace',
-  'node-versions',
-  'register',
-  'release-44f0dd9b',
-  'release-c7e92b09',
-  'release-results',
-  'replay',
-  'rollout',
-  'states',
-  'tls',
-  'upgrade',
-  'verify',
-  'waiting-calls',
-)
-
-/** Neither part of `npm test` nor of CI: `npm run proof -- advice`. */
+/** `npm run proof -- advice` runs these files, and a scheduled workflow runs that. */
 const proofs = files(
   'advice',
   'blind-spots',
@@ -78,6 +49,7 @@ const proofs = files(
   'impossible-replication',
   'install-from-git',
   'more-outages',
+  'node-versions',
   'old-calls',
   'outdated-server',
   'serve-services',
@@ -86,7 +58,7 @@ const proofs = files(
   'whole-deployment',
 )
 
-/** They start first, so that none of them runs alone at the end. See the durations that `npm test` prints. */
+/** They start first, so that none of them runs alone at the end. See the durations that `npm run test:long` prints. */
 const longest = files(
   'verify',
   'states',
@@ -137,11 +109,11 @@ export default defineConfig({
         test: {
           name: 'clusters',
           include: ['test/**/*.e2e.test.ts'],
-          exclude: [...commands, ...long, ...proofs],
+          exclude: [...quick, ...commands, ...proofs],
         },
       },
       { extends: true, test: { name: 'commands', include: commands } },
-      { extends: true, test: { name: 'long', include: long } },
+      { extends: true, test: { name: 'quick', include: quick } },
       { extends: true, test: { name: 'proofs', include: proofs } },
     ],
   },

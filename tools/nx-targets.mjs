@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { longTests } from './long-tests.mjs'
 
 /**
  * Gives each project its targets by the files that it has, so that no package repeats them:
@@ -14,40 +15,47 @@ export const createNodes = [
       const root = dirname(file)
       const has = (wanted) => existsSync(join(workspaceRoot, root, wanted))
       const targets = {
-        ...(has('vitest.config.ts') && (special[root] ?? { test: vitest })),
+        ...(has('vitest.config.ts') && (root === 'e2e' ? endToEndTests : testsOf(root))),
         ...(has('tsconfig.lib.json') && { build: compile }),
       }
       return [file, { projects: { [root]: { targets } } }]
     }),
 ]
 
-/** Runs on the CPU time that the clusters of the end-to-end tests leave. */
-const vitest = {
-  command: 'nice vitest run',
+const vitest = (...args) => ({
+  command: ['vitest run', ...args].join(' '),
   options: { cwd: '{projectRoot}' },
-  cache: true,
+})
+
+const testsOf = (root) => {
+  const long = longTests[root] ?? []
+  return {
+    test: {
+      command: 'vitest run',
+// The flag --exclude does not reach the projects of a configuration.
+options: { cwd: '{projectRoot}', env: { EXCLUDED_TESTS: long.join(' ') } },
+      // Tests of the repository read all of it, so no list of inputs would be right.
+      cache: root !== 'tools',
+      outputs: ['{workspaceRoot}/.vitest/results/{projectRoot}'],
+    },
+    ...(long.length > 0 && { 'test-long': vitest(...long) }),
+  }
 }
 
 /** Never cached, because they test servers and the packed command. */
-const endToEnd = {
-  ...vitest,
-  cache: false,
+const endToEnd = (project) => ({
+  ...vitest('--project', project),
   dependsOn: [
     { projects: ['restate-preflight'], target: 'build' },
     // Compiles the packages that the CLI depends on.
     { projects: ['workspace'], target: 'typecheck' },
   ],
-}
+})
 
-const special = {
-  e2e: {
-    test: { ...endToEnd, command: 'vitest run --project clusters' },
-    'test-commands': { ...endToEnd, command: 'nice vitest run --project commands' },
-  },
-  // Tests of the repository read all of it, so no list of inputs would be right.
-  tools: {
-    test: { ...vitest, cache: false, dependsOn: [{ projects: ['workspace'], target: 'pages' }] },
-  },
+const endToEndTests = {
+  test: endToEnd('quick'),
+  'test-long': endToEnd('commands'),
+  'test-clusters': endToEnd('clusters'),
 }
 
 const compile = {

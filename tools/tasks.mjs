@@ -151,8 +151,9 @@ export const tasks = {
   'docs:dev': { command: `${source} docs/site/dev.ts` },
   record: { needs: ['build'], command: 'env PREFLIGHT_RECORD=1 vitest run --root e2e' },
   release: { command: 'node tools/release.ts' },
-  test: { needs: ['binaries'], command: 'nx run workspace:everything --output-style=static' },
-  'test:long': { needs: ['binaries', 'build', 'docs'], command: 'vitest run --root e2e --project long' },
+  test: { needs: ['server'], command: 'node tools/run-tests.ts quick' },
+  // Real clusters need the processor when they ask for it, so they run after the rest.
+  'test:long': { needs: ['binaries', 'docs'], command: 'node tools/run-tests.ts long clusters' },
   proof: { group: proofs },
   bench: { group: benchmarks },
 }

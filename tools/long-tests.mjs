@@ -1,0 +1,33 @@
+/**
+ * The test files of each package that `npm run test:long` runs instead of `npm test`, because they start real servers or search for long.
+ * `npx vitest` in a package runs both kinds. The end-to-end tests are divided in e2e/vitest.config.ts.
+ */
+export const longTests = {
+  'packages/cli': [
+    'test/followed-advice.test.ts',
+    'test/less-knowledge.test.ts',
+    'test/simulated-clocks.test.ts',
+    'test/simulated-clusters.test.ts',
+    'test/simulated-properties.test.ts',
+    'test/simulated-scale.test.ts',
+    'test/simulated-scenarios.test.ts',
+    'test/snapshots.fuzz.test.ts',
+  ],
+  'packages/cluster': [
+    'test/dry-run.test.ts',
+    'test/next-attempt.test.ts',
+    'test/readme.test.ts',
+    'test/real-cluster.test.ts',
+    'test/sample.test.ts',
+    'test/services.test.ts',
+    'test/waits.test.ts',
+  ],
+  'packages/engine': ['src/verify/series.test.ts'],
+  'packages/history': ['test/contract.test.ts', 'test/crash.test.ts'],
+  'packages/local-cluster': [
+    'test/containers.test.ts',
+    'test/nothing-left.test.ts',
+    'test/processes.test.ts',
+  ],
+  'packages/wire': ['test/oracle.test.ts', 'test/reflection.contract.test.ts'],
+}
