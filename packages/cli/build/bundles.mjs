@@ -87,11 +87,14 @@ const largeLibraries =
 /** These modules import files of the user. In a script, `import()` needs an experimental option. */
 const importers = /\/(?:import-file|load-module)\.ts$/
 
+/** This module imports several entry points of Ajv. As parts of their own, each would have a copy of its core. */
+const metaSchemas = /\/meta-schemas\.ts$/
+
 /** Leaves these imports out of a bundle, and adds their files to `parts`, by their name in dist/. */
 const separateParts = (parts) => ({
   name: 'separate-parts',
   setup: ({ onResolve }) => {
-    for (const filter of [largeLibraries, importers])
+    for (const filter of [largeLibraries, importers, metaSchemas])
       onResolve({ filter }, ({ importer, kind, path }) => {
         if (kind === 'entry-point') return undefined
         const file = createRequire(importer).resolve(path)

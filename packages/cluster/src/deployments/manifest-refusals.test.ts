@@ -29,6 +29,11 @@ it.each<[string, object]>([
   ['is greater than', manifest({}, {}, { maxProtocolVersion: 4 })],
   ['#/properties/n/type has an invalid value', input({ properties: { n: { type: 'int' } } })],
   ['#/items has an invalid value', input({ items: [{}] })],
+  ['#/writeOnly has an invalid value', input({ ...draft7, writeOnly: 1 })],
+  [
+    '#/required has an invalid value',
+    input({ $schema: 'http://json-schema.org/draft-04/schema#', required: [] }),
+  ],
   ['names #/$defs/Line, which does not exist', input({ items: { $ref: '#/$defs/Line' } })],
   ['is not a valid URI', input({ $ref: '#/$defs/Page[int]', $defs: { 'Page[int]': {} } })],
   ['names another document', input({ $defs: { a: { $ref: 'line.json' } } })],
@@ -45,6 +50,7 @@ it.each([
   manifest({ input: null, ty: null }, { name: '_1.a-b' }),
   manifest({ input: { jsonSchema: { type: 'int' } } }),
   input({ ...draft7, items: [{ $ref: '#' }], nullable: true }),
+  input({ ...draft7, enum: [] }),
   input({ $ref: '#/$defs/a%20b', $defs: { 'a b': { pattern: '(?i)(?P<a>x)' }, unused: { $ref: '#/none' } } }),
 ])('accepts manifest %#', (json) => {
   expect(refusalsOf(json, '1.8.1')).toEqual([])

@@ -10,7 +10,6 @@ import type { Candidate } from './candidate.ts'
 import { latestIn } from './contracts.ts'
 import { dryRun } from './dry-run.ts'
 import { ignoredOptions, type RawConnection, respelled } from './known-address.ts'
-import { refusalsOf } from './manifest-refusals.ts'
 import type { UncheckedManifest } from './manifest.ts'
 
 /** The content of a file, or a running copy of the service. */
@@ -42,7 +41,9 @@ export const readRegistration = async (admin: Admin, wanted: WantedRegistration)
 
 const defaultTimeoutMs = 13_000
 
-const checked = ({ json, ...manifest }: UncheckedManifest, { version }: Admin): Manifest => {
+const checked = async ({ json, ...manifest }: UncheckedManifest, { version }: Admin): Promise<Manifest> => {
+  // Ajv takes long to load, and a dry run does not need it.
+  const { refusalsOf } = await import('./manifest-refusals.ts')
   const refusals = refusalsOf(json, version)
   return refusals.length === 0 ? manifest : { ...manifest, refusals }
 }
@@ -93,7 +94,7 @@ const manifestAt = async (
   const { discover } = await import('./discover.ts')
   try {
     return {
-      manifest: checked(
+      manifest: await checked(
         await discover(
           { ...candidate, ca: endpoint.tls?.ca },
           endpoint.timeoutMs ?? defaultTimeoutMs,

@@ -1,7 +1,7 @@
 import { unescape } from 'node:querystring'
-import * as z from 'zod/mini'
 import { hasAbility } from '@restate-preflight/core/helpers'
 import { isRecord } from '@restate-preflight/core/host'
+import { type Draft, invalidPathIn } from './meta-schemas.ts'
 import { isEcmaPattern, isPattern } from './patterns.ts'
 
 /**
@@ -14,18 +14,16 @@ export const schemaMistakes = (root: unknown, version: string): readonly string[
     /^https?:\/\/json-schema\.org\/draft[-/]([\d-]+)\/schema#*$/.exec(String(dialect)) ?? []
   const draft = drafts.get(name)
   if (draft === undefined) return [`$schema names the unknown draft ${JSON.stringify(dialect)}`]
+  const invalid = invalidPathIn(root, draft)
+  if (invalid !== undefined) return [`${invalid} has an invalid value`]
   const parts = partsOf({ schema: root, path: '#' }, draft)
   const isValid = hasAbility(version, 'strict-patterns') ? isEcmaPattern : isPattern
-  const invalid = parts.flatMap((part) =>
-    // Before 2019, a pattern must be valid even if it is not used.
-    draft < 2019 && !patternsIn(part.schema).every(isValid)
-      ? `${part.path} has an invalid pattern`
-      : invalidKeywords(part, draft),
-  )
-  return invalid.length > 0 ? invalid : unresolved(parts, draft)
+  // Before 2019, a pattern must be valid even if it is not used.
+  const refused = parts.find(({ schema }) => draft < 2019 && !patternsIn(schema).every(isValid))
+  return refused === undefined ? unresolved(parts, draft) : [`${refused.path} has an invalid pattern`]
 }
 
-const drafts = new Map(Object.entries({ '04': 4, '06': 6, '07': 7, '2019-09': 2019, '2020-12': 2020 }))
+const drafts = new Map(Object.entries<Draft>({ '04': 4, '06': 6, '07': 7, '2019-09': 2019, '2020-12': 2020 }))
 
 /** A schema within another one, with its JSON pointer. */
 interface Part {
@@ -33,70 +31,24 @@ interface Part {
   readonly path: string
 }
 
-interface Keyword {
-  readonly value: z.ZodMiniType
-  /** How it holds further schemas. */
-  readonly holds?: 'schemas' | 'named-schemas'
-  /** The first and the last draft that has it. */
-  readonly since?: number
-  readonly until?: number
-}
-
-const anyObject = z.record(z.string(), z.unknown())
-const anySchema = z.union([z.boolean(), anyObject])
-const schemas = z.array(z.unknown()).check(z.minLength(1))
-const distinct = z.refine<readonly unknown[]>((all) => new Set(all).size === all.length)
-const names = z.array(z.string()).check(distinct)
-const type = z.enum(['array', 'boolean', 'integer', 'null', 'number', 'object', 'string'])
-
-const table: readonly (readonly [string, Keyword])[] = [
-  ['type', { value: z.union([type, z.array(type).check(z.minLength(1), distinct)]) }],
-  ['required', { value: names.check(z.minLength(1)), until: 4 }],
-  ['required', { value: names, since: 6 }],
-  ['enum', { value: z.array(z.unknown()) }],
-  ['examples', { value: z.array(z.unknown()), since: 6 }],
-  ['minimum maximum', { value: z.number() }],
-  ['exclusiveMinimum exclusiveMaximum', { value: z.boolean(), until: 4 }],
-  ['exclusiveMinimum exclusiveMaximum', { value: z.number(), since: 6 }],
-  ['multipleOf', { value: z.number().check(z.positive()) }],
-  [
-    'minLength maxLength minItems maxItems minProperties maxProperties',
-    { value: z.number().check(z.nonnegative(), z.refine(Number.isInteger)) },
-  ],
-  ['title description pattern format $ref', { value: z.string() }],
-  ['$id', { value: z.string(), since: 6 }],
-  ['$comment', { value: z.string(), since: 7 }],
-  ['uniqueItems', { value: z.boolean() }],
-  ['readOnly', { value: z.boolean(), since: 7 }],
-  ['writeOnly deprecated', { value: z.boolean(), since: 2019 }],
-  ['dependentRequired', { value: z.record(z.string(), names), since: 2019 }],
-  ['additionalProperties not', { value: anySchema, holds: 'schemas' }],
-  ['contains propertyNames', { value: anySchema, holds: 'schemas', since: 6 }],
-  ['if then else', { value: anySchema, holds: 'schemas', since: 7 }],
-  ['unevaluatedItems unevaluatedProperties', { value: anySchema, holds: 'schemas', since: 2019 }],
-  ['items', { value: z.union([anySchema, schemas]), holds: 'schemas', until: 2019 }],
-  ['items', { value: anySchema, holds: 'schemas', since: 2020 }],
-  ['prefixItems', { value: schemas, holds: 'schemas', since: 2020 }],
-  ['allOf anyOf oneOf', { value: schemas, holds: 'schemas' }],
-  ['properties patternProperties definitions', { value: anyObject, holds: 'named-schemas' }],
-  ['$defs dependentSchemas', { value: anyObject, holds: 'named-schemas', since: 2019 }],
+/** The keywords that hold further schemas, with the first draft that has them. */
+const applicators = [
+  { since: 4, words: ['additionalProperties', 'not', 'items', 'allOf', 'anyOf', 'oneOf'] },
+  { since: 4, words: ['properties', 'patternProperties', 'definitions'], areNamed: true },
+  { since: 6, words: ['contains', 'propertyNames'] },
+  { since: 7, words: ['if', 'then', 'else'] },
+  { since: 2019, words: ['unevaluatedItems', 'unevaluatedProperties'] },
+  { since: 2019, words: ['$defs', 'dependentSchemas'], areNamed: true },
+  { since: 2020, words: ['prefixItems'] },
 ]
-
-const keywords = Map.groupBy(
-  table.flatMap(([words, keyword]) => words.split(' ').map((word) => ({ word, ...keyword }))),
-  ({ word }) => word,
-)
-
-const keywordOf = (word: string, draft: number): Keyword | undefined =>
-  keywords.get(word)?.find(({ since = 0, until = Infinity }) => since <= draft && draft <= until)
 
 const childrenOf = ({ schema, path }: Part, draft: number, except: readonly string[] = []): readonly Part[] =>
   Object.entries(objectIn(schema)).flatMap(([word, value]) => {
-    const holds = except.includes(word) ? undefined : keywordOf(word, draft)?.holds
-    if (holds === undefined) return []
-    if (holds === 'schemas' && !Array.isArray(value)) return { schema: value, path: `${path}/${word}` }
-    const children = holds === 'schemas' ? (Object(value) as object) : objectIn(value)
-    return Object.entries<unknown>({ ...children }).map(([name, child]) => ({
+    const applicator = applicators.find(({ since, words }) => since <= draft && words.includes(word))
+    if (applicator === undefined || except.includes(word)) return []
+    if (applicator.areNamed !== true && !Array.isArray(value))
+      return { schema: value, path: `${path}/${word}` }
+    return Object.entries<unknown>({ ...(value as object) }).map(([name, child]) => ({
       schema: child,
       path: `${path}/${word}/${name}`,
     }))
@@ -106,14 +58,6 @@ const partsOf = (part: Part, draft: number): readonly Part[] => [
   part,
   ...childrenOf(part, draft).flatMap((child) => partsOf(child, draft)),
 ]
-
-const invalidKeywords = ({ schema, path }: Part, draft: number): readonly string[] => {
-  const canBeBoolean = draft > 4 || path.endsWith('/additionalProperties')
-  if (!(canBeBoolean ? anySchema : anyObject).safeParse(schema).success) return [`${path} is not a schema`]
-  return Object.entries(objectIn(schema))
-    .filter(([word, value]) => keywordOf(word, draft)?.value.safeParse(value).success === false)
-    .map(([word]) => `${path}/${word} has an invalid value`)
-}
 
 /** A schema within the schema that has its own `$id` changes what references mean, so these are not judged. */
 const unresolved = (parts: readonly Part[], draft: number): readonly string[] => {
