@@ -1,9 +1,10 @@
 /**
- * The test files of each package that `npm run test:long` runs instead of `npm test`, because they start real servers or search for long.
+ * The test files of each package that `npm run test:long` runs instead of `npm test`, because they start real servers, wait, or try many cases.
  * `npx vitest` in a package runs both kinds. The end-to-end tests are divided in e2e/vitest.config.ts.
  */
 export const longTests = {
   'packages/cli': [
+    'test/agreement.test.ts',
     'test/followed-advice.test.ts',
     'test/less-knowledge.test.ts',
     'test/simulated-clocks.test.ts',
@@ -14,6 +15,8 @@ export const longTests = {
     'test/snapshots.fuzz.test.ts',
   ],
   'packages/cluster': [
+    'test/busy.test.ts',
+    'test/collect.test.ts',
     'test/dry-run.test.ts',
     'test/next-attempt.test.ts',
     'test/readme.test.ts',
@@ -29,5 +32,11 @@ export const longTests = {
     'test/nothing-left.test.ts',
     'test/processes.test.ts',
   ],
-  'packages/wire': ['test/oracle.test.ts', 'test/reflection.contract.test.ts'],
+  'packages/server': ['src/alerts/alerts.test.ts'],
+  'packages/testkit': ['test/lifecycle-properties.test.ts', 'test/what-if.test.ts'],
+  'packages/wire': [
+    'src/metadata/hostile.test.ts',
+    'test/oracle.test.ts',
+    'test/reflection.contract.test.ts',
+  ],
 }

@@ -32,8 +32,8 @@ const testsOf = (root) => {
   return {
     test: {
       command: 'vitest run',
-// The flag --exclude does not reach the projects of a configuration.
-options: { cwd: '{projectRoot}', env: { EXCLUDED_TESTS: long.join(' ') } },
+      // The flag --exclude does not reach the projects of a configuration.
+      options: { cwd: '{projectRoot}', env: { EXCLUDED_TESTS: long.join(' ') } },
       // Tests of the repository read all of it, so no list of inputs would be right.
       cache: root !== 'tools',
       outputs: ['{workspaceRoot}/.vitest/results/{projectRoot}'],
@@ -46,7 +46,8 @@ options: { cwd: '{projectRoot}', env: { EXCLUDED_TESTS: long.join(' ') } },
 const endToEnd = (project) => ({
   ...vitest('--project', project),
   dependsOn: [
-    { projects: ['restate-preflight'], target: 'build' },
+    // By its name, nx would take the root package, which has the same name.
+    { projects: ['tag:room:cli'], target: 'build' },
     // Compiles the packages that the CLI depends on.
     { projects: ['workspace'], target: 'typecheck' },
   ],

@@ -30,7 +30,10 @@ it('publishes with provenance and without a stored token, from a job that runs n
 })
 
 it('runs every proof and the long tests each week', () => {
-  const { stdout } = spawnSync(process.execPath, ['tools/set-up.mjs', 'proof'], { cwd: root, encoding: 'utf8' })
+  const { stdout } = spawnSync(process.execPath, ['tools/set-up.mjs', 'proof'], {
+    cwd: root,
+    encoding: 'utf8',
+  })
   const proofs = stdout.match(/(?<=^ {2})\S+/gm) ?? []
   const scripts = globSync('*.{ts,sh}', { cwd: join(root, 'proofs') }).map((file) => parse(file).name)
   expect(proofs).toEqual(expect.arrayContaining(scripts))
