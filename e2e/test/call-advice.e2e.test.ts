@@ -77,6 +77,21 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     await bench.until(poisoned, killed)
   })
 
+  it('names a few calls by their IDs', async () => {
+    await bench.deploy(job('Few', broken))
+    const healthy = await asleep('Few')
+    const pinned = await bench.send('Few', 'step-and-fail', 4)
+    await bench.until(pinned, hasFailed(1))
+    await bench.deploy(job('Few', fixed))
+    await bench.found('calls-succeed retried', '4 calls keep failing')
+    const actions = (await bench.ask<Report>('check')).findings.flatMap((finding) => finding.actions)
+    expect(actions.find(({ text }) => moves.test(text))?.command).toContain(
+      `echo ${pinned.toSorted().join(' ')} |`,
+    )
+    await bench.follow(actions, moves, healthy)
+    await bench.until(pinned, succeeded)
+  })
+
   it('moves the calls that a broken release has pinned, once the fix is registered', async () => {
     await bench.deploy(job('Release', broken))
     const healthy = await asleep('Release')

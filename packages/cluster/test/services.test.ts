@@ -72,7 +72,7 @@ it.each(availableVersions())(
     for (const target of ['paused/fail', 'paused/add', 'self/callSelf', 'self/add', 'timer/sendSelf'])
       await developer.send(`Cart/${target}`)
     await developer.send('Cart/a/add', { delay: '1h' })
-    await developer.send('Mail/fail')
+    const ids = [await developer.send('Mail/fail')]
     for (const isValid of [false, true, false, false])
       await developer.call('Mail/check', isValid).catch(() => undefined)
     await developer.call('Cart/a/notify')
@@ -81,7 +81,7 @@ it.each(availableVersions())(
       const read = await cluster.collect({ needs })
       expect(valueOf(read, facts.failingCalls)).toMatchObject([
         { service: 'Cart', handler: 'fail', status: 'paused', count: 1, queued: 1, reason: 'out of "stock"' },
-        { service: 'Mail', handler: 'fail', status: 'retrying', count: 1, code: 'RT0007' },
+        { service: 'Mail', handler: 'fail', status: 'retrying', count: 1, code: 'RT0007', ids },
       ])
       expect(valueOf(read, facts.deadlockedCalls)).toMatchObject([
         { service: 'Cart', handler: 'callSelf', deployment: id, count: 1, queued: 2 },

@@ -34,11 +34,17 @@ export const chosen = (groups: readonly Calls[], query: CallQuery): Chosen => {
     : { selection, named: `the ${counted(count, 'call')}`, them: 'them' }
 }
 
-/** The calls of some entries of `facts.failingCalls`. Other entries can have the same handler and deployment, but another error code. */
-export const chosenFailing = (
-  groups: readonly FailingCalls[],
-  facts: { readonly failing: readonly FailingCalls[]; readonly invocations: InvocationCounts },
-): Chosen => {
+interface FailingFacts {
+  readonly failing: readonly FailingCalls[]
+  readonly invocations: InvocationCounts
+}
+
+/** The calls of some entries of `facts.failingCalls`. */
+export const chosenFailing = (groups: readonly FailingCalls[], facts: FailingFacts): Chosen =>
+  chosen(groups, failingQuery(groups, facts))
+
+/** The query for these entries. Other entries can have the same handler and deployment, but another error code. */
+export const failingQuery = (groups: readonly FailingCalls[], facts: FailingFacts): CallQuery => {
   const keyOf = ({ service, handler, deployment }: Calls) => `${service}/${handler} ${deployment}`
   const [own, places, kinds] = [
     new Set(groups),
@@ -48,7 +54,7 @@ export const chosenFailing = (
   const isShared = facts.failing.some(
     (one) => !own.has(one) && places.has(keyOf(one)) && kinds.has(one.status),
   )
-  return chosen(groups, {
+  return {
     places: groups,
     failing: true,
     statuses: [...kinds].flatMap((kind): readonly InvocationStatus[] =>
@@ -56,7 +62,7 @@ export const chosenFailing = (
     ),
     asOf: facts.invocations.now,
     ...(isShared && { codes: groups.map(({ code }) => code) }),
-  })
+  }
 }
 
 /** The steps for calls that are pinned to a deployment that is no longer the latest. */

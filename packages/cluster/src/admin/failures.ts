@@ -3,7 +3,7 @@ import { countOf, freshSeconds, handlerKey } from '@restate-preflight/core/host'
 import type { CallState, Deployment, DeploymentFailure, FailingCalls } from '@restate-preflight/core/model'
 import { type CountRow, type HandlerRow, secondsOf, successesBy } from './counts.ts'
 import { errorText } from './error-text.ts'
-import { vagueError } from './outcome-queries.ts'
+import { maxIds, vagueError } from './outcome-queries.ts'
 import { utcMs } from './queries.ts'
 
 /** The columns of `openQuery` that describe a failure. */
@@ -11,6 +11,7 @@ export interface FailingRow extends HandlerRow {
   readonly state: CallState
   readonly count: number
   readonly example: string
+  readonly ids?: readonly string[]
   readonly code?: string
   readonly error_status?: number
   /** When the first call and the 20 last calls began to fail or last moved, in milliseconds since the epoch. */
@@ -63,6 +64,7 @@ export const failingCallsIn = (
       deployment,
       count,
       example,
+      ...(row.ids?.length === count && { ids: row.ids.toSorted() }),
       status: row.state === 'paused' ? 'paused' : 'retrying',
       code: row.code ?? null,
       reason: message === undefined ? null : errorText(message),
@@ -90,6 +92,7 @@ const merged = (older: FailingRow, newer: FailingRow): FailingRow => {
     count: older.count + newer.count,
     queued: (older.queued ?? 0) + (newer.queued ?? 0),
     example: older.example,
+    ids: [...(older.ids ?? []), ...(newer.ids ?? [])].slice(0, maxIds),
     first_since: older.first_since,
     newest: [...newer.newest, ...older.newest].sort((a, b) => b - a).slice(0, 20),
     partition_keys: [...newer.partition_keys, ...older.partition_keys].slice(0, 20),

@@ -99,7 +99,7 @@ export const openQuery = (scope: CallScope): string => `-- restate-preflight: op
       CAST(regexp_match(event, '"error_code":(\\d+)')[1] AS INT) AS error_status,
       count(*) AS count, first_value(id ORDER BY since) AS example, min(since) AS first_since, min(erred) AS erred,
       min(started) AS first_start, max(started) AS last_start, sum(${nowMs} - started) AS took_ms,
-      array_slice(array_agg(since ORDER BY since DESC), 1, 20) AS newest,
+      array_slice(array_agg(since ORDER BY since DESC), 1, 20) AS newest, array_slice(array_agg(id), 1, ${maxIds}) AS ids,
       array_slice(array_agg(CAST(partition_key AS VARCHAR) ORDER BY since DESC), 1, 20) AS partition_keys,
       last_value(attempted ${byAttempt}) AS attempted, last_value(attempted_on ${byAttempt}) AS attempted_on,
       last_value(left(regexp_match(event, '"error_message":"((?:[^"\\\\]|\\\\.)*)')[1], 1000) ${byAttempt}) AS escaped_message,
@@ -109,6 +109,9 @@ export const openQuery = (scope: CallScope): string => `-- restate-preflight: op
     FROM ${scope.hasScheduler ? '(SELECT id AS blocked, blocked_on FROM sys_scheduler) RIGHT JOIN states ON blocked = vqueue_id' : 'states'}
     GROUP BY ${columns(9)}, ${binOf(`${nowMs} - since`, 2)}, ${binOf(`${nowMs} - started + 1`, 4)}, ${eraOf(scope, 'since')}, least(journal_size, 8)
     LIMIT ${maxRows + 1}`
+
+/** Advice names up to this many calls by their IDs. */
+export const maxIds = 10
 
 /** The failures of calls that an operator or a caller has ended. */
 const cancellations = "'[409] Cancelled', '[409] cancelled', '[409] canceled', '[409] killed'"

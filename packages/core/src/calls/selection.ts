@@ -55,12 +55,16 @@ export interface CallPlace {
 export const invokedStatuses: readonly InvocationStatus[] = ['ready', 'running', 'backing-off']
 
 /** The calls of these groups, which `query` must describe. A few calls are selected by their IDs, if all of these are known. */
-export const selectionOf = (groups: readonly Calls[], query: CallQuery): CallSelection => {
+export const selectionOf = (
+  groups: readonly (Calls & { readonly ids?: readonly string[] })[],
+  query: CallQuery,
+): CallSelection => {
   // A list of IDs does not show which of its calls must be paused before they move.
   const areAlike = new Set(query.statuses?.map((status) => invokedStatuses.includes(status))).size === 1
-  const areFew = groups.length > 0 && groups.length <= (areAlike ? maxIds : 1)
-  if (!areFew || groups.some(({ count }) => count !== 1)) return query
-  return { ids: groups.map(({ example }) => example), ...(query.statuses && { statuses: query.statuses }) }
+  const ids = groups.flatMap(({ example, ids: own = [example] }) => own)
+  const areFew = ids.length > 0 && ids.length <= (areAlike ? maxIds : 1)
+  if (!areFew || groups.some(({ count, ids: own }) => count !== (own?.length ?? 1))) return query
+  return { ids, ...(query.statuses && { statuses: query.statuses }) }
 }
 
 const maxIds = 10

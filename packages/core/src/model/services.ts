@@ -133,6 +133,8 @@ export interface FailingCalls extends Calls {
   readonly isRecovering?: true
   /** The partition keys of the calls in `newestSeconds`, rounded down to 16 bits. Missing in snapshots of older versions. */
   readonly partitionKeys?: readonly U64[]
+  /** The IDs of these calls, if there are at most ten. Missing in snapshots of older versions. */
+  readonly ids?: readonly string[]
 }
 
 /**

@@ -122,7 +122,7 @@ checkTester(callsSucceed, {
     },
     {
       name: 'only the calls that have failed for long',
-      snapshot: afterFix({ ...three, newestSeconds: [1, 60, 600] }),
+      snapshot: afterFix({ ...three, newestSeconds: [1, 60, 600], ids: ['inv_1', 'inv_2', 'inv_3'] }),
       findings: [
         {
           message: 'retried',

@@ -1,11 +1,12 @@
 import type { ActionText } from '@restate-preflight/core'
-import { changeCalls, instantOf } from '@restate-preflight/core/helpers'
+import { type CallQuery, changeCalls, instantOf } from '@restate-preflight/core/helpers'
 import type { FailingCalls } from '@restate-preflight/core/model'
 import { countOf } from '../../calls.ts'
 import { type FailureFacts, isOnEarlierDeployment } from '../../failures.ts'
 import {
   type Chosen,
   chosenFailing,
+  failingQuery,
   noteOnPins,
   stepsForMismatch,
   stepsToLatest,
@@ -57,7 +58,7 @@ export const retriedCalls = (
   const young = current.reduce((sum, calls) => sum + youngOf(calls), 0)
   const left = chosenFailing(earlier, facts)
   const lasting =
-    young === 0 ? chosenFailing(current, facts) : failingFor(maxSeconds, chosenFailing(current, facts))
+    young === 0 ? chosenFailing(current, facts) : failingFor(maxSeconds, failingQuery(current, facts))
   return {
     count: countOf(all) - young,
     isUpperBound: current.some((calls) => youngOf(calls) === calls.newestSeconds.length),
@@ -92,9 +93,9 @@ export const stepToResume = (
 const hopeless = 'If no fix is possible'
 
 /** Ages are rounded to a tenth of a second. */
-const failingFor = (seconds: number, { selection }: Chosen): Chosen => ({
+const failingFor = (seconds: number, selection: CallQuery): Chosen => ({
   selection:
-    'ids' in selection || selection.asOf == null
+    selection.asOf == null
       ? selection
       : { ...selection, asOf: instantOf(Date.parse(selection.asOf) - seconds * 1_000 + 50) },
   named: `the calls that have failed for ${seconds} s or more`,
