@@ -228,13 +228,19 @@ const aboutFirstNode =
     return notesOfYes((await canI({ ...live(reads), ...question, checks, nodes: { names } })).report)
   }
 
+/** Asking about a deployment is then a usage error. */
+const hasNoDeployment = (reads: Recording): boolean => valueOf(reads, facts.deployments)?.length === 0
+
 const aboutDeployment =
   (questionOn: (reads: Recording) => DeploymentQuestion): Command =>
   async (reads) =>
-    notesOfYes(await canIDeployment({ ...live(reads), question: questionOn(reads) }))
+    hasNoDeployment(reads)
+      ? null
+      : notesOfYes(await canIDeployment({ ...live(reads), question: questionOn(reads) }))
 
 const commands: Readonly<Record<string, Command>> = {
   verify: async (reads) =>
+    !hasNoDeployment(reads) &&
     (await verify({ ...live(reads), deployment: null, forMs: 5_000, minCalls: 1 })).exitCode === 0
       ? ''
       : null,
