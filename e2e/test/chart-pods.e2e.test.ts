@@ -71,12 +71,12 @@ describe.skipIf((noKubernetes ?? noHelm) !== undefined)('the pods of the chart',
     'after an upgrade of an earlier release with --server-side=%s',
     (isServerSide) => {
       const namespace = `earlier-${isServerSide}`
-      const helm = (chart: string) =>
+      const helm = (chart: string, flags = '') =>
         kubernetes.run(
-          `helm upgrade --install restate-preflight ${chart} -n ${namespace} --server-side=${isServerSide}`,
+          `helm upgrade --install restate-preflight "${chart}" ${flags} -n ${namespace} --server-side=${isServerSide}`,
         )
       const values = join(repository, 'e2e/fixtures/releases/c7e92b09/chart-values.yaml')
-      const upgrade = () => helm(`${chartFolder} --values ${values} --set image.repository=image`)
+      const upgrade = () => helm(chartFolder, `--values "${values}" --set image.repository=image`)
       const filled = () =>
         Promise.all([
           ofWebhook(namespace, 'caBundle'),
