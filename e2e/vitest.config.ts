@@ -47,6 +47,7 @@ const proofs = files(
   'full-metadata-store',
   'growth',
   'impossible-replication',
+  'install',
   'install-from-git',
   'more-outages',
   'node-versions',
@@ -62,7 +63,6 @@ const proofs = files(
 const longest = files(
   'verify',
   'states',
-  'install',
   'upgrade',
   'guard',
   'namespace',
