@@ -74,6 +74,31 @@ const cases: readonly (readonly [string, Scene['calls'], string, string, Partial
     'few-succeed',
     'undecided',
   ],
+  [
+    'errors of a quiet handler that had a short incident',
+    [old(38, (index) => ([13, 15, 17].includes(index) ? error : {})), fresh(25, some(6, 25, error))],
+    '',
+    'undecided',
+  ],
+  [
+    'hangs after a short incident of the same release',
+    [
+      fresh(98, (index) =>
+        index >= 76 ? some(3, 5, hang)(index) : [25, 26, 28, 29, 33, 34].includes(index) ? { takes: 6 } : {},
+      ),
+    ],
+    'many are stuck',
+    'does-not-work',
+  ],
+  [
+    'slow calls of a quiet handler that had a short incident',
+    [
+      old(38, (index) => ([12, 15, 18].includes(index) ? { takes: 8 } : {})),
+      fresh(14, some(1, 2, { takes: 8 })),
+    ],
+    'new-delay',
+    'undecided',
+  ],
   ['an incident that is over', [calls(200, [-900, -600]), old(300, error), fresh(30)], '', 'no-worse'],
   [
     'one bad input, three times',

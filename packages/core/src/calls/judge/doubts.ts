@@ -10,7 +10,7 @@ import {
 } from './evidence.ts'
 import type { Fate } from './fates.ts'
 import { countOf } from './series.ts'
-import { doubtfulChance, hasRisen } from './shares.ts'
+import { doubtfulChance, hasRisen, type Share } from './shares.ts'
 import type { Trend } from './trend.ts'
 
 /** Why a handler without a clear trouble is not known to work. `unsettled`: more calls will show whether a rise is chance. */
@@ -32,9 +32,15 @@ export const doubtIn = (evidence: Evidence): CallDoubt | undefined => {
   const isLasting = ({ changed }: CallGroup): boolean => changed[0] >= limits.seconds
   const exceeds = ({ sinceFirst: own }: Trend, share: number): boolean =>
     own.failed >= limits.calls && own.failed > Math.max(share, failingShare ?? 0) * own.calls
+  // With few calls, a short incident cannot be told from the baseline, and keeps even a large rise from being clear.
+  const hasDoubled = (before: Share, { calls, failed }: Share): boolean => {
+    const usual = before.failed / before.calls
+    return failed >= limits.calls && failed / calls >= Math.max(2 * usual, usual + largeRise)
+  }
   const mayRise = ({ usual, now }: Trend): boolean =>
     failingShare === undefined
       ? hasRisen(usual, now, doubtfulChance) ||
+        hasDoubled(usual, now) ||
         (usual.calls > 0 && usual.failed === 0 && 50 * now.failed > now.calls)
       : now.failed > failingShare * now.calls
   const lasting = since('retried').filter(isLasting)
@@ -51,7 +57,8 @@ export const doubtIn = (evidence: Evidence): CallDoubt | undefined => {
   )
   const hasSuccess = since('ok', 'late').some((group) => !isOpen(group) || group.state === 'waiting')
   const prompt = beforeDelay(evidence) ?? { calls: 0, failed: 0 }
-  const wasPrompt = prompt.calls >= minPromptCalls && prompt.failed === 0 && late.onsetSeconds < recentSeconds
+  const wasPrompt =
+    prompt.calls >= minPromptCalls && hasDoubled(prompt, late.sinceFirst) && late.onsetSeconds < recentSeconds
   const rising = Object.values(trends).filter((trend) => (trend !== late || isOnProbation) && mayRise(trend))
   const rules: readonly (readonly [CallDoubt['because'], applies: boolean, readonly CallGroup[]])[] = [
     ['new-error', failingShare === undefined, errors.filter(newErrors(evidence))],

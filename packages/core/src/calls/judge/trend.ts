@@ -39,9 +39,11 @@ export const trendOf = (
     'present',
   )
   const now = after.at(-1) ?? periodOf([])
-  const earlier = [...before, ...after.slice(0, -1)].filter(
-    ({ calls, failed }) => mayBeMost || 2 * failed <= calls,
+  const since = periodsOf(
+    after.slice(0, -1).flatMap(({ slices }) => slices),
+    'past',
   )
+  const earlier = [...before, ...since].filter(({ calls, failed }) => mayBeMost || 2 * failed <= calls)
   const sinceFirst = periodOf(now.slices.slice(now.slices.findIndex(({ failed }) => failed > 0)))
   const onsetSeconds = sinceFirst.slices[0]?.ageSeconds ?? 0
   return {
