@@ -282,6 +282,12 @@ it.for(cases)('check and verify agree on %s', async ([, all, ofCheck, rule, fiel
   expect([found.join(), (await verified([cluster], { forMs: 0 })).rule]).toEqual([ofCheck, rule])
 })
 
+it.for([hang, retry, error])('does not pass after 14 calls with %o and 8 successes', async (fault) => {
+  const since = calls(22, [0, 11], (index) => (index < 14 ? fault : {}))
+  const cluster = released({ calls: [old(300, some(1, 50, error)), since], ageSeconds: 11 })
+  expect((await verified([cluster], { forMs: 0 })).rule).toBe('undecided')
+})
+
 it('names the key that a backlog waits for', () => {
   expect(lifecycleOf(released({ calls: [old(200), fresh(240, queue(0.25))] }).build()).outages).toMatchObject(
     [{ seen: expect.stringContaining('Calls wait for the key "main" of Cart'), release: { revision: 8 } }],

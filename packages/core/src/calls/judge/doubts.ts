@@ -22,6 +22,9 @@ export interface CallDoubt {
 /** A share above this may be a majority with the next few calls. */
 const nearlyHalf = 0.4
 
+/** Fewer good calls can be a lucky streak, so they do not show that a release has recovered. */
+const recoveryCalls = 20
+
 /** The first doubt that applies. */
 export const doubtIn = (evidence: Evidence): CallDoubt | undefined => {
   const { limits, trends, having, releaseSeconds, isOnProbation } = evidence
@@ -37,7 +40,7 @@ export const doubtIn = (evidence: Evidence): CallDoubt | undefined => {
     const usual = before.failed / before.calls
     return failed >= limits.calls && failed / calls >= Math.max(2 * usual, usual + largeRise)
   }
-  const mayRise = ({ usual, now }: Trend): boolean =>
+  const mayRise = ({ usual, now }: { readonly usual: Share; readonly now: Share }): boolean =>
     failingShare === undefined
       ? hasRisen(usual, now, doubtfulChance) ||
         hasDoubled(usual, now) ||
@@ -59,7 +62,13 @@ export const doubtIn = (evidence: Evidence): CallDoubt | undefined => {
   const prompt = beforeDelay(evidence) ?? { calls: 0, failed: 0 }
   const wasPrompt =
     prompt.calls >= minPromptCalls && hasDoubled(prompt, late.sinceFirst) && late.onsetSeconds < recentSeconds
-  const rising = Object.values(trends).filter((trend) => (trend !== late || isOnProbation) && mayRise(trend))
+  const rising = Object.values(trends)
+    .map((trend) =>
+      isOnProbation && trend.now.calls < recoveryCalls
+        ? { ...trend, now: trend.after, bad: trend.badAfter }
+        : trend,
+    )
+    .filter((trend) => (trend !== late || isOnProbation) && mayRise(trend))
   const rules: readonly (readonly [CallDoubt['because'], applies: boolean, readonly CallGroup[]])[] = [
     ['new-error', failingShare === undefined, errors.filter(newErrors(evidence))],
     ['few-succeed', !hasSuccess, [...since('failed', 'refused'), ...lasting]],

@@ -13,6 +13,8 @@ export interface Trend {
   readonly onsetSeconds: number
   /** The groups of its bad calls, oldest first. */
   readonly bad: readonly CallGroup[]
+  /** The groups of all bad calls since the release. */
+  readonly badAfter: readonly CallGroup[]
   /** The earlier periods that were fine. */
   readonly usual: Period
   /** The last period before the release, and all calls since the release. */
@@ -52,6 +54,7 @@ export const trendOf = (
     onsetSeconds,
     streak: periodOf(now.slices.slice(now.slices.findLastIndex(({ calls, failed }) => failed < calls) + 1)),
     bad: groupsIn(now.slices).filter(isBad),
+    badAfter: groupsIn(after.flatMap(({ slices }) => slices)).filter(isBad),
     usual: periodOf(finePeriods(earlier).flatMap(({ slices }) => slices)),
     before: before.at(-1) ?? periodOf([]),
     after: totalOf(after),
