@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { createServer, type IncomingMessage, type RequestListener } from 'node:http'
 import { createServer as createHttp2Server } from 'node:http2'
 import { createServer as createTlsServer } from 'node:https'
@@ -11,7 +11,8 @@ import { createAuthority } from '@restate-preflight/local-cluster'
 import { listen } from '@restate-preflight/local-cluster/harness'
 import { deployment, service } from '@restate-preflight/testkit'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished, vi } from 'vitest'
+import { readAction, runAction } from '../src/action-runner.ts'
 import { preflight } from '../src/preflight.ts'
 import { tokenProxy } from '../src/token-proxy.ts'
 
@@ -77,6 +78,15 @@ describe('--environment', () => {
     'uses the URL and the token of the environment in "%s"',
     async (line) => expect(await run(line, env)).toEqual(ending(0, adminUrl)),
   )
+
+  it('is an input of the action', async () => {
+    await cp(join(folder, 'config.toml'), join(folder, '.config/restate/config.toml'))
+    vi.stubEnv('HOME', folder)
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const inputs = { version: inject('tarball'), environment: 'prod' }
+    const { exitCode, logs } = await runAction(await readAction(), inputs, inject('installation'))
+    expect({ exitCode, text: Object.values(logs).join() }).toEqual(ending(0, adminUrl))
+  })
 
   it('asks no other cluster if the name is wrong', async () => {
     expect(await run('verify -e prd', env)).toEqual(ending(2, 'no environment "prd"'))
