@@ -9,9 +9,9 @@ import {
   recentSeconds,
 } from './evidence.ts'
 import type { Fate } from './fates.ts'
-import { countOf } from './series.ts'
+import { countOf, groupsIn } from './series.ts'
 import { doubtfulChance, hasRisen, type Share } from './shares.ts'
-import type { Trend } from './trend.ts'
+import { hasRecovered, recoveryCalls, type Trend } from './trend.ts'
 
 /** Why a handler without a clear trouble is not known to work. `unsettled`: more calls will show whether a rise is chance. */
 export interface CallDoubt {
@@ -22,8 +22,20 @@ export interface CallDoubt {
 /** A share above this may be a majority with the next few calls. */
 const nearlyHalf = 0.4
 
-/** Fewer good calls can be a lucky streak, so they do not show that a release has recovered. */
-const recoveryCalls = 20
+const isRunning = ({ state }: CallGroup): boolean => state === 'running' || state === 'in-step'
+
+/** The bad calls of a lasting incident that only a few good calls have followed. */
+const beforeShortRecovery = (trend: Trend, { limits }: Evidence): readonly CallGroup[] => {
+  const { now, sinceFirst, previous, badAfter } = trend
+  const hasImproved = previous.failed * now.calls > now.failed * previous.calls
+  if (!hasImproved && !hasRecovered(trend)) return []
+  const [incident, last] = hasImproved ? [previous, now] : [sinceFirst, sinceFirst]
+  if (last.calls - last.failed >= recoveryCalls) return []
+  const hasLasted = (incident.slices[0]?.ageSeconds ?? 0) >= limits.seconds
+  return hasLasted && incident.failed >= limits.calls
+    ? groupsIn(incident.slices).filter((group) => badAfter.includes(group))
+    : []
+}
 
 /** The first doubt that applies. */
 export const doubtIn = (evidence: Evidence): CallDoubt | undefined => {
@@ -55,16 +67,15 @@ export const doubtIn = (evidence: Evidence): CallDoubt | undefined => {
   const unanswered = since('open').filter(
     (group) => group.state === 'running' && group.deployment === null && isLasting(group),
   )
-  const hanging = late.bad.filter(
-    (group) => isOpen(group) && ['running', 'in-step'].includes(group.state) && isLasting(group),
-  )
+  const hanging = late.bad.filter(isRunning).filter(isLasting)
   const hasSuccess = since('ok', 'late').some((group) => !isOpen(group) || group.state === 'waiting')
   const prompt = beforeDelay(evidence) ?? { calls: 0, failed: 0 }
   const wasPrompt =
     prompt.calls >= minPromptCalls && hasDoubled(prompt, late.sinceFirst) && late.onsetSeconds < recentSeconds
+  const delayed = beforeShortRecovery(late, evidence)
   const rising = Object.values(trends)
     .map((trend) =>
-      isOnProbation && trend.now.calls < recoveryCalls
+      isOnProbation && (trend.now.calls < recoveryCalls || trend.badAfter.some(isRunning))
         ? { ...trend, now: trend.after, bad: trend.badAfter }
         : trend,
     )
@@ -80,6 +91,8 @@ export const doubtIn = (evidence: Evidence): CallDoubt | undefined => {
     ['few-end', !hasSuccess && countOf(queued) >= limits.calls, queued],
     ['few-end', !hasSuccess && countOf(unanswered) >= limits.calls, unanswered],
     ['new-delay', wasPrompt && exceeds(late, largeRise) && late.onsetSeconds >= limits.seconds, late.bad],
+    ['few-succeed', true, beforeShortRecovery(retried, evidence)],
+    ['new-delay', late.usual.calls >= minPromptCalls && delayed.some(isRunning), delayed],
     ['few-end', late.usual.calls === 0 && exceeds(late, 0.5), hanging],
     ['unsettled', !hasSuccess, since('retried', 'stuck', 'late', 'deferred')],
     ['unsettled', retried.now.failed >= largeRise * retried.now.calls, retried.bad],

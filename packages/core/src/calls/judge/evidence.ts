@@ -1,7 +1,7 @@
 import type { CallGroup } from '../../model/index.ts'
 import type { Fate } from './fates.ts'
 import type { CallLimits } from './limits.ts'
-import { groupsIn } from './series.ts'
+import { groupsIn, withoutBurst } from './series.ts'
 import { type Share, totalOf } from './shares.ts'
 import { hasRecovered, type Trend } from './trend.ts'
 
@@ -89,7 +89,7 @@ export const beforeDelay = ({
     bad.every((group) => !isOpen(group) && group.erredSeconds === undefined)
   if ((isBatch || isBrief) && !isAllSlow) return undefined
   // The first calls in a queue are quick, but show nothing about the time before it.
-  const earlier = totalOf(
+  const earlier = withoutBurst(
     [...late.usual.slices, ...late.now.slices].filter(
       ({ ageSeconds, parts }) =>
         parts.every(({ group }) => ageSeconds - (isMoving ? group.seconds : 0) > onsetSeconds) ||

@@ -1,5 +1,5 @@
 import type { CallGroup } from '../../model/index.ts'
-import { type Share, totalOf } from './shares.ts'
+import { doubtfulChance, type Share, totalOf } from './shares.ts'
 
 /** The calls of one moment, or of a time in which their order is not known. Its counts can be fractions. */
 export interface Slice {
@@ -87,6 +87,7 @@ export const periodsOf = (
   time: keyof typeof oddsOfChange,
 ): readonly Period[] => {
   if (series.length === 0) return []
+  if (series.every(({ failed }) => failed === 0)) return [periodOf(series)]
   let paths = levels.map((level) => ({ level, cost: 0, starts: [0] }))
   const cheapest = () => paths.reduce((best, path) => (path.cost < best.cost ? path : best))
   for (const [index, { calls, failed }] of series.entries()) {
@@ -100,4 +101,14 @@ export const periodsOf = (
   }
   const { starts } = cheapest()
   return starts.map((start, index) => periodOf(series.slice(start, starts[index + 1])))
+}
+
+/** These calls without the time from their first to their last bad call, if the bad calls are too close together for a steady share. */
+export const withoutBurst = (slices: readonly CountedSlice[]): Period => {
+  const all = periodOf(slices)
+  const hasFailed = ({ failed }: Share): boolean => failed > 0
+  const [from, to] = [slices.findIndex(hasFailed), slices.findLastIndex(hasFailed) + 1]
+  const span = (totalOf(slices.slice(from, to)).calls - 1) / all.calls
+  const isBurst = all.failed >= 3 && all.failed * span ** (all.failed - 1) < doubtfulChance
+  return isBurst && span < 0.5 ? periodOf(slices.toSpliced(from, to - from)) : all
 }

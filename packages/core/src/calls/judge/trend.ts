@@ -1,5 +1,14 @@
 import type { CallGroup } from '../../model/index.ts'
-import { counting, groupsIn, type Period, periodOf, periodsOf, type Slice } from './series.ts'
+import {
+  type CountedSlice,
+  counting,
+  groupsIn,
+  type Period,
+  periodOf,
+  periodsOf,
+  type Slice,
+  withoutBurst,
+} from './series.ts'
 import { finePeriods, type Share, totalOf } from './shares.ts'
 
 /** How the share of one kind of bad calls has developed. */
@@ -15,6 +24,8 @@ export interface Trend {
   readonly bad: readonly CallGroup[]
   /** The groups of all bad calls since the release. */
   readonly badAfter: readonly CallGroup[]
+  /** The period that the last one has replaced, if the release has one. */
+  readonly previous: Period
   /** The earlier periods that were fine. */
   readonly usual: Period
   /** The last period before the release, and all calls since the release. */
@@ -36,16 +47,14 @@ export const trendOf = (
     counted.filter(({ ageSeconds }) => ageSeconds > releaseSeconds),
     'past',
   )
-  const after = periodsOf(
-    counted.filter(({ ageSeconds }) => ageSeconds <= releaseSeconds),
-    'present',
-  )
+  const after = periodsUntilNow(counted.filter(({ ageSeconds }) => ageSeconds <= releaseSeconds))
   const now = after.at(-1) ?? periodOf([])
   const since = periodsOf(
     after.slice(0, -1).flatMap(({ slices }) => slices),
     'past',
   )
   const earlier = [...before, ...since].filter(({ calls, failed }) => mayBeMost || 2 * failed <= calls)
+  const steady = new Set(withoutBurst([...before, ...since].flatMap(({ slices }) => slices)).slices)
   const sinceFirst = periodOf(now.slices.slice(now.slices.findIndex(({ failed }) => failed > 0)))
   const onsetSeconds = sinceFirst.slices[0]?.ageSeconds ?? 0
   return {
@@ -55,11 +64,28 @@ export const trendOf = (
     streak: periodOf(now.slices.slice(now.slices.findLastIndex(({ calls, failed }) => failed < calls) + 1)),
     bad: groupsIn(now.slices).filter(isBad),
     badAfter: groupsIn(after.flatMap(({ slices }) => slices)).filter(isBad),
-    usual: periodOf(finePeriods(earlier).flatMap(({ slices }) => slices)),
+    previous: after.at(-2) ?? periodOf([]),
+    usual: periodOf(
+      finePeriods(earlier).flatMap(({ slices }) => slices.filter((slice) => steady.has(slice))),
+    ),
     before: before.at(-1) ?? periodOf([]),
     after: totalOf(after),
     isSinceRelease: after.length === 1 || releaseSeconds - onsetSeconds <= warmUpSeconds,
   }
+}
+
+/** Fewer good calls can be a lucky streak, so they do not show that a handler has recovered. */
+export const recoveryCalls = 20
+
+/** An incident is past once the handler has recovered, so that it does not merge with a later one. */
+const periodsUntilNow = (series: readonly CountedSlice[]): readonly Period[] => {
+  const all = periodsOf(series, 'past')
+  const recovery = all
+    .slice(0, -1)
+    .findLastIndex(({ calls, failed }) => failed === 0 && calls >= recoveryCalls)
+  const since = recovery > 0 ? all.slice(recovery).flatMap(({ slices }) => slices) : []
+  const later = periodsOf(since, 'present')
+  return later.length > 1 ? [...all.slice(0, recovery), ...later] : periodsOf(series, 'present')
 }
 
 /** A backlog or a leak takes a moment to show. */

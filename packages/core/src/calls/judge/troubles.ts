@@ -79,15 +79,17 @@ const fixedShare = (share: number): Share => ({ calls: 100_000, failed: Math.rou
 const isClearRise = (
   usual: Share,
   now: Share,
-  { beganWithRelease }: Trouble,
-  { limits, isOnProbation }: Evidence,
+  { fate, beganWithRelease }: Trouble,
+  { limits, isOnProbation, trends }: Evidence,
 ): boolean => {
   if (now.failed < limits.calls) return false
   if (limits.failingShare !== undefined) return hasRisen(fixedShare(limits.failingShare), now, clearChance)
   const isBlamed = isOnProbation && beganWithRelease
   const isTotal = usual.failed === 0 && now.failed === now.calls
+  // A baseline that leaves out bad calls may be a lucky streak.
+  const isFirst = usual.failed === 0 && trends[fate].after.failed <= now.failed
   // The time of a release is known. Any other beginning was searched for, which finds more rises by chance.
-  const chance = isTotal ? 1e-3 : isBlamed ? clearChance : usual.failed === 0 ? 1e-5 : 1e-6
+  const chance = isTotal ? 1e-3 : isBlamed ? clearChance : isFirst ? 1e-5 : 1e-6
   return hasRisen(usual, now, chance, isBlamed ? undefined : largeRise)
 }
 
