@@ -116,6 +116,8 @@ export const sdks: readonly Sdk[] = [
     },
     // On JDK 23 and later, 2.9 contains the shared state machine instead of its own. Test a new version on both.
     replayed: ['2.4'],
+    replayLimit:
+      'In Java 2.9 on JDK 23 and later, a call that has handled its cancellation fits, and then fails even on unchanged code.',
   },
   {
     name: 'Rust',
