@@ -1,5 +1,5 @@
 /**
- * Measures how long a partition is unavailable while Restate 1.8 migrates its calls. The table of versions has the result.
+ * Measures how long a partition is unavailable while Restate 1.8 migrates its calls. It fails above the estimate of `plan upgrade`.
  *
  *   npm run bench -- migration [--calls 100000 --partitions 1]
  *
@@ -9,7 +9,9 @@ import { readFile } from 'node:fs/promises'
 import { loadavg } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
+import { releases } from '@restate-preflight/core/helpers'
 import { developerAt, startCluster } from '@restate-preflight/local-cluster'
+import { printFigures } from './goals/goals.ts'
 import { complete, serveLoad } from './outcomes/load.ts'
 
 const { values: options } = parseArgs({
@@ -38,7 +40,7 @@ const cpuSeconds = async (): Promise<number> => {
 }
 
 /** The time from the start of the process until it answers a call and all these migrations have ended. */
-const restart = async (version: '1.7.12' | '1.8.1', migrations: number): Promise<void> => {
+const restart = async (version: '1.7.12' | '1.8.1', migrations: number): Promise<number> => {
   await node.stopGracefully()
   const startedMs = performance.now()
   await node.start({ version })
@@ -48,10 +50,19 @@ const restart = async (version: '1.7.12' | '1.8.1', migrations: number): Promise
     await delay(100)
   }
   await developer.call('Orders/add')
-  const seconds = ((performance.now() - startedMs) / 1_000).toFixed(1)
+  const tookMs = performance.now() - startedMs
+  const seconds = (tookMs / 1_000).toFixed(1)
   console.log(`${version}: answers after ${seconds} s, with ${await cpuSeconds()} s of CPU time`)
   console.log([...(await ended()), `load: ${loadavg()[0]?.toFixed(1)}`].map((line) => `  ${line}`).join('\n'))
+  return tookMs
 }
 
-await restart('1.7.12', 0)
-await restart('1.8.1', partitions)
+const plainMs = await restart('1.7.12', 0)
+const migratingMs = await restart('1.8.1', partitions)
+const { migration } = releases.find((release) => release.migration?.feature === 'vqueues') ?? {}
+const estimateMs = ((migration?.msPer100000Calls ?? 0) * Number(options.calls)) / 100_000 / partitions
+printFigures({
+  figure: 'added downtime ÷ its estimate',
+  value: (migratingMs - plainMs) / estimateMs,
+  goal: 1,
+})
