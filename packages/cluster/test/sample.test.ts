@@ -22,16 +22,23 @@ it(
     await developer.send('Mail/run', { delay: '1h' })
 
     using real = await openAdminClient({ url, tls: {} })
-    // Only the size is made up.
+    let missesNextList = false
+    // The size is made up. Restate really misses calls that change their stage, but too rarely for a test.
     const large: AdminClient = {
       ...real,
-      query: (sql, signal) => real.query(sql.includes(': size') ? 'SELECT 1000000 AS count' : sql, signal),
+      query: (sql, signal) => {
+        if (!missesNextList || !sql.includes(': ids'))
+          return real.query(sql.includes(': size') ? 'SELECT 1000000 AS count' : sql, signal)
+        missesNextList = false
+        return real.query(sql.replace("'inbox', ", ''), signal)
+      },
     }
+    const release = { since: new Date().toISOString(), services: ['Cart'] }
     const read = (options: Parameters<typeof serviceReads>[2]) =>
       serviceReads(large, { address: url, version: '1.8.1' }, options, AbortSignal.timeout(60_000))
     const reads = await vi.waitFor(
       async () => {
-        const own = read({ release: { since: new Date().toISOString(), services: ['Cart'] } })
+        const own = read({ release })
         expect(await own.failingCalls()).toMatchObject([{ service: 'Mail', count: 5, reason: 'down' }])
         return own
       },
@@ -43,6 +50,10 @@ it(
     })
     expect((await reads.invocations()).open).toContainEqual(
       expect.objectContaining({ status: 'scheduled', count: 1 }),
+    )
+    missesNextList = true
+    expect((await read({ release }).invocations()).open).toContainEqual(
+      expect.objectContaining({ status: 'scheduled' }),
     )
     expect(await read({ calls: 'all' }).outcomes()).not.toHaveProperty('sample')
     await expect(read({ calls: 'if-few' }).outcomes()).rejects.toMatchObject({ code: 'RP4023' })

@@ -27,6 +27,8 @@ export const chooseSample = async (
   const open = await query<{ readonly id: string }>(openIdsQuery)
   if (open.length > maxOpenCalls) return undefined
   const queues = await query<QueueRow>(queuesQuery(services))
+  // Restate reads the stages separately, so one list can miss a call that begins or ends an attempt.
+  const again = await query<{ readonly id: string }>(openIdsQuery)
   const turns = [...Map.groupBy(queues, ({ service }) => service).values()].flatMap((own) => {
     let taken = 0
     const fitting = own.filter(({ count }) => count <= maxSampled)
@@ -40,8 +42,8 @@ export const chooseSample = async (
     .sort((a, b) => a.before - b.before)
     .flatMap(({ key, count, before }) => ((left -= count) >= 0 || before === 0 ? key : []))
   return {
-    keys: keys,
-    openIds: open.map(({ id }) => id),
+    keys,
+    openIds: [...new Set([...open, ...again].map(({ id }) => id))],
     retained: queues[0]?.retained ?? 0,
   }
 }
