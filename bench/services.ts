@@ -60,7 +60,7 @@ await developer.call('Cart/first/add')
 
 console.log('2 services')
 const [all, nodesOnly] = await withAndWithout(node, Number(process.env['BENCH_ROUNDS'] ?? 21))
-printFigures({ figure: 'check with ÷ without services', value: all / nodesOnly, goal: 1.2 })
+printFigures({ figure: 'check with ÷ without services', value: all / nodesOnly, goal: 1.2, recorded: 1.16 })
 
 if (invocations > 0) {
   // These calls make a run send every query.

@@ -3,7 +3,7 @@ export interface Figure {
   readonly figure: string
   readonly value: number
   readonly goal: number
-  /** The ratio that was last measured, as in docs/reference/figures.md. Lower it after an improvement. */
+  /** The ratio of an earlier run. Lower it after an improvement. */
   readonly recorded?: number
 }
 
