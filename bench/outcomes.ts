@@ -102,6 +102,6 @@ const measure = async (calls: number): Promise<Cost> => {
 const small = await measure(Number(options.calls) / 10)
 const large = await measure(Number(options.calls))
 printFigures(
-  { figure: 'CPU time with ten times the calls', value: large.cpuMs / small.cpuMs, goal: 2, recorded: 1.25 },
+  { figure: 'CPU time with ten times the calls', value: large.cpuMs / small.cpuMs, goal: 2, recorded: 1.05 },
   { figure: 'MB of memory', value: large.megabytes, goal: 50 },
 )

@@ -3,6 +3,7 @@ import { service } from '@restatedev/restate-sdk'
 import { expect, it, vi } from 'vitest'
 import { type AdminClient, openAdminClient } from '../src/admin/admin-client.ts'
 import { serviceReads } from '../src/admin/read-services.ts'
+import { hasManyCalls } from '../src/admin/sample.ts'
 
 const handlers = { run: async () => undefined, fail: () => Promise.reject(new Error('down')) }
 
@@ -16,7 +17,19 @@ it(
     await using endpoint = await serveServices(['Cart', 'Mail'].map((name) => service({ name, handlers })))
     const { adminUrl: url } = local.node('n1')
     const developer = developerAt(local.node('n1'))
+    const sizes = async () => {
+      const rows: unknown[] = []
+      for (const by of ['calls', 'queues'] as const)
+        await hasManyCalls(async (sql) => {
+          rows.push(...(await developer.sql(sql)))
+          return []
+        }, by)
+      return rows
+    }
+    expect(await sizes()).toEqual([{ count: 0 }, { count: 0 }])
     await developer.register(endpoint)
+    const purged = await developer.send('Cart/run')
+    await vi.waitFor(() => developer.admin('PATCH', `/invocations/${purged}/purge`), { timeout: 30_000 })
     for (const name of ['Cart', 'Mail']) await developer.call(`${name}/run`)
     for (let count = 0; count < 5; count++) await developer.send('Mail/fail')
     await developer.send('Mail/run', { delay: '1h' })
@@ -51,6 +64,7 @@ it(
     expect((await reads.invocations()).open).toContainEqual(
       expect.objectContaining({ status: 'scheduled', count: 1 }),
     )
+    expect(await sizes()).toEqual([{ count: 8 }, { count: 8 }])
     missesNextList = true
     expect((await read({ release }).invocations()).open).toContainEqual(
       expect.objectContaining({ status: 'scheduled' }),

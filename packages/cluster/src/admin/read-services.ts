@@ -62,7 +62,7 @@ export const serviceReads = (
     const maySample = calls !== 'all' && hasAbility(api.version, 'queue-counters')
     const [registered, isLarge] = await Promise.all([
       deployments(),
-      (maySample || calls === 'if-few') && hasManyCalls(query),
+      (maySample || calls === 'if-few') && hasManyCalls(query, calls === 'if-few' ? 'calls' : 'queues'),
     ])
     if (isLarge && calls === 'if-few')
       throw new PreflightError('RP4023', `Restate stores more than ${maxScanned} calls`)

@@ -15,9 +15,9 @@ export interface Sample {
   readonly retained: number
 }
 
-/** Whether Restate stores more than `maxScanned` calls. It stops counting there. */
-export const hasManyCalls = async (query: Query): Promise<boolean> =>
-  countOf(await query<{ readonly count: number }>(sizeQuery)) > maxScanned
+/** Whether Restate stores more than `maxScanned` calls. It stops counting there. Counting by queues loads no call into the server's cache. */
+export const hasManyCalls = async (query: Query, by: keyof typeof sizeQueries): Promise<boolean> =>
+  countOf(await query<{ readonly count: number }>(sizeQueries[by])) > maxScanned
 
 /** Chooses a sample in which each of these services has an equal part. Undefined if too many calls are open to name them. Needs Restate 1.8. */
 export const chooseSample = async (
@@ -74,8 +74,15 @@ interface QueueRow {
   readonly retained: number
 }
 
-const sizeQuery = `-- restate-preflight: size
-  SELECT count(*) AS count FROM (SELECT partition_key FROM sys_invocation_status LIMIT ${maxScanned + 1})`
+const callsInQueue = 'num_finished + num_inbox + num_running + num_suspended + num_paused'
+
+const sizeQueries = {
+  calls: `-- restate-preflight: size
+    SELECT count(*) AS count FROM (SELECT partition_key FROM sys_invocation_status LIMIT ${maxScanned + 1})`,
+  queues: `-- restate-preflight: size
+    SELECT coalesce(sum(calls), 0) AS count
+    FROM (SELECT CAST(${callsInQueue} AS BIGINT) AS calls FROM sys_vqueue_meta WHERE ${callsInQueue} > 0 LIMIT ${maxScanned + 1})`,
+} as const
 
 const openIdsQuery = `-- restate-preflight: ids
   SELECT entry_id AS id FROM sys_vqueues
@@ -87,6 +94,6 @@ const queuesQuery = (services: readonly string[] | undefined): string => `-- res
     SELECT service_name AS service, partition_key % 64 AS slot,
       floor(log2(greatest(CAST(now() AS BIGINT) / 1e6 - CAST(last_enqueued_at AS BIGINT), 1000))) AS age,
       CAST(min(partition_key) AS VARCHAR) AS key, first_value(num_finished ORDER BY partition_key) AS count, sum(num_finished) AS ended
-    FROM sys_vqueue_meta WHERE num_finished + num_inbox + num_running + num_suspended + num_paused > 0
+    FROM sys_vqueue_meta WHERE ${callsInQueue} > 0
       AND ${services === undefined ? 'true' : among('service_name', services.map(sqlText))} GROUP BY 1, 2, 3
   ) ORDER BY turn LIMIT ${maxKeys}`
