@@ -254,6 +254,8 @@ describe('services on a real server', () => {
       finds: ['services/calls-succeed all-fail'],
       byHand: repair,
     })
+    // The first success ends the outage. The other calls must end before the handler breaks again.
+    await untilCount("target_service_name = 'Billing' AND status <> 'completed'", 0)
     switches.isBroken = true
     await developer.send('Billing/charge')
     await solved({
