@@ -5,7 +5,7 @@ import { code, listed, referencePage } from './page.ts'
 export const sdksPage = (): Promise<string> =>
   referencePage(
     { title: 'SDKs', from: 'packages/core/src/versions/sdks.ts' },
-    '`check` and `verify` read only Restate, so they work with every SDK. `can-i register` and `replay` depend on the SDK, which an endpoint names in the header `x-restate-server`. [Figures](figures.md) lists the tested versions.',
+    '`check` and `verify` read only Restate, so they work with every SDK. `can-i register` and `replay` depend on the SDK, which an endpoint names in the header `x-restate-server`.',
     markdownTable(
       ['SDK', 'name in the header', 'versions for `replay`', 'option for a private service'],
       sdks.map(({ name, header, replayed, privateOption }) => [
