@@ -29,6 +29,7 @@ export const chooseSample = async (
   const queues = await query<QueueRow>(queuesQuery(services))
   // Restate reads the stages separately, so one list can miss a call that begins or ends an attempt.
   const again = await query<{ readonly id: string }>(openIdsQuery)
+  if (again.length > maxOpenCalls) return undefined
   const turns = [...Map.groupBy(queues, ({ service }) => service).values()].flatMap((own) => {
     let taken = 0
     const fitting = own.filter(({ count }) => count <= maxSampled)
