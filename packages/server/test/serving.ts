@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { ServeSettings } from '@restate-preflight/config'
 import type { Report } from '@restate-preflight/engine'
 import { type History, historyAt } from '@restate-preflight/history'
-import { expect, onTestFinished, vi } from 'vitest'
+import { onTestFinished, vi } from 'vitest'
 import { serveClock } from '../src/clock.ts'
 import { serve, type ServeInput } from '../src/serve.ts'
 import type { WatchedCluster, Setup } from '../src/setup.ts'
@@ -69,6 +69,7 @@ export const watchedClusterOf = (
 export const started = async (history: History, setup: Setup, input: Partial<ServeInput> = {}) => {
   const stopping = new AbortController()
   const lines: string[] = []
+  const firstLine = Promise.withResolvers<void>()
   const ended = serve({
     setup,
     source: { file: null, load: async () => ({ ...setup, needRestart: [] }) },
@@ -78,10 +79,14 @@ export const started = async (history: History, setup: Setup, input: Partial<Ser
     assets: join(import.meta.dirname, 'assets'),
     earlierAlertsFile: '',
     signal: stopping.signal,
-    log: (line) => void lines.push(line),
+    log: (line) => {
+      lines.push(line)
+      firstLine.resolve()
+    },
     ...input,
   })
-  await Promise.race([ended, eventually(() => expect(lines).not.toEqual([]))])
+  // A `vi.waitFor` that lost this race would keep polling, and advance the fake timers of later tests.
+  await Promise.race([ended, firstLine.promise])
   const [, url = '', grpc = ''] = /(http:\S+)(?:.* at (\S+))?/u.exec(lines[0] ?? '') ?? []
   return {
     url,
