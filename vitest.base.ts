@@ -16,8 +16,16 @@ const results: Reporter = {
     const path = join(import.meta.dirname, '.vitest/results', `${file}.json`)
     const { collectDuration, duration } = module.diagnostic()
     const states = Array.from(module.children.allTests(), (test) => test.result().state)
+    const failures = Array.from(
+      module.children.allTests('failed'),
+      (test) => `${test.fullName}\n  ${test.result().errors?.[0]?.message.slice(0, 300)}`,
+    ).concat(
+      [module, ...module.children.allSuites()].flatMap((suite) =>
+        suite.errors().map(({ message }) => message.slice(0, 300)),
+      ),
+    )
     mkdirSync(dirname(path), { recursive: true })
-    writeFileSync(path, JSON.stringify({ file, ms: collectDuration + duration, states }))
+    writeFileSync(path, JSON.stringify({ file, ms: collectDuration + duration, states, failures }))
   },
 }
 

@@ -1,4 +1,4 @@
-/** `node tools/run-tests.ts TARGET…` runs these targets of the workspace in order, and prints the slowest test files and the totals. */
+/** `node tools/run-tests.ts TARGET…` runs these targets of the workspace in order, and prints the slowest test files, the failures and the totals. */
 import { globSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
@@ -8,6 +8,7 @@ interface Result {
   readonly file: string
   readonly ms: number
   readonly states: readonly string[]
+  readonly failures: readonly string[]
 }
 
 const folder = join(import.meta.dirname, '../.vitest/results')
@@ -24,6 +25,8 @@ const results = globSync('**/*.json', { cwd: folder })
   .toSorted((a, b) => b.ms - a.ms)
 for (const { file, ms } of results.slice(0, 10))
   console.log(`${(ms / 1_000).toFixed(1).padStart(7)} s  ${file}`)
+for (const { file, failures } of results)
+  for (const failure of failures) console.log(`\n✗ ${file}: ${failure}`)
 
 const states = results.flatMap((result) => result.states)
 const counts = ['passed', 'failed', 'skipped'].map(
