@@ -60,12 +60,14 @@ export const openCallBench = async (version: ServerVersion): Promise<CallBench> 
     JSON.parse(
       (await preflight([...args, '--admin-url', node.adminUrl, '--config', config, '-o', 'json'])).stdout,
     ) as Result
-  /** Without the IDs of failing calls, a few calls get the same queries as many. */
+  /** Without the IDs of open calls, a few calls get the same queries as many. */
   const checkWithoutIds = async (): Promise<Report> => {
     const file = fixture('call-advice.snapshot.json')
     await ask('check', '--save-snapshot', file)
     const snapshot: unknown = JSON.parse(await readFile(file, 'utf8'), (_, value: unknown) =>
-      value instanceof Object && 'newestSeconds' in value ? { ...value, ids: undefined } : value,
+      value instanceof Object && ('newestSeconds' in value || 'maxIdleSeconds' in value)
+        ? { ...value, ids: undefined }
+        : value,
     )
     await writeFile(file, JSON.stringify(snapshot))
     return JSON.parse(

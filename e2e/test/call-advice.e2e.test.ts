@@ -24,6 +24,9 @@ interface Answer {
   readonly nextSteps: Report['findings'][number]['actions']
 }
 
+const namedIn = (steps: Answer['nextSteps'], text: RegExp) =>
+  steps.flatMap((step) => (text.test(step.text) && step.command?.match(/inv_\w+/g)) || []).toSorted()
+
 /** Restate's CLI, which is 1.7, does not pause or resume calls on Restate 1.6. */
 describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restate %s', (version) => {
   let bench: CallBench
@@ -177,6 +180,11 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     await bench.until(first.ids, `status <> 'paused' AND pinned_deployment_id = '${first.latest}'`)
 
     const second = await strand()
+    const named = namedIn(
+      (await bench.ask<Report>('check')).findings.flatMap(({ actions }) => actions),
+      /kill the 5 calls/,
+    )
+    expect(named).toEqual(version === defaultVersion ? second.ids.toSorted() : [])
     await bench.follow(second.actions, /kill the 5 calls/, [...first.healthy, ...second.healthy])
     await bench.until(second.ids, killed)
   })
@@ -188,9 +196,11 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
       await bench.deploy(job('Later', fixed))
       const healthy = await asleep('Later')
       await using next = await serveServices([jobWithoutRun('Later')])
-      for (const count of [1, 2]) {
+      for (const count of [1, 10, 11]) {
         const scheduled = await bench.send('Later', 'end', count, '1h')
         const { nextSteps } = await bench.ask<Answer>('can-i', 'register', next.uri)
+        const areFew = count <= (version === defaultVersion ? 10 : 1)
+        expect(namedIn(nextSteps, /cancel (it|them)/)).toEqual(areFew ? scheduled.toSorted() : [])
         await bench.follow(nextSteps, /cancel (it|them)/, healthy)
         await bench.until(scheduled, "status <> 'completed'", 0)
       }

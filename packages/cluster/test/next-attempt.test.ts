@@ -21,7 +21,7 @@ it('counts a call as failing while its next attempt has only just begun', { time
   const failingAfter = (ms: number) => {
     const now = new Date(Date.parse(call!.last_start_at) + ms).toISOString()
     return developer.sql(
-      openQuery({ sample: undefined, splits: [], hasScheduler: true }).replaceAll(
+      openQuery({ sample: undefined, splits: [], hasScheduler: true, listsIds: true }).replaceAll(
         'now()',
         `TIMESTAMP '${now}'`,
       ),

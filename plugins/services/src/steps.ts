@@ -27,8 +27,8 @@ export interface Chosen {
 }
 
 /** The calls of these groups, which `query` must describe. */
-export const chosen = (groups: readonly Calls[], query: CallQuery): Chosen => {
-  const [count, selection] = [countOf(groups), selectionOf(groups, query)]
+export const chosen = (groups: readonly Calls[], query: CallQuery, purpose?: 'move' | 'end'): Chosen => {
+  const [count, selection] = [countOf(groups), selectionOf(groups, query, purpose)]
   return count === 1
     ? { selection, named: 'the call', them: 'it' }
     : { selection, named: `the ${counted(count, 'call')}`, them: 'them' }

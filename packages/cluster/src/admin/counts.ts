@@ -1,7 +1,7 @@
 import { compareText } from '@restate-preflight/core'
 import { countOf, handlerKey, roundedSeconds } from '@restate-preflight/core/host'
 import type { InvocationStatus, OpenCalls } from '@restate-preflight/core/model'
-import { results } from './outcome-queries.ts'
+import { maxIds, results } from './outcome-queries.ts'
 import { secondsSince } from './queries.ts'
 
 /** The columns that name a handler and its deployment. */
@@ -41,6 +41,8 @@ export interface CountRow extends GroupRow {
   readonly created: string
   readonly last_created?: string
   readonly last_due?: string
+  /** Up to `maxIds` IDs of open calls, separated by spaces. */
+  readonly open_ids?: string
   readonly now: string
 }
 
@@ -55,6 +57,7 @@ export const openCallsIn = (rows: readonly CountRow[]): readonly OpenCalls[] =>
       const due = same.flatMap(({ last_due: time }) =>
         time === undefined ? [] : 0 - secondsSince(time, now),
       )
+      const ids = same.flatMap(({ open_ids: text }) => text?.match(/\S+/g) ?? [])
       return [
         {
           service,
@@ -62,6 +65,7 @@ export const openCallsIn = (rows: readonly CountRow[]): readonly OpenCalls[] =>
           deployment,
           count: countOf(same),
           example,
+          ...(ids.length === countOf(same) && ids.length <= maxIds && { ids: ids.toSorted() }),
           status,
           oldestSeconds: Math.max(...same.map(({ created }) => secondsSince(created, now))),
           maxIdleSeconds: secondsOf(Math.max(...same.map(({ first_ms: ms }) => ms))),

@@ -20,6 +20,8 @@ export interface CallScope {
   readonly splits: readonly number[]
   /** Whether the server has a scheduler, and shows what a running call waits for. */
   readonly hasScheduler: boolean
+  /** Whether the open calls are known to be few enough for the server to hold their IDs in memory. */
+  readonly listsIds: boolean
 }
 
 /**
@@ -44,7 +46,8 @@ export const countsQuery = (scope: CallScope): string => `-- restate-preflight: 
         count(*) AS count, min(age) AS last, max(age) AS first, min(left(failure, 300)) AS reason,
         min(CASE WHEN result <> ${results.succeeded} OR took >= 1000 THEN id END) AS example, min(erred) AS erred,
         min(started) AS first_start, max(started) AS last_start, sum(took) AS took_ms,
-        min(created_at) AS created, max(created_at) AS last_created, max(scheduled_start_at) AS last_due
+        min(created_at) AS created, max(created_at) AS last_created, max(scheduled_start_at) AS last_due,
+        ${scope.listsIds ? openIds : "''"} AS open_ids
       FROM calls GROUP BY ${columns(15)}
     ), compared AS (
       SELECT *, result = ${results.failed} AND first < coalesce(CASE WHEN deployment IS NULL
@@ -56,7 +59,7 @@ export const countsQuery = (scope: CallScope): string => `-- restate-preflight: 
     SELECT service, handler, deployment, status, invoked_by, caller, result, is_sampled, period, steps, in_a_row, sum(count) AS count,
       min(last) AS last_ms, max(first) AS first_ms, min(reason) AS reason, min(example) AS example, min(erred) AS erred,
       min(first_start) AS first_start, max(last_start) AS last_start, sum(took_ms) AS took_ms,
-      min(created) AS created, max(last_created) AS last_created, max(last_due) AS last_due, now() AS now
+      min(created) AS created, max(last_created) AS last_created, max(last_due) AS last_due, min(open_ids) AS open_ids, now() AS now
     FROM compared GROUP BY ${columns(11)}, age_bin, took_bin, era, kind LIMIT ${maxRows + 1}`
 
 /**
@@ -112,6 +115,8 @@ export const openQuery = (scope: CallScope): string => `-- restate-preflight: op
 
 /** Advice names up to this many calls by their IDs. */
 export const maxIds = 10
+
+const openIds = `array_to_string(array_slice(array_agg(id) FILTER (WHERE ended IS NULL), 1, ${maxIds}), ' ')`
 
 /** The failures of calls that an operator or a caller has ended. */
 const cancellations = "'[409] Cancelled', '[409] cancelled', '[409] canceled', '[409] killed'"

@@ -59,10 +59,10 @@ export const serviceReads = (
   const scope = once(async (): Promise<CallScope> => {
     if (calls === 'if-few' && restMs(client.url) > 1_000)
       throw new PreflightError('RP4023', 'the last queries were slow')
-    const maySample = calls !== 'all' && hasAbility(api.version, 'queue-counters')
+    const hasCounters = hasAbility(api.version, 'queue-counters')
     const [registered, isLarge] = await Promise.all([
       deployments(),
-      (maySample || calls === 'if-few') && hasManyCalls(query, calls === 'if-few' ? 'calls' : 'queues'),
+      (hasCounters || calls === 'if-few') && hasManyCalls(query, calls === 'if-few' ? 'calls' : 'queues'),
     ])
     if (isLarge && calls === 'if-few')
       throw new PreflightError('RP4023', `Restate stores more than ${maxScanned} calls`)
@@ -70,10 +70,12 @@ export const serviceReads = (
       ...registered.slice(-maxSplits).map(({ createdAt }) => createdAt),
       release?.since ?? [],
     ].flat()
+    const sample = isLarge && calls !== 'all' ? await chooseSample(query, release?.services) : undefined
     return {
       hasScheduler,
       splits: [...new Set(times.map(Date.parse))],
-      sample: isLarge ? await chooseSample(query, release?.services) : undefined,
+      sample,
+      listsIds: hasCounters && (!isLarge || sample !== undefined),
     }
   })
   const counts = once(async () => query<CountRow>(countsQuery(await scope())))

@@ -58,11 +58,12 @@ export const invokedStatuses: readonly InvocationStatus[] = ['ready', 'running',
 export const selectionOf = (
   groups: readonly (Calls & { readonly ids?: readonly string[] })[],
   query: CallQuery,
+  purpose: 'move' | 'end' = 'move',
 ): CallSelection => {
   // A list of IDs does not show which of its calls must be paused before they move.
   const areAlike = new Set(query.statuses?.map((status) => invokedStatuses.includes(status))).size === 1
   const ids = groups.flatMap(({ example, ids: own = [example] }) => own)
-  const areFew = ids.length > 0 && ids.length <= (areAlike ? maxIds : 1)
+  const areFew = ids.length > 0 && ids.length <= (areAlike || purpose === 'end' ? maxIds : 1)
   if (!areFew || groups.some(({ count, ids: own }) => count !== (own?.length ?? 1))) return query
   return { ids, ...(query.statuses && { statuses: query.statuses }) }
 }

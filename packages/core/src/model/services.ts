@@ -93,6 +93,8 @@ export interface OpenCalls extends Calls {
   readonly minIdleSeconds: number
   /** For scheduled calls, the time until the last one is due; null for all others. */
   readonly lastDueInSeconds: number | null
+  /** The IDs of these calls, if there are at most ten. Missing before Restate 1.8, and after a scan of more than 100,000 calls. */
+  readonly ids?: readonly string[]
 }
 
 /** The invocations of a cluster, counted by the server. */

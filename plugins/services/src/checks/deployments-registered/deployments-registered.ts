@@ -73,7 +73,7 @@ export const deploymentsRegistered = defineCheck({
         {
           key: deployment,
           magnitude: count,
-          fix: [listThem, ...toKeep, stepToKill('Otherwise', chosen(all, { places }))],
+          fix: [listThem, ...toKeep, stepToKill('Otherwise', chosen(all, { places }, 'end'))],
           ...explaining(standstillsOf(lifecycle, servicesOf(all))),
           ...(isGone(first.service) && { severity: 'high' }),
         },

@@ -74,7 +74,10 @@ export const handlersExist = defineCheck({
             text: 'Register a version that has the handler, then resume the calls that have failed:',
             command: changeCalls('resume', { ...counted, statuses: failed }),
           },
-          stepToKill('Otherwise', chosen(all, { ...counted, statuses: [...failed, 'pending', 'scheduled'] })),
+          stepToKill(
+            'Otherwise',
+            chosen(all, { ...counted, statuses: [...failed, 'pending', 'scheduled'] }, 'end'),
+          ),
         ]
         report(
           'missing',
