@@ -1,6 +1,7 @@
 /**
  * Measures what `check` costs a real server that retains 100,000 and 1,000,000 calls, while 200 calls are retried, and how busy a command
  * that waits keeps it. The figures are medians of the server's CPU time, and the largest growth of its resident memory in one run.
+ * Both servers are checked in turn, because the speed of a shared machine varies.
  *
  *   npm run bench -- outcomes [--calls 1000000 --rounds 5 --data DIR]
  *
@@ -49,20 +50,30 @@ const killOpenCalls = async (developer: Developer): Promise<void> => {
     await developer.admin('PATCH', `/invocations/${id}/kill`).catch(() => undefined)
 }
 
-const measure = async (calls: number): Promise<Cost> => {
-  await using local = await startCluster({
-    driver: 'processes',
-    nodes: 1,
-    clusterName: 'outcomes',
-    env: {
-      RESTATE_ROCKSDB_TOTAL_MEMORY_SIZE: '2GB',
-      RESTATE_LOG_SERVER__ROCKSDB_DISABLE_WAL_FSYNC: 'true',
-      ...(options.data !== undefined && { RESTATE_BASE_DIR: resolve(options.data, String(calls)) }),
-    },
-  })
+interface Subject {
+  readonly calls: number
+  readonly node: LocalNode
+  readonly costs: Cost[]
+}
+
+await using running = new AsyncDisposableStack()
+
+const serverWith = async (calls: number): Promise<Subject> => {
+  const local = running.use(
+    await startCluster({
+      driver: 'processes',
+      nodes: 1,
+      clusterName: 'outcomes',
+      env: {
+        RESTATE_ROCKSDB_TOTAL_MEMORY_SIZE: '2GB',
+        RESTATE_LOG_SERVER__ROCKSDB_DISABLE_WAL_FSYNC: 'true',
+        ...(options.data !== undefined && { RESTATE_BASE_DIR: resolve(options.data, String(calls)) }),
+      },
+    }),
+  )
   await local.provision({ partitions: 4 })
   await local.waitUntilServing()
-  await using endpoint = await serveLoad()
+  const endpoint = running.use(await serveLoad())
   const node = local.node('n1')
   const developer = developerAt(node)
   await developer.register(endpoint)
@@ -72,17 +83,21 @@ const measure = async (calls: number): Promise<Cost> => {
     'SELECT count(*) AS count FROM sys_invocation_status',
   )
   await complete(Math.max(calls - (stored?.count ?? 0), 0), developer, endpoint)
-  for (let sent = 0; sent < failingCalls; sent++) await developer.send('Load/fail')
-  // By then, the outage counts, and retries are rare.
-  await delay(20_000)
+  running.defer(async () => {
+    await killOpenCalls(developer)
+    // A killed server would have to repeat its last writes at the next start.
+    await node.stopGracefully()
+  })
+  return { calls, node, costs: [] }
+}
 
-  const findsThem = async (): Promise<void> => {
-    const screen = await check(node)
-    if (!/All calls to Load\/fail fail/.test(screen) || !screen.includes(`${failingCalls} calls wait`))
-      throw new Error(screen)
-  }
-  const costs: Cost[] = []
-  for (let round = 0; round < Number(options.rounds); round++) costs.push(await costOf(node, findsThem))
+const findFailingCalls = async (node: LocalNode): Promise<void> => {
+  const screen = await check(node)
+  if (!/All calls to Load\/fail fail/.test(screen) || !screen.includes(`${failingCalls} calls wait`))
+    throw new Error(screen)
+}
+
+const summarize = async ({ calls, node, costs }: Subject): Promise<Cost> => {
   const waiting = await costOf(node, () =>
     runCli(['wait', '--for', 'services/calls-succeed', '--timeout', '30s', '-s', node.address]),
   )
@@ -93,14 +108,20 @@ const measure = async (calls: number): Promise<Cost> => {
   console.log(
     `${calls} calls: check costs ${cost.cpuMs} ms and ${costs.map(({ megabytes }) => megabytes.toFixed(0)).join(', ')} MB; during wait, the server uses ${(waiting.cpuMs / 30_000).toFixed(2)} cores`,
   )
-  await killOpenCalls(developer)
-  // A killed server would have to repeat its last writes at the next start.
-  await node.stopGracefully()
   return cost
 }
 
-const small = await measure(Number(options.calls) / 10)
-const large = await measure(Number(options.calls))
+const servers = [
+  await serverWith(Number(options.calls) / 10),
+  await serverWith(Number(options.calls)),
+] as const
+for (let sent = 0; sent < failingCalls; sent++)
+  for (const { node } of servers) await developerAt(node).send('Load/fail')
+// By then, the outage counts, and retries are rare.
+await delay(20_000)
+for (let round = 0; round < Number(options.rounds); round++)
+  for (const { node, costs } of servers) costs.push(await costOf(node, () => findFailingCalls(node)))
+const [small, large] = [await summarize(servers[0]), await summarize(servers[1])]
 printFigures(
   { figure: 'CPU time with ten times the calls', value: large.cpuMs / small.cpuMs, goal: 2, recorded: 1.05 },
   { figure: 'MB of memory', value: large.megabytes, goal: 50 },
