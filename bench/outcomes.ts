@@ -6,6 +6,7 @@
  *   npm run bench -- outcomes [--calls 1000000 --rounds 5 --data DIR]
  *
  * Making the calls takes most of the time. With `--data`, the servers keep them in this folder, and the next run only adds the missing calls.
+ * The record is for new calls. With calls that are hours old, the sample of the smaller server shrinks, so the ratio rises.
  * The exit code is 1 after a regression.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
