@@ -1,6 +1,7 @@
 /**
  * Measures the cost of `serve` for 50 simulated clusters with three nodes each, at one check a minute, while it answers health probes as
- * fast as they come. `npm run bench -- serve`; exit code 1 after a regression.
+ * fast as they come. A share of a core depends on the processor, so regressions are judged by the CPU time of a check against that of a start
+ * of Node.js in the same minutes. `npm run bench -- serve`; exit code 1 after a regression.
  */
 import { once } from 'node:events'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
@@ -13,6 +14,7 @@ import { execa } from 'execa'
 import { printFigures } from './goals/goals.ts'
 
 const clusterCount = 50
+const goalPercent = 5
 const minutes = Number(process.env['BENCH_MINUTES'] ?? 3)
 /** Linux counts CPU time in ticks of 10 ms. */
 const ticksPerSecond = 100
@@ -31,10 +33,13 @@ const serving = execa(process.execPath, [cliPath, 'serve', '--config', config, '
   reject: false,
 })
 
-const cpuSeconds = async (): Promise<number> => {
-  const fields = (await readFile(`/proc/${serving.pid}/stat`, 'utf8')).split(') ')[1]?.split(' ') ?? []
-  return (Number(fields[11]) + Number(fields[12])) / ticksPerSecond
+/** The sum of a user time in a `stat` file and the system time after it. */
+const secondsIn = async (file: string, field: number): Promise<number> => {
+  const fields = (await readFile(file, 'utf8')).split(') ')[1]?.split(' ') ?? []
+  return (Number(fields[field]) + Number(fields[field + 1])) / ticksPerSecond
 }
+const cpuSeconds = (): Promise<number> => secondsIn(`/proc/${serving.pid}/stat`, 11)
+const secondsOfEndedChildren = (): Promise<number> => secondsIn('/proc/self/stat', 13)
 const megabytes = async (): Promise<number> =>
   Number(/VmRSS:\s+(\d+)/u.exec(await readFile(`/proc/${serving.pid}/status`, 'utf8'))?.[1]) / 1_000
 const asked = (): number =>
@@ -46,13 +51,20 @@ while ((await fetch(`${url}/readyz`)).status !== 200) await setTimeout(1_000)
 // V8 compiles what runs often only after a while.
 await setTimeout(60_000)
 
-const before = await cpuSeconds()
+const [before, childrenBefore] = [await cpuSeconds(), await secondsOfEndedChildren()]
+const starts = 12 * minutes
 let highest = 0
-for (let second = 0; second < 60 * minutes; second += 5) {
-  await setTimeout(5_000)
+for (let start = 0; start < starts; start++) {
+  await Promise.all([
+    setTimeout(5_000),
+    execa(process.execPath, ['--eval', '0'], { env: {}, extendEnv: false }),
+  ])
   highest = Math.max(highest, await megabytes())
 }
 const percent = (100 * ((await cpuSeconds()) - before)) / (60 * minutes)
+const startSeconds = ((await secondsOfEndedChildren()) - childrenBefore) / starts
+const ratioAt = (percentOfCore: number): number =>
+  Number(((60 * percentOfCore) / 100 / clusterCount / startSeconds).toFixed(2))
 
 const askedBefore = asked()
 const started = performance.now()
@@ -64,11 +76,18 @@ const probe = async () => {
 await Promise.all(Array.from({ length: 20 }, probe))
 const perSecond = (1_000 * probes) / (performance.now() - started)
 
-console.log(`${clusterCount} clusters, one check a minute, ${minutes} min`)
+console.log(
+  `${clusterCount} clusters, one check a minute, ${minutes} min: ${percent.toFixed(1)}% of a core (goal: at most ${goalPercent}%)`,
+)
 console.log(`${asked() - askedBefore} RPCs of checks during the probes`)
 printFigures(
   { figure: 'MB of memory', value: highest, goal: 150 },
-  { figure: '% of a core', value: percent, goal: 5, recorded: 6 },
+  {
+    figure: 'CPU time of a check ÷ a start of Node.js',
+    value: ratioAt(percent),
+    goal: ratioAt(goalPercent),
+    recorded: 1.63,
+  },
   { figure: 'seconds for 1,000 probes', value: 1_000 / perSecond, goal: 1 },
 )
 serving.kill()
