@@ -26,6 +26,22 @@ const cases: readonly (readonly [string, Scene['calls'], string, string, Partial
     '',
     'no-worse',
   ],
+  [
+    'a third of errors, as before a lucky streak',
+    [old(300, (index) => (index < 275 ? some(1, 3, error)(index) : {})), fresh(60, some(2, 5, error))],
+    'new-error',
+    'undecided',
+  ],
+  [
+    'errors as before, and then six in a row',
+    [
+      old(100, some(3, 20, error)),
+      calls(24, [0, 5], (index) => (index < 18 ? some(1, 6, error)(index) : error)),
+    ],
+    'few-succeed',
+    'undecided',
+    { ageSeconds: 5 },
+  ],
   ['a first revision with some errors', [fresh(20, some(1, 4, error))], '', 'works'],
   ['two errors in three calls', [old(200), fresh(90, some(2, 3, error))], 'many fail', 'does-worse'],
   ['nine errors in ten calls', [old(200), fresh(100, some(9, 10, error))], 'many fail', 'does-worse'],

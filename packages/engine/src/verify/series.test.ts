@@ -4,8 +4,8 @@ import { outcomes } from '@restate-preflight/testkit'
 import { uniformFloat64 } from 'pure-rand/distribution/uniformFloat64'
 import { mersenne } from 'pure-rand/generator/mersenne'
 import { expect, it } from 'vitest'
-import { at, released } from '../../test/releases.ts'
-import { type Behavior, type Call, groupsAt } from '../../test/traffic.ts'
+import { at, released, verified } from '../../test/releases.ts'
+import { type Behavior, type Call, calls, groupsAt } from '../../test/traffic.ts'
 
 const generator = mersenne(Number(process.env['PROPERTY_SEED'] ?? 1))
 const random = () => uniformFloat64(generator)
@@ -90,3 +90,17 @@ it(
     expect(alarms).toBeLessThanOrEqual(1)
   },
 )
+
+it('fails at most 1 of 1,000 releases of unchanged code', { timeout: 400_000 }, async () => {
+  let failed = 0
+  for (let release = 0; release < 5_000; release++) {
+    const [earlier, share] = [oneOf(100, 300, 1_500), oneOf(0.2, 0.33)]
+    const series = calls(earlier + 300, [-earlier / 5, 60], () => (random() < share ? error : {}))
+    let result = 'inconclusive'
+    for (let ageSeconds = 2; ageSeconds <= 60 && result === 'inconclusive'; ageSeconds += 2)
+      ({ result } = await verified([released({ calls: [series], ageSeconds })], { forMs: 0 }))
+    failed += Number(result === 'failed')
+  }
+  console.log(`${failed} of 5,000 releases of unchanged code failed`)
+  expect(failed).toBeLessThanOrEqual(5)
+})

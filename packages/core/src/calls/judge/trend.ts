@@ -31,6 +31,8 @@ export interface Trend {
   /** The last period before the release, and all calls since the release. */
   readonly before: Period
   readonly after: Share
+  /** All calls, with those that the baseline leaves out. */
+  readonly all: Share
   /** Whether the release has had no period that was much better than the last one. */
   readonly isSinceRelease: boolean
 }
@@ -70,6 +72,7 @@ export const trendOf = (
     ),
     before: before.at(-1) ?? periodOf([]),
     after: totalOf(after),
+    all: totalOf(counted),
     isSinceRelease: after.length === 1 || releaseSeconds - onsetSeconds <= warmUpSeconds,
   }
 }

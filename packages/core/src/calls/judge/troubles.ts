@@ -86,10 +86,13 @@ const isClearRise = (
   if (limits.failingShare !== undefined) return hasRisen(fixedShare(limits.failingShare), now, clearChance)
   const isBlamed = isOnProbation && beganWithRelease
   const isTotal = usual.failed === 0 && now.failed === now.calls
-  // A baseline that leaves out bad calls may be a lucky streak.
-  const isFirst = usual.failed === 0 && trends[fate].after.failed <= now.failed
+  const trend = trends[fate]
   // The time of a release is known. Any other beginning was searched for, which finds more rises by chance.
-  const chance = isTotal ? 1e-3 : isBlamed ? clearChance : isFirst ? 1e-5 : 1e-6
+  // So was a baseline that leaves out bad calls: it may be a lucky streak.
+  const isWhole = usual.failed + now.failed >= trend.all.failed
+  const isSplitAtRelease = isBlamed && isWhole && trend.now.calls >= trend.after.calls
+  const isFirst = now.failed >= trend.all.failed
+  const chance = isTotal ? 1e-3 : isSplitAtRelease ? clearChance : isFirst ? 1e-5 : 1e-6
   return hasRisen(usual, now, chance, isBlamed ? undefined : largeRise)
 }
 
