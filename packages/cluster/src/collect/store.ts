@@ -11,7 +11,7 @@ import type { Refusal, Reply } from '../transport/reply.ts'
 import type { CallContext } from '../transport/session.ts'
 import type { Versioned } from './collected.ts'
 import type { Collection } from './collection.ts'
-import { usesEmptyStore, type Contact, type Route } from './contact.ts'
+import { ownContacts, usesEmptyStore, type Contact, type Route } from './contact.ts'
 import { decoders } from './decoding.ts'
 import { readThroughAny, type NextRoute, type StoreRead } from './read-through-any.ts'
 import { isDiscovered } from './rounds.ts'
@@ -170,7 +170,9 @@ const provenRoutes = (collection: Collection): readonly Route[] => {
   const before = lastProven.get(collection)
   if (before?.count === count) return before.routes
   const all = [...collection.contacts.values()]
-  const { direct, proxies } = routesAmong(all, collection.context.plan.ofNodes.metadataServer)
+  const { direct } = routesAmong(all, collection.context.plan.ofNodes.metadataServer)
+  // A node can serve a read before it has answered GetIdent.
+  const proxies = ownContacts(all).flatMap(({ proxy, replies }) => (replies.ident?.ok === false ? [] : proxy))
   const routes = [...(direct === null || direct === 'unknown' ? [] : [direct]), ...proxies].filter(
     ({ proven, contact }) => proven && !usesEmptyStore(contact, all),
   )

@@ -1,10 +1,12 @@
 import { createServer, type AddressInfo, type Server as NetServer } from 'node:net'
+import { setTimeout as delay } from 'node:timers/promises'
 import { Server, ServerCredentials, status, type sendUnaryData, type ServerUnaryCall } from '@grpc/grpc-js'
 import { MetadataKind, rpcs } from '@restate-preflight/wire'
 import recorded from '../recorded/answers.json' with { type: 'json' }
 
-/** What a node does with a question: answer as recorded, fail, be silent, or answer with other bytes. */
+/** What a node does with a question: answer as recorded but late, fail, be silent, or answer with other bytes. */
 export type Behaviour =
+  | 'late'
   | 'hang'
   | {
       readonly status: number
@@ -98,7 +100,7 @@ const startNode = async (
         const behaviour = planned.length > 1 ? planned.shift() : planned[0]
         if (behaviour === 'hang') return
         if (Buffer.isBuffer(behaviour)) return reply(null, behaviour)
-        if (behaviour !== undefined) return fail(call, reply, behaviour)
+        if (typeof behaviour === 'object') return fail(call, reply, behaviour)
         const answer = answers[question.replace(/^direct /, '')]
         if (
           answer === undefined &&
@@ -108,7 +110,9 @@ const startNode = async (
           return reply(null, Buffer.alloc(0))
         if (answer === undefined)
           return fail(call, reply, question === 'GetClusterState' ? notReady : notProvisioned)
-        reply(null, withPorts(Buffer.from(answer, 'base64'), replacements))
+        const bytes = withPorts(Buffer.from(answer, 'base64'), replacements)
+        if (behaviour === 'late') return void delay(400).then(() => reply(null, bytes))
+        reply(null, bytes)
       },
       (bytes) => bytes,
       (bytes) => bytes,
@@ -142,7 +146,7 @@ const notProvisioned = {
 const fail = (
   call: ServerUnaryCall<Buffer, Buffer>,
   reply: sendUnaryData<Buffer>,
-  { status: code, details, trailers = {} }: Exclude<Behaviour, 'hang' | Buffer>,
+  { status: code, details, trailers = {} }: Exclude<Behaviour, string | Buffer>,
 ): void => {
   const metadata = call.metadata.clone()
   for (const key of Object.keys(metadata.getMap())) metadata.remove(key)
