@@ -18,6 +18,7 @@ export const longTests = {
     'test/busy.test.ts',
     'test/collect.test.ts',
     'test/dry-run.test.ts',
+    'test/moving-queue.test.ts',
     'test/next-attempt.test.ts',
     'test/readme.test.ts',
     'test/real-cluster.test.ts',

@@ -70,7 +70,8 @@ export const countsQuery = (scope: CallScope): string => `-- restate-preflight: 
  * the first second of the attempt: Restate 1.8 starts attempts on whole seconds, so all failing calls can run at once. `selectionSql` lists
  * the same calls for commands, without that exception.
  *
- * A queue moves when a call at its head starts, and when a call ends that has waited in it; between two calls, none holds the key.
+ * A queue moves when a call at its head starts, and when a call ends that has waited in it. While the key passes to the next call,
+ * no running call holds it. So calls also wait behind a call if their queue has just moved, or if only the scheduler shows the lock.
  */
 export const openQuery = (scope: CallScope): string => `-- restate-preflight: open
     WITH open AS (
@@ -92,10 +93,12 @@ export const openQuery = (scope: CallScope): string => `-- restate-preflight: op
       SELECT *, CASE WHEN status = 'paused' THEN 'paused'
         WHEN status = 'backing-off' OR (errors > 0 AND (status = 'ready' OR (status = 'running'
           AND (errors > 1 OR retry_count > 2 OR attempted > now() - INTERVAL '1 second')))) THEN 'retrying'
-        WHEN status = 'running' THEN 'running' WHEN status = 'ready' OR head_since IS NULL THEN 'unstarted'
-        WHEN head_works THEN 'behind-call' ELSE 'behind-failure' END AS state,
+        WHEN status = 'running' THEN 'running' WHEN status = 'ready' OR key IS NULL THEN 'unstarted'
+        WHEN head_works OR greatest(head_since, last_end) > ${nowMs} - 1000 THEN 'behind-call'
+        WHEN head_since IS NOT NULL THEN 'behind-failure' WHEN blocked_on = 'lock' THEN 'behind-call' ELSE 'unstarted' END AS state,
         coalesce(failing_since, CASE WHEN status IN ('pending', 'ready') THEN greatest(changed, started, head_since, last_end) END, changed) AS since
-      FROM queues WHERE status NOT IN ('completed', 'suspended')
+      FROM ${scope.hasScheduler ? '(SELECT id AS blocked, blocked_on FROM sys_scheduler) RIGHT JOIN queues ON blocked = vqueue_id' : '(SELECT *, CAST(NULL AS VARCHAR) AS blocked_on FROM queues)'}
+      WHERE status NOT IN ('completed', 'suspended')
     )
     SELECT service, handler, deployment, caller, is_sampled, state, state = 'running' AND waits AS waits,
       coalesce(regexp_match(event, '"restate_doc_error_code":"(\\w+)"')[1], last_failure_error_code) AS code,
@@ -108,8 +111,8 @@ export const openQuery = (scope: CallScope): string => `-- restate-preflight: op
       last_value(left(regexp_match(event, '"error_message":"((?:[^"\\\\]|\\\\.)*)')[1], 1000) ${byAttempt}) AS escaped_message,
       last_value(left(last_failure, 1000) ${byAttempt}) AS last_failure, sum(queued) AS queued,
       last_value(CASE WHEN state LIKE 'behind%' THEN left(key, 100) END ORDER BY queued) AS lock,
-      ${scope.hasScheduler ? 'min(blocked_on)' : 'NULL'} AS blocked_on, ${waitingColumn("state = 'running' AND waits")}
-    FROM ${scope.hasScheduler ? '(SELECT id AS blocked, blocked_on FROM sys_scheduler) RIGHT JOIN states ON blocked = vqueue_id' : 'states'}
+      min(nullif(blocked_on, 'lock')) AS blocked_on, ${waitingColumn("state = 'running' AND waits")}
+    FROM states
     GROUP BY ${columns(9)}, ${binOf(`${nowMs} - since`, 2)}, ${binOf(`${nowMs} - started + 1`, 4)}, ${eraOf(scope, 'since')}, least(journal_size, 8)
     LIMIT ${maxRows + 1}`
 

@@ -75,7 +75,7 @@ export interface UnmovedCalls {
   /**
    * - `running`: the service has the call, and sends nothing. Before Restate 1.8 and with older SDKs, this includes calls that have just
    *   begun to sleep or wait.
-   * - `behind-call`: it waits for a key that a running or suspended call holds.
+   * - `behind-call`: it waits for a key that a running or suspended call holds, or that is passing to the next call.
    * - `behind-failure`: it waits for a key that a call holds that is retried, paused or does not start.
    * - `unstarted`: no call holds its key, but it does not start.
    */
