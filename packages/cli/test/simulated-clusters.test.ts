@@ -18,9 +18,7 @@ describe('a simulated cluster', () => {
   ] as const)('of %s is healthy', async (version, coverage, unknown, infos) => {
     await using cluster = await simulate({ startsAt, version })
     const { report } = await checkSimulated(cluster, { costly: true })
-    const { others, ...result } = summary(report)
-    // On a busy machine, reads are slow, which is not a problem of the cluster.
-    expect({ ...result, others: others.filter((one) => !one.includes('metadata-reads-are-quick')) }).toEqual({
+    expect(summary(report)).toEqual({
       state: 'serving',
       nodes: ['n1 serving', 'n2 serving', 'n3 serving'],
       ...{ verdict: 'ok', grade: 'A', exitCode: 0, coverage },

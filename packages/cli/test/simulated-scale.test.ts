@@ -17,10 +17,6 @@ const largeCluster = () =>
     ),
   })
 
-/** How fast reads are depends on the machine, which runs all nodes at once. */
-const besides = (findings: readonly string[]) =>
-  findings.filter((finding) => !finding.includes('health/metadata-reads-are-quick'))
-
 /** No node is silent here, and one process answers for all of them. */
 const patient = { confirm: 'off', patienceMs: 120_000 } as const
 
@@ -30,7 +26,7 @@ describe('a cluster of 30 nodes and 1,024 partitions', () => {
     await using cluster = await largeCluster()
     const { report } = await checkSimulated(cluster, patient)
     const { counted, unknown, error } = summary(report)
-    expect({ counted: besides(counted), unknown, error }).toEqual({ counted: [], unknown: [], error: [] })
+    expect({ counted: counted, unknown, error }).toEqual({ counted: [], unknown: [], error: [] })
     expect(report.cluster.lifecycle.state).toBe('serving')
     expect(report.run.rpcs).toBeLessThan(rpcBudget)
   })

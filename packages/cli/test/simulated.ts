@@ -79,7 +79,7 @@ export const checkSimulated = async (
   const source: SnapshotSource = {
     live: true,
     collect: async ({ needs, silent, signal }) =>
-      withoutFacts(await live.collect({ needs, skip: silent, signal }), unrecorded),
+      withoutFacts(inModelTime(await live.collect({ needs, skip: silent, signal })), unrecorded),
   }
   return await runChecks({
     source: since === undefined ? source : comparedWith(source, since),
@@ -98,4 +98,17 @@ export const checkSimulated = async (
     signal: new AbortController().signal,
     clock: { ...systemClock, now: () => cluster.now().getTime(), sleep: (ms) => cluster.advance(ms) },
   })
+}
+
+/** No time passes in the model during a read. The measured time only shows how busy this machine is. */
+const inModelTime = (snapshot: Snapshot): Snapshot => {
+  const { id } = facts.linearizableRead
+  const reads = Object.entries(snapshot.facts[id] ?? {}).map(
+    ([node, fact]) =>
+      [
+        node,
+        fact.status === 'collected' ? { ...fact, value: { ...(fact.value as object), tookMs: 0 } } : fact,
+      ] as const,
+  )
+  return { ...snapshot, facts: { ...snapshot.facts, [id]: Object.fromEntries(reads) } }
 }
