@@ -116,7 +116,7 @@ describe('the partition snapshots of a cluster', () => {
     // Without this, a node that had a replica earlier does not need the snapshot.
     await ctl('snapshots', 'create', '0', '--trim-log')
     // The new replica needs the snapshot, so it moves for as long as the store does not answer.
-    store.pause()
+    store.hang()
     await ctl('partitions', 'placement', 'set', '0', '--replicas', `${newcomer},${other}`)
     const gate = (profile: string) =>
       preflight(['gate', profile, '--settle', '0', '-s', cluster.addresses[0] ?? '', '--', 'true'])

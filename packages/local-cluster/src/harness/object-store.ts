@@ -6,6 +6,8 @@ export interface ObjectStore extends AsyncDisposable {
   readonly settings: Readonly<Record<string, string | boolean>>
   /** Rejects all requests, until it goes on. */
   pause(): void
+  /** Leaves all requests unanswered, until it goes on. */
+  hang(): void
   resume(): void
 }
 
@@ -16,7 +18,9 @@ export const startObjectStore = async (): Promise<ObjectStore> => {
   // `startFauxqs` would listen on all interfaces.
   const server = buildApp({ logger: false })
   let isPaused = false
+  let resumed: PromiseWithResolvers<void> | undefined
   server.addHook('preHandler', async (_request, reply) => {
+    await resumed?.promise
     if (isPaused) return reply.code(503).send()
   })
   await server.listen({ host: '127.0.0.1', port: 0 })
@@ -36,10 +40,15 @@ export const startObjectStore = async (): Promise<ObjectStore> => {
     pause: () => {
       isPaused = true
     },
+    hang: () => {
+      resumed = Promise.withResolvers()
+    },
     resume: () => {
+      resumed?.resolve()
       isPaused = false
     },
     [Symbol.asyncDispose]: async () => {
+      resumed?.resolve()
       await server.close()
     },
   }
