@@ -24,7 +24,7 @@ const shellIn = (folder: string) =>
 
 const python = async (version: string): Promise<Command> => {
   const [$, home] = [shellIn('python'), join(cache, `python-${version}`)]
-  await $`python3 -m venv ${home}`
+  await $`python3 -m venv --clear ${home}`
   await $`${home}/bin/pip install --requirement requirements.txt restate-sdk==${version}`
   await $`${home}/bin/ruff check --no-cache`
   await $`${home}/bin/ruff format --no-cache --check`
