@@ -26,7 +26,7 @@ describe('a cluster of 30 nodes and 1,024 partitions', () => {
     await using cluster = await largeCluster()
     const { report } = await checkSimulated(cluster, patient)
     const { counted, unknown, error } = summary(report)
-    expect({ counted: counted, unknown, error }).toEqual({ counted: [], unknown: [], error: [] })
+    expect({ counted, unknown, error }).toEqual({ counted: [], unknown: [], error: [] })
     expect(report.cluster.lifecycle.state).toBe('serving')
     expect(report.run.rpcs).toBeLessThan(rpcBudget)
   })
