@@ -1,25 +1,35 @@
 /**
  * Measures what `check` costs a real server that retains 100,000 and 1,000,000 calls, while 200 calls are retried, and how busy a command
- * that waits keeps it. The figures are medians of the server's CPU time, and the largest growth of its resident memory in one run.
+ * that waits keeps it. The figures are medians of the server's CPU time, and the largest growth of its memory in one run.
  * Both servers are checked in turn, because the speed of a shared machine varies.
+ * A server that has just made its calls reuses their memory, which hides the cost of a check. So the larger one is also checked after a restart.
  *
  *   npm run bench -- outcomes [--calls 1000000 --rounds 5 --data DIR]
  *
  * Making the calls takes most of the time. With `--data`, the servers keep them in this folder, and the next run only adds the missing calls.
- * The record is for new calls. With calls that are hours old, the sample of the smaller server shrinks, so the ratio rises.
+ * The record is for a run that makes all calls. With stored calls, checks of the smaller server are cheaper, so the ratio exceeds it.
  * The exit code is 1 after a regression.
  */
-import { readFileSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { type Developer, developerAt, type LocalNode, startCluster } from '@restate-preflight/local-cluster'
+import {
+  type Developer,
+  developerAt,
+  type LocalCluster,
+  type LocalNode,
+  startCluster,
+} from '@restate-preflight/local-cluster'
 import { runCli } from '@restate-preflight/local-cluster/harness'
 import { printFigures } from './goals/goals.ts'
+import { type Cost, costOf } from './outcomes/cost.ts'
 import { complete, serveLoad } from './outcomes/load.ts'
-import { check, median, serverCpuMs } from './services/measure.ts'
+import { check, median } from './services/measure.ts'
 
 const failingCalls = 200
+
+/** After this time, the outage counts, and retries are rare. */
+const settleMs = 20_000
 
 const { values: options } = parseArgs({
   options: {
@@ -29,22 +39,6 @@ const { values: options } = parseArgs({
   },
 })
 
-interface Cost {
-  readonly cpuMs: number
-  readonly megabytes: number
-}
-
-const megabytesOf = ({ pid }: LocalNode, field: 'VmRSS' | 'VmHWM'): number =>
-  Number(new RegExp(`${field}:\\s*(\\d+)`).exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1_024
-
-const costOf = async (node: LocalNode, work: () => Promise<unknown>): Promise<Cost> => {
-  // Resets the peak of the resident memory.
-  writeFileSync(`/proc/${node.pid}/clear_refs`, '5')
-  const [cpuMs, megabytes] = [serverCpuMs(node), megabytesOf(node, 'VmRSS')]
-  await work()
-  return { cpuMs: serverCpuMs(node) - cpuMs, megabytes: megabytesOf(node, 'VmHWM') - megabytes }
-}
-
 const killOpenCalls = async (developer: Developer): Promise<void> => {
   const open = `SELECT id FROM sys_invocation_status WHERE status <> 'completed'`
   for (const { id } of await developer.sql<{ readonly id: string }>(open))
@@ -53,6 +47,7 @@ const killOpenCalls = async (developer: Developer): Promise<void> => {
 
 interface Subject {
   readonly calls: number
+  readonly local: LocalCluster
   readonly node: LocalNode
   readonly costs: Cost[]
 }
@@ -89,7 +84,7 @@ const serverWith = async (calls: number): Promise<Subject> => {
     // A killed server would have to repeat its last writes at the next start.
     await node.stopGracefully()
   })
-  return { calls, node, costs: [] }
+  return { calls, local, node, costs: [] }
 }
 
 const findFailingCalls = async (node: LocalNode): Promise<void> => {
@@ -98,18 +93,25 @@ const findFailingCalls = async (node: LocalNode): Promise<void> => {
     throw new Error(screen)
 }
 
-const summarize = async ({ calls, node, costs }: Subject): Promise<Cost> => {
+const cpuMsOf = ({ costs }: Subject): number => median(costs.map(({ cpuMs }) => cpuMs))
+
+const summarize = async (subject: Subject): Promise<void> => {
+  const { calls, node, costs } = subject
   const waiting = await costOf(node, () =>
     runCli(['wait', '--for', 'services/calls-succeed', '--timeout', '30s', '-s', node.address]),
   )
-  const cost = {
-    cpuMs: median(costs.map(({ cpuMs }) => cpuMs)),
-    megabytes: Math.max(...costs.map(({ megabytes }) => megabytes)),
-  }
-  console.log(
-    `${calls} calls: check costs ${cost.cpuMs} ms and ${costs.map(({ megabytes }) => megabytes.toFixed(0)).join(', ')} MB; during wait, the server uses ${(waiting.cpuMs / 30_000).toFixed(2)} cores`,
-  )
-  return cost
+  const each = (field: keyof Cost): string => costs.map((cost) => cost[field].toFixed(0)).join(', ')
+  console.log(`${calls} calls: check costs ${cpuMsOf(subject)} ms`)
+  console.log(`  MB allocated: ${each('allocatedMb')}; with the server's code: ${each('residentMb')}`)
+  console.log(`  during wait, the server uses ${(waiting.cpuMs / 30_000).toFixed(2)} cores`)
+}
+
+const costAfterRestart = async ({ local, node }: Subject): Promise<Cost> => {
+  await node.stopGracefully()
+  await node.start()
+  await local.waitUntilServing()
+  await delay(settleMs)
+  return costOf(node, () => findFailingCalls(node))
 }
 
 const servers = [
@@ -118,12 +120,23 @@ const servers = [
 ] as const
 for (let sent = 0; sent < failingCalls; sent++)
   for (const { node } of servers) await developerAt(node).send('Load/fail')
-// By then, the outage counts, and retries are rare.
-await delay(20_000)
+await delay(settleMs)
 for (let round = 0; round < Number(options.rounds); round++)
   for (const { node, costs } of servers) costs.push(await costOf(node, () => findFailingCalls(node)))
-const [small, large] = [await summarize(servers[0]), await summarize(servers[1])]
+for (const server of servers) await summarize(server)
+const [small, large] = servers
+const restarted = await costAfterRestart(large)
 printFigures(
-  { figure: 'CPU time with ten times the calls', value: large.cpuMs / small.cpuMs, goal: 2, recorded: 1.05 },
-  { figure: 'MB of memory', value: large.megabytes, goal: 50 },
+  {
+    figure: 'CPU time with ten times the calls',
+    value: cpuMsOf(large) / cpuMsOf(small),
+    goal: 2,
+    recorded: 1.05,
+  },
+  {
+    figure: 'MB allocated by any check',
+    value: Math.max(...[...large.costs, restarted].map(({ allocatedMb }) => allocatedMb)),
+    goal: 50,
+  },
+  { figure: 'MB of resident memory, after a restart', value: restarted.residentMb, goal: 50 },
 )
