@@ -1,4 +1,6 @@
+import { facts } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
+import { failingCalls } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { busyView, fresh, old, released, type Scene, verified } from '../../test/releases.ts'
 import { type Behavior, calls, some } from '../../test/traffic.ts'
@@ -13,6 +15,13 @@ const wait: Behavior = { takes: Infinity, open: 'waiting' }
 const queue =
   (step: number) =>
   (index: number): Behavior => ({ takes: 0.5 + index * step, open: 'behind-call' })
+const varied =
+  (word: string) =>
+  (index: number): Behavior =>
+    index % 5 === 0 ? { error: `[500] ${word} ${index}` } : {}
+/** Calls from two hours after the release on, and a read two minutes later. */
+const later: typeof calls = (count, [from, to], how) => calls(count, [7_200 + from, 7_200 + to], how)
+const hoursOld = { ageSeconds: 7_320 }
 const limited = (limit: object) => ({ limits: [{ service: 'Cart', handler: null, ...limit }] })
 
 /** The calls, the outage or doubt that `check` has, and the rule of `verify`. The release is 60 s old. */
@@ -115,6 +124,59 @@ const cases: readonly (readonly [string, Scene['calls'], string, string, Partial
     'new-delay',
     'undecided',
   ],
+  [
+    'three errors after 40 successes',
+    [later(40, [0, 80]), later(3, [80, 120], error)],
+    'all fail',
+    'does-not-work',
+    hoursOld,
+  ],
+  [
+    'a fifth of errors in the first 40 calls',
+    [old(100), fresh(40, some(1, 5, error))],
+    'many fail',
+    'does-worse',
+  ],
+  [
+    'the first errors, hours after the release',
+    [later(40, [0, 80]), later(20, [80, 120], some(1, 2, error))],
+    'many fail',
+    'does-not-work',
+    hoursOld,
+  ],
+  [
+    'an error that only an incident has had',
+    [later(40, [-80, 0], some(7, 10, error)), later(20, [0, 40]), later(40, [40, 120], some(1, 10, error))],
+    'new-error',
+    'undecided',
+    hoursOld,
+  ],
+  [
+    'errors whose texts have always varied',
+    [old(200, varied('old')), fresh(40, varied('new'))],
+    '',
+    'no-worse',
+  ],
+  [
+    'refusals that have probably risen',
+    [old(200, some(3, 10, invalid)), fresh(40, some(1, 2, invalid))],
+    '',
+    'undecided',
+  ],
+  [
+    'refusals like those of a short burst',
+    [old(100, (index) => ([50, 53, 56].includes(index) ? invalid : {})), fresh(30, some(1, 15, invalid))],
+    '',
+    'undecided',
+  ],
+  [
+    'a caller that sends bad input, hours after the release',
+    [later(200, [0, 60]), later(200, [60, 120], some(1, 4, invalid))],
+    '',
+    'undecided',
+    hoursOld,
+  ],
+  ['a first revision that refuses every call', [fresh(20, invalid)], 'all fail', 'does-not-work'],
   ['an incident that is over', [calls(200, [-900, -600]), old(300, error), fresh(30)], '', 'no-worse'],
   [
     'one bad input, three times',
@@ -139,6 +201,27 @@ const cases: readonly (readonly [string, Scene['calls'], string, string, Partial
     'no-worse',
   ],
   ['timeouts that are new', [old(100), fresh(40, timeout)], '', 'undecided'],
+  ['a first revision that limits every call', [fresh(40, { error: '[429] slow down' })], '', 'undecided'],
+  [
+    'young retries among the first calls',
+    [calls(40, [40, 55]), calls(20, [55, 60], some(1, 2, retry))],
+    '',
+    'undecided',
+  ],
+  ['two retried calls of a first revision', [fresh(10, some(1, 5, retry)), busyView], '', 'undecided'],
+  [
+    'first calls that poll, of which a few have ended',
+    [calls(100, [35, 60], some(7, 10, poll))],
+    '',
+    'works',
+  ],
+  [
+    'retries that a fix at the same address has not ended',
+    [calls(200, [-900, -600]), old(20, { ...retry, deployment: 'dp_2' })],
+    'all fail',
+    'does-worse',
+    { ageSeconds: 120 },
+  ],
   ['retries of a new handler', [fresh(28, retry)], 'all fail', 'does-not-work'],
   ['retries of a quarter of the calls', [old(900), fresh(40, some(1, 4, retry))], 'many fail', 'does-worse'],
   [
@@ -217,6 +300,21 @@ const cases: readonly (readonly [string, Scene['calls'], string, string, Partial
     'undecided',
   ],
   ['calls that hang', [old(900), fresh(30, hang), busyView], 'all are stuck', 'does-worse'],
+  ['a first revision whose calls mostly hang', [fresh(100, some(7, 10, hang))], 'few-end', 'undecided'],
+  ['calls that hang after only five successes', [old(5), fresh(20, hang)], 'all are stuck', 'does-worse'],
+  [
+    'one slow call of a handler that had none',
+    [old(40), fresh(25, (index) => (index === 10 ? { takes: 8 } : {}))],
+    '',
+    'undecided',
+  ],
+  [
+    'a brief delay of the last calls',
+    [later(200, [0, 60]), later(20, [60, 65], { takes: 3 })],
+    '',
+    'works',
+    hoursOld,
+  ],
   ['four of five calls that hang', [old(200), fresh(250, some(4, 5, hang))], 'many are stuck', 'does-worse'],
   [
     'calls that are too young to be late',
@@ -242,6 +340,26 @@ const cases: readonly (readonly [string, Scene['calls'], string, string, Partial
     'works',
   ],
   ['first calls that wait for a slot', [fresh(79, { ...hang, open: 'unstarted' })], 'few-end', 'undecided'],
+  [
+    'first calls that have waited for a key for ten minutes',
+    [fresh(5, { ...hang, open: 'behind-call' })],
+    'all are stuck',
+    'does-not-work',
+    { ageSeconds: 700 },
+  ],
+  [
+    'calls that have reached their usual sleep',
+    [old(100, { ...wait, takes: 40 }), calls(30, [30, 55], { ...wait, takes: 40 })],
+    '',
+    'no-worse',
+  ],
+  [
+    'a person who answers later than usual',
+    [calls(40, [-900, -300], { ...wait, takes: 120 }), fresh(40, wait)],
+    '',
+    'no-worse',
+    { ageSeconds: 1_800 },
+  ],
   ['calls that wait for a person, as before', [old(40, wait), fresh(40, wait)], '', 'no-worse'],
   ['a workflow that fails before its wait', [old(40, wait), fresh(40, retry)], 'all fail', 'does-worse'],
   [
@@ -281,6 +399,13 @@ const cases: readonly (readonly [string, Scene['calls'], string, string, Partial
     'does-not-work',
     limited({ durationSeconds: 5 }),
   ],
+  [
+    'a delay below the time that outages must last',
+    [old(200), fresh(60, { takes: 8 })],
+    '',
+    'no-worse',
+    limited({ seconds: 30 }),
+  ],
   ['a handler whose outages are off', [old(200), fresh(40, error)], '', 'no-worse', limited({ isOff: true })],
 ]
 
@@ -316,3 +441,27 @@ it('does not blame a fix for an outage that is older', () => {
     { release: null, seconds: 659 },
   ])
 })
+
+it('shows the new error, although a usual one came last', () => {
+  const usual = { error: '[500] out of stock' }
+  const all = [old(200, some(1, 20, usual)), fresh(30, (index) => (index < 29 ? error : usual))]
+  expect(lifecycleOf(released({ calls: all }).build()).outages).toMatchObject([{ seen: error.error }])
+})
+
+it.for([
+  ['retrying', 3],
+  ['paused', 1],
+] as const)(
+  'gives a fix the exit code for a queue behind an old call that is %s: %d',
+  async ([status, exitCode]) => {
+    const all = [
+      calls(200, [-900, -600]),
+      old(1, { ...hang, open: status }),
+      fresh(20, { ...hang, open: 'behind-failure', deployment: null }),
+    ]
+    const cluster = released({ calls: all }).set(facts.failingCalls, [
+      failingCalls({ status, deployment: null, failedOn: 'dp_1' }),
+    ])
+    expect(await verified([cluster], { forMs: 0 })).toMatchObject({ exitCode })
+  },
+)

@@ -38,6 +38,12 @@ it.for([`RRRRRRRRRR${good(20)}`, `SSSSSSSSSS${good(5)}`])('accepts a recovery: %
   expect([...outages, ...doubts]).toEqual([])
 })
 
+it('doubts new hangs, although the first calls hang too', () => {
+  expect(checked(`${'H'.repeat(100)}${good(100)}H.H.H${good(20)}`).doubts).toMatchObject([
+    { because: 'new-delay' },
+  ])
+})
+
 it('does not let a short incident excuse the slow calls of a release', async () => {
   const all = [drawn(`${good(13)}SS.SS${good(20)}`, -76), drawn('..S......S...S......S...')]
   expect((await verified([released({ calls: all, ageSeconds: 48 })], { forMs: 0 })).rule).toBe('undecided')
