@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { developerAt, serveEndpoint, serveServices, startCluster } from '@restate-preflight/local-cluster'
-import { type Context, createEndpointHandler, object, service } from '@restatedev/restate-sdk'
+import { type Context, createEndpointHandler, object, service, TerminalError } from '@restatedev/restate-sdk'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
 import { preflight, problems, type Report } from '../src/preflight.ts'
@@ -140,4 +140,25 @@ it('passes the same code again, although half of its calls poll by throwing and 
   const verified = await ask('verify')
   expect(verified.stdout).toMatch(/^✓ Job, revision 2, does no worse[^]*✓ Job\/approve[^]*✓ Job\/poll/)
   expect(await judged()).toMatchObject({ verdict: 'ok' })
+})
+
+it('doubts a handler that has asked every caller to try later, until a call succeeds', async () => {
+  const { deploy, developer, repeat, judged } = await start()
+  let isFull = true
+  const add = async () => {
+    if (isFull) throw new TerminalError('slow down', { errorCode: 429 })
+  }
+  await deploy(service({ name: 'Cart', handlers: { add, view: works } }))
+  await repeat(5, 'call', 'Cart/view')
+  for (let index = 0; index < 20; index++)
+    await expect(developer.call('Cart/add')).rejects.toThrow('slow down')
+  const report = await judged()
+  expect(report.findings.find(({ key }) => key?.startsWith('Cart'))).toMatchObject({
+    severity: 'medium',
+    details: 'Error: [429] slow down.',
+  })
+  expect(report.gate.exitCode).toBe(0)
+  isFull = false
+  await repeat(1, 'call', 'Cart/add')
+  expect(problems(await judged())).toEqual([])
 })

@@ -200,8 +200,19 @@ const cases: readonly (readonly [string, Scene['calls'], string, string, Partial
     '',
     'no-worse',
   ],
-  ['timeouts that are new', [old(100), fresh(40, timeout)], '', 'undecided'],
-  ['a first revision that limits every call', [fresh(40, { error: '[429] slow down' })], '', 'undecided'],
+  ['timeouts that are new', [old(100), fresh(40, timeout)], 'few-succeed', 'undecided'],
+  [
+    'a first revision that limits every call',
+    [fresh(40, { error: '[429] slow down' })],
+    'few-succeed',
+    'undecided',
+  ],
+  [
+    'the only two calls of a handler, which are stuck in a queue',
+    [fresh(2, { ...hang, open: 'behind-failure' }), busyView],
+    '',
+    'undecided',
+  ],
   [
     'young retries among the first calls',
     [calls(40, [40, 55]), calls(20, [55, 60], some(1, 2, retry))],

@@ -82,7 +82,7 @@ export const doubtIn = (evidence: Evidence): CallDoubt | undefined => {
     .filter((trend) => (trend !== late || isOnProbation) && mayRise(trend))
   const rules: readonly (readonly [CallDoubt['because'], applies: boolean, readonly CallGroup[]])[] = [
     ['new-error', failingShare === undefined, errors.filter(newErrors(evidence))],
-    ['few-succeed', !hasSuccess, [...since('failed', 'refused'), ...lasting]],
+    ['few-succeed', !hasSuccess, [...since('failed', 'refused', 'deferred'), ...lasting]],
     [
       'few-succeed',
       exceeds(failed, nearlyHalf) && failed.now.failed > nearlyHalf * failed.now.calls,
@@ -94,7 +94,7 @@ export const doubtIn = (evidence: Evidence): CallDoubt | undefined => {
     ['few-succeed', true, beforeShortRecovery(retried, evidence)],
     ['new-delay', late.usual.calls >= minPromptCalls && delayed.some(isRunning), delayed],
     ['few-end', late.usual.calls === 0 && exceeds(late, 0.5), hanging],
-    ['unsettled', !hasSuccess, since('retried', 'stuck', 'late', 'deferred')],
+    ['unsettled', !hasSuccess, since('retried', 'stuck', 'late')],
     ['unsettled', retried.now.failed >= largeRise * retried.now.calls, retried.bad],
     ['unsettled', true, rising.flatMap(({ bad }) => bad)],
   ]

@@ -44,7 +44,7 @@ const late = {
 
 const doubt = {
   details: 'Error: {seen}.',
-  impact: '{ended} failed in the last {age}. That is too few to be sure of an outage.',
+  impact: '{ended} failed in the last {age}. It is not clear that this is an outage.',
   fix: [inspect, ifIntended],
 } as const
 
