@@ -3,6 +3,9 @@ import { dirname, join, relative } from 'node:path'
 import { defaultExclude, defineConfig, type ViteUserConfig } from 'vitest/config'
 import type { Reporter } from 'vitest/node'
 
+// nx sets FORCE_COLOR. With both variables, each Node.js process that a test starts would print a warning.
+if (process.env['FORCE_COLOR'] !== undefined) delete process.env['NO_COLOR']
+
 /**
  * Tests read the sources: the source condition of our packages' exports makes a build unnecessary. Node.js also gets these conditions, so
  * with `import` among them, `require` would load ES modules.
