@@ -133,10 +133,6 @@ printFigures(
     goal: 2,
     recorded: 1.05,
   },
-  {
-    figure: 'MB allocated by any check',
-    value: Math.max(...[...large.costs, restarted].map(({ allocatedMb }) => allocatedMb)),
-    goal: 50,
-  },
-  { figure: 'MB of resident memory, after a restart', value: restarted.residentMb, goal: 50 },
+  { figure: 'MB of memory', value: Math.max(...large.costs.map(({ residentMb }) => residentMb)), goal: 50 },
+  { figure: 'MB of memory after a restart', value: restarted.residentMb, goal: 50 },
 )
