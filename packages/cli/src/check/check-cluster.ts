@@ -6,7 +6,6 @@ import {
   type RunInput,
   type RunResult,
   runChecks,
-  type SnapshotSource,
   type WaiverSet,
 } from '@restate-preflight/engine'
 import type { Recorder } from '../history/recorder.ts'
@@ -17,7 +16,7 @@ import type { Prepared } from './prepare.ts'
 import type { Progress } from '../output/progress.ts'
 import type { OpenSource } from '../connect/disposable-source.ts'
 
-export interface CheckClusterInput extends Pick<RunInput, 'signal' | 'onPause' | 'untilPassed'> {
+export interface CheckClusterInput extends Pick<RunInput, 'also' | 'signal' | 'onPause' | 'untilPassed'> {
   readonly settings: Settings
   readonly prepared: Prepared
   readonly waivers: WaiverSet | undefined
@@ -32,8 +31,6 @@ export interface CheckClusterInput extends Pick<RunInput, 'signal' | 'onPause' |
   readonly earlier?: Snapshot | undefined
   /** Default: the policy in the settings. */
   readonly policy?: RunInput['policy']
-  /** IDs of facts to record although no check needs them. */
-  readonly alsoRead?: readonly string[]
   /** Default: a random ID. */
   readonly runId?: string
   readonly progress?: Progress
@@ -53,12 +50,13 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
       recordedOf: recorder.recordedOf,
       open: (widened) => openOrExplain(widened, prepared.collectors, input.now),
     })
-  const read = withFacts(reached ?? opened, input.alsoRead ?? [])
+  const read = reached ?? opened
   const source = recorder?.comparing(read) ?? read
   const result = await runChecks({
     ...judgingOf(settings, prepared, waivers, tool),
     policy: input.policy ?? settings,
     source: earlier === undefined ? source : comparedWith(source, earlier),
+    also: input.also ?? [],
     runId: input.runId ?? randomUUID(),
     signal: input.signal,
     untilPassed: input.untilPassed,
@@ -69,17 +67,4 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
   progress?.done()
   if (recorder === undefined || !shouldRecord()) return result
   return { ...result, report: await recorder.record(result) }
-}
-
-/** Adds facts to the first snapshot, which is the one that is recorded. */
-const withFacts = (source: SnapshotSource, factIds: readonly string[]): SnapshotSource => {
-  let added = factIds
-  return {
-    live: source.live,
-    collect: (request) => {
-      const needs = new Set([...request.needs, ...added])
-      added = []
-      return source.collect({ ...request, needs })
-    },
-  }
 }

@@ -55,7 +55,7 @@ export const scheduleOf = (input: ScheduleInput): Schedule => {
         tool,
         open: () => openOrExplain(settings, prepared.collectors, now),
         now,
-        alsoRead: needsSizes ? [facts.metrics.id, facts.trimPoint.id] : [],
+        also: needsSizes ? [facts.metrics, facts.trimPoint] : [],
         openRecorder: () => recorderIn(history, settings, { readHistory, watched, onFailure: onUnrecorded }),
         shouldRecord: () => !stopped.aborted,
         runId,
