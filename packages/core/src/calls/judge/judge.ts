@@ -48,8 +48,10 @@ export const judgeCalls = (calls: HandlerCalls): CallVerdict => {
     return { ...seen, trouble: undefined, doubt: undefined }
 
   const byChange = seriesOf(settled, 'changed')
+  const isBad = (group: CallGroup): boolean => fates.get(group) !== 'ok' && group.state !== 'succeeded'
+  const overall = trendOf(byChange, isBad, releaseSeconds, true)
   const trendFor = (fate: Fate) =>
-    trendOf(byChange, (group) => fates.get(group) === fate, releaseSeconds, fate !== 'failed')
+    trendOf(byChange, (group) => fates.get(group) === fate, releaseSeconds, fate !== 'failed', overall)
   const timed = groups.filter(({ state }) => state !== 'failed')
   const isLate = (group: CallGroup): boolean => fates.get(group) !== 'ok' && group.seconds >= lateSeconds
   const horizon = overtakenBy(timed.filter((group) => isOpen(group) && !isLate(group)))

@@ -37,12 +37,17 @@ export interface Trend {
   readonly isSinceRelease: boolean
 }
 
-/** The trend of a series that is split at the release. A period in which most calls failed is only usual if `mayBeMost` is set. */
+/**
+ * The trend of a series that is split at the release. A period in which most calls failed is only usual if `mayBeMost` is set.
+ * `overall` is the trend of all kinds of bad calls in that series. Its incidents are never usual: a call that hangs, for example,
+ * does not get as far as its usual error.
+ */
 export const trendOf = (
   series: readonly Slice[],
   isBad: (group: CallGroup) => boolean,
   releaseSeconds: number,
   mayBeMost: boolean,
+  overall?: Trend,
 ): Trend => {
   const counted = counting(series, isBad)
   const before = periodsOf(
@@ -55,8 +60,14 @@ export const trendOf = (
     after.slice(0, -1).flatMap(({ slices }) => slices),
     'past',
   )
-  const earlier = [...before, ...since].filter(({ calls, failed }) => mayBeMost || 2 * failed <= calls)
-  const steady = new Set(withoutBurst([...before, ...since].flatMap(({ slices }) => slices)).slices)
+  const calm = new Set(
+    (overall ? [...overall.usual.slices, ...overall.now.slices] : series).map(({ ageSeconds }) => ageSeconds),
+  )
+  const past = [...before, ...since].map(({ slices }) =>
+    periodOf(slices.filter(({ ageSeconds }) => calm.has(ageSeconds))),
+  )
+  const earlier = past.filter(({ calls, failed }) => mayBeMost || 2 * failed <= calls)
+  const steady = new Set(withoutBurst(past.flatMap(({ slices }) => slices)).slices)
   const sinceFirst = periodOf(now.slices.slice(now.slices.findIndex(({ failed }) => failed > 0)))
   const onsetSeconds = sinceFirst.slices[0]?.ageSeconds ?? 0
   return {

@@ -1,7 +1,7 @@
 import type { CallGroup } from '../../model/index.ts'
 import { beforeDelay, type Evidence, largeRise, newErrors } from './evidence.ts'
 import { countOf, countOlder, groupsIn, type Period } from './series.ts'
-import { clearChance, hasRisen, type Share } from './shares.ts'
+import { clearChance, hasRisen, type Share, totalOf } from './shares.ts'
 import { hasRecovered } from './trend.ts'
 
 /** Clearly more calls than usual have a bad fate. */
@@ -55,7 +55,12 @@ const endedBadly = (fate: 'failed' | 'refused', evidence: Evidence): Trouble | u
   // A slow handler would seem to have only its quick errors.
   const open = having('open').filter(({ started }) => started[1] <= trouble.seconds)
   const now = { calls: trend.now.calls + countOf(open), failed: trend.now.failed }
-  const hasClearRise = isClearRise(trend.usual, now, trouble, evidence)
+  // A past in which no call worked is an incident, and no baseline.
+  const good = new Set(having('ok'))
+  const hasWorked = groupsIn(trend.usual.slices).some(
+    (group) => group.state === 'succeeded' || good.has(group),
+  )
+  const hasClearRise = isClearRise(hasWorked ? trend.usual : totalOf([]), now, trouble, evidence)
   if (limits.failingShare !== undefined) return hasClearRise ? trouble : undefined
   const isMost = now.failed >= limits.calls && hasRisen(fixedShare(0.5), now, clearChance)
   if (fate === 'failed') return hasClearRise || isMost ? trouble : undefined
