@@ -9,6 +9,11 @@ describe('the state of a node', () => {
     builder.change(facts.clusterState, seeingDead(3), 'N1').change(facts.clusterState, seeingDead(3), 'N2')
   const changed = (change: object): ClusterBuilder =>
     clusterBuilder().change(facts.ident, (ident) => ({ ...ident, ...change }), 'N3')
+  const leaderless = (...nodes: readonly string[]): ClusterBuilder =>
+    nodes.reduce(
+      (builder, node) => builder.change(facts.metadataServer, (view) => ({ ...view, leader: null }), node),
+      clusterBuilder().lose(facts.linearizableRead, 'N3', 'RP3001'),
+    )
 
   it.each<readonly [NodeState, string, ClusterBuilder]>([
     ['serving', 'a healthy node', clusterBuilder()],
@@ -55,13 +60,16 @@ describe('the state of a node', () => {
       'a node that has just come back and is still seen dead',
       seenDead(changed({ ageSeconds: 3 })),
     ],
+    ['isolated', 'a node that alone cannot read the store', leaderless('N3')],
     [
       'isolated',
-      'a node that alone cannot read the store',
-      clusterBuilder()
-        .lose(facts.linearizableRead, 'N3', 'RP3001')
-        .change(facts.metadataServer, (view) => ({ ...view, leader: null }), 'N3'),
+      'such a node if only this machine cannot reach a member',
+      leaderless('N3').down('N1', 'RP6006'),
     ],
+    // Seen on 1.8.1 when N2 came back: the election ended between two requests.
+    ['serving', 'a node that is read as the quorum returns', leaderless('N2', 'N3').down('N1')],
+    ['serving', 'a node without whose vote the store could not have answered', leaderless('N3').down('N1')],
+    ['serving', 'a node that is read as an election ends', leaderless('N1', 'N2', 'N3')],
   ])('is %s: %s', (state, _, builder) => {
     expect(lifecycleOf(builder.build()).nodes.get('N3')).toMatchObject({ state })
   })

@@ -1,5 +1,7 @@
-import { isGatewayFailure } from '../../error/silence.ts'
-import type { NodeEntry } from '../../snapshot/snapshot.ts'
+import { majority } from '../../cluster/quorum.ts'
+import { isDown, isGatewayFailure } from '../../error/silence.ts'
+import { isMetadataMember } from '../../model/index.ts'
+import { type NodeEntry, nodeKey } from '../../snapshot/snapshot.ts'
 import { identOf, type ClusterView } from '../cluster-view.ts'
 import type { NodeStateDefinition } from '../definition.ts'
 import { whyOutdated } from './outdated.ts'
@@ -8,13 +10,13 @@ export const isolated: NodeStateDefinition = {
   state: 'isolated',
   meaning: 'The node cannot reach the metadata store, but the other nodes can.',
   holds:
-    'it is alive and its generation is current, but the metadata store can only be read through other nodes, and its own metadata server does not know a leader',
+    'it is alive and its generation is current, but the metadata store can only be read through other nodes, its own metadata server does not know a leader, and the store has a majority without it',
   usualSeconds: null,
   ends: 'from-outside',
   stage: 1,
   next: ['serving', 'zombie', 'shutting-down'],
   judge: (view, node) =>
-    whyOutdated(view, node) === null && isCutOff(view, node)
+    whyOutdated(view, node) === null && isCutOff(view, node) && !lacksMajority(view)
       ? 'it cannot reach the metadata store, but the other nodes can'
       : null,
   nextStep: 'restore the network connection between it and the other nodes.',
@@ -27,4 +29,14 @@ const isCutOff = (view: ClusterView, node: NodeEntry): boolean => {
   const server = view.metadataServers.get(node.key)
   if (server !== undefined && server.leader !== null) return false
   return [...view.reads].some(([key, read]) => key !== node.key && read.status === 'collected')
+}
+
+/**
+ * Whether too many members of the store are down or without a leader. If a read worked nevertheless, an election started or ended between
+ * the requests, and a read that failed says nothing about the network.
+ */
+const lacksMajority = ({ nodesConfiguration, idents, metadataServers }: ClusterView): boolean => {
+  const members = nodesConfiguration?.nodes.filter(isMetadataMember).map(({ id }) => nodeKey(id)) ?? []
+  const led = members.filter((key) => !isDown(idents.get(key)) && metadataServers.get(key)?.leader !== null)
+  return members.length > 0 && led.length < majority(members.length)
 }
