@@ -44,7 +44,9 @@ describe('removing a node with the commands of can-i remove', () => {
   /** Runs the commands in their order, except the one that asks again. */
   const follow = async ({ nextSteps }: Answer): Promise<void> => {
     for (const step of nextSteps) {
-      const [program, subcommand = '', ...args] = step.command?.split(' ') ?? []
+      // While a node has just started, the advice is to ask again later instead of trimming logs.
+      if (step.command === undefined) continue
+      const [program, subcommand = '', ...args] = step.command.split(' ')
       if (program === 'restatectl') await followAdvice({ actions: [step] })
       else if (subcommand !== 'can-i') {
         const { exitCode, stderr } = await preflight([subcommand, ...args])
