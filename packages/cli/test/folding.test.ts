@@ -9,7 +9,7 @@ import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 /** A single fault with all its consequences, as far as they are visible from outside. */
 type Fault = (builder: ClusterBuilder) => ClusterBuilder
 
-const nodes = ['N1', 'N2', 'N3']
+const nodes = ['N1', 'N2', 'N3', 'N4', 'N5']
 const partitions = [0, 1, 2, 3]
 
 const inEveryView =
@@ -19,7 +19,7 @@ const inEveryView =
       try {
         return all.change(facts.clusterState, change, node)
       } catch {
-        return all // The node is down: it has no view.
+        return all // The node is down or does not exist: it has no view.
       }
     }, builder)
 
@@ -172,8 +172,15 @@ const judge = (...happened: readonly string[]): Promise<Report> => {
   return report
 }
 
+/** The metadata store only survives two of these faults if it has five members. */
+const costsAVote = new Set(['a dead node', 'a hung node', 'a lost disk', 'a node cut off'])
+
 const judgeAnew = async (happened: readonly string[]): Promise<Report> => {
-  const builder = happened.reduce((all, name) => faults[name]?.(all) ?? all, clusterBuilder({ addresses: 3 }))
+  const size = happened.filter((name) => costsAVote.has(name)).length > 1 ? 5 : 3
+  const builder = happened.reduce(
+    (all, name) => faults[name]?.(all) ?? all,
+    clusterBuilder({ nodes: size, addresses: size }),
+  )
   const { report } = await runChecks({
     source: recordedSource(builder.build()),
     plan: planChecks(plugins, { select: [], skip: [], settings: {} }),
