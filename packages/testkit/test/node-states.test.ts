@@ -69,7 +69,13 @@ describe('the state of a node', () => {
     // Seen on 1.8.1 when N2 came back: the election ended between two requests.
     ['serving', 'a node that is read as the quorum returns', leaderless('N2', 'N3').down('N1')],
     ['serving', 'a node without whose vote the store could not have answered', leaderless('N3').down('N1')],
-    ['serving', 'a node that is read as an election ends', leaderless('N1', 'N2', 'N3')],
+    // N1 and N2 can elect a leader on their own, so nothing shows that they reach N3.
+    [
+      'isolated',
+      'a node that cannot read the store while no member has a leader',
+      leaderless('N1', 'N2', 'N3'),
+    ],
+    ['isolated', 'a node that cannot read the store while one member has a leader', leaderless('N2', 'N3')],
   ])('is %s: %s', (state, _, builder) => {
     expect(lifecycleOf(builder.build()).nodes.get('N3')).toMatchObject({ state })
   })

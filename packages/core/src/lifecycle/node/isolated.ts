@@ -16,7 +16,7 @@ export const isolated: NodeStateDefinition = {
   stage: 1,
   next: ['serving', 'zombie', 'shutting-down'],
   judge: (view, node) =>
-    whyOutdated(view, node) === null && isCutOff(view, node) && !lacksMajority(view)
+    whyOutdated(view, node) === null && isCutOff(view, node) && !isVoteNeeded(view, node)
       ? 'it cannot reach the metadata store, but the other nodes can'
       : null,
   nextStep: 'restore the network connection between it and the other nodes.',
@@ -32,11 +32,11 @@ const isCutOff = (view: ClusterView, node: NodeEntry): boolean => {
 }
 
 /**
- * Whether too many members of the store are down or without a leader. If a read worked nevertheless, an election started or ended between
- * the requests, and a read that failed says nothing about the network.
+ * Whether the store has no majority without this member. A read that worked through another node then shows that they are connected, and
+ * that the quorum was lost or regained between the requests.
  */
-const lacksMajority = ({ nodesConfiguration, idents, metadataServers }: ClusterView): boolean => {
+const isVoteNeeded = ({ nodesConfiguration, idents }: ClusterView, node: NodeEntry): boolean => {
   const members = nodesConfiguration?.nodes.filter(isMetadataMember).map(({ id }) => nodeKey(id)) ?? []
-  const led = members.filter((key) => !isDown(idents.get(key)) && metadataServers.get(key)?.leader !== null)
-  return members.length > 0 && led.length < majority(members.length)
+  const others = members.filter((key) => key !== node.key && !isDown(idents.get(key)))
+  return members.includes(node.key) && others.length < majority(members.length)
 }
