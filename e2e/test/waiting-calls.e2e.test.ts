@@ -1,9 +1,10 @@
+import { writeFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import { developerAt, serveEndpoint, serveServices, startCluster } from '@restate-preflight/local-cluster'
 import { type Context, createEndpointHandler, object, service, TerminalError } from '@restatedev/restate-sdk'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
-import { preflight, problems, type Report } from '../src/preflight.ts'
+import { fixture, preflight, problems, type Report } from '../src/preflight.ts'
 
 const works = async (): Promise<void> => undefined
 const logger = () => undefined
@@ -42,7 +43,8 @@ const start = async (env: Readonly<Record<string, string>> = {}) => {
           ).toBeGreaterThanOrEqual(count),
         eventually,
       ),
-    judged: async () => JSON.parse((await ask('check', '-o', 'json')).stdout) as Report,
+    judged: async (...args: readonly string[]) =>
+      JSON.parse((await ask('check', '-o', 'json', ...args)).stdout) as Report,
   }
 }
 
@@ -140,6 +142,28 @@ it('passes the same code again, although half of its calls poll by throwing and 
   const verified = await ask('verify')
   expect(verified.stdout).toMatch(/^✓ Job, revision 2, does no worse[^]*✓ Job\/approve[^]*✓ Job\/poll/)
   expect(await judged()).toMatchObject({ verdict: 'ok' })
+})
+
+it('lets a call poll for its duration, with a queue behind it and across a release', async () => {
+  const { deploy, repeat, until, judged } = await start()
+  let isReady = false
+  const provision = async (context: Context) => {
+    await context.run(works)
+    if (!isReady) throw new Error('not ready')
+  }
+  const options = { retryPolicy: { initialInterval: 2_000, maxInterval: 2_000 } }
+  const code = object({ name: 'Machine', handlers: { provision }, options })
+  const config = fixture('duration.yaml')
+  await writeFile(config, 'outages: { Machine: { duration: 20m } }')
+  await deploy(code)
+  await repeat(6, 'send', 'Machine/one/provision')
+  await until(6, waitsLong)
+  expect((await judged()).gate.exitCode).toBe(1)
+  const before = problems(await judged('--config', config))
+  await deploy(code)
+  expect([before, problems(await judged('--config', config))]).toEqual([[], []])
+  isReady = true
+  await until(6, "completion_result = 'success'")
 })
 
 it('doubts a handler that has asked every caller to try later, until a call succeeds', async () => {

@@ -16,15 +16,11 @@ export {
 } from './advice/pod-steps.ts'
 export { shellWord } from './advice/shell-word.ts'
 export { callErrorModes } from './calls/error-codes.ts'
+export { handlerKey } from './calls/handler-key.ts'
+export type { CodeUnderTest } from './calls/judge/code-under-test.ts'
 export { describeCalls, durationText } from './calls/judge/describe.ts'
 export { freshSeconds, quantileOf } from './calls/judge/fates.ts'
-export {
-  type CodeUnderTest,
-  handlerKey,
-  type HandlerVerdict,
-  handlerVerdicts,
-  retainsCalls,
-} from './calls/judge/handler-verdicts.ts'
+export { type HandlerVerdict, handlerVerdicts, retainsCalls } from './calls/judge/handler-verdicts.ts'
 export { countOf } from './calls/judge/series.ts'
 export { jsonErrorPosition } from './error/json-position.ts'
 export { pValueOf } from './calls/judge/shares.ts'

@@ -1,5 +1,6 @@
 import { draftOf, toAction } from '../advice/action.ts'
 import { cautionFor, withoutDanger } from '../advice/dangerous-steps.ts'
+import { pollingCalls } from '../calls/judge/polling.ts'
 import { handlerDoubts } from '../outages/handlers.ts'
 import { outagesIn } from '../outages/outages-in.ts'
 import { podsIn, stepsInPods } from '../advice/pod-steps.ts'
@@ -24,7 +25,7 @@ export const lifecycleOf = (snapshot: Snapshot): Lifecycle => {
         tasks: step.tasks,
         nodes: step.on === undefined ? undefined : [step.on],
       }))
-    const doubts = handlerDoubts(snapshot)
+    const [doubts, polling] = [handlerDoubts(snapshot), pollingCalls(snapshot)]
     return {
       state,
       because: judgement.because,
@@ -35,6 +36,7 @@ export const lifecycleOf = (snapshot: Snapshot): Lifecycle => {
       transitions: transitionsIn(state, judgement, view, nodes),
       outages: outagesIn(snapshot, { state, nodes }),
       ...(doubts.length > 0 && { doubts }),
+      ...(polling.length > 0 && { polling }),
     }
   }
   throw new Error('the last state of a cluster always holds')

@@ -1,4 +1,5 @@
 import type { Action } from '../advice/action.ts'
+import type { FailingCalls } from '../model/index.ts'
 import type { HandlerDoubt, Outage } from '../outages/outage.ts'
 
 /** The states of a node. */
@@ -57,6 +58,8 @@ export interface Lifecycle {
   readonly outages: readonly Outage[]
   /** The handlers without an outage that are not known to work. Missing if there are none. */
   readonly doubts?: readonly HandlerDoubt[]
+  /** The entries of `facts.failingCalls` whose calls are retried on purpose. Missing if there are none. */
+  readonly polling?: readonly FailingCalls[]
 }
 
 /** The state of a node, and the reason for it. */

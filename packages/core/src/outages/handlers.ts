@@ -1,6 +1,7 @@
+import { handlerKey } from '../calls/handler-key.ts'
 import { describeCalls, awaitedBy } from '../calls/judge/describe.ts'
 import { isOpen, recentSeconds } from '../calls/judge/evidence.ts'
-import { handlerKey, type HandlerVerdict, handlerVerdicts } from '../calls/judge/handler-verdicts.ts'
+import { type HandlerVerdict, handlerVerdicts } from '../calls/judge/handler-verdicts.ts'
 import { defaultOutageLimit } from '../calls/judge/limits.ts'
 import { countOf } from '../calls/judge/series.ts'
 import type { Trouble } from '../calls/judge/troubles.ts'

@@ -1,4 +1,4 @@
-import type { CallGroup } from '../../model/index.ts'
+import type { CallError, CallGroup } from '../../model/index.ts'
 import { type CallLimits, defaultOutageLimit } from './limits.ts'
 import { counting, countOf, groupsIn, periodsOf, seriesOf, type Slice } from './series.ts'
 import { finePeriods, totalOf } from './shares.ts'
@@ -22,7 +22,11 @@ export interface Habits {
   /** For how long calls may poll by retries. */
   readonly pollSeconds: number
   readonly expectedCodes: ReadonlySet<number>
+  /** Whether the release is held to the calls before it: its own calls set no habit, and small rises count. */
+  readonly isOnProbation: boolean
 }
+
+const probationSeconds = 3_600
 
 /** How long the first calls of a handler may poll, or stand in a queue. */
 export const firstCallSeconds = 600
@@ -52,7 +56,6 @@ export const fateOf = (
   } = group
   const { lateSeconds, expectedCodes } = habits
   const status = error?.status ?? 500
-  const isClientError = status >= 400 && status < 500
   const unlessLate = (fate: Fate): Fate => (seconds >= lateSeconds ? 'late' : fate)
   switch (state) {
     case 'succeeded':
@@ -60,14 +63,11 @@ export const fateOf = (
     case 'failed':
       if (expectedCodes.has(status)) return 'ok'
       if (tryLaterCodes.includes(status)) return 'deferred'
-      return isClientError ? 'refused' : 'failed'
+      return isClientError(status) ? 'refused' : 'failed'
     case 'paused':
       return 'retried'
-    case 'retrying': {
-      const byCode = isClientError || expectedCodes.has(status) ? firstCallSeconds : 0
-      const polls = error?.code === 'RT0007' && idleSeconds < Math.max(habits.pollSeconds, byCode)
-      return polls ? unlessLate('open') : 'retried'
-    }
+    case 'retrying':
+      return error !== undefined && polls(error, idleSeconds, habits) ? unlessLate('open') : 'retried'
     case 'waiting':
       return lateSeconds > longWaitSeconds ? 'ok' : unlessLate(lateSeconds > usualWaitSeconds ? 'ok' : 'open')
     case 'running':
@@ -84,12 +84,23 @@ export const fateOf = (
   }
 }
 
-/** The habits that `groups` show, unless the limits set them. `all` includes the calls under test. */
-export const habitsOf = (
-  groups: readonly CallGroup[],
-  all: readonly CallGroup[],
-  limits: CallLimits,
-): Habits => {
+/** Whether a call that has been retried for this time does so on purpose. Only the handler's own errors can mean that. */
+export const polls = (
+  { code, status }: Pick<CallError, 'code' | 'status'>,
+  seconds: number,
+  { expectedCodes, pollSeconds }: Habits,
+): boolean => {
+  const byCode = isClientError(status) || expectedCodes.has(status) ? firstCallSeconds : 0
+  return code === 'RT0007' && seconds < Math.max(pollSeconds, byCode)
+}
+
+const isClientError = (status: number): boolean => status >= 400 && status < 500
+
+/** The habits that the calls of a handler show, unless the limits set them. */
+export const habitsOf = (all: readonly CallGroup[], limits: CallLimits, releaseSeconds: number): Habits => {
+  const before = all.filter(({ started }) => started[0] > releaseSeconds)
+  const isOnProbation = releaseSeconds < probationSeconds && before.some(({ state }) => state === 'succeeded')
+  const groups = isOnProbation ? before : all
   const successes = groups.filter(({ state }) => state === 'succeeded')
   const lastSuccess = Math.min(...successes.map(({ changed }) => changed[1]))
   const recurring = tryLaterCodes.filter((code) =>
@@ -113,6 +124,7 @@ export const habitsOf = (
       ),
     pollSeconds: limits.durationSeconds ?? pollSecondsOf(successes),
     expectedCodes: new Set([...limits.codes, ...recurring]),
+    isOnProbation,
   }
 }
 

@@ -1,12 +1,12 @@
 import { facts } from '../../facts/facts.ts'
-import type { Ages, CallGroup, FailingCalls, Service } from '../../model/index.ts'
-import { handlerHistory, isUsualPolling } from '../../outages/history.ts'
+import type { Ages, CallGroup, Service } from '../../model/index.ts'
 import { type Snapshot, valueOf } from '../../snapshot/snapshot.ts'
-import { roundedSeconds } from '../rounded-seconds.ts'
+import { type CodeUnderTest, releasesIn } from './code-under-test.ts'
 import { groupsOfSums } from './earlier-groups.ts'
 import type { HandlerCalls } from './evidence.ts'
 import { type CallVerdict, judgeCalls } from './judge.ts'
 import { limitsFor } from './limits.ts'
+import { pollingCalls } from './polling.ts'
 import { countOf } from './series.ts'
 
 /** The verdict on a handler, with the calls that it rests on. */
@@ -15,13 +15,6 @@ export interface HandlerVerdict extends CallVerdict, HandlerCalls {
   readonly handler: string
   /** The calls that had failed before the release, and have not recovered. They do not count against it. */
   readonly inherited: readonly CallGroup[]
-}
-
-/** The code that is judged for a service: from when it has served, until when, and the pins of its calls. */
-export interface CodeUnderTest {
-  readonly since: string
-  readonly until?: string | undefined
-  readonly deployments: readonly string[]
 }
 
 /** The longest pause of Restate's default retry policy, with its jitter. After it, each retried call has met the new code. */
@@ -35,36 +28,23 @@ export const handlerVerdicts = (
   const services = valueOf(snapshot, facts.services)
   const invocations = valueOf(snapshot, facts.invocations)
   if (services === undefined || invocations === undefined) return []
-  const { handlers = [], groups: counted, now } = valueOf(snapshot, facts.outcomes) ?? {}
+  const { handlers = [], groups: counted } = valueOf(snapshot, facts.outcomes) ?? {}
   const failing = valueOf(snapshot, facts.failingCalls) ?? []
-  const polls = (calls: FailingCalls): boolean =>
-    isUsualPolling(calls, handlerHistory(handlers.filter((one) => handlerKey(one) === handlerKey(calls))))
+  const polling = pollingCalls(snapshot, tested)
   const all =
     counted ??
     groupsOfSums(
       handlers,
-      failing.filter((calls) => !polls(calls)),
+      failing.filter((calls) => !polling.includes(calls)),
       invocations,
     )
-  const ageOf = (time: string): number => {
-    const ms = Date.parse(now ?? snapshot.endedAt) - Date.parse(time)
-    return counted === undefined ? roundedSeconds(ms) : ms / 1_000
-  }
   const isIdle = invocations.open.every(({ status }) => status !== 'running')
-  const registeredAt = new Map(
-    valueOf(snapshot, facts.deployments)?.map(({ id, createdAt }) => [id, createdAt]),
-  )
+  const releaseOf = releasesIn(snapshot, tested)
   const byName = new Map(services.map((one) => [one.name, one]))
   return [...Map.groupBy(all, ({ service }) => service)].flatMap(([service, ofService]) => {
     if (tested?.has(service) === false) return []
     const registered = byName.get(service)
-    const latest = registered?.deployment ?? ''
-    const { since = registeredAt.get(latest), until, deployments = [latest] } = tested?.get(service) ?? {}
-    const releaseSeconds = since === undefined ? Infinity : ageOf(since)
-    const isOwn = ({ deployment, changed }: CallGroup): boolean =>
-      deployment === null
-        ? until === undefined || changed[0] > ageOf(until)
-        : deployments.includes(deployment)
+    const { releaseSeconds, isOwn } = releaseOf(service)
     const isFresh = releaseSeconds <= nextAttemptSeconds
     const groups = ofService.map((group) =>
       group.state === 'retrying' && isOwn(group) && !isFresh ? asOfRelease(group, releaseSeconds) : group,
@@ -87,24 +67,25 @@ export const handlerVerdicts = (
     const isUnreached = unanswered.some(
       ({ state, error }) => state === 'retrying' && error?.code === 'RT0010',
     )
-    // A call that polls, or gets a fix with its next attempt, will free its key.
-    const mayMove = failing.some(
-      (calls) =>
-        calls.service === service &&
-        (polls(calls) || (isFresh && calls.failedOn !== undefined && calls.status === 'retrying')),
-    )
+    // A call that gets a fix with its next attempt will free its key, and so will one that polls.
+    const awaitsFix =
+      isFresh &&
+      failing.some(
+        (one) => one.service === service && one.failedOn !== undefined && one.status === 'retrying',
+      )
+    const mayMove = awaitsFix || polling.some((one) => one.service === service)
     return [...Map.groupBy(groups, ({ handler }) => handler)].map(([handler, own]): HandlerVerdict => {
       const limits = limitsFor(valueOf(snapshot, facts.outageLimits) ?? [], service, handler)
       // Without a retention, only the calls that fail can be seen.
       const isSeen = isUnreached || retainsCalls(registered, handler)
       const calls: HandlerCalls = {
         groups: judged.filter(
-          (group) => isSeen && group.handler === handler && !(mayMove && group.state === 'behind-failure'),
+          (group) => isSeen && group.handler === handler && !(awaitsFix && group.state === 'behind-failure'),
         ),
         limits,
         releaseSeconds,
         isServiceDown: isUnreached || countOf(unanswered) >= limits.calls,
-        stuckStates: isIdle && !mayMove ? ['behind-failure', 'unstarted'] : ['behind-failure'],
+        stuckStates: mayMove ? [] : isIdle ? ['behind-failure', 'unstarted'] : ['behind-failure'],
       }
       const inherited = own.filter(
         (group) => isInherited(group) && (group.state !== 'failed' || group.changed[0] <= releaseSeconds),
@@ -113,10 +94,6 @@ export const handlerVerdicts = (
     })
   })
 }
-
-/** `Cart/add`. */
-export const handlerKey = ({ service, handler }: Pick<CallGroup, 'service' | 'handler'>): string =>
-  `${service}/${handler}`
 
 /** Whether Restate retains the ended calls of a service, or of one of its handlers. */
 export const retainsCalls = (service: Service | undefined, handler?: string): boolean =>

@@ -21,16 +21,11 @@ export interface CallVerdict {
   readonly provenCalls: number
 }
 
-/** For this time, a release is held to the calls before it: its own calls set no habit, and small rises count. */
-const probationSeconds = 3_600
-
 /** Judges the calls of a handler. */
 export const judgeCalls = (calls: HandlerCalls): CallVerdict => {
   const { groups, limits, releaseSeconds, stuckStates } = calls
-  const before = groups.filter(({ started }) => started[0] > releaseSeconds)
-  const isOnProbation = releaseSeconds < probationSeconds && before.some(({ state }) => state === 'succeeded')
-  const habits = habitsOf(isOnProbation ? before : groups, groups, limits)
-  const { lateSeconds } = habits
+  const habits = habitsOf(groups, limits, releaseSeconds)
+  const { lateSeconds, isOnProbation } = habits
   const fates = new Map(groups.map((group) => [group, fateOf(group, habits, stuckStates)]))
   const having = (...wanted: readonly Fate[]) =>
     groups.filter((group) => wanted.includes(fates.get(group) ?? 'open'))

@@ -1,4 +1,5 @@
 import { facts } from '@restate-preflight/core'
+import type { Ages } from '@restate-preflight/core/model'
 import {
   failedInARow,
   failingCalls,
@@ -34,6 +35,10 @@ const retried = {
 
 const working = [300, 'succeeded', [600, 1]] as const
 
+const retrying = (status: number, ages: Ages) =>
+  [1, 'retrying', ages, { error: { status, code: 'RT0007', reason: 'not ready', kind: 0 } }] as const
+const forLong = [failingCalls({ code: 'RT0007', oldestSeconds: 500 })]
+
 checkTester(callsSucceed, {
   passes: [
     { name: 'no failing calls', snapshot: withCart() },
@@ -42,6 +47,18 @@ checkTester(callsSucceed, {
       snapshot: afterFix({ ...pinned, oldestSeconds: 15 }),
     },
     { name: 'calls that poll', snapshot: withFailing([{ ...three, oldestSeconds: 500, isPolling: true }]) },
+    {
+      name: 'a call that polls within the duration of its handler',
+      snapshot: withGroups(retrying(500, [500, 500]))
+        .set(facts.failingCalls, forLong)
+        .set(facts.outageLimits, [{ service: 'Cart', handler: null, durationSeconds: 1_200 }]),
+    },
+    {
+      name: 'such a call outside of the sample',
+      snapshot: withGroups(working)
+        .set(facts.failingCalls, forLong)
+        .set(facts.outageLimits, [{ service: 'Cart', handler: null, durationSeconds: 1_200 }]),
+    },
     {
       name: 'failures that other checks report',
       snapshot: withFailing([

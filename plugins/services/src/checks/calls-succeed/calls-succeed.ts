@@ -1,11 +1,5 @@
 import { type CheckContext, defineCheck, facts } from '@restate-preflight/core'
-import {
-  defaultOutageLimit,
-  elapsed,
-  handlerHistory,
-  type HandlerOutage,
-  isUsualPolling,
-} from '@restate-preflight/core/helpers'
+import { defaultOutageLimit, elapsed, type HandlerOutage } from '@restate-preflight/core/helpers'
 import type { FailingCalls } from '@restate-preflight/core/model'
 import {
   beginningOf,
@@ -154,17 +148,14 @@ const reportDoubts = ({ lifecycle: { doubts = [] }, options, report }: Context):
 /** The calls that are paused or keep failing while their handler works. */
 const reportSingleCalls = (
   outages: readonly HandlerOutage[],
-  { facts, options, look, report }: Context,
+  { facts, lifecycle: { polling = [] }, options, look, report }: Context,
 ): void => {
   const { failing, services } = facts
   const retried = Map.groupBy(outages.filter(isRetried), ({ deployment }) => deployment)
-  const [outcomes, api] = [look('outcomes'), look('api')]
-  const known = outcomes.status === 'collected' ? outcomes.value.handlers : []
-  const historyFor = (calls: FailingCalls) => handlerHistory(known.filter((one) => isAmong(calls, [one])))
+  const api = look('api')
   const hasLasted = (calls: FailingCalls): boolean =>
     calls.status === 'paused' ||
-    ((calls.oldestSeconds >= options.maxSeconds || isLeftBehind(calls, facts)) &&
-      !isUsualPolling(calls, historyFor(calls)))
+    ((calls.oldestSeconds >= options.maxSeconds || isLeftBehind(calls, facts)) && !polling.includes(calls))
   const stuck = failing.filter((calls) => {
     const cause = causeOf(calls, facts)
     const isInOutage =

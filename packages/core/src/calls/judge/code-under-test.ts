@@ -1,0 +1,42 @@
+import { facts } from '../../facts/facts.ts'
+import type { CallGroup } from '../../model/index.ts'
+import { type Snapshot, valueOf } from '../../snapshot/snapshot.ts'
+import { roundedSeconds } from '../rounded-seconds.ts'
+
+/** The code that is judged for a service: from when it has served, until when, and the pins of its calls. */
+export interface CodeUnderTest {
+  readonly since: string
+  readonly until?: string | undefined
+  readonly deployments: readonly string[]
+}
+
+/** The age of the code under test, which is infinite if it is not known, and whether calls belong to that code. */
+interface Release {
+  readonly releaseSeconds: number
+  readonly isOwn: (group: CallGroup) => boolean
+}
+
+/** The release of each service. By default, the code under test is its latest deployment. */
+export const releasesIn = (
+  snapshot: Snapshot,
+  tested: ReadonlyMap<string, CodeUnderTest> | undefined,
+): ((service: string) => Release) => {
+  const { groups, now } = valueOf(snapshot, facts.outcomes) ?? {}
+  const ageOf = (time: string): number => {
+    const ms = Date.parse(now ?? snapshot.endedAt) - Date.parse(time)
+    return groups === undefined ? roundedSeconds(ms) : ms / 1_000
+  }
+  const registeredAt = new Map(valueOf(snapshot, facts.deployments)?.map((one) => [one.id, one.createdAt]))
+  const latestOf = new Map(valueOf(snapshot, facts.services)?.map((one) => [one.name, one.deployment]))
+  return (service) => {
+    const latest = latestOf.get(service) ?? ''
+    const { since = registeredAt.get(latest), until, deployments = [latest] } = tested?.get(service) ?? {}
+    return {
+      releaseSeconds: since === undefined ? Infinity : ageOf(since),
+      isOwn: ({ deployment, changed }) =>
+        deployment === null
+          ? until === undefined || changed[0] > ageOf(until)
+          : deployments.includes(deployment),
+    }
+  }
+}

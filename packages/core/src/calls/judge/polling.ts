@@ -1,0 +1,35 @@
+import { facts } from '../../facts/facts.ts'
+import type { FailingCalls } from '../../model/index.ts'
+import { handlerHistory, isUsualPolling } from '../../outages/history.ts'
+import { type Snapshot, valueOf } from '../../snapshot/snapshot.ts'
+import { handlerKey } from '../handler-key.ts'
+import { type CodeUnderTest, releasesIn } from './code-under-test.ts'
+import { habitsOf, polls } from './fates.ts'
+import { limitsFor } from './limits.ts'
+
+/** The entries of `facts.failingCalls` in which all calls poll, by the rule that gives each call its fate. */
+export const pollingCalls = (
+  snapshot: Snapshot,
+  tested?: ReadonlyMap<string, CodeUnderTest>,
+): readonly FailingCalls[] => {
+  const retried = valueOf(snapshot, facts.failingCalls)?.filter(({ status }) => status === 'retrying') ?? []
+  if (retried.length === 0) return []
+  const { handlers = [], groups = [] } = valueOf(snapshot, facts.outcomes) ?? {}
+  const [sumsOf, groupsOf] = [Map.groupBy(handlers, handlerKey), Map.groupBy(groups, handlerKey)]
+  const releaseOf = releasesIn(snapshot, tested)
+  return retried.filter((calls) => {
+    const { service, handler, deployment, code, oldestSeconds } = calls
+    const own = groupsOf.get(handlerKey(calls)) ?? []
+    const limits = limitsFor(valueOf(snapshot, facts.outageLimits) ?? [], service, handler)
+    const habits = habitsOf(own, limits, releaseOf(service).releaseSeconds)
+    const errors = own.flatMap(({ state, error, ...group }) =>
+      state === 'retrying' && group.deployment === deployment && error?.code === code ? error : [],
+    )
+    if (errors.length > 0) return errors.every((error) => polls(error, oldestSeconds, habits))
+    // Calls outside of a sample, and those of earlier releases, are in no group.
+    return (
+      polls({ code: code ?? undefined, status: 500 }, oldestSeconds, habits) ||
+      isUsualPolling(calls, handlerHistory(sumsOf.get(handlerKey(calls)) ?? []))
+    )
+  })
+}
