@@ -1,57 +1,18 @@
 import { writeFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
-import { developerAt, serveEndpoint, serveServices, startCluster } from '@restate-preflight/local-cluster'
-import { type Context, createEndpointHandler, object, service, TerminalError } from '@restatedev/restate-sdk'
-import { expect, it, onTestFinished, vi } from 'vitest'
-import { eventually } from '../src/eventually.ts'
-import { fixture, preflight, problems, type Report } from '../src/preflight.ts'
+import { serveEndpoint, serveServices } from '@restate-preflight/local-cluster'
+import { type Context, createEndpointHandler, object, service } from '@restatedev/restate-sdk'
+import { expect, it, vi } from 'vitest'
+import { startOwnServer } from '../src/own-server.ts'
+import { fixture, problems } from '../src/preflight.ts'
 
 const works = async (): Promise<void> => undefined
 const logger = () => undefined
 
-/** A server of its own, so that a report has only the findings of one test. */
-const start = async (env: Readonly<Record<string, string>> = {}) => {
-  const running = new AsyncDisposableStack()
-  onTestFinished(() => running.disposeAsync())
-  const cluster = running.use(await startCluster({ driver: 'processes', nodes: 1, env }))
-  await cluster.provision({ partitions: 1 })
-  await cluster.waitUntilServing({ settled: false })
-  const developer = developerAt(cluster.node('n1'))
-  const ask = (...args: readonly string[]) => preflight([...args, '--admin-url', cluster.node('n1').adminUrl])
-  return {
-    running,
-    developer,
-    ask,
-    deploy: async (...all: Parameters<typeof serveServices>[0]) =>
-      developer.register(running.use(await serveServices(all))),
-    repeat: async (count: number, how: 'call' | 'send', target: string) => {
-      for (let index = 0; index < count; index++) await developer[how](target)
-    },
-    keepCalling: (target: string, everyMs: number) => {
-      let input = 0
-      running.adopt(
-        setInterval(() => void developer.send(target, { input: input++ }).catch(logger), everyMs),
-        clearInterval,
-      )
-    },
-    /** Waits until the server has this many calls that meet the condition. */
-    until: (count: number, condition: string) =>
-      vi.waitFor(
-        async () =>
-          expect(
-            (await developer.sql(`SELECT id FROM sys_invocation WHERE ${condition}`)).length,
-          ).toBeGreaterThanOrEqual(count),
-        eventually,
-      ),
-    judged: async (...args: readonly string[]) =>
-      JSON.parse((await ask('check', '-o', 'json', ...args)).stdout) as Report,
-  }
-}
-
 const waitsLong = "status <> 'completed' AND modified_at < now() - INTERVAL '11 seconds'"
 
 it('names the key through which a release sends more calls than it serves', async () => {
-  const { deploy, repeat, keepCalling, ask, until, judged } = await start()
+  const { deploy, repeat, keepCalling, ask, until, judged } = await startOwnServer()
   await deploy(service({ name: 'Cart', handlers: { add: works } }))
   await repeat(40, 'call', 'Cart/add')
   const add = (context: Context) =>
@@ -71,7 +32,7 @@ it('names the key through which a release sends more calls than it serves', asyn
 })
 
 it('says what calls wait for if hanging calls hold all slots, and none has ever ended', async () => {
-  const { deploy, repeat, until, judged } = await start({
+  const { deploy, repeat, until, judged } = await startOwnServer({
     RESTATE_WORKER__INVOKER__CONCURRENT_INVOCATIONS_LIMIT: '5',
   })
   await deploy(service({ name: 'Mail', handlers: { send: () => new Promise<void>(logger) } }))
@@ -86,7 +47,7 @@ it('says what calls wait for if hanging calls hold all slots, and none has ever 
 })
 
 it('has one finding for an endpoint that answers no call, and a restart heals it', async () => {
-  const { running, developer, repeat, until, judged } = await start()
+  const { running, developer, repeat, until, judged } = await startOwnServer()
   const services = ['Cart', 'Mail'].map((name) => service({ name, handlers: { run: works } }))
   let serve = createEndpointHandler({ services, logger })
   const endpoint = await serveEndpoint((request, response) => serve(request, response))
@@ -106,7 +67,7 @@ it('has one finding for an endpoint that answers no call, and a restart heals it
 })
 
 it('leads with the paused calls that calls of another service wait for', async () => {
-  const { deploy, repeat, until, judged } = await start()
+  const { deploy, repeat, until, judged } = await startOwnServer()
   const charge = vi.fn(works)
   const order = (context: Context) =>
     context.serviceClient<{ charge: typeof works }>({ name: 'Bank' }).charge()
@@ -128,7 +89,7 @@ it('leads with the paused calls that calls of another service wait for', async (
 })
 
 it('passes the same code again, although half of its calls poll by throwing and others wait for a person', async () => {
-  const { deploy, keepCalling, ask, until, judged } = await start()
+  const { deploy, keepCalling, ask, until, judged } = await startOwnServer()
   const poll = async (context: Context, number: number) => {
     if (number % 2 === 0 && Date.now() - (await context.date.now()) < 12_000) throw new Error('not ready')
   }
@@ -145,7 +106,7 @@ it('passes the same code again, although half of its calls poll by throwing and 
 })
 
 it('lets a call poll for its duration, with a queue behind it and across a release', async () => {
-  const { deploy, repeat, until, judged } = await start()
+  const { deploy, repeat, until, judged } = await startOwnServer()
   let isReady = false
   const provision = async (context: Context) => {
     await context.run(works)
@@ -164,25 +125,4 @@ it('lets a call poll for its duration, with a queue behind it and across a relea
   expect([before, problems(await judged('--config', config))]).toEqual([[], []])
   isReady = true
   await until(6, "completion_result = 'success'")
-})
-
-it('doubts a handler that has asked every caller to try later, until a call succeeds', async () => {
-  const { deploy, developer, repeat, judged } = await start()
-  let isFull = true
-  const add = async () => {
-    if (isFull) throw new TerminalError('slow down', { errorCode: 429 })
-  }
-  await deploy(service({ name: 'Cart', handlers: { add, view: works } }))
-  await repeat(5, 'call', 'Cart/view')
-  for (let index = 0; index < 20; index++)
-    await expect(developer.call('Cart/add')).rejects.toThrow('slow down')
-  const report = await judged()
-  expect(report.findings.find(({ key }) => key?.startsWith('Cart'))).toMatchObject({
-    severity: 'medium',
-    details: 'Error: [429] slow down.',
-  })
-  expect(report.gate.exitCode).toBe(0)
-  isFull = false
-  await repeat(1, 'call', 'Cart/add')
-  expect(problems(await judged())).toEqual([])
 })

@@ -1,6 +1,7 @@
 import { handlerKey } from '../calls/handler-key.ts'
 import { describeCalls, awaitedBy } from '../calls/judge/describe.ts'
-import { isOpen, recentSeconds } from '../calls/judge/evidence.ts'
+import { recentSeconds } from '../calls/judge/evidence.ts'
+import { isOpen } from '../calls/judge/fates.ts'
 import { type HandlerVerdict, handlerVerdicts } from '../calls/judge/handler-verdicts.ts'
 import { defaultOutageLimit } from '../calls/judge/limits.ts'
 import { countOf } from '../calls/judge/series.ts'
@@ -94,7 +95,7 @@ const outageOf = (verdict: HandlerVerdict, trouble: Trouble, snapshot: Snapshot)
     { retried, failed: 'failed', refused: 'failed', stuck: 'unmoved', late: 'unmoved' } as const
   )[fate]
   const awaited = [...new Set(awaitedBy(groups, snapshot).map((group) => group.service))]
-  const how = { because, share: { calls, failed }, isSlow: groups.some(({ state }) => state === 'succeeded') }
+  const how = { because, share: { calls, failed }, isSlow: fate === 'late' && !groups.every(isOpen) }
   return {
     kind: 'handler',
     ...how,

@@ -51,7 +51,7 @@ export interface HandlerOutage extends OutageParts {
   readonly because: 'retried' | 'failed' | 'unmoved' | 'partly-retried'
   /** How many calls there were since it began, and how many of them are affected. */
   readonly share?: { readonly calls: number; readonly failed: number }
-  /** For `unmoved`: whether late calls still succeed. */
+  /** For `unmoved`: whether late calls still end. */
   readonly isSlow?: boolean
   /** For `unmoved`: the services whose calls these calls wait for. */
   readonly awaited?: readonly string[]

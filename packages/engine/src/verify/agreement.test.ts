@@ -6,10 +6,12 @@ import { delayCases } from '../../test/agreement/delays.ts'
 import { errorCases } from '../../test/agreement/errors.ts'
 import { limitCases } from '../../test/agreement/limits.ts'
 import { error, hang, queue, retry } from '../../test/agreement/parts.ts'
+import { refusalCases } from '../../test/agreement/refusals.ts'
+import { slowErrorCases } from '../../test/agreement/slow-errors.ts'
 import { fresh, old, released, verified } from '../../test/releases.ts'
 import { calls, some } from '../../test/traffic.ts'
 
-const cases = [...errorCases, ...delayCases, ...limitCases]
+const cases = [...errorCases, ...delayCases, ...limitCases, ...refusalCases, ...slowErrorCases]
 
 it.for(cases)('check and verify agree on %s', async ([, all, ofCheck, rule, fields]) => {
   const cluster = released({ calls: all, ...fields })

@@ -104,3 +104,20 @@ it('fails at most 1 of 1,000 releases of unchanged code', { timeout: 400_000 }, 
   console.log(`${failed} of 5,000 releases of unchanged code failed`)
   expect(failed).toBeLessThanOrEqual(5)
 })
+
+it('raises an alarm for at most 1 of 1,000 series with steady slow errors', { timeout: 400_000 }, () => {
+  const habit = () => ({ error: oneOf(error.error, '[404] unknown'), takes: oneOf(4, 8, 30) })
+  const alarms = countOf(1_000, () => everAlarms(seriesOf([400, oneOf(0.01, 0.05, 0.2, 0.33), habit()]), 100))
+  console.log(`${alarms} of 1,000 series with steady slow errors raised an alarm`)
+  expect(alarms).toBeLessThanOrEqual(1)
+})
+
+it('catches 95 of 100 rises of slow errors within 100 calls', { timeout: 400_000 }, () => {
+  const caught = countOf(200, () => {
+    const fault = { ...error, ...slow }
+    const series = seriesOf([600, oneOf(0, 0.01), fault], [400, oneOf(0.2, 0.35, 0.6, 1), fault])
+    return everAlarms(series, 600, 700) || hasAlarm(series, Math.max(series[699]!.at, series[600]!.at + 12))
+  })
+  console.log(`caught ${caught} of 200 rises of slow errors`)
+  expect(caught).toBeGreaterThanOrEqual(190)
+})

@@ -4,7 +4,7 @@ import {
   describeCalls,
   type HandlerVerdict,
   pValueOf,
-  quantileOf,
+  quantileSeconds,
 } from '@restate-preflight/core/host'
 import type { CallGroup } from '@restate-preflight/core/model'
 import type { ServiceOfRelease } from './release.ts'
@@ -73,10 +73,8 @@ const callsOf = (
 ): Omit<RevisionCalls, 'revision'> => {
   const count = (...wanted: readonly string[]) =>
     countOf(groups.filter((group) => wanted.includes(fates.get(group) ?? '')))
-  const successes = groups.flatMap((group) =>
-    group.state === 'succeeded' ? { group, count: group.count } : [],
-  )
-  const slow = countOf(successes.filter(({ group }) => fates.get(group) === 'late'))
+  const successes = groups.filter(({ state }) => state === 'succeeded')
+  const slow = countOf(successes.filter((group) => fates.get(group) === 'late'))
   const seconds = Math.max(...groups.map(({ changed }) => changed[0])) - untilSeconds
   return {
     calls: countOf(groups),
@@ -84,7 +82,7 @@ const callsOf = (
     late: count('stuck', 'late'),
     errors: count('failed', 'refused', 'deferred', 'retried'),
     open: count('open'),
-    usualMs: successes.length === 0 ? null : Math.round(1_000 * quantileOf(successes, 0.5)),
+    usualMs: successes.length === 0 ? null : Math.round(1_000 * quantileSeconds(successes, 0.5)),
     perMinute: Math.round((600 * countOf(groups)) / Math.max(seconds, 1)) / 10,
   }
 }

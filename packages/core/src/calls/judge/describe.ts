@@ -3,18 +3,18 @@ import type { CallGroup } from '../../model/index.ts'
 import { type Snapshot, valueOf } from '../../snapshot/snapshot.ts'
 import { elapsed } from '../../words/quantities.ts'
 import { handlerKey } from '../handler-key.ts'
-import { isOpen } from './evidence.ts'
-import { freshSeconds } from './fates.ts'
+import { freshSeconds, isOpen } from './fates.ts'
 import type { CallVerdict } from './judge.ts'
 import { countOf } from './series.ts'
 
 /** The error of these calls, or a sentence that says what they wait for. */
 export const describeCalls = (
   groups: readonly CallGroup[],
-  { lateSeconds }: CallVerdict,
+  { lateSeconds, trouble, doubt }: CallVerdict,
   snapshot: Snapshot,
 ): string => {
-  const { error } = groups.findLast((group) => group.error !== undefined) ?? {}
+  const isDelay = trouble === undefined ? doubt?.because === 'new-delay' : trouble.fate === 'late'
+  const { error } = groups.findLast((group) => group.error !== undefined && (isOpen(group) || !isDelay)) ?? {}
   if (error !== undefined) return error.code === undefined ? error.reason : `${error.code}, ${error.reason}`
   const [open, awaited] = [typical(groups.filter(isOpen)), typical(awaitedBy(groups, snapshot))]
   const slow = groups.findLast((group) => !isOpen(group))

@@ -2,13 +2,12 @@ import type { CallGroup } from '../../model/index.ts'
 import {
   beforeDelay,
   type Evidence,
-  isOpen,
   largeRise,
   minPromptCalls,
   newErrors,
   recentSeconds,
 } from './evidence.ts'
-import type { Fate } from './fates.ts'
+import { type Fate, isOpen } from './fates.ts'
 import { countOf, groupsIn } from './series.ts'
 import { doubtfulChance, hasRisen, type Share } from './shares.ts'
 import { hasRecovered, recoveryCalls, type Trend } from './trend.ts'

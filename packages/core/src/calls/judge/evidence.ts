@@ -1,5 +1,5 @@
 import type { CallGroup } from '../../model/index.ts'
-import type { Fate } from './fates.ts'
+import { type Fate, isOpen } from './fates.ts'
 import type { CallLimits } from './limits.ts'
 import { groupsIn, withoutBurst } from './series.ts'
 import { type Share, totalOf } from './shares.ts'
@@ -33,9 +33,6 @@ export const recentSeconds = 900
 
 /** Fewer calls do not show that a handler was prompt. */
 export const minPromptCalls = 10
-
-/** Whether these calls have not ended. */
-export const isOpen = ({ state }: CallGroup): boolean => state !== 'succeeded' && state !== 'failed'
 
 /** Whether these calls are in a queue. Its head counts as failing for the moment before it starts. */
 const isQueued = ({ state }: CallGroup): boolean => state.startsWith('behind') || state === 'unstarted'

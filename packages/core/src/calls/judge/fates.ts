@@ -5,10 +5,10 @@ import { finePeriods, totalOf } from './shares.ts'
 
 /**
  * What has become of a call.
- * - `ok`: it has succeeded in time, ended with an expected code, or reached the wait that its handler usually has.
+ * - `ok`: it has succeeded or ended with an expected code in time, or reached the wait that its handler usually has.
  * - `open`: it is not known yet.
  * - `failed`, `refused`: it has ended with a server error, or with a code from 400 to 499.
- * - `deferred`: it has ended with a code that asks to try again later, and the handler has never succeeded after that code.
+ * - `deferred`: it has ended with a code that asks to try again later.
  * - `retried`: it is retried or paused, and does not poll.
  * - `stuck`: it is queued, and nothing that it could wait for makes progress.
  * - `late`: it takes or took far longer than its handler usually does.
@@ -36,8 +36,10 @@ export const freshSeconds = 2
 
 const lateFactor = 3
 
-/** Timeouts of long polls, and rate limits. Their share depends on the load, and not on the code. */
-const tryLaterCodes = [408, 425, 429]
+const timeoutCode = 408
+
+/** Timeouts and rate limits. Their share depends on the load, and not only on the code. */
+const tryLaterCodes = [timeoutCode, 425, 429]
 
 /** A wait is usual if calls take 10 s. If they take a minute, they may wait for a person or a date, for any time. */
 const [usualWaitSeconds, longWaitSeconds] = [10 * lateFactor, 60 * lateFactor]
@@ -61,7 +63,7 @@ export const fateOf = (
     case 'succeeded':
       return unlessLate('ok')
     case 'failed':
-      if (expectedCodes.has(status)) return 'ok'
+      if (expectedCodes.has(status)) return unlessLate('ok')
       if (tryLaterCodes.includes(status)) return 'deferred'
       return isClientError(status) ? 'refused' : 'failed'
     case 'paused':
@@ -103,14 +105,12 @@ export const habitsOf = (all: readonly CallGroup[], limits: CallLimits, releaseS
   const groups = isOnProbation ? before : all
   const successes = groups.filter(({ state }) => state === 'succeeded')
   const lastSuccess = Math.min(...successes.map(({ changed }) => changed[1]))
-  const recurring = tryLaterCodes.filter((code) =>
-    groups.some(({ error, changed }) => error?.status === code && changed[0] > lastSuccess),
+  const isLongPoll = groups.some(
+    ({ error, changed }) => error?.status === timeoutCode && changed[0] > lastSuccess,
   )
   const usual = usualSecondsOf(groups.filter(({ state }) => state !== 'failed'))
-  // A long poll is open until its timeout.
-  const timeouts = all.filter(
-    ({ state, error }) => state === 'failed' && [408, ...limits.codes].includes(error?.status ?? 0),
-  )
+  // A long poll is open until its timeout. An expected code may be one too, unless it was quick before the release.
+  const timeouts = [...endedWith([timeoutCode], all), ...endedWith(limits.codes, groups)]
   // A longer time for outages declares that shorter delays are normal.
   const allowed = limits.seconds > defaultOutageLimit.seconds ? limits.seconds : 0
   return {
@@ -123,18 +123,30 @@ export const habitsOf = (all: readonly CallGroup[], limits: CallLimits, releaseS
         ...timeouts.map(({ seconds }) => 2 * seconds),
       ),
     pollSeconds: limits.durationSeconds ?? pollSecondsOf(successes),
-    expectedCodes: new Set([...limits.codes, ...recurring]),
+    expectedCodes: new Set([...limits.codes, ...(isLongPoll ? [timeoutCode] : [])]),
     isOnProbation,
   }
 }
 
-/** The duration within which this share of the calls has succeeded; infinite if too many are open. */
-export const quantileOf = (parts: Slice['parts'], share: number): number => {
+const endedWith = (codes: readonly number[], groups: readonly CallGroup[]): readonly CallGroup[] =>
+  groups.filter(({ state, error }) => state === 'failed' && codes.includes(error?.status ?? 0))
+
+/** The duration within which this share of the calls has ended; infinite if too many are open. */
+export const quantileSeconds = (groups: readonly CallGroup[], share: number): number =>
+  quantileOf(
+    groups.map((group) => ({ group, count: group.count })),
+    share,
+  )
+
+const quantileOf = (parts: Slice['parts'], share: number): number => {
   let left = share * countOf(parts)
-  const successes = parts.filter(({ group }) => group.state === 'succeeded')
-  const sorted = successes.sort((a, b) => a.group.seconds - b.group.seconds)
+  const ended = parts.filter(({ group }) => !isOpen(group))
+  const sorted = ended.sort((a, b) => a.group.seconds - b.group.seconds)
   return sorted.find(({ count }) => (left -= count) < 1e-6)?.group.seconds ?? Infinity
 }
+
+/** Whether these calls have not ended. */
+export const isOpen = ({ state }: CallGroup): boolean => state !== 'succeeded' && state !== 'failed'
 
 const blockCalls = 10
 

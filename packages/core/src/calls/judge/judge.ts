@@ -5,10 +5,10 @@
 
 import type { CallGroup } from '../../model/index.ts'
 import { type CallDoubt, doubtIn } from './doubts.ts'
-import { type HandlerCalls, isOpen } from './evidence.ts'
-import { type Fate, fateOf, habitsOf } from './fates.ts'
-import { countOlder, seriesOf } from './series.ts'
-import { trendOf } from './trend.ts'
+import type { HandlerCalls } from './evidence.ts'
+import { type Fate, fateOf, freshSeconds, habitsOf, isOpen, quantileSeconds } from './fates.ts'
+import { countOf, countOlder, seriesOf, type Slice } from './series.ts'
+import { type Trend, trendOf } from './trend.ts'
 import { type Trouble, troubleIn } from './troubles.ts'
 
 /** How a handler does. Without a trouble or a doubt, it is fine if `provenCalls` is above 0, and otherwise it was not seen. */
@@ -42,20 +42,37 @@ export const judgeCalls = (calls: HandlerCalls): CallVerdict => {
   if (limits.isOff || having('ok').length === groups.length)
     return { ...seen, trouble: undefined, doubt: undefined }
 
-  const byChange = seriesOf(settled, 'changed')
   const isBad = (group: CallGroup): boolean => fates.get(group) !== 'ok' && group.state !== 'succeeded'
-  const overall = trendOf(byChange, isBad, releaseSeconds, true)
-  const trendFor = (fate: Fate) =>
-    trendOf(byChange, (group) => fates.get(group) === fate, releaseSeconds, fate !== 'failed', overall)
-  const timed = groups.filter(({ state }) => state !== 'failed')
   const isLate = (group: CallGroup): boolean => fates.get(group) !== 'ok' && group.seconds >= lateSeconds
+  const trendsIn = (series: readonly Slice[]) => {
+    const overall = trendOf(series, isBad, releaseSeconds, true)
+    return (fate: Fate) =>
+      trendOf(series, (group) => fates.get(group) === fate, releaseSeconds, fate !== 'failed', overall)
+  }
+  const trendFor = trendsIn(seriesOf(settled, 'changed'))
+  // Errors that take longer than successes would be missing when traffic begins, and alone when it ends. So they count from their start.
+  const successes = groups.filter(({ state }) => state === 'succeeded')
+  const slowSeconds = quantileSeconds(successes, 0.9) + freshSeconds
+  const errorTrend = (fate: Fate): Trend => {
+    const trend = trendFor(fate)
+    const slow = trend.bad.filter(
+      ({ seconds, started }) => seconds >= slowSeconds && started[0] <= releaseSeconds,
+    )
+    if (2 * countOf(slow) <= countOf(trend.bad)) return trend
+    const delay = quantileSeconds(slow, 0.5)
+    return trendsIn(seriesOf(settled, 'started').filter(({ ageSeconds }) => ageSeconds >= delay))(fate)
+  }
+  // A late call stays late when it ends with an error. A quick error does not show how long the work takes.
+  const timed = groups.filter((group) => group.state !== 'failed' || isLate(group))
   const horizon = overtakenBy(timed.filter((group) => isOpen(group) && !isLate(group)))
   const byStart = seriesOf(timed, 'started').filter(({ ageSeconds }) => ageSeconds > horizon)
+  const deferred = trendFor('deferred')
   const trends = {
     retried: trendFor('retried'),
-    failed: trendFor('failed'),
-    refused: trendFor('refused'),
-    deferred: trendFor('deferred'),
+    failed: errorTrend('failed'),
+    refused: errorTrend('refused'),
+    // A limiter refuses more during a peak, so it is compared with the time just before the release.
+    deferred: { ...deferred, usual: deferred.before },
     stuck: trendFor('stuck'),
     late: trendOf(byStart, isLate, releaseSeconds, true),
   }
