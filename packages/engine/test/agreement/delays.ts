@@ -113,6 +113,18 @@ export const delayCases: readonly Case[] = [
     '',
     'no-worse',
   ],
+  [
+    'a handler whose calls now all take as long as its slowest did',
+    [old(1_000, some(1, 5, { takes: 6 })), fresh(100, { takes: 6 })],
+    'all are slow',
+    'does-worse',
+  ],
+  [
+    'a first call that is one of the slow ones',
+    [old(1_000, some(1, 5, { takes: 6 })), calls(1, [0, 1], { takes: 6 }), busyView],
+    '',
+    'no-worse',
+  ],
   ['a backlog that grows', [old(200), fresh(240, queue(0.25))], 'all are slow', 'does-worse'],
   ['a long queue that moves', [calls(400, [1, 3], queue(0.25))], '', 'works'],
   [

@@ -108,7 +108,15 @@ export const habitsOf = (all: readonly CallGroup[], limits: CallLimits, releaseS
   const isLongPoll = groups.some(
     ({ error, changed }) => error?.status === timeoutCode && changed[0] > lastSuccess,
   )
-  const usual = usualSecondsOf(groups.filter(({ state }) => state !== 'failed'))
+  // A slow minority must not hide that a release has made most calls several times slower.
+  const median = quantileSeconds(successes, 0.5)
+  const released = all.filter(({ state, started }) => state === 'succeeded' && started[0] <= releaseSeconds)
+  const hasSlowed =
+    isOnProbation && released.length > 0 && quantileSeconds(released, 0.25) >= lateAfter(median)
+  const usual = Math.min(
+    usualSecondsOf(groups.filter(({ state }) => state !== 'failed')),
+    hasSlowed ? median : Infinity,
+  )
   // A long poll is open until its timeout. An expected code may be one too, unless it was quick before the release.
   const timeouts = [...endedWith([timeoutCode], all), ...endedWith(limits.codes, groups)]
   // A longer time for outages declares that shorter delays are normal.
@@ -116,17 +124,15 @@ export const habitsOf = (all: readonly CallGroup[], limits: CallLimits, releaseS
   return {
     lateSeconds:
       limits.durationSeconds ??
-      Math.max(
-        lateFactor * usual,
-        usual + freshSeconds,
-        allowed,
-        ...timeouts.map(({ seconds }) => 2 * seconds),
-      ),
+      Math.max(lateAfter(usual), allowed, ...timeouts.map(({ seconds }) => 2 * seconds)),
     pollSeconds: limits.durationSeconds ?? pollSecondsOf(successes),
     expectedCodes: new Set([...limits.codes, ...(isLongPoll ? [timeoutCode] : [])]),
     isOnProbation,
   }
 }
+
+const lateAfter = (usualSeconds: number): number =>
+  Math.max(lateFactor * usualSeconds, usualSeconds + freshSeconds)
 
 const endedWith = (codes: readonly number[], groups: readonly CallGroup[]): readonly CallGroup[] =>
   groups.filter(({ state, error }) => state === 'failed' && codes.includes(error?.status ?? 0))
