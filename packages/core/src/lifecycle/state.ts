@@ -1,5 +1,5 @@
 import type { Action } from '../advice/action.ts'
-import type { FailingCalls } from '../model/index.ts'
+import type { FailingCalls } from '../model/services.ts'
 import type { HandlerDoubt, Outage } from '../outages/outage.ts'
 
 /** The states of a node. */

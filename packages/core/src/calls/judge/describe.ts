@@ -3,9 +3,9 @@ import type { CallGroup } from '../../model/index.ts'
 import { type Snapshot, valueOf } from '../../snapshot/snapshot.ts'
 import { elapsed } from '../../words/quantities.ts'
 import { handlerKey } from '../handler-key.ts'
-import { freshSeconds, isOpen } from './fates.ts'
+import { freshSeconds } from './habits.ts'
 import type { CallVerdict } from './judge.ts'
-import { countOf } from './series.ts'
+import { countOf, isOpen } from './series.ts'
 
 /** The error of these calls, or a sentence that says what they wait for. */
 export const describeCalls = (

@@ -7,8 +7,8 @@ import {
   newErrors,
   recentSeconds,
 } from './evidence.ts'
-import { type Fate, isOpen } from './fates.ts'
-import { countOf, groupsIn } from './series.ts'
+import type { Fate } from './fates.ts'
+import { countOf, groupsIn, isOpen } from './series.ts'
 import { doubtfulChance, hasRisen, type Share } from './shares.ts'
 import { hasRecovered, recoveryCalls, type Trend } from './trend.ts'
 

@@ -1,7 +1,7 @@
 import type { CallGroup } from '../../model/index.ts'
-import { type Fate, isOpen } from './fates.ts'
+import type { Fate } from './fates.ts'
 import type { CallLimits } from './limits.ts'
-import { groupsIn, withoutBurst } from './series.ts'
+import { groupsIn, isOpen, withoutBurst } from './series.ts'
 import { type Share, totalOf } from './shares.ts'
 import { hasRecovered, type Trend } from './trend.ts'
 

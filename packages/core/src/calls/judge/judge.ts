@@ -6,8 +6,9 @@
 import type { CallGroup } from '../../model/index.ts'
 import { type CallDoubt, doubtIn } from './doubts.ts'
 import type { HandlerCalls } from './evidence.ts'
-import { type Fate, fateOf, freshSeconds, habitsOf, isOpen, quantileSeconds } from './fates.ts'
-import { countOf, countOlder, seriesOf, type Slice } from './series.ts'
+import { type Fate, fateOf } from './fates.ts'
+import { freshSeconds, habitsOf, quantileSeconds } from './habits.ts'
+import { countOf, countOlder, isOpen, seriesOf, type Slice } from './series.ts'
 import { type Trend, trendOf } from './trend.ts'
 import { type Trouble, troubleIn } from './troubles.ts'
 

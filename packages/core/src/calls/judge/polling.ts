@@ -4,7 +4,8 @@ import { handlerHistory, isUsualPolling } from '../../outages/history.ts'
 import { type Snapshot, valueOf } from '../../snapshot/snapshot.ts'
 import { handlerKey } from '../handler-key.ts'
 import { type CodeUnderTest, releasesIn } from './code-under-test.ts'
-import { habitsOf, polls } from './fates.ts'
+import { polls } from './fates.ts'
+import { habitsOf } from './habits.ts'
 import { limitsFor } from './limits.ts'
 
 /** The entries of `facts.failingCalls` in which all calls poll, by the rule that gives each call its fate. */

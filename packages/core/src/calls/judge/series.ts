@@ -34,6 +34,9 @@ export const seriesOf = (groups: readonly CallGroup[], by: 'started' | 'changed'
     .sort((a, b) => b.ageSeconds - a.ageSeconds)
 }
 
+/** Whether these calls have not ended. */
+export const isOpen = ({ state }: CallGroup): boolean => state !== 'succeeded' && state !== 'failed'
+
 /** The number of calls in these groups. */
 export const countOf = (groups: readonly { readonly count: number }[]): number =>
   groups.reduce((sum, { count }) => sum + count, 0)
