@@ -16,9 +16,15 @@ type Event = (builder: ClusterBuilder, keys: readonly string[]) => ClusterBuilde
 
 const healthy = clusterBuilder().build()
 const healthyIdent = valueOf(healthy, facts.ident, 'N1')
+const healthyServer = valueOf(healthy, facts.metadataServer, 'N1')
 const configuration = valueOf(healthy, facts.nodesConfiguration)
 const epoch = valueOf(healthy, facts.epoch, '0')
-if (healthyIdent === undefined || configuration === undefined || epoch == null) {
+if (
+  healthyIdent === undefined ||
+  healthyServer === undefined ||
+  configuration === undefined ||
+  epoch == null
+) {
   throw new Error('the builder starts with a healthy cluster')
 }
 
@@ -80,6 +86,14 @@ const events: fc.Arbitrary<Event> = fc.oneof(
     ([why]): Event =>
       (all, keys) =>
         keys.reduce((rest, key) => rest.lose(facts.linearizableRead, key, why), all),
+  ),
+  // A node that is cut off from the other members has no leader, and cannot read the store.
+  node.map(
+    (index): Event =>
+      (all, keys) =>
+        all
+          .lose(facts.linearizableRead, keyOf(keys, index), 'RP3001')
+          .set(facts.metadataServer, { ...healthyServer, leader: null }, keyOf(keys, index)),
   ),
   clusterFact.map(
     (fact): Event =>
