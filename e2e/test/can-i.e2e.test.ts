@@ -109,6 +109,8 @@ describe('a cluster with one replica of each partition, whose nodes differ', () 
     cluster = await startCluster({ driver: 'processes', nodes: [{ env }, {}, {}] })
     await cluster.provision({ partitions, logReplication: 2, partitionReplication: 1 })
     await cluster.waitUntilServing()
+    // A log that was created before the third log server joined can keep its first segment while it is idle.
+    await cluster.restatectl(['logs', 'reconfigure', '--log-id', `0-${partitions - 1}`])
   })
   afterAll(async () => {
     await cluster.stop()
