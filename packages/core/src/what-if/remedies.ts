@@ -1,9 +1,11 @@
 import { preflight, restatectl } from '../advice/command.ts'
 import { type Action, toAction } from '../advice/action.ts'
+import { logWithId } from '../facts/derived.ts'
 import type { RegisteredNode, ReplicationProperty } from '../model/index.ts'
 import { canStoreLogs, isActiveWorker } from '../cluster/quorum.ts'
 import { nodeKey } from '../snapshot/snapshot.ts'
-import { list } from '../words/words.ts'
+import { agree, list } from '../words/words.ts'
+import { segmentAfter } from './next-segment.ts'
 import type { ClusterParts } from './parts-of.ts'
 import { destinationOf } from './snapshots.ts'
 import type { Loss } from './without.ts'
@@ -17,7 +19,7 @@ export const remediesFor = (
     case 'no-quorum':
       return addMembers(parts)
     case 'too-few-log-servers':
-      return moreCopies(parts)
+      return widenSegments(parts, ids) ?? moreCopies(parts)
     case 'no-replica':
       return [...shareSnapshots(parts), ...moreCopies(parts)]
     case 'log-on-one-node':
@@ -82,6 +84,36 @@ const shareSnapshots = (parts: ClusterParts): readonly Action[] => {
           text: 'Give all workers the `destination` that has the snapshots, in the section `[worker.snapshots]` of the configuration, and restart those that had another one or none.',
         },
       ]
+}
+
+/**
+ * An idle log can keep a segment that needs all of its log servers, although more have joined since. Null unless each of these logs has such
+ * a segment, and its next one could do without any node.
+ */
+const widenSegments = (
+  { logs, configuration }: ClusterParts,
+  ids: readonly string[],
+): readonly Action[] | null => {
+  const canWiden = (id: string): boolean => {
+    const log = logWithId(logs, id)
+    const [loglet, next] = [log?.chain.at(-1)?.loglet, log && segmentAfter(log, logs, configuration)]
+    if (loglet?.kind !== 'replicated' || next == null || !next.replaces(loglet)) return false
+    return (
+      loglet.nodeset.length >= 2 &&
+      loglet.nodeset.length === copiesIn(loglet.replication) &&
+      loglet.nodeset.every((node) => next.quorumOf({ has: (other) => other !== node }).reached)
+    )
+  }
+  const { defaultProvider: provider } = logs
+  const [first] = ids
+  if (first === undefined || provider.kind !== 'replicated' || copiesIn(provider.replication) < 2) return null
+  if (!ids.every(canWiden)) return null
+  return [
+    toAction({
+      text: `Start a new segment with more log servers for ${agree(ids.length, 'log', 'each of the logs')} ${list(ids)}:`,
+      command: restatectl('logs', 'reconfigure', '--log-id', ids.length === 1 ? first : '<LOG>'),
+    }),
+  ]
 }
 
 /** Two copies, or what is missing if they are configured already. */

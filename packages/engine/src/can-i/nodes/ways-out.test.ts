@@ -64,6 +64,28 @@ describe('the way out if a node cannot stop', () => {
     })
   })
 
+  // Seen on 1.8.1: an idle log kept the segment from the time when only two log servers had joined.
+  it.for([
+    [[1], 'restatectl logs reconfigure --log-id 1'],
+    [[1, 3], 'restatectl logs reconfigure --log-id <LOG>'],
+  ] as const)('renews the segments of the logs %j, which leave out a log server', ([ids, command]) => {
+    const narrow = clusterBuilder().change(facts.logs, (logs) => ({
+      ...logs,
+      logs: logs.logs.map((log) => ({
+        ...log,
+        chain: log.chain.map((segment) =>
+          ids.some((id) => id === log.id) && segment.loglet.kind === 'replicated'
+            ? {
+                ...segment,
+                loglet: { ...segment.loglet, nodeset: [1, 2], sequencer: { id: 1, generation: 1 } },
+              }
+            : segment,
+        ),
+      })),
+    }))
+    expect(askToStop(narrow, 1)).toMatchObject({ answer: 'no', nextSteps: [{ command }] })
+  })
+
   it('unfreezes all partitions whose election is frozen', () => {
     const frozen = clusterBuilder()
     for (const partition of ['0', '3'])
