@@ -63,7 +63,7 @@ export const countsQuery = (scope: CallScope): string => `-- restate-preflight: 
     FROM compared GROUP BY ${columns(11)}, age_bin, took_bin, era, kind LIMIT ${maxRows + 1}`
 
 /**
- * Shows why the calls that are queued, running or paused have not ended.
+ * The table `states`, which shows for each call that is queued, running or paused why it has not ended.
  *
  * Since Restate 1.8, a call that waits for its next attempt is `ready` and has no `last_failure`, and paused calls never have one. The
  * events of the journal show the errors in all versions. A call that runs again after one error may succeed, so it needs two, except in
@@ -73,7 +73,7 @@ export const countsQuery = (scope: CallScope): string => `-- restate-preflight: 
  * A queue moves when a call at its head starts, and when a call ends that has waited in it. While the key passes to the next call,
  * no running call holds it. So calls also wait behind a call if their queue has just moved, or if only the scheduler shows the lock.
  */
-export const openQuery = (scope: CallScope): string => `-- restate-preflight: open
+export const openStates = (scope: CallScope): string => `
     WITH open AS (
       SELECT * FROM ${callsIn(scope, true)} WHERE status <> 'scheduled'
         AND (ended IS NULL OR (ended > ${nowMs} - 30000 AND running - started > 1000))
@@ -99,7 +99,10 @@ export const openQuery = (scope: CallScope): string => `-- restate-preflight: op
         coalesce(failing_since, CASE WHEN status IN ('pending', 'ready') THEN greatest(changed, started, head_since, last_end) END, changed) AS since
       FROM ${scope.hasScheduler ? '(SELECT id AS blocked, blocked_on FROM sys_scheduler) RIGHT JOIN queues ON blocked = vqueue_id' : '(SELECT *, CAST(NULL AS VARCHAR) AS blocked_on FROM queues)'}
       WHERE status NOT IN ('completed', 'suspended')
-    )
+    )`
+
+/** Groups the rows of `openStates` by state, error and age. */
+export const openQuery = (scope: CallScope): string => `-- restate-preflight: open${openStates(scope)}
     SELECT service, handler, deployment, caller, is_sampled, state, state = 'running' AND waits AS waits,
       coalesce(regexp_match(event, '"restate_doc_error_code":"(\\w+)"')[1], last_failure_error_code) AS code,
       CAST(regexp_match(event, '"error_code":(\\d+)')[1] AS INT) AS error_status,
