@@ -21,7 +21,7 @@ export type { CodeUnderTest } from './calls/judge/code-under-test.ts'
 export { describeCalls, durationText } from './calls/judge/describe.ts'
 export { freshSeconds, quantileSeconds } from './calls/judge/habits.ts'
 export { type HandlerVerdict, handlerVerdicts, retainsCalls } from './calls/judge/handler-verdicts.ts'
-export { countOf } from './calls/judge/series.ts'
+export { countOf, countOlder, isOpen } from './calls/judge/series.ts'
 export { jsonErrorPosition } from './error/json-position.ts'
 export { pValueOf } from './calls/judge/shares.ts'
 export { roundedSeconds } from './calls/rounded-seconds.ts'
@@ -126,7 +126,7 @@ export {
 } from './metadata/reading.ts'
 export { mayHoldSecrets } from './metadata/secret-keys.ts'
 export type { BrokenPath } from './outages/broken-path.ts'
-export { handlerOutages, handlerProblem } from './outages/handlers.ts'
+export { handlerDoubts, handlerOutages, handlerProblem, verdictsIn } from './outages/handlers.ts'
 export { isProbed } from './outages/ingress.ts'
 export type { ClusterOutage } from './outages/outage.ts'
 export { outagesIn } from './outages/outages-in.ts'
@@ -201,6 +201,7 @@ export {
   periodText,
   secondsText,
   restateDurationMs,
+  withSeparators,
 } from './words/quantities.ts'
 export { codeOf, isRecord, messageOf } from './words/unknown-values.ts'
 export {

@@ -61,7 +61,8 @@ export const handlerProblem = (
 ): string =>
   `${share?.failed === share?.calls ? 'all' : 'many'} calls to ${handlers} ${because !== 'unmoved' ? 'fail' : isSlow === true ? 'are slow' : 'are stuck'}`
 
-const verdictsIn = derived((snapshot: Snapshot) => handlerVerdicts(snapshot))
+/** The verdicts on the latest deployments, computed once for each snapshot. */
+export const verdictsIn = derived((snapshot: Snapshot) => handlerVerdicts(snapshot))
 
 const exampleIn = (groups: readonly CallGroup[]): string =>
   (groups.find(isOpen) ?? groups.findLast(({ example }) => example !== undefined))?.example ?? ''

@@ -77,3 +77,6 @@ export const restateDurationMs = (text: string): number =>
     const [, amount, unit = ''] = /^([\d.]+)(\D+)$/.exec(part) ?? []
     return sum + Number(amount) * (unitMs.get(unit) ?? NaN)
   }, 0)
+
+/** `1,204`. Intl takes too long to load. */
+export const withSeparators = (count: number): string => String(count).replaceAll(/\B(?=(?:\d{3})+$)/g, ',')

@@ -7,6 +7,8 @@ import type {
   InvocationStatus,
   Service,
 } from '@restate-preflight/core/model'
+import type { TrafficReport } from '../../calls/traffic-report.ts'
+import { trafficOf } from '../../calls/traffic.ts'
 
 /** The registered services and their open calls. */
 export interface ServicesReport {
@@ -19,6 +21,8 @@ export interface ServicesReport {
   readonly listed: readonly ServiceReport[]
   /** The 10 latest deployments, the newest first. Missing if deployments were not read, and in reports of earlier versions. */
   readonly registrations?: readonly RegistrationReport[] | undefined
+  /** The calls of each handler. Missing if they were not read, and in reports of earlier versions. */
+  readonly traffic?: TrafficReport | undefined
 }
 
 /** The registration of a deployment. If it is registered again with `force`, it keeps its ID and gets a new time. */
@@ -62,6 +66,7 @@ export interface CallCounts {
 }
 
 const maxListed = 100
+const maxHandlers = 200
 const maxRegistrations = 10
 const maxServicesOfDeployment = 20
 const waiting: readonly InvocationStatus[] = ['pending', 'ready', 'backing-off', 'paused']
@@ -88,6 +93,7 @@ export const servicesReportOf = (snapshot: Snapshot): ServicesReport | undefined
   }
   const deployments = valueOf(snapshot, facts.deployments)
   const outcomes = valueOf(snapshot, facts.outcomes)
+  const traffic = trafficOf(snapshot)
   const byService = Map.groupBy(open, ({ service }) => service)
   return {
     count: services.length,
@@ -103,6 +109,13 @@ export const servicesReportOf = (snapshot: Snapshot): ServicesReport | undefined
       .sort((a, b) => b.calls.waiting - a.calls.waiting || compareText(a.name, b.name))
       .slice(0, maxListed),
     ...(deployments !== undefined && { registrations: registrationsOf(deployments, services) }),
+    ...(traffic && {
+      traffic: {
+        ...traffic,
+        handlers: traffic.handlers.slice(0, maxHandlers),
+        services: traffic.services.slice(0, maxListed),
+      },
+    }),
   }
 }
 

@@ -7,7 +7,12 @@ import {
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
-import { isAboutServices, retainsCalls, whyServicesAreLeftOut } from '@restate-preflight/core/host'
+import {
+  isAboutServices,
+  retainsCalls,
+  whyServicesAreLeftOut,
+  withSeparators,
+} from '@restate-preflight/core/host'
 import type { CallOutcomes } from '@restate-preflight/core/model'
 import { endedIn } from '../overview/services.ts'
 import { applicableCount, judgedCount, type JudgedCheck, severityOf } from '../judged-check.ts'
@@ -88,6 +93,3 @@ const endedText = ({ handlers, windowSeconds }: CallOutcomes, snapshot: Snapshot
   const who = agree(services.length, 'service', `${services.length} services`)
   return isIdle ? `The ${who} had no traffic ${window}.` : `Restate shows no call that ended ${window}.`
 }
-
-/** `1,204`. Intl takes too long to load. */
-const withSeparators = (count: number): string => String(count).replaceAll(/\B(?=(?:\d{3})+$)/g, ',')

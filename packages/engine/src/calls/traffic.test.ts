@@ -1,0 +1,56 @@
+import { facts } from '@restate-preflight/core'
+import { invocations } from '@restate-preflight/testkit'
+import { expect, it } from 'vitest'
+import { released } from '../../test/releases.ts'
+import { type Call, calls, some } from '../../test/traffic.ts'
+import { trafficOf } from './traffic.ts'
+
+const snapshotOf = (...all: Call[][]) =>
+  released({ calls: all, ageSeconds: 60 }).set(facts.invocations, invocations([])).build()
+const traffic = (...all: Call[][]) => trafficOf(snapshotOf(...all))!
+const retried = { open: 'retrying', takes: Infinity } as const
+
+it('counts the calls of the window, and all open calls', () => {
+  const [add] = traffic(
+    calls(500, [-9_000, -3_000]),
+    calls(2, [-9_000, -3_000], { open: 'waiting', takes: Infinity }),
+    calls(100, [-500, -10], some(1, 5, { takes: 1 })),
+    calls(7, [1, 10], { error: '[500] out of stock' }),
+    calls(30, [10, 50], retried),
+  ).handlers
+  expect(add).toMatchObject({
+    state: 'outage',
+    calls: 139,
+    failed: 37,
+    open: 32,
+    medianMs: 40,
+    p90Ms: 1_000,
+    perMinute: 9.13,
+    isEstimate: false,
+    errors: [
+      { text: 'RT0007, cart is undefined', calls: 30, open: 30 },
+      { text: '[500] out of stock', calls: 7, open: 0 },
+    ],
+  })
+  expect(add?.series?.failed).toEqual([...Array<number>(14).fill(0), 37])
+  expect(add?.series?.calls.reduce((a, b) => a + b)).toBe(137)
+})
+
+it('puts the worst first, and sums up each service', () => {
+  const { handlers, services } = traffic(
+    calls(900, [0, 50], { handler: 'busy' }),
+    calls(1, [59, 60], { handler: 'first', takes: 9 }),
+    calls(5, [0, 40], { ...retried, handler: 'broken' }),
+  )
+  expect(handlers.slice(0, 4).map(({ handler, state }) => `${handler} ${state}`)).toEqual([
+    'broken outage',
+    'first doubt',
+    'busy fine',
+    'add idle',
+  ])
+  expect(services).toMatchObject([{ service: 'Cart', state: 'outage', calls: 906, failed: 5, open: 6 }])
+})
+
+it('counts calls that an earlier deployment has served since the release', () => {
+  expect(traffic(calls(9, [1, 50], { deployment: 'dp_1' })).handlers[0]?.calls).toBe(9)
+})

@@ -1,0 +1,118 @@
+import { compareText, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import {
+  countOf,
+  elapsed,
+  handlerDoubts,
+  handlerKey,
+  handlerOutages,
+  type HandlerVerdict,
+  isOpen,
+  retainsCalls,
+  verdictsIn,
+} from '@restate-preflight/core/host'
+import type { CallGroup } from '@restate-preflight/core/model'
+import { figuresOf, frequentErrors, seriesSteps, withinWindow } from './call-figures.ts'
+import type {
+  HandlerTraffic,
+  JudgedCalls,
+  ServiceTraffic,
+  TrafficReport,
+  TrafficState,
+} from './traffic-report.ts'
+
+/** The calls of all handlers, from the counts of the judge. Undefined unless services and their calls were read. */
+export const trafficOf = (snapshot: Snapshot): TrafficReport | undefined => {
+  const registered = valueOf(snapshot, facts.services)
+  const open = valueOf(snapshot, facts.invocations)?.open.filter(({ status }) => status !== 'scheduled')
+  const outcomes = valueOf(snapshot, facts.outcomes)
+  if (registered === undefined || open === undefined || outcomes === undefined) return undefined
+  const { windowSeconds, sample, groups: counted } = outcomes
+  const verdicts = byHandler(verdictsIn(snapshot))
+  // A verdict leaves out the calls that say nothing about the latest code. Their callers have still seen them.
+  const groups = withinWindow(counted ?? verdictsIn(snapshot).flatMap((one) => one.groups), windowSeconds)
+  const [groupsOf, openOf] = [Map.groupBy(groups, handlerKey), Map.groupBy(open, handlerKey)]
+  const isEstimate = sample !== undefined || counted === undefined
+  const problems = problemsIn(snapshot)
+  const byName = new Map(registered.map((service) => [service.name, service]))
+  const known = registered.flatMap(({ name: service, handlers }) =>
+    handlers.map(({ name: handler }) => ({ service, handler })),
+  )
+  const handlers = [...byHandler([...known, ...groups, ...open])]
+    .map(([key, { service, handler }]): HandlerTraffic => {
+      const own = groupsOf.get(key) ?? []
+      // Groups lack the calls that an operator has paused, and come from a later query.
+      const opened = Math.max(countOf(openOf.get(key) ?? []), isEstimate ? 0 : countOf(own.filter(isOpen)))
+      const figures = figuresOf(own, opened, windowSeconds)
+      const unproven = `Restate shows no call to ${key} that succeeded in the last ${elapsed(windowSeconds * 1_000)}`
+      const calm: Judged =
+        figures.calls === 0 || hasGoodCalls(own, verdicts.get(key))
+          ? { state: figures.calls === 0 ? 'idle' : 'fine', problem: null }
+          : { state: 'doubt', problem: unproven }
+      return {
+        service,
+        handler,
+        ...(problems.get(key) ?? calm),
+        ...figures,
+        isEstimate,
+        isRetained: retainsCalls(byName.get(service), handler),
+        errors: frequentErrors(own),
+      }
+    })
+    .sort((a, b) => worstFirst(a, b) || compareText(a.handler, b.handler))
+  const addresses = new Map(valueOf(snapshot, facts.deployments)?.map(({ id, address }) => [id, address]))
+  const services = [...Map.groupBy(handlers, ({ service }) => service)]
+    .map(([service, own]): ServiceTraffic => ({
+      service,
+      revision: byName.get(service)?.revision ?? null,
+      address: addresses.get(byName.get(service)?.deployment ?? '') ?? null,
+      state: own[0]?.state ?? 'idle',
+      problem: own[0]?.problem ?? null,
+      ...figuresOf(
+        own.flatMap((one) => groupsOf.get(handlerKey(one)) ?? []),
+        own.reduce((sum, one) => sum + one.open, 0),
+        windowSeconds,
+      ),
+      isEstimate: own.some((one) => one.isEstimate),
+    }))
+    .sort(worstFirst)
+  const stepSeconds = windowSeconds / seriesSteps
+  return { windowSeconds, stepSeconds, handlerCount: handlers.length, handlers, services }
+}
+
+type Judged = Pick<JudgedCalls, 'state' | 'problem'>
+
+const states: readonly TrafficState[] = ['outage', 'doubt', 'fine', 'idle']
+
+const worstFirst = (a: JudgedCalls, b: JudgedCalls): number =>
+  states.indexOf(a.state) - states.indexOf(b.state) ||
+  b.failed - a.failed ||
+  (a.state === 'fine' ? 0 : b.open - a.open) ||
+  b.calls - a.calls ||
+  compareText(a.service, b.service)
+
+const byHandler = <T extends Pick<CallGroup, 'service' | 'handler'>>(
+  all: readonly T[],
+): ReadonlyMap<string, T> => new Map(all.map((one) => [handlerKey(one), one]))
+
+const hasGoodCalls = (groups: readonly CallGroup[], verdict: HandlerVerdict | undefined): boolean =>
+  groups.some((group) => group.state === 'succeeded' || verdict?.fates.get(group) === 'ok')
+
+const problemsIn = (snapshot: Snapshot): ReadonlyMap<string, Judged> =>
+  new Map([
+    ...handlerDoubts(snapshot).map((doubt): [string, Judged] => {
+      const key = handlerKey(doubt)
+      const problem = {
+        'new-error': `calls to ${key} have a new error`,
+        'new-delay': `some calls to ${key} are late`,
+        'few-succeed': `few calls to ${key} succeed`,
+        'few-end': `few calls to ${key} end`,
+      }[doubt.because]
+      return [key, { state: 'doubt', problem }]
+    }),
+    ...handlerOutages(snapshot).map(({ hasLasted, problem, seconds, ...outage }): [string, Judged] => [
+      handlerKey(outage),
+      hasLasted
+        ? { state: 'outage', problem }
+        : { state: 'doubt', problem: `${problem}, but only for ${elapsed(seconds * 1_000)} so far` },
+    ]),
+  ])
