@@ -13,8 +13,8 @@ export {
 export { nearestWord } from './nearest-word.ts'
 export { builtinProfiles, profileNames } from './profiles.ts'
 export { resolveSettings } from './resolve-settings.ts'
+export { type Rhythm, schedulesOf } from './schedules/schedules.ts'
 export {
-  schedulesOf,
   serveDefaults,
   type ServeFlags,
   type ServeSettings,

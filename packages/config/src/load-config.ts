@@ -3,6 +3,7 @@ import type { Config, PreflightError } from '@restate-preflight/core'
 import { type Environment, findConfigFiles } from './config-search.ts'
 import { withoutExtensions } from './file/extensions.ts'
 import { readConfig } from './read-config.ts'
+import { cronMistakes } from './schedules/schedules.ts'
 import type { Mistake } from './validation/mistake.ts'
 import { type ConfigSource, formatPath, refusalOf } from './validation/refusal.ts'
 import { withoutMistakes } from './validation/without-mistakes.ts'
@@ -95,7 +96,9 @@ const findConfig = async ({
     const unset = new Set(expanded.mistakes.map(({ path }) => formatPath(path)))
     const mistakes = [
       ...expanded.mistakes,
-      ...configMistakes(config).filter(({ path }) => !unset.has(formatPath(path))),
+      ...[...configMistakes(config), ...(await cronMistakes(config))].filter(
+        ({ path }) => !unset.has(formatPath(path)),
+      ),
     ]
     return {
       mistakes,

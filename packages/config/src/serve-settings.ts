@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { type Config, PreflightError, type Severity } from '@restate-preflight/core'
+import { PreflightError, type Severity } from '@restate-preflight/core'
 import { type AlertFormat, fileProblem } from '@restate-preflight/core/host'
 import type { Environment } from './config-search.ts'
 import { parseDuration } from './duration.ts'
@@ -93,15 +93,6 @@ export const serveSettings = (
   refuseUnprotected(settings)
   return settings
 }
-
-/** The schedules that a configuration has for a cluster, the most frequent first. Empty if it has none. */
-export const schedulesOf = (
-  { clusters, serve }: Config,
-  cluster: string | null,
-): readonly { readonly profile: string; readonly intervalMs: number }[] =>
-  Object.entries((cluster === null ? undefined : clusters?.[cluster]?.schedules) ?? serve?.schedules ?? {})
-    .map(([profile, interval]) => ({ profile, intervalMs: valid(profile, interval, parseDuration, '1m') }))
-    .toSorted((a, b) => a.intervalMs - b.intervalMs)
 
 /** The configuration has been validated, so only flags can be invalid. */
 const valid = <T>(name: string, text: string, parse: (text: string) => T | null, example: string): T => {

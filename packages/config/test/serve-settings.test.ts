@@ -133,7 +133,7 @@ it('names in schedules and webhooks are validated, and a header value is never s
   expect(JSON.stringify(mistakes)).not.toContain('secret')
 })
 
-it('the schedules of a cluster replace the common ones, and the most frequent one is first', () => {
+it('the schedules of a cluster replace the common ones, and the most frequent one is first', async () => {
   const config = {
     clusters: {
       shop: { addresses: ['a'], schedules: { audit: '1h', default: '30s' } },
@@ -141,11 +141,11 @@ it('the schedules of a cluster replace the common ones, and the most frequent on
     },
     serve: { schedules: { audit: '5m' } },
   } as const
-  expect(schedulesOf(config, 'shop')).toEqual([
+  expect(await schedulesOf(config, 'shop')).toEqual([
     { profile: 'default', intervalMs: 30_000 },
     { profile: 'audit', intervalMs: 3_600_000 },
   ])
-  expect(schedulesOf(config, 'mail')).toEqual([{ profile: 'audit', intervalMs: 300_000 }])
+  expect(await schedulesOf(config, 'mail')).toEqual([{ profile: 'audit', intervalMs: 300_000 }])
 })
 
 it.each([

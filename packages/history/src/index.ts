@@ -5,7 +5,7 @@ export { serviceIn } from './rules/call-observations.ts'
 export type { Period } from './rules/period.ts'
 export type { HistoryOptions } from './store/access.ts'
 export { copyHistory } from './store/copy-history.ts'
-export type { History, RunGap, RecordedCluster, Sample } from './store/history.ts'
+export type { History, RunGap, RecordedCluster, RecordedRun, Sample } from './store/history.ts'
 export { historyAt, openHistory } from './store/open-history.ts'
 export type {
   Decision,

@@ -1,3 +1,4 @@
+import { schedulesOf } from '@restate-preflight/config'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { localScheduler } from './schedule.ts'
 import type { Scheduler, Task } from './task.ts'
@@ -94,4 +95,35 @@ it('goes on after a turn that rejects', async () => {
   await using _jobs = schedule([run], 10_000)
   await vi.advanceTimersByTimeAsync(25_000)
   expect(run).toHaveBeenCalledTimes(3)
+})
+
+/** Starts a task with a cron expression, and collects the times of its turns. */
+const scheduleAt = async (audit: string, lastRunAt?: string, startsAtOnce = false) => {
+  const [rhythm] = await schedulesOf({ serve: { schedules: { audit } } }, null)
+  const starts: string[] = []
+  const lastRunOf = () => (lastRunAt === undefined ? undefined : Date.parse(lastRunAt))
+  const scheduler = localScheduler({ signal: new AbortController().signal, log: () => {}, lastRunOf })
+  const run = async () => void starts.push(new Date().toISOString().slice(5, 16))
+  scheduler.set(tasksOf([run], 0).map((task) => ({ ...task, ...rhythm, startsAtOnce })))
+  return { ...scheduler, starts }
+}
+
+it.each([
+  ['waits for its time', undefined, false, ['01-05T13:00']],
+  ['starts at once if the cluster has no result', undefined, true, ['01-05T12:00', '01-05T13:00']],
+  ['is not repeated after a restart', '2026-01-04T13:00:05Z', true, ['01-05T13:00']],
+  ['makes up for missed times once', '2026-01-01T13:00:05Z', false, ['01-05T12:00', '01-05T13:00']],
+])('a task with a cron expression %s', async (_, lastRunAt, startsAtOnce, expected) => {
+  await using jobs = await scheduleAt('0 14 * * * Europe/Berlin', lastRunAt, startsAtOnce)
+  await vi.advanceTimersByTimeAsync(2 * 3_600_000)
+  expect(jobs.starts).toEqual(expected)
+  expect(jobs.dueAt('0')).toBe(Date.parse('2026-01-06T13:00:00Z'))
+})
+
+it('waits longer for a cron expression than a timer can, and follows the system clock', async () => {
+  await using jobs = await scheduleAt('0 0 1 3 *')
+  await vi.advanceTimersByTimeAsync(120_000)
+  vi.setSystemTime('2026-02-28T23:58:00Z')
+  await vi.advanceTimersByTimeAsync(300_000)
+  expect(jobs.starts).toEqual(['03-01T00:00'])
 })

@@ -1,33 +1,61 @@
 import { randomUUID } from 'node:crypto'
 import { messageOf } from '@restate-preflight/core/host'
-import type { Scheduler, Task } from './task.ts'
+import { firstCronTime, rhythmKey, type Scheduler, type Task } from './task.ts'
 
 /** The time between the first starts of two checks, unless there are too many for the interval. */
 const maxDistanceMs = 1_000
+/** A timer neither follows the system clock nor can wait for a month, so it waits for a time of day in steps. */
+const maxStepMs = 60_000
 
 interface SchedulerInput {
   /** Passed to each turn. */
   readonly signal: AbortSignal
   readonly log: (line: string) => void
+  /** The end of the last recorded run of a task. */
+  readonly lastRunOf?: (key: string) => number | undefined
   readonly random?: () => number
 }
 
 /**
  * Runs tasks in this process. New checks are spread over their interval with some randomness, so that they need little memory and that
  * several servers do not read a cluster at the same moment. A task that takes longer than its interval skips turns. Changes of the
- * system clock have no effect.
+ * system clock only affect cron expressions.
  */
-export const localScheduler = ({ signal, log, random = Math.random }: SchedulerInput): Scheduler => {
+export const localScheduler = ({
+  signal,
+  log,
+  lastRunOf,
+  random = Math.random,
+}: SchedulerInput): Scheduler => {
   let tasks = new Map<string, Task>()
-  const timers = new Map<string, NodeJS.Timeout>()
+  /** `dueAt` is a function, because the system clock can change. */
+  const timers = new Map<string, { readonly timer: NodeJS.Timeout; readonly dueAt: () => number }>()
   const running = new Map<string, Promise<void>>()
+  const wait = (key: string, delayMs: number, dueAt: () => number, then: () => void) => {
+    clearTimeout(timers.get(key)?.timer)
+    timers.set(key, { timer: setTimeout(then, delayMs), dueAt })
+  }
+  const start = (key: string) => void running.set(key, turn(key))
   const plan = (key: string, delayMs: number) => {
-    clearTimeout(timers.get(key))
-    timers.set(
+    const end = performance.now() + delayMs
+    wait(
       key,
-      setTimeout(() => running.set(key, turn(key)), delayMs),
+      delayMs,
+      () => Math.round(Date.now() + end - performance.now()),
+      () => start(key),
     )
   }
+  const planAt = (task: Task, dueAt: number) =>
+    wait(
+      task.key,
+      Math.min(dueAt - Date.now(), maxStepMs),
+      () => dueAt,
+      () => {
+        const now = Date.now()
+        if (now >= dueAt) start(task.key)
+        else planAt(task, Math.min(task.cron?.next(now) ?? dueAt, dueAt))
+      },
+    )
   const turn = async (key: string) => {
     const startedAt = performance.now()
     await tasks
@@ -35,15 +63,18 @@ export const localScheduler = ({ signal, log, random = Math.random }: SchedulerI
       ?.run({ id: randomUUID(), signal })
       .catch((error: unknown) => log(`${key}: ${messageOf(error)}`))
     running.delete(key)
-    const intervalMs = tasks.get(key)?.intervalMs
-    if (intervalMs !== undefined) plan(key, intervalMs - ((performance.now() - startedAt) % intervalMs))
+    const task = tasks.get(key)
+    if (task?.cron !== undefined) planAt(task, task.cron.next(Date.now()))
+    else if (task !== undefined)
+      plan(key, task.intervalMs - ((performance.now() - startedAt) % task.intervalMs))
   }
   const set = (next: readonly Task[]) => {
-    const added = next.filter(
-      ({ key, intervalMs }) => tasks.get(key)?.intervalMs !== intervalMs && !running.has(key),
-    )
+    const added = next.filter((task) => {
+      const known = tasks.get(task.key)
+      return (known === undefined || rhythmKey(known) !== rhythmKey(task)) && !running.has(task.key)
+    })
     tasks = new Map(next.map((task) => [task.key, task]))
-    for (const [key, timer] of timers) {
+    for (const [key, { timer }] of timers) {
       if (tasks.has(key)) continue
       clearTimeout(timer)
       timers.delete(key)
@@ -51,11 +82,15 @@ export const localScheduler = ({ signal, log, random = Math.random }: SchedulerI
     const checks = added.filter(({ kind }) => kind === 'check')
     for (const task of added) {
       const distanceMs = Math.min(task.intervalMs / checks.length, maxDistanceMs)
-      plan(task.key, 1_000 + (task.kind === 'check' ? (checks.indexOf(task) + random()) * distanceMs : 0))
+      const dueAt = firstCronTime(task, lastRunOf?.(task.key), Date.now())
+      if (dueAt !== null) planAt(task, dueAt)
+      else
+        plan(task.key, 1_000 + (task.kind === 'check' ? (checks.indexOf(task) + random()) * distanceMs : 0))
     }
   }
   return {
     set,
+    dueAt: (key) => timers.get(key)?.dueAt() ?? null,
     [Symbol.asyncDispose]: async () => {
       set([])
       await Promise.all(running.values())

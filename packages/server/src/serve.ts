@@ -9,6 +9,7 @@ import { alertLedger } from './alerts/ledger.ts'
 import { joinedOutbox, memoryOutbox, storedOutbox } from './alerts/outbox.ts'
 import { databaseAlert } from './alerts/own-alerts.ts'
 import { receiversOf } from './alerts/receivers.ts'
+import { auditsOf } from './audits.ts'
 import type { ServeClock } from './clock.ts'
 import { maxAgeIn, type Outline, outlineOf, type Outlines } from './fleet/outline.ts'
 import { type FleetMember, membersIn } from './fleet/roster.ts'
@@ -26,9 +27,9 @@ import { localScheduler } from './schedule.ts'
 import { selfReport } from './self-report.ts'
 import type { Setup } from './setup.ts'
 import { summaryOf } from './summary.ts'
-import type { Scheduler } from './task.ts'
+import { checkKey, type Scheduler } from './task.ts'
 import { deliveryTasks, watchTasks } from './tasks.ts'
-import { removalCloser, show, type Watching } from './watcher.ts'
+import { removalCloser, show, showLastCronRuns, type Watching } from './watcher.ts'
 
 export interface ServeInput {
   readonly setup: Setup
@@ -75,6 +76,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
   let receivers = receiversOf(setup.settings.alerts)
   let outline = outlineOf(setup.clusters, receivers)
   let members: readonly FleetMember[] = []
+  let scheduler: Scheduler | null = null
   let watchedSince = performance.now()
   const isShared = input.sharedScheduler !== undefined
   let isConnected = !isShared
@@ -99,6 +101,11 @@ export const serve = async (input: ServeInput): Promise<void> => {
     summarize,
     records,
     pageRecords: patientRecords(records, patience),
+    auditsOf: (cluster) => {
+      const watched = watchedClusterOf(cluster.name)
+      const dueAt = (profile: string) => scheduler?.dueAt(checkKey(watched?.key ?? '', profile)) ?? null
+      return auditsOf(cluster, watched?.schedules ?? [], dueAt)
+    },
     workers: () => workersOf(members),
     assets,
     explain: (check) => setup.explain(check),
@@ -163,7 +170,8 @@ export const serve = async (input: ServeInput): Promise<void> => {
     return closeRemoved()
   }
 
-  await using local = localScheduler({ signal, log })
+  let lastRuns: ReadonlyMap<string, number> = new Map()
+  await using local = localScheduler({ signal, log, lastRunOf: (key) => lastRuns.get(key) })
   await using shared = input.sharedScheduler?.({
     history,
     clock,
@@ -175,7 +183,9 @@ export const serve = async (input: ServeInput): Promise<void> => {
     onMembers,
     onDatabase,
   })
-  const start = () => {
+  scheduler = shared ?? local
+  const start = async () => {
+    if (!isShared) lastRuns = await showLastCronRuns(watching(), setup.clusters)
     const now = watching()
     for (const { host } of receivers) self.count('alert_failures', host, 0)
     const tasks = watchTasks(now, setup, () => performance.now() - watchedSince)
@@ -195,12 +205,12 @@ export const serve = async (input: ServeInput): Promise<void> => {
         others: schedules.slice(1).map(({ profile }) => profile),
       })),
     )
-    start()
+    await start()
     await closeRemoved()
   }
-  start()
   await using _reloads = reloading({ source: input.source, apply, self, log })
   log(`serving ${http.url}${health === null ? '' : ` and gRPC health checks at ${health.url}`}`)
+  await start()
   if (!signal.aborted) await once(signal, 'abort')
   log('stopping')
 }

@@ -1,4 +1,4 @@
-import type { ServeSettings } from '@restate-preflight/config'
+import type { Rhythm, ServeSettings } from '@restate-preflight/config'
 import type { Report, StatusReport } from '@restate-preflight/engine'
 import type { WatchedRun } from '@restate-preflight/history'
 
@@ -25,9 +25,8 @@ export interface WatchedCluster {
 }
 
 /** A profile with which a cluster is checked regularly. */
-export interface Schedule {
+export interface Schedule extends Rhythm {
   readonly profile: string
-  readonly intervalMs: number
   /** The longest time that a check can take. */
   readonly timeoutMs: number
   /** A hash of all settings that can change the result of a check. */

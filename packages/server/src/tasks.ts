@@ -32,10 +32,12 @@ export const watchTasks = (
   const clustersId = stableId(...clusters.map(({ key }) => key))
   return [
     ...clusters.flatMap((cluster) =>
-      cluster.schedules.map((schedule): Task => ({
+      cluster.schedules.map((schedule, index): Task => ({
         key: checkKey(cluster.key, schedule.profile),
         kind: 'check',
         intervalMs: schedule.intervalMs,
+        cron: schedule.cron,
+        startsAtOnce: index === 0,
         timeoutMs: schedule.timeoutMs + graceMs,
         label: cluster.label,
         variant: schedule.variant,

@@ -157,7 +157,11 @@ const trendsIn = async (
   })
 }
 
-const recordedOf = (history: History, { name, report }: LiveCluster): Promise<RecordedCluster | undefined> =>
+/** A cluster in the history; undefined if no run of it was recorded. */
+export const recordedOf = (
+  history: History,
+  { name, report }: Pick<LiveCluster, 'name' | 'report'>,
+): Promise<RecordedCluster | undefined> =>
   history.find({
     name: report === null ? name : report.run.cluster,
     fingerprint: report?.cluster.fingerprint ?? null,

@@ -19,7 +19,7 @@ import type { LiveClusters } from './live.ts'
 import type { SelfReport } from './self-report.ts'
 import type { WatchedCluster, Schedule } from './setup.ts'
 import { answerIn } from './summary.ts'
-import type { Turn } from './task.ts'
+import { checkKey, type Turn } from './task.ts'
 
 /** What the tasks about clusters use. */
 export interface Watching extends Ledger {
@@ -95,6 +95,28 @@ export const show = (
     isFirst ? { status: report, report } : { others: [...others.filter((one) => one !== before), report] },
     ageMs,
   )
+}
+
+/**
+ * Shows the recorded results of the schedules with a cron expression, whose next run can be days away. Returns their times by the key of
+ * their task. If the history cannot be read, the next check reports that.
+ */
+export const showLastCronRuns = async (
+  watching: Watching,
+  clusters: readonly WatchedCluster[],
+): Promise<ReadonlyMap<string, number>> => {
+  const { history, clock } = watching
+  const times = new Map<string, number>()
+  if (!clusters.some(({ schedules }) => schedules.some(({ cron }) => cron !== undefined))) return times
+  for (const { cluster: key, schedule, run, at } of await history.watch.latestRuns().catch(() => [])) {
+    const cluster = clusters.find((one) => one.key === key)
+    if (cluster?.schedules.find(({ profile }) => profile === schedule)?.cron === undefined) continue
+    const report = await history.report(run).catch(() => null)
+    if (report === null) continue
+    show(watching, cluster, schedule, cluster.complete(report), Math.max(clock.now() - at, 0))
+    times.set(checkKey(key, schedule), at)
+  }
+  return times
 }
 
 /** Reports the clusters whose checks no longer end. `watchedMs` is the time in which this process could have received a result. */

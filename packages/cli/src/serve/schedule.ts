@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import type { LoadedConfig, Settings } from '@restate-preflight/config'
+import type { LoadedConfig, Rhythm, Settings } from '@restate-preflight/config'
 import { facts } from '@restate-preflight/core'
 import { hourMs } from '@restate-preflight/core/host'
 import type { Report, StatusReport } from '@restate-preflight/engine'
@@ -15,9 +15,8 @@ import { type Prepared, waiversOf } from '../check/prepare.ts'
 import { onSameCluster } from '../advice/same-cluster.ts'
 import { statusIn } from '../status/open.ts'
 
-interface ScheduleInput {
+interface ScheduleInput extends Rhythm {
   readonly settings: Settings
-  readonly intervalMs: number
   /** Whether to read the sizes of databases once an hour, although no check of the profile needs them. */
   readonly readsSizes: boolean
   readonly loaded: LoadedConfig
@@ -31,7 +30,7 @@ interface ScheduleInput {
 
 /** Checks the cluster in the settings, and records each run. Each check connects again, like a new client of the cluster. */
 export const scheduleOf = (input: ScheduleInput): Schedule => {
-  const { settings, intervalMs, loaded, prepared, history, now, tool } = input
+  const { settings, intervalMs, cron, loaded, prepared, history, now, tool } = input
   const reader = historyReader()
   const readHistory: typeof reader = (from, cluster, query) => reader(from, cluster, { ...query, now: now() })
   const completed = completerOf(settings)
@@ -40,6 +39,7 @@ export const scheduleOf = (input: ScheduleInput): Schedule => {
   return {
     profile: settings.profile,
     intervalMs,
+    cron,
     timeoutMs: settings.timeoutMs,
     variant: variantOf(input),
     check: async ({ runId, signal: stopped, watched, onStatus, onUnrecorded }) => {

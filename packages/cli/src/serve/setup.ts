@@ -58,9 +58,11 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
   const watchedClusterOf = async (cluster: string | undefined): Promise<WatchedCluster> => {
     const common = settingsOf(cluster)
     const configured =
-      input.hasSelection || flags.interval !== undefined ? [] : schedulesOf(loaded.config, common.cluster)
+      input.hasSelection || flags.interval !== undefined
+        ? []
+        : await schedulesOf(loaded.config, common.cluster)
     const [first = { settings: common, intervalMs: settings.intervalMs }, ...others] = configured.map(
-      ({ profile, intervalMs }) => ({ settings: settingsOf(cluster, profile), intervalMs }),
+      ({ profile, ...rhythm }) => ({ settings: settingsOf(cluster, profile), ...rhythm }),
     )
     const scheduled = async (one: typeof first, readsSizes: boolean) =>
       scheduleOf({

@@ -166,5 +166,6 @@ const refuseLarge = (
 /** What text that was copied from a web page often has. A no-break space looks like a space. */
 const hintFor = (line: string): string => {
   if (line.startsWith('```')) return '; remove the lines with ```, which belong to Markdown'
+  if (/:\s+(?:\*\S* +[\d*]|@[a-z]+ly\b)/u.test(line)) return '; put the cron expression in quotes'
   return line.includes('\u00A0') ? '; the line contains a no-break space' : ''
 }

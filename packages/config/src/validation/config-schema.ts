@@ -23,6 +23,7 @@ import * as z from 'zod/mini'
 import { durationWords, parseDuration, parseWait, waitWords } from '../duration.ts'
 import { parseListen } from '../listen.ts'
 import { failOnUnknownWords, failOnWords, maxConcurrency } from '../parse-text.ts'
+import { looksLikeCron, scheduleWords } from '../schedules/schedules.ts'
 import type { Mistake } from './mistake.ts'
 import { nameMistakes } from './names.ts'
 import { accepted, acceptedText, filledList, mistakesIn, settings, tableSchema } from './schema.ts'
@@ -38,6 +39,7 @@ export const configMistakes = (value: unknown): readonly Mistake[] => [
 
 const text = acceptedText('a string', (value) => value.trim() !== '')
 const duration = acceptedText(durationWords, (value) => parseDuration(value) !== null)
+const schedule = acceptedText(scheduleWords, (value) => parseDuration(value) !== null || looksLikeCron(value))
 const wait = accepted(
   waitWords,
   (value) => (value === 0 || typeof value === 'string') && parseWait(value) !== null,
@@ -92,7 +94,7 @@ const cluster = settings<ClusterConfig>({
   tls: settings({ ...tlsFiles, anyHost: z.boolean() }),
   ingress,
   diskCapacity: byteSize,
-  schedules: tableSchema(duration),
+  schedules: tableSchema(schedule),
   label: acceptedText(labelWords, isLabel),
 }).check(
   z.refine(
@@ -204,7 +206,7 @@ const history = settings<HistoryConfig>({
 
 const serve = settings<ServeConfig>({
   interval: duration,
-  schedules: tableSchema(duration),
+  schedules: tableSchema(schedule),
   listen,
   grpc: listen,
   tokenFile: text,

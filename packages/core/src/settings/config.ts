@@ -122,8 +122,8 @@ export interface ClusterConfig {
   readonly diskCapacity?: ByteSize
   /** If several `serve` processes share a database, only those with this `--label` check this cluster. Default: any of them. */
   readonly label?: string
-  /** The profiles with which `serve` checks this cluster, and how often. Default: `serve.schedules`. */
-  readonly schedules?: { readonly [profile: string]: Duration }
+  /** The profiles with which `serve` checks this cluster, and when. Default: `serve.schedules`. */
+  readonly schedules?: { readonly [profile: string]: string }
 }
 
 /** The database of recorded runs. */
@@ -138,8 +138,8 @@ export interface HistoryConfig {
 export interface ServeConfig {
   /** How often a cluster without schedules is checked. Default `1m`. */
   readonly interval?: Duration
-  /** The profiles with which each cluster is checked, and how often: `{ default: 1m, audit: 1h }`. Default: the profile `default` at `interval`. */
-  readonly schedules?: { readonly [profile: string]: Duration }
+  /** The profiles with which each cluster is checked, and when: `{ default: 1m, audit: '0 3 * * *' }`. Without a time zone, a cron expression uses UTC. Default: the profile `default` at `interval`. */
+  readonly schedules?: { readonly [profile: string]: string }
   /** Address of the dashboard and the HTTP endpoints. Addresses other than loopback need a token or `tls.ca`. Default `127.0.0.1:9122`. */
   readonly listen?: string
   /** Address of the gRPC health service. It has the same access rules. Default: not served. */

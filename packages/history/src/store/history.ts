@@ -112,6 +112,8 @@ export interface Sample {
 export interface RunsQuery {
   readonly from: number
   readonly before?: number | undefined
+  /** Only the runs of this profile that still have their report. */
+  readonly reportsOf?: string
   readonly limit: number
 }
 

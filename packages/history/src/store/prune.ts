@@ -24,7 +24,14 @@ export const prune = async (db: Queries, cluster: number, at: number): Promise<v
 
 /** Keeps the first run of each hour, which needs no base, and deletes its report. */
 const thinOut = async (db: Queries, cluster: number, before: number): Promise<void> => {
-  const oldest = await basesOf(db, cluster).select('at').orderBy('at').limit(1).executeTakeFirst()
+  const kept = await lastScheduledRuns(db, cluster)
+  const isNotKept = sql<boolean>`id not in (${sql.join(['', ...kept])})`
+  const oldest = await basesOf(db, cluster)
+    .where(isNotKept)
+    .select('at')
+    .orderBy('at')
+    .limit(1)
+    .executeTakeFirst()
   if (oldest === undefined || oldest.at >= before) return
   const isExpired = sql<boolean>`cluster = ${cluster} and at >= ${hourOf(oldest.at) * hourMs} and at < ${before}`
   const firstOfHours = db
@@ -32,6 +39,25 @@ const thinOut = async (db: Queries, cluster: number, before: number): Promise<vo
     .select(({ fn }) => fn.min('at').as('at'))
     .where(isExpired)
     .groupBy(sql`at / ${sql.lit(hourMs)}`)
-  await db.deleteFrom('run').where(isExpired).where('at', 'not in', firstOfHours).execute()
-  await db.updateTable('run').set({ report: null }).where(isExpired).execute()
+  await db.deleteFrom('run').where(isExpired).where(isNotKept).where('at', 'not in', firstOfHours).execute()
+  await db.updateTable('run').set({ report: null }).where(isExpired).where(isNotKept).execute()
+}
+
+const keptOfSchedule = 12
+
+/** The latest reports of each schedule of `serve` are kept, so that a monthly audit has an earlier one to be compared with. */
+const lastScheduledRuns = async (db: Queries, cluster: number): Promise<readonly string[]> => {
+  const scheduled = db
+    .selectFrom('watched_run')
+    .innerJoin('run as last', 'last.id', 'watched_run.run')
+    .select('last.profile')
+    .where('last.cluster', '=', cluster)
+  const bases = await basesOf(db, cluster)
+    .select(['id', 'profile'])
+    .where('profile', 'in', scheduled)
+    .orderBy('at', 'desc')
+    .execute()
+  return [...Map.groupBy(bases, ({ profile }) => profile).values()].flatMap((own) =>
+    own.slice(0, keptOfSchedule).map(({ id }) => id),
+  )
 }

@@ -70,7 +70,7 @@ export const basesOf = (db: Queries, cluster: number) =>
 export const listRuns = (
   db: Queries,
   cluster: number,
-  { from, before = Infinity, limit }: RunsQuery,
+  { from, before = Infinity, reportsOf, limit }: RunsQuery,
   until: number,
 ): Promise<readonly RecordedRun[]> =>
   db
@@ -79,6 +79,9 @@ export const listRuns = (
     .where('cluster', '=', cluster)
     .where('at', '>=', from)
     .where('at', '<', Math.min(before, until + 1))
+    .$if(reportsOf !== undefined, (runs) =>
+      runs.where('profile', '=', reportsOf ?? '').where('report', 'is not', null),
+    )
     .orderBy('at', 'desc')
     .limit(limit)
     .execute()

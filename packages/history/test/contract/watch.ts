@@ -28,6 +28,26 @@ export const describeWatch = ({ newLocation }: TestBackend) =>
       ])
     })
 
+    it('keeps the last 12 reports of a rare schedule after others have expired', async () => {
+      await using history = await openHistory(await newLocation())
+      const day = 24 * 60
+      for (let days = 0; days < 32; days++) {
+        await history.record({ ...(await runAt(days * day)), watched })
+        if (days > 13) continue
+        const { report } = await runAt(days * day + 1)
+        const audit = { ...report, run: { ...report.run, profile: 'audit' } }
+        await history.record({ report: audit, watched: { ...watched, schedule: 'audit' } })
+      }
+      const runsOf = async (reportsOf: string) =>
+        history.runs(await shopIn(history), { from: 0, reportsOf, limit: 99 })
+      const audits = await runsOf('audit')
+      expect(audits.map(({ at }) => at)).toEqual(
+        Array.from({ length: 12 }, (_, index) => minute((13 - index) * day + 1)),
+      )
+      expect(await history.report(audits.at(-1)?.id ?? '')).toMatchObject({ run: { profile: 'audit' } })
+      expect(await runsOf('default')).toHaveLength(15)
+    })
+
     it('keeps what processes store about each other apart from the clusters, and shows it to each decision', async () => {
       const location = await newLocation()
       await using one = await openHistory(location)

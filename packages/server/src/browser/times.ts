@@ -20,7 +20,14 @@ export const showTimes = (): void => {
   }
 }
 
+const units = [
+  [86_400, 'd'],
+  [3_600, 'h'],
+  [60, 'min'],
+] as const
+
 const ageOf = (at: string): string => {
   const seconds = Math.max(Math.round((Date.now() - Date.parse(at)) / 1_000), 0)
-  return seconds < 120 ? `${seconds} s ago` : `${Math.round(seconds / 60)} min ago`
+  const [size, unit] = units.find(([length]) => seconds >= 2 * length) ?? [1, 's']
+  return `${Math.round(seconds / size)} ${unit} ago`
 }

@@ -18,10 +18,10 @@ import type { LiveCluster } from '../live.ts'
 import { type ClusterSummary, currentHeadline } from '../summary.ts'
 import type { DashboardTimeline } from '../timeline.ts'
 import { type AlertList, alertsSection } from './alerts.ts'
+import { auditsSection, type ShownAudit } from './audits.ts'
 import type { DashboardPage } from './document.ts'
 import { checkedAt, clusterMarkOf } from './overview.ts'
-import { checkPath, clusterPath, runPath } from './paths.ts'
-import { ageMarkup } from './time.ts'
+import { checkPath, clusterPath } from './paths.ts'
 import { timelineSection } from './timeline.ts'
 import { trendsSection } from './trends.ts'
 
@@ -34,12 +34,20 @@ interface ClusterPage {
   readonly timeline: DashboardTimeline | null
   /** Null if the history cannot be read. */
   readonly alerts: AlertList | null
+  readonly audits?: readonly ShownAudit[]
   /** The time that the timeline shows, for example `24h`. */
   readonly last: string
 }
 
 /** A cluster: what works, its findings, and what has happened to it. */
-export const clusterPage = ({ cluster, summary, timeline, alerts, last }: ClusterPage): DashboardPage => {
+export const clusterPage = ({
+  cluster,
+  summary,
+  timeline,
+  alerts,
+  audits = [],
+  last,
+}: ClusterPage): DashboardPage => {
   const { name } = summary
   const [report, status] = [printable(cluster.report), printable(cluster.status)]
   const { glyph: sign, tone } = clusterMarkOf(summary)
@@ -73,7 +81,7 @@ export const clusterPage = ({ cluster, summary, timeline, alerts, last }: Cluste
         ${timeline === null ? null : timelineSection(timeline, summary, report, last)}
       </div>
       ${report === null ? null : findingsSection(report, summary.changing)}
-      ${report === null ? null : registeredSection(report)} ${othersSection(summary)}
+      ${report === null ? null : registeredSection(report)} ${auditsSection(name, audits)}
       ${alerts === null ? null : alertsSection(alerts, name)}
       ${timeline === null ? null : trendsSection(timeline.trends)}`,
   }
@@ -145,19 +153,3 @@ const stepsOf = ({ cluster: { lifecycle } }: Report): Markup | null =>
     : html`<ol>
         ${lifecycle.nextSteps.slice(0, 5).map((step) => html`<li>${prose(actionText(step))}</li>`)}
       </ol>`
-
-const othersSection = ({ name, others }: ClusterSummary): Markup | null =>
-  others.length === 0
-    ? null
-    : section(
-        'schedules',
-        'Other schedules',
-        others.map(
-          ({ profile, passed, verdict, answer, run, checkedAt: at }) =>
-            html`<p>
-              <strong>${profile}</strong> <span class="chip ${passed ? 'good' : 'bad'}">${verdict}</span>
-              <a href="${runPath(name, run)}">${printable(answer)}</a>
-              <span class="faint">checked ${ageMarkup(at)}</span>
-            </p>`,
-        ),
-      )

@@ -1,7 +1,7 @@
 import { hourMs } from '@restate-preflight/core/host'
 import { postgresConnection, postgresSchema } from '@restate-preflight/history'
 import { type JobInsert, type JobWithMetadata, PgBoss } from 'pg-boss'
-import type { Task } from '../task.ts'
+import { rhythmKey, type Task } from '../task.ts'
 import { nextTurnAt } from './turns.ts'
 
 /** Tasks as jobs of pg-boss. Each turn queues the next one. Disposing aborts running turns, and other processes repeat them. */
@@ -129,8 +129,8 @@ export const openJobQueue = async (url: string): Promise<JobQueue> => {
   }
 }
 
-/** With another interval, it is a new task, which does not wait for the job of the old one. */
-const keyOf = ({ key, intervalMs }: Task): string => `${key} ${intervalMs}`
+/** With other times, it is a new task, which does not wait for the job of the old one. */
+const keyOf = (task: Task): string => `${task.key} ${rhythmKey(task)}`
 
 /** `startAfter` is a time, or a number of seconds from now. */
 const jobOf = (task: Task, startAfter: Date | number): JobInsert => ({

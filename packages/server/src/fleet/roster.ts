@@ -1,6 +1,6 @@
 import type { FleetParts } from '@restate-preflight/history'
 import { stableId } from '../alerts/incidents.ts'
-import type { Task } from '../task.ts'
+import { rhythmKey, type Task } from '../task.ts'
 import type { Outline } from './outline.ts'
 
 /** What a worker reports about itself. */
@@ -56,10 +56,10 @@ const rememberedMs = 120_000
 const maxStepMs = 5_000
 
 export const configurationOf = (outline: Outline, all: readonly Task[]): WorkerConfiguration => {
-  const tasks = all.map(({ key, label, variant, intervalMs }) => ({
+  const tasks = all.map(({ key, label, variant, ...rhythm }) => ({
     key,
     label,
-    variant: stableId(variant, String(intervalMs), label ?? ''),
+    variant: stableId(variant, rhythmKey(rhythm), label ?? ''),
   }))
   return { id: stableId(JSON.stringify([outline, tasks])), ...outline, tasks }
 }

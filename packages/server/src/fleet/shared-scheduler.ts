@@ -7,7 +7,7 @@ import { checkKey, type Scheduler, type Task } from '../task.ts'
 import type { JobQueue, QueuedTask } from './job-queue.ts'
 import { isAbandoned, queuesFor } from './queues.ts'
 import { afterLeaving, configurationOf, type FleetMember, membersIn, withPresence } from './roster.ts'
-import { firstDelayMs, resumedDelayMs } from './turns.ts'
+import { firstDelayMs, nextTurnAt, resumedDelayMs } from './turns.ts'
 
 export interface Worker {
   /** The PostgreSQL database of the history. */
@@ -88,6 +88,10 @@ export const sharedScheduler = ({ url, labels }: Worker, host: SchedulerHost): S
       queuedAt = -Infinity
       // The history can have results of the clusters that are new here.
       showReports = reportFollower(host)
+    },
+    dueAt: (key) => {
+      const task = tasks.find((one) => one.key === key)
+      return task === undefined ? null : nextTurnAt(task, clock.now())
     },
     [Symbol.asyncDispose]: async () => {
       stopping.abort()

@@ -29,6 +29,7 @@ const appOf = async (options: Partial<AppInput> = {}, ageMs = 0) => {
     summarize: (cluster) => summaryOf(cluster, maxAgeMs, Date.now() + ageMs),
     records: recordsOf(workplace().history),
     pageRecords: options.records ?? recordsOf(workplace().history),
+    auditsOf: () => [],
     workers: () => [],
     metrics: await metricsOf(live, selfReport()),
     notices: async () => [],

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { dayMs } from '@restate-preflight/core/host'
 import { htmlReport, style } from '@restate-preflight/reporters/page'
 import { Hono } from 'hono'
+import type { Audit } from '../audits.ts'
 import { alertsPage } from '../dashboard/alerts.ts'
 import { clusterPage } from '../dashboard/cluster.ts'
 import { documentOf, missingPage, type DashboardPage } from '../dashboard/document.ts'
@@ -15,6 +16,7 @@ import { positionIn, type Records, timelinePageIn } from './records.ts'
 export interface DashboardInput extends Pick<Setup, 'explain'> {
   readonly live: LiveClusters
   readonly summarize: (cluster: LiveCluster) => ClusterSummary
+  readonly auditsOf: (cluster: LiveCluster) => readonly Audit[]
   readonly records: Records
   /** The problems of `serve` itself. */
   readonly notices: () => Promise<readonly string[]>
@@ -26,7 +28,15 @@ export interface DashboardInput extends Pick<Setup, 'explain'> {
 const limits = { events: 12, latestAlerts: 5, alerts: 50 }
 
 /** The pages of the dashboard. */
-export const dashboard = ({ live, summarize, records, notices, assets, explain }: DashboardInput): Hono => {
+export const dashboard = ({
+  live,
+  summarize,
+  auditsOf,
+  records,
+  notices,
+  assets,
+  explain,
+}: DashboardInput): Hono => {
   const read = (name: string) => readFileSync(join(assets, name), 'utf8')
   const files = {
     'dashboard.js': { type: 'text/javascript', text: read('dashboard.js') },
@@ -64,6 +74,9 @@ export const dashboard = ({ live, summarize, records, notices, assets, explain }
     if (cluster === undefined)
       return context.html(shown(missingPage('This cluster is not in the configuration')), 404)
     const page = timelinePageIn(context.req.query()) ?? { periodMs: dayMs, before: undefined }
+    const audits = []
+    for (const audit of auditsOf(cluster))
+      audits.push({ ...audit, past: audit.report && (await records.auditPast(cluster.name, audit.report)) })
     return context.html(
       shown(
         clusterPage({
@@ -71,6 +84,7 @@ export const dashboard = ({ live, summarize, records, notices, assets, explain }
           summary: summarize(cluster),
           timeline: await records.timeline(cluster, { ...page, limit: limits.events }),
           alerts: await records.alerts(cluster.name, undefined, limits.latestAlerts),
+          audits,
           last: context.req.query('last') ?? '24h',
         }),
       ),

@@ -4,6 +4,7 @@ import { dayMs } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import type { History } from '@restate-preflight/history'
 import type { Alert } from '../alerts/alert.ts'
+import { type AuditPast, auditPastOf } from '../audits.ts'
 import type { AlertList } from '../dashboard/alerts.ts'
 import type { LiveCluster } from '../live.ts'
 import { maxAgeOf, type WatchedCluster } from '../setup.ts'
@@ -14,6 +15,8 @@ export interface Records {
   /** The last day; null if no run of the cluster was recorded. */
   past(cluster: LiveCluster): Promise<Past | null>
   timeline(cluster: LiveCluster, page: TimelinePage): Promise<DashboardTimeline | null>
+  /** What came before the last report of an audit; null if the history cannot be read. */
+  auditPast(cluster: string, report: Report): Promise<AuditPast | null>
   /** Null if it has expired, or belongs to another cluster. */
   report(cluster: string, run: string): Promise<Report | null>
   /** Null if the history cannot be read. */
@@ -52,6 +55,7 @@ export const recordsIn = (
   }
   /** Each result replaces the object of its cluster. So the overview only reads the history of the clusters that have changed. */
   const pasts = new WeakMap<LiveCluster, Past>()
+  const auditPasts = new WeakMap<Report, AuditPast>()
   return {
     past: async (cluster) => {
       const past =
@@ -61,6 +65,11 @@ export const recordsIn = (
     },
     timeline: (cluster, { periodMs, ...page }) =>
       timelineOf(history, cluster, spanOf(cluster, periodMs), page).catch(unreadable),
+    auditPast: async (cluster, report) => {
+      const past = auditPasts.get(report) ?? (await auditPastOf(history, cluster, report).catch(unreadable))
+      if (past !== null) auditPasts.set(report, past)
+      return past
+    },
     report: async (cluster, run) => {
       const watched = watchedClusterOf(cluster)
       const report = await history.report(run).catch(unreadable)

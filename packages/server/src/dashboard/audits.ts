@@ -1,0 +1,130 @@
+import { counted } from '@restate-preflight/core'
+import { elapsed, instantOf, isCounted } from '@restate-preflight/core/host'
+import type { Report, Verdict } from '@restate-preflight/engine'
+import {
+  glyph,
+  html,
+  type Markup,
+  printable,
+  prose,
+  section,
+  verdictGlyphs,
+} from '@restate-preflight/reporters/page'
+import type { Audit, AuditChange, AuditPast } from '../audits.ts'
+import { answerIn } from '../summary.ts'
+import { runPath } from './paths.ts'
+import { ageMarkup, timeElement } from './time.ts'
+
+export interface ShownAudit extends Audit {
+  /** Null if it has not run, or if the history cannot be read. */
+  readonly past: AuditPast | null
+}
+
+/** For each audit: the last result, what has changed, the earlier reports, and the next time. */
+export const auditsSection = (cluster: string, audits: readonly ShownAudit[]): Markup | null =>
+  audits.length === 0
+    ? null
+    : section(
+        'audits',
+        'Audits',
+        audits.map((audit) => auditArticle(cluster, audit)),
+      )
+
+const auditArticle = (
+  cluster: string,
+  { profile, intervalMs, cron, report, dueAt, past }: ShownAudit,
+): Markup =>
+  html`<article class="audit">
+    <h3>${profile}</h3>
+    <dl class="facts">
+      <dt>Last result</dt>
+      <dd>${report === null ? 'It has not run yet.' : resultOf(cluster, report)}</dd>
+      ${
+        past?.changes == null
+          ? null
+          : html`<dt>Changes</dt>
+              <dd>${changeList(printable(past.changes))}</dd>`
+      }
+      <dt>Next run</dt>
+      <dd class="parts">
+        ${dueAt === null ? null : timeElement(instantOf(dueAt))}
+        <span class="faint"
+          >${cron === undefined ? `every ${elapsed(intervalMs)}` : html`<code>${cron.expression}</code> ${cron.timeZone}`}</span
+        >
+      </dd>
+      ${
+        past === null || past.runs.length === 0
+          ? null
+          : html`<dt>Earlier reports</dt>
+              <dd>${earlierReports(cluster, past)}</dd>`
+      }
+    </dl>
+  </article>`
+
+const resultOf = (cluster: string, report: Report): Markup =>
+  html`<p class="parts">
+    ${verdictChip(report.verdict)}
+    <a href="${runPath(cluster, report.run.id)}">${printable(answerIn(report))}</a>
+    <span class="faint"
+      >${counted(report.findings.filter(isCounted).length, 'finding')}, ${ageMarkup(report.run.endedAt)}</span
+    >
+  </p>`
+
+const verdictTones: Readonly<Record<Verdict, string>> = {
+  ok: 'good',
+  degraded: 'warning',
+  failing: 'bad',
+  inconclusive: 'warning',
+}
+
+const verdictChip = (verdict: Verdict): Markup =>
+  html`<span class="chip ${verdictTones[verdict]}">${glyph(verdictGlyphs[verdict])} ${verdict}</span>`
+
+const changeTones: Readonly<Record<AuditChange['kind'], string>> = {
+  new: 'bad',
+  resolved: 'good',
+  waived: 'notice',
+  'not checked': 'warning',
+  changed: 'faint',
+}
+
+const changeList = (changes: readonly AuditChange[]): Markup =>
+  changes.length === 0
+    ? html`None since the previous run.`
+    : shortList(
+        changes.map(
+          ({ kind, text }) =>
+            html`<li><strong class="${changeTones[kind]}">${kind}:</strong> ${prose(text)}</li>`,
+        ),
+        6,
+        'more change',
+      )
+
+const earlierReports = (cluster: string, { runs }: AuditPast): Markup =>
+  shortList(
+    runs.map(
+      ({ id, at, verdict, findings }) =>
+        html`<li class="parts">
+          <a href="${runPath(cluster, id)}">${timeElement(instantOf(at))}</a> ${verdictChip(verdict)}
+          <span class="faint">${counted(findings, 'finding')}</span>
+        </li>`,
+    ),
+    3,
+    'older report',
+  )
+
+/** The items after the first `length` are collapsed. */
+const shortList = (items: readonly Markup[], length: number, noun: string): Markup =>
+  html`<ul>
+      ${items.slice(0, length)}
+    </ul>
+    ${
+      items.length <= length
+        ? null
+        : html`<details>
+            <summary>${counted(items.length - length, noun)}</summary>
+            <ul>
+              ${items.slice(length)}
+            </ul>
+          </details>`
+    }`
