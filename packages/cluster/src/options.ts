@@ -56,8 +56,10 @@ export interface CollectOptions {
    * such fact, and no query has to show that the partitions answer. Default: a sample, where the server can provide one.
    */
   readonly calls?: 'all' | 'if-few' | 'none' | undefined
-  /** A release under test. The groups of calls are split at its time, and a sample has only its services. */
-  readonly release?: { readonly since: string; readonly services: readonly string[] } | undefined
+  /** A release under test. The groups of calls are split at its time and at `splits`, and a sample has only its services. */
+  readonly release?:
+    | { readonly since: string; readonly services: readonly string[]; readonly splits?: readonly string[] }
+    | undefined
   /** Ends the collection immediately. The snapshot then contains the data that was read so far. */
   readonly signal?: AbortSignal
 }

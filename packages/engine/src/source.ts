@@ -27,7 +27,11 @@ export interface CollectRequest {
   readonly withoutEpochs?: boolean
   /** Which calls to read if Restate stores many, and the release under test, as in `CollectOptions` of the package `cluster`. */
   readonly calls?: 'all' | 'if-few' | 'none' | undefined
-  readonly release?: { readonly since: string; readonly services: readonly string[] }
+  readonly release?: {
+    readonly since: string
+    readonly services: readonly string[]
+    readonly splits?: readonly string[]
+  }
   readonly signal: AbortSignal
 }
 

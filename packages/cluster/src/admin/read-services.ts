@@ -69,6 +69,7 @@ export const serviceReads = (
     const times = [
       ...registered.slice(-maxSplits).map(({ createdAt }) => createdAt),
       release?.since ?? [],
+      release?.splits ?? [],
     ].flat()
     const sample = isLarge && calls !== 'all' ? await chooseSample(query, release?.services) : undefined
     return {

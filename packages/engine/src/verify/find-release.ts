@@ -23,6 +23,8 @@ export interface ReleaseQuestion {
 export interface VerifyProgress {
   readonly because: string
   readonly leftMs: number
+  /** A warning that the run will probably end for lack of calls. */
+  readonly hint?: string | undefined
 }
 
 interface Search {

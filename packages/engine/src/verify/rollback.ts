@@ -21,13 +21,14 @@ export const rollbackSteps = (
   }: { readonly isFixed: boolean; readonly seenAt: Instant; readonly showsWaits: boolean },
 ): readonly ActionText[] => {
   const [first] = broken
-  const isOneService = broken.every(({ service }) => service === first?.service)
+  const isOneService = first !== undefined && broken.every(({ service }) => service === first.service)
   const previous =
     isOneService && since === undefined
-      ? `revision ${(services.find(({ name }) => name === first?.service)?.revision ?? NaN) - 1}`
+      ? `revision ${(services.find(({ name }) => name === first.service)?.revision ?? NaN) - 1}`
       : 'the previous deployment'
   const isLatest = services.some(
-    ({ name, later }) => later === undefined && broken.some(({ service }) => service === name),
+    ({ name, later }) =>
+      later === undefined && (first === undefined || broken.some(({ service }) => service === name)),
   )
   const stepsFor = (
     isMeant: (calls: CallGroup) => boolean,
@@ -103,8 +104,8 @@ export const rollbackSteps = (
 
 const has =
   (isMeant: (calls: CallGroup) => boolean) =>
-  ({ trouble }: HandlerVerdict): boolean =>
-    trouble?.groups.some(isMeant) === true
+  ({ trouble, doubt }: HandlerVerdict): boolean =>
+    (trouble ?? doubt)?.groups.some(isMeant) === true
 
 const isRetried = ({ state }: CallGroup): boolean => state === 'retrying' || state === 'paused'
 

@@ -1,20 +1,25 @@
 /** Old and new code can answer at the same time, and a registration need not mark the change. */
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { countOf, elapsed, handlerKey, type HandlerVerdict } from '@restate-preflight/core/host'
+import type { Instant } from '@restate-preflight/core/model'
 import { shortList } from '../can-i/deployments/calls-text.ts'
 import { hasFixedAddress, isUnregistered, type ServiceRelease } from './release.ts'
 
 /** The calls that can pass a release. `aloneSeconds` is the time since the last old code has stopped. */
-export const ownCallsOf = (
-  { provenCalls, groups, fates, releaseSeconds }: HandlerVerdict,
+export const ownCallsOf = (verdict: HandlerVerdict, aloneSeconds: number): number =>
+  Math.max(0, verdict.provenCalls - overlapCallsOf(verdict, aloneSeconds))
+
+/** The settled calls that began while old code could answer. */
+export const overlapCallsOf = (
+  { groups, fates, releaseSeconds }: HandlerVerdict,
   aloneSeconds: number,
-): number => {
-  const mixed = groups.filter(
-    (group) =>
-      fates.get(group) !== 'open' && group.changed[0] <= releaseSeconds && group.started[0] > aloneSeconds,
+): number =>
+  countOf(
+    groups.filter(
+      (group) =>
+        fates.get(group) !== 'open' && group.changed[0] <= releaseSeconds && group.started[0] > aloneSeconds,
+    ),
   )
-  return Math.max(0, provenCalls - countOf(mixed))
-}
 
 /** Where a pass may rest on calls that other code has answered. */
 export const rolloutNotes = (
@@ -46,11 +51,13 @@ export const rolloutNotes = (
   ]
 }
 
+/** The time from which the ages of calls are counted. */
+export const serverTimeOf = (snapshot: Snapshot): Instant =>
+  valueOf(snapshot, facts.outcomes)?.now ?? snapshot.endedAt
+
 /** The time since the registration, by the clock of the server. */
 export const registeredSecondsOf = (snapshot: Snapshot, { deployment }: ServiceRelease): number =>
-  (Date.parse(valueOf(snapshot, facts.outcomes)?.now ?? snapshot.endedAt) -
-    Date.parse(deployment.createdAt)) /
-  1_000
+  (Date.parse(serverTimeOf(snapshot)) - Date.parse(deployment.createdAt)) / 1_000
 
 const staleSeconds = 3_600
 

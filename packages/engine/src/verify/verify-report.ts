@@ -39,6 +39,20 @@ export interface VerifyReport {
   readonly nextSteps: readonly Action[]
   /** Why something could not be read; null otherwise. */
   readonly error: ErrorRecord | null
+  /** Missing without a command after `--`. */
+  readonly smokeTest?: SmokeTestRun
+}
+
+/** What has become of the command after `--`. */
+export interface SmokeTestRun {
+  /** The command without its arguments, which can contain secrets. */
+  readonly program: string
+  /** It is `stopped` or `not-run` if the run ends first. */
+  readonly status: 'succeeded' | 'failed' | 'stopped' | 'not-run'
+  /** Null unless it has ended by itself. */
+  readonly exitCode: number | null
+  /** The calls to the deployment that began while it ran, including those of other clients. */
+  readonly calls: number
 }
 
 /** One handler, before and after the registration. */

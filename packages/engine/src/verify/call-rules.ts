@@ -1,0 +1,84 @@
+/** The rules about the calls of a release. `judge-release.ts` has their order. */
+import { agree, counted, preflight } from '@restate-preflight/core'
+import type { ReleaseRule } from './evidence.ts'
+import { doesNotWork, doesWorse, targetsOf } from './release-words.ts'
+import { overlapCallsOf } from './rollout.ts'
+import { failed, inconclusive, sameRelease } from './rulings.ts'
+
+export const handlerIsBroken: ReleaseRule = (evidence) => {
+  const { handlers, verdicts, release } = evidence
+  const worse = handlers.filter(({ result }) => result === 'worse')
+  const failing = handlers.filter(({ result }) => result === 'failing')
+  const broken = verdicts.filter((_, index) => [...worse, ...failing].some((one) => one === handlers[index]))
+  if (broken.length === 0) return undefined
+  return worse.length > 0
+    ? failed(evidence, 'does-worse', doesWorse(worse, release), { broken, hasWorked: true })
+    : failed(evidence, 'does-not-work', doesNotWork(failing), { broken, hasWorked: false })
+}
+
+export const errorIsNew: ReleaseRule = (evidence) => {
+  const erring = evidence.verdicts.filter(({ doubt }) => doubt?.because === 'new-error')
+  if (erring.length === 0) return undefined
+  const have = agree(erring.length, 'has a new error', 'have new errors')
+  return inconclusive(evidence, 'undecided', `${targetsOf(erring)} ${have}`)
+}
+
+export const fewCallsSucceed: ReleaseRule = (evidence) => {
+  const unproven = evidence.verdicts.filter(({ doubt }) => doubt?.because === 'few-succeed')
+  if (unproven.length === 0) return undefined
+  return inconclusive(evidence, 'undecided', `too few calls to ${targetsOf(unproven)} have succeeded`)
+}
+
+export const handlerMayDoWorse: ReleaseRule = (evidence) => {
+  const { handlers, provenCalls, minCalls } = evidence
+  const undecided = handlers.filter(({ result }) => result === 'undecided')
+  if (!undecided.some(({ error }) => error !== null || provenCalls >= minCalls)) return undefined
+  const because = `${targetsOf(undecided)} may do worse, but there are too few calls to be sure`
+  return inconclusive(evidence, 'undecided', because)
+}
+
+export const firstCallsAreOpen: ReleaseRule = (evidence) => {
+  const { aloneSeconds, provenCalls, settledCalls, minCalls } = evidence
+  if (aloneSeconds < Infinity || provenCalls >= Math.min(minCalls, settledCalls)) return undefined
+  const because = agree(
+    minCalls,
+    'the first call has not ended',
+    `some of the first ${counted(minCalls, 'call')} have not ended`,
+  )
+  return inconclusive(evidence, 'too-few-calls', because)
+}
+
+export const oldCodeMayAnswer: ReleaseRule = (evidence) =>
+  evidence.aloneSeconds <= 0
+    ? inconclusive(evidence, 'too-few-calls', 'old code may still answer')
+    : undefined
+
+export const callsAreTooFew: ReleaseRule = (evidence) => {
+  const { verdicts, aloneSeconds, provenCalls: calls, minCalls, smoke, isSuperseded } = evidence
+  if (calls >= Math.max(minCalls, 1)) return undefined
+  const early = verdicts.reduce((sum, own) => sum + overlapCallsOf(own, aloneSeconds), 0)
+  const few =
+    calls === 0
+      ? 'no call has'
+      : `only ${calls} of ${counted(minCalls, 'call')} ${agree(calls, 'has', 'have')}`
+  const because =
+    early > 0
+      ? `${counted(early, 'call')} came during the overlap, and ${few} ended after it`
+      : `${few} ended${aloneSeconds === Infinity ? '' : ' after the overlap'}`
+  if (smoke !== undefined)
+    return {
+      ...inconclusive(evidence, 'too-few-calls', because),
+      steps: ['Make more calls in the smoke test, or lower --min-calls.'],
+    }
+  const askForFewer = {
+    text: 'If the service gets few calls, ask for fewer:',
+    command: preflight(...sameRelease(evidence), '--min-calls', String(calls)),
+  }
+  return inconclusive(
+    evidence,
+    'too-few-calls',
+    because,
+    ...(calls === 0 ? [] : [askForFewer]),
+    ...(isSuperseded ? [] : ['To let verify run a smoke test, add it at the end: -- ./smoke-test']),
+  )
+}

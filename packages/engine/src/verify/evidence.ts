@@ -1,0 +1,71 @@
+import { type ActionText, compareText, type Snapshot } from '@restate-preflight/core'
+import { handlerKey, type HandlerVerdict, handlerVerdicts } from '@restate-preflight/core/host'
+import type { Instant } from '@restate-preflight/core/model'
+import { codeOf, type ServiceRelease } from './release.ts'
+import { ownCallsOf } from './rollout.ts'
+import { verifiedHandler } from './verified-handler.ts'
+import type { VerifiedHandler, VerifyReport } from './verify-report.ts'
+
+/** What the run demands, and how far it has come at a read. */
+export interface Watch {
+  readonly minCalls: number
+  /** The time since the overlap has ended: negative during it, and infinite without one. Only later calls can pass the release. */
+  readonly aloneSeconds: number
+  /** The time until the run ends. */
+  readonly leftSeconds: number
+  readonly smoke?: SmokeState | undefined
+}
+
+/** How far the smoke test has come. The times are those of the server, at the reads before and after the command. */
+export interface SmokeState {
+  readonly program: string
+  readonly startedAt?: Instant | undefined
+  readonly endedAt?: Instant | undefined
+  /** Missing until the command has ended by itself. */
+  readonly exitCode?: number | undefined
+}
+
+/** All that the rules see of one read. */
+export interface ReleaseEvidence extends Watch {
+  readonly snapshot: Snapshot
+  readonly release: ServiceRelease
+  readonly verdicts: readonly HandlerVerdict[]
+  /** The verdicts as the report shows them, in the same order. */
+  readonly handlers: readonly VerifiedHandler[]
+  /** The calls since the release whose fate is known. */
+  readonly settledCalls: number
+  /** The settled calls that can pass the release. */
+  readonly provenCalls: number
+  /** Whether a newer deployment gets the new calls of all its services. */
+  readonly isSuperseded: boolean
+}
+
+/** The result if the run ended now. */
+export interface Ruling extends Pick<VerifyReport, 'result' | 'rule' | 'because'> {
+  readonly notes?: readonly string[]
+  readonly steps: readonly ActionText[]
+  /** What a further read could bring, as a clause after "because"; null if the result is final. */
+  readonly waitsFor: string | null
+}
+
+/** Returns nothing if it does not apply. */
+export type ReleaseRule = (evidence: ReleaseEvidence) => Ruling | undefined
+
+/** Judges each handler of the release. */
+export const evidenceOf = (snapshot: Snapshot, release: ServiceRelease, watch: Watch): ReleaseEvidence => {
+  const verdicts = handlerVerdicts(snapshot, codeOf(release)).toSorted((a, b) =>
+    compareText(handlerKey(a), handlerKey(b)),
+  )
+  const services = new Map(release.services.map((one) => [one.name, one]))
+  const handlers = verdicts.map((own) => verifiedHandler(own, services.get(own.service) ?? {}, snapshot))
+  return {
+    ...watch,
+    snapshot,
+    release,
+    verdicts,
+    handlers,
+    settledCalls: handlers.reduce((sum, { after }) => sum + after.calls - (after.open ?? 0), 0),
+    provenCalls: verdicts.reduce((sum, own) => sum + ownCallsOf(own, watch.aloneSeconds), 0),
+    isSuperseded: release.services.every(({ later }) => later !== undefined),
+  }
+}

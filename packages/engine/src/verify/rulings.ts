@@ -1,0 +1,68 @@
+/** The rulings against a release, with their advice. */
+import { type ActionText, facts, preflight, valueOf } from '@restate-preflight/core'
+import { hasAbility } from '@restate-preflight/core/helpers'
+import type { HandlerVerdict } from '@restate-preflight/core/host'
+import type { ReleaseEvidence, Ruling } from './evidence.ts'
+import { minutesForCalls } from './rate.ts'
+import { hasFixedAddress } from './release.ts'
+import { rollbackSteps } from './rollback.ts'
+import { serverTimeOf } from './rollout.ts'
+
+/** A final failure, with the rollback. `hasWorked`: whether the revision before did better. */
+export const failed = (
+  { snapshot, release, verdicts }: ReleaseEvidence,
+  rule: string,
+  because: string,
+  { broken, hasWorked }: { readonly broken: readonly HandlerVerdict[]; readonly hasWorked: boolean },
+): Ruling => ({
+  result: 'failed',
+  rule,
+  because,
+  steps: rollbackSteps(release, broken, hasWorked, {
+    isFixed: hasFixedAddress(release, verdicts),
+    seenAt: serverTimeOf(snapshot),
+    showsWaits: hasAbility(valueOf(snapshot, facts.adminApi)?.version ?? null, 'reported-waits'),
+  }),
+  waitsFor: null,
+})
+
+/** A reason to keep watching. */
+export const inconclusive = (
+  evidence: ReleaseEvidence,
+  rule: string,
+  because: string,
+  ...steps: readonly ActionText[]
+): Ruling => ({
+  result: 'inconclusive',
+  rule,
+  because,
+  steps: evidence.isSuperseded ? steps : [watchLonger(evidence), ...steps],
+  waitsFor: because,
+})
+
+/** The arguments that verify the same release again. */
+export const sameRelease = ({ release, aloneSeconds }: ReleaseEvidence): readonly string[] => [
+  'verify',
+  release.deployment.id,
+  ...(release.since === undefined ? [] : ['--since', release.since]),
+  ...(aloneSeconds === Infinity ? [] : ['--overlap', '1s']),
+]
+
+const longerMinutes = 10
+
+const watchLonger = (evidence: ReleaseEvidence): ActionText => {
+  // The arguments of a smoke test can contain secrets, so its command is not repeated.
+  if (evidence.smoke !== undefined)
+    return 'If the smoke test or its calls need more time, run it again with a longer --for.'
+  const minutes = Math.max(longerMinutes, minutesForCalls(evidence) ?? 0)
+  return {
+    text: 'Call the service, or watch it for longer:',
+    command: preflight(
+      ...sameRelease(evidence),
+      '--for',
+      `${minutes}m`,
+      '--min-calls',
+      String(evidence.minCalls),
+    ),
+  }
+}

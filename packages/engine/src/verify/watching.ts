@@ -1,0 +1,102 @@
+import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { type Decide, done } from '../drive/decide.ts'
+import type { TimedRead } from '../drive/timeline.ts'
+import { fullRequest } from '../run/decide/requests.ts'
+import { everyRunReads } from '../source.ts'
+import type { SmokeState } from './evidence.ts'
+import type { VerifyProgress } from './find-release.ts'
+import { judgeRelease, type ReleaseResult, verifyFacts } from './judge-release.ts'
+import { releaseOf, type ServiceRelease } from './release.ts'
+import { serverTimeOf } from './rollout.ts'
+
+/** What is kept from one read to the next. */
+export interface Kept {
+  readonly release: ServiceRelease
+  readonly minCalls: number
+  readonly overlapEndMs: number
+  readonly untilMs: number
+  readonly smoke?: SmokeState | undefined
+  readonly last?: ReleaseResult
+}
+
+/** What is kept after a read. */
+export interface Watched extends Kept {
+  readonly last: ReleaseResult
+}
+
+/** The source pauses for longer if its queries are slow. */
+const restMs = 1_000
+
+/** Reads the calls until the result is final, the time is up, or the smoke test can start. */
+export const watching =
+  (kept: Kept): Decide<Watched, VerifyProgress> =>
+  ({ reads }, now) => {
+    const read = reads.at(-1)
+    // The pause after a smoke test lets its last one-way calls arrive.
+    if (read === undefined)
+      return {
+        kind: 'read',
+        request: requestOf(kept),
+        atMs: kept.last === undefined ? undefined : now.nowMs + restMs,
+      }
+    if (kept.last !== undefined && read.isCutShort) return done({ ...kept, last: kept.last })
+    const leftMs = kept.untilMs - now.nowMs
+    const smoke = smokeAt(read, kept)
+    const last = judgeRelease(read.snapshot, asOf(read.snapshot, kept.release), {
+      minCalls: kept.minCalls,
+      aloneSeconds: aloneSecondsAt(read, kept),
+      leftSeconds: leftMs / 1_000,
+      smoke,
+    })
+    const next = { ...kept, smoke, last }
+    const canStart = smoke?.startedAt !== kept.smoke?.startedAt
+    if (last.waitsFor === null || now.isAborted || leftMs <= 0 || canStart) return done(next)
+    return {
+      kind: 'read',
+      request: requestOf(next),
+      atMs: now.nowMs + Math.min(restMs, leftMs),
+      progress: { because: last.waitsFor, leftMs, hint: last.hint },
+      handOver: watching(next),
+    }
+  }
+
+const requestOf = ({
+  release: { deployment, since = deployment.createdAt },
+  smoke,
+}: Kept): TimedRead['request'] => ({
+  ...fullRequest([...everyRunReads, ...verifyFacts]),
+  release: {
+    since,
+    services: deployment.services,
+    splits: [smoke?.startedAt ?? [], smoke?.endedAt ?? []].flat(),
+  },
+})
+
+/** Marks the first read after the overlap, and the first read after the command. */
+const smokeAt = (
+  { snapshot, startedMs }: TimedRead,
+  { smoke, overlapEndMs, release }: Kept,
+): SmokeState | undefined => {
+  const outcomes = valueOf(snapshot, facts.outcomes)
+  if (smoke === undefined || outcomes === undefined || startedMs <= overlapEndMs) return smoke
+  // A server without any calls does not show its time.
+  return smoke.exitCode === undefined
+    ? { ...smoke, startedAt: smoke.startedAt ?? outcomes.now ?? release.deployment.createdAt }
+    : { ...smoke, endedAt: smoke.endedAt ?? serverTimeOf(snapshot) }
+}
+
+/** A slow read makes calls seem older, which must not move those of the smoke test into the overlap. */
+const aloneSecondsAt = ({ snapshot, startedMs }: TimedRead, { smoke, overlapEndMs }: Kept): number => {
+  const smokeMs =
+    smoke?.startedAt === undefined
+      ? -Infinity
+      : Date.parse(serverTimeOf(snapshot)) - Date.parse(smoke.startedAt)
+  return Math.max(startedMs - overlapEndMs, smokeMs) / 1_000
+}
+
+/** Its neighbors can be registered and removed during the run. */
+const asOf = (snapshot: Snapshot, release: ServiceRelease): ServiceRelease => {
+  const { deployment, since } = release
+  const all = valueOf(snapshot, facts.deployments) ?? []
+  return all.some(({ id }) => id === deployment.id) ? releaseOf(all, deployment, since) : release
+}
