@@ -18,6 +18,7 @@ export const longTests = {
     'test/busy.test.ts',
     'test/collect.test.ts',
     'test/dry-run.test.ts',
+    'test/grouping.test.ts',
     'test/moving-queue.test.ts',
     'test/next-attempt.test.ts',
     'test/readme.test.ts',
@@ -26,7 +27,7 @@ export const longTests = {
     'test/services.test.ts',
     'test/waits.test.ts',
   ],
-  'packages/engine': ['src/verify/series.test.ts'],
+  'packages/engine': ['src/verify/every-read.test.ts', 'src/verify/series.test.ts'],
   'packages/history': ['test/contract.test.ts', 'test/crash.test.ts'],
   'packages/local-cluster': [
     'test/containers.test.ts',

@@ -77,6 +77,10 @@ const proofs = {
     needs: ['cli', 'binaries'],
     command: `${source} proofs/sdks.ts`,
   },
+  traffic: {
+    about: 'judges recorded calls from a folder, unchanged and with injected faults',
+    command: `${source} proofs/traffic.ts`,
+  },
   truth: {
     about: 'breaks nodes and services, and compares each verdict with what callers see',
     needs: ['cli', 'binaries'],

@@ -32,6 +32,7 @@ jobs:
           - proof -- replay
           - proof -- rolling
           - proof -- sdks
+          - proof -- traffic
           - proof -- truth
     steps:
       - uses: actions/checkout@v5

@@ -1,16 +1,13 @@
-import { facts } from '@restate-preflight/core'
-import { collectedAt, handlerOutages, ofCluster, withFacts } from '@restate-preflight/core/host'
-import { outcomes } from '@restate-preflight/testkit'
+import { handlerOutages } from '@restate-preflight/core/host'
 import { uniformFloat64 } from 'pure-rand/distribution/uniformFloat64'
 import { mersenne } from 'pure-rand/generator/mersenne'
 import { expect, it } from 'vitest'
-import { at, released, verified } from '../../test/releases.ts'
-import { type Behavior, type Call, calls, groupsAt } from '../../test/traffic.ts'
+import { readAt, released, verified } from '../../test/releases.ts'
+import { type Behavior, type Call, calls } from '../../test/traffic.ts'
 
 const generator = mersenne(Number(process.env['PROPERTY_SEED'] ?? 1))
 const random = () => uniformFloat64(generator)
 const oneOf = <T>(...all: readonly T[]): T => all[Math.floor(random() * all.length)]!
-const base = released({ calls: [] }).build()
 
 const error = { error: '[500] out of stock' }
 const slow = { takes: 8 }
@@ -30,12 +27,8 @@ const seriesOf = (
   )
 }
 
-const hasAlarm = (series: readonly Call[], now: number): boolean => {
-  const value = { ...outcomes(), now: at(now), groups: groupsAt(series, now) }
-  return handlerOutages(withFacts(base, ofCluster(facts.outcomes, collectedAt(value, at(now))))).some(
-    ({ hasLasted }) => hasLasted,
-  )
-}
+const hasAlarm = (series: readonly Call[], now: number): boolean =>
+  handlerOutages(readAt(series, now)).some(({ hasLasted }) => hasLasted)
 
 /** Reads after each 20 calls, from this call on. */
 const everAlarms = (series: readonly Call[], from: number, to = series.length): boolean =>
