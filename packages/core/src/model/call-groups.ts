@@ -14,7 +14,14 @@ export interface CallGroup {
   readonly seconds: number
   /** The time since the first failed attempt of any of them. Missing if none was retried. */
   readonly erredSeconds?: number | undefined
+  /** The error with which they ended, or their last one if their journals have not grown since. */
   readonly error?: CallError | undefined
+  /** Set if they were resumed or moved after an error: they wait for the result of their next attempt, or have failed again. */
+  readonly resumed?: 'waiting' | 'failed' | undefined
+  /** How much of their duration their own timers explain, by the journals of a few of them. It is only read for calls that seem late. */
+  readonly timerSeconds?: number | undefined
+  /** In a sample, how many calls each of these stands for. */
+  readonly weight?: number | undefined
   /** The ID of one of the calls. Missing for quick successes. */
   readonly example?: string | undefined
   /** For open calls, the service that made them. */
@@ -29,7 +36,7 @@ export type Ages = readonly [oldest: number, newest: number]
 
 /**
  * - `failed`: ended with a terminal error, or killed by its retry policy.
- * - `retrying`, `paused`: has failed since its last progress. Calls that an operator has paused are in no group.
+ * - `retrying`, `paused`: has failed since its last progress. Calls that an operator has paused without an error are in no group.
  * - `running`: the service has the call. Before Restate 1.8 and with older SDKs, this includes a wait until the call is suspended.
  * - `in-step`: the service reports that it executes a step.
  * - `waiting`: sleeps, or waits for a signal or another call.

@@ -1,9 +1,9 @@
 import { handlerKey } from '../calls/handler-key.ts'
 import { describeCalls, awaitedBy } from '../calls/judge/describe.ts'
-import { recentSeconds } from '../calls/judge/evidence.ts'
 import { type HandlerVerdict, handlerVerdicts } from '../calls/judge/handler-verdicts.ts'
 import { defaultOutageLimit } from '../calls/judge/limits.ts'
 import { countOf, isOpen } from '../calls/judge/series.ts'
+import { thresholds } from '../calls/judge/thresholds.ts'
 import type { Trouble } from '../calls/judge/troubles.ts'
 import { roundedSeconds } from '../calls/rounded-seconds.ts'
 import { leadersOf } from '../cluster/leaders.ts'
@@ -73,13 +73,13 @@ const isCurrent = (groups: readonly CallGroup[]): boolean => {
   const [first, last] = [Math.max(...ages), Math.min(...ages)]
   return (
     groups.some(isOpen) ||
-    last <= Math.max(recentSeconds, (2 * (first - last)) / Math.max(countOf(groups) - 1, 1))
+    last <= Math.max(thresholds.recentSeconds, (2 * (first - last)) / Math.max(countOf(groups) - 1, 1))
   )
 }
 
 const outageOf = (verdict: HandlerVerdict, trouble: Trouble, snapshot: Snapshot): HandlerOutage => {
   const { service, handler, releaseSeconds } = verdict
-  const { fate, groups, calls, failed } = trouble
+  const { result, groups, calls, failed } = trouble
   const registered = valueOf(snapshot, facts.services)?.find(({ name }) => name === service)
   const failing = (valueOf(snapshot, facts.failingCalls) ?? []).filter(
     (own) =>
@@ -93,9 +93,9 @@ const outageOf = (verdict: HandlerVerdict, trouble: Trouble, snapshot: Snapshot)
   const retried = failed === calls ? 'retried' : 'partly-retried'
   const because = (
     { retried, failed: 'failed', refused: 'failed', stuck: 'unmoved', late: 'unmoved' } as const
-  )[fate]
+  )[result]
   const awaited = [...new Set(awaitedBy(groups, snapshot).map((group) => group.service))]
-  const how = { because, share: { calls, failed }, isSlow: fate === 'late' && !groups.every(isOpen) }
+  const how = { because, share: { calls, failed }, isSlow: result === 'late' && !groups.every(isOpen) }
   return {
     kind: 'handler',
     ...how,
@@ -109,7 +109,8 @@ const outageOf = (verdict: HandlerVerdict, trouble: Trouble, snapshot: Snapshot)
     service,
     handler,
     deployment: registered?.deployment ?? null,
-    calls: fate === 'retried' ? Math.max(waiting, failed) : failed,
+    ...(trouble.rule === 'not-recovered' && { isOlderThanDeployment: true }),
+    calls: result === 'retried' ? Math.max(waiting, failed) : failed,
     example: exampleIn(groups),
     seen: describeCalls(groups, verdict, snapshot),
     seconds: roundedSeconds(trouble.seconds * 1_000),

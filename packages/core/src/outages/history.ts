@@ -1,4 +1,4 @@
-import { firstCallSeconds } from '../calls/judge/fates.ts'
+import { thresholds } from '../calls/judge/thresholds.ts'
 import { durationSteps, type FailingCalls, type HandlerOutcomes } from '../model/index.ts'
 
 /** How a handler did before, on all deployments, as far as Restate retains its calls. */
@@ -38,4 +38,5 @@ export const handlerHistory = (all: readonly HandlerOutcomes[]): HandlerHistory 
 export const isUsualPolling = (
   { isPolling, oldestSeconds }: FailingCalls,
   { succeeded, longestSeconds }: HandlerHistory,
-): boolean => isPolling === true && oldestSeconds < (succeeded === 0 ? firstCallSeconds : 2 * longestSeconds)
+): boolean =>
+  isPolling === true && oldestSeconds < (succeeded === 0 ? thresholds.firstCallSeconds : 2 * longestSeconds)

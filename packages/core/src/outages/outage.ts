@@ -61,6 +61,8 @@ export interface HandlerOutage extends OutageParts {
   readonly handler: string
   /** Null if the service is not registered. */
   readonly deployment: string | null
+  /** Whether it began before that deployment was registered, and says nothing about its code. */
+  readonly isOlderThanDeployment?: boolean
   /** The number of calls that wait, or that have ended with an error. */
   readonly calls: number
   /** The ID of one of them. */
@@ -80,8 +82,8 @@ export interface HandlerDoubt extends Pick<
   HandlerOutage,
   'service' | 'handler' | 'calls' | 'example' | 'seen' | 'seconds'
 > {
-  /** It has a server error or late calls that it never had, few or none of its calls succeed, or its calls wait and few or none have ended. */
-  readonly because: 'new-error' | 'new-delay' | 'few-succeed' | 'few-end'
+  /** It has a server error that it never had or only had in an incident, or new late calls, few or none of its calls succeed, or its calls wait and few or none have ended. */
+  readonly because: 'new-error' | 'returned-error' | 'new-delay' | 'few-succeed' | 'few-end'
   /** The state of the first of these calls. */
   readonly state: CallState
 }

@@ -95,7 +95,7 @@ const byHandler = <T extends Pick<CallGroup, 'service' | 'handler'>>(
 ): ReadonlyMap<string, T> => new Map(all.map((one) => [handlerKey(one), one]))
 
 const hasGoodCalls = (groups: readonly CallGroup[], verdict: HandlerVerdict | undefined): boolean =>
-  groups.some((group) => group.state === 'succeeded' || verdict?.fates.get(group) === 'ok')
+  groups.some((group) => group.state === 'succeeded' || verdict?.results.get(group) === 'ok')
 
 const problemsIn = (snapshot: Snapshot): ReadonlyMap<string, Judged> =>
   new Map([
@@ -103,6 +103,7 @@ const problemsIn = (snapshot: Snapshot): ReadonlyMap<string, Judged> =>
       const key = handlerKey(doubt)
       const problem = {
         'new-error': `calls to ${key} have a new error`,
+        'returned-error': `calls to ${key} have an error of an earlier incident`,
         'new-delay': `some calls to ${key} are late`,
         'few-succeed': `few calls to ${key} succeed`,
         'few-end': `few calls to ${key} end`,

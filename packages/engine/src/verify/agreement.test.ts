@@ -2,6 +2,7 @@ import { facts } from '@restate-preflight/core'
 import { lifecycleOf } from '@restate-preflight/core/host'
 import { failingCalls } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
+import { ordinaryCases } from '../../test/agreement/ordinary.ts'
 import { delayCases } from '../../test/agreement/delays.ts'
 import { errorCases } from '../../test/agreement/errors.ts'
 import { limitCases } from '../../test/agreement/limits.ts'
@@ -11,7 +12,14 @@ import { slowErrorCases } from '../../test/agreement/slow-errors.ts'
 import { fresh, old, released, verified } from '../../test/releases.ts'
 import { calls, some } from '../../test/traffic.ts'
 
-const cases = [...errorCases, ...delayCases, ...limitCases, ...refusalCases, ...slowErrorCases]
+const cases = [
+  ...errorCases,
+  ...delayCases,
+  ...limitCases,
+  ...refusalCases,
+  ...slowErrorCases,
+  ...ordinaryCases,
+]
 
 it.for(cases)('check and verify agree on %s', async ([, all, ofCheck, rule, fields]) => {
   const cluster = released({ calls: all, ...fields })

@@ -1,5 +1,6 @@
 import { type ActionText, agree, counted, preflight } from '@restate-preflight/core'
-import { countOf, type HandlerVerdict } from '@restate-preflight/core/host'
+import { changedAgo, countOf, type HandlerVerdict } from '@restate-preflight/core/host'
+import type { CallGroup } from '@restate-preflight/core/model'
 import { handlerNames } from '../can-i/deployments/calls-text.ts'
 
 /** What to report about the calls that had failed before the registration, and have not recovered. */
@@ -8,7 +9,7 @@ export const inheritanceIn = (
 ): { readonly notes: readonly string[]; readonly steps: readonly ActionText[] } => {
   const notes = [true, false].flatMap((isAgain) => {
     const own = verdicts.flatMap(({ inherited, releaseSeconds }) =>
-      inherited.filter(({ changed }) => changed[0] <= releaseSeconds === isAgain),
+      inherited.filter((group) => hasFailedAgain(group, releaseSeconds) === isAgain),
     )
     const count = countOf(own)
     const fate = isAgain ? 'failed on this deployment too' : 'not recovered yet'
@@ -22,3 +23,7 @@ export const inheritanceIn = (
   }
   return { notes, steps: notes.length === 0 ? [] : [step] }
 }
+
+/** Whether inherited calls have also failed on the new code. */
+export const hasFailedAgain = (group: CallGroup, releaseSeconds: number): boolean =>
+  group.resumed === 'failed' || changedAgo(group).oldest <= releaseSeconds

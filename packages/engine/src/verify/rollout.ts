@@ -11,13 +11,15 @@ export const ownCallsOf = (verdict: HandlerVerdict, aloneSeconds: number): numbe
 
 /** The settled calls that began while old code could answer. */
 export const overlapCallsOf = (
-  { groups, fates, releaseSeconds }: HandlerVerdict,
+  { groups, results, releaseSeconds }: HandlerVerdict,
   aloneSeconds: number,
 ): number =>
   countOf(
     groups.filter(
       (group) =>
-        fates.get(group) !== 'open' && group.changed[0] <= releaseSeconds && group.started[0] > aloneSeconds,
+        results.get(group) !== 'open' &&
+        group.changed[0] <= releaseSeconds &&
+        group.started[0] > aloneSeconds,
     ),
   )
 

@@ -46,7 +46,7 @@ export const smokeTestMadeNoCall: ReleaseRule = (evidence) =>
 export const smokeCallsAreOpen: ReleaseRule = (evidence) => {
   const openOf = (own: HandlerVerdict): readonly CallGroup[] =>
     smokeGroupsOf(own, evidence).filter(
-      (group) => group.state !== 'succeeded' && group.state !== 'failed' && own.fates.get(group) !== 'ok',
+      (group) => group.state !== 'succeeded' && group.state !== 'failed' && own.results.get(group) !== 'ok',
     )
   const waiting = evidence.verdicts.filter((own) => openOf(own).length > 0)
   const count = countOf(waiting.flatMap(openOf))

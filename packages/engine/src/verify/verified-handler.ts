@@ -7,6 +7,7 @@ import {
   quantileSeconds,
 } from '@restate-preflight/core/host'
 import type { CallGroup } from '@restate-preflight/core/model'
+import { hasFailedAgain } from './inheritance.ts'
 import type { ServiceOfRelease } from './release.ts'
 import type { RevisionCalls, VerifiedHandler } from './verify-report.ts'
 
@@ -62,19 +63,19 @@ const resultOf = (verdict: HandlerVerdict, calls: number): VerifiedHandler['resu
   if (trouble !== undefined || doubt !== undefined) return 'undecided'
   if (provenCalls > 0) return 'no-worse'
   // Inherited calls cannot fail a release. But a handler that has only failed on them is not known to work.
-  const failedAgain = countOf(inherited.filter(({ changed }) => changed[0] <= releaseSeconds))
+  const failedAgain = countOf(inherited.filter((group) => hasFailedAgain(group, releaseSeconds)))
   return !limits.isOff && (calls > 0 || failedAgain >= limits.calls) ? 'undecided' : 'not-called'
 }
 
 const callsOf = (
   groups: readonly CallGroup[],
-  { fates }: HandlerVerdict,
+  { results }: HandlerVerdict,
   untilSeconds: number,
 ): Omit<RevisionCalls, 'revision'> => {
   const count = (...wanted: readonly string[]) =>
-    countOf(groups.filter((group) => wanted.includes(fates.get(group) ?? '')))
+    countOf(groups.filter((group) => wanted.includes(results.get(group) ?? '')))
   const successes = groups.filter(({ state }) => state === 'succeeded')
-  const slow = countOf(successes.filter((group) => fates.get(group) === 'late'))
+  const slow = countOf(successes.filter((group) => results.get(group) === 'late'))
   const seconds = Math.max(...groups.map(({ changed }) => changed[0])) - untilSeconds
   return {
     calls: countOf(groups),

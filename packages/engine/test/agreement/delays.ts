@@ -112,6 +112,14 @@ export const delayCases: readonly Case[] = [
     [old(900, some(1, 5, { takes: 50 })), fresh(60, some(1, 5, { takes: 50 }))],
     '',
     'no-worse',
+    { ageSeconds: 80 },
+  ],
+  [
+    'successes that have overtaken calls which cannot be late yet',
+    [old(900, { takes: 10 }), fresh(300, (index) => (index % 2 ? hang : { takes: 10 }))],
+    '',
+    'too-few-calls',
+    { ageSeconds: 25 },
   ],
   [
     'a handler whose calls now all take as long as its slowest did',

@@ -16,8 +16,8 @@ export const errorCases: readonly Case[] = [
   [
     'a third of errors, as before a lucky streak',
     [old(300, (index) => (index < 275 ? some(1, 3, error)(index) : {})), fresh(60, some(2, 5, error))],
-    'new-error',
-    'undecided',
+    '',
+    'no-worse',
   ],
   [
     'errors as before, and then six in a row',
@@ -125,7 +125,7 @@ export const errorCases: readonly Case[] = [
   [
     'an error that only an incident has had',
     [later(40, [-80, 0], some(7, 10, error)), later(20, [0, 40]), later(40, [40, 120], some(1, 10, error))],
-    'new-error',
+    'returned-error',
     'undecided',
     hoursOld,
   ],
@@ -208,7 +208,7 @@ export const errorCases: readonly Case[] = [
     'retries that a fix at the same address has not ended',
     [calls(200, [-900, -600]), old(20, { ...retry, deployment: 'dp_2' })],
     'all fail',
-    'does-worse',
+    'does-not-work',
     { ageSeconds: 120 },
   ],
 ]

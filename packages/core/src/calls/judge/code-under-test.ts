@@ -2,6 +2,7 @@ import { facts } from '../../facts/facts.ts'
 import type { CallGroup } from '../../model/index.ts'
 import { type Snapshot, valueOf } from '../../snapshot/snapshot.ts'
 import { roundedSeconds } from '../rounded-seconds.ts'
+import { changedAgo } from './ages.ts'
 
 /** The code that is judged for a service: from when it has served, until when, and the pins of its calls. */
 export interface CodeUnderTest {
@@ -11,7 +12,7 @@ export interface CodeUnderTest {
 }
 
 /** The age of the code under test, which is infinite if it is not known, and whether calls belong to that code. */
-interface Release {
+export interface Release {
   readonly releaseSeconds: number
   readonly isOwn: (group: CallGroup) => boolean
 }
@@ -33,10 +34,10 @@ export const releasesIn = (
     const { since = registeredAt.get(latest), until, deployments = [latest] } = tested?.get(service) ?? {}
     return {
       releaseSeconds: since === undefined ? Infinity : ageOf(since),
-      isOwn: ({ deployment, changed }) =>
-        deployment === null
-          ? until === undefined || changed[0] > ageOf(until)
-          : deployments.includes(deployment),
+      isOwn: (group) =>
+        group.deployment === null
+          ? until === undefined || changedAgo(group).oldest > ageOf(until)
+          : deployments.includes(group.deployment),
     }
   }
 }

@@ -3,7 +3,7 @@ import type { CallGroup } from '../../model/index.ts'
 import { type Snapshot, valueOf } from '../../snapshot/snapshot.ts'
 import { elapsed } from '../../words/quantities.ts'
 import { handlerKey } from '../handler-key.ts'
-import { freshSeconds } from './habits.ts'
+import { freshSeconds } from './thresholds.ts'
 import type { CallVerdict } from './judge.ts'
 import { countOf, isOpen } from './series.ts'
 
@@ -13,7 +13,7 @@ export const describeCalls = (
   { lateSeconds, trouble, doubt }: CallVerdict,
   snapshot: Snapshot,
 ): string => {
-  const isDelay = trouble === undefined ? doubt?.because === 'new-delay' : trouble.fate === 'late'
+  const isDelay = trouble === undefined ? doubt?.because === 'new-delay' : trouble.result === 'late'
   const { error } = groups.findLast((group) => group.error !== undefined && (isOpen(group) || !isDelay)) ?? {}
   if (error !== undefined) return error.code === undefined ? error.reason : `${error.code}, ${error.reason}`
   const [open, awaited] = [typical(groups.filter(isOpen)), typical(awaitedBy(groups, snapshot))]

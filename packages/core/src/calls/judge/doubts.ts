@@ -1,102 +1,113 @@
 import type { CallGroup } from '../../model/index.ts'
-import {
-  beforeDelay,
-  type Evidence,
-  largeRise,
-  minPromptCalls,
-  newErrors,
-  recentSeconds,
-} from './evidence.ts'
-import type { Fate } from './fates.ts'
-import { countOf, groupsIn, isOpen } from './series.ts'
-import { doubtfulChance, hasRisen, type Share } from './shares.ts'
-import { hasRecovered, recoveryCalls, type Trend } from './trend.ts'
+import { changedAgo } from './ages.ts'
+import type { CallResult } from './classify.ts'
+import { beforeDelay } from './delays.ts'
+import type { Evidence } from './evidence.ts'
+import { recognizeErrors } from './known-errors.ts'
+import { beforeShortRecovery } from './recovery.ts'
+import type { doubtRules } from './rules.ts'
+import { countOf, isOpen } from './series.ts'
+import { hasRisen, type Share } from './shares.ts'
+import { thresholds } from './thresholds.ts'
+import type { Trend } from './trend.ts'
 
-/** Why a handler without a clear trouble is not known to work. `unsettled`: more calls will show whether a rise is chance. */
+/** Why a handler without a clear trouble is not known to work. */
 export interface CallDoubt {
-  readonly because: 'new-error' | 'new-delay' | 'few-succeed' | 'few-end' | 'unsettled'
+  readonly rule: keyof typeof doubtRules
+  /** The message of its finding. `unsettled` has no finding, because more calls will show whether a rise is chance. */
+  readonly because: 'new-error' | 'returned-error' | 'new-delay' | 'few-succeed' | 'few-end' | 'unsettled'
   readonly groups: readonly CallGroup[]
 }
 
-/** A share above this may be a majority with the next few calls. */
-const nearlyHalf = 0.4
+const { largeRise, nearlyHalf, minBaselineCalls } = thresholds
+
+/** The first doubt that applies. */
+export const findDoubt = (evidence: Evidence): CallDoubt | undefined => {
+  const { limits, trends, having, releaseSeconds, isNewRelease } = evidence
+  const { failed, retried, late } = trends
+  const since = (...results: readonly CallResult[]) =>
+    having(...results).filter((group) => changedAgo(group).newest <= releaseSeconds)
+  const isLasting = (group: CallGroup): boolean => changedAgo(group).oldest >= limits.seconds
+  const exceeds = ({ sinceFirst: own }: Trend, share: number): boolean =>
+    own.failed >= limits.calls && own.failed > Math.max(share, limits.failingShare ?? 0) * own.calls
+  const lasting = since('retried').filter(isLasting)
+  const errors = Map.groupBy(
+    isNewRelease ? [...since('failed'), ...lasting] : failed.bad,
+    recognizeErrors(evidence),
+  )
+  const pending = since('open').filter(isLasting)
+  const queued = pending.filter(({ state }) => state === 'unstarted')
+  // A call is pinned by the first message of its service.
+  const unanswered = pending.filter(({ state, deployment }) => state === 'running' && deployment === null)
+  const hanging = late.bad.filter(isRunning).filter(isLasting)
+  const hasNoLimit = limits.failingShare === undefined
+  const hasSuccess = since('ok', 'late').some((group) => !isOpen(group) || group.state === 'waiting')
+  const isNearlyHalf = exceeds(failed, nearlyHalf) && failed.now.failed > nearlyHalf * failed.now.calls
+  const delayed = beforeShortRecovery(late, evidence)
+  const rules: readonly (readonly [
+    CallDoubt['rule'],
+    CallDoubt['because'],
+    applies: boolean,
+    readonly CallGroup[],
+  ])[] = [
+    ['new-error', 'new-error', hasNoLimit, errors.get('new') ?? []],
+    ['returned-error', 'returned-error', hasNoLimit, errors.get('returned') ?? []],
+    ['only-failures', 'few-succeed', !hasSuccess, [...since('failed', 'refused', 'deferred'), ...lasting]],
+    ['nearly-half', 'few-succeed', isNearlyHalf, failed.bad],
+    ['not-started', 'few-end', !hasSuccess && countOf(queued) >= limits.calls, queued],
+    [
+      'unanswered',
+      'few-end',
+      !hasSuccess && evidence.lateSeconds === Infinity && countOf(unanswered) >= limits.calls,
+      unanswered,
+    ],
+    ['new-delay', 'new-delay', exceeds(late, largeRise) && isNewDelay(evidence), late.bad],
+    ['still-retried', 'few-succeed', true, beforeShortRecovery(retried, evidence)],
+    ['still-hanging', 'new-delay', late.usual.calls >= minBaselineCalls && delayed.some(isRunning), delayed],
+    ['mostly-hanging', 'few-end', late.usual.calls === 0 && exceeds(late, 0.5), hanging],
+    ['young-failures', 'unsettled', !hasSuccess, since('retried', 'stuck', 'late')],
+    ['young-retries', 'unsettled', retried.now.failed >= largeRise * retried.now.calls, retried.bad],
+    ['may-rise', 'unsettled', true, risingCalls(evidence)],
+  ]
+  return rules.flatMap(([rule, because, applies, groups]) =>
+    applies && groups.length > 0 ? { rule, because, groups } : [],
+  )[0]
+}
 
 const isRunning = ({ state }: CallGroup): boolean => state === 'running' || state === 'in-step'
 
-/** The bad calls of a lasting incident that only a few good calls have followed. */
-const beforeShortRecovery = (trend: Trend, { limits }: Evidence): readonly CallGroup[] => {
-  const { now, sinceFirst, previous, badAfter } = trend
-  const hasImproved = previous.failed * now.calls > now.failed * previous.calls
-  if (!hasImproved && !hasRecovered(trend)) return []
-  const [incident, last] = hasImproved ? [previous, now] : [sinceFirst, sinceFirst]
-  if (last.calls - last.failed >= recoveryCalls) return []
-  const hasLasted = (incident.slices[0]?.ageSeconds ?? 0) >= limits.seconds
-  return hasLasted && incident.failed >= limits.calls
-    ? groupsIn(incident.slices).filter((group) => badAfter.includes(group))
-    : []
+const isNewDelay = (evidence: Evidence): boolean => {
+  const { sinceFirst, onsetSeconds } = evidence.trends.late
+  const earlier = beforeDelay(evidence)
+  return (
+    earlier !== undefined &&
+    earlier.calls >= minBaselineCalls &&
+    hasDoubled(earlier, sinceFirst, evidence) &&
+    onsetSeconds >= evidence.limits.seconds &&
+    onsetSeconds < thresholds.recentSeconds
+  )
 }
 
-/** The first doubt that applies. */
-export const doubtIn = (evidence: Evidence): CallDoubt | undefined => {
-  const { limits, trends, having, releaseSeconds, isOnProbation } = evidence
-  const { failed, retried, late } = trends
-  const { failingShare } = limits
-  const since = (...fates: readonly Fate[]) =>
-    having(...fates).filter(({ changed }) => changed[1] <= releaseSeconds)
-  const isLasting = ({ changed }: CallGroup): boolean => changed[0] >= limits.seconds
-  const exceeds = ({ sinceFirst: own }: Trend, share: number): boolean =>
-    own.failed >= limits.calls && own.failed > Math.max(share, failingShare ?? 0) * own.calls
-  // With few calls, a short incident cannot be told from the baseline, and keeps even a large rise from being clear.
-  const hasDoubled = (before: Share, { calls, failed }: Share): boolean => {
-    const usual = before.failed / before.calls
-    return failed >= limits.calls && failed / calls >= Math.max(2 * usual, usual + largeRise)
-  }
-  const mayRise = ({ usual, now }: { readonly usual: Share; readonly now: Share }): boolean =>
-    failingShare === undefined
-      ? hasRisen(usual, now, doubtfulChance) ||
-        hasDoubled(usual, now) ||
-        (usual.calls > 0 && usual.failed === 0 && 50 * now.failed > now.calls)
-      : now.failed > failingShare * now.calls
-  const lasting = since('retried').filter(isLasting)
-  const errors = isOnProbation ? [...since('failed'), ...lasting] : failed.bad
-  const queued = since('open')
-    .filter(({ state }) => state === 'unstarted')
-    .filter(isLasting)
-  // A call is pinned by the first message of its service.
-  const unanswered = since('open').filter(
-    (group) => group.state === 'running' && group.deployment === null && isLasting(group),
-  )
-  const hanging = late.bad.filter(isRunning).filter(isLasting)
-  const hasSuccess = since('ok', 'late').some((group) => !isOpen(group) || group.state === 'waiting')
-  const prompt = beforeDelay(evidence) ?? { calls: 0, failed: 0 }
-  const wasPrompt =
-    prompt.calls >= minPromptCalls && hasDoubled(prompt, late.sinceFirst) && late.onsetSeconds < recentSeconds
-  const delayed = beforeShortRecovery(late, evidence)
-  const rising = Object.values(trends)
-    .map((trend) =>
-      isOnProbation && (trend.now.calls < recoveryCalls || trend.badAfter.some(isRunning))
-        ? { ...trend, now: trend.after, bad: trend.badAfter }
-        : trend,
-    )
-    .filter((trend) => (trend !== late || isOnProbation) && mayRise(trend))
-  const rules: readonly (readonly [CallDoubt['because'], applies: boolean, readonly CallGroup[]])[] = [
-    ['new-error', failingShare === undefined, errors.filter(newErrors(evidence))],
-    ['few-succeed', !hasSuccess, [...since('failed', 'refused', 'deferred'), ...lasting]],
-    [
-      'few-succeed',
-      exceeds(failed, nearlyHalf) && failed.now.failed > nearlyHalf * failed.now.calls,
-      failed.bad,
-    ],
-    ['few-end', !hasSuccess && countOf(queued) >= limits.calls, queued],
-    ['few-end', !hasSuccess && countOf(unanswered) >= limits.calls, unanswered],
-    ['new-delay', wasPrompt && exceeds(late, largeRise) && late.onsetSeconds >= limits.seconds, late.bad],
-    ['few-succeed', true, beforeShortRecovery(retried, evidence)],
-    ['new-delay', late.usual.calls >= minPromptCalls && delayed.some(isRunning), delayed],
-    ['few-end', late.usual.calls === 0 && exceeds(late, 0.5), hanging],
-    ['unsettled', !hasSuccess, since('retried', 'stuck', 'late')],
-    ['unsettled', retried.now.failed >= largeRise * retried.now.calls, retried.bad],
-    ['unsettled', true, rising.flatMap(({ bad }) => bad)],
-  ]
-  const rule = rules.find(([, applies, groups]) => applies && groups.length > 0)
-  return rule && { because: rule[0], groups: rule[2] }
+/** The bad calls of each kind whose share may have risen. A bad start counts against a new release until it has clearly ended. */
+const risingCalls = (evidence: Evidence): readonly CallGroup[] => {
+  const { trends, isNewRelease, limits } = evidence
+  const mayRise = (usual: Share, now: Share): boolean =>
+    limits.failingShare === undefined
+      ? hasRisen(usual, now, thresholds.doubtfulChance) ||
+        hasDoubled(usual, now, evidence) ||
+        (usual.calls > 0 && usual.failed === 0 && now.failed > thresholds.firstRise * now.calls)
+      : now.failed > limits.failingShare * now.calls
+  return Object.values(trends)
+    .filter((trend) => trend !== trends.late || isNewRelease)
+    .flatMap(({ usual, now, bad, after, badAfter }) => {
+      const countsStart = isNewRelease && (now.calls < thresholds.recoveryCalls || badAfter.some(isRunning))
+      if (countsStart) return mayRise(usual, after) ? badAfter : []
+      return mayRise(usual, now) ? bad : []
+    })
+}
+
+/** With few calls, a short incident cannot be told from the baseline, and keeps even a large rise from being clear. */
+const hasDoubled = (before: Share, { calls, failed }: Share, { limits }: Evidence): boolean => {
+  const usual = before.failed / before.calls
+  return failed >= limits.calls && failed / calls >= Math.max(2 * usual, usual + largeRise)
 }

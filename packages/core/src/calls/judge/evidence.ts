@@ -1,9 +1,11 @@
 import type { CallGroup } from '../../model/index.ts'
-import type { Fate } from './fates.ts'
+import { startedAgo } from './ages.ts'
+import { type CallResult, takesTooLong } from './classify.ts'
+import type { Expectations } from './expectations.ts'
 import type { CallLimits } from './limits.ts'
-import { groupsIn, isOpen, withoutBurst } from './series.ts'
-import { type Share, totalOf } from './shares.ts'
-import { hasRecovered, type Trend } from './trend.ts'
+import { countOf, hasSucceeded, isOpen, quantileSeconds, seriesOf, type Slice } from './series.ts'
+import { thresholds } from './thresholds.ts'
+import { type Trend, trendOf } from './trend.ts'
 
 /** The calls of one handler, with what the judge has to know about its service. */
 export interface HandlerCalls {
@@ -17,81 +19,72 @@ export interface HandlerCalls {
   readonly stuckStates: readonly CallGroup['state'][]
 }
 
-/** What the rules for troubles and doubts look at. */
-export interface Evidence extends HandlerCalls {
-  readonly trends: Readonly<Record<Exclude<Fate, 'ok' | 'open'>, Trend>>
-  readonly having: (...fates: readonly Fate[]) => readonly CallGroup[]
-  readonly isOnProbation: boolean
-  readonly lateSeconds: number
+/** The same calls with their results. */
+export interface ClassifiedCalls extends HandlerCalls, Expectations {
+  readonly results: ReadonlyMap<CallGroup, CallResult>
+  readonly having: (...results: readonly CallResult[]) => readonly CallGroup[]
 }
 
-/** Shares drift in the course of a day, so only a release is blamed for less than this rise. */
-export const largeRise = 0.1
-
-/** For this time, an error or a delay that a handler never had is new. */
-export const recentSeconds = 900
-
-/** Fewer calls do not show that a handler was prompt. */
-export const minPromptCalls = 10
-
-/** Whether these calls are in a queue. Its head counts as failing for the moment before it starts. */
-const isQueued = ({ state }: CallGroup): boolean => state.startsWith('behind') || state === 'unstarted'
-
-/** With more kinds than this, the texts of a handler are too varied to call one of them new. */
-const maxKinds = 10
-
-/** Without an earlier period, the calls of this first time show which errors belong to a handler. */
-const firstSeconds = 20
-
-/** Whether calls have an error that their handler did not have while it was fine. */
-export const newErrors = ({
-  trends,
-  releaseSeconds,
-  isOnProbation,
-}: Evidence): ((group: CallGroup) => boolean) => {
-  const { usual, now } = trends.failed
-  const learnedSeconds = usual.calls > 0 ? Infinity : (now.slices[0]?.ageSeconds ?? 0) - firstSeconds
-  const past = isOnProbation
-    ? usual.slices.filter(({ ageSeconds }) => ageSeconds > releaseSeconds)
-    : [
-        ...usual.slices,
-        ...now.slices.filter(({ ageSeconds }) => ageSeconds > Math.min(recentSeconds, learnedSeconds)),
-      ]
-  const known = new Set(groupsIn(past).flatMap(({ error }) => error?.kind ?? []))
-  return ({ error }) =>
-    past.length > 0 && known.size <= maxKinds && error !== undefined && !known.has(error.kind)
+/** What the rules look at: a trend for each kind of bad calls, and one for all calls that fail or hang. */
+export interface Evidence extends ClassifiedCalls {
+  readonly trends: Readonly<Record<Exclude<CallResult, 'ok' | 'open'>, Trend>>
+  readonly overall: Trend
 }
 
-/** The calls that late calls are compared with. Undefined if the delay is over, was brief, or only a batch is being worked off. */
-export const beforeDelay = ({
-  limits,
-  having,
-  lateSeconds,
-  trends: { late },
-}: Evidence): Share | undefined => {
-  const { bad, onsetSeconds } = late
-  if (bad.length === 0 || hasRecovered(late)) return undefined
-  const lastChange = (groups: readonly CallGroup[]) => Math.min(...groups.map(({ changed }) => changed[1]))
-  const end = bad.some(isOpen) ? 0 : lastChange(bad)
-  const moving = bad.filter(
-    (group) => !isOpen(group) || (isQueued(group) && group.changed[1] < group.started[1] - 1),
-  )
-  const isMoving = lastChange(moving) - end < Math.max(lateSeconds, limits.seconds)
-  const lastArrival = Math.min(...[...bad, ...having('open')].map(({ started }) => started[1]))
-  const isBatch = isMoving && lastArrival - end > onsetSeconds - lastArrival
-  const isBrief = end > 0 && onsetSeconds - end < limits.seconds
-  // If even the first call of a release was slow, no queue explains it.
-  const isAllSlow =
-    late.after.failed === late.after.calls &&
-    bad.every((group) => !isOpen(group) && group.erredSeconds === undefined)
-  if ((isBatch || isBrief) && !isAllSlow) return undefined
-  // The first calls in a queue are quick, but show nothing about the time before it.
-  const earlier = withoutBurst(
-    [...late.usual.slices, ...late.now.slices].filter(
-      ({ ageSeconds, parts }) =>
-        parts.every(({ group }) => ageSeconds - (isMoving ? group.seconds : 0) > onsetSeconds) ||
-        ageSeconds > onsetSeconds + lateSeconds,
-    ),
-  )
-  return isMoving && earlier.calls < minPromptCalls ? totalOf([]) : earlier
+/** Puts the calls in the order of time, and divides them into the baseline and the present. An unknown result is in neither. */
+export const gatherEvidence = (calls: ClassifiedCalls): Evidence => {
+  const { groups, results, releaseSeconds } = calls
+  const settled = groups.filter((group) => results.get(group) !== 'open')
+  const trendsIn = (series: readonly Slice[]) => {
+    const isBad = (group: CallGroup): boolean => results.get(group) !== 'ok' && !hasSucceeded(group)
+    const overall = trendOf(series, { isBad, releaseSeconds, mayBeMost: true })
+    const trendFor = (result: CallResult): Trend =>
+      trendOf(series, {
+        isBad: (group) => results.get(group) === result,
+        releaseSeconds,
+        mayBeMost: result !== 'failed',
+        overall,
+      })
+    return { overall, trendFor }
+  }
+  const { overall, trendFor } = trendsIn(seriesOf(settled, 'changed'))
+  // Errors that take longer than successes would be missing when traffic begins, and alone when it ends. So they count from their start.
+  const slowSeconds =
+    quantileSeconds(groups.filter(hasSucceeded), thresholds.usualQuantile) + thresholds.freshSeconds
+  const errorTrend = (result: CallResult): Trend => {
+    const trend = trendFor(result)
+    const slow = trend.bad.filter(
+      (group) => group.seconds >= slowSeconds && startedAgo(group).oldest <= releaseSeconds,
+    )
+    if (2 * countOf(slow) <= countOf(trend.bad)) return trend
+    const delay = quantileSeconds(slow, 0.5)
+    return trendsIn(seriesOf(settled, 'started').filter(({ ageSeconds }) => ageSeconds >= delay)).trendFor(
+      result,
+    )
+  }
+  // A late call stays late when it ends with an error. A quick error does not show how long the work takes.
+  const isLate = (group: CallGroup): boolean => results.get(group) !== 'ok' && takesTooLong(group, calls)
+  const timed = settled.filter((group) => group.state !== 'failed' || isLate(group))
+  const horizon = undecidedSeconds(groups.filter(isOpen), calls)
+  const byStart = seriesOf(timed, 'started').filter(({ ageSeconds }) => ageSeconds > horizon)
+  const deferred = trendFor('deferred')
+  const trends = {
+    retried: trendFor('retried'),
+    failed: errorTrend('failed'),
+    refused: errorTrend('refused'),
+    // A limiter refuses more during a peak, so it is compared with the time just before the release.
+    deferred: { ...deferred, usual: deferred.before },
+    stuck: trendFor('stuck'),
+    late: trendOf(byStart, { isBad: isLate, releaseSeconds, mayBeMost: true }),
+  }
+  return { ...calls, trends, overall }
+}
+
+/** The age of the oldest of these open calls that cannot be late yet. Quick calls overtake slow ones, so younger calls show no share. */
+export const undecidedSeconds = (
+  open: readonly CallGroup[],
+  { lateSeconds, limits }: ClassifiedCalls,
+): number => {
+  const { oldest } = startedAgo(...open.filter(({ seconds }) => seconds < lateSeconds))
+  return lateSeconds < Infinity ? oldest : Math.min(oldest, limits.seconds)
 }

@@ -1,13 +1,15 @@
 import { facts } from '../../facts/facts.ts'
 import type { Ages, CallGroup, Service } from '../../model/index.ts'
 import { type Snapshot, valueOf } from '../../snapshot/snapshot.ts'
-import { type CodeUnderTest, releasesIn } from './code-under-test.ts'
+import { changedAgo, startedAgo } from './ages.ts'
+import { type CodeUnderTest, type Release, releasesIn } from './code-under-test.ts'
 import { groupsOfSums } from './earlier-groups.ts'
 import type { HandlerCalls } from './evidence.ts'
 import { type CallVerdict, judgeCalls } from './judge.ts'
 import { limitsFor } from './limits.ts'
 import { pollingCalls } from './polling.ts'
-import { countOf } from './series.ts'
+import { countOf, hasSucceeded, isOpen } from './series.ts'
+import { thresholds } from './thresholds.ts'
 
 /** The verdict on a handler, with the calls that it rests on. */
 export interface HandlerVerdict extends CallVerdict, HandlerCalls {
@@ -17,10 +19,7 @@ export interface HandlerVerdict extends CallVerdict, HandlerCalls {
   readonly inherited: readonly CallGroup[]
 }
 
-/** The longest pause of Restate's default retry policy, with its jitter. After it, each retried call has met the new code. */
-const nextAttemptSeconds = 90
-
-/** Judges each handler with calls. By default, the code under test is the latest deployment of its service. */
+/** Judges each handler with calls. With `tested`, the verdicts are about that code, and otherwise about what callers experience. */
 export const handlerVerdicts = (
   snapshot: Snapshot,
   tested?: ReadonlyMap<string, CodeUnderTest>,
@@ -41,27 +40,14 @@ export const handlerVerdicts = (
   const isIdle = invocations.open.every(({ status }) => status !== 'running')
   const releaseOf = releasesIn(snapshot, tested)
   const byName = new Map(services.map((one) => [one.name, one]))
-  return [...Map.groupBy(all, ({ service }) => service)].flatMap(([service, ofService]) => {
-    if (tested?.has(service) === false) return []
-    const registered = byName.get(service)
-    const { releaseSeconds, isOwn } = releaseOf(service)
-    const isFresh = releaseSeconds <= nextAttemptSeconds
-    const groups = ofService.map((group) =>
-      group.state === 'retrying' && isOwn(group) && !isFresh ? asOfRelease(group, releaseSeconds) : group,
-    )
-    const isInherited = ({ error, erredSeconds = 0 }: CallGroup): boolean =>
-      error !== undefined && erredSeconds > releaseSeconds
-    // A call that ends on earlier code after the release shows only how that code did.
-    const judged = groups.flatMap((group): CallGroup | [] => {
-      if (group.changed[1] > releaseSeconds || (isOwn(group) && !isInherited(group))) return group
-      const [oldest, newest] = group.started
-      const ages: Ages = [oldest, Math.max(newest, releaseSeconds + 0.001)]
-      return oldest > releaseSeconds ? { ...group, started: ages, changed: ages } : []
-    })
+
+  /** A judge for the handlers of a service with these calls. */
+  const judging = (service: string, groups: readonly CallGroup[], releaseSeconds: number) => {
     const lastSuccess = invocations.succeeded.find((one) => one.service === service)?.lastSeconds ?? Infinity
-    const unanswered = judged.filter(
-      ({ state, changed }) =>
-        (state === 'retrying' || state === 'paused') && changed[1] <= Math.min(lastSuccess, releaseSeconds),
+    const unanswered = groups.filter(
+      (group) =>
+        (group.state === 'retrying' || group.state === 'paused') &&
+        changedAgo(group).newest <= Math.min(lastSuccess, releaseSeconds),
     )
     // A request that does not reach the handler would fail for any input.
     const isUnreached = unanswered.some(
@@ -69,17 +55,17 @@ export const handlerVerdicts = (
     )
     // A call that gets a fix with its next attempt will free its key, and so will one that polls.
     const awaitsFix =
-      isFresh &&
+      releaseSeconds <= thresholds.nextAttemptSeconds &&
       failing.some(
         (one) => one.service === service && one.failedOn !== undefined && one.status === 'retrying',
       )
     const mayMove = awaitsFix || polling.some((one) => one.service === service)
-    return [...Map.groupBy(groups, ({ handler }) => handler)].map(([handler, own]): HandlerVerdict => {
+    return (handler: string): HandlerCalls & CallVerdict => {
       const limits = limitsFor(valueOf(snapshot, facts.outageLimits) ?? [], service, handler)
       // Without a retention, only the calls that fail can be seen.
-      const isSeen = isUnreached || retainsCalls(registered, handler)
+      const isSeen = isUnreached || retainsCalls(byName.get(service), handler)
       const calls: HandlerCalls = {
-        groups: judged.filter(
+        groups: groups.filter(
           (group) => isSeen && group.handler === handler && !(awaitsFix && group.state === 'behind-failure'),
         ),
         limits,
@@ -87,10 +73,35 @@ export const handlerVerdicts = (
         isServiceDown: isUnreached || countOf(unanswered) >= limits.calls,
         stuckStates: mayMove ? [] : isIdle ? ['behind-failure', 'unstarted'] : ['behind-failure'],
       }
+      return { ...calls, ...judgeCalls(calls) }
+    }
+  }
+
+  return [...Map.groupBy(all, ({ service }) => service)].flatMap(([service, groups]) => {
+    if (tested?.has(service) === false) return []
+    const release = releaseOf(service)
+    const { releaseSeconds } = release
+    const judge = judging(
+      service,
+      groups.flatMap((group) => attribute(group, release)),
+      releaseSeconds,
+    )
+    const judgeWithoutRelease = judging(service, groups, Infinity)
+    const isOlder = (group: CallGroup): boolean => changedAgo(group).oldest > releaseSeconds
+    const isLeftOpen = (group: CallGroup): boolean => isOpen(group) && isOlder(group)
+    return [...Map.groupBy(groups, ({ handler }) => handler)].map(([handler, own]): HandlerVerdict => {
       const inherited = own.filter(
-        (group) => isInherited(group) && (group.state !== 'failed' || group.changed[0] <= releaseSeconds),
+        (group) => isInherited(group, release) && (isOpen(group) || !isOlder(group)),
       )
-      return { service, handler, inherited, ...calls, ...judgeCalls(calls) }
+      const verdict = { service, handler, inherited, ...judge(handler) }
+      const successes = countOf(own.filter((group) => hasSucceeded(group) && !isOlder(group)))
+      const isSettled = verdict.trouble?.hasLasted === true || successes >= thresholds.recoveryCalls
+      if (tested !== undefined || isSettled || !own.some(isLeftOpen)) return verdict
+      // A registration alone ends no outage.
+      const { trouble, ...whole } = judgeWithoutRelease(handler)
+      if (trouble?.hasLasted !== true || !trouble.groups.some(isLeftOpen)) return verdict
+      const rule = 'not-recovered'
+      return { ...verdict, ...whole, releaseSeconds, rule, trouble: { ...trouble, rule } }
     })
   })
 }
@@ -103,11 +114,29 @@ export const retainsCalls = (service: Service | undefined, handler?: string): bo
       '',
   )
 
-/** Calls that still fail on the new code, as if they had begun to fail with it. */
-const asOfRelease = (group: CallGroup, releaseSeconds: number): CallGroup => {
-  const changed: Ages = [
-    Math.min(group.changed[0], releaseSeconds),
-    Math.min(group.changed[1], releaseSeconds),
-  ]
-  return { ...group, changed, erredSeconds: undefined }
+/** Whether calls have stayed at their address and still fail, although they must have met the new code there. */
+const failsInPlace = (group: CallGroup, { isOwn, releaseSeconds }: Release): boolean =>
+  group.state === 'retrying' &&
+  group.resumed === undefined &&
+  isOwn(group) &&
+  releaseSeconds > thresholds.nextAttemptSeconds
+
+const isInherited = (group: CallGroup, release: Release): boolean =>
+  group.error !== undefined &&
+  (group.erredSeconds ?? 0) > release.releaseSeconds &&
+  !failsInPlace(group, release)
+
+/** Dates calls before or after the release, by the code that they say something about. */
+const attribute = (group: CallGroup, release: Release): CallGroup | [] => {
+  const { releaseSeconds, isOwn } = release
+  const [started, changed] = [startedAgo(group), changedAgo(group)]
+  if (failsInPlace(group, release))
+    return {
+      ...group,
+      changed: [Math.min(changed.oldest, releaseSeconds), Math.min(changed.newest, releaseSeconds)],
+    }
+  if (changed.newest > releaseSeconds || (isOwn(group) && !isInherited(group, release))) return group
+  // A call that ends on earlier code after the release shows only how that code did.
+  const ages: Ages = [started.oldest, Math.max(started.newest, releaseSeconds + 0.001)]
+  return started.oldest > releaseSeconds ? { ...group, started: ages, changed: ages } : []
 }

@@ -1,82 +1,91 @@
 /**
  * The one judge of calls, which docs/explanation/outages.md describes. It sees counts and limits, and no query or clock.
+ *
+ * 1. Classify the calls: classify.ts, by what expectations.ts has learned.
+ * 2. Choose the baseline: baseline.ts, from the periods that evidence.ts and trend.ts find.
+ * 3. Compare: troubles.ts and doubts.ts, with the rules that rules.ts names.
+ * 4. Apply the rule for recovery: recovery.ts.
+ *
+ * All numbers are in thresholds.ts.
  * @packageDocumentation
  */
 
 import type { CallGroup } from '../../model/index.ts'
-import { type CallDoubt, doubtIn } from './doubts.ts'
-import type { HandlerCalls } from './evidence.ts'
-import { type Fate, fateOf } from './fates.ts'
-import { freshSeconds, habitsOf, quantileSeconds } from './habits.ts'
-import { countOf, countOlder, isOpen, seriesOf, type Slice } from './series.ts'
-import { type Trend, trendOf } from './trend.ts'
-import { type Trouble, troubleIn } from './troubles.ts'
+import { changedAgo } from './ages.ts'
+import type { Baseline } from './baseline.ts'
+import { type CallResult, classify } from './classify.ts'
+import { type CallDoubt, findDoubt } from './doubts.ts'
+import { type ClassifiedCalls, gatherEvidence, type HandlerCalls, undecidedSeconds } from './evidence.ts'
+import { learnExpectations } from './expectations.ts'
+import type { JudgeRule } from './rules.ts'
+import { countOf, countOlder, type Slice } from './series.ts'
+import { findTrouble, type Trouble } from './troubles.ts'
 
 /** How a handler does. Without a trouble or a doubt, it is fine if `provenCalls` is above 0, and otherwise it was not seen. */
 export interface CallVerdict {
+  readonly rule: JudgeRule
+  readonly baseline: Baseline
   readonly trouble: Trouble | undefined
   readonly doubt: CallDoubt | undefined
-  readonly fates: ReadonlyMap<CallGroup, Fate>
+  readonly results: ReadonlyMap<CallGroup, CallResult>
   readonly lateSeconds: number
-  /** The calls since the release whose fate is known, without those that have overtaken an open call. */
+  /** The calls since the release whose result is known, without those that have overtaken an open call. */
   readonly provenCalls: number
 }
 
 /** Judges the calls of a handler. */
 export const judgeCalls = (calls: HandlerCalls): CallVerdict => {
-  const { groups, limits, releaseSeconds, stuckStates } = calls
-  const habits = habitsOf(groups, limits, releaseSeconds)
-  const { lateSeconds, isOnProbation } = habits
-  const fates = new Map(groups.map((group) => [group, fateOf(group, habits, stuckStates)]))
-  const having = (...wanted: readonly Fate[]) =>
-    groups.filter((group) => wanted.includes(fates.get(group) ?? 'open'))
-  // Quick calls overtake slow ones. So only the calls that began before every open call show the share of late calls.
-  const overtakenBy = (open: readonly CallGroup[]): number =>
-    Math.min(
-      Math.max(0, ...open.map(({ started }) => started[0])),
-      lateSeconds < Infinity ? lateSeconds : limits.seconds,
-    )
-  const settled = groups.filter((group) => fates.get(group) !== 'open')
-  const provenSeconds = Math.min(overtakenBy(having('open', 'retried')), limits.seconds)
-  const own = settled.filter(({ changed }) => changed[0] <= releaseSeconds)
-  const seen = { fates, lateSeconds, provenCalls: countOlder(own, 'started', provenSeconds) }
-  if (limits.isOff || having('ok').length === groups.length)
-    return { ...seen, trouble: undefined, doubt: undefined }
+  const classified = classifyAll(calls)
+  const { groups, limits, releaseSeconds, results, having, lateSeconds, isNewRelease } = classified
+  const isOwn = (group: CallGroup): boolean => changedAgo(group).oldest <= releaseSeconds
+  const settled = groups.filter((group) => results.get(group) !== 'open')
+  const pendingSeconds = undecidedSeconds(having('open', 'retried').filter(isOwn), classified)
+  const provenCalls = countOlder(settled.filter(isOwn), 'started', pendingSeconds)
 
-  const isBad = (group: CallGroup): boolean => fates.get(group) !== 'ok' && group.state !== 'succeeded'
-  const isLate = (group: CallGroup): boolean => fates.get(group) !== 'ok' && group.seconds >= lateSeconds
-  const trendsIn = (series: readonly Slice[]) => {
-    const overall = trendOf(series, isBad, releaseSeconds, true)
-    return (fate: Fate) =>
-      trendOf(series, (group) => fates.get(group) === fate, releaseSeconds, fate !== 'failed', overall)
+  const evidence =
+    limits.isOff || having('ok').length === groups.length ? undefined : gatherEvidence(classified)
+  const [trouble, doubt] = evidence === undefined ? [] : [findTrouble(evidence), findDoubt(evidence)]
+  const { usual, now } = (trouble ? evidence?.trends[trouble.result] : evidence?.overall) ?? {}
+  const present = (trouble ?? doubt) === undefined || (usual?.calls === 0 && !trouble) ? now?.slices : []
+  const ordinary =
+    usual === undefined
+      ? settled.map((group) => ({ group, count: group.count }))
+      : [...usual.slices, ...(present ?? [])].flatMap(({ parts }) => parts)
+  return {
+    rule: (trouble ?? doubt)?.rule ?? (limits.isOff ? 'off' : settled.some(isOwn) ? 'as-usual' : 'not-seen'),
+    baseline: summarize(
+      ordinary.filter(({ group }) => !isNewRelease || !isOwn(group)),
+      classified,
+    ),
+    trouble,
+    doubt,
+    results,
+    lateSeconds,
+    provenCalls,
   }
-  const trendFor = trendsIn(seriesOf(settled, 'changed'))
-  // Errors that take longer than successes would be missing when traffic begins, and alone when it ends. So they count from their start.
-  const successes = groups.filter(({ state }) => state === 'succeeded')
-  const slowSeconds = quantileSeconds(successes, 0.9) + freshSeconds
-  const errorTrend = (fate: Fate): Trend => {
-    const trend = trendFor(fate)
-    const slow = trend.bad.filter(
-      ({ seconds, started }) => seconds >= slowSeconds && started[0] <= releaseSeconds,
-    )
-    if (2 * countOf(slow) <= countOf(trend.bad)) return trend
-    const delay = quantileSeconds(slow, 0.5)
-    return trendsIn(seriesOf(settled, 'started').filter(({ ageSeconds }) => ageSeconds >= delay))(fate)
+}
+
+const classifyAll = (calls: HandlerCalls): ClassifiedCalls => {
+  const { groups, limits, releaseSeconds, stuckStates } = calls
+  const expected = learnExpectations(groups, limits, releaseSeconds)
+  const results = new Map(groups.map((group) => [group, classify(group, expected, stuckStates)]))
+  const having = (...wanted: readonly CallResult[]) =>
+    groups.filter((group) => wanted.includes(results.get(group) ?? 'open'))
+  return { ...calls, ...expected, results, having }
+}
+
+const summarize = (
+  parts: Slice['parts'],
+  { having, usualSeconds, lateSeconds }: ClassifiedCalls,
+): Baseline => {
+  const errors = new Set(having('failed', 'refused', 'deferred', 'retried'))
+  const { oldest, newest } = changedAgo(...new Set(parts.map(({ group }) => group)))
+  const known = (seconds: number): number | null => (seconds < Infinity ? seconds : null)
+  return {
+    calls: Math.round(countOf(parts)),
+    seconds: Math.max(0, oldest - newest),
+    failingShare: countOf(parts.filter(({ group }) => errors.has(group))) / Math.max(1, countOf(parts)),
+    p90Seconds: known(usualSeconds),
+    lateSeconds: known(lateSeconds),
   }
-  // A late call stays late when it ends with an error. A quick error does not show how long the work takes.
-  const timed = groups.filter((group) => group.state !== 'failed' || isLate(group))
-  const horizon = overtakenBy(timed.filter((group) => isOpen(group) && !isLate(group)))
-  const byStart = seriesOf(timed, 'started').filter(({ ageSeconds }) => ageSeconds > horizon)
-  const deferred = trendFor('deferred')
-  const trends = {
-    retried: trendFor('retried'),
-    failed: errorTrend('failed'),
-    refused: errorTrend('refused'),
-    // A limiter refuses more during a peak, so it is compared with the time just before the release.
-    deferred: { ...deferred, usual: deferred.before },
-    stuck: trendFor('stuck'),
-    late: trendOf(byStart, isLate, releaseSeconds, true),
-  }
-  const evidence = { ...calls, trends, having, isOnProbation, lateSeconds }
-  return { ...seen, trouble: troubleIn(evidence), doubt: doubtIn(evidence) }
 }

@@ -1,7 +1,11 @@
 import type { OutageLimit } from '../../model/index.ts'
+import { thresholds } from './thresholds.ts'
 
 /** A restart of a service, with the pause before the next attempt, takes less time. Fewer calls may all have had a bad input. */
-export const defaultOutageLimit = { seconds: 10, calls: 3 } as const
+export const defaultOutageLimit = {
+  seconds: thresholds.outageSeconds,
+  calls: thresholds.outageCalls,
+} as const
 
 /** The setting `outages` for one handler. */
 export type CallLimits = Required<Pick<OutageLimit, 'isOff' | 'seconds' | 'calls' | 'codes'>> &

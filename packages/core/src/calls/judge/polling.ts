@@ -4,11 +4,11 @@ import { handlerHistory, isUsualPolling } from '../../outages/history.ts'
 import { type Snapshot, valueOf } from '../../snapshot/snapshot.ts'
 import { handlerKey } from '../handler-key.ts'
 import { type CodeUnderTest, releasesIn } from './code-under-test.ts'
-import { polls } from './fates.ts'
-import { habitsOf } from './habits.ts'
+import { polls } from './classify.ts'
+import { learnExpectations } from './expectations.ts'
 import { limitsFor } from './limits.ts'
 
-/** The entries of `facts.failingCalls` in which all calls poll, by the rule that gives each call its fate. */
+/** The entries of `facts.failingCalls` in which all calls poll, by the rule that classifies each call. */
 export const pollingCalls = (
   snapshot: Snapshot,
   tested?: ReadonlyMap<string, CodeUnderTest>,
@@ -22,14 +22,14 @@ export const pollingCalls = (
     const { service, handler, deployment, code, oldestSeconds } = calls
     const own = groupsOf.get(handlerKey(calls)) ?? []
     const limits = limitsFor(valueOf(snapshot, facts.outageLimits) ?? [], service, handler)
-    const habits = habitsOf(own, limits, releaseOf(service).releaseSeconds)
+    const expected = learnExpectations(own, limits, releaseOf(service).releaseSeconds)
     const errors = own.flatMap(({ state, error, ...group }) =>
       state === 'retrying' && group.deployment === deployment && error?.code === code ? error : [],
     )
-    if (errors.length > 0) return errors.every((error) => polls(error, oldestSeconds, habits))
+    if (errors.length > 0) return errors.every((error) => polls(error, oldestSeconds, expected))
     // Calls outside of a sample, and those of earlier releases, are in no group.
     return (
-      polls({ code: code ?? undefined, status: 500 }, oldestSeconds, habits) ||
+      polls({ code: code ?? undefined, status: 500 }, oldestSeconds, expected) ||
       isUsualPolling(calls, handlerHistory(sumsOf.get(handlerKey(calls)) ?? []))
     )
   })

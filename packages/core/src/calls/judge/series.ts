@@ -1,5 +1,6 @@
 import type { CallGroup } from '../../model/index.ts'
-import { doubtfulChance, type Share, totalOf } from './shares.ts'
+import { type Share, totalOf } from './shares.ts'
+import { thresholds } from './thresholds.ts'
 
 /** The calls of one moment, or of a time in which their order is not known. Its counts can be fractions. */
 export interface Slice {
@@ -37,6 +38,9 @@ export const seriesOf = (groups: readonly CallGroup[], by: 'started' | 'changed'
 /** Whether these calls have not ended. */
 export const isOpen = ({ state }: CallGroup): boolean => state !== 'succeeded' && state !== 'failed'
 
+/** Whether these calls have ended with a result, however late. */
+export const hasSucceeded = ({ state }: CallGroup): boolean => state === 'succeeded'
+
 /** The number of calls in these groups. */
 export const countOf = (groups: readonly { readonly count: number }[]): number =>
   groups.reduce((sum, { count }) => sum + count, 0)
@@ -60,10 +64,11 @@ export const counting = (
   series: readonly Slice[],
   isBad: (group: CallGroup) => boolean,
 ): readonly CountedSlice[] =>
-  series.map((slice) => ({
-    ...slice,
-    calls: countOf(slice.parts),
-    failed: countOf(slice.parts.filter(({ group }) => isBad(group))),
+  series.map(({ ageSeconds, parts }) => ({
+    ageSeconds,
+    parts,
+    calls: countOf(parts),
+    failed: countOf(parts.filter(({ group }) => isBad(group))),
   }))
 
 /** The groups with calls in these slices, in their order. */
@@ -79,39 +84,41 @@ export interface Period extends Share {
 /** These slices as one period. */
 export const periodOf = (slices: readonly CountedSlice[]): Period => ({ slices, ...totalOf(slices) })
 
-const levels = [0.0005, 0.01, 0.03, 0.06, 0.12, 0.2, 0.3, 0.4, 0.5, 0.65, 0.8, 0.9, 0.97, 0.9995]
-
-/** A new period must make the calls this many times more likely. In the past, a short incident must not hide in a longer period. */
-const oddsOfChange = { present: 1_000, past: 50 }
+/** The shares that a period can have, with the cost of a bad and of a good call. */
+const levels = [0.0005, 0.01, 0.03, 0.06, 0.12, 0.2, 0.3, 0.4, 0.5, 0.65, 0.8, 0.9, 0.97, 0.9995].map(
+  (share) => ({ bad: -Math.log(share), good: -Math.log(1 - share) }),
+)
 
 /** Divides a series into the periods that explain it best, with the Viterbi algorithm. */
-export const periodsOf = (
-  series: readonly CountedSlice[],
-  time: keyof typeof oddsOfChange,
-): readonly Period[] => {
+export const periodsOf = (series: readonly CountedSlice[], time: 'past' | 'present'): readonly Period[] => {
   if (series.length === 0) return []
   if (series.every(({ failed }) => failed === 0)) return [periodOf(series)]
+  const costOfChange = Math.log(thresholds[`${time}Odds`])
   let paths = levels.map((level) => ({ level, cost: 0, starts: [0] }))
   const cheapest = () => paths.reduce((best, path) => (path.cost < best.cost ? path : best))
   for (const [index, { calls, failed }] of series.entries()) {
     const best = cheapest()
-    const change = { cost: best.cost + Math.log(oddsOfChange[time]), starts: [...best.starts, index] }
+    const change = { cost: best.cost + costOfChange, starts: [...best.starts, index] }
     paths = paths.map((path) => {
       const { level } = path
       const { cost, starts } = change.cost < path.cost ? change : path
-      return { level, starts, cost: cost - failed * Math.log(level) - (calls - failed) * Math.log(1 - level) }
+      return { level, starts, cost: cost + failed * level.bad + (calls - failed) * level.good }
     })
   }
   const { starts } = cheapest()
   return starts.map((start, index) => periodOf(series.slice(start, starts[index + 1])))
 }
 
-/** These calls without the time from their first to their last bad call, if the bad calls are too close together for a steady share. */
-export const withoutBurst = (slices: readonly CountedSlice[]): Period => {
-  const all = periodOf(slices)
-  const hasFailed = ({ failed }: Share): boolean => failed > 0
-  const [from, to] = [slices.findIndex(hasFailed), slices.findLastIndex(hasFailed) + 1]
-  const span = (totalOf(slices.slice(from, to)).calls - 1) / all.calls
-  const isBurst = all.failed >= 3 && all.failed * span ** (all.failed - 1) < doubtfulChance
-  return isBurst && span < 0.5 ? periodOf(slices.toSpliced(from, to - from)) : all
+/** The duration within which this share of the calls has ended; infinite if too many are open. */
+export const quantileSeconds = (groups: readonly CallGroup[], share: number): number =>
+  quantileOfParts(
+    groups.map((group) => ({ group, count: group.count })),
+    share,
+  )
+
+/** `quantileSeconds` for the calls of slices. */
+export const quantileOfParts = (parts: Slice['parts'], share: number): number => {
+  let left = share * countOf(parts)
+  const sorted = parts.filter(({ group }) => !isOpen(group)).sort((a, b) => a.group.seconds - b.group.seconds)
+  return sorted.find(({ count }) => (left -= count) < 1e-6)?.group.seconds ?? Infinity
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { clearChance, hasRisen, pValueOf } from './shares.ts'
+import { hasRisen, pValueOf } from './shares.ts'
+import { thresholds } from './thresholds.ts'
 
 const share = (failed: number, calls: number) => ({ failed, calls })
 
@@ -36,7 +37,7 @@ describe('hasRisen', () => {
     [false, share(0, 1_000_000), share(50, 10_000)],
     [false, share(0, 0), share(20, 20)],
   ])('is %s from %j to %j', (expected, before, after) => {
-    expect(hasRisen(before, after, clearChance)).toBe(expected)
+    expect(hasRisen(before, after, thresholds.clearChance)).toBe(expected)
   })
 
   it('is wrong in less than 1% of runs that test an unchanged handler 120 times', () => {
@@ -47,7 +48,7 @@ describe('hasRisen', () => {
       const before = share(count(300), 300)
       let failed = 0
       return Array.from({ length: 120 }).some((_, second) =>
-        hasRisen(before, share((failed += count(5)), 5 * second + 5), clearChance),
+        hasRisen(before, share((failed += count(5)), 5 * second + 5), thresholds.clearChance),
       )
     })
     expect(alarms.filter(Boolean).length).toBeLessThan(3)

@@ -1,22 +1,24 @@
+import { thresholds } from './thresholds.ts'
+
 /** How many of some calls have failed. */
 export interface Share {
   readonly calls: number
   readonly failed: number
 }
 
-/** The test is repeated with each read and for each handler, so a single test must rarely be wrong. */
-export const clearChance = 1e-4
-/** Below this chance, a rise is not passed, although it is not clear yet. */
-export const doubtfulChance = 0.05
-
-/** With millions of calls, any drift is significant. So the odds of failing must rise by this factor. */
-const minOddsRatio = 1.5
+/** A limit as a baseline that leaves no doubt. */
+export const fixedShare = (share: number): Share => ({ calls: 100_000, failed: Math.round(100_000 * share) })
 
 /** Whether the share of failures has risen enough to matter, and too much to be explained by this chance. */
-export const hasRisen = (before: Share, after: Share, chance: number, minRise = 0.01): boolean =>
+export const hasRisen = (
+  before: Share,
+  after: Share,
+  chance: number,
+  minRise: number = thresholds.releaseRise,
+): boolean =>
   after.failed / after.calls - before.failed / before.calls >= minRise &&
   after.failed * (before.calls - before.failed) >=
-    minOddsRatio * before.failed * (after.calls - after.failed) &&
+    thresholds.minOddsRatio * before.failed * (after.calls - after.failed) &&
   pValueOf(before, after) < chance
 
 /** The sum of these shares, in whole calls. */
@@ -24,13 +26,6 @@ export const totalOf = (all: readonly Share[]): Share => ({
   calls: Math.round(all.reduce((sum, { calls }) => sum + calls, 0)),
   failed: Math.round(all.reduce((sum, { failed }) => sum + failed, 0)),
 })
-
-/** The periods that are not clearly worse than the best one. A short period proves little, so a few failures are added to each. */
-export const finePeriods = <T extends Share>(all: readonly T[]): readonly T[] => {
-  const atWorst = ({ calls, failed }: Share): number => (failed + 3) / (calls + 3)
-  const [best] = all.toSorted((a, b) => atWorst(a) - atWorst(b))
-  return all.filter((period) => !hasRisen(best ?? period, period, 1e-3))
-}
 
 /** Fisher's exact test, one-sided: the chance that at least as many of all failures fall on the later calls, if both fail equally often. */
 export const pValueOf = (before: Share, after: Share): number => {

@@ -1,4 +1,5 @@
 import type { CallGroup } from '../../model/index.ts'
+import { chooseBaseline } from './baseline.ts'
 import {
   type CountedSlice,
   counting,
@@ -7,9 +8,9 @@ import {
   periodOf,
   periodsOf,
   type Slice,
-  withoutBurst,
 } from './series.ts'
-import { finePeriods, type Share, totalOf } from './shares.ts'
+import { type Share, totalOf } from './shares.ts'
+import { thresholds } from './thresholds.ts'
 
 /** How the share of one kind of bad calls has developed. */
 export interface Trend {
@@ -26,7 +27,7 @@ export interface Trend {
   readonly badAfter: readonly CallGroup[]
   /** The period that the last one has replaced, if the release has one. */
   readonly previous: Period
-  /** The earlier periods that were fine. */
+  /** The baseline: the ordinary calls of the earlier periods. */
   readonly usual: Period
   /** The last period before the release, and all calls since the release. */
   readonly before: Period
@@ -37,17 +38,19 @@ export interface Trend {
   readonly isSinceRelease: boolean
 }
 
-/**
- * The trend of a series that is split at the release. A period in which most calls failed is only usual if `mayBeMost` is set.
- * `overall` is the trend of all kinds of bad calls in that series. Its incidents are never usual: a call that hangs, for example,
- * does not get as far as its usual error.
- */
+interface TrendOptions {
+  readonly isBad: (group: CallGroup) => boolean
+  readonly releaseSeconds: number
+  /** Whether a period can be usual although most of its calls were bad. */
+  readonly mayBeMost: boolean
+  /** The trend of all kinds of bad calls. Its incidents are never usual: a call that hangs, for example, does not get as far as its usual error. */
+  readonly overall?: Trend
+}
+
+/** The trend of a series that is split at the release. */
 export const trendOf = (
   series: readonly Slice[],
-  isBad: (group: CallGroup) => boolean,
-  releaseSeconds: number,
-  mayBeMost: boolean,
-  overall?: Trend,
+  { isBad, releaseSeconds, mayBeMost, overall }: TrendOptions,
 ): Trend => {
   const counted = counting(series, isBad)
   const before = periodsOf(
@@ -66,47 +69,33 @@ export const trendOf = (
   const past = [...before, ...since].map(({ slices }) =>
     periodOf(slices.filter(({ ageSeconds }) => calm.has(ageSeconds))),
   )
-  const earlier = past.filter(({ calls, failed }) => mayBeMost || 2 * failed <= calls)
-  const steady = new Set(withoutBurst(past.flatMap(({ slices }) => slices)).slices)
   const sinceFirst = periodOf(now.slices.slice(now.slices.findIndex(({ failed }) => failed > 0)))
   const onsetSeconds = sinceFirst.slices[0]?.ageSeconds ?? 0
+  const badIn = (slices: readonly CountedSlice[]) =>
+    groupsIn(slices.filter(({ failed }) => failed > 0)).filter(isBad)
   return {
     now,
     sinceFirst,
     onsetSeconds,
     streak: periodOf(now.slices.slice(now.slices.findLastIndex(({ calls, failed }) => failed < calls) + 1)),
-    bad: groupsIn(now.slices).filter(isBad),
-    badAfter: groupsIn(after.flatMap(({ slices }) => slices)).filter(isBad),
+    bad: badIn(now.slices),
+    badAfter: badIn(after.flatMap(({ slices }) => slices)),
     previous: after.at(-2) ?? periodOf([]),
-    usual: periodOf(
-      finePeriods(earlier).flatMap(({ slices }) => slices.filter((slice) => steady.has(slice))),
-    ),
+    usual: chooseBaseline(past, { mayBeMost }),
     before: before.at(-1) ?? periodOf([]),
     after: totalOf(after),
     all: totalOf(counted),
-    isSinceRelease: after.length === 1 || releaseSeconds - onsetSeconds <= warmUpSeconds,
+    isSinceRelease: after.length === 1 || releaseSeconds - onsetSeconds <= thresholds.warmUpSeconds,
   }
 }
-
-/** Fewer good calls can be a lucky streak, so they do not show that a handler has recovered. */
-export const recoveryCalls = 20
 
 /** An incident is past once the handler has recovered, so that it does not merge with a later one. */
 const periodsUntilNow = (series: readonly CountedSlice[]): readonly Period[] => {
   const all = periodsOf(series, 'past')
   const recovery = all
     .slice(0, -1)
-    .findLastIndex(({ calls, failed }) => failed === 0 && calls >= recoveryCalls)
+    .findLastIndex(({ calls, failed }) => failed === 0 && calls >= thresholds.recoveryCalls)
   const since = recovery > 0 ? all.slice(recovery).flatMap(({ slices }) => slices) : []
   const later = periodsOf(since, 'present')
   return later.length > 1 ? [...all.slice(0, recovery), ...later] : periodsOf(series, 'present')
-}
-
-/** A backlog or a leak takes a moment to show. */
-const warmUpSeconds = 30
-
-/** Whether the bad calls came without a good call between them, and good calls have followed. */
-export const hasRecovered = ({ sinceFirst: { slices } }: Trend): boolean => {
-  const firstGood = slices.findIndex(({ calls, failed }) => failed < calls)
-  return firstGood > slices.findLastIndex(({ failed }) => failed > 0)
 }

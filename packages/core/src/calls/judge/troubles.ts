@@ -1,127 +1,199 @@
 import type { CallGroup } from '../../model/index.ts'
-import { beforeDelay, type Evidence, largeRise, newErrors } from './evidence.ts'
-import { countOf, countOlder, groupsIn, type Period } from './series.ts'
-import { clearChance, hasRisen, type Share, totalOf } from './shares.ts'
-import { hasRecovered } from './trend.ts'
+import { changedAgo, startedAgo } from './ages.ts'
+import { chooseBaseline } from './baseline.ts'
+import { beforeDelay, isInMovingQueue } from './delays.ts'
+import type { Evidence } from './evidence.ts'
+import { recognizeErrors } from './known-errors.ts'
+import { hasRecovered } from './recovery.ts'
+import type { outageRules } from './rules.ts'
+import {
+  counting,
+  countOf,
+  countOlder,
+  groupsIn,
+  hasSucceeded,
+  isOpen,
+  type Period,
+  periodOf,
+  periodsOf,
+  seriesOf,
+} from './series.ts'
+import { fixedShare, hasRisen, type Share, totalOf } from './shares.ts'
+import { thresholds } from './thresholds.ts'
+import type { Trend } from './trend.ts'
 
-/** Clearly more calls than usual have a bad fate. */
+/** Clearly more calls than usual have a bad result. */
 export interface Trouble extends Share {
-  readonly fate: 'retried' | 'failed' | 'refused' | 'stuck' | 'late'
+  readonly rule: keyof typeof outageRules
+  readonly result: 'retried' | 'failed' | 'refused' | 'stuck' | 'late'
   /** The bad calls. The group that describes them best is the last. */
   readonly groups: readonly CallGroup[]
   readonly seconds: number
   readonly hasLasted: boolean
+  /** Whether the handler did better until the release, so that going back would help. */
   readonly beganWithRelease: boolean
 }
 
 /** The trouble that describes the calls best: the first that has lasted, or else the first. */
-export const troubleIn = (evidence: Evidence): Trouble | undefined => {
+export const findTrouble = (evidence: Evidence): Trouble | undefined => {
   const found = [
     blocked('retried', evidence),
     endedBadly('failed', evidence),
     endedBadly('refused', evidence),
     blocked('stuck', evidence),
     late(evidence),
-  ].filter((trouble) => trouble !== undefined)
+    withoutSuccess(evidence),
+  ].flatMap((match) =>
+    match === undefined || hasRecovered(match.period, evidence) ? [] : describe(match, evidence),
+  )
   return found.find(({ hasLasted }) => hasLasted) ?? found[0]
 }
 
-/** A caller may repeat one invalid request a few times. */
-const minRefusals = 10
+/** A rule that applies, with the calls from the first bad one on. */
+interface Match extends Pick<Trouble, 'rule' | 'result'> {
+  readonly trend: Trend
+  readonly period: Period
+}
 
 /** Calls that keep failing or cannot start need no baseline. */
-const blocked = (fate: 'retried' | 'stuck', evidence: Evidence): Trouble | undefined => {
-  const {
-    limits,
-    isServiceDown,
-    trends: { [fate]: trend },
-  } = evidence
+const blocked = (
+  result: 'retried' | 'stuck',
+  { limits, isServiceDown, trends }: Evidence,
+): Match | undefined => {
+  const trend = trends[result]
   const { now, sinceFirst, streak } = trend
+  const match = { rule: `many-${result}`, result, trend } as const
   const lasting = now.failed - (countOf(trend.bad) - countOlder(trend.bad, 'changed', limits.seconds))
-  const isMany = now.failed >= (limits.failingShare ?? largeRise) * sinceFirst.calls
-  if (isMany && lasting >= limits.calls && !hasRecovered(trend)) return troubleOf(fate, sinceFirst, evidence)
-  const minCalls = isServiceDown && fate === 'retried' ? 1 : limits.calls
-  return streak.failed >= minCalls ? troubleOf(fate, streak, evidence) : undefined
+  const isMany = now.failed >= (limits.failingShare ?? thresholds.largeRise) * sinceFirst.calls
+  if (isMany && lasting >= limits.calls) return { ...match, period: sinceFirst }
+  const minCalls = isServiceDown && result === 'retried' ? 1 : limits.calls
+  return streak.failed >= minCalls ? { ...match, period: streak } : undefined
 }
 
-const endedBadly = (fate: 'failed' | 'refused', evidence: Evidence): Trouble | undefined => {
-  const {
-    limits,
-    having,
-    isOnProbation,
-    trends: { [fate]: trend },
-  } = evidence
-  const trouble = troubleOf(fate, trend.sinceFirst, evidence)
+const endedBadly = (result: 'failed' | 'refused', evidence: Evidence): Match | undefined => {
+  const { limits, having, results } = evidence
+  const trend = evidence.trends[result]
+  const match = (rule: Match['rule'], applies: boolean): Match | undefined =>
+    applies ? { rule, result, trend, period: trend.sinceFirst } : undefined
   // A slow handler would seem to have only its quick errors.
-  const open = having('open').filter(({ started }) => started[1] <= trouble.seconds)
+  const open = having('open').filter((group) => startedAgo(group).newest <= beginningOf(trend))
   const now = { calls: trend.now.calls + countOf(open), failed: trend.now.failed }
+  if (now.failed < limits.calls) return undefined
   // A past in which no call worked is an incident, and no baseline.
-  const good = new Set(having('ok'))
   const hasWorked = groupsIn(trend.usual.slices).some(
-    (group) => group.state === 'succeeded' || good.has(group),
+    (group) => hasSucceeded(group) || results.get(group) === 'ok',
   )
-  const hasClearRise = isClearRise(hasWorked ? trend.usual : totalOf([]), now, trouble, evidence)
-  if (limits.failingShare !== undefined) return hasClearRise ? trouble : undefined
-  const isMost = now.failed >= limits.calls && hasRisen(fixedShare(0.5), now, clearChance)
-  if (fate === 'failed') return hasClearRise || isMost ? trouble : undefined
-  const isBlamed = (isOnProbation && trouble.beganWithRelease) || 2 * now.failed > now.calls
-  const hasNeverWorked = isMost && having('ok', 'late').length === 0
-  return (hasClearRise && isBlamed && now.failed >= minRefusals) || hasNeverWorked ? trouble : undefined
+  const hasClearRise = isClearRise(hasWorked ? trend.usual : totalOf([]), now, trend, evidence)
+  const hasLimit = limits.failingShare !== undefined
+  const isMost = !hasLimit && hasRisen(fixedShare(0.5), now, thresholds.clearChance)
+  if (result === 'failed') return match('more-errors', hasClearRise) ?? match('mostly-errors', isMost)
+  const isOwnFault =
+    now.failed >= thresholds.manyCalls && (isBlamed(trend, evidence) || 2 * now.failed > now.calls)
+  return (
+    match('more-refusals', hasClearRise && (hasLimit || isOwnFault)) ??
+    match('only-refusals', isMost && having('ok', 'late').length === 0)
+  )
 }
 
-const late = (evidence: Evidence): Trouble | undefined => {
-  const { sinceFirst } = evidence.trends.late
+const late = (evidence: Evidence): Match | undefined => {
+  const { limits, isDurationSet } = evidence
+  const trend = evidence.trends.late
+  const { sinceFirst: period, bad } = trend
   const earlier = beforeDelay(evidence)
-  if (earlier === undefined) return undefined
-  const trouble = troubleOf('late', sinceFirst, evidence)
-  const usual = evidence.limits.durationSeconds === undefined ? earlier : fixedShare(0)
-  return isClearRise(usual, sinceFirst, trouble, evidence) ? trouble : undefined
+  // The callers of a few slow calls have got their answers.
+  const isMinor =
+    period.failed < thresholds.manyCalls &&
+    countOf(bad.filter((group) => !hasSucceeded(group))) < limits.calls
+  if (earlier === undefined || (isMinor && !isDurationSet && !isBlamed(trend, evidence))) return undefined
+  return isClearRise(isDurationSet ? fixedShare(0) : earlier, period, trend, evidence)
+    ? { rule: 'more-late', result: 'late', trend, period }
+    : undefined
 }
 
-/** A limit as a baseline that leaves no doubt. */
-const fixedShare = (share: number): Share => ({ calls: 100_000, failed: Math.round(100_000 * share) })
+/** The unbroken streak of bad calls after the last success, of whatever kinds. Later calls can extend it, but only a success ends it. */
+const withoutSuccess = (evidence: Evidence): Match | undefined => {
+  const { groups, having, results, releaseSeconds, overall, limits } = evidence
+  const answered = groups.filter(
+    (group) => hasSucceeded(group) || (!isOpen(group) && results.get(group) === 'ok'),
+  )
+  const hanging = having('late').filter((group) => isOpen(group) && !isInMovingQueue(group))
+  const bad = new Set([...having('failed', 'retried', 'stuck'), ...hanging])
+  const since = Math.min(changedAgo(...answered).newest, releaseSeconds)
+  if (answered.length === 0 || startedAgo(...bad).newest >= since) return undefined
+  const series = counting(
+    seriesOf(having('ok', 'open', 'failed', 'retried', 'stuck', 'late'), 'started'),
+    (group) => bad.has(group),
+  )
+  const later = series.filter(({ ageSeconds }) => ageSeconds < since)
+  const end = later.findIndex(({ calls, failed }) => failed < calls)
+  const period = periodOf(end < 0 ? later : later.slice(0, end))
+  if (period.failed < Math.max(thresholds.manyCalls, limits.calls)) return undefined
+  const usual = chooseBaseline(periodsOf(series.slice(0, -later.length), 'past'), { mayBeMost: false })
+  const own = groupsIn(period.slices)
+  const result = (['retried', 'stuck', 'late'] as const).find((one) =>
+    own.some((group) => results.get(group) === one),
+  )
+  return isClearRise(usual, period, overall, evidence)
+    ? { rule: 'no-success', result: result ?? 'failed', trend: { ...overall, bad: own }, period }
+    : undefined
+}
 
-const isClearRise = (
-  usual: Share,
-  now: Share,
-  { fate, beganWithRelease }: Trouble,
-  { limits, isOnProbation, trends }: Evidence,
-): boolean => {
+const isClearRise = (usual: Share, now: Share, trend: Trend, evidence: Evidence): boolean => {
+  const { limits } = evidence
+  const { totalChance, clearChance, firstChance, searchedChance, releaseRise, largeRise } = thresholds
   if (now.failed < limits.calls) return false
   if (limits.failingShare !== undefined) return hasRisen(fixedShare(limits.failingShare), now, clearChance)
-  const isBlamed = isOnProbation && beganWithRelease
+  const isOfRelease = isBlamed(trend, evidence)
   const isTotal = usual.failed === 0 && now.failed === now.calls
-  const trend = trends[fate]
-  // The time of a release is known. Any other beginning was searched for, which finds more rises by chance.
-  // So was a baseline that leaves out bad calls: it may be a lucky streak.
   const isWhole = usual.failed + now.failed >= trend.all.failed
-  const isSplitAtRelease = isBlamed && isWhole && trend.now.calls >= trend.after.calls
+  const isSplitAtRelease = isOfRelease && isWhole && trend.now.calls >= trend.after.calls
   const isFirst = now.failed >= trend.all.failed
-  const chance = isTotal ? 1e-3 : isSplitAtRelease ? clearChance : isFirst ? 1e-5 : 1e-6
-  return hasRisen(usual, now, chance, isBlamed ? undefined : largeRise)
+  const chance = isTotal
+    ? totalChance
+    : isSplitAtRelease
+      ? clearChance
+      : isFirst
+        ? firstChance
+        : searchedChance
+  return hasRisen(usual, now, chance, isOfRelease ? releaseRise : largeRise)
 }
 
-const troubleOf = (fate: Trouble['fate'], period: Period, evidence: Evidence): Trouble => {
-  const {
-    limits,
-    trends: { [fate]: trend },
-  } = evidence
-  const { before, now, isSinceRelease } = trend
-  const isWorse = before.calls > 0 && (before.failed === 0 || hasRisen(before, now, 0.01))
-  const ownSeconds = period.slices[0]?.ageSeconds ?? 0
-  const older =
-    isSinceRelease && !isWorse && period === trend.sinceFirst
-      ? before.slices.find(({ failed }) => failed > 0)
-      : undefined
-  const own = new Set(groupsIn(period.slices))
-  const isNew = newErrors(evidence)
+const roseWithRelease = ({ before, now, isSinceRelease }: Trend): boolean =>
+  isSinceRelease && before.calls > 0 && (before.failed === 0 || hasRisen(before, now, thresholds.blameChance))
+
+const isBlamed = (trend: Trend, { isNewRelease }: Evidence): boolean => isNewRelease && roseWithRelease(trend)
+
+/** The age of the first bad call. If the release has changed nothing, that call came before it. */
+const beginningOf = (trend: Trend): number => {
+  const isOlder = trend.isSinceRelease && !roseWithRelease(trend)
+  return (
+    (isOlder ? trend.before.slices.find(({ failed }) => failed > 0)?.ageSeconds : undefined) ??
+    trend.onsetSeconds
+  )
+}
+
+const describe = ({ rule, result, trend, period }: Match, evidence: Evidence): Trouble => {
+  const { limits, overall, releaseSeconds } = evidence
+  const { calls, failed, slices } = period
+  const ownSeconds = slices[0]?.ageSeconds ?? 0
+  const [own, recognize] = [new Set(groupsIn(slices)), recognizeErrors(evidence)]
+  const rank = (group: CallGroup): number => Number(recognize(group) !== 'usual')
+  const groups = trend.bad.filter((group) => own.has(group)).sort((a, b) => rank(a) - rank(b))
+  // The previous revision may have failed in another way, or on these very calls.
+  const { before, now } = overall
+  const wasNoBetter =
+    (before.failed >= thresholds.manyCalls &&
+      2 * before.failed > before.calls &&
+      before.failed / before.calls >= Math.max(now.failed / now.calls, failed / calls)) ||
+    groups.every(({ erredSeconds = 0 }) => erredSeconds > releaseSeconds)
   return {
-    fate,
-    calls: period.calls,
-    failed: period.failed,
-    groups: trend.bad.filter((group) => own.has(group)).sort((a, b) => Number(isNew(a)) - Number(isNew(b))),
-    seconds: older?.ageSeconds ?? ownSeconds,
+    rule,
+    result,
+    calls,
+    failed,
+    groups,
+    seconds: period === trend.sinceFirst ? beginningOf(trend) : ownSeconds,
     hasLasted: ownSeconds >= limits.seconds,
-    beganWithRelease: isSinceRelease && isWorse,
+    beganWithRelease: roseWithRelease(trend) && !wasNoBetter,
   }
 }

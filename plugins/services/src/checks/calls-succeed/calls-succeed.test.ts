@@ -87,6 +87,7 @@ checkTester(callsSucceed, {
         ['many-stuck', 'high', withGroups(working, [30, 'running', [60, 3]])],
         ['slow', 'high', withGroups(working, [30, 'succeeded', [60, 1], { seconds: 8 }])],
         ['new-error', 'medium', withGroups(working, [1, 'failed', [5, 5]])],
+        ['returned-error', 'medium', withGroups([40, 'failed', [700, 650]], working, [1, 'failed', [5, 5]])],
         ['new-delay', 'medium', withGroups(working, [3, 'running', [40, 5]])],
         ['few-succeed', 'medium', withGroups([2, 'failed', [60, 1]])],
         [

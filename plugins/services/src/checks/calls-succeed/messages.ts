@@ -72,10 +72,11 @@ export const messages = {
   'many-stuck': { ...late, summary: 'Many calls to {handlers} are stuck' },
   slow: { ...late, summary: 'Calls to {handlers} take far longer than usual' },
   'new-error': { ...doubt, summary: 'Calls to {handlers} have a new error' },
+  'returned-error': { ...doubt, summary: 'Calls to {handlers} have an error of an earlier incident' },
   'new-delay': {
     summary: 'Some calls to {handlers} take far longer than before',
     details: '{seen}.',
-    impact: '{ended} been late. That is too few to be sure of an outage.',
+    impact: '{ended} been late. It is not clear that this is an outage.',
     fix: forWaits,
   },
   'few-succeed': { ...doubt, summary: 'Too few calls to {handlers} succeed' },

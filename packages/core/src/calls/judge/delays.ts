@@ -1,0 +1,48 @@
+import type { CallGroup } from '../../model/index.ts'
+import { changedAgo, startedAgo } from './ages.ts'
+import { withoutBurst } from './baseline.ts'
+import type { Evidence } from './evidence.ts'
+import { hasRecovered } from './recovery.ts'
+import { countOf, countOlder, hasSucceeded, isOpen } from './series.ts'
+import { type Share, totalOf } from './shares.ts'
+import { thresholds } from './thresholds.ts'
+
+/** The calls that late calls are compared with. Undefined if the delay is over or was brief, or if it is work that moves. */
+export const beforeDelay = (evidence: Evidence): Share | undefined => {
+  const { limits, having, lateSeconds, waits, isDurationSet } = evidence
+  const { bad, onsetSeconds, sinceFirst, after, usual, now } = evidence.trends.late
+  if (bad.length === 0 || (!bad.some(isOpen) && hasRecovered(sinceFirst, evidence))) return undefined
+  // A wait that is acceptable while it is open stays so. An ended call does not show whether it has waited.
+  if (waits === 'unlimited' && !isDurationSet && bad.every(hasSucceeded)) return undefined
+  const end = bad.some(isOpen) ? 0 : changedAgo(...bad).newest
+  const halfway = (onsetSeconds + end) / 2
+  // The first calls of a batch end before they are late.
+  const done = having('ok').filter((group) => {
+    const { newest } = startedAgo(group)
+    return hasSucceeded(group) && newest > halfway && changedAgo(group).newest < halfway / 2
+  })
+  const moving = [...bad.filter((group) => !isOpen(group) || isInMovingQueue(group)), ...done]
+  const isMoving = changedAgo(...moving).newest - end < Math.max(lateSeconds, limits.seconds)
+  const delayed = [...bad, ...having('open')]
+  const isBatch =
+    isMoving && countOlder(delayed, 'started', halfway) >= thresholds.batchShare * countOf(delayed)
+  const isBrief = end > 0 && onsetSeconds - end < limits.seconds
+  // If even the first call of a release was slow, no queue explains it.
+  const isAllSlow =
+    after.failed === after.calls && bad.every((group) => !isOpen(group) && group.erredSeconds === undefined)
+  if ((isBatch || isBrief) && !isAllSlow) return undefined
+  // The first calls in a queue are quick, but show nothing about the time before it.
+  const earlier = withoutBurst(
+    [...usual.slices, ...now.slices].filter(
+      ({ ageSeconds, parts }) =>
+        parts.every(({ group }) => ageSeconds - (isMoving ? group.seconds : 0) > onsetSeconds) ||
+        ageSeconds > onsetSeconds + lateSeconds,
+    ),
+  )
+  return isMoving && earlier.calls < thresholds.minBaselineCalls ? totalOf([]) : earlier
+}
+
+/** Whether these calls are in a queue that has moved since they arrived. Its head counts as failing for the moment before it starts. */
+export const isInMovingQueue = (group: CallGroup): boolean =>
+  (group.state.startsWith('behind') || group.state === 'unstarted') &&
+  changedAgo(group).newest < startedAgo(group).newest - 1

@@ -1,0 +1,100 @@
+import type { CallGroup } from '../../model/index.ts'
+import { changedAgo, startedAgo } from './ages.ts'
+import { ordinaryPeriods, usualDuration } from './baseline.ts'
+import type { CallLimits } from './limits.ts'
+import { counting, groupsIn, hasSucceeded, periodsOf, quantileSeconds, seriesOf } from './series.ts'
+import { totalOf } from './shares.ts'
+import { thresholds } from './thresholds.ts'
+
+/** What a single call of a handler may do. */
+export interface Expectations {
+  /** The usual duration, and the one from which a call is late; infinite if nothing shows how long calls take. */
+  readonly usualSeconds: number
+  readonly lateSeconds: number
+  readonly isDurationSet: boolean
+  /** Whether a wait for a signal or another call is part of the handler's work, and whether it may last for any time. */
+  readonly waits: 'unusual' | 'usual' | 'unlimited'
+  /** For how long calls may poll by retries. */
+  readonly pollSeconds: number
+  readonly expectedCodes: ReadonlySet<number>
+  /** Whether the release is held to the calls before it: its own calls are not usual, and small rises count. */
+  readonly isNewRelease: boolean
+}
+
+/** The code with which a long poll ends. */
+export const timeoutCode = 408
+
+const { lateFactor, freshSeconds } = thresholds
+
+/** What the calls of a handler show, unless the limits set it. */
+export const learnExpectations = (
+  all: readonly CallGroup[],
+  limits: CallLimits,
+  releaseSeconds: number,
+): Expectations => {
+  const isEarlier = (group: CallGroup): boolean => startedAgo(group).oldest > releaseSeconds
+  const before = all.filter(isEarlier)
+  const isNewRelease = releaseSeconds < thresholds.newReleaseSeconds && before.some(hasSucceeded)
+  const groups = isNewRelease ? before : all
+  const successes = groups.filter(hasSucceeded)
+  const isLongPoll =
+    changedAgo(...groups.filter(({ error }) => error?.status === timeoutCode)).oldest >
+    changedAgo(...successes).newest
+  // A slow minority must not hide that a release has made most calls several times slower.
+  const median = quantileSeconds(successes, 0.5)
+  const released = all.filter((group) => hasSucceeded(group) && !isEarlier(group))
+  const hasSlowed =
+    isNewRelease &&
+    released.length > 0 &&
+    quantileSeconds(released, 1 - thresholds.slowedShare) >= lateAfter(median)
+  const usualSeconds = usualDuration(groups.filter(({ state }) => state !== 'failed'))
+  // A long poll is open until its timeout. An expected code may be one too, unless it was quick before the release.
+  const timeouts = [...endedWith([timeoutCode], all), ...endedWith(limits.codes, groups)]
+  const lateSeconds =
+    limits.durationSeconds ??
+    Math.max(
+      lateAfter(Math.min(usualSeconds, hasSlowed ? median : Infinity)),
+      // A longer time for outages declares that shorter delays are normal.
+      limits.seconds > thresholds.outageSeconds ? limits.seconds : 0,
+      ...timeouts.map(({ seconds }) => thresholds.timeoutFactor * seconds),
+    )
+  const exceeds = (seconds: number): boolean => lateSeconds > lateAfter(seconds)
+  return {
+    usualSeconds,
+    lateSeconds,
+    isDurationSet: limits.durationSeconds !== undefined,
+    waits: exceeds(thresholds.longWaitSeconds)
+      ? 'unlimited'
+      : exceeds(thresholds.usualWaitSeconds)
+        ? 'usual'
+        : 'unusual',
+    pollSeconds: limits.durationSeconds ?? learnPolling(successes),
+    expectedCodes: new Set([...limits.codes, ...(isLongPoll ? [timeoutCode] : [])]),
+    isNewRelease,
+  }
+}
+
+const lateAfter = (usualSeconds: number): number =>
+  Math.max(lateFactor * usualSeconds, usualSeconds + freshSeconds)
+
+const endedWith = (codes: readonly number[], groups: readonly CallGroup[]): readonly CallGroup[] =>
+  groups.filter(({ state, error }) => state === 'failed' && codes.includes(error?.status ?? 0))
+
+/** For how long calls may poll; 0 unless, outside of incidents, successes regularly come after retries. */
+const learnPolling = (successes: readonly CallGroup[]): number => {
+  const wasRetried = ({ erredSeconds }: CallGroup): boolean => erredSeconds !== undefined
+  const longest = (groups: readonly CallGroup[]): number =>
+    Math.max(0, ...groups.map(({ seconds }) => seconds))
+  const retried = successes.filter(wasRetried)
+  if (retried.length === 0) return 0
+  // Calls that poll end late, so the newest successes are only the quick ones.
+  const newest = Math.min(thresholds.timeoutFactor * longest(retried), startedAgo(...retried).newest)
+  const series = seriesOf(successes, 'started').filter(({ ageSeconds }) => ageSeconds >= newest)
+  const periods = periodsOf(counting(series, wasRetried), 'past')
+  // A few calls can find at once what others poll for.
+  const long = periods.filter(({ calls }) => calls >= thresholds.minBaselineCalls)
+  const ordinary = long.length === 0 ? periods : ordinaryPeriods(long)
+  const { calls, failed } = totalOf(ordinary)
+  const polled = groupsIn(ordinary.flatMap(({ slices }) => slices)).filter(wasRetried)
+  return failed < thresholds.pollingShare * calls ? 0 : lateFactor * longest(polled)
+}

@@ -1,0 +1,139 @@
+/** Every threshold of the judge, with its reason. docs/reference/judge.md is generated from this table. */
+export const thresholdTable = {
+  // Classify the calls
+  lateFactor: [3, 'A call is late after this multiple of the usual duration. Ordinary calls vary by less.'],
+  freshSeconds: [
+    2,
+    'A late call also takes this much longer than usual. Shorter delays come from any busy machine.',
+  ],
+  timeoutFactor: [
+    2,
+    'A long poll is late after this multiple of its timeout, because it may follow another one.',
+  ],
+  usualWaitSeconds: [10, 'If calls usually take this long, a wait is part of their work.'],
+  longWaitSeconds: [
+    60,
+    'If calls usually take this long, they may wait for a person or a date, for any time.',
+  ],
+  timerRepeats: [
+    3,
+    'A call may sleep for this multiple of its longest timer. An endless loop of sleeps is a hang.',
+  ],
+  firstCallSeconds: [600, 'Without a past, calls may poll or stand in a queue for this time.'],
+  pollingShare: [0.05, 'A handler polls if this share of its ordinary successes came after retries.'],
+  nextAttemptSeconds: [
+    90,
+    "After the longest pause of Restate's default retry policy, each retried call has met the new code.",
+  ],
+
+  // Choose the baseline
+  newReleaseSeconds: [
+    3_600,
+    'For this time, a release is held to the calls before it. Then its own calls become usual.',
+  ],
+  usualQuantile: [
+    0.9,
+    'The usual duration is the one within which this share of the calls succeeds, so that it includes a slow minority.',
+  ],
+  slowedShare: [
+    0.75,
+    'If this share of the calls of a release is late by the earlier median, that median is the usual duration.',
+  ],
+  minBaselineCalls: [10, 'Fewer calls do not show what is usual.'],
+  quickestCalls: [
+    20,
+    'The best duration is that of the quickest blocks of calls with this many together. A smoke test makes fewer.',
+  ],
+  substantialShare: [
+    0.2,
+    'These blocks, and the best period, must also have this share of the good calls, or they may be luck.',
+  ],
+  substantialCalls: [
+    100,
+    'This many calls are always enough for that, so that a long fault does not become usual.',
+  ],
+  ordinaryFactor: [
+    10,
+    'Blocks up to this many times slower than the best duration are ordinary. The load of real services varies that much.',
+  ],
+  incidentChance: [
+    1e-3,
+    'A period is an incident if chance explains its excess over the best period less often than this.',
+  ],
+  cycleSeconds: [
+    7_200,
+    'A period that lasted this long and ended by itself belongs to the rhythm of the day.',
+  ],
+  cycleShare: [0.2, 'With this share of bad calls or more, such a period is still an incident.'],
+  pastOdds: [
+    50,
+    'An earlier period must make the calls this many times more likely. It is low, so that short incidents are found.',
+  ],
+  presentOdds: [1_000, 'The same for the present period, which can raise an alarm.'],
+  learningSeconds: [20, 'Without an earlier period, the errors of this first time belong to the handler.'],
+  maxErrorKinds: [10, 'With more kinds of errors, the texts are too varied to call one of them new.'],
+
+  // Compare
+  outageSeconds: [
+    10,
+    'An outage lasts longer than a quick restart. This is the default of `after` in the setting `outages`.',
+  ],
+  outageCalls: [
+    3,
+    'Fewer calls may all have had a bad input. This is the default of `calls` in the setting `outages`.',
+  ],
+  manyCalls: [
+    10,
+    'Refusals, slow successes without a release, and mixed failures need this many calls. One user can cause a few.',
+  ],
+  largeRise: [0.1, 'Shares drift in the course of a day, so an outage needs this rise.'],
+  releaseRise: [0.01, 'This rise is enough if it began with a new release.'],
+  minOddsRatio: [
+    1.5,
+    'The odds of failing must rise by this factor. With millions of calls, any drift is significant.',
+  ],
+  totalChance: [1e-3, 'The significance level if no call failed before, and all fail now.'],
+  clearChance: [
+    1e-4,
+    'The level for a rise at a release, or above a fixed share. The test is repeated at each read.',
+  ],
+  firstChance: [
+    1e-5,
+    'The level for the first bad calls of a handler. Searching for their beginning finds more rises by chance.',
+  ],
+  searchedChance: [1e-6, 'The level for all other rises, whose baseline was searched for too.'],
+  blameChance: [0.01, 'The level at which an outage is worse than the time just before the release.'],
+  doubtfulChance: [0.05, 'Below this level, a rise is not passed, and earlier bad calls count as one burst.'],
+  firstRise: [0.02, 'If no call failed before, a release does not pass while more than this share does.'],
+  nearlyHalf: [0.4, 'A larger share of errors may be the majority after a few more calls.'],
+  warmUpSeconds: [
+    30,
+    'A fault this soon after a release began with it. A backlog or a leak takes a moment to show.',
+  ],
+  batchShare: [
+    0.8,
+    'Late calls are a batch if this share arrived in the first half of the delay. Steady traffic has half.',
+  ],
+  recentSeconds: [
+    900,
+    'For this time, an error or a delay is new, and ended calls describe a handler without further traffic.',
+  ],
+
+  // Recover
+  recoveryChance: [
+    1e-3,
+    'An outage ends with a streak of successes that it would produce less often than this.',
+  ],
+  recoveryCalls: [
+    20,
+    'While affected calls are open, a recovery is in doubt until this many calls have succeeded.',
+  ],
+} as const satisfies Record<string, readonly [value: number, reason: string]>
+
+/** The values of `thresholdTable`. */
+export const thresholds = Object.fromEntries(
+  Object.entries(thresholdTable).map(([name, [value]]) => [name, value]),
+) as { readonly [Name in keyof typeof thresholdTable]: (typeof thresholdTable)[Name][0] }
+
+/** A call that has made progress within this time is not stuck. */
+export const freshSeconds: number = thresholds.freshSeconds
