@@ -125,7 +125,8 @@ describe('the recipe', () => {
     })
     expect(selectors.length).toBeGreaterThan(5)
     // Only `serve` has these, and its test looks for them.
-    expect(missing.map(([selector]) => selector)).toEqual([
+    // The recording has no calls. The test of the dashboard looks for the metrics of handlers.
+    expect(missing.map(([selector]) => selector).filter((one) => !one.includes('_handler_'))).toEqual([
       'restate_preflight_serve_up',
       'restate_preflight_alert_failures_total',
     ])

@@ -1,6 +1,6 @@
 import { severities, type Severity } from '@restate-preflight/core'
 import { clusterStates, nodeStates, identifyingAddress } from '@restate-preflight/core/host'
-import type { Report, Verdict } from '@restate-preflight/engine'
+import type { HandlerTraffic, Report, TrafficReport, Verdict } from '@restate-preflight/engine'
 import { standingOf, standings, type Standing } from '../standing.ts'
 
 /** A gauge with its samples. Unknown values have no sample, because they are not zero. */
@@ -19,8 +19,8 @@ export interface MetricSample {
 type Labels = MetricSample['labels']
 
 /**
- * The report as gauges. There are no labels for nodes, partitions or logs, so the number of series does not depend on the size of the
- * cluster.
+ * The report as gauges. There are no labels for nodes, partitions or logs, and a report lists at most 200 handlers. So the number of
+ * series is bounded.
  */
 export const familiesOf = (report: Report): readonly Family[] => {
   const { cluster, run, tool, verdict, grade, coverage, gate, checks, errors } = report
@@ -115,6 +115,7 @@ export const familiesOf = (report: Report): readonly Family[] => {
       help: 'Number of logs that do not accept writes, up to 100.',
       samples: known(cluster.logs?.withoutWriteQuorum.length),
     },
+    ...handlerFamilies(cluster.services?.traffic, own),
     { name: 'run_rpcs', help: 'Number of RPCs of the run.', samples: [sample(run.rpcs)] },
     {
       name: 'run_received_bytes',
@@ -131,6 +132,50 @@ export const familiesOf = (report: Report): readonly Family[] => {
       name: 'run_end_timestamp_seconds',
       help: 'End of the run as a Unix timestamp in seconds.',
       samples: [sample(Date.parse(run.endedAt) / 1_000)],
+    },
+  ]
+}
+
+const handlerFamilies = (traffic: TrafficReport | undefined, labels: Labels): readonly Family[] => {
+  if (traffic === undefined) return []
+  const { handlers, handlerCount } = traffic
+  const family = (name: string, help: string, read: (calls: HandlerTraffic) => number | null): Family => ({
+    name: `handler_${name}`,
+    help,
+    samples: handlers.flatMap((calls) => {
+      const { service, handler } = calls
+      const value = read(calls)
+      return value === null
+        ? []
+        : { labels: { ...labels, service, handler }, value: Number(value.toFixed(6)) }
+    }),
+  })
+  const seconds = (ms: number | null): number | null => ms && ms / 1_000
+  return [
+    family(
+      'calls_per_second',
+      'Recent calls per second. Missing if Restate retains no ended calls of the handler.',
+      ({ perMinute, isRetained }) => (isRetained ? perMinute / 60 : null),
+    ),
+    family(
+      'failing_ratio',
+      'Share of the recent and open calls that have an error. Missing without calls or retention.',
+      ({ calls, failed, isRetained }) => (calls > 0 && isRetained ? failed / calls : null),
+    ),
+    family('open_calls', 'Calls that have not ended, except for scheduled calls.', ({ open }) => open),
+    family('duration_median_seconds', 'Median duration of the recent calls that succeeded.', ({ medianMs }) =>
+      seconds(medianMs),
+    ),
+    family(
+      'duration_p90_seconds',
+      '90th percentile of the duration of the recent calls that succeeded.',
+      ({ p90Ms }) => seconds(p90Ms),
+    ),
+    family('outage', 'Whether the handler has an outage.', ({ state }) => Number(state === 'outage')),
+    {
+      name: 'handlers_omitted',
+      help: 'Handlers without metrics, because only the 200 worst have them.',
+      samples: [{ labels, value: handlerCount - handlers.length }],
     },
   ]
 }

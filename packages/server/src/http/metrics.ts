@@ -3,7 +3,7 @@ import { allClustersFormats } from '@restate-preflight/reporters/formats'
 import type { LiveClusters } from '../live.ts'
 import type { SelfReport } from '../self-report.ts'
 
-/** The metrics of `check -o prometheus` for all clusters, and those of this process. No label depends on the size of a cluster. */
+/** The metrics of `check -o prometheus` for all clusters, and those of this process. */
 export const metricsOf = async (live: LiveClusters, self: SelfReport): Promise<() => Promise<string>> => {
   const prometheus = await allClustersFormats.prometheus()
   return async () => {
