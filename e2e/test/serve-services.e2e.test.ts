@@ -101,7 +101,7 @@ describe.skipIf(browser.skip !== undefined)(
     afterAll(() => running.disposeAsync())
 
     const laneOf = (name: string) => page.locator('.lanes > div', { has: page.locator(`[title="${name}"]`) })
-    const servicesRow = () => page.locator('.services > div', { hasText: 'services' })
+    const cartRow = () => page.locator('tr[data-name=Cart]')
     const lastAlerts = () =>
       ['shop', 'admin'].map((name) => alerts.findLast(({ cluster }) => cluster === name))
     const availabilityOf = async (cluster: string) => {
@@ -115,7 +115,7 @@ describe.skipIf(browser.skip !== undefined)(
         await expect.poll(() => availabilityOf(cluster), soon).toBe(100)
       await page.goto(`${url}/clusters/shop`)
       for (const name of ['Cart', 'Stock']) await laneOf(name).getByText('no outage').waitFor()
-      expect(await servicesRow().innerText()).toMatch(/^✓.*2 registered/su)
+      expect(await cartRow().innerText()).toMatch(/^\s*✓/u)
       expect(alerts).toEqual([])
     })
 
@@ -125,7 +125,7 @@ describe.skipIf(browser.skip !== undefined)(
       await expect.poll(lastAlerts, soon).toMatchObject([opened, opened])
       await laneOf('Cart').locator('.chip.bad').waitFor()
       expect(await page.title()).toMatch(/^shop: .*Cart\/add/u)
-      expect(await servicesRow().innerText()).toMatch(/^✗.*Cart\/add/su)
+      expect(await cartRow().innerText()).toMatch(/^\s*✗.*Cart\/add/su)
       expect(await laneOf('Stock').locator('.bad').count()).toBe(0)
       const events = (await page.locator('.events li').allInnerTexts()).toReversed().join('\n')
       expect(events).toMatch(new RegExp(`revision 2 of Cart was registered \\(${release}\\).*Cart/add`, 'su'))
@@ -136,7 +136,8 @@ describe.skipIf(browser.skip !== undefined)(
     it('reports that the incident gets worse with a second handler', async () => {
       broken.add('pay')
       await expect.poll(lastAlerts, soon).toMatchObject([{ change: 'worse' }, { change: 'worse' }])
-      await servicesRow().getByText('Cart/pay').waitFor()
+      await cartRow().getByRole('link').click()
+      await page.locator('tr.outage[data-name=pay]').waitFor()
     })
 
     it.each([

@@ -1,8 +1,10 @@
 /** The parts of the HTML report, for other pages about clusters. */
 export { eventText, registrationText } from './history.ts'
-export { findingArticle } from './html/findings.ts'
+export { callMarks, callTable, serviceTable } from './html/calls.ts'
+export { findingCard } from './html/findings.ts'
 export { html as htmlReport } from './html/html.ts'
-export { glyph, html, type Markup, prose, section } from './html/markup.ts'
+export { breakable, glyph, html, type Markup, prose, section } from './html/markup.ts'
+export { nodeTable } from './html/nodes.ts'
 export { registeredSection } from './html/registered.ts'
 export { style } from './html/style.ts'
 export { namesOf } from './node-names.ts'

@@ -34,7 +34,11 @@ export const liveClusters = (names: readonly string[]): LiveClusters => {
   return {
     all: () => {
       const { reports } = allClustersReport([...clusters.values()].flatMap(({ report }) => report ?? []))
-      const rank = ({ report }: LiveCluster) => (report === null ? reports.length : reports.indexOf(report))
+      const rank = ({ report }: LiveCluster): number => {
+        if (report === null) return reports.length
+        // Its check is only inconclusive, but nothing in such a cluster is known to work.
+        return report.cluster.lifecycle.state === 'no-contact' ? -1 : reports.indexOf(report)
+      }
       return [...clusters.values()].toSorted((a, b) => rank(a) - rank(b))
     },
     get: (name) => clusters.get(name),

@@ -204,12 +204,9 @@ describe('a release that breaks a handler', () => {
     ])
   })
 
-  it('shows in the title, under "What works", and in the lane of its service only', async () => {
+  it('shows in the title, and in the lane of its service only', async () => {
     const { page } = await shownAfter(...(await runs()))
     expect(page).toContain('<title>shop: all calls to Cart/add fail</title>')
-    expect(page).toMatch(
-      /\u2717<\/span><\/span> services<\/dt>\s*<dd>2 registered \u00b7 all calls to Cart\/add fail</u,
-    )
     expect(lanesIn(page)).toEqual([
       'Cart: all calls to Cart/add fail at 12:02 UTC; revision 2 of Cart was registered (dp_2) at 12:00 UTC',
       'Stock: no outage',
@@ -247,7 +244,7 @@ describe('an event shows its peak', () => {
   })
 })
 
-it('shows under "What works" that there is no ingress', async () => {
+it('shows next to the nodes that there is no ingress', async () => {
   expect((await shownAfter(await withoutIngress())).page).toMatch(
     / ingress<\/dt>\s*<dd>no node has the http-ingress role</u,
   )

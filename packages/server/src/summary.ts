@@ -29,6 +29,8 @@ export interface ClusterSummary {
   readonly findings: number
   /** Number of findings that would count without their waivers. */
   readonly waived: number
+  /** Number of findings that the profile shows, but does not count. */
+  readonly advisory: number
   readonly checkedAt: string | null
   /** The last results of its less frequent schedules. They do not affect `healthy`. */
   readonly others: readonly OtherResult[]
@@ -72,6 +74,9 @@ export const summaryOf = (
     outages: report === null ? 0 : outagesInReport(report).length,
     findings: report?.findings.filter(isCounted).length ?? 0,
     waived: report?.findings.filter(isHiddenByWaiver).length ?? 0,
+    advisory:
+      report?.findings.filter(({ advisory, ...finding }) => advisory === true && isCounted(finding)).length ??
+      0,
     checkedAt,
     others: others.map((other) => ({
       profile: other.run.profile,

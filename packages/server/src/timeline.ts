@@ -12,8 +12,8 @@ import {
   registrationsIn,
   samplesOf,
   serviceIn,
+  serviceSamples,
   servicesIn,
-  waitingCallsOf,
 } from '@restate-preflight/history'
 import { type Availability, availabilityIn } from './availability.ts'
 import type { LiveCluster } from './live.ts'
@@ -147,10 +147,10 @@ const trendsIn = async (
   return shown.flatMap((metric): readonly Trend[] => {
     const title = titles[metric.id] ?? metric.title
     if (metric.per !== 'service') return [trendOf({ ...metric, title }, samplesOf(runs, metric.id, null))]
-    return servicesIn(runs)
+    return servicesIn(runs, metric.id)
       .slice(0, maxServices)
       .map((service) => ({
-        ...trendOf({ ...metric, title: `${title} ${service}` }, waitingCallsOf(runs, service)),
+        ...trendOf({ ...metric, title: `${title} ${service}` }, serviceSamples(runs, metric.id, service)),
         service,
       }))
       .filter(({ points }) => points.some(({ value }) => value > 0))

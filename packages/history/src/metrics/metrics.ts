@@ -9,6 +9,7 @@ import {
 import { isCounted } from '@restate-preflight/core/host'
 import type { NodeMetrics, U64 } from '@restate-preflight/core/model'
 import type { MetricReport, MetricUnit, NodeReport, Report, ServiceReport } from '@restate-preflight/engine'
+import { trafficMetrics } from './traffic-metrics.ts'
 
 interface Metric<Reading> {
   readonly title: string
@@ -250,11 +251,12 @@ export type MetricId =
   | keyof typeof nodeMetrics
   | keyof typeof logMetrics
   | keyof typeof serviceMetrics
+  | keyof typeof trafficMetrics
 
 /** A recorded number, as shown to people. */
 export interface MetricInfo extends MetricReport {
   readonly id: MetricId
-  /** For logs, only the longest ones are recorded, and for services those with the most waiting calls. */
+  /** For logs, only the longest ones are recorded, and for services the worst ones. */
   readonly per: 'cluster' | 'node' | 'log' | 'service'
 }
 
@@ -267,6 +269,7 @@ export const metrics: readonly MetricInfo[] = [
   ...infosOf(nodeMetrics, 'node'),
   ...infosOf(logMetrics, 'log'),
   ...infosOf(serviceMetrics, 'service'),
+  ...infosOf(trafficMetrics, 'service'),
 ]
 
 /** The name of a number in a run: `leaders N1` for a node, `log-length 12` for a log, `findings` for the cluster. */
@@ -296,6 +299,8 @@ export const numbersOf = (report: Report, snapshot?: Snapshot): Readonly<Record<
   for (const log of longestLogs(snapshot)) keep<LogReading>(logMetrics, log, String(log.id))
   for (const service of report.cluster.services?.listed.slice(0, maxServices) ?? [])
     keep<ServiceReport>(serviceMetrics, service, service.name)
+  for (const calls of report.cluster.services?.traffic?.services ?? [])
+    keep(trafficMetrics, calls, calls.service)
   return Object.fromEntries(numbers)
 }
 

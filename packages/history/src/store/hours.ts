@@ -1,8 +1,10 @@
-import { isOfMetric } from '../metrics/metrics.ts'
+import { isOfMetric, metrics } from '../metrics/metrics.ts'
 import { hourOf } from '../rules/clock.ts'
 import { parsed } from '../rules/pack.ts'
 import type { Queries } from './database.ts'
 import type { Numbers, RecordedCluster, RecordedNumbers } from './history.ts'
+
+const ofServices = metrics.filter(({ per }) => per === 'service')
 
 /**
  * Adds the numbers of a run to those of its hour, because expensive ones are read only by some of the runs. Returns whether it is the first
@@ -22,7 +24,7 @@ export const addToHour = async (
     .executeTakeFirstOrThrow()
   const earlier = known.fingerprint === known.earlierFingerprint ? parsed<Numbers>(known.numbers) : null
   const added = Object.fromEntries(
-    Object.entries(numbers).filter(([key]) => !isOfMetric(key, 'service-calls-waiting')),
+    Object.entries(numbers).filter(([key]) => !ofServices.some(({ id }) => isOfMetric(key, id))),
   )
   const values = {
     at: Math.max(at, known.at ?? at),

@@ -1,11 +1,10 @@
 import { compareText } from '@restate-preflight/core'
 import { type MetricId, numberKey, subjectsIn } from '../metrics/metrics.ts'
 import type { RecordedNumbers, Sample } from '../store/history.ts'
+import { samplesOf } from './samples-of.ts'
 
-const metric: MetricId = 'service-calls-waiting'
-
-/** The recorded services with the most calls that have waited at a time, the highest first. */
-export const servicesIn = (runs: readonly RecordedNumbers[]): readonly string[] => {
+/** The recorded services of a metric, the one with the highest value first. */
+export const servicesIn = (runs: readonly RecordedNumbers[], metric: MetricId): readonly string[] => {
   const peaks = new Map<string, number>()
   for (const { numbers } of runs)
     for (const service of subjectsIn(numbers, metric))
@@ -13,11 +12,23 @@ export const servicesIn = (runs: readonly RecordedNumbers[]): readonly string[] 
   return [...peaks].toSorted(([a, x], [b, y]) => y - x || compareText(a, b)).map(([service]) => service)
 }
 
+/** The values of a metric for a service. */
+export const serviceSamples = (
+  runs: readonly RecordedNumbers[],
+  metric: MetricId,
+  service: string,
+): readonly Sample[] =>
+  (metric === 'service-calls-waiting' ? waitingCallsOf : samplesOf)(runs, metric, service)
+
 /**
  * The waiting calls of a service. A run records only the services with the most. If one of them has none, neither has a service that the
  * run leaves out. Otherwise, its number is unknown.
  */
-export const waitingCallsOf = (runs: readonly RecordedNumbers[], service: string): readonly Sample[] =>
+const waitingCallsOf = (
+  runs: readonly RecordedNumbers[],
+  metric: MetricId,
+  service: string,
+): readonly Sample[] =>
   runs.flatMap(({ at, numbers }) => {
     const of = (name: string) => numbers[numberKey(metric, name)]
     const value = of(service)

@@ -13,7 +13,7 @@ import { namesSince } from '../timeline/names.ts'
 import { changePoints } from './change-points.ts'
 import { mediansPer } from './medians.ts'
 import { samplesOf } from './samples-of.ts'
-import { servicesIn, waitingCallsOf } from './service-series.ts'
+import { serviceSamples, servicesIn } from './service-series.ts'
 
 const maxSamples = 500
 const maxServices = 10
@@ -47,13 +47,13 @@ export const trendReport = async (
     cluster: () => [whole],
     node: () => selectedNodes(names.nodes, node).map(([id, name]) => ({ ...whole, node: id, name })),
     log: () => longestLogs(runs, metric).map((log) => ({ ...whole, log })),
-    service: () => selectedServices(runs, service).map((name) => ({ ...whole, service: name })),
+    service: () => selectedServices(runs, metric, service).map((name) => ({ ...whole, service: name })),
   }
   const series = subjects[metric.per]().flatMap((subject) => {
     const samples =
       subject.service === undefined
         ? samplesOf(runs, metric.id, subject.node ?? subject.log)
-        : waitingCallsOf(runs, subject.service)
+        : serviceSamples(runs, metric.id, subject.service)
     return samples.length === 0 ? [] : { ...subject, ...seriesOf(samples) }
   })
   return {
@@ -94,14 +94,18 @@ const longestLogs = (runs: readonly RecordedNumbers[], { id }: MetricInfo): read
   return subjectsIn(last, id).toSorted((a, b) => lengthOf(b) - lengthOf(a))
 }
 
-const selectedServices = (runs: readonly RecordedNumbers[], service: string | null): readonly string[] => {
-  const all = servicesIn(runs)
+const selectedServices = (
+  runs: readonly RecordedNumbers[],
+  { id }: MetricInfo,
+  service: string | null,
+): readonly string[] => {
+  const all = servicesIn(runs, id)
   const first = all.slice(0, maxServices)
   if (service === null || all.length === 0) return first
   if (all.includes(service)) return [service]
   throw new PreflightError(
     'RP1007',
-    `No run in this time has recorded the service "${service}". Those with the most waiting calls are ${first.join(', ')}.`,
+    `No run in this time has recorded the service "${service}". Those with the highest values are ${first.join(', ')}.`,
   )
 }
 

@@ -74,7 +74,7 @@ export const describeServices = ({ newLocation }: TestBackend) =>
         'calls-waiting is recorded for the cluster, not for each service. Remove --service, or use service-calls-waiting.',
       )
       await expect(trendOf(history, 'service-calls-waiting', 'stock')).rejects.toThrow(
-        /^No run in this time has recorded the service "stock"\. Those with the most waiting calls are Stock, Shop, /,
+        /^No run in this time has recorded the service "stock"\. Those with the highest values are Stock, Shop, /,
       )
     })
   })

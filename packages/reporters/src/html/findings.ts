@@ -6,7 +6,7 @@ import { findingTexts } from '../finding-text.ts'
 import { namesIn } from '../node-names.ts'
 import { severityMarks } from '../pretty/marks.ts'
 import { countedFirst, standingOf, standingText } from '../standing.ts'
-import { glyph, html, prose, section, wideTable, type Markup } from './markup.ts'
+import { breakable, glyph, html, prose, section, wideTable, type Markup } from './markup.ts'
 
 const maxFindings = 100
 const maxEvidence = 20
@@ -59,29 +59,19 @@ const severityTable = (findings: readonly Finding[]): Markup => {
   )
 }
 
-/** A finding with its history, its texts and its evidence. `checkUrl` is the page of its check. */
-export const findingArticle = (finding: Finding, report: Report, checkUrl?: string): Markup => {
+/** A finding with its history, its texts and its evidence. */
+const findingArticle = (finding: Finding, report: Report): Markup => {
   const { severity, check, summary, evidence } = finding
   const { glyph: sign, tone } = severityMarks[severity]
   const counts = standingOf(finding) === 'counted'
-  const rows = html`<dl>
-    ${findingTexts(finding, report).map(
-      ([label, text, command = []], index, all) =>
-        html`${label === all[index - 1]?.[0] ? null : html`<dt>${capitalized(label)}</dt>`}
-          <dd>${prose(text)}${command.length === 0 ? null : html`<pre>${command.join('\n')}</pre>`}</dd>`,
-    )}
-  </dl>`
+  const rows = textList(findingTexts(finding, report))
   const standing = standingText(finding, report)
   const history = findingHistoryText(finding, report.run.endedAt)
   const since = history === '' ? null : html`<p class="faint">${history}</p>`
-  const id =
-    checkUrl === undefined
-      ? html`<span class="id">${check}</span>`
-      : html`<a class="id" href="${checkUrl}">${check}</a>`
   return html`<article class="finding ${counts ? tone : ''}">
     <h3>
       <span class="chip ${counts ? tone : 'faint'}">${glyph(sign)} ${severity}</span>
-      ${id}
+      <span class="id">${check}</span>
     </h3>
     <p class="summary">${prose(summary)}</p>
     ${since}${counts ? rows : html`<p class="faint">Does not count: ${prose(standing)}</p>`}
@@ -95,6 +85,44 @@ export const findingArticle = (finding: Finding, report: Report, checkUrl?: stri
     }
   </article>`
 }
+
+/** A finding in a few lines, so that several fit on a screen. Its advice is collapsed. `checkUrl` is the page of its check. */
+export const findingCard = (finding: Finding, report: Report, checkUrl: string): Markup => {
+  const { id, severity, check, summary, details, evidence } = finding
+  const { glyph: sign, tone } = severityMarks[severity]
+  const counts = standingOf(finding) === 'counted'
+  const history = findingHistoryText(finding, report.run.endedAt)
+  return html`<article id="finding-${id}" class="finding ${counts ? tone : ''}">
+    <h3>
+      <span class="chip ${counts ? tone : 'faint'}">${glyph(sign)} ${severity}</span>
+      <span>${summary.includes('`') ? prose(summary) : breakable(summary)}</span>
+      <a class="id" href="${checkUrl}">${check}</a>
+    </h3>
+    <p class="excerpt">${prose(details)}</p>
+    ${counts ? null : html`<p class="faint">Does not count: ${prose(standingText(finding, report))}</p>`}
+    <details>
+      <summary>What to do <span class="faint">${history}</span></summary>
+      ${textList(findingTexts(finding, report).filter(([label]) => label !== 'details'))}
+      ${
+        evidence.length === 0
+          ? null
+          : html`<details>
+              <summary>Evidence</summary>
+              ${evidenceTable(finding, namesIn(report))}
+            </details>`
+      }
+    </details>
+  </article>`
+}
+
+const textList = (texts: ReturnType<typeof findingTexts>): Markup =>
+  html`<dl>
+    ${texts.map(
+      ([label, text, command = []], index, all) =>
+        html`${label === all[index - 1]?.[0] ? null : html`<dt>${capitalized(label)}</dt>`}
+          <dd>${prose(text)}${command.length === 0 ? null : html`<pre>${command.join('\n')}</pre>`}</dd>`,
+    )}
+  </dl>`
 
 const evidenceTable = ({ evidence, check }: Finding, name: NameOf): Markup => {
   const left = evidence.length - maxEvidence

@@ -30,6 +30,17 @@ const textOf = (part: Part): string => {
 export const prose = (text: string): Markup =>
   html`${text.split(/`([^`]+)`/u).map((part, index) => (index % 2 === 1 ? html`<code>${part}</code>` : part))}`
 
+/** A text whose long names break between their words, such as after `Checkout` in `CheckoutPayment`, if they do not fit into a line. */
+export const breakable = (text: string): Markup =>
+  html`${text.split(/(\S{25,})/u).map((part, index) => (index % 2 === 0 ? part : longName(part)))}`
+
+const longName = (name: string): Markup => ({
+  markup: `<span class="name">${name
+    .split(/(?<=[a-z])(?=[A-Z])|(?<=[._/])/u)
+    .map(escapeXml)
+    .join('<wbr>')}</span>`,
+})
+
 /** A symbol that repeats the meaning of the word next to it. */
 export const glyph = (sign: string): Markup => html`<span class="glyph" aria-hidden="true">${sign}</span>`
 

@@ -1,5 +1,5 @@
 import { counted, type NameOf } from '@restate-preflight/core'
-import type { NodeReport, Report } from '@restate-preflight/engine'
+import type { NodeReport, Report, StatusReport } from '@restate-preflight/engine'
 import { namesOf, sortedByName } from '../node-names.ts'
 import { age, nodeMark, nodeWord } from '../pretty/nodes.ts'
 import { glyph, html, prose, section, wideTable, type Markup } from './markup.ts'
@@ -35,6 +35,37 @@ export const nodesSection = ({ cluster }: Report): Markup | null => {
       `State of each node${troubled.length === 0 ? '' : ', problems first'}${left > 0 ? `; ${counted(left, 'more node')} are not shown` : ''}.`,
       ['Node', 'State', 'Up', 'Version', 'Admin', 'Worker', 'Log server', 'Metadata', 'Address'],
       ordered.slice(0, maxRows).map((node) => row(node, name)),
+    ),
+  )
+}
+
+const maxShortRows = 9
+
+/** The state of the first nodes, with their part in the metadata store. Nodes that are not serving come first. */
+export const nodeTable = ({ cluster: { nodes, metadata } }: StatusReport): Markup | null => {
+  if (nodes.length === 0) return null
+  const name = namesOf(nodes)
+  const ordered = sortedByName(nodes).toSorted(
+    (a, b) => Number(a.state === 'serving') - Number(b.state === 'serving'),
+  )
+  const partOf = (id: string): string => {
+    if (metadata === null || !metadata.members.includes(id)) return '–'
+    return metadata.missing.includes(id) ? 'missing' : metadata.leader === id ? 'leader' : 'member'
+  }
+  return wideTable(
+    `Nodes: ${stateCounts(ordered)}${nodes.length > maxShortRows ? `. The first ${maxShortRows} are shown.` : ''}`,
+    ['Node', 'State', 'Metadata', 'Up', 'Version'],
+    ordered.slice(0, maxShortRows).map(
+      (node) =>
+        html`<tr>
+          <th scope="row">${name(node.id)}</th>
+          <td>
+            <span class="chip ${nodeMark(node).tone}">${glyph(nodeMark(node).glyph)} ${nodeWord(node)}</span>
+          </td>
+          <td>${partOf(node.id)}</td>
+          <td>${age(node.ageSeconds)}</td>
+          <td>${node.version ?? '–'}</td>
+        </tr>`,
     ),
   )
 }

@@ -1,20 +1,27 @@
 import { counted } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
 import type { ServiceReport, StatusReport } from '@restate-preflight/engine'
+import { serviceTable } from './calls.ts'
 import { html, type Markup, section, wideTable } from './markup.ts'
 
-/** A row for each registered service, with its open calls. Null if services were not read, or if there are none. */
+/** A row for each registered service, with its calls. Null if services were not read, or if there are none. */
 export const registeredSection = ({
   cluster: { services },
 }: Pick<StatusReport, 'cluster'>): Markup | null => {
   if (services === undefined || services.count === 0) return null
-  const { count, calls, listed } = services
+  const { count, calls, listed, traffic } = services
+  if (traffic !== undefined)
+    return section(
+      'registered',
+      'Services',
+      serviceTable(traffic, count, () => null),
+    )
   const shown = listed.length < count ? ` The first ${listed.length} are shown.` : ''
   return section(
     'registered',
     'Services',
     wideTable(
-      `${counted(count, 'service')} with ${counted(calls.waiting, 'waiting call')}, most waiting calls first.${shown}`,
+      `This report has only the open calls. ${counted(count, 'service')} with ${counted(calls.waiting, 'waiting call')}, most waiting calls first.${shown}`,
       ['Service', 'Waiting', 'Longest wait', 'Paused', 'Running', 'Sleeping', 'Latest deployment'],
       listed.map(row),
     ),

@@ -72,17 +72,34 @@ td.behind { background: var(--warning-tint); color: var(--warning); font-weight:
 .facts dt, .finding dt { color: var(--faint) } .facts dd, .finding dd { margin: 0 }
 .facts { display: grid; grid-template-columns: 11rem 1fr; gap: .25rem 1rem }
 .finding dl { display: grid; grid-template-columns: 6rem 1fr; gap: .25rem 1rem; margin-top: .6rem }
+.name { display: inline-block; max-width: 100%; text-decoration: inherit }
+.calls :is(th, td) { padding: .42rem .6rem; vertical-align: middle }
+.calls tr > :not(:first-child) { width: 5rem; text-align: right; white-space: nowrap }
+.calls tr > :first-child { position: relative; padding-left: 2rem } .calls tbody th { font-weight: 500 }
+.calls .mark { position: absolute; left: .5rem } .calls small { display: block; font-size: .82rem; font-weight: 400; color: var(--faint) }
+.calls a:not(:hover) { text-decoration: none } .calls td.failed { font-weight: 600 } .calls .idle { color: var(--faint) }
+.calls .outage { background: var(--bad-tint) } .calls .outage :is(small, td.failed) { color: var(--bad) }
+.calls svg { display: block; width: 7rem; height: 1.3rem; margin-left: 1rem; border-bottom: 1px solid var(--line); stroke: var(--follow); stroke-width: .75 }
+.calls path.failed { stroke: var(--bad) }
+#idle ul { columns: 20rem; margin-top: .5rem; padding: 0; list-style: none; font-size: .92rem } #idle li { padding: .2rem 0 }
 details { margin-top: .7rem }
 summary { cursor: pointer; color: var(--link) }
 footer { margin-top: 3rem; padding-top: 1rem; border-top: 1px solid var(--line); color: var(--faint); font-size: .9rem }
+@media screen and (max-width: 52rem) {
+  /* The name gets a line of its own, above the figures. */
+  .calls, .calls :is(caption, thead, tbody) { display: block } .calls thead { position: sticky; top: 0; z-index: 1; background: var(--page) }
+  .calls tr { display: grid; grid-template-columns: 6fr 6fr 5fr 7fr 7fr 6fr; align-items: center; padding: .4rem; border-bottom: 1px solid var(--line) }
+  .calls tr > :not(:first-child) { width: auto; padding: .1rem 0; border: 0; font-size: .78rem }
+  .calls tr > :first-child { grid-column: 1 / -1; padding: 0 0 0 1.4rem; border: 0 } .calls .mark { left: 0 }
+  .calls thead tr > :first-child { position: absolute; clip-path: inset(50%) } .calls svg { width: 80%; height: 1rem; margin-left: auto } }
 @media (max-width: 40rem) {
   .hero { grid-template-columns: 1fr; padding: 1rem } .grade { justify-self: start }
   /* These tables are too wide for narrow screens, so the cells are stacked. */
-  :is(#gaps, #checks, #registered) :is(table, caption, tbody, tr, tbody th, td) { display: block; white-space: normal }
-  :is(#gaps, #checks, #registered) :is(tbody th, td) { border: 0; padding: .1rem 0 } :is(#gaps, #checks, #registered) tr { border-top: 1px solid var(--line); padding: .3rem 0 }
-  :is(#gaps, #checks, #registered) thead { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }
-  #registered tbody tr { display: flex; flex-wrap: wrap; column-gap: .9rem } #registered tbody th { width: 100% }
-  #registered td:empty { display: none } td[data-label]::before { content: attr(data-label) " "; color: var(--faint) }
+  :is(#gaps, #checks, #registered .wide) :is(table, caption, tbody, tr, tbody th, td) { display: block; white-space: normal }
+  :is(#gaps, #checks, #registered .wide) :is(tbody th, td) { border: 0; padding: .1rem 0 } :is(#gaps, #checks, #registered .wide) tr { border-top: 1px solid var(--line); padding: .3rem 0 }
+  :is(#gaps, #checks, #registered .wide) thead { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }
+  #registered .wide tbody tr { display: flex; flex-wrap: wrap; column-gap: .9rem } #registered .wide tbody th { width: 100% }
+  #registered .wide td:empty { display: none } td[data-label]::before { content: attr(data-label) " "; color: var(--faint) }
   #gaps td.awaited::before { content: "required: " }
   .finding dl, .facts { grid-template-columns: 1fr; gap: 0 } .finding dd, .facts dd { margin-bottom: .4rem } }
 @media print {

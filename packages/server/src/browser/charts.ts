@@ -1,7 +1,6 @@
 import UPlot from 'uplot'
 import { localTime } from './times.ts'
 
-const height = 96
 /** The format of a label by the distance between two labels in seconds. */
 const timeLabels = [
   [86_400, '{MMM} {D}'],
@@ -14,21 +13,28 @@ const wholeSteps = Array.from({ length: 16 }, (_, power) =>
 ).flat()
 const compact = new Intl.NumberFormat('en-US', { notation: 'compact' })
 
+interface TimeAxis {
+  readonly range?: [from: number, until: number]
+  readonly marks?: readonly Mark[]
+}
+
+type Mark = readonly [at: number, text: string]
+
 /** The chart of each element, and the data that it shows. */
-const charts = new WeakMap<HTMLElement, { readonly chart: UPlot; readonly points: string }>()
+const charts = new WeakMap<HTMLElement, { readonly chart: UPlot; readonly data: string }>()
 
 /** Draws each `.chart` with the data in its attributes. */
 export const drawCharts = (): void => {
   for (const element of document.querySelectorAll<HTMLElement>('.chart')) {
-    const { points = '[[],[],[]]' } = element.dataset
+    const { points = '[[],[],[]]', axis = '' } = element.dataset
     const drawn = charts.get(element)
     // A refresh of the page has replaced the value under the pointer with the latest one.
     const { left = -1, top = -1 } = drawn?.chart.over.matches(':hover') === true ? drawn.chart.cursor : {}
-    if (drawn?.points === points && left < 0) continue
+    if (drawn?.data === points + axis && left < 0) continue
     const [times, values, texts] = JSON.parse(points) as [number[], number[], (string | null)[]]
     drawn?.chart.destroy()
     const chart = new UPlot(optionsOf(element, values, texts), [times, values], element)
-    charts.set(element, { points, chart })
+    charts.set(element, { data: points + axis, chart })
     // uPlot draws in a microtask.
     if (left >= 0) queueMicrotask(() => chart.setCursor({ left, top }))
   }
@@ -49,14 +55,18 @@ const optionsOf = (
   }
   const [value, note] = ['strong', '.peak'].map((part) => element.closest('figure')?.querySelector(part))
   const highest = note?.textContent ?? ''
+  const { range, marks = [] } = JSON.parse(element.dataset['axis'] ?? '{}') as TimeAxis
   return {
     width: element.clientWidth,
-    height,
+    height: element.clientHeight,
     // Otherwise, the last label of the time axis can be cut off.
-    padding: [8, 18, 0, 0],
+    padding: [range === undefined ? 8 : 20, 18, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false } },
-    scales: { y: { range: (_, __, max) => [0, max === 0 ? 1 : max * 1.15] } },
+    scales: {
+      x: range === undefined ? {} : { range: () => range },
+      y: { range: (_, __, max) => [0, max === 0 ? 1 : max * 1.15] },
+    },
     axes: [
       { ...axis, size: 20, space: 60, values: timeLabels },
       {
@@ -74,20 +84,46 @@ const optionsOf = (
         stroke: lead ?? '',
         width: 1.5,
         fill: `color-mix(in srgb, ${lead} 14%, transparent)`,
-        points: { show: false },
+        // Without dots, a single value would be invisible.
+        points: { show: range !== undefined && values.length <= 20, size: 4, fill: lead ?? '' },
       },
     ],
     hooks: {
+      draw: [(chart) => drawMarks(chart, marks, style)],
       // Shows the value at the pointer and its time, instead of the latest and the highest one.
       setCursor: [
         ({ cursor: { idx }, data: [times] }) => {
           if (value == null || note == null) return
-          value.textContent = texts[idx ?? texts.length - 1] ?? 'no data'
+          value.textContent = (idx == null ? element.dataset['latest'] : texts[idx]) ?? 'no data'
           note.textContent = idx == null ? highest : localTime((times[idx] ?? 0) * 1_000)
         },
       ],
     },
   }
+}
+
+/** The marks are the newest first. A label that would run into a newer one is left out. */
+const drawMarks = (chart: UPlot, marks: readonly Mark[], style: CSSStyleDeclaration): void => {
+  const { ctx, bbox } = chart
+  const pixel = devicePixelRatio
+  ctx.save()
+  ctx.strokeStyle = ctx.fillStyle = style.getPropertyValue('--ink')
+  ctx.lineWidth = pixel
+  ctx.font = `${11 * pixel}px ${style.fontFamily}`
+  ctx.textAlign = 'left'
+  ctx.textBaseline = 'bottom'
+  ctx.setLineDash([3 * pixel, 3 * pixel])
+  let taken = Infinity
+  for (const [at, text] of marks) {
+    const x = Math.round(chart.valToPos(at, 'x', true))
+    ctx.stroke(new Path2D(`M${x + 0.5} ${bbox.top}v${bbox.height}`))
+    const { width } = ctx.measureText(text)
+    const left = Math.min(x - width / 2, ctx.canvas.width - width)
+    if (left + width > taken) continue
+    ctx.fillText(text, left, bbox.top - 2 * pixel)
+    taken = left - 6 * pixel
+  }
+  ctx.restore()
 }
 
 // The colors and the width are fixed when a chart is drawn.

@@ -1,5 +1,6 @@
 import { Idiomorph } from 'idiomorph'
 import { drawCharts } from './charts.ts'
+import { applyFilter, watchFilter } from './filter.ts'
 import { localTime, showTimes } from './times.ts'
 import { showTooltips } from './tooltip.ts'
 
@@ -22,10 +23,12 @@ const refresh = async (): Promise<void> => {
     callbacks: {
       // Set by the user.
       beforeAttributeUpdated: (name) => name !== 'open',
+      beforeNodeMorphed: (node) => !(node instanceof HTMLInputElement),
       // Drawn by this script.
       beforeNodeRemoved: (node) => node.parentElement?.className !== 'chart',
     },
   })
+  applyFilter()
   drawCharts()
   showTimes()
 }
@@ -89,6 +92,7 @@ const showConnection = (lostAt: number | null): void => {
 drawCharts()
 showTimes()
 showTooltips()
+watchFilter()
 setInterval(showTimes, 1_000)
 listen()
 void poll({ notices: null, at: Date.now() })

@@ -10,10 +10,10 @@ const format = new Intl.DateTimeFormat('en-US', {
 /** A time in the time zone of the browser. */
 export const localTime = (at: string | number): string => format.format(new Date(at))
 
-/** Shows each `time` element as local time or as an age. Its tooltip has the time in UTC, as logs have it. */
+/** Shows each `time` element as local time or as a distance from now. Its tooltip has the time in UTC, as logs have it. */
 export const showTimes = (): void => {
   for (const time of document.querySelectorAll('time')) {
-    const text = time.classList.contains('age') ? ageOf(time.dateTime) : localTime(time.dateTime)
+    const text = textOf(time)
     // Replacing an equal text would end a selection.
     if (time.textContent !== text) time.textContent = text
     time.title = time.dateTime
@@ -26,8 +26,14 @@ const units = [
   [60, 'min'],
 ] as const
 
-const ageOf = (at: string): string => {
-  const seconds = Math.max(Math.round((Date.now() - Date.parse(at)) / 1_000), 0)
+const textOf = ({ classList, dateTime }: HTMLTimeElement): string => {
+  const ageMs = Date.now() - Date.parse(dateTime)
+  if (classList.contains('wait')) return ageMs < 0 ? `in ${lengthOf(-ageMs)}` : 'due now'
+  return classList.contains('age') ? `${lengthOf(ageMs)} ago` : localTime(dateTime)
+}
+
+const lengthOf = (ms: number): string => {
+  const seconds = Math.max(Math.round(ms / 1_000), 0)
   const [size, unit] = units.find(([length]) => seconds >= 2 * length) ?? [1, 's']
-  return `${Math.round(seconds / size)} ${unit} ago`
+  return `${Math.round(seconds / size)} ${unit}`
 }

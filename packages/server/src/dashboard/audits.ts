@@ -13,7 +13,7 @@ import {
 import type { Audit, AuditChange, AuditPast } from '../audits.ts'
 import { answerIn } from '../summary.ts'
 import { runPath } from './paths.ts'
-import { ageMarkup, timeElement } from './time.ts'
+import { ageMarkup, timeElement, waitMarkup } from './time.ts'
 
 export interface ShownAudit extends Audit {
   /** Null if it has not run, or if the history cannot be read. */
@@ -35,7 +35,12 @@ const auditArticle = (
   { profile, intervalMs, cron, report, dueAt, past }: ShownAudit,
 ): Markup =>
   html`<article class="audit">
-    <h3>${profile}</h3>
+    <header class="parts">
+      <h3>${profile}</h3>
+      <p class="faint">
+        ${cron === undefined ? `every ${elapsed(intervalMs)}` : html`<code>${cron.expression}</code> ${cron.timeZone}`}
+      </p>
+    </header>
     <dl class="facts">
       <dt>Last result</dt>
       <dd>${report === null ? 'It has not run yet.' : resultOf(cluster, report)}</dd>
@@ -47,10 +52,7 @@ const auditArticle = (
       }
       <dt>Next run</dt>
       <dd class="parts">
-        ${dueAt === null ? null : timeElement(instantOf(dueAt))}
-        <span class="faint"
-          >${cron === undefined ? `every ${elapsed(intervalMs)}` : html`<code>${cron.expression}</code> ${cron.timeZone}`}</span
-        >
+        ${dueAt === null ? 'unknown' : [timeElement(instantOf(dueAt)), waitMarkup(instantOf(dueAt))]}
       </dd>
       ${
         past === null || past.runs.length === 0

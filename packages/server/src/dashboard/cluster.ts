@@ -3,14 +3,16 @@ import type { Report, StatusReport } from '@restate-preflight/engine'
 import { actionText, isCounted, isHiddenByWaiver } from '@restate-preflight/core/host'
 import type { Headline } from '@restate-preflight/reporters'
 import {
-  findingArticle,
+  findingCard,
   glyph,
   html,
   type Markup,
+  nodeTable,
   printable,
   prose,
   registeredSection,
   section,
+  serviceTable,
   subsystemsOf,
   sizeOf,
 } from '@restate-preflight/reporters/page'
@@ -20,8 +22,10 @@ import type { DashboardTimeline } from '../timeline.ts'
 import { type AlertList, alertsSection } from './alerts.ts'
 import { auditsSection, type ShownAudit } from './audits.ts'
 import type { DashboardPage } from './document.ts'
+import { hero } from './hero.ts'
 import { checkedAt, clusterMarkOf } from './overview.ts'
-import { checkPath, clusterPath } from './paths.ts'
+import { checkPath, clusterPath, servicePath } from './paths.ts'
+import { restateUiOf } from './restate-ui.ts'
 import { timelineSection } from './timeline.ts'
 import { trendsSection } from './trends.ts'
 
@@ -39,7 +43,7 @@ interface ClusterPage {
   readonly last: string
 }
 
-/** A cluster: what works, its findings, and what has happened to it. */
+/** A cluster: its verdict and findings, its nodes and services, and what has happened to it. */
 export const clusterPage = ({
   cluster,
   summary,
@@ -50,48 +54,46 @@ export const clusterPage = ({
 }: ClusterPage): DashboardPage => {
   const { name } = summary
   const [report, status] = [printable(cluster.report), printable(cluster.status)]
-  const { glyph: sign, tone } = clusterMarkOf(summary)
-  const { answer, effect } = headlineIn({ summary, report, status })
+  const mark = clusterMarkOf(summary)
+  const headline = headlineIn({ summary, report, status })
   // The state during a check lacks the outages that only its checks find.
   const current = summary.changing ? status : (report ?? status)
+  const services = report && servicesSection(name, report)
   const facts =
     report === null
       ? []
       : [
           sizeOf(report.cluster) || null,
+          report.findings.length === 0 && report.verdict === 'ok' ? 'no findings' : null,
           checkedAt(summary),
           html`<a href="${clusterPath(name)}/report">latest report</a>`,
           uiLink(report),
+          ...summary.others
+            .filter(({ needsAttention }) => needsAttention)
+            .map(({ profile }) => html`<a class="warning" href="#audits">${profile} did not pass</a>`),
         ]
   return {
-    title: answer,
-    tone,
-    main: html`<nav aria-label="Clusters"><a href="/">All clusters</a></nav>
-      <header class="hero ${tone}">
-        <div>
-          <h1>${glyph(sign)} ${answer}</h1>
-          <p>${effect}</p>
-          <p class="faint">
-            ${facts.filter((fact) => fact !== null).map((fact, index) => [index === 0 ? null : ' \u00b7 ', fact])}
-          </p>
-        </div>
-      </header>
-      <div class="columns">
-        ${current === null ? null : subsystemsSection(current)}
-        ${timeline === null ? null : timelineSection(timeline, summary, report, last)}
+    title: headline.answer,
+    tone: mark.tone,
+    main: html`<nav class="parts" aria-label="Clusters and sections">
+        <a href="/">All clusters</a> ${services && html`<a href="#registered">Services</a>`}
+        ${audits.length === 0 ? null : html`<a href="#audits">Audits</a>`}
+        ${timeline && html`<a href="#timeline">Timeline</a>`}
+      </nav>
+      ${hero(mark, headline, facts)} ${report === null ? null : findingsSection(report, summary.changing)}
+      <div class="${summary.outdated ? 'outdated' : ''}">
+        ${current === null ? null : subsystemsSection(current)} ${services}
       </div>
-      ${report === null ? null : findingsSection(report, summary.changing)}
-      ${report === null ? null : registeredSection(report)} ${auditsSection(name, audits)}
+      ${auditsSection(name, audits)}
+      ${timeline === null ? null : timelineSection(timeline, summary, report, last)}
       ${alerts === null ? null : alertsSection(alerts, name)}
       ${timeline === null ? null : trendsSection(timeline.trends)}`,
   }
 }
 
-/** The admin port also serves the UI, except in Restate Cloud. A browser cannot reach the address of a pod. */
-const uiLink = ({ run: { adminUrl = '', kubernetes } }: Report): Markup | null => {
-  const url = /^https?:/u.test(adminUrl) && kubernetes === undefined ? URL.parse(adminUrl) : null
-  if (url === null || url.hostname.endsWith('.restate.cloud')) return null
-  return html`<a href="${url.origin}${url.pathname.replace(/\/$/u, '')}/ui/">Restate UI</a>`
+const uiLink = (report: Report): Markup | null => {
+  const ui = restateUiOf(report)
+  return ui && html`<a href="${ui.home}">Restate UI</a>`
 }
 
 /** What the cluster does now. During a check, this can be newer than the report. */
@@ -103,38 +105,62 @@ const headlineIn = ({ summary, report, status }: Results): Headline => {
     : currentHeadline(summary, report)
 }
 
+/** Services have a section of their own. */
 const subsystemsSection = (report: StatusReport): Markup | null => {
-  const subsystems = subsystemsOf(report)
-  if (subsystems.length === 0) return null
+  const subsystems = subsystemsOf(report).filter(({ name }) => name !== 'services')
+  const nodes = nodeTable(report)
+  if (subsystems.length === 0 && nodes === null) return null
+  const lines = subsystems.map(
+    ({ name, mark, parts }) =>
+      html`<div>
+        <dt><span class="${mark.tone}">${glyph(mark.glyph)}</span> ${name}</dt>
+        <dd>${parts.join(' \u00b7 ')}</dd>
+      </div>`,
+  )
   return section(
-    'services',
-    'What works',
-    html`<dl class="services">
-      ${subsystems.map(
-        ({ name, mark, parts }) =>
-          html`<div>
-            <dt><span class="${mark.tone}">${glyph(mark.glyph)}</span> ${name}</dt>
-            <dd>${parts.join(' \u00b7 ')}</dd>
-          </div>`,
-      )}
-    </dl>`,
+    'nodes',
+    'Metadata store and nodes',
+    html`<div class="columns">
+      ${lines.length === 0 ? null : html`<dl class="subsystems">${lines}</dl>`} ${nodes}
+    </div>`,
+  )
+}
+
+const servicesSection = (cluster: string, report: Report): Markup | null => {
+  const { traffic, count = 0 } = report.cluster.services ?? {}
+  if (traffic === undefined || traffic.services.length === 0) return registeredSection(report)
+  return section(
+    'registered',
+    'Services',
+    html`<p class="filter">
+      <output id="matches" class="faint" for="filter"></output>
+      <input
+        id="filter"
+        type="search"
+        autocomplete="off"
+        aria-label="Filter the services by name"
+        placeholder="Filter ${counted(traffic.services.length, 'service')}"
+      />
+    </p>`,
+    serviceTable(traffic, count, (service) => servicePath(cluster, service)),
   )
 }
 
 const maxFindings = 20
 
 /** Waived findings are shown. Others that do not count, for example because another one causes them, are collapsed. */
-const findingsSection = (report: Report, isChanging: boolean): Markup => {
+const findingsSection = (report: Report, isChanging: boolean): Markup | null => {
   const articles = (findings: readonly Finding[]) =>
-    findings.slice(0, maxFindings).map((finding) => findingArticle(finding, report, checkPath(finding.check)))
+    findings.slice(0, maxFindings).map((finding) => findingCard(finding, report, checkPath(finding.check)))
   const shown = [...report.findings.filter(isCounted), ...report.findings.filter(isHiddenByWaiver)]
   const others = report.findings.filter((finding) => !shown.includes(finding))
   const steps = shown.length === 0 ? stepsOf(report) : null
+  if (report.findings.length === 0 && steps === null && !isChanging) return null
   return section(
     'findings',
     steps === null ? 'Findings' : 'Next steps',
     isChanging ? html`<p>Results of the last check. The next one has not finished yet.</p>` : null,
-    shown.length === 0 ? (steps ?? html`<p>None.</p>`) : articles(shown),
+    shown.length === 0 ? steps : articles(shown),
     others.length === 0
       ? null
       : html`<details id="others">

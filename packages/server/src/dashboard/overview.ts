@@ -1,6 +1,14 @@
 import { counted } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
-import { glyph, html, type Markup, namesOf, nodeMark, verdictGlyphs } from '@restate-preflight/reporters/page'
+import {
+  breakable,
+  glyph,
+  html,
+  type Markup,
+  namesOf,
+  nodeMark,
+  verdictGlyphs,
+} from '@restate-preflight/reporters/page'
 import type { ClusterSummary } from '../summary.ts'
 import type { Past } from '../timeline.ts'
 import { type AlertList, alertsSection } from './alerts.ts'
@@ -16,10 +24,19 @@ export interface OverviewRow {
 }
 
 /** All clusters, worst first. */
-export const overviewPage = (rows: readonly OverviewRow[], alerts: AlertList | null): DashboardPage => {
+export const overviewPage = (all: readonly OverviewRow[], alerts: AlertList | null): DashboardPage => {
+  // The order of the reports lacks outdated results and audits.
+  const rows = all.toSorted(
+    (a, b) => Number(problemOf(a.summary) === null) - Number(problemOf(b.summary) === null),
+  )
   const problems = rows.flatMap(({ summary }) => problemOf(summary) ?? [])
   const [worst] = problems
   const waived = rows.filter(({ summary }) => summary.waived > 0).length
+  const found = rows.filter(({ summary }) => summary.findings + summary.advisory > 0).length
+  const notes = [
+    ...(found > 0 ? [`${found} with findings`] : []),
+    ...(waived > 0 ? [`${waived} with waived findings`] : []),
+  ]
   const unchecked = rows.filter(({ summary }) => summary.verdict === null).length
   const clusters = counted(rows.length, 'cluster')
   const title =
@@ -27,11 +44,11 @@ export const overviewPage = (rows: readonly OverviewRow[], alerts: AlertList | n
       ? `${worst}${problems.length === 1 ? '' : ` (and ${counted(problems.length - 1, 'more cluster')} with problems)`}`
       : unchecked > 0
         ? `${unchecked} of ${clusters} not checked yet`
-        : `${clusters}, ${waived > 0 ? `${waived} with waived findings` : 'no problems'}`
+        : `${clusters}, ${notes.join(', ') || 'no problems'}`
   return {
     title,
-    tone: worst !== undefined ? 'bad' : unchecked + waived > 0 ? 'notice' : 'good',
-    main: html`<h1>${title}</h1>
+    tone: worst !== undefined ? 'bad' : found > 0 ? 'warning' : unchecked + waived > 0 ? 'notice' : 'good',
+    main: html`<h1>${breakable(title)}</h1>
       <ul class="clusters">
         ${rows.map(rowOf)}
       </ul>
@@ -69,12 +86,13 @@ export const clusterMarkOf = ({
 }
 
 const rowOf = ({ summary, past }: OverviewRow): Markup => {
-  const { name, title, answer, others } = summary
+  const { name, title, answer, findings, advisory, others } = summary
   const { glyph: sign, tone } = clusterMarkOf(summary)
   return html`<li id="cluster-${encodeURIComponent(name)}" class="cluster ${tone}">
     <div>
       <h2><span class="${tone}">${glyph(sign)}</span><a href="${clusterPath(name)}">${title}</a></h2>
-      <p>${answer}</p>
+      <p>${breakable(answer)}</p>
+      ${findings + advisory === 0 ? null : html`<p class="faint">${counted(findings + advisory, 'finding')}</p>`}
       ${others.filter(({ needsAttention }) => needsAttention).map((other) => html`<p>${other.profile}: ${other.answer}</p>`)}
     </div>
     ${nodesOf(summary)}

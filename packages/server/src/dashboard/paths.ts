@@ -1,5 +1,8 @@
 export const clusterPath = (name: string): string => `/clusters/${encodeURIComponent(name)}`
 
+export const servicePath = (cluster: string, service: string): string =>
+  `${clusterPath(cluster)}/services/${encodeURIComponent(service.toWellFormed())}`
+
 /** The report of a recorded run. */
 export const runPath = (cluster: string, run: string): string =>
   `${clusterPath(cluster)}/runs/${encodeURIComponent(run)}`

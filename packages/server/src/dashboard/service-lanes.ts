@@ -1,27 +1,37 @@
 import { compareText } from '@restate-preflight/core'
 import { isServiceOutage, outagesInReport, type Report } from '@restate-preflight/engine'
-import { glyph, html, type Markup, registrationText } from '@restate-preflight/reporters/page'
+import {
+  breakable,
+  callMarks,
+  glyph,
+  html,
+  type Markup,
+  registrationText,
+} from '@restate-preflight/reporters/page'
 import type { DashboardTimeline } from '../timeline.ts'
 import { bar, outageSegment, type LaneSegment, segmentText, withoutData } from './lane.ts'
 
 const maxLanes = 8
 
 /**
- * A lane for each service, with its outages and registrations. If they are too many, or an outage names no service, the first lane is
- * for all services. `report` is null if it is outdated.
+ * A lane for each service, with its outages and registrations. Of many services, only those with an outage or a new revision have a lane.
+ * Then, or if an outage names no service, the first lane is for all services. `report` is null if it is outdated.
  */
 export const serviceLanes = (timeline: DashboardTimeline, report: Report | null): readonly Markup[] => {
   const outages = timeline.outages.filter(({ isOfServices }) => isOfServices)
-  const names = new Set([
+  const registered = timeline.registrations.toReversed().flatMap(({ services }) => services)
+  const eventful = new Set([
     ...outages.toReversed().flatMap(({ service }) => service ?? []),
-    ...timeline.registrations.toReversed().flatMap(({ services }) => services.map(({ name }) => name)),
-    ...(report?.cluster.services?.listed ?? []).map(({ name }) => name),
+    ...registered.filter(({ revision }) => revision !== 1).map(({ name }) => name),
   ])
+  const names = eventful.union(
+    new Set([...registered, ...(report?.cluster.services?.listed ?? [])].map(({ name }) => name)),
+  )
   const needsAll =
     names.size > maxLanes ||
     outages.some(({ service }) => service === null) ||
     (names.size === 0 && report?.cluster.services === undefined && timeline.servicesExamined.length > 0)
-  const shown = [...names].slice(0, maxLanes).toSorted(compareText)
+  const shown = [...(names.size > maxLanes ? eventful : names)].slice(0, maxLanes).toSorted(compareText)
   return [...(needsAll ? [null] : []), ...shown].map((service) => laneOf(service, timeline, report))
 }
 
@@ -40,12 +50,15 @@ const laneOf = (service: string | null, timeline: DashboardTimeline, report: Rep
   ]
   const words = [outages.map(segmentText).at(-1) ?? 'no outage', ...registrations.slice(-1).map(segmentText)]
   return html`<div>
-    <span title="${label}">${label}</span> ${bar(`${label}: ${words.join('; ')}`, segments, timeline)}
-    ${stateOf(service, report)}
+    <span title="${label}">${breakable(label)}</span>
+    ${bar(`${label}: ${words.join('; ')}`, segments, timeline)} ${stateOf(service, report)}
   </div>`
 }
 
-/** The times in which an outage would have been seen. They begin with the first revision of the service. */
+/**
+ * The times in which an outage would have been seen. They begin with the first revision of the service.
+ * They are not green, because the service may have been idle.
+ */
 const examined = (
   service: string | null,
   { servicesExamined, registrations, outages }: DashboardTimeline,
@@ -58,7 +71,7 @@ const examined = (
     ...servicesExamined
       .filter(({ until }) => until >= start)
       .map(({ since, until }) => ({
-        tone: 'good',
+        tone: 'quiet',
         text: 'no outage',
         since: since > start ? since : start,
         until,
@@ -93,7 +106,8 @@ const stateOf = (service: string | null, report: Report | null): Markup => {
     service !== null &&
     services.count === services.listed.length &&
     !services.listed.some(({ name }) => name === service)
-  return isGone
-    ? html`<span class="faint">gone</span>`
-    : html`<span class="chip good">${glyph('\u2713')} no outage</span>`
+  const worst = services.traffic?.services.find((one) => service === null || one.service === service)
+  if (isGone || worst === undefined) return html`<span class="faint">${isGone ? 'gone' : 'unknown'}</span>`
+  const { glyph: sign, tone, word } = callMarks[worst.state]
+  return html`<span class="chip ${tone}">${glyph(sign)} ${word}</span>`
 }

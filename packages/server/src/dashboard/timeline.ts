@@ -1,3 +1,4 @@
+import { parsePeriod } from '@restate-preflight/config'
 import { elapsed } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import {
@@ -16,7 +17,7 @@ import type { DashboardTimeline } from '../timeline.ts'
 import { endOf, lane } from './lane.ts'
 import { runPath } from './paths.ts'
 import { serviceLanes } from './service-lanes.ts'
-import { timeElement } from './time.ts'
+import { periodLinks, timeElement } from './time.ts'
 
 const periods = ['1h', '24h', '7d', '30d']
 
@@ -31,9 +32,7 @@ export const timelineSection = (
     'timeline',
     'Timeline',
     html`<div class="ends">
-      <nav class="periods" aria-label="Time to show">
-        ${periods.map((period) => html`<a href="?last=${period}" ${period === last ? html`aria-current="true"` : null}>${period}</a>`)}
-      </nav>
+      ${periodLinks(periods, parsePeriod(last), '#timeline')}
       ${timeline.availability === null ? null : availabilityOf(timeline.availability)}
     </div>`,
     lanesOf(timeline, summary, report),

@@ -1,29 +1,61 @@
-import { html, type Markup, quantity, section } from '@restate-preflight/reporters/page'
+import { breakable, html, type Markup, quantity, section } from '@restate-preflight/reporters/page'
 import type { Trend } from '../trend.ts'
 
 /** A small chart for each number. The script draws them; the texts contain the latest and the highest value. */
 export const trendsSection = (trends: readonly Trend[]): Markup | null => {
   const shown = trends.filter(({ points }) => points.length > 1)
   if (shown.length === 0) return null
-  return section('trends', 'Trends', html`<div class="trends">${shown.map(figure)}</div>`)
+  return section('trends', 'Trends', html`<div class="trends">${shown.map((trend) => figure(trend))}</div>`)
 }
 
-const figure = ({ id, service, title, unit, points }: Trend): Markup => {
+/** Charts with the same time axis, and a labeled line at each mark. */
+export const alignedTrends = (
+  trends: readonly Trend[],
+  marks: readonly { readonly at: string; readonly text: string }[],
+): Markup => {
+  const times = trends.flatMap(({ points }) => points.map(({ at }) => Date.parse(at) / 1_000))
+  const until = Math.max(...times)
+  const from = Math.min(...times, until - 60)
+  const shown = marks
+    // The clock of the server can be ahead.
+    .map(({ at, text }) => [Math.min(Date.parse(at) / 1_000, until), text] as const)
+    .filter(([at]) => at >= from)
+  return html`<div class="trends aligned">
+    ${trends.map((trend) => figure(trend, { range: [from, until], marks: shown }))}
+  </div>`
+}
+
+interface TimeAxis {
+  /** In seconds since the epoch. */
+  readonly range?: readonly [from: number, until: number]
+  readonly marks?: readonly (readonly [at: number, text: string])[]
+}
+
+const figure = ({ id, service, title, unit, points }: Trend, axis: TimeAxis = {}): Markup => {
   const values = points.map(({ value }) => value)
   const text = (value: number) =>
     unit === 'per second' ? `${quantity(value, 'count')}/s` : quantity(value, unit)
   const data = withGaps(points.map(({ at, value }) => [Date.parse(at) / 1_000, value, text(value)]))
+  const [from, until] = axis.range ?? [0, 0]
+  const last = points.at(-1)
+  // The duration of calls that stopped succeeding is not the current one.
+  const latest =
+    last === undefined || Date.parse(last.at) / 1_000 < until - (until - from) / 50
+      ? 'no data'
+      : text(last.value)
   return html`<figure>
     <figcaption>
-      <p class="faint">${title}</p>
+      <p class="faint">${breakable(title)}</p>
       <p class="ends">
-        <strong>${text(values.at(-1) ?? 0)}</strong>
-        <span class="faint peak">highest ${text(Math.max(...values))}</span>
+        <strong>${latest}</strong>
+        <span class="faint peak">${values.length === 0 ? null : `highest ${text(Math.max(...values))}`}</span>
       </p>
     </figcaption>
     <div
       class="chart"
       id="trend-${service === undefined ? id : `${id}-${encodeURIComponent(service)}`}"
+      data-axis="${JSON.stringify(axis)}"
+      data-latest="${latest}"
       data-points="${JSON.stringify(data)}"
     ></div>
   </figure>`

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { parsePeriod } from '@restate-preflight/config'
 import { dayMs } from '@restate-preflight/core/host'
 import { htmlReport, style } from '@restate-preflight/reporters/page'
 import { Hono } from 'hono'
@@ -8,6 +9,7 @@ import { alertsPage } from '../dashboard/alerts.ts'
 import { clusterPage } from '../dashboard/cluster.ts'
 import { documentOf, missingPage, type DashboardPage } from '../dashboard/document.ts'
 import { overviewPage } from '../dashboard/overview.ts'
+import { servicePage } from '../dashboard/service.ts'
 import type { LiveCluster, LiveClusters } from '../live.ts'
 import type { Setup } from '../setup.ts'
 import type { ClusterSummary } from '../summary.ts'
@@ -26,6 +28,9 @@ export interface DashboardInput extends Pick<Setup, 'explain'> {
 
 /** The lengths of lists. */
 const limits = { events: 12, latestAlerts: 5, alerts: 50 }
+
+/** The time that the page of a service shows at first. */
+const recentMs = 15 * 60_000
 
 /** The pages of the dashboard. */
 export const dashboard = ({
@@ -88,6 +93,19 @@ export const dashboard = ({
           last: context.req.query('last') ?? '24h',
         }),
       ),
+    )
+  })
+  app.get('/clusters/:name/services/:service', async (context) => {
+    const { name, service } = context.req.param()
+    const cluster = live.get(name)
+    if (cluster === undefined)
+      return context.html(shown(missingPage('This cluster is not in the configuration')), 404)
+    const periodMs = parsePeriod(context.req.query('last') ?? '') ?? recentMs
+    const past = await records.servicePast(cluster, service, periodMs)
+    const page = servicePage({ report: cluster.report, summary: summarize(cluster), service, past, periodMs })
+    return context.html(
+      shown(page ?? missingPage('This service is not registered')),
+      page === null ? 404 : 200,
     )
   })
   app.get('/clusters/:name/report', (context) => {

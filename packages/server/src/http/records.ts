@@ -7,6 +7,7 @@ import type { Alert } from '../alerts/alert.ts'
 import { type AuditPast, auditPastOf } from '../audits.ts'
 import type { AlertList } from '../dashboard/alerts.ts'
 import type { LiveCluster } from '../live.ts'
+import { type ServicePast, servicePastOf } from '../service-past.ts'
 import { maxAgeOf, type WatchedCluster } from '../setup.ts'
 import { type Past, pastOf, type DashboardTimeline, timelineOf } from '../timeline.ts'
 
@@ -15,6 +16,7 @@ export interface Records {
   /** The last day; null if no run of the cluster was recorded. */
   past(cluster: LiveCluster): Promise<Past | null>
   timeline(cluster: LiveCluster, page: TimelinePage): Promise<DashboardTimeline | null>
+  servicePast(cluster: LiveCluster, service: string, periodMs: number): Promise<ServicePast | null>
   /** What came before the last report of an audit; null if the history cannot be read. */
   auditPast(cluster: string, report: Report): Promise<AuditPast | null>
   /** Null if it has expired, or belongs to another cluster. */
@@ -65,6 +67,8 @@ export const recordsIn = (
     },
     timeline: (cluster, { periodMs, ...page }) =>
       timelineOf(history, cluster, spanOf(cluster, periodMs), page).catch(unreadable),
+    servicePast: (cluster, service, periodMs) =>
+      servicePastOf(history, cluster, service, time() - periodMs).catch(unreadable),
     auditPast: async (cluster, report) => {
       const past = auditPasts.get(report) ?? (await auditPastOf(history, cluster, report).catch(unreadable))
       if (past !== null) auditPasts.set(report, past)

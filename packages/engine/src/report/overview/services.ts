@@ -32,7 +32,7 @@ export interface RegistrationReport {
   readonly registeredAt: Instant
   /** The number of its services. */
   readonly count: number
-  /** Its first 20 services. The revision is null if the service has a later one. */
+  /** Its first 100 services. The revision is null if the service has a later one. */
   readonly services: readonly { readonly name: string; readonly revision: number | null }[]
 }
 
@@ -68,7 +68,6 @@ export interface CallCounts {
 const maxListed = 100
 const maxHandlers = 200
 const maxRegistrations = 10
-const maxServicesOfDeployment = 20
 const waiting: readonly InvocationStatus[] = ['pending', 'ready', 'backing-off', 'paused']
 
 /** Undefined unless both services and invocations were read. */
@@ -130,7 +129,7 @@ const registrationsOf = (
       deployment: id,
       registeredAt: createdAt,
       count: names.length,
-      services: names.slice(0, maxServicesOfDeployment).map((name) => ({
+      services: names.slice(0, maxListed).map((name) => ({
         name,
         revision: services.find((one) => one.name === name && one.deployment === id)?.revision ?? null,
       })),

@@ -1,0 +1,23 @@
+/** Shows only the services whose names contain all words of the filter. Returns whether an idle service is among them. */
+export const applyFilter = (): boolean => {
+  const input = document.querySelector<HTMLInputElement>('#filter')
+  if (input === null) return false
+  const words = input.value.toLowerCase().match(/\S+/gu) ?? []
+  const rows = [...document.querySelectorAll<HTMLElement>('#registered [data-name]')]
+  for (const row of rows)
+    row.hidden = !words.every((word) => row.dataset['name']?.toLowerCase().includes(word))
+  const shown = rows.filter(({ hidden }) => !hidden)
+  for (const list of document.querySelectorAll<HTMLElement>('#registered tbody, #idle'))
+    list.hidden = !shown.some((row) => list.contains(row))
+  document
+    .querySelector('#matches')
+    ?.replaceChildren(words.length === 0 ? '' : `${shown.length} of ${rows.length}`)
+  return words.length > 0 && shown.some((row) => row.closest('#idle') !== null)
+}
+
+/** Filters while the user types, and expands the idle services if some of them match. */
+export const watchFilter = (): void =>
+  document.addEventListener('input', () => {
+    const hasIdle = applyFilter()
+    document.querySelector('#idle')?.toggleAttribute('open', hasIdle)
+  })

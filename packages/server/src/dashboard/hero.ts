@@ -1,0 +1,16 @@
+import type { Headline } from '@restate-preflight/reporters'
+import { breakable, glyph, html, type Markup } from '@restate-preflight/reporters/page'
+
+/** The top of a page: the verdict, what it means, and a line of facts. */
+export const hero = (
+  mark: { readonly glyph: string; readonly tone: string },
+  { answer, effect }: Headline,
+  facts: readonly (Markup | string | null)[],
+): Markup =>
+  html`<header class="hero ${mark.tone}">
+    <div>
+      <h1><span class="${mark.tone}">${glyph(mark.glyph)}</span> <span>${breakable(answer)}</span></h1>
+      <p>${breakable(effect)}</p>
+      <p class="parts faint">${facts.map((fact) => (fact === null ? null : html`<span>${fact}</span> `))}</p>
+    </div>
+  </header>`
