@@ -126,6 +126,10 @@ const releases = async (cluster: LocalCluster): Promise<void> => {
   await callCart()
   expectExit(1, await preflight('verify', '--admin-url', node.adminUrl))
 
+  showStep('`calls` shows what was counted, for all handlers or for one.')
+  expectExit(0, await preflight('calls', '--admin-url', node.adminUrl))
+  expectExit(0, await preflight('calls', 'Cart/add', '--admin-url', node.adminUrl))
+
   showStep('The previous code is registered at a new address, as advised.')
   await using restored = await serveCart({ add: works, expire: works })
   deployments.push(await developer.register(restored))

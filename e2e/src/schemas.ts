@@ -31,6 +31,7 @@ const schemas: ReadonlyMap<string, string> = new Map([
   ['history', 'history'],
   ['history diff', 'diff'],
   ['history show', 'report'],
+  ['calls', 'calls'],
   ['replay', 'replay'],
   ['status', 'status'],
   ['trend', 'trend'],

@@ -183,6 +183,7 @@ describe('a service on one node', () => {
     await run(`can-i register ${same.uri} ${at}`, 0, /Yes/)
     await run(`can-i register ${(await cart({ hold })).uri} ${at}`, 5, /removes Cart\/add/)
     await run(`can-i remove deployment ${first} ${at}`, 5, /No/)
+    await run(`calls ${at}`, 0, /Cart\/hold/)
     await run(`replay ${same.uri} ${at}`, 0, /^✓/)
     await run(`replay ${(await cart({ add, hold: holding('charge') })).uri} ${at}`, 1, /reserve/)
   })

@@ -10,6 +10,7 @@ const types = {
   'status-all': 'AllClustersStatus',
   'can-i': 'CanIReport',
   'can-i-deployment': 'CanIDeploymentReport',
+  calls: 'CallsReport',
   verify: 'VerifyReport',
   'can-i-configure': 'CanIConfigureReport',
   diff: 'DiffReport',

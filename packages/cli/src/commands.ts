@@ -1,4 +1,5 @@
 import Autocomplete from './commands/autocomplete.ts'
+import Calls from './commands/calls.ts'
 import CanI from './commands/can-i.ts'
 import Capture from './commands/capture.ts'
 import Check from './commands/check.ts'
@@ -39,6 +40,7 @@ import Wait from './commands/wait.ts'
 /** The commands for oclif. Their IDs contain a colon instead of a space. */
 export const commands = {
   autocomplete: Autocomplete,
+  calls: Calls,
   'can-i': CanI,
   capture: Capture,
   check: Check,

@@ -10,7 +10,7 @@ export {
   type LoadedConfig,
   type LoadOptions,
 } from './load-config.ts'
-export { nearestWord } from './nearest-word.ts'
+export { nearestWord } from '@restate-preflight/core/host'
 export { builtinProfiles, profileNames } from './profiles.ts'
 export { resolveSettings } from './resolve-settings.ts'
 export { type Rhythm, schedulesOf } from './schedules/schedules.ts'

@@ -27,7 +27,8 @@ export { quantileSeconds, countOf, countOlder, isOpen } from './calls/judge/seri
 export { jsonErrorPosition } from './error/json-position.ts'
 export { pValueOf } from './calls/judge/shares.ts'
 export { roundedSeconds } from './calls/rounded-seconds.ts'
-export { sqlText } from './calls/selection.ts'
+export { positionOf, positionText } from './calls/positions.ts'
+export { type CallPlace, type CallReader, sqlText } from './calls/selection.ts'
 export { neededFacts, pluginOf } from './checks/check.ts'
 export { type Collector, collectorOf, type PluginFact } from './checks/collector.ts'
 export { deepFreeze } from './checks/deep-freeze.ts'
@@ -191,6 +192,7 @@ export {
   sdkOf,
   sdks,
 } from './versions/sdks.ts'
+export { nearestWord } from './words/nearest-word.ts'
 export { listNodes } from './words/node-names.ts'
 export {
   ageText,

@@ -38,6 +38,8 @@ export {
 export { buildReport, buildStatus } from './report/build-report.ts'
 export { gateAgain } from './report/gate-again.ts'
 export { hasOpenTargets, isAwaited, isIncomplete } from './report/gate.ts'
+export type * from './calls/calls-report.ts'
+export { type CallsInput, listCallIds, showCalls } from './calls/show-calls.ts'
 export type * from './calls/traffic-report.ts'
 export type { Grade } from './report/grade.ts'
 export type { HistoryEvent, HistoryEventKind, HistoryReport, HistoryRun } from './report/history-report.ts'

@@ -1,5 +1,6 @@
 import { type FactDefinition, factOf, facts, type Snapshot } from '@restate-preflight/core'
 import { ofCluster, withFacts } from '@restate-preflight/core/host'
+import type { CallPosition } from '@restate-preflight/core/model'
 
 /** A snapshot whose facts contain no error text and no key of a call. */
 export const withOnlyErrorCodes = (snapshot: Snapshot): Snapshot => {
@@ -14,8 +15,9 @@ export const withOnlyErrorCodes = (snapshot: Snapshot): Snapshot => {
     ...changed(facts.outcomes, (outcomes) => ({
       ...outcomes,
       ...(outcomes.groups && {
-        groups: outcomes.groups.map(({ error, lock: _, ...rest }) => ({
+        groups: outcomes.groups.map(({ error, position, lock: _, ...rest }) => ({
           ...rest,
+          ...(position && { position: withoutPayload(position) }),
           ...(error && { error: { ...error, reason: onlyErrorCode(error.reason) } }),
         })),
       }),
@@ -26,6 +28,10 @@ export const withOnlyErrorCodes = (snapshot: Snapshot): Snapshot => {
     })),
   })
 }
+
+/** Keys, and the names of steps and signals, can be built from the input of a call. */
+export const withoutPayload = ({ name, ...rest }: CallPosition): CallPosition =>
+  name !== undefined && (rest.kind === 'call' || rest.kind === 'limit') ? { ...rest, name } : rest
 
 /** An error without its text. A status code at its beginning is kept: `[400] text hidden`. */
 const onlyErrorCode = (text: string): string => `${/^\[\d{1,5}\] /.exec(text)?.[0] ?? ''}text hidden`

@@ -26,6 +26,7 @@ const flagsOfCommands: ReadonlyMap<string, readonly FlagName[]> = new Map<string
   ...['can-i', 'capture', 'check', 'gate', 'plan', 'status', 'verify', 'wait'].map(
     (name) => [name, ofClusters] as const,
   ),
+  ['calls', ofClusters],
   ['replay', ofClusters],
   ['metadata', ofNodes],
   ...['forecast', 'history', 'trend'].map((name) => [name, ofRecords] as const),

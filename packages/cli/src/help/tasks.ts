@@ -13,7 +13,7 @@ type FirstWord<Name> = Name extends `${infer Topic} ${string}` ? Topic : Name
 
 /** The commands and topics by task. A command can serve several tasks. */
 export const commandGroups: Readonly<Record<string, readonly FirstWord<(typeof commandNames)[number]>[]>> = {
-  'CHECK A CLUSTER': ['check', 'status', 'wait', 'gate'],
+  'CHECK A CLUSTER': ['check', 'status', 'calls', 'wait', 'gate'],
   'DEPLOY A SERVICE': ['can-i', 'replay', 'verify'],
   'RESTART OR UPGRADE NODES': ['can-i', 'plan', 'guard'],
   'WATCH OVER TIME': ['serve', 'history', 'trend', 'forecast'],

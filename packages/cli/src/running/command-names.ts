@@ -2,6 +2,7 @@
 export const commandNames = [
   'check',
   'status',
+  'calls',
   'can-i',
   'capture',
   'diff',

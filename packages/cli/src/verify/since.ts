@@ -7,12 +7,12 @@ import type { Instant } from '@restate-preflight/core/model'
 const toleranceMs = 60_000
 
 /**
- * Parses `--since`: a time in ISO 8601 with its zone, Unix seconds, or a duration before now.
+ * Parses a flag such as `--since`: a time in ISO 8601 with its zone, Unix seconds, or a duration before now.
  * @throws PreflightError RP1007
  */
-export const parseSince = (text: string, nowMs: number): Instant => {
+export const parseSince = (text: string, nowMs: number, flag = 'since', aheadMs = toleranceMs): Instant => {
   const invalid = (advice: string) =>
-    new PreflightError('RP1007', `Invalid time for --since: "${text}". ${advice}`)
+    new PreflightError('RP1007', `Invalid time for --${flag}: "${text}". ${advice}`)
   const written = text.trim()
   const [, day, time, zone] =
     /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:[.,]\d+)?)?) ?(Z|UTC|[+-]\d\d:?\d\d)?$/.exec(
@@ -26,6 +26,6 @@ export const parseSince = (text: string, nowMs: number): Instant => {
         ? Number(written) * 1_000
         : nowMs - (parsePeriod(written) ?? NaN)
   if (Number.isNaN(ms)) throw invalid('Use a time such as 2026-01-31T14:30:00Z, or a duration such as 10m.')
-  if (ms > nowMs + toleranceMs) throw invalid('It is in the future. Check its zone.')
+  if (ms > nowMs + aheadMs) throw invalid('It is in the future. Check its zone.')
   return instantOf(ms)
 }

@@ -12,6 +12,7 @@ import { falseWaitsIn } from './ended-waits.ts'
 import { failingCallsIn } from './failures.ts'
 import { type CallScope, countsQuery, openQuery, windowSeconds } from './outcome-queries.ts'
 import { openCallersIn, outcomesIn } from './outcomes.ts'
+import { withPositions } from './positions.ts'
 import { maxRows, maxSuspects, queries, utcMs } from './queries.ts'
 import { restMs } from './query-budget.ts'
 import { deploymentsIn, registeredServicesIn, subscriptionsIn } from './registry.ts'
@@ -128,7 +129,11 @@ export const serviceReads = (
       return {
         now: rows.length === 0 ? null : instantOf(timeOf(rows)),
         windowSeconds,
-        groups: callGroupsIn(rows, details, await deployments(), timeOf(rows)),
+        groups: await withPositions(
+          callGroupsIn(rows, details, await deployments(), timeOf(rows)),
+          (sql) => client.query(sql, signal),
+          api.version,
+        ),
         ...(sample && { sample: { calls: ended, retained: sample.retained } }),
         handlers: outcomesIn(rows, details ?? [], timeOf(rows)),
         ...openCallersIn(rows),
@@ -171,12 +176,13 @@ export const rowsOf = async <Row>(
   client: AdminClient,
   sql: string,
   signal: AbortSignal,
+  limit = maxRows,
 ): Promise<readonly Row[]> => {
   for (let attempt = 0; ; attempt++) {
     try {
       const rows = await client.query<Row>(sql, signal)
-      if (rows.length <= maxRows) return rows
-      throw new PreflightError('RP4022', `POST ${client.url}/query: more than ${maxRows} rows`, {
+      if (rows.length <= limit) return rows
+      throw new PreflightError('RP4022', `POST ${client.url}/query: more than ${limit} rows`, {
         target: client.url,
       })
     } catch (error) {

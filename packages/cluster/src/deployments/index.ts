@@ -1,8 +1,9 @@
 /**
- * The reads of `can-i register` and `can-i remove deployment`. They have their own entry point, which plugins do not get.
+ * The reads of `calls`, `can-i register` and `can-i remove deployment`. They have their own entry point, which plugins do not get.
  * @packageDocumentation
  */
 export { parseProxy } from '../admin/proxy.ts'
+export { openCallReader } from './call-reader.ts'
 export { type Candidate, parseDeploymentAddress } from './candidate.ts'
 export { parseManifest, type UncheckedManifest } from './manifest.ts'
 export type { ManifestSource } from './registration.ts'

@@ -1,5 +1,5 @@
 import { list } from '@restate-preflight/core'
-import { nearestWord } from '../nearest-word.ts'
+import { nearestWord } from '@restate-preflight/core/host'
 
 /** Names and indexes from the root of the configuration to a value. */
 export type Path = readonly (string | number)[]

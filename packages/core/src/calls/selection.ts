@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 
-import type { Calls, Instant, InvocationStatus } from '../model/index.ts'
+import type { CallPosition, Calls, Instant, InvocationStatus } from '../model/index.ts'
 
 /** The calls that a step is about. */
 export type CallSelection = CallList | CallQuery
@@ -49,6 +49,16 @@ export interface CallPlace {
   readonly handler?: string
   /** The deployment that the calls are pinned to; null for those without a pin. */
   readonly deployment?: string | null
+}
+
+/** Reads single calls from a cluster. Its methods reject with a `PreflightError`. */
+export interface CallReader extends Disposable {
+  /** All selected calls, the oldest first. */
+  readonly list: (
+    selection: CallQuery,
+  ) => Promise<readonly { readonly id: string; readonly ageSeconds: number }[]>
+  /** Where these calls are, unless they have ended. */
+  readonly positions: (ids: readonly string[]) => Promise<ReadonlyMap<string, CallPosition>>
 }
 
 /** The statuses of calls that Restate is executing or retrying. They can be paused, and must be before they can move. */

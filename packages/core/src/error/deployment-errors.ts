@@ -22,6 +22,11 @@ export const deploymentErrors = {
     meaning: 'Restate sends real calls to this address, so it is not a copy of the service.',
     fix: ['Start a copy of the service on another port, and use its address.'],
   },
+  RP1056: {
+    title: 'no such service or handler',
+    meaning: 'No service or handler with this name is registered, or has open calls.',
+    fix: ['Use the name of a registered service or handler.'],
+  },
   RP4035: {
     title: 'copy of the service not readable',
     meaning: 'This machine could not read the manifest of the copy of a service.',

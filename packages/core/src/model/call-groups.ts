@@ -1,3 +1,5 @@
+import type { CallPosition } from './call-position.ts'
+
 /** Calls of one handler that have the same state, and about the same age and duration. Cancelled and scheduled calls are in no group. */
 export interface CallGroup {
   readonly service: string
@@ -24,6 +26,8 @@ export interface CallGroup {
   readonly weight?: number | undefined
   /** The ID of one of the calls. Missing for quick successes. */
   readonly example?: string | undefined
+  /** Where `example` is. Only some groups of calls that have been open for a while are looked up. */
+  readonly position?: CallPosition | undefined
   /** For open calls, the service that made them. */
   readonly caller?: string | undefined
   /** For queued calls, one of the keys that they wait for, or else the limit that holds them back, as Restate's scheduler names it. */

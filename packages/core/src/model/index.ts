@@ -4,6 +4,7 @@
  * @packageDocumentation
  */
 export * from './call-groups.ts'
+export * from './call-position.ts'
 export * from './call-probes.ts'
 export * from './cluster-state.ts'
 export * from './epoch-metadata.ts'

@@ -12,6 +12,7 @@ import {
 } from '@restate-preflight/core/host'
 import type { CallGroup } from '@restate-preflight/core/model'
 import { figuresOf, frequentErrors, seriesSteps, withinWindow } from './call-figures.ts'
+import { registeredHandlers } from './names.ts'
 import type {
   HandlerTraffic,
   JudgedCalls,
@@ -34,10 +35,7 @@ export const trafficOf = (snapshot: Snapshot): TrafficReport | undefined => {
   const isEstimate = sample !== undefined || counted === undefined
   const problems = problemsIn(snapshot)
   const byName = new Map(registered.map((service) => [service.name, service]))
-  const known = registered.flatMap(({ name: service, handlers }) =>
-    handlers.map(({ name: handler }) => ({ service, handler })),
-  )
-  const handlers = [...byHandler([...known, ...groups, ...open])]
+  const handlers = [...byHandler([...registeredHandlers(snapshot), ...groups, ...open])]
     .map(([key, { service, handler }]): HandlerTraffic => {
       const own = groupsOf.get(key) ?? []
       // Groups lack the calls that an operator has paused, and come from a later query.

@@ -63,6 +63,10 @@ const kinds: Readonly<Record<string, TextKind>> = {
       .map((name): [string, TextKind] => [`value.${name}`, 'keep']),
   ),
   'value.cluster-name': 'cluster-name',
+  // Keys are often numbers.
+  lock: 'opaque',
+  'position.name': 'opaque',
+  'position.resource': 'keep',
   format: 'keep',
   status: 'keep',
   state: 'keep',

@@ -153,6 +153,7 @@ export const adminRows = (
       ]
     case 'size':
     case 'attempts':
+    case 'positions':
     case 'protocols':
     case 'unmigrated':
       return []

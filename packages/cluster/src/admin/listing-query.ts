@@ -1,0 +1,73 @@
+import { type CallQuery, invokedStatuses } from '@restate-preflight/core/helpers'
+import { sqlText } from '@restate-preflight/core/host'
+import { openStates } from './outcome-queries.ts'
+
+/** Lists the selected calls with their ages. Failing calls come from the table that the counts of findings come from. */
+export const listingQuery = (selection: CallQuery, hasScheduler: boolean): string => {
+  const {
+    places,
+    failing = false,
+    statuses,
+    asOf,
+    idleSince,
+    idleSeconds,
+    withoutWaiting,
+    withEndedWaits,
+  } = selection
+  const where = [
+    `(${places.map(placeSql).join(' OR ') || 'false'})`,
+    statuses === undefined ? "status <> 'completed'" : among('status', statuses),
+    ...(failing ? failingSql(selection) : []),
+    ...(asOf == null ? [] : [`since <= ${Date.parse(asOf)}`]),
+    ...(idleSince === undefined ? [] : [`changed <= ${Date.parse(idleSince)}`]),
+    ...(idleSeconds === undefined ? [] : [`changed <= ${nowMs} - ${idleSeconds * 1_000}`]),
+    ...(withoutWaiting === true && withEndedWaits !== true ? ['NOT waits'] : []),
+  ]
+  const states = failing
+    ? openStates({ sample: undefined, splits: [], hasScheduler, listsIds: false })
+    : allStates(hasScheduler)
+  return `-- restate-preflight: listing${states}
+    SELECT id, ${nowMs} - started AS age_ms FROM states WHERE ${where.join(' AND ')}`
+}
+
+const nowMs = 'CAST(now() AS BIGINT) / 1000000'
+
+/** Unlike `openStates`, it has suspended and scheduled calls, and no errors. */
+const allStates = (hasScheduler: boolean): string => `
+    WITH states AS (
+      SELECT id, target_service_name AS service, target_handler_name AS handler, pinned_deployment_id AS deployment, status,
+        CAST(created_at AS BIGINT) AS since, CAST(modified_at AS BIGINT) AS changed,
+        CAST(CASE WHEN scheduled_at IS NULL THEN created_at ELSE coalesce(scheduled_start_at, modified_at) END AS BIGINT) AS started,
+        ${hasScheduler ? 'last_awaiting_on_future_json IS NOT NULL' : 'false'} AS waits
+      FROM sys_invocation
+    )`
+
+const failingSql = ({ statuses = invokedStatuses, withError, codes, asOf }: CallQuery): readonly string[] => [
+  withError === true
+    ? `(state = 'retrying' OR state = 'paused' AND (event LIKE '%"error_message"%' OR last_failure IS NOT NULL))`
+    : "state IN ('retrying', 'paused')",
+  // A call that was still retried at the time of the count was not counted as paused.
+  ...(asOf != null && statuses.every((status) => status === 'paused')
+    ? [`changed <= ${Date.parse(asOf)}`]
+    : []),
+  ...(codes === undefined
+    ? []
+    : [
+        among(
+          errorCode,
+          codes.map((code) => code ?? ''),
+        ),
+      ]),
+]
+
+const errorCode = `coalesce(regexp_match(event, '"restate_doc_error_code":"(\\w+)"')[1], last_failure_error_code, '')`
+
+const placeSql = ({ service, handler, deployment }: CallQuery['places'][number]): string =>
+  Object.entries({ service, handler, deployment })
+    .flatMap(([column, value]) =>
+      value === undefined ? [] : value === null ? `${column} IS NULL` : `${column} = ${sqlText(value)}`,
+    )
+    .join(' AND ') || 'true'
+
+const among = (column: string, values: readonly string[]): string =>
+  values.length === 0 ? 'false' : `${column} IN (${values.map(sqlText).join(', ')})`

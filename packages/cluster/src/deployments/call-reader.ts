@@ -1,0 +1,45 @@
+import type { Snapshot } from '@restate-preflight/core'
+import { hasAbility } from '@restate-preflight/core/helpers'
+import type { CallReader } from '@restate-preflight/core/host'
+import type { AdminApi, CallPosition } from '@restate-preflight/core/model'
+import { openAdminClient } from '../admin/admin-client.ts'
+import { listingQuery } from '../admin/listing-query.ts'
+import { positionsOf } from '../admin/positions.ts'
+import type { Query } from '../admin/query-budget.ts'
+import { rowsOf } from '../admin/read-services.ts'
+import { adminEndpointIn, type AdminOptions } from './with-deployment-facts.ts'
+
+/** The number of calls whose journals one query reads. */
+const batchSize = 500
+
+/** Reads single calls from the Admin API of a snapshot. */
+export const openCallReader = async (
+  snapshot: Snapshot,
+  { address, version }: AdminApi,
+  options: AdminOptions,
+  signal: AbortSignal,
+): Promise<CallReader> => {
+  const client = await openAdminClient(await adminEndpointIn(snapshot, address, options, signal))
+  const query: Query = (sql) => rowsOf(client, sql, signal, Infinity)
+  const positions: CallReader['positions'] = async (ids) => {
+    const found: (readonly [string, CallPosition])[] = []
+    for (let from = 0; from < ids.length; from += batchSize)
+      found.push(...(await positionsOf(ids.slice(from, from + batchSize), query, version)))
+    return new Map(found)
+  }
+  return {
+    positions,
+    list: async (selection) => {
+      const rows = await query<{ readonly id: string; readonly age_ms: number }>(
+        listingQuery(selection, hasAbility(version, 'scheduler')),
+      )
+      const calls = rows
+        .toSorted((a, b) => b.age_ms - a.age_ms)
+        .map(({ id, age_ms: ms }) => ({ id, ageSeconds: Math.max(ms, 0) / 1_000 }))
+      if (selection.withoutWaiting !== true || selection.withEndedWaits !== true) return calls
+      const found = await positions(calls.map(({ id }) => id))
+      return calls.filter(({ id }) => !['timer', 'signal', 'call'].includes(found.get(id)?.kind ?? 'call'))
+    },
+    [Symbol.dispose]: () => client[Symbol.dispose](),
+  }
+}

@@ -1,0 +1,21 @@
+/** Where an open call is. */
+export interface CallPosition {
+  /**
+   * - `step`: it executes a step.
+   * - `code`: the service has it, and reports neither a step nor a wait.
+   * - `timer`, `signal`, `call`: it sleeps, waits for a promise, an awakeable or a signal, or waits for another call.
+   * - `key`, `limit`, `queue`: it waits for its key, for a limit, or for an unknown reason.
+   * - `retry`, `pause`: it is retried, or paused.
+   */
+  readonly kind: 'step' | 'code' | 'timer' | 'signal' | 'call' | 'key' | 'limit' | 'queue' | 'retry' | 'pause'
+  /** The step, the promise or signal, the called handler, the key, or the rule of the limit. For `code`, the last step. It can contain payload. */
+  readonly name?: string | undefined
+  /** For `timer`, the time until it fires. */
+  readonly dueSeconds?: number | undefined
+  /** For `limit`, its kind as Restate's scheduler names it. */
+  readonly resource?: string | undefined
+  /** For `key`, the ID of the call that holds it. For `call`, the ID of that call. */
+  readonly awaitedCall?: string | undefined
+  /** For `key`, the size of its state. */
+  readonly stateBytes?: number | undefined
+}
