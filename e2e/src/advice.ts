@@ -1,8 +1,9 @@
+import { mkdtempSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { restateBinary, restatectlBinary } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
-import type { Report } from './preflight.ts'
+import { binary, fixture, type Report } from './preflight.ts'
 
 /**
  * Runs the commands of Restate that a finding suggests in a shell, as an operator would, from top to bottom. For placeholders such as
@@ -19,22 +20,30 @@ export const followAdvice = async (
     .map(({ command = '' }) => command.replaceAll(/<([A-Z]+)>/g, (all, name: string) => choices[name] ?? all))
     .filter(
       (command) =>
-        /^(RESTATE_\w+=("[^"]*"|\S*) )*restate(ctl)? |^echo inv_|^\(export RESTATE_/.test(command) &&
-        !/<[A-Z]+>/.test(command),
+        /^(RESTATE_\w+=("[^"]*"|\S*) )*restate(ctl)? |^echo inv_|^restate-preflight calls .*--ids| xargs /.test(
+          command,
+        ) && !/<[A-Z]+>/.test(command),
     )
     .filter((command) => kills || !command.includes(' invocations kill'))
-  for (const command of commands) await run(command)
+  for (const command of commands) {
+    const step = finding.actions.find((action) => action.command === command)
+    await run(command, step?.text.includes('Ignore errors about') === true)
+  }
   return commands.filter(
     (command) =>
-      command.includes(' xargs ') || !/ (describe|get|list|list-servers|show|sql) /.test(`${command} `),
+      command.includes(' xargs ') || !/ (calls|describe|get|list|list-servers|show|sql) /.test(`${command} `),
   )
 }
 
+/** Where the steps of this test file save the IDs of calls. */
+let folder: string | undefined
+
 /** Tries again, as an operator would, while nodes start, elect leaders or move partitions. Invalid commands fail immediately. */
-const run = async (command: string, attempts = 30): Promise<void> => {
+const run = async (command: string, ignoresErrors: boolean, attempts = 30): Promise<void> => {
   const { exitCode, stdout, stderr } = await execa('sh', ['-c', command], {
+    cwd: (folder ??= mkdtempSync(fixture('advice-'))),
     env: {
-      PATH: `${dirname(restatectlBinary())}:${dirname(restateBinary())}:${process.env['PATH']}`,
+      PATH: `${dirname(restatectlBinary())}:${dirname(restateBinary())}:${dirname(binary())}:${process.env['PATH']}`,
       // They then do not ask for confirmation.
       CI: 'true',
     },
@@ -43,7 +52,13 @@ const run = async (command: string, attempts = 30): Promise<void> => {
   })
   // It also returns 0 after some failures.
   if (exitCode === 0 && !/^\s*(\[ERR\]|❌)|\bERROR\b/m.test(`${stdout}\n${stderr}`)) return
+  const errors = stderr.match(/^Error: .*/gm) ?? ['']
+  if (
+    ignoresErrors &&
+    errors.every((error) => /No invocations found|Failed to (pause|resume) 1 /.test(error))
+  )
+    return
   if (attempts === 1 || /^error: /m.test(stderr)) throw new Error(`${command}\n${stdout}\n${stderr}`)
   await delay(1_000)
-  return run(command, attempts - 1)
+  return run(command, ignoresErrors, attempts - 1)
 }

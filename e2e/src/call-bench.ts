@@ -1,4 +1,4 @@
-import { readFile, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import {
   type Developer,
   developerAt,
@@ -60,20 +60,6 @@ export const openCallBench = async (version: ServerVersion): Promise<CallBench> 
     JSON.parse(
       (await preflight([...args, '--admin-url', node.adminUrl, '--config', config, '-o', 'json'])).stdout,
     ) as Result
-  /** Without the IDs of open calls, a few calls get the same queries as many. */
-  const checkWithoutIds = async (): Promise<Report> => {
-    const file = fixture('call-advice.snapshot.json')
-    await ask('check', '--save-snapshot', file)
-    const snapshot: unknown = JSON.parse(await readFile(file, 'utf8'), (_, value: unknown) =>
-      value instanceof Object && ('newestSeconds' in value || 'maxIdleSeconds' in value)
-        ? { ...value, ids: undefined }
-        : value,
-    )
-    await writeFile(file, JSON.stringify(snapshot))
-    return JSON.parse(
-      (await preflight(['check', '--from', file, '--config', config, '-o', 'json'])).stdout,
-    ) as Report
-  }
   let keys = 0
   return {
     developer,
@@ -89,7 +75,7 @@ export const openCallBench = async (version: ServerVersion): Promise<CallBench> 
       vi.waitFor(async () => expect((await rowsOf(ids, condition)).length).toBe(count), eventually),
     found: (name, summary = '', impact = '') =>
       vi.waitFor(async () => {
-        const report = await checkWithoutIds()
+        const report = await ask<Report>('check')
         const finding = report.findings.find(
           (one) =>
             `${one.check} ${one.message}` === `services/${name}` &&

@@ -18,7 +18,7 @@ const hasFailed = (times: number) =>
   `id IN (SELECT id FROM sys_invocation WHERE retry_count >= ${times} AND status = 'backing-off' UNION SELECT id FROM sys_journal_events GROUP BY id HAVING count(*) >= ${times})`
 const hasPausedTwice =
   "id IN (SELECT id FROM sys_journal_events WHERE event_type = 'Paused' GROUP BY id HAVING count(*) = 2)"
-const moves = /move (it|them) there|^Then resume (it|them) there/
+const moves = /move (it|them) there|^Pause them|^Then resume (it|them) there/
 
 interface Answer {
   readonly nextSteps: Report['findings'][number]['actions']
@@ -78,21 +78,6 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     await bench.until(later, hasFailed(1))
     await bench.follow(actions, /kill the 2 calls/, [...healthy, ...later])
     await bench.until(poisoned, killed)
-  })
-
-  it('names a few calls by their IDs', async () => {
-    await bench.deploy(job('Few', broken))
-    const healthy = await asleep('Few')
-    const pinned = await bench.send('Few', 'step-and-fail', 4)
-    await bench.until(pinned, hasFailed(1))
-    await bench.deploy(job('Few', fixed))
-    await bench.found('calls-succeed retried', '4 calls keep failing')
-    const actions = (await bench.ask<Report>('check')).findings.flatMap((finding) => finding.actions)
-    expect(actions.find(({ text }) => moves.test(text))?.command).toContain(
-      `echo ${pinned.toSorted().join(' ')} |`,
-    )
-    await bench.follow(actions, moves, healthy)
-    await bench.until(pinned, succeeded)
   })
 
   it('moves the calls that a broken release has pinned, once the fix is registered', async () => {
@@ -180,11 +165,6 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     await bench.until(first.ids, `status <> 'paused' AND pinned_deployment_id = '${first.latest}'`)
 
     const second = await strand()
-    const named = namedIn(
-      (await bench.ask<Report>('check')).findings.flatMap(({ actions }) => actions),
-      /kill the 5 calls/,
-    )
-    expect(named).toEqual(version === defaultVersion ? second.ids.toSorted() : [])
     await bench.follow(second.actions, /kill the 5 calls/, [...first.healthy, ...second.healthy])
     await bench.until(second.ids, killed)
   })
@@ -196,11 +176,10 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
       await bench.deploy(job('Later', fixed))
       const healthy = await asleep('Later')
       await using next = await serveServices([jobWithoutRun('Later')])
-      for (const count of [1, 10, 11]) {
+      for (const count of [1, 11]) {
         const scheduled = await bench.send('Later', 'end', count, '1h')
         const { nextSteps } = await bench.ask<Answer>('can-i', 'register', next.uri)
-        const areFew = count <= (version === defaultVersion ? 10 : 1)
-        expect(namedIn(nextSteps, /cancel (it|them)/)).toEqual(areFew ? scheduled.toSorted() : [])
+        expect(namedIn(nextSteps, /cancel (it|them)/)).toEqual(count === 1 ? scheduled : [])
         await bench.follow(nextSteps, /cancel (it|them)/, healthy)
         await bench.until(scheduled, "status <> 'completed'", 0)
       }
@@ -248,7 +227,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
   it.each([
     ['pause', /pause the 6 calls/, "status = 'paused'"],
     ['kill', /kill the 6 calls/, killed],
-    ['move', /replay the 6 calls, move them/, "status = 'paused'"],
+    ['move', /replay the 6 calls, move them|^Pause them/, "status = 'paused'"],
   ])('frees slots with %s, and leaves calls that sleep or make progress', async (verb, step, result) => {
     const name = `Slots_${verb}`
     const definitions = [job(name, broken)]
@@ -299,7 +278,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     await bench.deploy(job('Loop', fixed))
     const healthy = await asleep('Loop')
     const { nextSteps } = await bench.ask<Answer>('can-i', 'remove', 'deployment', old)
-    await bench.follow(nextSteps, /First pause/, healthy)
+    await bench.follow(nextSteps, /Save their IDs|^Pause them/, healthy)
     await bench.until(endless, "status = 'paused'")
     await bench.follow(nextSteps, /Then resume them there/, healthy)
     await bench.until(endless, succeeded)

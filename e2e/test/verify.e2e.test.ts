@@ -151,7 +151,7 @@ describe.each(availableVersions())('verify on Restate %s', (version) => {
     ['Retried', throwsAfterStep, {}, 'cart is undefined'],
     ['Paused', throwsAfterStep, pauseSoon, 'cart is undefined'],
     ['Unpinned', throws, pauseSoon, 'cart is undefined'],
-    ['Hanging', hangs, { inactivityTimeout: 1_000 }, 'sends neither a step nor a result'],
+    ['Hanging', hangs, { inactivityTimeout: 1_000 }, 'own code, after the step "step"'],
   ] as const)(
     'fails the release of %s, and its steps heal each call where the CLI can move it',
     async (name, add, options, error) => {

@@ -27,7 +27,7 @@ it('names the key through which a release sends more calls than it serves', asyn
   const report = await judged()
   expect(report.gate.exitCode).toBe(1)
   expect(report.findings.find(({ key }) => key === 'Cart')?.details).toContain(
-    'Calls wait for calls to Stock/take, which wait for the key "all" of Stock.',
+    'Calls wait for calls to Stock/take, which wait for the key "all" of Stock (',
   )
 })
 

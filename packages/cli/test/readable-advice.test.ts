@@ -1,4 +1,8 @@
 import { execFileSync } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { parse } from '@oclif/core/parser'
 import {
   type CallQuery,
   changeCalls,
@@ -8,8 +12,9 @@ import {
 } from '@restate-preflight/core/helpers'
 import { commandLines, errorCatalogue, toAction } from '@restate-preflight/core/host'
 import { openCalls } from '@restate-preflight/testkit'
-import { expect, it } from 'vitest'
+import { afterAll, expect, it } from 'vitest'
 import { completeSteps } from '../src/advice/same-cluster.ts'
+import { selectionFlags, selectionIn } from '../src/calls/selection-flags.ts'
 import { tokenVariables } from '../src/connect/admin-token.ts'
 import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 
@@ -55,29 +60,32 @@ it('has no line of more than 100 characters in the commands for checks, errors a
   expect(lines.filter((line) => line.length > 100)).toEqual([])
 })
 
+const folder = mkdtempSync(join(tmpdir(), 'advice-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+for (const name of ['restate-preflight', 'xargs'])
+  writeFileSync(join(folder, name), `#!/bin/sh\ncat; printf '[%s]' "$RESTATE_ADMIN_URL" "$@"`, {
+    mode: 0o755,
+  })
+
 /** The URL and the arguments that the programs of a command get, and the URL that the shell has afterwards. */
 const effectOf = (command: string): string => {
-  const stubs = ['restate', 'xargs', 'grep'].map(
-    (name) => `${name}() { cat; printf '[%s]' "$RESTATE_ADMIN_URL" "$@"; }`,
-  )
-  const script = ['RESTATE_ADMIN_URL=own', ...stubs, command, 'echo "$RESTATE_ADMIN_URL"'].join('\n')
-  return execFileSync('sh', ['-c', script], { input: '', encoding: 'utf8' })
+  const script = ['RESTATE_ADMIN_URL=own', 'PATH=.:$PATH', command, 'echo "$RESTATE_ADMIN_URL"'].join('\n')
+  return execFileSync('sh', ['-c', script], { input: '', encoding: 'utf8', cwd: folder })
 }
 const printed = (command: string): string => commandLines(command).join('\n    ')
 
 it('does the same as printed as on one line, and leaves the URL of the shell alone', () => {
-  for (const { command = '' } of completeSteps(moves.map(toAction), direct)) {
-    const effect = effectOf(printed(command))
-    expect(effect.replaceAll(/\n +/g, ' ')).toBe(effectOf(command))
-    expect(effect).toMatch(/:9070\]\[-rn1\].*\]own\n$/)
-  }
+  const commands = completeSteps(moves.map(toAction), direct).map(({ command = '' }) => command)
+  const effect = effectOf(commands.map(printed).join('\n'))
+  expect(effect).toBe(effectOf(commands.join('\n')))
+  expect(effect).toMatch(/\[--ids\]\[\S+:9070\]\[-rn1\].*\]own\n$/s)
 })
 
 it.each([' AND x | y; '.repeat(12), "it's WHERE ".repeat(12), '$(echo x) "`echo y`" \\ #'])(
   'keeps the name %s as text',
   (service) => {
     const { command = '' } = toAction({ text: '', command: changeCalls('kill', { places: [{ service }] }) })
-    expect(effectOf(printed(command))).toContain(`'${service.replaceAll("'", "''")}'`)
+    expect(effectOf(printed(command))).toContain(`[${service}]`)
   },
 )
 
@@ -86,10 +94,31 @@ it.each(['# a comment', '"$(echo "a b")"', "'open"])('leaves a custom command wi
   expect(commandLines(command)).toEqual([command])
 })
 
-it('names a few calls by their IDs, unless only some of them need a pause', () => {
+it('names only a single call by its ID', () => {
   const groups = ids.map((example) => openCalls({ example, count: 1 }))
-  expect(selectionOf(groups, { places, statuses: ['paused'] })).toEqual({ ids, statuses: ['paused'] })
-  expect(selectionOf(groups, { places, statuses: ['paused', 'running'] })).toHaveProperty('places')
+  expect(selectionOf(groups.slice(0, 1), { places })).toEqual({ ids: ids.slice(0, 1) })
+  expect(selectionOf(groups, { places })).toEqual({ places })
+})
+
+it.each<CallQuery>([
+  { places: [{}] },
+  { places: [{ deployment: 'dp_1' }, { deployment: null }], statuses: ['paused', 'suspended'] },
+  {
+    places: [
+      { handler: 'add' },
+      { service: 'Cart', deployment: null },
+      { service: 'Mail', deployment: 'dp_1' },
+    ],
+  },
+  { places, asOf, failing: true, withError: true, codes: ['RT0010', null] },
+  { places, failing: true, withError: false, statuses: ['paused'] },
+  { places, failing: true, withError: true, statuses: ['ready', 'running', 'backing-off'] },
+  { places, statuses: ['running'], idleSeconds: 10, withoutWaiting: true, withEndedWaits: true },
+  { places, statuses: ['running'], idleSince: asOf, withoutWaiting: true, withEndedWaits: false },
+])('reads %j back from the printed arguments', async (query) => {
+  const args = changeCalls('kill', query).input?.args.slice(1, -1) ?? []
+  const { argv, flags } = await parse([...args], { flags: selectionFlags, strict: false })
+  expect(selectionIn(argv as string[], flags)).toEqual(query)
 })
 
 it.each([

@@ -175,15 +175,21 @@ describe('a report', () => {
 })
 
 const killAll = changeCalls('kill', { places: [{ deployment: 'dp_1' }] })
-const listAll = String.raw`restate sql --jsonl "SELECT id FROM sys_invocation WHERE pinned_deployment_id = 'dp_1' AND status <> 'completed'" | grep -o 'inv_\w*'`
+const listAll = 'restate-preflight calls --deployment dp_1 --ids'
 
 describe('a pipeline', () => {
-  it('lists and changes the calls of the same cluster', () => {
-    const url = 'RESTATE_ADMIN_URL=http://shop:9070'
-    expect(completeCommand(killAll, { flags: {}, adminUrl: 'http://shop:9070' })).toBe(
-      `(export ${url}; ${listAll} | xargs -rn1 -P4 restate -y invocations kill)`,
-    )
-  })
+  const adminUrl = 'http://shop:9070'
+  it.each([{ 'admin-url': adminUrl }, { from: 'shop.json', config: undefined }])(
+    'lists and changes the calls of the same cluster after %j',
+    (flags) => {
+      const report = { run: { adminUrl }, nextSteps: [toAction({ text: 'Kill', command: killAll })] }
+      expect(
+        onSameCluster(report, flags, { addresses: [], addressMap: {}, tls: {} }).nextSteps[0]?.command,
+      ).toBe(
+        `${listAll} --admin-url ${adminUrl} | RESTATE_ADMIN_URL=${adminUrl} xargs -rn1 -P4 restate -y invocations kill`,
+      )
+    },
+  )
 })
 
 describe('a command for a cluster in Kubernetes', () => {
@@ -206,9 +212,15 @@ describe('a command for a cluster in Kubernetes', () => {
 
   it('runs each part of a pipeline that needs the cluster in a pod, without a terminal', () => {
     const pod = '-n shop --context production statefulset/restate --'
-    expect(completeCommand(killAll, { flags: {}, kubernetes })).toBe(
-      `kubectl exec ${pod} ${listAll} | kubectl exec -i ${pod} xargs -rn1 -P4 restate -y invocations kill`,
+    expect(completeCommand(killAll, { flags: { cluster: 'shop' }, kubernetes })).toBe(
+      `${listAll} --cluster shop | kubectl exec -i ${pod} xargs -rn1 -P4 restate -y invocations kill`,
     )
+  })
+
+  it('passes a local file to the pod', () => {
+    expect(
+      completeCommand(changeCalls('resume', { places: [{}], afterPause: true }), { flags: {}, kubernetes }),
+    ).toMatch(/^kubectl exec -i -n .* resume < calls.txt$/)
   })
 
   it('runs in the pod of a node that works', () => {

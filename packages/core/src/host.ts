@@ -5,7 +5,7 @@
 export { actionText, commandOf, toAction } from './advice/action.ts'
 export { commandLines } from './advice/command-lines.ts'
 export { withoutOtherCaveats } from './calls/call-commands.ts'
-export { commandText } from './advice/command.ts'
+export { commandText, redirectionText } from './advice/command.ts'
 export { cautionFor, withoutDanger } from './advice/dangerous-steps.ts'
 export {
   distinctSteps,

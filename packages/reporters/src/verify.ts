@@ -2,6 +2,7 @@ import { agree, counted } from '@restate-preflight/core'
 import { durationText, elapsed } from '@restate-preflight/core/host'
 import type { VerifyReport } from '@restate-preflight/engine'
 import type { CiResult } from './ci.ts'
+import { clipped } from './clipped.ts'
 import { clusterLine } from './cluster-line.ts'
 import { padEnd, visibleWidth, wrap } from './pretty/layout.ts'
 import {
@@ -10,7 +11,7 @@ import {
   joinBlocks,
   type Page,
   pageOf,
-  stepsBlock,
+  mainStepsBlock,
   textWidth,
   title,
 } from './pretty/page.ts'
@@ -23,6 +24,26 @@ type Handler = VerifyReport['handlers'][number]
 export const verifyPretty = (original: VerifyReport, options: ReporterOptions = {}): string => {
   const report = printable(original)
   const page = pageOf(options)
+  const full = screenOf(page, report)
+  const isTooLong =
+    report.result === 'failed' && !page.verbose && full.trimEnd().split('\n').length > screenLines
+  return isTooLong ? screenOf(page, essentialsOf(report)) : full
+}
+
+/** The result must not scroll out of a small terminal. */
+const screenLines = 24
+
+/** Without the handlers that work, the notes and the optional steps. */
+const essentialsOf = (report: VerifyReport): VerifyReport => ({
+  ...report,
+  handlers: report.handlers
+    .filter(({ result }) => result !== 'no-worse')
+    .map((one) => ({ ...one, error: one.error && clipped(one.error, 120) })),
+  notes: ['Use -v for all handlers, notes and optional steps.'],
+  nextSteps: report.nextSteps.filter(({ optional }) => optional !== true),
+})
+
+const screenOf = (page: Page, report: VerifyReport): string => {
   const { glyph, tone } = marks[report.result]
   const sentence = (text: string): Block => wrap(text, textWidth(page) - 2).map((line) => `  ${line}`)
   const ordered = report.handlers
@@ -36,7 +57,7 @@ export const verifyPretty = (original: VerifyReport, options: ReporterOptions = 
       ...table(page, shown),
       ...(left === 0 ? [] : sentence(`… and ${counted(left, 'more handler')} (use -v to list them)`)),
       ...report.notes.flatMap(sentence),
-      ...stepsBlock(page, report.nextSteps, 2),
+      ...mainStepsBlock(page, report.nextSteps, 2),
     ],
     subjectOf(report).flatMap(sentence).map(page.style.faint),
   ])
@@ -106,10 +127,9 @@ const subjectOf = (report: VerifyReport): readonly string[] => {
   ]
 }
 
-/** A row for each handler, with its error below. Late calls get a column if there are any, and a narrow page loses the rate. */
+/** A row for each handler, with its error below. A narrow page loses the last columns. */
 const table = (page: Page, handlers: readonly Handler[]): Block => {
-  const hasLate = handlers.some(({ after }) => (after.late ?? 0) > 0)
-  const shown = columns.filter(({ head }) => hasLate || head !== 'late')
+  const shown = columns.filter(({ isNeeded }) => isNeeded === undefined || handlers.some(isNeeded))
   const rows = [
     ['', ...shown.map(({ head }) => head)],
     ...handlers.map(({ service, handler, result, before, after }) => {
@@ -117,7 +137,7 @@ const table = (page: Page, handlers: readonly Handler[]): Block => {
       const sides = before === null || before.calls === 0 ? [after] : [before, after]
       return [
         `${page.style[tone](glyph)} ${service}/${handler}`,
-        ...shown.map(({ cell }) => sides.map(cell).join(' → ')),
+        ...shown.map(({ cell }) => cell(sides).join(' → ')),
       ]
     }),
   ]
@@ -129,10 +149,9 @@ const table = (page: Page, handlers: readonly Handler[]): Block => {
         .map((cell, column) => padEnd(cell, widthOf(column)))
         .join('   ')}`.trimEnd(),
     )
-  const full = linesOf(shown.length + 1)
-  const [head = '', ...lines] = full.every((line) => visibleWidth(line) <= page.width)
-    ? full
-    : linesOf(shown.length)
+  const layouts = [1, 0, -1].map((extra) => linesOf(shown.length + extra))
+  const [head = '', ...lines] =
+    layouts.find((all) => all.every((line) => visibleWidth(line) <= page.width)) ?? linesOf(shown.length - 1)
   return handlers.flatMap(({ error, isErrorNew }, index) => [
     ...(index === 0 ? [page.style.faint(head)] : []),
     lines[index] ?? '',
@@ -144,22 +163,57 @@ const table = (page: Page, handlers: readonly Handler[]): Block => {
   ])
 }
 
-const columns: readonly { readonly head: string; readonly cell: (calls: Handler['after']) => string }[] = [
-  { head: 'failed', cell: ({ calls, failed, errors = failed }) => partText(errors, calls) },
-  { head: 'late', cell: ({ calls, late = 0 }) => partText(late, calls) },
-  { head: 'usual duration', cell: ({ usualMs }) => (usualMs == null ? '-' : durationText(usualMs)) },
+type Side = Handler['after']
+
+interface Column {
+  readonly head: string
+  /** The texts for the calls before and after the release. */
+  readonly cell: (sides: readonly Side[]) => readonly string[]
+  readonly isNeeded?: (handler: Handler) => boolean
+}
+
+/** `35%` on both sides, or `3 of 7` on both if a percentage would hide something. */
+const parts =
+  (partOf: (side: Side) => number): Column['cell'] =>
+  (sides) => {
+    const percentOf = (side: Side): number => Math.round((100 * partOf(side)) / side.calls)
+    const isClear = sides.every(
+      (side) => side.calls >= 20 && ([0, side.calls].includes(partOf(side)) || percentOf(side) % 100 > 0),
+    )
+    return sides.map((side) =>
+      isClear ? `${percentOf(side)}%` : grouped(`${partOf(side)} of ${side.calls}`),
+    )
+  }
+
+const errorsOf = ({ failed, errors = failed }: Side): number => errors
+
+/** A column for one kind of errors. It is needed if that kind has replaced another, so that the sum hides its rise. */
+const errorKind = (head: string, partOf: (side: Side) => number): Column => ({
+  head,
+  cell: parts(partOf),
+  isNeeded: ({ result, before, after }) => {
+    if (before === null || result === 'no-worse') return false
+    const riseOf = (count: typeof partOf): number => count(after) / after.calls - count(before) / before.calls
+    return riseOf(partOf) > 2 * Math.max(riseOf(errorsOf), 0)
+  },
+})
+
+const columns: readonly Column[] = [
+  { head: 'failed', cell: parts(errorsOf) },
+  errorKind('retried', ({ retried = 0 }) => retried),
+  errorKind('refused', ({ refused = 0 }) => refused),
+  errorKind('server errors', (side) => errorsOf(side) - (side.retried ?? 0) - (side.refused ?? 0)),
+  { head: 'late', cell: parts(({ late = 0 }) => late), isNeeded: ({ after }) => (after.late ?? 0) > 0 },
+  {
+    head: 'usual duration',
+    cell: (sides) => sides.map(({ usualMs }) => (usualMs == null ? '-' : durationText(usualMs))),
+  },
   {
     head: 'calls a minute',
-    cell: ({ perMinute = 0 }) => grouped(String(perMinute < 10 ? perMinute : Math.round(perMinute))),
+    cell: (sides) =>
+      sides.map(({ perMinute = 0 }) => grouped(String(perMinute < 10 ? perMinute : Math.round(perMinute)))),
   },
 ]
-
-/** `35%`, or `3 of 7` where a percentage would hide something. */
-const partText = (part: number, calls: number): string => {
-  const percent = Math.round((100 * part) / calls)
-  const isExact = part === 0 || part === calls || (percent > 0 && percent < 100)
-  return calls >= 20 && isExact ? `${percent}%` : grouped(`${part} of ${calls}`)
-}
 
 /** `19 of 940 fail, 3 are late, usually 40 ms`. */
 const shareText = ({ calls, failed, errors = failed, late = 0, usualMs }: Handler['after']): string =>

@@ -27,8 +27,8 @@ export interface Chosen {
 }
 
 /** The calls of these groups, which `query` must describe. */
-export const chosen = (groups: readonly Calls[], query: CallQuery, purpose?: 'move' | 'end'): Chosen => {
-  const [count, selection] = [countOf(groups), selectionOf(groups, query, purpose)]
+export const chosen = (groups: readonly Calls[], query: CallQuery): Chosen => {
+  const [count, selection] = [countOf(groups), selectionOf(groups, query)]
   return count === 1
     ? { selection, named: 'the call', them: 'it' }
     : { selection, named: `the ${counted(count, 'call')}`, them: 'them' }
@@ -57,6 +57,7 @@ export const failingQuery = (groups: readonly FailingCalls[], facts: FailingFact
   return {
     places: groups,
     failing: true,
+    withError: groups.every(({ reason }) => reason !== null),
     statuses: [...kinds].flatMap((kind): readonly InvocationStatus[] =>
       kind === 'paused' ? [kind] : invokedStatuses,
     ),
@@ -67,10 +68,7 @@ export const failingQuery = (groups: readonly FailingCalls[], facts: FailingFact
 
 /** The steps for calls that are pinned to a deployment that is no longer the latest. */
 export const stepsToLatest = ({ selection, named, them }: Chosen): readonly ActionText[] =>
-  stepsToMove(
-    `The latest deployment does not get calls that are pinned to an earlier one. If its code can replay ${named}, move ${them} there`,
-    selection,
-  )
+  stepsToMove(`If the latest deployment can replay ${named}, move ${them} there`, selection)
 
 /** For calls whose journals do not fit their code (RT0016); nothing for other errors. */
 export const stepsForMismatch = (groups: readonly FailingCalls[]): readonly ActionText[] =>
@@ -99,12 +97,17 @@ export const stepsForServerBug = (
 export const stepToKill = (condition: string, { selection, named, them }: Chosen): ActionDraft => ({
   text: `${condition}, kill ${named}. This does not undo what ${them === 'it' ? 'it has' : 'they have'} done:`,
   command: changeCalls('kill', selection),
+  optional: true,
 })
+
+/** The same steps as alternatives, which `-v` shows. */
+export const asOptional = (steps: readonly ActionText[]): readonly ActionDraft[] =>
+  steps.map((step) => ({ ...(typeof step === 'string' ? { text: step } : step), optional: true }))
 
 /** What to know about a fix while calls are pinned to the latest deployment; nothing if none is. */
 export const noteOnPins = (groups: readonly Calls[]): readonly ActionText[] =>
   groups.some(({ deployment }) => deployment !== null)
     ? [
-        'If the fix gets a new address, calls that have started stay pinned to this deployment. Register the fix, and run this check again for the commands that move them.',
+        'If the fix gets a new address, calls that have started stay pinned. Run this check again then, for the commands that move them.',
       ]
     : []

@@ -13,6 +13,7 @@ import {
   actionsFor,
   commandOf,
   commandText,
+  redirectionText,
   shellWord,
   withoutOtherCaveats,
 } from '@restate-preflight/core/host'
@@ -53,6 +54,8 @@ interface Destination {
   readonly serving?: string | undefined
   /** Whether only the kubectl plugin has selected Kubernetes, which `restate-preflight` itself would not do. */
   readonly isImplied?: boolean
+  /** Whether the cluster is the default or that of a file. `calls` would then read another one than `restate` changes. */
+  readonly isUnnamed?: boolean
   /** The versions of the servers. */
   readonly versions?: readonly string[]
 }
@@ -86,6 +89,7 @@ export const onSameCluster = <Report extends object>(
     adminUrl: run?.adminUrl ?? (snapshot && valueOf(snapshot, facts.adminApi)?.address),
     kubernetes: place ?? (usesKubernetes === true ? { namespace, context, statefulSet: null } : undefined),
     serving,
+    isUnnamed: 'from' in flags || (settings.origins?.addresses === 'default' && settings.adminUrl == null),
     isImplied: usesKubernetes === true && (namespace ?? context) === null,
     versions: (report as Clustered).cluster?.versions ?? [],
   }) as Report
@@ -119,7 +123,9 @@ export const completeSteps = (actions: readonly Action[], to: Destination): read
  * custom check or a file, and keeps its own quotes.
  */
 export const completeCommand = (given: Command | string, to: Destination): string | null => {
-  if (typeof given === 'string' || given.input === undefined) return completeStage(given, to, 'terminal')
+  if (typeof given === 'string') return completeStage(given, to, 'terminal')
+  if (given.input === undefined)
+    return completeStage(given, to, given.inputFile === undefined ? 'terminal' : 'pipe')
   const stages = stagesOf(given)
   const shared = stages.filter(usesRestate).length > 1 ? variablesFor(to) : []
   const texts = stages.map((stage, index) =>
@@ -150,12 +156,13 @@ const completeStage = (given: Command | string, to: Destination, stdin: Stdin): 
   const command = typeof given === 'string' ? wordsOf(given) : given
   const existing = command.program === 'restatectl' ? restatectlCommand(command, to.versions ?? []) : command
   if (existing === null) return null
-  const text =
-    typeof given === 'string' ? [existing.program, ...existing.args].join(' ') : commandText(existing)
+  const { program, args } = existing
+  const files = redirectionText(command)
+  const text = typeof given === 'string' ? [program, ...args].join(' ') : commandText({ program, args })
   if (to.kubernetes !== undefined && (existing.program === 'restatectl' || usesRestate(existing)))
-    return `${commandText(inPod(to.kubernetes, to.serving, stdin))} ${text}`
+    return `${commandText(inPod(to.kubernetes, to.serving, stdin))} ${text}${files}`
   const variables = usesRestate(existing) ? variablesFor(to) : []
-  return [...variables, text, ...flagsFor(existing, to).map(shellWord)].join(' ')
+  return [...variables, text, ...flagsFor(existing, to).map(shellWord)].join(' ') + files
 }
 
 const wordsOf = (text: string): Command => {
@@ -170,8 +177,11 @@ const flagsFor = ({ program, args }: Command, to: Destination): readonly string[
   if (program === 'kubectl') return kubernetes === undefined || hasNamespace ? [] : kubectlFlags(kubernetes)
   if (program === 'restatectl') return restatectlFlags(args, restatectl)
   if (program !== 'restate-preflight') return []
+  const isUnnamed = args[0] === 'calls' && to.isUnnamed === true
+  if (isUnnamed && kubernetes === undefined)
+    return preflightFlags(args, { ...flags, 'admin-url': to.adminUrl })
   // Addresses replace the cluster of the configuration, and are only valid with its namespace.
-  if (kubernetes === undefined || !(args.includes('-s') || to.isImplied === true))
+  if (kubernetes === undefined || !(args.includes('-s') || to.isImplied === true || isUnnamed))
     return preflightFlags(args, flags)
   const { namespace, context } = kubernetes
   return preflightFlags(args, {

@@ -67,8 +67,8 @@ export const countsQuery = (scope: CallScope): string => `-- restate-preflight: 
  *
  * Since Restate 1.8, a call that waits for its next attempt is `ready` and has no `last_failure`, and paused calls never have one. The
  * events of the journal show the errors in all versions. A call that runs again after one error may succeed, so it needs two, except in
- * the first second of the attempt: Restate 1.8 starts attempts on whole seconds, so all failing calls can run at once. `selectionSql` lists
- * the same calls for commands, without that exception.
+ * the first second of the attempt: Restate 1.8 starts attempts on whole seconds, so all failing calls can run at once. `listingQuery` lists
+ * the same calls for commands.
  *
  * A queue moves when a call at its head starts, and when a call ends that has waited in it. While the key passes to the next call,
  * no running call holds it. So calls also wait behind a call if their queue has just moved, or if only the scheduler shows the lock.

@@ -9,12 +9,16 @@ import { type Command, commandText } from './command.ts'
 export interface Action {
   readonly text: string
   readonly command?: string
+  /** Whether it is an alternative or a last resort. The terminal output of `check` and `verify` shows it only with `-v`. */
+  readonly optional?: boolean
 }
 
 /** A step before its command is printed. A command that is a string is printed as it is. */
 export interface ActionDraft {
   readonly text: string
   readonly command?: Command | string
+  /** Whether it is an alternative or a last resort. The terminal output of `check` and `verify` shows it only with `-v`. */
+  readonly optional?: boolean
   /** What the text asks to do with the servers of nodes. In Kubernetes, reports add the `kubectl` commands for it. */
   readonly tasks?: readonly ServerTask[]
   /** The nodes of `tasks`: a placeholder such as `{node}`, or a node key. Default: the operator chooses. */
@@ -44,11 +48,11 @@ const data = Symbol.for('restate-preflight.command')
 /** A step with its command printed. `commandOf` returns the data of the command. */
 export const toAction = (step: ActionText): Action => {
   if (typeof step === 'string') return { text: step }
-  const { text } = step
+  const words = { text: step.text, ...(step.optional === true && { optional: true }) }
   const command = commandOf(step)
-  if (command === undefined) return { text }
-  if (typeof command === 'string') return { text, command }
-  return Object.defineProperty({ text, command: commandText(command) }, data, { value: command })
+  if (command === undefined) return words
+  if (typeof command === 'string') return { ...words, command }
+  return Object.defineProperty({ ...words, command: commandText(command) }, data, { value: command })
 }
 
 /** The command of a step: as data, or as a string if it was written as one or read from a file. */

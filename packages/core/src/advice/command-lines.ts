@@ -1,39 +1,43 @@
 /** Commands up to this length stay on one line. */
 const maxLength = 100
 /** Leaves room for the indentation on a screen. */
-const width = 86
+const usualWidth = 86
 
 /**
  * A long command as lines that do the same in a POSIX shell, however they are indented. Quoted values are never split. A command with
- * syntax that is not known here, such as a comment, stays on one line.
+ * syntax that is not known here, such as a comment, stays on one line. `room` is the number of columns on a narrow screen.
  */
-export const commandLines = (command: string): readonly string[] => {
-  const words = command.length > maxLength ? (command.match(word) ?? []) : []
+export const commandLines = (command: string, room = maxLength): readonly string[] => {
+  const words = command.length > room ? (command.match(word) ?? []) : []
   if (words.length === 0 || words.join('') !== command) return [command]
   return runsOf(words, (before) => /^\| $|[^\\]; $/.test(before)).flatMap((stage, index) =>
-    stageLines(stage).map((line) => (index === 0 ? line : `  ${line}`)),
+    stageLines(stage, Math.min(usualWidth, room - (index === 0 ? 3 : 5))).map((line) =>
+      index === 0 ? line : `  ${line}`,
+    ),
   )
 }
 
 /** A word with the space after it. */
 const word = /(?:'[^']*'|"(?:\$\([^"()`\\#]*\)|\$\w|[^"$`\\])*"|\\.|[^\s'"\\`#$])+(?: |$)/gy
 
-const stageLines = (words: readonly string[]): readonly string[] => {
-  // A flag stays with its value, and a pipe with the word before it.
+const stageLines = (words: readonly string[], width: number): readonly string[] => {
+  // A flag stays with its value, a redirection with its file, and a pipe with the word before it.
   const parts = runsOf(
     words,
-    (before, next) => next !== '| ' && (!/^--?\w/.test(before) || next.startsWith('-')),
+    (before, next) =>
+      next !== '| ' && !/^[<>] $/.test(before) && (!/^--?\w/.test(before) || next.startsWith('-')),
   )
   return filled(
-    parts.map((part) => part.map((one) => withBreaks(one, words.includes('sql '))).join('')),
+    parts.map((part) => part.map((one) => withBreaks(one, words.includes('sql '), width)).join('')),
     '\\\n',
+    width,
   )
     .split('\n')
     .map((line, index) => `${index === 0 ? '' : '  '}${line.replace(/(?<!\\) $/, '')}`)
 }
 
 /** Inside of double quotes, only a query and a pipeline may continue on the next line. */
-const withBreaks = (text: string, isSql: boolean): string => {
+const withBreaks = (text: string, isSql: boolean, width: number): string => {
   const words = text.match(/(?:'[^']*'|[^ ])+ */g) ?? []
   const split = (isBreak: Boundary) => runsOf(words, isBreak)
   if (/^\w+="\$\([^"()]*\)";? $/.test(text))
@@ -44,7 +48,7 @@ const withBreaks = (text: string, isSql: boolean): string => {
   const clauses = split(
     (before, next) => /^(?:LEFT|JOIN|WHERE|AND|OR|FILTER|GROUP|HAVING) $/.test(next) && before !== 'LEFT ',
   )
-  return clauses.map((clause) => filled(clause, '\n')).join('\n')
+  return clauses.map((clause) => filled(clause, '\n', width)).join('\n')
 }
 
 type Boundary = (before: string, next: string) => boolean
@@ -56,7 +60,7 @@ const runsOf = (words: readonly string[], isBoundary: Boundary): readonly (reado
   return starts.map((start, index) => words.slice(start, starts[index + 1]))
 }
 
-const filled = (parts: readonly string[], lineBreak: string): string =>
+const filled = (parts: readonly string[], lineBreak: string, width: number): string =>
   parts.reduce((text, part) => {
     const length = text.length - text.lastIndexOf('\n') + `${part}\n`.indexOf('\n') - 1
     return `${text}${length > width ? lineBreak : ''}${part}`

@@ -11,6 +11,10 @@ export interface Command<Args extends readonly string[] = readonly string[]> {
   readonly args: Args
   /** The command whose output is piped into this one. Its arguments have no placeholders. */
   readonly input?: Command
+  /** The file that it reads as its standard input. */
+  readonly inputFile?: string
+  /** The file that its standard output replaces. */
+  readonly outputFile?: string
 }
 
 /** A command of Restate's CLI. Reports add the URL of the Admin API. */
@@ -38,8 +42,16 @@ export const kubectl = <const Args extends readonly string[]>(...args: Args): Co
 })
 
 /** A command as it is typed into a shell. */
-export const commandText = ({ program, args, input }: Command): string =>
-  `${input === undefined ? '' : `${commandText(input)} | `}${[program, ...args].map(argumentText).join(' ')}`
+export const commandText = ({ program, args, input, ...files }: Command): string =>
+  `${input === undefined ? '' : `${commandText(input)} | `}${[program, ...args].map(argumentText).join(' ')}${redirectionText(files)}`
+
+/** The end of a command that reads or writes a file: ` > calls.txt`. */
+export const redirectionText = ({
+  inputFile,
+  outputFile,
+}: Pick<Command, 'inputFile' | 'outputFile'>): string =>
+  (inputFile === undefined ? '' : ` < ${shellWord(inputFile)}`) +
+  (outputFile === undefined ? '' : ` > ${shellWord(outputFile)}`)
 
 /** Placeholders are not quoted, and neither is `=`. Double quotes keep SQL readable. */
 const argumentText = (argument: string): string => {

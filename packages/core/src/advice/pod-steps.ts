@@ -46,10 +46,15 @@ export const stepsInPods = (steps: readonly ServerStep[], all: readonly PodView[
     }),
   )
 
-/** The first of all steps with the same text and command. */
+/** The first of all steps with the same text and command. A step that reads a file stays, because the file can have changed. */
 export const distinctSteps = (steps: readonly Action[]): readonly Action[] => [
-  ...new Map(steps.map((step) => [JSON.stringify(step), step])).values(),
+  ...new Map(steps.map((step, index) => [readsFile(step) ? index : JSON.stringify(step), step])).values(),
 ]
+
+const readsFile = (step: Action): boolean => {
+  const command = commandOf(step)
+  return typeof command === 'object' && command.inputFile !== undefined
+}
 
 /** The first command joins the step, unless that has its own. */
 const withCommands = (

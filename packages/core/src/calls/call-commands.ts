@@ -4,31 +4,22 @@
  */
 
 import type { ActionDraft } from '../advice/action.ts'
-import { type Command, restate } from '../advice/command.ts'
-import type { InvocationStatus } from '../model/index.ts'
+import { type Command, preflight, restate } from '../advice/command.ts'
 import { isBefore } from '../versions/lookup.ts'
-import { type CallSelection, invokedStatuses, selectionSql } from './selection.ts'
+import { selectionArguments } from './selection-arguments.ts'
+import { type CallSelection, invokedStatuses } from './selection.ts'
 
 /** What a command does to calls. `resume` also retries them at once. `resumeOn` is the ID of a deployment, or `latest`. */
 export type CallChange = 'pause' | 'resume' | 'cancel' | 'kill' | { readonly resumeOn: string }
 
-/** The command that changes exactly these calls. */
+/** The command that changes exactly these calls. A pause saves their IDs, because it changes what they were selected by. */
 export const changeCalls = (change: CallChange, calls: CallSelection): Command => {
-  const words = typeof change === 'string' ? [change] : ['resume', '--deployment', change.resumeOn]
   const [only, ...others] = 'ids' in calls ? calls.ids : []
-  if (only !== undefined && others.length === 0) return restate('invocations', ...words, only)
-  return {
-    program: 'xargs',
-    args: ['-rn1', '-P4', 'restate', '-y', 'invocations', ...words],
-    input:
-      'ids' in calls
-        ? { program: 'echo', args: calls.ids }
-        : {
-            program: 'grep',
-            args: ['-o', String.raw`inv_\w*`],
-            input: restate('sql', '--jsonl', selectionSql(calls)),
-          },
-  }
+  if (only !== undefined && others.length === 0) return restate(...wordsOf(change), only)
+  if ('places' in calls && calls.afterPause === true) return changeSaved(change)
+  const input = listCalls(calls)
+  const isSaved = change === 'pause' && 'places' in calls
+  return { ...changeEach(change), input: isSaved ? { program: 'tee', args: [idFile], input } : input }
 }
 
 /**
@@ -36,22 +27,56 @@ export const changeCalls = (change: CallChange, calls: CallSelection): Command =
  * calls to the latest deployment`. Restate only moves calls that are paused or suspended, so the others are paused first.
  */
 export const stepsToMove = (purpose: string, calls: CallSelection, to = 'latest'): readonly ActionDraft[] => {
-  const isFailing = !('ids' in calls) && calls.failing === true
-  const statuses = calls.statuses ?? [...invokedStatuses, 'paused', ...(isFailing ? [] : resting)]
+  const statuses = calls.statuses ?? [...invokedStatuses, 'paused']
   const invoked = statuses.filter((status) => invokedStatuses.includes(status))
-  const resume = (selection: CallSelection) => changeCalls({ resumeOn: to }, selection)
-  if (invoked.length === 0) return [{ text: `${purpose}:`, command: resume(calls) }]
+  if (invoked.length === 0) return [{ text: `${purpose}:`, command: changeCalls({ resumeOn: to }, calls) }]
   const isOne = 'ids' in calls && calls.ids.length === 1
+  const them = isOne ? 'it' : 'them'
+  const change = (how: CallChange): Command => (isOne ? changeCalls(how, calls) : changeSaved(how))
+  const areRetried = invoked.includes('backing-off')
+  const pause =
+    invoked.length < statuses.length
+      ? 'Pause them. Ignore errors about paused or suspended calls:'
+      : 'Pause them:'
   return [
+    ...(isOne
+      ? []
+      : [{ text: `${purpose}. Save their IDs:`, command: { ...listCalls(calls), outputFile: idFile } }]),
+    { text: isOne ? `${purpose}. First pause it:` : pause, command: change('pause') },
     {
-      text: `${purpose}. First pause ${isOne ? 'it' : invoked.length < statuses.length ? 'those that are running or being retried' : 'them'}:`,
-      command: changeCalls('pause', { ...calls, statuses: invoked }),
+      text: `${statuses.every((status) => status === 'running') ? `${noteOnPause} ` : ''}Then resume ${them} there${afterLatePause}${areRetried ? afterRetry : ''}:`,
+      command: change({ resumeOn: to }),
     },
-    {
-      text: `${statuses.every((status) => status === 'running') ? `${noteOnPause} ` : ''}Then resume ${isOne ? 'it' : 'them'} there${afterLatePause}${invoked.includes('backing-off') ? afterRetry : ''}:`,
-      command: resume('ids' in calls ? calls : { ...calls, afterPause: true }),
-    },
+    ...('places' in calls && calls.failing === true
+      ? [{ text: skipDelay, command: change('resume'), optional: true }]
+      : []),
   ]
+}
+
+const idFile = 'calls.txt'
+
+/** Since Restate 1.8, a call keeps the time of its next attempt through a pause. */
+const skipDelay =
+  'A moved call may still wait for its next attempt. To start it now, resume again. Ignore errors about calls that have ended:'
+
+const wordsOf = (change: CallChange): readonly string[] =>
+  typeof change === 'string'
+    ? ['invocations', change]
+    : ['invocations', 'resume', '--deployment', change.resumeOn]
+
+const changeEach = (change: CallChange): Command => ({
+  program: 'xargs',
+  args: ['-rn1', '-P4', 'restate', '-y', ...wordsOf(change)],
+})
+
+const changeSaved = (change: CallChange): Command => ({ ...changeEach(change), inputFile: idFile })
+
+/** An empty list matches no call, but without its flag, `calls` would list all. */
+const listCalls = (calls: CallSelection): Command => {
+  if ('ids' in calls) return { program: 'echo', args: calls.ids }
+  return [calls.places, calls.statuses, calls.codes].some((list) => list?.length === 0)
+    ? { program: 'echo', args: [] }
+    : preflight('calls', ...selectionArguments(calls), '--ids')
 }
 
 /** What follows the step that pauses calls that hang. */
@@ -70,5 +95,3 @@ export const withoutOtherCaveats = (text: string, versions: readonly string[]): 
   Object.entries({ [noteOnPause]: '1.8.0', [afterLatePause]: '1.8.0', [afterRetry]: '1.7.0' })
     .filter(([, fixed]) => versions.length > 0 && !versions.some((version) => isBefore(version, fixed)))
     .reduce((rest, [caveat]) => rest.replace(caveat, '').trimStart(), text)
-
-const resting: readonly InvocationStatus[] = ['suspended']

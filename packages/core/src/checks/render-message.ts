@@ -58,9 +58,9 @@ export const renderMessage = (
   const values = valuesIn(all, order)
   const renderStep = (step: ActionDraft): Action => {
     const [text, command] = [render(step.text, values), commandOf(step)]
-    if (command === undefined) return { text }
+    if (command === undefined) return toAction({ ...step, text })
     const filled = typeof command === 'string' ? fillCommand(command, values) : fillArguments(command, values)
-    return toAction({ text: withChoices(text, command, filled, values), command: filled })
+    return toAction({ ...step, text: withChoices(text, command, filled, values), command: filled })
   }
   const steps = fix.map(draftOf).map((step) => ({
     action: renderStep(step),

@@ -51,7 +51,12 @@ const isOutage = (value: unknown): boolean =>
 const isCommand = (value: unknown): boolean =>
   value === undefined ||
   isText(value) ||
-  (isRecord(value) && isText(value['program']) && listOf(isText)(value['args']) && isCommand(value['input']))
+  (isRecord(value) &&
+    isText(value['program']) &&
+    listOf(isText)(value['args']) &&
+    isCommand(value['input']) &&
+    isText(value['inputFile'] ?? '') &&
+    isText(value['outputFile'] ?? ''))
 const isTask = (value: unknown): boolean => serverTasks.some((task) => task === value)
 const isStep = (value: unknown): boolean =>
   isText(value) ||

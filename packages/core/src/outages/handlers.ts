@@ -1,5 +1,5 @@
 import { handlerKey } from '../calls/handler-key.ts'
-import { describeCalls, awaitedBy } from '../calls/judge/describe.ts'
+import { describeCalls, awaitedBy, mainPosition } from '../calls/judge/describe.ts'
 import { type HandlerVerdict, handlerVerdicts } from '../calls/judge/handler-verdicts.ts'
 import { defaultOutageLimit } from '../calls/judge/limits.ts'
 import { countOf, isOpen } from '../calls/judge/series.ts'
@@ -50,6 +50,7 @@ export const handlerDoubts = (snapshot: Snapshot): readonly HandlerDoubt[] =>
       example: exampleIn(groups),
       seen: describeCalls(groups, verdict, snapshot),
       seconds: Math.max(...groups.map(({ changed }) => changed[0])),
+      position: mainPosition(groups),
       state: groups[0]?.state ?? 'failed',
     }
   })
@@ -114,6 +115,7 @@ const outageOf = (verdict: HandlerVerdict, trouble: Trouble, snapshot: Snapshot)
     example: exampleIn(groups),
     seen: describeCalls(groups, verdict, snapshot),
     seconds: roundedSeconds(trouble.seconds * 1_000),
+    position: mainPosition(groups),
     hasLasted: trouble.hasLasted,
     release:
       trouble.beganWithRelease && registered !== undefined

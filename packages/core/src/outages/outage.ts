@@ -1,4 +1,5 @@
 import type { CallState } from '../model/call-groups.ts'
+import type { CallPosition } from '../model/call-position.ts'
 import type { BrokenPath } from './broken-path.ts'
 
 /** Something that does not work for callers. It is derived from what was seen, and does not need a known cause. */
@@ -69,6 +70,8 @@ export interface HandlerOutage extends OutageParts {
   readonly example: string
   /** One of their errors, which can contain payload. If they stand still, a sentence that says where. */
   readonly seen: string
+  /** Where most of the open calls are, if that is known. */
+  readonly position?: CallPosition | undefined
   /** For how long it has lasted. */
   readonly seconds: number
   /** Whether it has lasted long enough to count. A run reads again until it has, or until it is over. */
@@ -80,7 +83,7 @@ export interface HandlerOutage extends OutageParts {
 /** A handler that has no outage, but is not known to work. */
 export interface HandlerDoubt extends Pick<
   HandlerOutage,
-  'service' | 'handler' | 'calls' | 'example' | 'seen' | 'seconds'
+  'service' | 'handler' | 'calls' | 'example' | 'seen' | 'position' | 'seconds'
 > {
   /** It has a server error that it never had or only had in an incident, or new late calls, few or none of its calls succeed, or its calls wait and few or none have ended. */
   readonly because: 'new-error' | 'returned-error' | 'new-delay' | 'few-succeed' | 'few-end'

@@ -197,8 +197,9 @@ describe('the commands that move calls', () => {
 
   it('use a query only if all calls fit', async () => {
     expect(await commands(times(11, fitting))).toEqual([
-      expect.stringContaining('sql'),
-      expect.stringContaining('sql'),
+      'restate-preflight calls Cart --deployment dp_1 --ids > calls.txt',
+      expect.stringContaining('pause < calls.txt'),
+      expect.stringContaining('dp_2 < calls.txt'),
     ])
     expect(await commands(times(12, fitting), { deployment: 'dp_1', limit: 11 })).toEqual([
       expect.stringMatching(/^echo/),

@@ -12,7 +12,7 @@ const callsOfEach = 20
 /** The ruling if no rule objects. */
 export const passed = (evidence: ReleaseEvidence): Ruling => {
   const { snapshot, release, verdicts, aloneSeconds, provenCalls, smoke } = evidence
-  const { subject } = namesOf(release)
+  const { subject } = namesOf(release, evidence.handlers)
   const staleAge = staleAgeOf(snapshot, release)
   const named = staleAge === null ? subject : `${subject.replace(/,$/, '')}, registered ${staleAge} ago,`
   const removable = release.previous.filter((old) =>

@@ -30,13 +30,15 @@ export const doesNotWork = (failing: readonly VerifiedHandler[]): string => {
 }
 
 /** The release and its baseline, as a sentence names them. */
-export const namesOf = ({
-  deployment,
-  since,
-  services: [only, ...others],
-}: ServiceRelease): { readonly subject: string; readonly earlier: string } => {
+export const namesOf = (
+  { deployment, since, services: [only, ...others] }: ServiceRelease,
+  handlers: readonly VerifiedHandler[] = [],
+): { readonly subject: string; readonly earlier: string } => {
   const isOne = only !== undefined && others.length === 0
-  const subject = isOne ? only.name : `the deployment of ${shortList(deployment.services)}`
+  const callsOf = (name: string): number =>
+    handlers.reduce((sum, { service, after }) => sum + (service === name ? after.calls : 0), 0)
+  const busiestFirst = deployment.services.toSorted((a, b) => callsOf(b) - callsOf(a))
+  const subject = isOne ? only.name : `the deployment of ${shortList(busiestFirst)}`
   if (since !== undefined) return { subject, earlier: `before ${secondOf(since)}` }
   return isOne
     ? { subject: `${subject}, revision ${only.revision},`, earlier: `revision ${only.earlierRevision}` }

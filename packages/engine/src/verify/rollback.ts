@@ -1,24 +1,20 @@
 import { type ActionText, preflight } from '@restate-preflight/core'
 import { changeCalls, restate, stepsToMove } from '@restate-preflight/core/helpers'
 import { handlerKey, type HandlerVerdict } from '@restate-preflight/core/host'
-import type { CallGroup, Instant } from '@restate-preflight/core/model'
+import type { CallGroup } from '@restate-preflight/core/model'
 import { shortList } from '../can-i/deployments/calls-text.ts'
 import { operatorResourceOf } from '../can-i/deployments/operator.ts'
 import type { ServiceRelease } from './release.ts'
 
 /**
  * What to do about a release with these broken handlers. `hasWorked`: whether the revision before did better. Calls keep arriving until the
- * rollback, so the commands select by conditions, and the texts name no number. `seenAt` is the time of the server at the last read.
+ * rollback, so the commands select by conditions, and the texts name no number.
  */
 export const rollbackSteps = (
   { deployment: { id, address }, services, since }: ServiceRelease,
   broken: readonly HandlerVerdict[],
   hasWorked: boolean,
-  {
-    seenAt,
-    showsWaits,
-    isFixed,
-  }: { readonly isFixed: boolean; readonly seenAt: Instant; readonly showsWaits: boolean },
+  { isFixed }: { readonly isFixed: boolean },
 ): readonly ActionText[] => {
   const [first] = broken
   const isOneService = first !== undefined && broken.every(({ service }) => service === first.service)
@@ -69,24 +65,26 @@ export const rollbackSteps = (
     isLatest
       ? replace
       : { text: 'A newer deployment gets the new calls. Verify that one:', command: preflight('verify') },
-    ...stepsFor(
-      (calls) => isRetried(calls) && calls.deployment !== null,
-      id,
-      (targets, places) =>
-        stepsToMove(`Then move the calls of ${targets} that fail on ${id} to the latest deployment`, {
-          places,
-          failing: true,
-          seenAt,
-        }),
+    ...stepsFor(failsPinned, id, (targets, places) =>
+      stepsToMove(`Then move the failing calls of ${targets} there`, {
+        places,
+        failing: true,
+        withError: true,
+      }),
     ),
     ...stepsFor(hangs, id, (targets, places) =>
-      stepsToMove(`Then move the calls of ${targets} that hang on ${id} to the latest deployment`, {
+      stepsToMove(`Then move the hanging calls of ${targets} there`, {
         places,
         statuses: ['running'],
-        withoutWaiting: showsWaits && !broken.some(has(({ state }) => state === 'in-step')),
+        withoutWaiting: true,
         withEndedWaits: true,
-        seenAt,
-        idleSeconds: Math.max(...broken.filter(has(hangs)).map(({ lateSeconds }) => Math.floor(lateSeconds))),
+        idleSeconds: Math.max(
+          ...broken
+            .filter(has(hangs))
+            .map(({ lateSeconds, limits }) =>
+              Math.floor(Number.isFinite(lateSeconds) ? lateSeconds : limits.seconds),
+            ),
+        ),
       }),
     ),
     ...stepsFor(
@@ -95,6 +93,9 @@ export const rollbackSteps = (
       (targets, places) => [
         {
           text: `Calls of ${targets} that fail before their first step move with their next retry. Resume those that are paused:`,
+          optional:
+            broken.some(has(failsPinned)) &&
+            !broken.some(has(({ state, deployment }) => state === 'paused' && deployment === null)),
           command: changeCalls('resume', { places, failing: true, withError: true, statuses: ['paused'] }),
         },
       ],
@@ -108,6 +109,8 @@ const has =
     (trouble ?? doubt)?.groups.some(isMeant) === true
 
 const isRetried = ({ state }: CallGroup): boolean => state === 'retrying' || state === 'paused'
+
+const failsPinned = (calls: CallGroup): boolean => isRetried(calls) && calls.deployment !== null
 
 const hangs = ({ state, deployment }: CallGroup): boolean =>
   deployment !== null && (state === 'running' || state === 'in-step')

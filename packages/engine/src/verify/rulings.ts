@@ -1,16 +1,14 @@
 /** The rulings against a release, with their advice. */
-import { type ActionText, facts, preflight, valueOf } from '@restate-preflight/core'
-import { hasAbility } from '@restate-preflight/core/helpers'
+import { type ActionText, preflight } from '@restate-preflight/core'
 import type { HandlerVerdict } from '@restate-preflight/core/host'
 import type { ReleaseEvidence, Ruling } from './evidence.ts'
 import { minutesForCalls } from './rate.ts'
 import { hasFixedAddress } from './release.ts'
 import { rollbackSteps } from './rollback.ts'
-import { serverTimeOf } from './rollout.ts'
 
 /** A final failure, with the rollback. `hasWorked`: whether the revision before did better. */
 export const failed = (
-  { snapshot, release, verdicts }: ReleaseEvidence,
+  { release, verdicts }: ReleaseEvidence,
   rule: string,
   because: string,
   { broken, hasWorked }: { readonly broken: readonly HandlerVerdict[]; readonly hasWorked: boolean },
@@ -20,8 +18,6 @@ export const failed = (
   because,
   steps: rollbackSteps(release, broken, hasWorked, {
     isFixed: hasFixedAddress(release, verdicts),
-    seenAt: serverTimeOf(snapshot),
-    showsWaits: hasAbility(valueOf(snapshot, facts.adminApi)?.version ?? null, 'reported-waits'),
   }),
   waitsFor: null,
 })

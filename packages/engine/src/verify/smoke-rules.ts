@@ -12,10 +12,15 @@ export const smokeTestFailed: ReleaseRule = (evidence) => {
   if (smoke?.exitCode === undefined || smoke.exitCode === 0) return undefined
   const isUnreached = smoke.endedAt !== undefined && smokeCallsOf(evidence) === 0
   return {
-    ...failed(evidence, 'smoke-test-failed', `${namesOf(release).subject} failed the smoke test`, {
-      broken: verdicts.filter(({ trouble, doubt }) => (trouble ?? doubt) !== undefined),
-      hasWorked: release.services.some(({ earlierRevision }) => earlierRevision > 0),
-    }),
+    ...failed(
+      evidence,
+      'smoke-test-failed',
+      `${namesOf(release, evidence.handlers).subject} failed the smoke test`,
+      {
+        broken: verdicts.filter(({ trouble, doubt }) => (trouble ?? doubt) !== undefined),
+        hasWorked: release.services.some(({ earlierRevision }) => earlierRevision > 0),
+      },
+    ),
     notes: [
       `${smoke.program} exited with ${smoke.exitCode}.`,
       ...(isUnreached ? ['No call to the new code was seen, so the cause may be in the test.'] : []),

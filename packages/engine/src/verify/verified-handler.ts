@@ -82,6 +82,8 @@ const callsOf = (
     failed: count('failed', 'refused', 'deferred', 'retried', 'stuck', 'late') - slow,
     late: count('stuck', 'late'),
     errors: count('failed', 'refused', 'deferred', 'retried'),
+    retried: count('retried'),
+    refused: count('refused', 'deferred'),
     open: count('open'),
     usualMs: successes.length === 0 ? null : Math.round(1_000 * quantileSeconds(successes, 0.5)),
     perMinute: Math.round((600 * countOf(groups)) / Math.max(seconds, 1)) / 10,

@@ -85,6 +85,10 @@ export interface RevisionCalls {
   readonly failed: number
   /** Those that have ended with an error, or are retried or paused. This field and the next ones are missing in reports of earlier versions. */
   readonly errors?: number
+  /** The part of `errors` that is retried or paused. */
+  readonly retried?: number
+  /** The part of `errors` that has ended with a code from 400 to 499. */
+  readonly refused?: number
   /** Those without an error that take or took far longer than usual. */
   readonly late?: number
   /** Those whose fate is not known yet. */

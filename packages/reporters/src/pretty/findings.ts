@@ -12,7 +12,7 @@ import {
   commandBlock,
   labelled,
   type Page,
-  stepsBlock,
+  mainStepsBlock,
   textWidth,
   title,
 } from './page.ts'
@@ -57,7 +57,7 @@ const findingBlock = (page: Page, report: Report, finding: Finding): Block => {
     : [
         ...text(page, details),
         ...(isInHeader(report, finding) ? [] : text(page, impact)),
-        ...stepsBlock(page, actions, indent),
+        ...mainStepsBlock(page, actions, indent),
       ]
   const head = title(page, `${page.style[isShort ? 'notice' : tone](word.toUpperCase())}  `, summary)
   return [

@@ -1,4 +1,4 @@
-import type { Action } from '@restate-preflight/core'
+import { type Action, counted } from '@restate-preflight/core'
 import { commandLines } from '@restate-preflight/core/host'
 import type { ReporterOptions } from '../reporter.ts'
 import { hanging, padEnd, padStart, visibleWidth, wrap } from './layout.ts'
@@ -62,9 +62,25 @@ export const stepsBlock = (page: Page, actions: readonly Action[], indent = 0): 
     const words = command === undefined || /[:.]$/.test(text) ? text : `${text}:`
     return [
       ...hanging(`${' '.repeat(indent)}→ `, wrap(words, textWidth(page) - indent - 2)),
-      ...(command === undefined ? [] : commandBlock(page, commandLines(command), indent + 2)),
+      ...(command === undefined
+        ? []
+        : commandBlock(
+            page,
+            commandLines(command, page.width < readable ? page.width - indent - 2 : undefined),
+            indent + 2,
+          )),
     ]
   })
+
+/** The steps without the optional ones, unless the page is verbose. */
+export const mainStepsBlock = (page: Page, actions: readonly Action[], indent: number): Block => {
+  const shown = actions.filter(({ optional }) => page.verbose || optional !== true)
+  const hint = `${' '.repeat(indent)}… and ${counted(actions.length - shown.length, 'optional step')} (use -v)`
+  return [
+    ...stepsBlock(page, shown, indent),
+    ...(shown.length < actions.length ? [page.style.faint(hint)] : []),
+  ]
+}
 
 export const commandBlock = ({ style }: Page, lines: Block, indent: number): Block =>
   lines.map((line) => ' '.repeat(indent) + style.strong(line))

@@ -47,10 +47,10 @@ export const pretty: Reporter = (original, options = {}) => {
   ])
 }
 
-const scopeLines = (page: Page, report: Report): Block => {
-  const text = caveatsOf(report)
-  return text === '' ? [] : wrap(text, textWidth(page) - 2).map((line) => `  ${line}`)
-}
+const scopeLines = (page: Page, report: Report): Block =>
+  [caveatsOf(report), ...(report.cluster.services?.notes ?? [])]
+    .filter((text) => text !== '')
+    .flatMap((text) => wrap(text, textWidth(page) - 2).map((line) => `  ${line}`))
 
 /** The result of the gate, and its rules. */
 const gateLines = (page: Page, { grade, coverage, gate }: Report): Block =>

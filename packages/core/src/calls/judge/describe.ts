@@ -1,9 +1,10 @@
 import { facts } from '../../facts/facts.ts'
-import type { CallGroup } from '../../model/index.ts'
+import type { CallGroup, CallPosition } from '../../model/index.ts'
 import { type Snapshot, valueOf } from '../../snapshot/snapshot.ts'
 import { elapsed } from '../../words/quantities.ts'
 import { handlerKey } from '../handler-key.ts'
 import { freshSeconds } from './thresholds.ts'
+import { positionOf, positionText } from '../positions.ts'
 import type { CallVerdict } from './judge.ts'
 import { countOf, isOpen } from './series.ts'
 
@@ -18,12 +19,12 @@ export const describeCalls = (
   if (error !== undefined) return error.code === undefined ? error.reason : `${error.code}, ${error.reason}`
   const [open, awaited] = [typical(groups.filter(isOpen)), typical(awaitedBy(groups, snapshot))]
   const slow = groups.findLast((group) => !isOpen(group))
-  const isQueued = open?.lock !== undefined || open?.limit !== undefined
+  const isNamed = open?.lock !== undefined || open?.limit !== undefined || open?.position?.kind === 'step'
   return [
     slow &&
       `Calls take ${durationText(slow.seconds * 1_000)}, and are late after ${durationText(lateSeconds * 1_000)}`,
     awaited && `Calls wait for calls to ${handlerKey(awaited)}, which ${doing(awaited)}`,
-    awaited === undefined && (slow === undefined || isQueued) ? open && `Calls ${doing(open)}` : undefined,
+    awaited === undefined && (slow === undefined || isNamed) ? open && `Calls ${doing(open)}` : undefined,
   ]
     .filter((sentence) => sentence !== undefined)
     .join('. ')
@@ -35,39 +36,53 @@ export const awaitedBy = (groups: readonly CallGroup[], snapshot: Snapshot): rea
   // Not every SDK reports a wait.
   if (parent === undefined || parent.deployment === null || !['waiting', 'running'].includes(parent.state))
     return []
+  const { kind = 'call', name } = parent.position ?? {}
+  if (kind !== 'call') return []
   const oldest = Math.max(...groups.map(({ started }) => started[0]))
   return (valueOf(snapshot, facts.outcomes)?.groups ?? []).filter(
     (group) =>
       group.caller === parent.service &&
       handlerKey(group) !== handlerKey(parent) &&
+      (name === undefined || handlerKey(group) === name) &&
       group.seconds >= freshSeconds &&
       group.started[1] <= oldest,
   )
+}
+
+/** Where most of the open calls among these are. */
+export const mainPosition = (groups: readonly CallGroup[]): CallPosition | undefined => {
+  const group = typical(groups.filter(isOpen))
+  return group && positionOf(group)
 }
 
 /** `45 ms`, `1.2 s`, `3 min`. */
 export const durationText = (ms: number): string =>
   ms < 999.5 ? `${Math.round(ms)} ms` : ms < 10_000 ? `${Math.round(ms / 100) / 10} s` : elapsed(ms)
 
-/** The largest group with the most frequent state. */
-const typical = (groups: readonly CallGroup[]): CallGroup | undefined =>
-  [...Map.groupBy(groups, ({ state }) => state).values()]
-    .sort((a, b) => countOf(b) - countOf(a))[0]
-    ?.sort((a, b) => b.count - a.count)[0]
+/** The largest group with the most frequent state and, as far as it is known, the most frequent position. */
+const typical = (groups: readonly CallGroup[]): CallGroup | undefined => {
+  const alike = mostFrequent(groups, ({ state }) => state)
+  const located = alike.filter(({ position }) => position !== undefined)
+  return mostFrequent(
+    located.length > 0 ? located : alike,
+    ({ position }) => `${position?.kind} ${position?.name}`,
+  ).toSorted((a, b) => b.count - a.count)[0]
+}
 
-const doing = ({ state, service, lock, limit }: CallGroup): string => {
-  const key = lock === undefined ? `a key of ${service}` : `the key ${JSON.stringify(lock)} of ${service}`
-  return {
-    succeeded: 'have ended',
-    failed: 'have ended',
-    retrying: 'keep failing',
-    paused: 'are paused',
-    running: 'have reached the service, but it sends neither a step nor a result',
-    'in-step': 'are in a step that does not end',
-    waiting: 'wait for a timer, a signal or another call',
-    'behind-call': `wait for ${key}`,
-    'behind-failure': `wait for ${key}, and the call that holds it is retried, paused or not started`,
-    unstarted:
-      limit === undefined ? 'were accepted, but Restate does not start them' : `wait for the limit ${limit}`,
-  }[state]
+const mostFrequent = (
+  groups: readonly CallGroup[],
+  keyOf: (group: CallGroup) => string,
+): readonly CallGroup[] =>
+  [...Map.groupBy(groups, keyOf).values()].sort((a, b) => countOf(b) - countOf(a))[0] ?? []
+
+const doing = (group: CallGroup): string => {
+  const { state, service } = group
+  const position = positionOf(group)
+  if (state === 'retrying') return 'keep failing'
+  if (position === undefined && state === 'waiting') return 'wait for a timer, a signal or another call'
+  if (position?.kind === 'queue') return 'were accepted, but Restate does not start them'
+  const text = positionText(position ?? { kind: 'code' }, service)
+  return state === 'behind-failure' && position?.kind === 'key'
+    ? `${text}, and the call that holds it is retried, paused or not started`
+    : text
 }

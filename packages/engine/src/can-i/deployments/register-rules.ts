@@ -54,7 +54,7 @@ const cancelStep = (calls: readonly OpenCalls[], asOf: string | undefined): Acti
   text: `Keep the handler until ${agree(countOf(calls), 'this call has ended, or cancel it', 'these calls have ended, or cancel them')}:`,
   command: changeCalls(
     'cancel',
-    selectionOf(calls, { places: calls, statuses: calls.map(({ status }) => status), asOf }, 'end'),
+    selectionOf(calls, { places: calls, statuses: calls.map(({ status }) => status), asOf }),
   ),
 })
 

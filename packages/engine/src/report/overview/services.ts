@@ -7,6 +7,7 @@ import type {
   InvocationStatus,
   Service,
 } from '@restate-preflight/core/model'
+import { unusedLimitNotes } from '../../calls/names.ts'
 import type { TrafficReport } from '../../calls/traffic-report.ts'
 import { trafficOf } from '../../calls/traffic.ts'
 
@@ -23,6 +24,8 @@ export interface ServicesReport {
   readonly registrations?: readonly RegistrationReport[] | undefined
   /** The calls of each handler. Missing if they were not read, and in reports of earlier versions. */
   readonly traffic?: TrafficReport | undefined
+  /** A sentence for each entry of the setting `outages` that names no registered handler. Missing if there is none. */
+  readonly notes?: readonly string[] | undefined
 }
 
 /** The registration of a deployment. If it is registered again with `force`, it keeps its ID and gets a new time. */
@@ -93,6 +96,7 @@ export const servicesReportOf = (snapshot: Snapshot): ServicesReport | undefined
   const deployments = valueOf(snapshot, facts.deployments)
   const outcomes = valueOf(snapshot, facts.outcomes)
   const traffic = trafficOf(snapshot)
+  const notes = unusedLimitNotes(snapshot)
   const byService = Map.groupBy(open, ({ service }) => service)
   return {
     count: services.length,
@@ -108,6 +112,7 @@ export const servicesReportOf = (snapshot: Snapshot): ServicesReport | undefined
       .sort((a, b) => b.calls.waiting - a.calls.waiting || compareText(a.name, b.name))
       .slice(0, maxListed),
     ...(deployments !== undefined && { registrations: registrationsOf(deployments, services) }),
+    ...(notes.length > 0 && { notes }),
     ...(traffic && {
       traffic: {
         ...traffic,

@@ -12,7 +12,7 @@ import {
   standstillsOf,
 } from '../../calls.ts'
 import { isOnEarlierDeployment } from '../../failures.ts'
-import { type Chosen, chosen, stepsToLatest, stepToKill } from '../../steps.ts'
+import { asOptional, type Chosen, chosen, stepsToLatest, stepToKill } from '../../steps.ts'
 
 const inspect = {
   text: 'Find out why the calls hang:',
@@ -105,7 +105,7 @@ export const callsStart = defineCheck({
       },
       {
         magnitude: countOf(withoutSlot),
-        fix: [inspect, ...steps, ifIntended],
+        fix: calls === null ? texts.fix : [...asOptional([inspect]), ...steps, ...asOptional([ifIntended])],
         ...explaining(standstillsOf(lifecycle, servicesOf([...withoutSlot, ...hanging]))),
         ...(isStandstill && { severity: 'high' }),
       },

@@ -114,8 +114,10 @@ checkTester(callsSucceed, {
           severity: 'medium',
           commands: [
             describe,
-            changing('pause', { ...retried, places: [pinned] }),
-            changing(toLatest, { ...retried, places: [pinned], afterPause: true }),
+            `restate-preflight calls Cart/add --deployment dp_0 --failing --status invoked --before ${now} --ids > calls.txt`,
+            ...(['pause', toLatest, 'resume'] as const).map((change) =>
+              changing(change, { ...retried, places: [pinned], afterPause: true }),
+            ),
             changing('kill', { ...retried, places: [pinned] }),
           ],
         },
@@ -166,7 +168,10 @@ checkTester(callsSucceed, {
           message: 'all-fail',
           targets: ['cluster'],
           severity: 'high',
-          commands: [describe, changing('resume', { ...retried, statuses: ['paused'], codes: ['RT0007'] })],
+          commands: [
+            describe,
+            changing('resume', { ...retried, statuses: ['paused'], withError: true, codes: ['RT0007'] }),
+          ],
         },
         {
           message: 'paused',

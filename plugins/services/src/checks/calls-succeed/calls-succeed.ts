@@ -1,6 +1,6 @@
-import { type CheckContext, defineCheck, facts } from '@restate-preflight/core'
+import { type ActionText, type CheckContext, defineCheck, facts } from '@restate-preflight/core'
 import { defaultOutageLimit, elapsed, type HandlerOutage } from '@restate-preflight/core/helpers'
-import type { FailingCalls } from '@restate-preflight/core/model'
+import type { CallPosition, FailingCalls } from '@restate-preflight/core/model'
 import {
   beginningOf,
   callsThat,
@@ -20,8 +20,9 @@ import {
   handlerOutagesOf,
   waitingCount,
 } from '../../failures.ts'
-import { noteOnPins, stepsForMismatch, stepsForServerBug } from '../../steps.ts'
+import { asOptional, noteOnPins, stepsForMismatch, stepsForServerBug } from '../../steps.ts'
 import { messages, rollBack } from './messages.ts'
+import { remedyAt, stepForFirstPolls } from './remedies.ts'
 import { pausedCalls, retriedCalls, stepToResume, waitingCalls } from './single-calls.ts'
 
 const messageFor = ({ because, share, isSlow }: HandlerOutage) => {
@@ -85,12 +86,16 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
       deploymentOf(calls, facts.services) === first.deployment,
   )
   const paused = failing.filter(({ status }) => status === 'paused')
+  const resume = stepToResume('Then resume', paused, facts)
+  const isReleased = shows.some(({ release }) => release !== null)
   const steps = [
     ...stepsForServerBug(failing, look('api')),
-    ...messages[message].fix,
+    ...withRemedy(messages[message].fix, first.position),
+    ...stepForFirstPolls(failing, look('outcomes')),
     ...stepsForMismatch(failing),
     ...noteOnPins(failing),
-    ...stepToResume('Then resume', paused, facts),
+    // After a rollback to a new address, the calls must be moved instead.
+    ...(isReleased ? asOptional(resume) : resume),
   ]
   report(
     message,
@@ -110,9 +115,18 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
       magnitude: count,
       severity: 'high',
       shows,
-      fix: shows.some(({ release }) => release !== null) ? [rollBack, ...steps] : steps,
+      fix: isReleased ? [rollBack, ...steps] : steps,
     },
   )
+}
+
+/** A remedy takes the place of the first step, which would only find out where the calls are. */
+const withRemedy = (
+  steps: readonly ActionText[],
+  position: CallPosition | undefined,
+): readonly ActionText[] => {
+  const remedy = remedyAt(position)
+  return remedy.length === 0 ? steps : [...remedy, ...asOptional(steps.slice(0, 1)), ...steps.slice(1)]
 }
 
 /** Calls that are blocked for `maxSeconds`, or paused, have findings with more exact advice. */
@@ -141,7 +155,12 @@ const reportDoubts = ({ lifecycle: { doubts = [] }, options, report }: Context):
         ended: callsThat(count, 'has', 'have'),
         age: oldestOf(all),
       },
-      { key: first.service, magnitude: count, severity: 'medium' },
+      {
+        key: first.service,
+        magnitude: count,
+        severity: 'medium',
+        fix: withRemedy(messages[first.because].fix, first.position),
+      },
     )
 }
 
@@ -191,7 +210,7 @@ const reportSingleCalls = (
           first.failedOn === undefined
             ? 'Other calls have succeeded since the last error.'
             : 'A newer deployment was registered since the last error.',
-        waiting: callsThat(count + queued, 'waits', 'wait'),
+        waiting: callsThat(countOf(all) + queued, 'waits', 'wait'),
         age: oldestOf(all),
       },
       {

@@ -4,6 +4,7 @@ import type { FailingCalls } from '@restate-preflight/core/model'
 import { countOf } from '../../calls.ts'
 import { type FailureFacts, isOnEarlierDeployment } from '../../failures.ts'
 import {
+  asOptional,
   type Chosen,
   chosenFailing,
   failingQuery,
@@ -40,7 +41,7 @@ export const pausedCalls = (all: readonly FailingCalls[], facts: FailureFacts): 
       ...noteOnPins(current),
       ...stepToResume('Then resume', current, facts),
       ...(earlier.length === 0 ? [] : stepsToLatest(chosenFailing(earlier, facts))),
-      ...stepToResume('If you have fixed the earlier deployment instead, resume', earlier, facts),
+      ...asOptional(stepToResume('If you have fixed the earlier deployment instead, resume', earlier, facts)),
       stepToKill(hopeless, chosenFailing(all, facts)),
     ],
   }
@@ -63,7 +64,7 @@ export const retriedCalls = (
     count: countOf(all) - young,
     isUpperBound: current.some((calls) => youngOf(calls) === calls.newestSeconds.length),
     fix: [
-      inspect,
+      { ...inspect, optional: earlier.length > 0 },
       ...stepsForMismatch(all),
       ...(current.length === 0 ? [] : [...noteOnPins(current), stepToKill(hopeless, lasting)]),
       ...(earlier.length === 0 ? [] : [...stepsToLatest(left), stepToKill('Otherwise', left)]),

@@ -21,7 +21,7 @@ import {
   handlerOutagesOf,
   waitingCount,
 } from '../../failures.ts'
-import { chosenFailing, noteOnPins, stepsToLatest, stepToKill } from '../../steps.ts'
+import { asOptional, chosenFailing, noteOnPins, stepsToLatest, stepToKill } from '../../steps.ts'
 
 const texts = {
   details: '{beginning}Deployment: {deployment}. Error: {error}.',
@@ -30,6 +30,7 @@ const texts = {
 
 const describe = {
   text: 'To see the whole error:',
+  optional: true,
   command: restate('invocations', 'describe', '{example}'),
 } as const
 
@@ -120,7 +121,7 @@ export const deploymentsAnswer = defineCheck({
         ...messages[message].fix,
         ...(earlier.length === 0
           ? noteOnPins(all)
-          : [...stepsToLatest(left), stepToKill('If neither is possible', left)]),
+          : [...asOptional(stepsToLatest(left)), stepToKill('If neither is possible', left)]),
       ]
       report(
         message,

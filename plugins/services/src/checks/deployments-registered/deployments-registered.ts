@@ -15,6 +15,7 @@ const details = 'Deployment: {deployment}. Restate fails these calls with RT0011
 const impact = '{waiting}, the oldest for {age}. Calls to the same keys wait behind them.'
 const listThem = {
   text: 'List the calls:',
+  optional: true,
   command: restate('invocations', 'list', '--deployment', '{deployment}'),
 } as const
 const register = {
@@ -73,7 +74,7 @@ export const deploymentsRegistered = defineCheck({
         {
           key: deployment,
           magnitude: count,
-          fix: [listThem, ...toKeep, stepToKill('Otherwise', chosen(all, { places }, 'end'))],
+          fix: [listThem, ...toKeep, stepToKill('Otherwise', chosen(all, { places }))],
           ...explaining(standstillsOf(lifecycle, servicesOf(all))),
           ...(isGone(first.service) && { severity: 'high' }),
         },

@@ -14,6 +14,7 @@ import { chosen, stepToKill } from '../../steps.ts'
 
 const listThem = {
   text: 'List the calls:',
+  optional: true,
   command: restate('invocations', 'list', '--service', '{service}', '--handler', '{handler}'),
 } as const
 const register = 'Register a version that has the handler.'
@@ -74,10 +75,7 @@ export const handlersExist = defineCheck({
             text: 'Register a version that has the handler, then resume the calls that have failed:',
             command: changeCalls('resume', { ...counted, statuses: failed }),
           },
-          stepToKill(
-            'Otherwise',
-            chosen(all, { ...counted, statuses: [...failed, 'pending', 'scheduled'] }, 'end'),
-          ),
+          stepToKill('Otherwise', chosen(all, { ...counted, statuses: [...failed, 'pending', 'scheduled'] })),
         ]
         report(
           'missing',

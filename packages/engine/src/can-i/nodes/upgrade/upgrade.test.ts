@@ -117,7 +117,7 @@ describe('open calls with an old service protocol', () => {
 
   it('are only cancelled by deployment if it has no other calls', () => {
     expect(commandsOf(beforeUpgrade({ started: [calls(2, 5)] }), '1.8.1')[1]).toContain(
-      "pinned_deployment_id = 'dp_1'",
+      'calls --deployment dp_1 --ids',
     )
     expect(commandsOf(beforeUpgrade({ started: [calls(2, 5), calls(4)] }), '1.8.1')).toHaveLength(1)
   })
