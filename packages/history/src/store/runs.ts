@@ -48,7 +48,8 @@ const contentsOf = async (db: Queries, cluster: number, { at, profile, numbers, 
   if (base?.report != null && baseText !== null && baseNumbers !== null) {
     const changes = pack(text, baseText)
     // After a large change, the next runs are smaller with this one as their base.
-    if (changes.length < base.report.length / 3)
+    const maxBytes = base.report.length / 3
+    if (changes.length < maxBytes || pack(reportText(withoutTraffic(report)), baseText).length < maxBytes)
       return {
         base: base.id,
         numbers: JSON.stringify(numberChangesOf(baseNumbers, numbers)),
@@ -56,6 +57,15 @@ const contentsOf = async (db: Queries, cluster: number, { at, profile, numbers, 
       }
   }
   return { base: null, numbers: JSON.stringify(numbers), report: pack(text) }
+}
+
+/** The figures of calls differ from those in any base, so they are not a reason for a new base. */
+const withoutTraffic = (report: Report): Report => {
+  const { services } = report.cluster
+  return {
+    ...report,
+    cluster: { ...report.cluster, services: services && { ...services, traffic: undefined } },
+  }
 }
 
 /** The runs whose report is stored whole. They have an index. */
