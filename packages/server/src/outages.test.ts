@@ -138,6 +138,15 @@ const changesIn = (runs: readonly Report[], before = noIncidents) => {
   return { state, changes: changes.join(' ') }
 }
 
+it('keeps an incident that relapses open until it has been quiet for 30 minutes', async () => {
+  const healthy = await shop()
+  const [out, more] = [broken(healthy, ['add']), broken(healthy, ['add', 'view'])]
+  const quiet = Array.from({ length: 30 }, () => healthy)
+  expect(changesIn([out, healthy, out, healthy, out, more, out, ...quiet, out, healthy]).changes).toBe(
+    `opened resolved opened - - worse better ${'- '.repeat(29)}resolved opened resolved`,
+  )
+})
+
 describe('availability and the timeline count an outage', () => {
   it.each<[string, () => Promise<Report>]>([
     ['of partitions whose leader is down', () => reportOf('shop', failing())],

@@ -13,6 +13,7 @@ import {
   waivedProblems,
 } from './condition.ts'
 import { alertContentOf, contentWithoutRun, worseAnswer } from './content.ts'
+import { isLull, type RecentOutage, trackOutages } from './relapses.ts'
 
 /** What is remembered about a cluster between its checks. It is stored as JSON. */
 export interface AlertState {
@@ -23,6 +24,8 @@ export interface AlertState {
   readonly incidents: readonly Incident[]
   /** Conditions that only one check has shown so far. */
   readonly suspicions: readonly Suspicion[]
+  /** Missing if there are none. */
+  readonly recent?: readonly RecentOutage[] | undefined
 }
 
 /** A problem that has been reported, and has not ended. */
@@ -97,11 +100,6 @@ const judged = (before: AlertState, watched: Watched, report: Report): Transitio
   const isFirst = profile === watched.profiles[0]
   // A slower schedule would go on reporting an outage long after its end.
   if (!isFirst && report.cluster.impact.problem !== null) return { state: before, alerts: [] }
-  const state = {
-    ...before,
-    checkedAt: isFirst ? report.run.endedAt : before.checkedAt,
-    suspicions: before.suspicions.filter((one) => one.profile !== profile),
-  }
   const incident = incidentOf(before, profile)
   const suspicion = before.suspicions.find((one) => one.profile === profile)
   const ignored = report.cluster.impact.problem === null ? problemsOfOthers(before, watched) : []
@@ -110,9 +108,20 @@ const judged = (before: AlertState, watched: Watched, report: Report): Transitio
     report,
     ignored.filter((key) => !known.includes(key)),
   )
+  const recent = isFirst
+    ? trackOutages(before.recent ?? [], condition, report.run.endedAt)
+    : (before.recent ?? [])
+  const state = {
+    ...before,
+    checkedAt: isFirst ? report.run.endedAt : before.checkedAt,
+    suspicions: before.suspicions.filter((one) => one.profile !== profile),
+    recent: recent.length === 0 ? undefined : recent,
+  }
   const waived = waivedProblems(report).filter((key) => known.includes(key))
   const change = changeOf(incident, condition, waived, report)
-  if (change === null) return { state, alerts: [] }
+  const open = incident?.condition ?? null
+  if (change === null || (change !== 'waived' && open !== null && isLull(open, condition, recent)))
+    return { state, alerts: [] }
   const since = suspicion?.since ?? report.run.endedAt
   const suspected = (kept: AlertCondition): Transition => ({
     state: { ...state, suspicions: [...state.suspicions, { profile, since, condition: kept }] },
@@ -121,7 +130,6 @@ const judged = (before: AlertState, watched: Watched, report: Report): Transitio
   if (condition !== null && needsSecondCheck({ change, condition, incident, suspicion, report, isFirst }))
     return suspected(condition)
   // One failed read of the Admin API does not end an outage. A second one does, because services may no longer be checked at all.
-  const open = incident?.condition ?? null
   if (change === 'resolved' && suspicion === undefined && open !== null && overlooks(report, open))
     return suspected(open)
   const content = alertContentOf(watched.cluster, report, waived)

@@ -1,0 +1,48 @@
+import { isServiceOutage } from '@restate-preflight/engine'
+import type { AlertCondition } from './condition.ts'
+
+/** An outage of a service that goes on, or has ended a short time ago. */
+export interface RecentOutage {
+  readonly key: string
+  readonly seenAt: string
+  readonly hasEnded: boolean
+  readonly hasRelapsed: boolean
+}
+
+/** An outage that returns within this time is a relapse. It then has to stay away for as long. */
+const quietMs = 30 * 60_000
+
+/** The recent outages after a check that has found this condition. */
+export const trackOutages = (
+  before: readonly RecentOutage[],
+  condition: AlertCondition | null,
+  now: string,
+): readonly RecentOutage[] => {
+  const recent = before.filter(({ seenAt }) => Math.abs(Date.parse(now) - Date.parse(seenAt)) < quietMs)
+  const current = condition?.outages?.filter(isServiceOutage) ?? []
+  return [
+    ...recent.filter(({ key }) => !current.includes(key)).map((one) => ({ ...one, hasEnded: true })),
+    ...current.map((key) => {
+      const hasRelapsed = recent.some((one) => one.key === key && (one.hasEnded || one.hasRelapsed))
+      return { key, seenAt: now, hasEnded: false, hasRelapsed }
+    }),
+  ]
+}
+
+/** Whether nothing has changed, except that outages which have relapsed are gone for now, with the findings about services. */
+export const isLull = (
+  reported: AlertCondition,
+  condition: AlertCondition | null,
+  recent: readonly RecentOutage[],
+): boolean => {
+  const { outages = [], problems = [], isBlind = false } = condition ?? {}
+  const gone = (reported.outages ?? []).filter((key) => !outages.includes(key))
+  return (
+    !isBlind &&
+    gone.length > 0 &&
+    gone.every((key) => recent.some((one) => one.key === key && one.hasRelapsed)) &&
+    outages.every((key) => reported.outages?.includes(key)) &&
+    problems.every((key) => reported.problems.includes(key)) &&
+    reported.problems.every((key) => problems.includes(key) || key.startsWith('services/'))
+  )
+}
