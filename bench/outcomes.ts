@@ -1,6 +1,6 @@
 /**
  * Measures what `check` costs a real server that retains 100,000 and 1,000,000 calls, while 200 calls are retried, and how busy a command
- * that waits keeps it. The figures are medians of the server's CPU time, and the largest growth of its memory in one run.
+ * that waits keeps it. The figures are medians of the server's CPU time, and the largest growth of its allocated memory in one run.
  * Both servers are checked in turn, because the speed of a shared machine varies.
  * A server that has just made its calls reuses their memory, which hides the cost of a check. So the larger one is also checked after a restart.
  *
@@ -133,6 +133,6 @@ printFigures(
     goal: 2,
     recorded: 1.05,
   },
-  { figure: 'MB of memory', value: Math.max(...large.costs.map(({ residentMb }) => residentMb)), goal: 50 },
-  { figure: 'MB of memory after a restart', value: restarted.residentMb, goal: 50 },
+  { figure: 'MB of memory', value: Math.max(...large.costs.map(({ allocatedMb }) => allocatedMb)), goal: 50 },
+  { figure: 'MB of memory after a restart', value: restarted.allocatedMb, goal: 50 },
 )

@@ -37,7 +37,7 @@ export interface Report {
   readonly cluster: {
     readonly name: string | null
     readonly impact: { readonly problem: string | null; readonly effect: string }
-    readonly outages: readonly { readonly problem: string }[]
+    readonly outages: readonly { readonly problem: string; readonly service?: string }[]
     readonly fingerprint: string | null
     readonly lifecycle: {
       readonly state: string

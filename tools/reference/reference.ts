@@ -10,6 +10,7 @@ import { exitCodesPage } from './exit-codes-page.ts'
 import { factsPage } from './facts-page.ts'
 import { faultMatrixPage } from './fault-matrix-page.ts'
 import { formatsPage } from './formats-page.ts'
+import { judgePage } from './judge-page.ts'
 import { messagesPage } from './messages-page.ts'
 import { schemaPage } from './schema-page.ts'
 import { sdksPage } from './sdks-page.ts'
@@ -30,6 +31,7 @@ export const referencePages = async (
     ['facts', factsPage(root, checks, pageOf)],
     ['fault-matrix', faultMatrixPage(join(root, 'e2e/recorded/faults'), checks, pageOf)],
     ['formats', formatsPage([...reportSchemas().keys()])],
+    ['judge', judgePage()],
     ['messages', messagesPage(checks, pageOf)],
     ['metadata-fields', metadataFieldsPage(root)],
     ['sdks', sdksPage()],

@@ -56,7 +56,7 @@ export interface CollectOptions {
    * such fact, and no query has to show that the partitions answer. Default: a sample, where the server can provide one.
    */
   readonly calls?: 'all' | 'if-few' | 'none' | undefined
-  /** A release under test. The groups of calls are split at its time and at `splits`, and a sample has only its services. */
+  /** A release under test. The groups of calls are split at its time and at `splits`, a sample favors its services, and failed steps are looked up. */
   readonly release?:
     | { readonly since: string; readonly services: readonly string[]; readonly splits?: readonly string[] }
     | undefined

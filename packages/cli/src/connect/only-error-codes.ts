@@ -21,6 +21,13 @@ export const withOnlyErrorCodes = (snapshot: Snapshot): Snapshot => {
           ...(error && { error: { ...error, reason: onlyErrorCode(error.reason) } }),
         })),
       }),
+      ...(outcomes.failedSteps && {
+        failedSteps: outcomes.failedSteps.map((step) => ({
+          ...step,
+          step: '',
+          reason: onlyErrorCode(step.reason),
+        })),
+      }),
       handlers: outcomes.handlers.map(({ failedInARow: row, ...rest }) => ({
         ...rest,
         failedInARow: row && { ...row, reason: onlyErrorCode(row.reason) },

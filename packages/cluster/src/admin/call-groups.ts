@@ -22,7 +22,7 @@ export const callGroupsIn = (
   open: readonly OpenRow[] | undefined,
   deployments: readonly Deployment[],
   nowMs: number,
-): readonly CallGroup[] => {
+): Readonly<Record<'sampled' | 'unsampled', readonly CallGroup[]>> => {
   const ageOf = (ms: number): number => Math.max(nowMs - ms, 0) / 1_000
   const kinds = new Map<string, number>()
   const errorOf = (text: string, status = 500, code?: string): CallError => {
@@ -47,11 +47,15 @@ export const callGroupsIn = (
     seconds: Math.max(Math.round(row.took_ms / row.count), 0) / 1_000,
     ...(row.erred !== undefined && { erredSeconds: ageOf(row.erred) }),
     ...(row.example !== undefined && { example: row.example }),
-    ...(row.caller !== undefined && state !== 'succeeded' && state !== 'failed' && { caller: row.caller }),
+    ...(row.caller !== undefined && { caller: row.caller }),
   })
   const ofCounts = (row: CountRow): CallGroup | [] => {
     const { result, status, reason = '' } = row
-    const as = (state: CallState) => groupOf(row, state, nowMs - row.first_ms, nowMs - row.last_ms)
+    const weight = Math.round((100 * (row.estimate ?? row.count)) / row.count) / 100
+    const as = (state: CallState): CallGroup => ({
+      ...groupOf(row, state, nowMs - row.first_ms, nowMs - row.last_ms),
+      ...(weight > 1 && { weight }),
+    })
     if (result === results.succeeded) return as('succeeded')
     if (result === results.failed)
       return { ...as('failed'), error: errorOf(reason, Number(/^\[(\d+)\]/.exec(reason)?.[1] ?? 500)) }
@@ -59,22 +63,24 @@ export const callGroupsIn = (
     return result === results.open && status !== 'scheduled' && open === undefined ? as('running') : []
   }
   const ofOpen = (row: OpenRow): CallGroup | [] => {
-    const { state, lock, blocked_on: limit } = row
-    const group = groupOf(row, state, row.first_since, row.newest[0] ?? row.first_since)
-    if (!isFailing(row))
-      return {
-        ...group,
-        ...(lock !== undefined && { lock }),
-        ...(state === 'unstarted' && limit != null && { limit }),
-      }
-    const [message, failedOn] = [messageOf(row), earlierDeployment(row, deployments)]
-    if (message === undefined) return []
+    const { state, lock, blocked_on: limit, resumed } = row
+    // Until the service answers, nothing shows that a further attempt has got past the error.
+    const isUnanswered = state === 'running' && row.deployment === undefined
+    const message = isFailing(row) || isUnanswered ? messageOf(row) : undefined
+    if (isFailing(row) && message === undefined) return []
+    const failedOn = isFailing(row) ? earlierDeployment(row, deployments) : undefined
     return {
-      ...group,
+      ...groupOf(row, state, row.first_since, row.newest[0] ?? row.first_since),
+      ...(lock !== undefined && { lock }),
+      ...(state === 'unstarted' && limit != null && { limit }),
       ...(failedOn !== undefined && { deployment: failedOn ?? '' }),
-      error: errorOf(message, row.error_status, row.code),
+      ...(message !== undefined && { error: errorOf(message, row.error_status, row.code) }),
+      ...(resumed !== undefined && { resumed }),
     }
   }
-  const isSampled = (row: GroupRow): boolean => row.is_sampled
-  return [...counts.filter(isSampled).flatMap(ofCounts), ...(open ?? []).filter(isSampled).flatMap(ofOpen)]
+  const groupsOf = (isSampled: boolean): readonly CallGroup[] => [
+    ...counts.filter((row) => row.is_sampled === isSampled).flatMap(ofCounts),
+    ...(open ?? []).filter((row) => row.is_sampled === isSampled).flatMap(ofOpen),
+  ]
+  return { sampled: groupsOf(true), unsampled: groupsOf(false) }
 }

@@ -40,7 +40,12 @@ export interface CountRow extends GroupRow {
   readonly reason?: string
   readonly created: string
   readonly last_created?: string
+  readonly first_due?: string
   readonly last_due?: string
+  /** For ended calls in a sample, the number of calls that they stand for. */
+  readonly estimate?: number
+  /** Some IDs of successes, separated by spaces. */
+  readonly success_ids?: string
   /** Up to `maxIds` IDs of open calls, separated by spaces. */
   readonly open_ids?: string
   readonly now: string
@@ -54,9 +59,9 @@ export const openCallsIn = (rows: readonly CountRow[]): readonly OpenCalls[] =>
       const [first] = same.toSorted((a, b) => compareText(a.example ?? '', b.example ?? ''))
       if (first === undefined || first.status === 'completed') return []
       const { service, handler, deployment = null, status, example = '', now } = first
-      const due = same.flatMap(({ last_due: time }) =>
-        time === undefined ? [] : 0 - secondsSince(time, now),
-      )
+      const due = same
+        .flatMap((row) => [row.first_due, row.last_due])
+        .flatMap((time) => (time === undefined ? [] : 0 - secondsSince(time, now)))
       const ids = same.flatMap(({ open_ids: text }) => text?.match(/\S+/g) ?? [])
       return [
         {
@@ -71,6 +76,7 @@ export const openCallsIn = (rows: readonly CountRow[]): readonly OpenCalls[] =>
           maxIdleSeconds: secondsOf(Math.max(...same.map(({ first_ms: ms }) => ms))),
           minIdleSeconds: lastOf(same),
           lastDueInSeconds: status === 'scheduled' && due.length > 0 ? Math.max(...due) : null,
+          ...(status === 'scheduled' && new Set(due).size > 1 && { firstDueInSeconds: Math.min(...due) }),
         },
       ]
     })

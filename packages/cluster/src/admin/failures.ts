@@ -22,6 +22,7 @@ export interface FailingRow extends HandlerRow {
   readonly escaped_message?: string
   readonly last_failure?: string
   readonly queued?: number
+  readonly resumed?: 'waiting' | 'failed'
   /** When the last attempt of any of the calls failed. Restate does not always show where it ran. */
   readonly attempted?: string
   readonly attempted_on?: string
@@ -43,7 +44,7 @@ export const failingCallsIn = (
   context: FailureContext,
 ): readonly FailingCalls[] => {
   const keyOf = (row: FailingRow) =>
-    `${handlerKey(row)} ${row.deployment ?? '~'} ${row.state === 'paused'} ${row.code ?? '~'}`
+    `${handlerKey(row)} ${row.deployment ?? '~'} ${row.state === 'paused'} ${row.code ?? '~'} ${row.resumed ?? ''}`
   const rows = [...Map.groupBy(open.filter(isFailing), keyOf)]
     .sort(([a], [b]) => compareText(a, b))
     .map(([, same]) => same.sort((a, b) => a.first_since - b.first_since).reduce(merged))
@@ -75,6 +76,7 @@ export const failingCallsIn = (
       ...(kind !== undefined && { kind }),
       ...(failedOn !== undefined && { failedOn }),
       ...(isRecovering(row, own, context.nowMs) && { isRecovering: true }),
+      ...(row.resumed === 'failed' && { hasFailedAgain: true }),
       partitionKeys: row.partition_keys.map(roughly),
     }
   })
@@ -123,14 +125,14 @@ const isRecovering = (row: FailingRow, successes: readonly CountRow[], nowMs: nu
   return fromMs < toMs && since.length > 0 && since.every((ms) => ms > toMs)
 }
 
-/** The text of the last error; undefined after a pause by an operator. */
+/** The text of the last error; undefined if an operator has paused a call without one. */
 export const messageOf = ({
   escaped_message: escaped,
   last_failure: failure,
 }: FailingRow): string | undefined => (escaped === undefined ? failure : unescaped(escaped))
 
 /** The server shortens the text, possibly in the middle of an escape sequence. */
-const unescaped = (text: string): string =>
+export const unescaped = (text: string): string =>
   JSON.parse(`"${/^(?:[^\\]|\\u[0-9a-f]{4}|\\[^u])*/i.exec(text)?.[0]}"`) as string
 
 /** Restate gives most failures of a request the code RT0010, so only their texts differ. The first match applies. */
@@ -167,17 +169,23 @@ const kindsIn = (rows: readonly FailingRow[], hidesRefusals: boolean) => {
   }
 }
 
-/** Where calls without a pin have failed, unless that is the latest deployment of their service. Null if it was removed. */
+/** Where calls without a pin, or calls that were moved, have failed, unless that is the latest deployment of their service. Null if it was removed. */
 export const earlierDeployment = (row: FailingRow, all: readonly Deployment[]): string | null | undefined => {
   const { service, deployment, attempted, attempted_on: id } = row
-  if (deployment !== undefined || attempted === undefined || messageOf(row) === undefined) return undefined
+  if (attempted === undefined || messageOf(row) === undefined) return undefined
   const own = all.filter(({ services }) => services.includes(service))
+  const latestAt = (ms: number) => own.findLast(({ createdAt }) => Date.parse(createdAt) <= ms)
+  if (deployment !== undefined) {
+    const first = latestAt(row.first_since)
+    const wasMoved = row.resumed === 'waiting' && deployment === own.at(-1)?.id && first?.id !== deployment
+    return wasMoved ? (first?.id ?? null) : undefined
+  }
   // An attempt to connect can begin before a registration, and fail after it.
   const named = errorText(messageOf(row) ?? '').replace('***@', '')
   const used =
     id === undefined
       ? (own.findLast(({ address }) => named.includes(`error when calling '${address}'`)) ??
-        own.findLast(({ createdAt }) => Date.parse(createdAt) <= utcMs(attempted)))
+        latestAt(utcMs(attempted)))
       : own.find((one) => one.id === id)
   return used === own.at(-1) ? undefined : (used?.id ?? null)
 }

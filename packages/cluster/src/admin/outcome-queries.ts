@@ -1,7 +1,7 @@
 import { durationSteps } from '@restate-preflight/core/model'
 import { waitingColumn } from './ended-waits.ts'
 import { maxRows } from './queries.ts'
-import { rowsToRead, type Sample } from './sample.ts'
+import { rowsToRead, type Sample, weighted } from './sample.ts'
 
 /** The period for which reports count calls. */
 export const windowSeconds = 900
@@ -22,6 +22,8 @@ export interface CallScope {
   readonly hasScheduler: boolean
   /** Whether the open calls are known to be few enough for the server to hold their IDs in memory. */
   readonly listsIds: boolean
+  /** Whether a few IDs of successes are wanted, to look at their steps. */
+  readonly listsSuccesses?: boolean
 }
 
 /**
@@ -33,7 +35,7 @@ export const countsQuery = (scope: CallScope): string => `-- restate-preflight: 
       SELECT *, ${nowMs} - changed AS age, coalesce(ended, ${nowMs}) - started AS took,
         CASE WHEN ended IS NULL THEN ${results.open} WHEN failure IS NULL THEN ${results.succeeded}
           WHEN failure IN (${cancellations}) THEN ${results.cancelled} ELSE ${results.failed} END AS result
-      FROM ${callsIn(scope, false)} WHERE is_sampled OR ended IS NULL
+      FROM ${weighted(callsIn(scope, false), scope.sample)} WHERE is_sampled OR ended IS NULL
     ), bins AS (
       SELECT service, handler, deployment, status, invoked_by, caller, result, is_sampled,
         CASE WHEN result = ${results.open} THEN ${periods.recent} WHEN age >= ${windowSeconds * 1_000} THEN ${periods.earlier}
@@ -43,10 +45,11 @@ export const countsQuery = (scope: CallScope): string => `-- restate-preflight: 
         ${binOf('age', 2)} AS age_bin, ${binOf('took', 2)} AS took_bin, ${eraOf(scope, 'changed')} AS era,
         left(regexp_replace(left(failure, 80), ' \\S*\\d\\S*', '', 'g'), 7) AS kind,
         CASE WHEN result <> ${results.failed} THEN 0 WHEN age < ${windowSeconds * 1_000} THEN age / 100 ELSE age / 60000 END AS moment,
-        count(*) AS count, min(age) AS last, max(age) AS first, min(left(failure, 300)) AS reason,
+        count(*) AS count, sum(weight) AS estimate, min(age) AS last, max(age) AS first, min(left(failure, 300)) AS reason,
         min(CASE WHEN result <> ${results.succeeded} OR took >= 1000 THEN id END) AS example, min(erred) AS erred,
         min(started) AS first_start, max(started) AS last_start, sum(took) AS took_ms,
         min(created_at) AS created, max(created_at) AS last_created, max(scheduled_start_at) AS last_due,
+        min(scheduled_start_at) AS first_due, ${successIds(scope)} AS success_ids,
         ${scope.listsIds ? openIds : "''"} AS open_ids
       FROM calls GROUP BY ${columns(15)}
     ), compared AS (
@@ -57,6 +60,7 @@ export const countsQuery = (scope: CallScope): string => `-- restate-preflight: 
       FROM bins
     )
     SELECT service, handler, deployment, status, invoked_by, caller, result, is_sampled, period, steps, in_a_row, sum(count) AS count,
+      sum(estimate) AS estimate, min(first_due) AS first_due, min(success_ids) AS success_ids,
       min(last) AS last_ms, max(first) AS first_ms, min(reason) AS reason, min(example) AS example, min(erred) AS erred,
       min(first_start) AS first_start, max(last_start) AS last_start, sum(took_ms) AS took_ms,
       min(created) AS created, max(last_created) AS last_created, max(last_due) AS last_due, min(open_ids) AS open_ids, now() AS now
@@ -66,9 +70,10 @@ export const countsQuery = (scope: CallScope): string => `-- restate-preflight: 
  * The table `states`, which shows for each call that is queued, running or paused why it has not ended.
  *
  * Since Restate 1.8, a call that waits for its next attempt is `ready` and has no `last_failure`, and paused calls never have one. The
- * events of the journal show the errors in all versions. A call that runs again after one error may succeed, so it needs two, except in
- * the first second of the attempt: Restate 1.8 starts attempts on whole seconds, so all failing calls can run at once. `listingQuery` lists
- * the same calls for commands.
+ * events of the journal show the errors in all versions. An error stands until the journal grows, also after a pause or a move, which
+ * renew `changed`. A call that runs again after one error may succeed, so it needs two, except in the first second of the attempt:
+ * Restate 1.8 starts attempts on whole seconds, so all failing calls can run at once. A connection is refused at once, so an attempt that
+ * lasts has got past that error.
  *
  * A queue moves when a call at its head starts, and when a call ends that has waited in it. While the key passes to the next call,
  * no running call holds it. So calls also wait behind a call if their queue has just moved, or if only the scheduler shows the lock.
@@ -79,9 +84,10 @@ export const openStates = (scope: CallScope): string => `
         AND (ended IS NULL OR (ended > ${nowMs} - 30000 AND running - started > 1000))
     ), errors AS (
       SELECT ${carried}, min(${msOf('appended_at')}) AS failing_since, count(owner) AS errors,
+        count(owner) FILTER (WHERE ${msOf('appended_at')} >= changed - 1) AS new_errors,
         last_value(event_json ORDER BY appended_at) AS event, greatest(last_start_at, max(appended_at)) AS attempted
-      FROM open LEFT JOIN (SELECT id AS owner, appended_at, event_json FROM ${errorEventsIn(scope, true)})
-        ON owner = id AND ${msOf('appended_at')} >= changed - 1
+      FROM open LEFT JOIN (SELECT id AS owner, appended_at, event_json, after_journal_entry_index AS entry FROM ${errorEventsIn(scope, true)})
+        ON owner = id AND entry + 1 >= journal_size
       GROUP BY ${carried}
     ), queues AS (
       SELECT *, max(ended) OVER queue AS last_end, bool_or(status IN ('running', 'suspended')) OVER queue AS head_works,
@@ -92,10 +98,12 @@ export const openStates = (scope: CallScope): string => `
     ), states AS (
       SELECT *, CASE WHEN status = 'paused' THEN 'paused'
         WHEN status = 'backing-off' OR (errors > 0 AND (status = 'ready' OR (status = 'running'
-          AND (errors > 1 OR retry_count > 2 OR attempted > now() - INTERVAL '1 second')))) THEN 'retrying'
+          AND (attempted > now() - INTERVAL '1 second'
+            OR ((new_errors > 1 OR (new_errors > 0 AND retry_count > 2)) AND event !~ 'unable to reach.*Connection refused'))))) THEN 'retrying'
         WHEN status = 'running' THEN 'running' WHEN status = 'ready' OR key IS NULL THEN 'unstarted'
         WHEN head_works OR greatest(head_since, last_end) > ${nowMs} - 1000 THEN 'behind-call'
         WHEN head_since IS NOT NULL THEN 'behind-failure' WHEN blocked_on = 'lock' THEN 'behind-call' ELSE 'unstarted' END AS state,
+        CASE WHEN status = 'paused' OR errors = new_errors THEN NULL WHEN new_errors = 0 THEN 'waiting' ELSE 'failed' END AS resumed,
         coalesce(failing_since, CASE WHEN status IN ('pending', 'ready') THEN greatest(changed, started, head_since, last_end) END, changed) AS since
       FROM ${scope.hasScheduler ? '(SELECT id AS blocked, blocked_on FROM sys_scheduler) RIGHT JOIN queues ON blocked = vqueue_id' : '(SELECT *, CAST(NULL AS VARCHAR) AS blocked_on FROM queues)'}
       WHERE status NOT IN ('completed', 'suspended')
@@ -105,7 +113,7 @@ export const openStates = (scope: CallScope): string => `
 export const openQuery = (scope: CallScope): string => `-- restate-preflight: open${openStates(scope)}
     SELECT service, handler, deployment, caller, is_sampled, state, state = 'running' AND waits AS waits,
       coalesce(regexp_match(event, '"restate_doc_error_code":"(\\w+)"')[1], last_failure_error_code) AS code,
-      CAST(regexp_match(event, '"error_code":(\\d+)')[1] AS INT) AS error_status,
+      CAST(regexp_match(event, '"error_code":(\\d+)')[1] AS INT) AS error_status, resumed,
       count(*) AS count, first_value(id ORDER BY since) AS example, min(since) AS first_since, min(erred) AS erred,
       min(started) AS first_start, max(started) AS last_start, sum(${nowMs} - started) AS took_ms,
       array_slice(array_agg(since ORDER BY since DESC), 1, 20) AS newest, array_slice(array_agg(id), 1, ${maxIds}) AS ids,
@@ -116,13 +124,19 @@ export const openQuery = (scope: CallScope): string => `-- restate-preflight: op
       last_value(CASE WHEN state LIKE 'behind%' THEN left(key, 100) END ORDER BY queued) AS lock,
       min(nullif(blocked_on, 'lock')) AS blocked_on, ${waitingColumn("state = 'running' AND waits")}
     FROM states
-    GROUP BY ${columns(9)}, ${binOf(`${nowMs} - since`, 2)}, ${binOf(`${nowMs} - started + 1`, 4)}, ${eraOf(scope, 'since')}, least(journal_size, 8)
+    GROUP BY ${columns(10)}, ${binOf(`${nowMs} - since`, 2)}, ${binOf(`${nowMs} - started + 1`, 4)}, ${eraOf(scope, 'since')}, least(journal_size, 8)
     LIMIT ${maxRows + 1}`
 
 /** Advice names up to this many calls by their IDs. */
 export const maxIds = 10
 
 const openIds = `array_to_string(array_slice(array_agg(id) FILTER (WHERE ended IS NULL), 1, ${maxIds}), ' ')`
+
+/** A sample of four calls that needs no memory. IDs are random. */
+const successIds = ({ listsSuccesses = false }: CallScope): string =>
+  listsSuccesses
+    ? "concat_ws(' ', min(id), max(id), first_value(id ORDER BY started), last_value(id ORDER BY started))"
+    : "''"
 
 /** The failures of calls that an operator or a caller has ended. */
 const cancellations = "'[409] Cancelled', '[409] cancelled', '[409] canceled', '[409] killed'"
@@ -152,7 +166,8 @@ const eraOf = ({ splits }: CallScope, changed: string): string =>
   ].join(' + ')
 
 const errorEventsIn = ({ sample }: CallScope, onlyOpen: boolean): string =>
-  `${rowsToRead('sys_journal_events', sample, onlyOpen)} WHERE event_type IN ('TransientError', 'Paused')`
+  `${rowsToRead('sys_journal_events', sample, onlyOpen)} WHERE event_type IN ('TransientError', 'Paused')
+    AND strpos(event_json, '"error_message"') > 0`
 
 /**
  * One row for each call, with its times in milliseconds. The view `sys_invocation` lacks the partition key, so its status is derived here.

@@ -1,22 +1,23 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { compareText, type facts, PreflightError, type FactValue } from '@restate-preflight/core'
 import { hasAbility } from '@restate-preflight/core/helpers'
-import { countOf, freshSeconds, instantOf, type serviceFacts } from '@restate-preflight/core/host'
+import { countOf, instantOf, type serviceFacts } from '@restate-preflight/core/host'
 import type { AdminApi, InvocationStatus } from '@restate-preflight/core/model'
 import type { CollectOptions } from '../options.ts'
 import type { AdminClient } from './admin-client.ts'
-import { callGroupsIn, type OpenRow } from './call-groups.ts'
-import { type CountRow, lastOf, openCallsIn, successesBy } from './counts.ts'
+import { lastOf, openCallsIn, successesBy } from './counts.ts'
 import { deadlocksIn, inCycles, type WaitRow } from './deadlocks.ts'
-import { falseWaitsIn } from './ended-waits.ts'
+import { readFailedSteps } from './failed-steps.ts'
 import { failingCallsIn } from './failures.ts'
-import { type CallScope, countsQuery, openQuery, windowSeconds } from './outcome-queries.ts'
+import { once } from './once.ts'
+import { type CallScope, windowSeconds } from './outcome-queries.ts'
 import { openCallersIn, outcomesIn } from './outcomes.ts'
 import { withPositions } from './positions.ts'
-import { maxRows, maxSuspects, queries, utcMs } from './queries.ts'
+import { maxRows, maxSuspects, queries } from './queries.ts'
 import { restMs } from './query-budget.ts'
+import { type CallRead, idleIn, readCalls, readGroups, sampleCalls } from './read-calls.ts'
 import { deploymentsIn, registeredServicesIn, subscriptionsIn } from './registry.ts'
-import { chooseSample, hasManyCalls, maxScanned } from './sample.ts'
+import { hasManyCalls, maxScanned, retainedIn, type Sample } from './sample.ts'
 import { readStalled, type SlotRow, withoutSlotIn } from './slots.ts'
 
 /** A function for each fact about services. Requests that several of them need are sent once. */
@@ -57,7 +58,7 @@ export const serviceReads = (
   const services = once(async () => registeredServicesIn(await client.get('/services', signal)))
   const subscriptions = once(async () => subscriptionsIn(await client.get('/subscriptions', signal)))
   const hasScheduler = hasAbility(api.version, 'scheduler')
-  const scope = once(async (): Promise<CallScope> => {
+  const read = once(async (): Promise<CallRead> => {
     if (calls === 'if-few' && restMs(client.url) > 1_000)
       throw new PreflightError('RP4023', 'the last queries were slow')
     const hasCounters = hasAbility(api.version, 'queue-counters')
@@ -72,38 +73,23 @@ export const serviceReads = (
       release?.since ?? [],
       release?.splits ?? [],
     ].flat()
-    const sample = isLarge && calls !== 'all' ? await chooseSample(query, release?.services) : undefined
-    return {
+    const scopeOf = (sample: Sample | undefined): CallScope => ({
       hasScheduler,
       splits: [...new Set(times.map(Date.parse))],
       sample,
       listsIds: hasCounters && (!isLarge || sample !== undefined),
-    }
+      listsSuccesses: release !== undefined,
+    })
+    const source = { query, version: api.version, deployments: registered, release, scopeOf }
+    return isLarge && calls !== 'all' ? sampleCalls(source) : readCalls(source)
   })
-  const counts = once(async () => query<CountRow>(countsQuery(await scope())))
-  /** The time of the counts, from which the ages of later queries are measured too. It is 0 without any calls. */
-  const timeOf = ([first]: readonly CountRow[]): number => (first === undefined ? 0 : utcMs(first.now))
-  const idle = async (...statuses: readonly InvocationStatus[]) =>
-    (await counts()).filter(
-      ({ status, first_ms: ms }) =>
-        statuses.some((one) => one === status) && (status === 'paused' || ms >= freshSeconds * 1_000),
-    )
-  const open = once(async (): Promise<readonly OpenRow[] | undefined> => {
-    if ((await idle('pending', 'paused', 'ready', 'running', 'backing-off')).length === 0) return undefined
-    const rows = await query<OpenRow>(openQuery(await scope()))
-    const idleSinceMs = timeOf(await counts()) - freshSeconds * 1_000
-    const waiting = new Set(rows.filter((row) => row.waits === true && row.first_since <= idleSinceMs))
-    const states = await falseWaitsIn(
-      [...waiting].sort((a, b) => a.first_since - b.first_since),
-      query,
-    )
-    return rows.map((row) => (waiting.has(row) ? { ...row, state: states.get(row) ?? 'waiting' } : row))
-  })
+  const counts = async () => (await read()).counts
+  const idle = async (...statuses: readonly InvocationStatus[]) => idleIn(await counts(), ...statuses)
   const withoutSlot = once(async () =>
     (await idle('ready', 'pending')).length === 0 ||
     !(await counts()).some(({ status }) => status === 'running')
       ? []
-      : (await query<SlotRow>(hasScheduler ? queries.blocked((await scope()).sample) : queries.ready)).map(
+      : (await query<SlotRow>(hasScheduler ? queries.blocked((await read()).sample) : queries.ready)).map(
           withoutSlotIn,
         ),
   )
@@ -113,46 +99,48 @@ export const serviceReads = (
     services,
     subscriptions,
     invocations: async () => {
-      const rows = await counts()
+      const { counts: rows, nowMs } = await read()
       const delivering = rows.flatMap((row) => (row.invoked_by === 'subscription' ? (row.caller ?? []) : []))
       const successes = [...successesBy(rows, ({ service }) => service)].sort(([a], [b]) => compareText(a, b))
       return {
         open: openCallsIn(rows),
         succeeded: successes.map(([service, own]) => ({ service, lastSeconds: lastOf(own) })),
         delivering: [...new Set(delivering)].sort(compareText),
-        ...(rows.length > 0 && { now: instantOf(timeOf(rows)) }),
+        ...(rows.length > 0 && { now: instantOf(nowMs) }),
       }
     },
     outcomes: async () => {
-      const [{ sample }, rows, details] = await Promise.all([scope(), counts(), open()])
+      const { sample, counts: rows, nowMs, open } = await read()
+      const groups = await readGroups(await read())
       const ended = countOf(rows.filter(({ status }) => status === 'completed'))
+      const estimated = rows.map((row) => ({ ...row, count: row.estimate ?? row.count }))
+      const tested = rows.filter(({ service }) => release?.services.includes(service))
       return {
-        now: rows.length === 0 ? null : instantOf(timeOf(rows)),
+        now: rows.length === 0 ? null : instantOf(nowMs),
         windowSeconds,
-        groups: await withPositions(
-          callGroupsIn(rows, details, await deployments(), timeOf(rows)),
-          (sql) => client.query(sql, signal),
-          api.version,
-        ),
-        ...(sample && { sample: { calls: ended, retained: sample.retained } }),
-        handlers: outcomesIn(rows, details ?? [], timeOf(rows)),
+        groups: await withPositions(groups, (sql) => client.query(sql, signal), api.version),
+        ...(sample && { sample: { calls: ended, retained: retainedIn(sample) } }),
+        handlers: outcomesIn(estimated, (await open()) ?? [], nowMs),
+        ...(release && { failedSteps: await readFailedSteps(tested, Date.parse(release.since), query) }),
         ...openCallersIn(rows),
       }
     },
-    failingCalls: async () =>
-      failingCallsIn((await open()) ?? [], {
+    failingCalls: async () => {
+      const { counts, nowMs, open } = await read()
+      return failingCallsIn((await open()) ?? [], {
         deployments: await deployments(),
-        counts: await counts(),
-        nowMs: timeOf(await counts()),
+        counts,
+        nowMs,
         hidesRefusals: !hasAbility(api.version, 'connection-errors'),
-      }),
+      })
+    },
     callsWithoutSlot: withoutSlot,
     stalledCalls: async () =>
-      (await withoutSlot()).length === 0 ? [] : readStalled(query, hasScheduler, (await scope()).sample),
+      (await withoutSlot()).length === 0 ? [] : readStalled(query, hasScheduler, (await read()).sample),
     deadlockedCalls: async () => {
       if (!(await idle('pending')).some((row) => row.invoked_by === 'service')) return []
       const registered = await services()
-      const suspects = inCycles(await query<WaitRow>(queries.waits((await scope()).sample)), registered)
+      const suspects = inCycles(await query<WaitRow>(queries.waits((await read()).sample)), registered)
       const callers = [...new Set(suspects.map(({ caller }) => caller))].slice(0, maxSuspects)
       if (callers.length === 0) return []
       const callees = new Set(
@@ -194,9 +182,4 @@ export const rowsOf = async <Row>(
       await delay(pauseMs, undefined, { signal }).catch(() => undefined)
     }
   }
-}
-
-const once = <T>(read: () => Promise<T>): (() => Promise<T>) => {
-  let started: Promise<T> | undefined
-  return () => (started ??= read())
 }

@@ -7,7 +7,11 @@ const openCalls = (count: number, first = 0) =>
 /** A server without ended calls, whose open calls change between two queries. */
 const sampleWith = (...lists: readonly object[][]) => {
   const left = [...lists]
-  return chooseSample(async (sql) => (sql.includes('sys_vqueues') ? left.shift() : []) as never, undefined)
+  return chooseSample(async (sql) => (sql.includes('sys_vqueues') ? left.shift() : []) as never, {
+    services: 1,
+    focus: [],
+    isDeeper: false,
+  })
 }
 
 it('reads the calls that only one of the two lists has', async () => {

@@ -16,11 +16,11 @@ export interface CallGroup {
   readonly seconds: number
   /** The time since the first failed attempt of any of them. Missing if none was retried. */
   readonly erredSeconds?: number | undefined
-  /** The error with which they ended, or their last one if their journals have not grown since. */
+  /** The error with which they ended, are retried or paused, or last failed before the service sent anything. */
   readonly error?: CallError | undefined
   /** Set if they were resumed or moved after an error: they wait for the result of their next attempt, or have failed again. */
   readonly resumed?: 'waiting' | 'failed' | undefined
-  /** How much of their duration their own timers explain, by the journals of a few of them. It is only read for calls that seem late. */
+  /** How much of their duration their own timers explain, by the journal of one of them. It is only read for calls that seem late. */
   readonly timerSeconds?: number | undefined
   /** In a sample, how many calls each of these stands for. */
   readonly weight?: number | undefined
@@ -28,7 +28,7 @@ export interface CallGroup {
   readonly example?: string | undefined
   /** Where `example` is. Only some groups of calls that have been open for a while are looked up. */
   readonly position?: CallPosition | undefined
-  /** For open calls, the service that made them. */
+  /** The service that made the calls. */
   readonly caller?: string | undefined
   /** For queued calls, one of the keys that they wait for, or else the limit that holds them back, as Restate's scheduler names it. */
   readonly lock?: string | undefined

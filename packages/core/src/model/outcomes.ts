@@ -9,12 +9,28 @@ export interface CallOutcomes {
   readonly windowSeconds: number
   /** The calls by handler, state, age and duration. Missing in snapshots of older versions. */
   readonly groups?: readonly CallGroup[]
-  /** Set if Restate retains too many calls to read them all. All counts of ended calls, and all groups, are then those of the sample. */
+  /** Set if Restate retains too many calls to read them all. The groups then have the calls of the sample, and `handlers` has estimates. */
   readonly sample?: { readonly calls: number; readonly retained: number }
   /** Sums for the handlers with calls that have ended, are retried or have not moved. */
   readonly handlers: readonly HandlerOutcomes[]
+  /** The steps that have failed in calls which then succeeded. Only `verify` reads them. */
+  readonly failedSteps?: readonly FailedStep[]
   /** Who made the open calls of each handler. Missing if there are none, and in snapshots of older versions. */
   readonly openCallers?: readonly Pick<HandlerOutcomes, 'service' | 'handler' | 'callers'>[]
+}
+
+/** A step that has failed since a release, by a sample of the journals of successful calls. */
+export interface FailedStep {
+  readonly service: string
+  readonly handler: string
+  /** The name of the step, and the first line of one of its errors. Both can contain payload. */
+  readonly step: string
+  readonly reason: string
+  /** The status code of that error. */
+  readonly status: number
+  /** The calls in the sample, and those in which the step has failed. */
+  readonly before: { readonly calls: number; readonly failed: number }
+  readonly after: { readonly calls: number; readonly failed: number }
 }
 
 /** The calls of one handler on one deployment. */

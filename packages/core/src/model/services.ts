@@ -93,6 +93,8 @@ export interface OpenCalls extends Calls {
   readonly minIdleSeconds: number
   /** For scheduled calls, the time until the last one is due; null for all others. */
   readonly lastDueInSeconds: number | null
+  /** The time until the first one is due, if that is earlier. */
+  readonly firstDueInSeconds?: number
   /** The IDs of these calls, if there are at most ten. Missing before Restate 1.8, and after a scan of more than 100,000 calls. */
   readonly ids?: readonly string[]
 }
@@ -127,12 +129,14 @@ export interface FailingCalls extends Calls {
   /** Set if the request to the deployment has failed, and not the handler. Missing in snapshots of older versions. */
   readonly kind?: DeploymentFailure
   /**
-   * Set for calls without a pin that have not been tried on the latest deployment: the ID of the one that caused their error, or null if it
+   * Set for calls without a pin, and for moved calls, that have not been tried on the latest deployment: the ID of the one that caused their error, or null if it
    * was removed.
    */
   readonly failedOn?: string | null
   /** Set if no call of the handler succeeded while these failed, but one has since their last attempt. */
   readonly isRecovering?: true
+  /** Set if the calls were resumed or moved after an error, and have failed again. */
+  readonly hasFailedAgain?: true
   /** The partition keys of the calls in `newestSeconds`, rounded down to 16 bits. Missing in snapshots of older versions. */
   readonly partitionKeys?: readonly U64[]
   /** The IDs of these calls, if there are at most ten. Missing in snapshots of older versions. */

@@ -113,6 +113,20 @@ export const ordinaryCases: readonly Case[] = [
     'undecided',
     hoursOld,
   ],
+  [
+    'a nightly batch of heavier calls',
+    [later(60, [-7_000, 0]), later(60, [0, 120], { takes: 6 })],
+    'new-delay',
+    'undecided',
+    hoursOld,
+  ],
+  [
+    'such a batch in which calls hang',
+    [later(60, [-7_000, 0]), later(60, [0, 120], (index) => (index % 2 ? hang : { takes: 6 }))],
+    'all are slow',
+    'does-not-work',
+    hoursOld,
+  ],
   ['first calls whose streams break', [fresh(6, cutOff)], 'all fail', 'does-not-work'],
   [
     'long calls that run again after a broken stream',

@@ -78,7 +78,7 @@ export const chooseBaseline = (
   const steady = new Set(withoutBurst(past.flatMap(({ slices }) => slices)).slices)
   return periodOf(
     ordinaryPeriods(candidates).flatMap((period) =>
-      period.slices.filter((slice) => steady.has(slice) || isLongAndMild(period)),
+      isLongAndMild(period, past) ? period.slices : period.slices.filter((slice) => steady.has(slice)),
     ),
   )
 }
@@ -93,11 +93,13 @@ export const ordinaryPeriods = (all: readonly Period[]): readonly Period[] => {
   const best = sorted.find((period) => period.calls >= substantial(calls - failed)) ?? sorted[0]
   const isFine = (period: Period): boolean => !hasRisen(best ?? period, period, thresholds.incidentChance)
   const lastFine = all.findLastIndex(isFine)
-  return all.filter((period, index) => isFine(period) || (index < lastFine && isLongAndMild(period)))
+  return all.filter((period, index) => isFine(period) || (index < lastFine && isLongAndMild(period, all)))
 }
 
-const isLongAndMild = ({ slices, calls, failed }: Period): boolean =>
-  lengthOf(slices) >= thresholds.cycleSeconds && failed < thresholds.cycleShare * calls
+const isLongAndMild = ({ slices, calls, failed }: Period, all: readonly Period[]): boolean =>
+  failed < thresholds.cycleShare * calls &&
+  (lengthOf(slices) >= thresholds.cycleSeconds ||
+    calls >= Math.max(thresholds.substantialCalls, thresholds.substantialShare * totalOf(all).calls))
 
 /** The time from the first to the last of these slices. */
 const lengthOf = (slices: readonly Slice[]): number =>

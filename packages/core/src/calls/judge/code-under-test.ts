@@ -9,6 +9,8 @@ export interface CodeUnderTest {
   readonly since: string
   readonly until?: string | undefined
   readonly deployments: readonly string[]
+  /** If calls usually end within this time, reaching a wait is not enough. */
+  readonly watchSeconds?: number
 }
 
 /** The age of the code under test, which is infinite if it is not known, and whether calls belong to that code. */

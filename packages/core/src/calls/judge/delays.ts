@@ -42,6 +42,22 @@ export const beforeDelay = (evidence: Evidence): Share | undefined => {
   return isMoving && earlier.calls < thresholds.minBaselineCalls ? totalOf([]) : earlier
 }
 
+/** Whether the late calls get their answers, and are either few or came with a surge of work that builds no queue. */
+export const isMerelySlow = ({ groups, limits, trends }: Evidence): boolean => {
+  const { bad, sinceFirst, onsetSeconds } = trends.late
+  const unanswered = bad.filter((group) => !hasSucceeded(group))
+  if (sinceFirst.failed < thresholds.manyCalls) return countOf(unanswered) < limits.calls
+  const longest = Math.max(0, ...bad.filter(hasSucceeded).map(({ seconds }) => seconds))
+  const isAtWork = ({ state, seconds }: CallGroup): boolean =>
+    (state === 'running' || state === 'in-step') && seconds < thresholds.lateFactor * longest
+  const length = onsetSeconds - startedAgo(...bad).newest
+  const before =
+    countOlder(groups, 'started', onsetSeconds) -
+    countOlder(groups, 'started', onsetSeconds + thresholds.surgeFactor * length)
+  const hasPast = startedAgo(...groups).oldest > onsetSeconds + thresholds.surgeFactor * length
+  return unanswered.every(isAtWork) && hasPast && sinceFirst.failed > before
+}
+
 /** Whether these calls are in a queue that has moved since they arrived. Its head counts as failing for the moment before it starts. */
 export const isInMovingQueue = (group: CallGroup): boolean =>
   (group.state.startsWith('behind') || group.state === 'unstarted') &&

@@ -41,6 +41,7 @@ export const awaitedBy = (groups: readonly CallGroup[], snapshot: Snapshot): rea
   const oldest = Math.max(...groups.map(({ started }) => started[0]))
   return (valueOf(snapshot, facts.outcomes)?.groups ?? []).filter(
     (group) =>
+      isOpen(group) &&
       group.caller === parent.service &&
       handlerKey(group) !== handlerKey(parent) &&
       (name === undefined || handlerKey(group) === name) &&

@@ -13,6 +13,8 @@ export interface HandlerCalls {
   readonly limits: CallLimits
   /** The age of the code under test; infinite if it is not known. */
   readonly releaseSeconds: number
+  /** As in `CodeUnderTest`. */
+  readonly watchSeconds?: number | undefined
   /** Whether no call of the service gets through, so that one retried call is enough. */
   readonly isServiceDown: boolean
   /** The kinds of queues that have nothing to wait for. */

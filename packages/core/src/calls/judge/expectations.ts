@@ -31,6 +31,7 @@ export const learnExpectations = (
   all: readonly CallGroup[],
   limits: CallLimits,
   releaseSeconds: number,
+  watchSeconds = 0,
 ): Expectations => {
   const isEarlier = (group: CallGroup): boolean => startedAgo(group).oldest > releaseSeconds
   const before = all.filter(isEarlier)
@@ -58,7 +59,8 @@ export const learnExpectations = (
       limits.seconds > thresholds.outageSeconds ? limits.seconds : 0,
       ...timeouts.map(({ seconds }) => thresholds.timeoutFactor * seconds),
     )
-  const exceeds = (seconds: number): boolean => lateSeconds > lateAfter(seconds)
+  const exceeds = (seconds: number): boolean =>
+    usualSeconds > watchSeconds && lateSeconds > lateAfter(seconds)
   return {
     usualSeconds,
     lateSeconds,

@@ -70,6 +70,7 @@ export const handlerVerdicts = (
         ),
         limits,
         releaseSeconds,
+        watchSeconds: tested?.get(service)?.watchSeconds,
         isServiceDown: isUnreached || countOf(unanswered) >= limits.calls,
         stuckStates: mayMove ? [] : isIdle ? ['behind-failure', 'unstarted'] : ['behind-failure'],
       }

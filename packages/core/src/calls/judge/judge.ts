@@ -66,8 +66,8 @@ export const judgeCalls = (calls: HandlerCalls): CallVerdict => {
 }
 
 const classifyAll = (calls: HandlerCalls): ClassifiedCalls => {
-  const { groups, limits, releaseSeconds, stuckStates } = calls
-  const expected = learnExpectations(groups, limits, releaseSeconds)
+  const { groups, limits, releaseSeconds, watchSeconds, stuckStates } = calls
+  const expected = learnExpectations(groups, limits, releaseSeconds, watchSeconds)
   const results = new Map(groups.map((group) => [group, classify(group, expected, stuckStates)]))
   const having = (...wanted: readonly CallResult[]) =>
     groups.filter((group) => wanted.includes(results.get(group) ?? 'open'))

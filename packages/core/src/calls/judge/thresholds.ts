@@ -62,9 +62,9 @@ export const thresholdTable = {
   ],
   cycleSeconds: [
     7_200,
-    'A period that lasted this long and ended by itself belongs to the rhythm of the day.',
+    'A period that has come and gone belongs to the rhythm of the handler if it lasted this long, or had a substantial number and share of the calls.',
   ],
-  cycleShare: [0.2, 'With this share of bad calls or more, such a period is still an incident.'],
+  cycleShare: [0.25, 'With this share of bad calls or more, such a period is still an incident.'],
   pastOdds: [
     50,
     'An earlier period must make the calls this many times more likely. It is low, so that short incidents are found.',
@@ -114,6 +114,10 @@ export const thresholdTable = {
     0.8,
     'Late calls are a batch if this share arrived in the first half of the delay. Steady traffic has half.',
   ],
+  surgeFactor: [
+    10,
+    'Slow successes are also a batch if they arrive this many times as fast as the calls just before them.',
+  ],
   recentSeconds: [
     900,
     'For this time, an error or a delay is new, and ended calls describe a handler without further traffic.',
@@ -128,6 +132,18 @@ export const thresholdTable = {
     20,
     'While affected calls are open, a recovery is in doubt until this many calls have succeeded.',
   ],
+
+  // Pass a release
+  graceSeconds: [
+    20,
+    '`verify` waits this long for the calls of each active handler, so that a busy one cannot pass a release alone.',
+  ],
+  callsOfEach: [
+    20,
+    'It waits for this many calls of each. They show a new fault in a fifth of the calls 99 times in 100.',
+  ],
+  excludedRise: [0.2, 'While calls arrive, it also waits until this rise of a usual error is ruled out.'],
+  excludedChance: [1e-3, 'The significance level for that. The test is repeated at each read.'],
 } as const satisfies Record<string, readonly [value: number, reason: string]>
 
 /** The values of `thresholdTable`. */

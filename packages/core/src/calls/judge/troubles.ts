@@ -1,7 +1,7 @@
 import type { CallGroup } from '../../model/index.ts'
 import { changedAgo, startedAgo } from './ages.ts'
 import { chooseBaseline } from './baseline.ts'
-import { beforeDelay, isInMovingQueue } from './delays.ts'
+import { beforeDelay, isInMovingQueue, isMerelySlow } from './delays.ts'
 import type { Evidence } from './evidence.ts'
 import { recognizeErrors } from './known-errors.ts'
 import { hasRecovered } from './recovery.ts'
@@ -96,15 +96,12 @@ const endedBadly = (result: 'failed' | 'refused', evidence: Evidence): Match | u
 }
 
 const late = (evidence: Evidence): Match | undefined => {
-  const { limits, isDurationSet } = evidence
+  const { isDurationSet } = evidence
   const trend = evidence.trends.late
-  const { sinceFirst: period, bad } = trend
+  const { sinceFirst: period } = trend
   const earlier = beforeDelay(evidence)
-  // The callers of a few slow calls have got their answers.
-  const isMinor =
-    period.failed < thresholds.manyCalls &&
-    countOf(bad.filter((group) => !hasSucceeded(group))) < limits.calls
-  if (earlier === undefined || (isMinor && !isDurationSet && !isBlamed(trend, evidence))) return undefined
+  if (earlier === undefined || (!isDurationSet && !isBlamed(trend, evidence) && isMerelySlow(evidence)))
+    return undefined
   return isClearRise(isDurationSet ? fixedShare(0) : earlier, period, trend, evidence)
     ? { rule: 'more-late', result: 'late', trend, period }
     : undefined

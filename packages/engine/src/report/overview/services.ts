@@ -45,6 +45,8 @@ export interface EndedReport {
   readonly succeeded: number
   /** With a terminal error, or killed by their retry policy. */
   readonly failed: number
+  /** Set if both numbers are estimated from a sample. */
+  readonly isEstimate?: true
 }
 
 /** A service with its latest deployment and its open calls. */
@@ -101,7 +103,13 @@ export const servicesReportOf = (snapshot: Snapshot): ServicesReport | undefined
   return {
     count: services.length,
     calls: countsOf(open),
-    ...(outcomes && { ended: { windowSeconds: outcomes.windowSeconds, ...endedIn(outcomes.handlers) } }),
+    ...(outcomes && {
+      ended: {
+        windowSeconds: outcomes.windowSeconds,
+        ...endedIn(outcomes.handlers),
+        ...(outcomes.sample && { isEstimate: true }),
+      },
+    }),
     listed: services
       .map(({ name, kind, deployment }) => ({
         name,

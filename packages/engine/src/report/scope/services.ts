@@ -77,7 +77,7 @@ export const sampleText = (snapshot: Snapshot): readonly string[] =>
     .flat()
     .map(
       ({ calls, retained }) =>
-        `The counts are from a sample: ${withSeparators(calls)} of ${withSeparators(retained)} retained calls.`,
+        `The counts are based on a sample: ${withSeparators(calls)} of ${withSeparators(retained)} retained calls.`,
     )
 
 const endedText = ({ handlers, windowSeconds }: CallOutcomes, snapshot: Snapshot): string => {

@@ -152,6 +152,7 @@ export const adminRows = (
         })),
       ]
     case 'size':
+    case 'timers':
     case 'attempts':
     case 'positions':
     case 'protocols':
