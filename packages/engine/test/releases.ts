@@ -1,4 +1,5 @@
 import { type ClusterBuilder, clusterBuilder } from '@restate-preflight/testkit'
+import { at, type Call, released } from '@restate-preflight/testkit/traffic'
 import { testClock } from './runs.ts'
 import { calls } from './traffic.ts'
 import { verify, type VerifyInput } from '../src/verify/verify.ts'
@@ -30,4 +31,29 @@ export const verified = (clusters: readonly ClusterBuilder[], input: Partial<Ver
     clock: testClock().clock,
     ...input,
   })
+}
+
+/** `verify --for 2m` while the calls go on. It begins `from` seconds after the registration. */
+export const watched = async (
+  all: readonly (readonly Call[])[],
+  {
+    from = 1,
+    change = (cluster) => cluster,
+    ...input
+  }: Partial<VerifyInput> & {
+    from?: number
+    change?: (cluster: ClusterBuilder, now: number) => ClusterBuilder
+  } = {},
+) => {
+  let now = from
+  const report = await verified([], {
+    source: {
+      live: true,
+      collect: async () => change(released({ calls: all, ageSeconds: now }), now).build(),
+    },
+    clock: { random: () => 0, now: () => Date.parse(at(now)), sleep: async () => void (now += 2) },
+    forMs: 120_000,
+    ...input,
+  })
+  return { ...report, seconds: now }
 }

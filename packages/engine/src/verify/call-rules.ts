@@ -23,6 +23,15 @@ export const errorIsNew: ReleaseRule = (evidence) => {
   return inconclusive(evidence, 'undecided', `${targetsOf(erring)} ${have}`)
 }
 
+export const movedCallsFailAgain: ReleaseRule = (evidence) => {
+  const unproven = evidence.verdicts.filter(
+    ({ provenCalls, inherited }) =>
+      provenCalls === 0 && inherited.some(({ resumed }) => resumed === 'failed'),
+  )
+  if (unproven.length === 0) return undefined
+  return inconclusive(evidence, 'undecided', `resumed calls to ${targetsOf(unproven)} have failed again`)
+}
+
 export const fewCallsSucceed: ReleaseRule = (evidence) => {
   const unproven = evidence.verdicts.filter(({ doubt }) => doubt?.because === 'few-succeed')
   if (unproven.length === 0) return undefined

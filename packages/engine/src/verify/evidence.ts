@@ -1,17 +1,19 @@
 import { type ActionText, compareText, type Snapshot } from '@restate-preflight/core'
 import { handlerKey, type HandlerVerdict, handlerVerdicts } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
+import { findDowntime } from './downtime.ts'
 import { codeOf, type ServiceRelease } from './release.ts'
 import { ownCallsOf } from './rollout.ts'
 import { verifiedHandler } from './verified-handler.ts'
-import type { VerifiedHandler, VerifyReport } from './verify-report.ts'
+import type { Downtime, VerifiedHandler, VerifyReport } from './verify-report.ts'
 
 /** What the run demands, and how far it has come at a read. */
 export interface Watch {
   readonly minCalls: number
   /** The time since the overlap has ended: negative during it, and infinite without one. Only later calls can pass the release. */
   readonly aloneSeconds: number
-  /** The time until the run ends. */
+  /** The value of `--for`, and the time until the run ends. */
+  readonly forSeconds: number
   readonly leftSeconds: number
   readonly smoke?: SmokeState | undefined
 }
@@ -30,9 +32,10 @@ export interface ReleaseEvidence extends Watch {
   readonly snapshot: Snapshot
   readonly release: ServiceRelease
   readonly verdicts: readonly HandlerVerdict[]
+  readonly downtime: Downtime | undefined
   /** The verdicts as the report shows them, in the same order. */
   readonly handlers: readonly VerifiedHandler[]
-  /** The calls since the release whose fate is known. */
+  /** The calls since the release whose result is known. */
   readonly settledCalls: number
   /** The settled calls that can pass the release. */
   readonly provenCalls: number
@@ -53,9 +56,13 @@ export type ReleaseRule = (evidence: ReleaseEvidence) => Ruling | undefined
 
 /** Judges each handler of the release. */
 export const evidenceOf = (snapshot: Snapshot, release: ServiceRelease, watch: Watch): ReleaseEvidence => {
-  const verdicts = handlerVerdicts(snapshot, codeOf(release)).toSorted((a, b) =>
-    compareText(handlerKey(a), handlerKey(b)),
-  )
+  const judge = (calls: Snapshot) =>
+    handlerVerdicts(calls, codeOf(release, watch.forSeconds)).toSorted((a, b) =>
+      compareText(handlerKey(a), handlerKey(b)),
+    )
+  const whole = judge(snapshot)
+  const start = findDowntime(snapshot, release, whole, watch)
+  const verdicts = start === undefined ? whole : judge(start.snapshot)
   const services = new Map(release.services.map((one) => [one.name, one]))
   const handlers = verdicts.map((own) => verifiedHandler(own, services.get(own.service) ?? {}, snapshot))
   return {
@@ -63,6 +70,7 @@ export const evidenceOf = (snapshot: Snapshot, release: ServiceRelease, watch: W
     snapshot,
     release,
     verdicts,
+    downtime: start?.downtime,
     handlers,
     settledCalls: handlers.reduce((sum, { after }) => sum + after.calls - (after.open ?? 0), 0),
     provenCalls: verdicts.reduce((sum, own) => sum + ownCallsOf(own, watch.aloneSeconds), 0),

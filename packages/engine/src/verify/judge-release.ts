@@ -15,8 +15,10 @@ import {
   firstCallsAreOpen,
   handlerIsBroken,
   handlerMayDoWorse,
+  movedCallsFailAgain,
   oldCodeMayAnswer,
 } from './call-rules.ts'
+import { calledServiceFails, stepFails } from './effect-rules.ts'
 import { evidenceOf, type ReleaseEvidence, type ReleaseRule, type Ruling, type Watch } from './evidence.ts'
 import { inheritanceIn } from './inheritance.ts'
 import { passed } from './pass.ts'
@@ -30,12 +32,13 @@ import {
   smokeTestMadeNoCall,
   smokeTestRuns,
 } from './smoke-rules.ts'
+import { deploymentIsDown, downtimeNotes, onlySlowFirstCalls, waitingCallsAreOpen } from './start-rules.ts'
 import type { VerifyReport } from './verify-report.ts'
 
 /** What one read shows about a release. */
 export interface ReleaseResult extends Pick<
   VerifyReport,
-  'result' | 'rule' | 'because' | 'calls' | 'handlers' | 'notes' | 'nextSteps' | 'error'
+  'result' | 'rule' | 'because' | 'calls' | 'handlers' | 'notes' | 'nextSteps' | 'error' | 'downtime'
 > {
   /** What a further read could bring, as a clause after "because"; null if the result is final. */
   readonly waitsFor: string | null
@@ -56,13 +59,19 @@ export const verifyFacts: readonly FactDefinition<unknown, 'cluster'>[] = [
 
 /** The first rule that applies gives the result. If none does, the release has passed. */
 const rules: readonly ReleaseRule[] = [
+  deploymentIsDown,
   handlerIsBroken,
   smokeTestFailed,
+  stepFails,
   errorIsNew,
   smokeTestRuns,
+  waitingCallsAreOpen,
+  onlySlowFirstCalls,
+  movedCallsFailAgain,
   fewCallsSucceed,
   smokeCallsAreOpen,
   handlerMayDoWorse,
+  calledServiceFails,
   smokeTestMadeNoCall,
   firstCallsAreOpen,
   oldCodeMayAnswer,
@@ -134,7 +143,7 @@ const resultOf = (
 ): ReleaseResult => {
   const { snapshot, release, verdicts, handlers, isSuperseded } = evidence
   const inheritance = inheritanceIn(verdicts)
-  const common = [...inheritance.notes, ...unseenNotes(evidence)]
+  const common = [...downtimeNotes(evidence), ...inheritance.notes, ...unseenNotes(evidence)]
   const open = valueOf(snapshot, facts.invocations)?.open ?? []
   const isOver = isSuperseded && open.every(({ deployment }) => deployment !== release.deployment.id)
   const seen = {
@@ -142,6 +151,7 @@ const resultOf = (
     calls: evidence.settledCalls,
     smokeCalls: smokeCallsOf(evidence),
     handlers,
+    ...(evidence.downtime && { downtime: evidence.downtime }),
     error: null,
     waitsFor: isOver ? null : waitsFor,
   }

@@ -68,9 +68,13 @@ export const hasFixedAddress = (release: ServiceRelease, verdicts: readonly Hand
   )
 
 /** What the judge has to test, by service. */
-export const codeOf = ({
-  deployment: { id, createdAt },
-  since = createdAt,
-  services,
-}: ServiceRelease): ReadonlyMap<string, CodeUnderTest> =>
-  new Map(services.map(({ name, later }) => [name, { since, until: later?.createdAt, deployments: [id] }]))
+export const codeOf = (
+  { deployment: { id, createdAt }, since = createdAt, services }: ServiceRelease,
+  watchSeconds: number,
+): ReadonlyMap<string, CodeUnderTest> =>
+  new Map(
+    services.map(({ name, later }) => [
+      name,
+      { since, until: later?.createdAt, deployments: [id], watchSeconds },
+    ]),
+  )

@@ -2,7 +2,7 @@ import { handlerOutages } from '@restate-preflight/core/host'
 import { uniformFloat64 } from 'pure-rand/distribution/uniformFloat64'
 import { mersenne } from 'pure-rand/generator/mersenne'
 import { expect, it } from 'vitest'
-import { readAt, released, verified } from '../../test/releases.ts'
+import { readAt, released, verified, watched } from '../../test/releases.ts'
 import { type Behavior, type Call, calls } from '../../test/traffic.ts'
 
 const generator = mersenne(Number(process.env['PROPERTY_SEED'] ?? 1))
@@ -114,3 +114,17 @@ it('catches 95 of 100 rises of slow errors within 100 calls', { timeout: 400_000
   console.log(`caught ${caught} of 200 rises of slow errors`)
   expect(caught).toBeGreaterThanOrEqual(190)
 })
+
+it(
+  'passes at most 1 of 100 releases in which a usual error rises from 5% to 25%',
+  { timeout: 400_000 },
+  async () => {
+    let passed = 0
+    for (let release = 0; release < 400; release++) {
+      const series = calls(840, [-300, 120], (index) => (random() < (index < 600 ? 0.05 : 0.25) ? error : {}))
+      passed += Number((await watched([series])).result === 'passed')
+    }
+    console.log(`${passed} of 400 releases with five times the errors passed`)
+    expect(passed).toBeLessThanOrEqual(4)
+  },
+)

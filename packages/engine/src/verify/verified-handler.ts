@@ -1,10 +1,12 @@
 import type { Snapshot } from '@restate-preflight/core'
 import {
+  changedAgo,
   countOf,
   describeCalls,
   type HandlerVerdict,
   pValueOf,
   quantileSeconds,
+  thresholds,
 } from '@restate-preflight/core/host'
 import type { CallGroup } from '@restate-preflight/core/model'
 import { hasFailedAgain } from './inheritance.ts'
@@ -60,11 +62,27 @@ const resultOf = (verdict: HandlerVerdict, calls: number): VerifiedHandler['resu
   const isFinal = trouble?.groups.every(({ state }) => state === 'failed' || state === 'paused') === true
   if (trouble?.beganWithRelease === true && (trouble.hasLasted || isFinal)) return 'worse'
   if (trouble?.hasLasted === true) return 'failing'
+  if (keepsFailing(verdict)) return 'worse'
   if (trouble !== undefined || doubt !== undefined) return 'undecided'
   if (provenCalls > 0) return 'no-worse'
   // Inherited calls cannot fail a release. But a handler that has only failed on them is not known to work.
   const failedAgain = countOf(inherited.filter((group) => hasFailedAgain(group, releaseSeconds)))
   return !limits.isOff && (calls > 0 || failedAgain >= limits.calls) ? 'undecided' : 'not-called'
+}
+
+/** Attempt after attempt with a new error is as clear as many calls, if the handler worked until the release and has no success now. */
+const keepsFailing = ({ doubt, groups, results, releaseSeconds }: HandlerVerdict): boolean => {
+  const good = groups.filter((group) => group.state === 'succeeded' || results.get(group) === 'ok')
+  const earlier = groups.filter(
+    (group) => results.get(group) !== 'open' && changedAgo(group).newest > releaseSeconds,
+  )
+  const lastGood = changedAgo(...good).newest
+  return (
+    doubt?.rule === 'new-error' &&
+    doubt.groups.some((group) => results.get(group) === 'retried') &&
+    lastGood > releaseSeconds &&
+    countOf(earlier.filter((group) => changedAgo(group).oldest < lastGood)) < thresholds.outageCalls
+  )
 }
 
 const callsOf = (

@@ -39,8 +39,21 @@ export interface VerifyReport {
   readonly nextSteps: readonly Action[]
   /** Why something could not be read; null otherwise. */
   readonly error: ErrorRecord | null
+  /** Missing if no call had to wait for the start of the deployment. */
+  readonly downtime?: Downtime
   /** Missing without a command after `--`. */
   readonly smokeTest?: SmokeTestRun
+}
+
+/** The time from the first call that waited for a deployment to its first answer. */
+export interface Downtime {
+  readonly durationMs: number
+  /** Whether the deployment has answered. */
+  readonly hasEnded: boolean
+  /** The calls that were refused or late meanwhile, those of them that were retried, and those that have not ended. */
+  readonly calls: number
+  readonly retried: number
+  readonly open: number
 }
 
 /** What has become of the command after `--`. */
@@ -72,7 +85,7 @@ export interface VerifiedHandler {
   readonly pValue: number | null
   /** One of the errors, if possible one that is new, or what the calls wait for. It can contain payload. Null unless the result is worse, failing or undecided. */
   readonly error: string | null
-  /** Whether the handler never had this error while it worked. Missing in reports of earlier versions. */
+  /** Whether the handler has not had this error before. Missing in reports of earlier versions. */
   readonly isErrorNew?: boolean
 }
 
@@ -91,7 +104,7 @@ export interface RevisionCalls {
   readonly refused?: number
   /** Those without an error that take or took far longer than usual. */
   readonly late?: number
-  /** Those whose fate is not known yet. */
+  /** Those whose result is not known yet. */
   readonly open?: number
   /** An estimate of the median duration of the successes; null if there are none. */
   readonly usualMs?: number | null

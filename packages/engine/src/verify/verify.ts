@@ -61,7 +61,7 @@ export const verify = async (input: VerifyInput): Promise<VerifyReport> => {
   if (!('deployment' in found)) return finish(found)
   const fromMs = clock.now() + (overlapMs ?? 0)
   const overlapEndMs = overlapMs === undefined ? -Infinity : fromMs
-  const kept = { release: found, minCalls, overlapEndMs, untilMs: fromMs + forMs }
+  const kept = { release: found, minCalls, overlapEndMs, forMs, untilMs: fromMs + forMs }
   if (smokeTest === undefined) return finish((await drive(watching(kept), input)).last, found)
   return finish(await watchSmokeTest(smokeTest, kept, input), found)
 }

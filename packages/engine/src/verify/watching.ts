@@ -14,6 +14,7 @@ export interface Kept {
   readonly release: ServiceRelease
   readonly minCalls: number
   readonly overlapEndMs: number
+  readonly forMs: number
   readonly untilMs: number
   readonly smoke?: SmokeState | undefined
   readonly last?: ReleaseResult
@@ -45,6 +46,7 @@ export const watching =
     const last = judgeRelease(read.snapshot, asOf(read.snapshot, kept.release), {
       minCalls: kept.minCalls,
       aloneSeconds: aloneSecondsAt(read, kept),
+      forSeconds: kept.forMs / 1_000,
       leftSeconds: leftMs / 1_000,
       smoke,
     })

@@ -105,7 +105,18 @@ export const delayCases: readonly Case[] = [
     'too-few-calls',
   ],
   ['an instant handler that takes 8 s', [old(200), fresh(60, { takes: 8 })], 'all are slow', 'does-worse'],
-  ['the same in a smoke test', [old(200), calls(20, [1, 1.1], { takes: 8 })], 'all are slow', 'does-worse'],
+  [
+    'the same in one burst, which may be a cold start',
+    [old(200), calls(20, [1, 1.1], { takes: 8 })],
+    'all are slow',
+    'undecided',
+  ],
+  [
+    'the same after a first answer',
+    [old(200), calls(1, [0, 1], { handler: 'view' }), calls(20, [1, 1.1], { takes: 8 })],
+    'all are slow',
+    'does-worse',
+  ],
   ['an instant handler that takes 1 s', [old(200), fresh(60, { takes: 1 })], '', 'no-worse'],
   [
     'long steps, as before',

@@ -1,0 +1,82 @@
+import { facts } from '@restate-preflight/core'
+import { type ClusterBuilder, invocations, openCalls } from '@restate-preflight/testkit'
+import { expect, it } from 'vitest'
+import { error, hang, invalid, retry, wait } from '../../test/agreement/parts.ts'
+import { old, watched } from '../../test/releases.ts'
+import { type Behavior, calls, some } from '../../test/traffic.ts'
+
+const busy = calls(1_500, [-150, 150], { handler: 'view' })
+const steady = (how?: Parameters<typeof calls>[2]) => calls(150, [0, 150], how)
+const workflow = { ...wait, takes: 15 }
+
+it('passes a quick and busy service within 30 s, also with usual errors', async () => {
+  const { exitCode, seconds } = await watched([calls(1_500, [-150, 150], some(1, 20, error))])
+  expect(exitCode).toBe(0)
+  expect(seconds).toBeLessThanOrEqual(30)
+})
+
+it.for([
+  ['end as before', workflow, 0],
+  ['never end', wait, 1],
+  ['end in half of the cases', (index: number) => (index % 2 ? wait : workflow), 1],
+] as const)('waits for workflows of 15 s that %s', async ([, how, exitCode]) => {
+  expect(await watched([busy, old(100, workflow), steady(how)])).toMatchObject({ exitCode })
+})
+
+it('does not wait for workflows that take longer than the run', async () => {
+  const long = { ...wait, takes: 300 }
+  expect(await watched([calls(100, [-900, -400], long), steady(long)])).toMatchObject({
+    exitCode: 0,
+    seconds: 21,
+  })
+})
+
+it('does not let a busy handler pass a slow one whose later calls hang', async () => {
+  const slow = (index: number): Behavior => (index === 0 ? { takes: 10 } : hang)
+  expect(await watched([busy, old(100, { takes: 10 }), calls(25, [0, 150], slow)])).toMatchObject({
+    exitCode: 1,
+  })
+})
+
+it.for([
+  [80, {}, { exitCode: 0, seconds: 81 }],
+  [80, retry, { exitCode: 1, seconds: 91 }],
+  [300, retry, { exitCode: 0, seconds: 5 }],
+] as const)('waits for a job that is due within the run: %d s, %o', async ([due, how, expected]) => {
+  const change = (cluster: ClusterBuilder, now: number) =>
+    cluster.set(
+      facts.invocations,
+      invocations(now < due ? [openCalls({ status: 'scheduled', lastDueInSeconds: due - now })] : []),
+    )
+  expect(await watched([busy, old(5), [{ at: due, ...how }]], { change })).toMatchObject(expected)
+})
+
+it.for([
+  ['keeps failing', retry, 1],
+  ['succeeds at its third attempt', { ...retry, takes: 1.5 }, 0],
+] as const)('judges the only call of a handler that %s', async ([, how, exitCode]) => {
+  const all = [old(3), calls(1, [0, 1], how), calls(2, [1, 2], { handler: 'view' })]
+  expect(await watched(all, { minCalls: 3 })).toMatchObject({ exitCode })
+})
+
+it.for([
+  [
+    'the release',
+    'Cart',
+    0,
+    { exitCode: 3, rule: 'harms-service', because: expect.stringContaining('Mail/send') },
+  ],
+  ['another service', 'Shop', 0, { exitCode: 0 }],
+  ['the release, as before it', 'Cart', -100, { exitCode: 0 }],
+] as const)('judges a service that refuses the calls of %s', async ([, caller, from, expected]) => {
+  const mail = { service: 'Mail', handler: 'send', deployment: 'dp_1', shows: { caller } }
+  const all = [
+    old(200),
+    steady(),
+    calls(200, [-600, from], mail),
+    calls(150, [from, 150], { ...mail, ...invalid }),
+  ]
+  const change = (cluster: ClusterBuilder) =>
+    cluster.change(facts.services, (known) => [...known, { ...known[0]!, name: 'Mail', deployment: 'dp_1' }])
+  expect(await watched(all, { change })).toMatchObject(expected)
+})

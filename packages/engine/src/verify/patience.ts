@@ -1,0 +1,102 @@
+/** A pass waits for what it can still see within `--for`. If the time runs out first, the pass stands. */
+import { agree, facts, valueOf } from '@restate-preflight/core'
+import {
+  changedAgo,
+  countOf,
+  fixedShare,
+  handlerKey,
+  type HandlerVerdict,
+  pValueOf,
+  startedAgo,
+  thresholds,
+} from '@restate-preflight/core/host'
+import type { ReleaseEvidence } from './evidence.ts'
+import { targetsOf } from './release-words.ts'
+import { ownCallsOf, registeredSecondsOf } from './rollout.ts'
+
+const { graceSeconds, callsOfEach } = thresholds
+
+/** What a further read could bring, as a clause after "because"; null if nothing. */
+export const awaitedByPass = (evidence: ReleaseEvidence): string | null => {
+  const those = (holds: (own: HandlerVerdict, evidence: ReleaseEvidence) => boolean) =>
+    evidence.verdicts.filter((own) => !own.limits.isOff && holds(own, evidence))
+  const [rare, open, erring, due] = [
+    those(expectsMoreCalls),
+    those(hasFirstCallsOpen),
+    those(mayHideRise),
+    dueHandlers(evidence),
+  ]
+  if (rare.length > 0) return `${targetsOf(rare)} ${agree(rare.length, 'has', 'have')} had few calls`
+  if (open.length > 0) return `the first calls to ${targetsOf(open)} have not ended`
+  if (erring.length > 0) return `a rise of the usual errors of ${targetsOf(erring)} is not ruled out`
+  return due.length > 0 ? `a scheduled call to ${targetsOf(due)} is due` : null
+}
+
+/** For how long calls have been able to pass the release. */
+const watchedSeconds = (own: HandlerVerdict, { snapshot, release, aloneSeconds }: ReleaseEvidence): number =>
+  Math.min(own.releaseSeconds, registeredSecondsOf(snapshot, release), aloneSeconds)
+
+/** A busy handler must not pass a release alone. So wait up to 20 s for 20 calls to each active handler. */
+const expectsMoreCalls = (own: HandlerVerdict, evidence: ReleaseEvidence): boolean => {
+  const { aloneSeconds, minCalls, smoke } = evidence
+  const { groups, releaseSeconds, limits } = own
+  const lastMinute = groups.filter((group) => {
+    const { newest } = changedAgo(group)
+    return newest > releaseSeconds && newest <= releaseSeconds + 60
+  })
+  const expected = Math.floor((countOf(lastMinute) * graceSeconds) / 60)
+  // A smoke test lowers the number of calls for a pass, which must not cut short the comparison of a busy handler.
+  const wanted = Math.min(expected, callsOfEach, smoke === undefined ? minCalls : Infinity)
+  return (
+    watchedSeconds(own, evidence) < graceSeconds &&
+    expected >= limits.calls &&
+    ownCallsOf(own, aloneSeconds) < wanted
+  )
+}
+
+/** The calls of those 20 s are followed until they end or are late. */
+const hasFirstCallsOpen = (own: HandlerVerdict, evidence: ReleaseEvidence): boolean =>
+  ownCallsOf(own, evidence.aloneSeconds) < callsOfEach &&
+  (own.baseline.p90Seconds ?? Infinity) <= evidence.forSeconds &&
+  own.groups.some((group) => {
+    const { oldest } = startedAgo(group)
+    const isFirst = oldest <= own.releaseSeconds && oldest > watchedSeconds(own, evidence) - graceSeconds
+    return isFirst && own.results.get(group) === 'open' && group.seconds < own.lateSeconds
+  })
+
+/** A new error shows with one call, but the rise of a usual one needs many. */
+const mayHideRise = (own: HandlerVerdict, evidence: ReleaseEvidence): boolean => {
+  const { baseline, groups, releaseSeconds } = own
+  const { calls = 0, open = 0, errors = 0 } = evidence.handlers[evidence.verdicts.indexOf(own)]?.after ?? {}
+  const risen = baseline.failingShare + thresholds.excludedRise
+  const areCallsArriving =
+    startedAgo(...groups).newest < thresholds.outageSeconds &&
+    (calls / releaseSeconds) * evidence.forSeconds >= callsOfEach
+  return (
+    baseline.failingShare > 0 &&
+    risen < 1 &&
+    changedAgo(...groups).oldest > releaseSeconds &&
+    areCallsArriving &&
+    pValueOf({ calls: calls - open, failed: errors }, fixedShare(risen)) > thresholds.excludedChance
+  )
+}
+
+/** The handlers that have not been seen, and whose scheduled call can end before the run does. */
+const dueHandlers = ({
+  snapshot,
+  release,
+  verdicts,
+  aloneSeconds,
+  leftSeconds,
+  isSuperseded,
+}: ReleaseEvidence) =>
+  (valueOf(snapshot, facts.invocations)?.open ?? []).filter((calls) => {
+    const own = verdicts.find((one) => handlerKey(one) === handlerKey(calls))
+    const dueSeconds = calls.firstDueInSeconds ?? calls.lastDueInSeconds ?? Infinity
+    return (
+      !isSuperseded &&
+      release.deployment.services.includes(calls.service) &&
+      dueSeconds + (own?.baseline.p90Seconds ?? 0) + thresholds.freshSeconds < leftSeconds &&
+      (own === undefined || ownCallsOf(own, aloneSeconds) === 0)
+    )
+  })

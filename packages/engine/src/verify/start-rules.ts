@@ -1,0 +1,49 @@
+/** The rules about the start of a deployment. `judge-release.ts` has their order. */
+import { agree, counted } from '@restate-preflight/core'
+import { durationText, thresholds } from '@restate-preflight/core/host'
+import { handlerIsBroken } from './call-rules.ts'
+import type { ReleaseEvidence, ReleaseRule } from './evidence.ts'
+import { namesOf } from './release-words.ts'
+import { failed, inconclusive } from './rulings.ts'
+import { smokeTestFailed } from './smoke-rules.ts'
+
+/** The failure only stands if the time runs out. */
+export const deploymentIsDown: ReleaseRule = (evidence) => {
+  const { downtime, release, verdicts } = evidence
+  if (downtime?.hasEnded !== false) return undefined
+  const broken = verdicts.filter(({ trouble, doubt }) => (trouble ?? doubt) !== undefined)
+  const ruling =
+    handlerIsBroken(evidence) ??
+    failed(evidence, 'does-not-work', `${namesOf(release).subject} has not come up`, {
+      broken,
+      hasWorked: broken.some(({ trouble }) => trouble?.beganWithRelease === true),
+    })
+  return smokeTestFailed(evidence) ?? { ...ruling, waitsFor: 'the deployment has not answered yet' }
+}
+
+export const waitingCallsAreOpen: ReleaseRule = (evidence) => {
+  const open = evidence.downtime?.open ?? 0
+  const because = `${counted(open, 'call')} that waited for the start ${agree(open, 'has', 'have')} not ended`
+  return open === 0 ? undefined : inconclusive(evidence, 'undecided', because)
+}
+
+/** A cold start and slow code look the same until a later call ends. */
+export const onlySlowFirstCalls: ReleaseRule = (evidence) => {
+  const { calls = 0, retried = 0 } = evidence.downtime ?? {}
+  return retried === 0 && calls >= Math.max(thresholds.manyCalls, evidence.settledCalls)
+    ? inconclusive(evidence, 'undecided', `the first ${calls} calls were slow, and no later call has ended`)
+    : undefined
+}
+
+/** What every result says about the downtime. */
+export const downtimeNotes = ({ downtime }: ReleaseEvidence): readonly string[] => {
+  if (downtime === undefined) return []
+  const { durationMs, hasEnded, calls, open } = downtime
+  const time = durationText(durationMs)
+  if (!hasEnded) return [`The endpoint has not answered for ${time}.`]
+  const rest =
+    open === 0 ? `${agree(calls, 'has', 'have')} ended` : `${open} ${agree(open, 'is', 'are')} still open`
+  return [
+    `The endpoint did not answer for ${time} during the rollout. ${counted(calls, 'call')} waited, and ${rest}.`,
+  ]
+}
