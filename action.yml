@@ -84,6 +84,9 @@ inputs:
   min-calls:
     description: Number of calls that must have ended on the deployment.
     default: ''
+  smoke-test:
+    description: With verify, a bash script that calls the new code. It runs after the overlap, and must succeed.
+    default: ''
   remove:
     description: Instead of running checks, ask whether the deployment with this ID, URL or ARN can be removed.
     default: ''
@@ -209,6 +212,7 @@ runs:
         INPUT_OVERLAP: ${{ inputs.overlap }}
         INPUT_FOR: ${{ inputs.for }}
         INPUT_MIN_CALLS: ${{ inputs.min-calls }}
+        INPUT_SMOKE_TEST: ${{ inputs.smoke-test }}
         INPUT_REMOVE: ${{ inputs.remove }}
         INPUT_WAIT: ${{ inputs.wait }}
         INPUT_PROFILE: ${{ inputs.profile }}

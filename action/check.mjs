@@ -78,7 +78,7 @@ const replayOn =
 const commands = [
   { words: ['can-i', 'register', ...replayOn], inputs: ['REGISTER', 'MANIFEST'] },
   { words: ['replay', '--output=github'], inputs: replayOn.length === 0 ? ['REPLAY_ON'] : [] },
-  { words: ['verify', '--output=github'], inputs: ['VERIFY'] },
+  { words: ['verify', '--output=github'], inputs: ['VERIFY', 'SMOKE_TEST'] },
   { words: ['can-i', 'remove', 'deployment'], inputs: ['REMOVE'] },
   { words: ['check', '--output=github'], inputs: ['PROFILE'] },
 ]
@@ -91,6 +91,17 @@ const page = join(folder, 'page.txt')
 const sarif = input('SARIF')
 const token = input('ADMIN_TOKEN')
 const operand = input(command.inputs[0])
+const smokeTest = input('SMOKE_TEST')
+/** After `--`, an operand is never taken for a flag. But that is where verify has its smoke test. */
+const operands =
+  command.words[0] === 'verify'
+    ? [
+        ...(operand === '' ? [] : [operand]),
+        ...(smokeTest === '' ? [] : ['--', 'bash', '-eo', 'pipefail', '-c', smokeTest]),
+      ]
+    : operand === ''
+      ? []
+      : ['--', operand]
 const args = [
   ...command.words,
   ...flags,
@@ -99,7 +110,7 @@ const args = [
   `--output=json=${report}`,
   `--output=pretty=${page}`,
   ...(sarif === '' ? [] : [`--output=sarif=${sarif}`]),
-  ...(operand === '' ? [] : ['--', operand]),
+  ...operands,
 ]
 const bin = join(env.PREFLIGHT, 'node_modules', '.bin')
 
@@ -109,8 +120,18 @@ const check = () => {
     console.error('The inputs "addresses" and "address" have the same meaning. Use only one of them.')
     return usageError
   }
+  if (input('VERIFY').startsWith('-')) {
+    console.error('Invalid input "verify". Use the ID, URL or ARN of a deployment, or a service.')
+    return usageError
+  }
   if (selected.length > 1) {
-    const names = selected.map(({ inputs }) => `"${inputs.find((name) => input(name) !== '').toLowerCase()}"`)
+    const names = selected.map(
+      ({ inputs }) =>
+        `"${inputs
+          .find((name) => input(name) !== '')
+          .toLowerCase()
+          .replaceAll('_', '-')}"`,
+    )
     console.error(`The inputs ${names.join(' and ')} select different commands. Use a step for each.`)
     return usageError
   }

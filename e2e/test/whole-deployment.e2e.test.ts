@@ -99,6 +99,9 @@ it('the GitLab recipe and the action cover the whole way', async () => {
   await calls().then(calls)
   expect(await gitlabJob('verify', good)).toBe(0)
   expect(await runWith({ verify: good })).toMatchObject({ outputs: { result: 'passed', previous: first } })
+  const smoke = `curl -fsS -X POST '${node.ingressUrl}/Price/get'`
+  expect(await runWith({ verify: good, 'smoke-test': smoke })).toMatchObject({ exitCode: 0 })
+  expect(await runWith({ 'smoke-test': `false | cat\n${smoke}` })).toMatchObject({ exitCode: 1 })
   expect(await runWith({ remove: first, wait: '1m' })).toMatchObject({
     exitCode: 0,
     outputs: { answer: 'yes' },

@@ -28,6 +28,7 @@ import {
   recordFlags,
 } from '../flags/flags.ts'
 import { durationOf } from '../flags/flag-values.ts'
+import { splitAtDashes } from '../flags/dashes.ts'
 import type { RunOptions } from '../gate/run-command.ts'
 import { parseOutputs } from '../output/outputs.ts'
 import { prepare, waiversOf, wantedOf, type Prepared } from '../check/prepare.ts'
@@ -211,11 +212,4 @@ const run = async (
   })
   process.stderr.write(describeError(error, [], streams.stderr))
   return ended.exitCode
-}
-
-const splitAtDashes = (
-  argv: readonly string[],
-): { readonly own: string[]; readonly command: readonly string[] } => {
-  const at = argv.indexOf('--')
-  return at < 0 ? { own: [...argv], command: [] } : { own: argv.slice(0, at), command: argv.slice(at + 1) }
 }

@@ -1,9 +1,11 @@
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
+import { PreflightError } from '@restate-preflight/core'
 import { ownShell } from '../connect/admin-token.ts'
 import { PreflightCommand } from '../running/base-command.ts'
 import { ciFormatNames, finishForCi } from '../output/ci-outputs.ts'
 import { startRun } from '../running/command-run.ts'
+import { splitAtDashes } from '../flags/dashes.ts'
 import { countInFlag, durationOf } from '../flags/flag-values.ts'
 import { configFlags, connectionFlags, formatFlag, outputFlags } from '../flags/flags.ts'
 import { forDeployments } from '../connect/for-deployments.ts'
@@ -17,10 +19,13 @@ export default class Verify extends PreflightCommand {
   static override summary = 'Watch the calls of a new deployment, and compare them with the one before.'
   static override description = `Run it after restate deployments register, or with --since after any rollout. It compares the failures and durations of each handler with the previous revision of its service, and ends as soon as the result is clear. It sends no calls, changes nothing, and needs only the Admin API.
 
-Exit codes: 0 it does no worse, 1 it does worse or does not work, 3 too few calls, or they could not be read.`
+For a service with little traffic, put a smoke test after --. It runs after the overlap and prints to stderr. The release passes if the test succeeds, at least one call reaches the new code, and these calls do well.
+
+Exit codes: 0 it does no worse, 1 it does worse, does not work or fails the smoke test, 2 invalid usage or the smoke test cannot start, 3 too few calls, they could not be read, or the smoke test outlasts --for.`
   static override examples = [
     '<%= config.bin %> verify',
     '<%= config.bin %> verify http://cart-v8:9080 --admin-url http://localhost:9070',
+    '<%= config.bin %> verify http://cart-v8:9080 -- ./smoke-test',
     '<%= config.bin %> verify http://cart:9080 --since 2m --overlap 30s',
     '<%= config.bin %> verify Cart --since 2026-01-31T14:30:00Z --wait 10m',
     '<%= config.bin %> verify dp_17cW --for 10m --min-calls 500 -o pretty -o junit=verify.xml',
@@ -53,7 +58,7 @@ Exit codes: 0 it does no worse, 1 it does worse or does not work, 3 too few call
     }),
     for: Flags.string({ description: 'watch for at most this time (default: 2m)', helpValue: 'TIME' }),
     'min-calls': Flags.string({
-      description: `number of calls that must have ended or reached their usual wait (default: ${defaultMinCalls})`,
+      description: `number of calls that must have ended or reached their usual wait (default: ${defaultMinCalls}, or 1 with a smoke test)`,
       helpValue: 'N',
     }),
     output: formatFlag(ciFormatNames),
@@ -62,11 +67,17 @@ Exit codes: 0 it does no worse, 1 it does worse or does not work, 3 too few call
   }
 
   override async run(): Promise<void> {
-    const { flags, args } = await this.parse(Verify)
+    const { own, command } = splitAtDashes(this.argv)
+    const { flags, args } = await this.parse(Verify, own)
+    if (command[0] === '')
+      throw new PreflightError(
+        'RP1007',
+        'The command after -- is empty. Name a smoke test, for example: -- ./smoke-test',
+      )
     const settings = forDeployments(this.settingsFrom(await this.readConfig(flags), flags), ownShell())
     const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
     const forMs = durationOf('for', flags.for, '5m') ?? defaultForMs
-    const minCalls = countInFlag('min-calls', flags['min-calls']) ?? defaultMinCalls
+    const minCalls = countInFlag('min-calls', flags['min-calls'])
     const since = flags.since === undefined ? undefined : parseSince(flags.since, Date.now())
     const waitMs = durationOf('wait', flags.wait, '5m')
     const overlapMs = durationOf('overlap', flags.overlap, '30s')
@@ -74,14 +85,12 @@ Exit codes: 0 it does no worse, 1 it does worse or does not work, 3 too few call
     const { verifyDeployment } = await import('../verify/verify-deployment.ts')
     const { verifyForCi, verifyPretty } = await import('@restate-preflight/reporters')
     using run = startRun(flags, settings, { prepared: null, timeoutMs })
-    const report = await verifyDeployment(run, args.deployment, {
-      tool: this.tool,
-      forMs,
-      minCalls,
-      since,
-      waitMs,
-      overlapMs,
-    })
+    const report = await verifyDeployment(
+      run,
+      { name: args.deployment, command },
+      { tool: this.tool, forMs, since, waitMs, overlapMs },
+      (hasSmokeTest) => minCalls ?? (hasSmokeTest ? 1 : defaultMinCalls),
+    )
     await finishForCi(run, report, {
       outputs,
       exitCode: report.exitCode,

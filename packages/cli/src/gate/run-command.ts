@@ -12,6 +12,11 @@ export interface RunOptions {
   readonly shell?: boolean
   /** Added to the environment variables of this process. */
   readonly env?: NodeJS.ProcessEnv
+  /**
+   * Runs the command as a part of a longer run: it gets no input, and prints to stderr, so that stdout has only the report. When this
+   * signal fires, it is ended with the processes that it has started.
+   */
+  readonly until?: AbortSignal
 }
 
 interface Killable {
@@ -23,7 +28,7 @@ const notExecutable = 126
 
 let running = false
 
-/** Whether the command of the gate is running. The process must then not exit before it. */
+/** Whether the command after `--` is running. The process must then not exit before it. */
 export const isCommandRunning = (): boolean => running
 
 /**
@@ -32,7 +37,7 @@ export const isCommandRunning = (): boolean => running
  */
 export const runCommand = async (
   [file = '', ...args]: readonly string[],
-  { shell = false, env = {} }: RunOptions = {},
+  { shell = false, env = {}, until }: RunOptions = {},
 ): Promise<number | NotStarted> => {
   const { execa } = await import('execa')
   // A signal can arrive before the command has started. From here on, signals do not end this process, so that the command is not
@@ -46,6 +51,13 @@ export const runCommand = async (
     cleanup: false,
     // A command may need more than 5 s to clean up after SIGTERM.
     forceKillAfterDelay: false,
+    ...(until !== undefined && {
+      stdio: ['ignore', 2, 2],
+      cancelSignal: until,
+      killDescendants: true,
+      cleanup: true,
+      forceKillAfterDelay: true,
+    }),
   })
   forwarding.to(child)
   running = true

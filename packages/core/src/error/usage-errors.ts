@@ -91,9 +91,9 @@ export const usageErrors = {
   },
   RP1018: {
     title: 'command could not be started',
-    meaning: 'The gate passed, but the command after `--` could not be started.',
+    meaning: 'The command after `--` could not be started.',
     fix: [
-      'Check its name, path and permissions. Exit code 127 means that it was not found, 126 that it is not executable.',
+      'Check its name, path and permissions. Exit code 127 of gate means that it was not found, 126 that it is not executable.',
     ],
   },
   RP1024: {
