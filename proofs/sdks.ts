@@ -1,7 +1,7 @@
 /**
  * Builds the services in `e2e/sdks`, and compares the answers of the commands with what their callers get on a real server.
  *
- *   npm run proof -- sdks [--sdks go,java-17 --parts changes,replays,traffic --record]
+ *   npm run proof -- sdks [--sdks go,java-17,go@1.0.3 --parts changes,replays,traffic --record]
  *
  * `--record` updates the fixtures of the unit tests. Exit code 2 for a pass that was followed by harm, or a replay that did harm. Exit
  * code 1 for other wrong answers.
@@ -14,7 +14,7 @@ import { proveChanges } from './sdks/changes.ts'
 import { proveReplays } from './sdks/replays.ts'
 import { discover, startRevision } from './sdks/revisions.ts'
 import { type Findings, openStage, type Stage } from './sdks/stage.ts'
-import { type Command, toolchains } from './sdks/toolchains.ts'
+import { type Command, toolchainAt, toolchains } from './sdks/toolchains.ts'
 import { proveTraffic } from './sdks/traffic.ts'
 
 interface Part {
@@ -38,9 +38,13 @@ const { values: options } = parseArgs({
   },
 })
 
-const chosen = <T>(all: ReadonlyMap<string, T>, text: string): readonly (readonly [string, T])[] =>
+const chosen = <T>(
+  all: ReadonlyMap<string, T>,
+  text: string,
+  other?: (name: string) => T | undefined,
+): readonly (readonly [string, T])[] =>
   text.split(',').map((name) => {
-    const found = all.get(name)
+    const found = all.get(name) ?? other?.(name)
     if (found === undefined)
       throw new Error(`Unknown name "${name}". Use one of: ${[...all.keys()].join(', ')}.`)
     return [name, found]
@@ -69,7 +73,7 @@ const proveService = async (name: string, command: Command): Promise<void> => {
 }
 
 const built = new Map<string, Command>()
-for (const [name, build] of chosen(toolchains, options.sdks)) {
+for (const [name, build] of chosen(toolchains, options.sdks, toolchainAt)) {
   console.log(`Building ${name}`)
   built.set(name, await build())
 }

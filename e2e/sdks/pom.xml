@@ -8,7 +8,8 @@
     <restate.version>2.4.0</restate.version>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
-    <mdep.outputFile>target/classpath</mdep.outputFile>
+    <target.folder>target</target.folder>
+    <mdep.outputFile>${target.folder}/classpath</mdep.outputFile>
   </properties>
   <dependencies>
     <dependency>
@@ -25,6 +26,7 @@
     </dependency>
   </dependencies>
   <build>
+    <directory>${target.folder}</directory>
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

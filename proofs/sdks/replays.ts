@@ -47,9 +47,11 @@ export const proveReplays = async (
   const cancel = (id: string) => stage.admin('PATCH', `/invocations/${id}/cancel`)
   await settle(stage)
   for (const { id, program } of calls) if (program.startsWith('awakeable')) await cancel(id)
-  await settle(stage)
+  const states = await settle(stage)
   if (stage.before.count('step') === 0 || stage.before.count('caught') > 0)
-    throw new Error('Ordinary attempts must print their steps, and must not reach the error handler.')
+    throw new Error(
+      `Ordinary attempts must print their steps, and must not reach the error handler. The calls are: ${[...new Set(states.values())].join('; ')}`,
+    )
 
   const [unchanged, changed] = [await replayOn(stage, stage.before), await replayOn(stage, stage.after)]
   const target = await stage.register(stage.after)

@@ -1,4 +1,4 @@
-import { globSync, readFileSync } from 'node:fs'
+import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { execa } from 'execa'
@@ -22,21 +22,33 @@ const shellIn = (folder: string) =>
     env: { JAVA_TOOL_OPTIONS: quickJvm },
   })
 
-const python = async (version: string): Promise<Command> => {
+const python = async (version: string, file = 'service.py'): Promise<Command> => {
   const [$, home] = [shellIn('python'), join(cache, `python-${version}`)]
   await $`python3 -m venv --clear ${home}`
   await $`${home}/bin/pip install --requirement requirements.txt restate-sdk==${version}`
   await $`${home}/bin/ruff check --no-cache`
   await $`${home}/bin/ruff format --no-cache --check`
-  return [`${home}/bin/python`, join(sources, 'python/service.py')]
+  return [`${home}/bin/python`, join(sources, 'python', file)]
 }
 
-const go = async (modules: string): Promise<Command> => {
-  const [$, program] = [shellIn('go'), join(cache, 'go', modules)]
-  await $`go build -modfile ${modules}.mod -buildvcs=false -o ${program}`
-  await $`go vet -modfile ${modules}.mod`
+const go = async (modules: string, folder = '.'): Promise<Command> => {
+  const [$, program] = [shellIn('go'), join(cache, 'go', folder, modules)]
+  await $`go build -modfile ${modules}.mod -buildvcs=false -o ${program} ./${folder}`
+  await $`go vet -modfile ${modules}.mod ./${folder}`
   const { stdout: unformatted } = await $`gofmt -l .`
   if (unformatted !== '') throw new Error(`Run gofmt on ${unformatted}.`)
+  return [program]
+}
+
+/** Resolves the dependencies of another version than the pinned ones. */
+const goAt = async (version: string): Promise<Command> => {
+  const program = join(cache, 'go', version)
+  mkdirSync(join(cache, 'go'), { recursive: true })
+  writeFileSync(
+    `${program}.mod`,
+    `module service\ngo 1.25.0\nrequire github.com/restatedev/sdk-go v${version}\n`,
+  )
+  await shellIn('go')`go build -mod=mod -modfile ${program}.mod -buildvcs=false -o ${program}`
   return [program]
 }
 
@@ -49,9 +61,15 @@ const rust = async (folder: string, name: string): Promise<Command> => {
   return [join(target, 'debug', name)]
 }
 
-const jvm = async (folder: string, plugin: string, java: string): Promise<Command> => {
-  await shellIn(folder)`mvn --batch-mode --quiet spotless:check ${plugin}:compile dependency:build-classpath`
-  const target = join(sources, folder, 'target')
+const jvm = async (folder: string, plugin: string, java: string, version?: string): Promise<Command> => {
+  const target = join(sources, folder, 'target', version ?? 'pinned')
+  const settings = [
+    `-Dtarget.folder=${target}`,
+    ...(version === undefined ? [] : [`-Drestate.version=${version}`]),
+  ]
+  await shellIn(
+    folder,
+  )`mvn --batch-mode --quiet ${settings} spotless:check ${plugin}:compile dependency:build-classpath`
   const path = [join(target, 'classes'), readFileSync(join(target, 'classpath'), 'utf8')]
   return [java, quickJvm, '-Xmx256m', '-cp', path.join(delimiter), 'Main']
 }
@@ -63,13 +81,25 @@ const jdk = (version: number): string => {
   return join(home, 'bin/java')
 }
 
+const newestPython = '1.5.5'
+
+/** The services of the proof of the recipes. */
+export const carts = {
+  typescript: async (): Promise<Command> => [
+    process.execPath,
+    join(import.meta.dirname, '../recipes/typescript-cart.ts'),
+  ],
+  python: () => python(newestPython, 'cart.py'),
+  go: () => go('go', 'cart'),
+} satisfies Record<string, Build>
+
 /** The services of the proof. `old` is a version of the SDK from 2025. */
 export const toolchains: ReadonlyMap<string, Build> = new Map<string, Build>([
   [
     'typescript',
     async () => [process.execPath, ...process.execArgv, join(import.meta.dirname, 'typescript-service.ts')],
   ],
-  ['python', () => python('1.5.5')],
+  ['python', () => python(newestPython)],
   ['python-old', () => python('0.13.2')],
   ['go', () => go('go')],
   ['go-old', () => go('old')],
@@ -79,3 +109,11 @@ export const toolchains: ReadonlyMap<string, Build> = new Map<string, Build>([
   ['rust', () => rust('rust', 'newest')],
   ['rust-old', () => rust('rust/old', 'old')],
 ])
+
+/** The build for a name with a version of the SDK, such as `go@1.0.3` or `java-17@2.3.0`. */
+export const toolchainAt = (name: string): Build | undefined => {
+  const [, release, version] = /^(?:go|java-(\d+))@(\d[\w.-]*)$/.exec(name) ?? []
+  if (version === undefined) return undefined
+  return () =>
+    release === undefined ? goAt(version) : jvm('java', 'compiler', jdk(Number(release)), version)
+}

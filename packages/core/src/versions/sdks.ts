@@ -99,7 +99,9 @@ export const sdks: readonly Sdk[] = [
     ],
     privateOption: 'WithIngressPrivate',
     errors: sharedCore,
-    replayed: ['0.22', '1.2'],
+    replayed: ['0.22', '0.23', '0.24', '1.0', '1.1', '1.2'],
+    replayLimit:
+      'In Go 0.25, a call that has handled its cancellation ends as cancelled even without a replay, so the test of replays does not pass.',
   },
   {
     name: 'Java and Kotlin',
@@ -115,7 +117,7 @@ export const sdks: readonly Sdk[] = [
       stateRead: /^Unexpected message type .* Expected: 'get state[ a-z]*', Actual: '[\w.]+\.(Output)?\w+'$/,
     },
     // On JDK 23 and later, 2.9 contains the shared state machine instead of its own. Test a new version on both.
-    replayed: ['2.4'],
+    replayed: ['2.3', '2.4'],
     replayLimit:
       'In Java 2.9 on JDK 23 and later, a call that has handled its cancellation fits, and then fails even on unchanged code.',
   },
