@@ -6,11 +6,16 @@ export const untestedSdk = (header: string | null, target: string): PreflightErr
   const own = sdkOf(header)
   const listed = own.replayed.length > 0 ? [own] : sdks.filter(({ replayed }) => replayed.length > 0)
   const tested = listed.map(({ name, replayed }) => `the ${name} SDK ${list(replayed)}`).join('; ')
-  const reason =
-    (own.replayed.length === 0 ? own.replayLimit : undefined) ?? `Replays are tested with ${tested}.`
+  const limit = own.replayed.length === 0 ? own.replayLimit : undefined
+  const reason = limit ?? `Replays are tested with ${tested}.`
   return new PreflightError(
     'RP4036',
     `The copy ${header === null ? 'does not name its SDK' : `uses ${header.slice(0, 80)}`}. ${reason}`,
-    { target },
+    {
+      target,
+      ...(limit !== undefined && {
+        fix: 'Let the open calls end on their old code: wait for them, or give the new code a new address.',
+      }),
+    },
   )
 }

@@ -10,10 +10,14 @@ import {
 } from './schemas/compare.ts'
 
 /** Whether the new revision of a handler, which uses this SDK, accepts the inputs of the old one. */
-export const inputChange = (before: HandlerContract, after: HandlerContract, sdk: Sdk): SchemaChange =>
-  acceptsType(after.inputType, before.inputType)
-    ? compareInputs(before.input, after.input, decoderOf(sdk, after.input))
+export const inputChange = (before: HandlerContract, after: HandlerContract, sdk: Sdk): SchemaChange => {
+  if (acceptsType(after.inputType, before.inputType))
+    return compareInputs(before.input, after.input, decoderOf(sdk, after.input))
+  // By default, SDKs declare an optional body without a schema, even for a handler that reads none.
+  return before.inputType === null && after.input === null
+    ? notCompared('it declares an input without a schema, which may be optional')
     : breaking(typeText(before.inputType, after.inputType))
+}
 
 /**
  * Whether a caller can read the new outputs. `reader` is the SDK of a calling service. If it is that of the handler, the caller is

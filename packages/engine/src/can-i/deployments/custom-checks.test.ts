@@ -36,17 +36,23 @@ const judge = (check: Check, added: ServiceContract, question: Partial<RegisterQ
     },
   )
 
-it.each([true, false])('refuses a new finding, and notes an old one (with keys: %s)', (hasKey) => {
-  expect(judge(servicesPrivate(hasKey), mail)).toMatchObject({
-    rule: 'custom-check',
-    blockers: [
-      { reason: 'the check acme/private would fail: Mail is public', consequence: 'check:acme/private' },
-    ],
-    nextSteps: [{ text: 'Make it private.' }, {}],
-    notes: expect.arrayContaining(['acme/private already reports: Cart is public.']) as unknown,
-  })
-  expect(judge(servicesPrivate(hasKey), cart()).answer).toBe('yes')
-})
+it.each([true, false])(
+  'refuses a new finding, and notes an old one only for its own services (with keys: %s)',
+  (hasKey) => {
+    expect(judge(servicesPrivate(hasKey), mail)).toMatchObject({
+      rule: 'custom-check',
+      blockers: [
+        { reason: 'the check acme/private would fail: Mail is public', consequence: 'check:acme/private' },
+      ],
+      nextSteps: [{ text: 'Make it private.' }, {}],
+      notes: ['Adds the service Mail.'],
+    })
+    expect(judge(servicesPrivate(hasKey), cart())).toMatchObject({
+      answer: 'yes',
+      notes: expect.arrayContaining(['acme/private already reports: Cart is public.']) as unknown,
+    })
+  },
+)
 
 it('allows a finding that is accepted, waived or of low severity', () => {
   const check = servicesPrivate()

@@ -14,6 +14,7 @@ import type { PlannedCheck } from '../../select/plan.ts'
 import { coverOf } from '../../waive/cover.ts'
 import type { Waiver } from '../../waive/waiver.ts'
 import { holdingIn } from '../../waive/waivers-in-use.ts'
+import { registryWithout } from './registry-after.ts'
 
 export interface CustomChecks {
   /** Those that read the registry run on it as it would be afterwards. */
@@ -53,6 +54,7 @@ export const runCustomChecks = (
   question: CustomChecks & { readonly address: string | null },
   before: Snapshot,
   after: Snapshot | undefined,
+  ownServices: ReadonlySet<string>,
 ): CheckResults => {
   const all = after === undefined ? [] : checksOfRegistry(question.checks)
   if (after === undefined || all.length === 0) return { caused: [], unknown: [], notes: [] }
@@ -72,6 +74,11 @@ export const runCustomChecks = (
       ) === true
   const counts = (one: Found) => !isOld(one) && compareSeverity(one.severity, 'medium') >= 0
   const open = found.filter((one) => cover.waiverOf(one) === null)
+  // A finding does not name its service. It is about other services if it remains without those of this deployment.
+  const rest = registryWithout(after, ownServices)
+  const foreign = new Set(
+    open.some(isOld) ? foundIn(judgeSnapshot(plan, rest, lifecycleOf(rest)), rest).map(identityOf) : [],
+  )
   const outcomes = judged.flatMap(({ planned, judgements }) =>
     judgements.map(({ outcome }) => ({ ...planned, outcome })),
   )
@@ -84,7 +91,7 @@ export const runCustomChecks = (
     ),
     notes: [
       ...open
-        .filter((one) => !counts(one))
+        .filter((one) => (isOld(one) ? !foreign.has(identityOf(one)) : !counts(one)))
         .map(
           (one) =>
             `${one.check} ${isOld(one) ? 'already reports' : `would report, as ${one.severity}`}: ${findingSummaryOf(one)}.`,

@@ -2,7 +2,7 @@ import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { countOf, elapsed, type Sdk } from '@restate-preflight/core/host'
 import { callsThat, shortList } from './calls-text.ts'
 import { contractNotes, handlerPairs, pairsOf } from './changes.ts'
-import { replayNotes } from './pinned-code.ts'
+import { replayNotes, signalNotes } from './pinned-code.ts'
 import { registerRules } from './register-rules.ts'
 import {
   isLambdaVersion,
@@ -10,7 +10,7 @@ import {
   registerSituation,
   type RegisterSituation,
 } from './register-situation.ts'
-import { applyAllRules, type Consent, type DeploymentAnswer } from './ruling.ts'
+import { applyAllRules, type Consent, type DeploymentAnswer, shortCalls } from './ruling.ts'
 import { lostSettings } from './settings.ts'
 
 /** Whether a deployment can be registered. */
@@ -23,7 +23,9 @@ export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): D
     { ...consentOf(situation), ...doubtAbout(situation) },
     accept,
   )
-  const needless = accept.filter((name) => !ruling.accepted.some(({ consequence }) => consequence === name))
+  const needless = accept.filter(
+    (name) => name !== shortCalls && !ruling.accepted.some(({ consequence }) => consequence === name),
+  )
   const isCompared = situation.outcome !== undefined && situation.outcome.kind !== 'refused'
   return {
     ...ruling,
@@ -36,6 +38,7 @@ export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): D
       ...situation.services.flatMap((service) => contractNotes(service, situation.sdk)),
       ...(ruling.answer === 'yes' ? [...useNotes(situation), ...untypedNotes(situation)] : []),
       ...callerNotes(situation),
+      ...signalNotes(situation),
       ...leftBehindNotes(situation),
     ],
     unused: null,

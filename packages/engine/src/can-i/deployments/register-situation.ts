@@ -44,6 +44,8 @@ export interface RegisterSituation {
   readonly manifest: Manifest | undefined
   /** The SDK of the new code. A file does not name one, so it is taken to be that of the code that it replaces. */
   readonly sdk: Sdk
+  /** The same SDK with its version, as the header `x-restate-server` names it. */
+  readonly sdkHeader: string | null
   readonly latest: Registration['latest']
   /** Set if the address is already registered. */
   readonly known: Known | undefined
@@ -88,13 +90,15 @@ export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion
   const endedBy = Map.groupBy(valueOf(snapshot, facts.outcomes)?.handlers ?? [], ({ service }) => service)
   const headers = new Map(valueOf(snapshot, facts.deployments)?.map(({ id, sdk }) => [id, sdk]))
   const callerSdks = new Map(latest.map(({ name, deployment }) => [name, sdkOf(headers.get(deployment))]))
-  const sdk = sdkOf(manifest?.sdk ?? headers.get(services[0]?.before?.deployment ?? ''))
+  const sdkHeader = manifest?.sdk ?? headers.get(services[0]?.before?.deployment ?? known?.id ?? '') ?? null
+  const sdk = sdkOf(sdkHeader)
   return {
     snapshot,
     question,
     outcome,
     manifest,
     sdk,
+    sdkHeader,
     latest,
     known,
     services,
@@ -122,6 +126,7 @@ export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion
       isUnchanged
         ? undefined
         : registryAfter(snapshot, { manifest, services, id: known?.id, address: question.address }),
+      new Set(services.map(({ name }) => name)),
     ),
   }
 }

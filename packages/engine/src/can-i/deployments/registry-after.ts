@@ -40,10 +40,29 @@ export const registryAfter = (snapshot: Snapshot, change: RegistryChange): Snaps
           ...deployments.filter((one) => one.id !== id),
           deploymentOf(manifest, id, address, endedAt),
         ]
+  return withRegistry(snapshot, nextServices, nextDeployments)
+}
+
+/** A snapshot without these services and their deployments. */
+export const registryWithout = (snapshot: Snapshot, names: ReadonlySet<string>): Snapshot =>
+  withRegistry(
+    snapshot,
+    valueOf(snapshot, facts.services)?.filter(({ name }) => !names.has(name)),
+    valueOf(snapshot, facts.deployments)?.filter(
+      ({ services }) => !services.every((name) => names.has(name)),
+    ),
+  )
+
+const withRegistry = (
+  snapshot: Snapshot,
+  services: readonly Service[] | undefined,
+  deployments: readonly Deployment[] | undefined,
+): Snapshot => {
+  const { endedAt } = snapshot
   return withFacts(snapshot, {
-    ...(nextServices && ofCluster(facts.services, collectedAt<readonly Service[]>(nextServices, endedAt))),
-    ...(nextDeployments &&
-      ofCluster(facts.deployments, collectedAt<readonly Deployment[]>(nextDeployments, endedAt))),
+    ...(services && ofCluster(facts.services, collectedAt<readonly Service[]>(services, endedAt))),
+    ...(deployments &&
+      ofCluster(facts.deployments, collectedAt<readonly Deployment[]>(deployments, endedAt))),
   })
 }
 

@@ -19,8 +19,11 @@ export const consequenceKinds = [
   'check',
 ] as const
 
+/** Accepts the short calls that are pinned to a known address. It has no subject, so that a pipeline can always pass it. */
+export const shortCalls = 'short-calls'
+
 /** A value for `--accept`. */
-export type Consequence = `${(typeof consequenceKinds)[number]}:${string}`
+export type Consequence = `${(typeof consequenceKinds)[number]}:${string}` | typeof shortCalls
 
 /** What a rule has against a step. */
 export interface Objection {
@@ -70,7 +73,11 @@ export const applyAllRules = <Situation>(
   return {
     answer: first?.rule.answer ?? 'yes',
     rule: first?.rule.name ?? consent.rule,
-    because: first?.reason ?? (accepted.length === 0 ? consent.because : 'all consequences are accepted'),
+    because:
+      first?.reason ??
+      (accepted.every(({ consequence }) => consequence === shortCalls)
+        ? consent.because
+        : 'all consequences are accepted'),
     blockers: open.map(blockerOf),
     accepted: accepted.map(blockerOf),
     nextSteps: [...new Map(steps.map(toAction).map((step) => [JSON.stringify(step), step])).values()],

@@ -39,7 +39,7 @@ export const lostSettings = ({ before, after }: Revisions, sdk: Sdk): readonly O
           .filter(isLoss)
           .map((change): Objection => ({
             reason: changeText(before.name, change, 'would'),
-            details: [isReset],
+            details: risksOf(change),
             consequence: `${change.setting}:${before.name}`,
             steps: [
               `Set the ${wordsOf(change.setting)} of ${before.name} to ${timeText(change.beforeMs)} in its code.`,
@@ -55,6 +55,9 @@ export const serviceSettingNotes = (before: ServiceContract, after: ServiceContr
   ...timeChanges(before, after)
     .filter((change) => !isLoss(change))
     .map((change) => `T${changeText(before.name, change, 'will').slice(1)}.`),
+  ...(after.times['journal-retention'] === 0 && before.times['journal-retention'] !== 0
+    ? [`Without a journal retention, verify and check do not see the ended calls of ${before.name}.`]
+    : []),
 ]
 
 const isReset = 'Registering resets what was set on the server to what the code sets.'
@@ -76,11 +79,30 @@ const timeChanges = (before: ServiceContract, after: ServiceContract): readonly 
   })
 
 /**
- * Restate does not record whether a value came from the code or was set on the server. A longer time that is not the default can only come
- * from the new code, and keeps all that the old one kept. Every other change may be a reset.
+ * Restate does not record whether a value came from the code or was set on the server. If the old value is the default, nothing is reset. A
+ * longer time that is not the default can only come from the new code, and keeps all that the old one kept.
  */
-const isLoss = ({ setting, beforeMs, afterMs = builtInMs[setting] }: TimeChange): boolean =>
-  afterMs < beforeMs || afterMs === builtInMs[setting]
+const mayBeReset = ({ setting, beforeMs, afterMs = builtInMs[setting] }: TimeChange): boolean =>
+  beforeMs !== builtInMs[setting] && (afterMs < beforeMs || afterMs === builtInMs[setting])
+
+/** What a shorter time does to calls, even if the code sets it on purpose. No call depends on the journal retention. */
+const harms: Readonly<Partial<Record<TimeSetting, string>>> = {
+  'idempotency-retention':
+    'A call that is repeated after this time would run again, despite its idempotency key.',
+  'workflow-completion-retention':
+    'After this time, the result of a workflow is gone, and its ID can run again.',
+  'inactivity-timeout': 'A long step would be aborted sooner.',
+  'abort-timeout': 'A long step would be aborted sooner.',
+}
+
+/** Why a change needs consent, in at most one sentence. */
+const risksOf = (change: TimeChange): readonly string[] => {
+  const { setting, beforeMs, afterMs = beforeMs } = change
+  if (mayBeReset(change)) return [isReset]
+  return afterMs < beforeMs && harms[setting] !== undefined ? [harms[setting]] : []
+}
+
+const isLoss = (change: TimeChange): boolean => risksOf(change).length > 0
 
 const changeText = (service: string, { setting, beforeMs, afterMs }: TimeChange, verb: string): string => {
   const after =
