@@ -62,6 +62,11 @@ const proofs = {
     needs: ['binaries'],
     command: `${source} proofs/manifests.ts`,
   },
+  recipes: {
+    about: 'follows the deployment guide with harmless and broken releases (needs Go and Python)',
+    needs: ['cli', 'binaries'],
+    command: `${source} proofs/recipes.ts`,
+  },
   replay: {
     about: 'replays calls on changed handlers with each tested SDK, then resumes them there',
     needs: ['cli', 'binaries'],

@@ -29,6 +29,7 @@ jobs:
           - proof -- kubernetes
           - proof -- lifecycle
           - proof -- manifests
+          - proof -- recipes
           - proof -- replay
           - proof -- rolling
           - proof -- sdks
@@ -43,11 +44,11 @@ jobs:
           node-version-file: .node-version
       - uses: mamba-org/setup-micromamba@v2
       # The runner has Rust, Maven and both JDKs.
-      - if: matrix.task == 'proof -- sdks'
+      - if: matrix.task == 'proof -- sdks' || matrix.task == 'proof -- recipes'
         uses: actions/setup-go@v6
         with:
           go-version-file: e2e/sdks/go/go.mod
-      - if: matrix.task == 'proof -- sdks'
+      - if: matrix.task == 'proof -- sdks' || matrix.task == 'proof -- recipes'
         uses: actions/setup-python@v6
         with:
           python-version: '3.11'

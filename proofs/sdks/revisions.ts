@@ -13,9 +13,17 @@ export interface Revision extends AsyncDisposable {
   count(event: 'step' | 'caught'): number
 }
 
-export const startRevision = async ([file, ...args]: Command, revision: 0 | 1): Promise<Revision> => {
-  const [port] = await findFreePorts(1)
-  const env = { PORT: String(port), REVISION: String(revision) }
+export const startRevision = (command: Command, revision: 0 | 1): Promise<Revision> =>
+  startService(command, { REVISION: String(revision) })
+
+/** Starts a process, by default on a free port, and waits until it serves its manifest. */
+export const startService = async (
+  [file, ...args]: Command,
+  variables: Readonly<Record<string, string>>,
+  given?: number,
+): Promise<Revision> => {
+  const port = given ?? (await findFreePorts(1))[0]
+  const env = { ...variables, PORT: String(port) }
   const child = execa(file, args, { env, reject: false, buffer: false, stdin: 'ignore' })
   const stop = async () => {
     child.kill('SIGKILL')
