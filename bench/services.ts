@@ -7,7 +7,7 @@ import { facts } from '@restate-preflight/core'
 import { developerAt, serveServices, startCluster } from '@restate-preflight/local-cluster'
 import { type Context, object, type ObjectContext, rpc, service } from '@restatedev/restate-sdk'
 import { printFigures } from './goals/goals.ts'
-import { printRead, withAndWithout } from './services/measure.ts'
+import { callsAndCheck, printRead, withAndWithout } from './services/measure.ts'
 
 const invocations = Number(process.env['BENCH_INVOCATIONS'] ?? 100_000)
 const batch = 1_000
@@ -61,6 +61,7 @@ await developer.call('Cart/first/add')
 console.log('2 services')
 const [all, nodesOnly] = await withAndWithout(node, Number(process.env['BENCH_ROUNDS'] ?? 21))
 printFigures({ figure: 'check with ÷ without services', value: all / nodesOnly, goal: 1.2, recorded: 1.16 })
+printFigures({ figure: 'calls ÷ check', value: await callsAndCheck(node, 11), goal: 1, recorded: 0.9 })
 
 if (invocations > 0) {
   // These calls make a run send every query.
@@ -78,4 +79,10 @@ if (invocations > 0) {
   for (const fact of [facts.invocations, facts.failingCalls, facts.callsWithoutSlot, facts.deadlockedCalls])
     await printRead(node, fact)
   await withAndWithout(node, 3)
+  printFigures({
+    figure: 'calls ÷ check, many invocations',
+    value: await callsAndCheck(node, 3),
+    goal: 1,
+    recorded: 0.9,
+  })
 }

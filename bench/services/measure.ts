@@ -18,6 +18,18 @@ export const withAndWithout = async (node: LocalNode, rounds: number): Promise<r
   return [all, nodesOnly]
 }
 
+/** Prints and returns the median time of `calls`, divided by that of `check`. */
+export const callsAndCheck = async (node: LocalNode, rounds: number): Promise<number> => {
+  const times: [number[], number[]] = [[], []]
+  for (let round = 0; round < rounds; round++) {
+    times[0].push(await timed(() => run(node, 'calls')))
+    times[1].push(await timed(() => check(node)))
+  }
+  const [calls, all] = [median(times[0]), median(times[1])]
+  console.log(`  calls: ${calls.toFixed(0)} ms, check ${all.toFixed(0)} ms`)
+  return calls / all
+}
+
 /** Prints what it costs to read a fact. */
 export const printRead = async (node: LocalNode, fact: FactDefinition<unknown>): Promise<void> => {
   await using cluster = openCluster({ addresses: parseAddresses([node.address]), rpcTimeoutMs: 60_000 })
@@ -31,17 +43,11 @@ export const printRead = async (node: LocalNode, fact: FactDefinition<unknown>):
 }
 
 /** Returns the output. Throws unless the check has passed or failed. */
-export const check = async ({ address }: LocalNode, ...args: readonly string[]): Promise<string> => {
-  const { exitCode = 70, stdout } = await runCli([
-    'check',
-    '-s',
-    address,
-    '--settle',
-    '0',
-    '--rpc-timeout',
-    '1m',
-    ...args,
-  ])
+export const check = (node: LocalNode, ...args: readonly string[]): Promise<string> =>
+  run(node, 'check', '--settle', '0', ...args)
+
+const run = async ({ address }: LocalNode, ...args: readonly string[]): Promise<string> => {
+  const { exitCode = 70, stdout } = await runCli([...args, '-s', address, '--rpc-timeout', '1m'])
   if (exitCode > 1) throw new Error(stdout)
   return stdout
 }

@@ -1,4 +1,11 @@
-import { type Developer, developerAt, serveServices, startCluster } from '@restate-preflight/local-cluster'
+import {
+  defaultVersion,
+  type Developer,
+  type ServerVersion,
+  developerAt,
+  serveServices,
+  startCluster,
+} from '@restate-preflight/local-cluster'
 import { expect, onTestFinished, vi } from 'vitest'
 import { eventually } from './eventually.ts'
 import { type Outcome, preflight, type Report } from './preflight.ts'
@@ -7,6 +14,7 @@ import { type Outcome, preflight, type Report } from './preflight.ts'
 interface OwnServer {
   readonly running: AsyncDisposableStack
   readonly developer: Developer
+  readonly ingressUrl: string
   readonly ask: (...args: readonly string[]) => Promise<Outcome>
   readonly deploy: (...all: Parameters<typeof serveServices>[0]) => Promise<string>
   readonly repeat: (count: number, how: 'call' | 'send', target: string) => Promise<void>
@@ -18,10 +26,13 @@ interface OwnServer {
 }
 
 /** A server of its own, so that a report has only the findings of one test. */
-export const startOwnServer = async (env: Readonly<Record<string, string>> = {}): Promise<OwnServer> => {
+export const startOwnServer = async (
+  env: Readonly<Record<string, string>> = {},
+  version: ServerVersion = defaultVersion,
+): Promise<OwnServer> => {
   const running = new AsyncDisposableStack()
   onTestFinished(() => running.disposeAsync())
-  const cluster = running.use(await startCluster({ driver: 'processes', nodes: 1, env }))
+  const cluster = running.use(await startCluster({ driver: 'processes', nodes: 1, env, version }))
   await cluster.provision({ partitions: 1 })
   await cluster.waitUntilServing({ settled: false })
   const developer = developerAt(cluster.node('n1'))
@@ -29,6 +40,7 @@ export const startOwnServer = async (env: Readonly<Record<string, string>> = {})
   return {
     running,
     developer,
+    ingressUrl: cluster.node('n1').ingressUrl,
     ask,
     deploy: async (...all) => developer.register(running.use(await serveServices(all))),
     repeat: async (count, how, target) => {

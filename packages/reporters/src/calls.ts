@@ -16,6 +16,7 @@ import {
 } from './pretty/page.ts'
 import { printable } from './pretty/printable.ts'
 import { type Column, fittingTable, tableLines } from './pretty/table.ts'
+import { reasoningTexts } from './reasoning-text.ts'
 import type { ReporterOptions } from './reporter.ts'
 
 /** The result of `calls` for people: a row for each handler, or everything about one handler. */
@@ -48,6 +49,18 @@ export const callsPretty = (original: CallsReport, options: ReporterOptions = {}
       .flatMap((line) => sentence(page, line))
       .map(page.style.faint),
   ])
+}
+
+/** For `check -v`: the handlers with calls, and how each one was judged. */
+export const trafficBlock = (page: Page, traffic: TrafficReport | undefined): Block => {
+  const called = traffic?.handlers.filter(({ state }) => state !== 'idle') ?? []
+  if (traffic === undefined || called.length === 0) return []
+  return [
+    ...title(page, '', `Calls of the ${windowOf(traffic)}`),
+    ...table(page, called, ({ reasoning }) =>
+      reasoningTexts(reasoning).flatMap((text) => sentence(page, text, '    ')),
+    ),
+  ]
 }
 
 const marks = {
@@ -99,6 +112,7 @@ const details = (
     [
       ...beside(page, title(page, `${page.style[tone](glyph)} `, answer), windowOf(traffic)),
       ...table(page, state === 'idle' ? [] : [one]),
+      ...reasoningTexts(one.reasoning).flatMap((text) => sentence(page, text)),
     ],
     section(
       'Most frequent errors',
@@ -125,7 +139,11 @@ const openText = (
 }
 
 /** A name that would push the figures off the page gets its own line. */
-const table = (page: Page, handlers: readonly HandlerTraffic[]): Block => {
+const table = (
+  page: Page,
+  handlers: readonly HandlerTraffic[],
+  below: (one: HandlerTraffic) => Block = () => [],
+): Block => {
   const isLong = (one: HandlerTraffic): boolean => handlerKey(one).length > page.width - 42
   const name: Column<HandlerTraffic> = {
     title: '',
@@ -142,9 +160,10 @@ const table = (page: Page, handlers: readonly HandlerTraffic[]): Block => {
   return tableLines(fitting, handlers)
     .flatMap((line, index) => {
       const one = handlers[index - 1]
-      if (one === undefined || !isLong(one)) return line
+      if (one === undefined) return line
+      if (!isLong(one)) return [line, ...below(one)]
       const afterMark = line.indexOf(' ')
-      return [`${line.slice(0, afterMark)} ${handlerKey(one)}`, ` ${line.slice(afterMark)}`]
+      return [`${line.slice(0, afterMark)} ${handlerKey(one)}`, ` ${line.slice(afterMark)}`, ...below(one)]
     })
     .map((line) => `  ${line}`)
 }

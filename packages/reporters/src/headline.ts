@@ -1,4 +1,4 @@
-import { list } from '@restate-preflight/core'
+import { agree, counted, list } from '@restate-preflight/core'
 import { isCounted } from '@restate-preflight/core/host'
 import type { Report, Scope } from '@restate-preflight/engine'
 import { clusterTitle } from './phrases.ts'
@@ -57,6 +57,8 @@ const clauseOf = ({ cluster, verdict, scope, findings }: Report): string | null 
   if (cluster.impact.problem !== null) return cluster.impact.problem
   const cause = verdict === 'failing' ? findings.find(isCounted) : undefined
   if (cause !== undefined) return asClause(cause.summary)
+  const open = verdict === 'ok' || verdict === 'degraded' ? unprovenCalls(cluster) : 0
+  if (open > 0) return `${counted(open, 'call')} ${agree(open, 'is', 'are')} open, and none has ended`
   if (verdict !== 'ok') return null
   if (scope?.services.status === 'examined' && scope.services.leftOut !== undefined)
     return `${wasExamined('nodes', scope) ? 'the nodes are healthy, but ' : ''}the services could not be checked completely`
@@ -66,6 +68,15 @@ const clauseOf = ({ cluster, verdict, scope, findings }: Report): string | null 
   if (wasExamined('nodes', scope)) return 'the nodes are healthy'
   if (!wasExamined('services', scope)) return 'the checks that ran have passed'
   return succeeded > 0 ? 'the services work' : 'nothing is stuck'
+}
+
+/** The open calls if no call has ended, unless they have all reached a wait or leave no record. */
+const unprovenCalls = ({ services }: Report['cluster']): number => {
+  const handlers = services?.traffic?.handlers ?? []
+  const isUnproven =
+    handlers.every(({ calls, open }) => calls === open) &&
+    handlers.some(({ state, isRetained }) => state === 'doubt' && isRetained)
+  return isUnproven ? handlers.reduce((sum, { open }) => sum + open, 0) : 0
 }
 
 /** A title can begin with a name, such as that of a service, which keeps its capital. */

@@ -11,11 +11,12 @@ import {
   joinBlocks,
   type Page,
   pageOf,
-  mainStepsBlock,
+  mainStepsBlock, optionalStepsHint,
   textWidth,
   title,
 } from './pretty/page.ts'
 import { printable } from './pretty/printable.ts'
+import { reasoningTexts } from './reasoning-text.ts'
 import type { ReporterOptions } from './reporter.ts'
 
 type Handler = VerifyReport['handlers'][number]
@@ -24,26 +25,25 @@ type Handler = VerifyReport['handlers'][number]
 export const verifyPretty = (original: VerifyReport, options: ReporterOptions = {}): string => {
   const report = printable(original)
   const page = pageOf(options)
-  const full = screenOf(page, report)
+  const full = screenOf(page, report, optionalStepsHint(page, report.nextSteps))
   const isTooLong =
     report.result === 'failed' && !page.verbose && full.trimEnd().split('\n').length > screenLines
-  return isTooLong ? screenOf(page, essentialsOf(report)) : full
+  return isTooLong ? screenOf(page, essentialsOf(report), '-v adds handlers and notes') : full
 }
 
 /** The result must not scroll out of a small terminal. */
 const screenLines = 24
 
-/** Without the handlers that work, the notes and the optional steps. */
+/** Without the handlers that work, the notes, and the ends of long errors. */
 const essentialsOf = (report: VerifyReport): VerifyReport => ({
   ...report,
   handlers: report.handlers
     .filter(({ result }) => result !== 'no-worse')
     .map((one) => ({ ...one, error: one.error && clipped(one.error, 120) })),
-  notes: ['Use -v for all handlers, notes and optional steps.'],
-  nextSteps: report.nextSteps.filter(({ optional }) => optional !== true),
+  notes: [],
 })
 
-const screenOf = (page: Page, report: VerifyReport): string => {
+const screenOf = (page: Page, report: VerifyReport, hint: string): string => {
   const { glyph, tone } = marks[report.result]
   const sentence = (text: string): Block => wrap(text, textWidth(page) - 2).map((line) => `  ${line}`)
   const ordered = report.handlers
@@ -59,7 +59,7 @@ const screenOf = (page: Page, report: VerifyReport): string => {
       ...report.notes.flatMap(sentence),
       ...mainStepsBlock(page, report.nextSteps, 2),
     ],
-    subjectOf(report).flatMap(sentence).map(page.style.faint),
+    beside(page, subjectOf(report).flatMap(sentence).map(page.style.faint), hint),
   ])
 }
 
@@ -152,14 +152,13 @@ const table = (page: Page, handlers: readonly Handler[]): Block => {
   const layouts = [1, 0, -1].map((extra) => linesOf(shown.length + extra))
   const [head = '', ...lines] =
     layouts.find((all) => all.every((line) => visibleWidth(line) <= page.width)) ?? linesOf(shown.length - 1)
-  return handlers.flatMap(({ error, isErrorNew }, index) => [
+  return handlers.flatMap(({ error, isErrorNew, reasoning }, index) => [
     ...(index === 0 ? [page.style.faint(head)] : []),
     lines[index] ?? '',
-    ...(error === null
-      ? []
-      : wrap(isErrorNew === true ? `New error: ${error}` : error, textWidth(page) - 6).map(
-          (part) => `      ${part}`,
-        )),
+    ...[
+      ...(error === null ? [] : [isErrorNew === true ? `New error: ${error}` : error]),
+      ...(page.verbose ? reasoningTexts(reasoning) : []),
+    ].flatMap((text) => wrap(text, textWidth(page) - 6).map((part) => `      ${part}`)),
   ])
 }
 

@@ -77,8 +77,10 @@ export const standstillsOf = (
     ({ because, service }) => because === 'unmoved' && services.includes(service),
   )
 
-/** A sentence with its trailing space if the failures began with a deployment; otherwise empty. */
+/** A sentence with its trailing space if the failures began with or before the latest deployment; otherwise empty. */
 export const beginningOf = (outages: readonly HandlerOutage[]): string => {
+  if (outages.length > 0 && outages.every(({ isOlderThanDeployment }) => isOlderThanDeployment))
+    return 'It began before the latest registration, and no successes have ended it. '
   const release = outages.find((outage) => outage.release !== null)?.release
   return release == null
     ? ''

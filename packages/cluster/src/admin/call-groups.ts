@@ -4,6 +4,7 @@ import type { Waits } from './ended-waits.ts'
 import { errorText } from './error-text.ts'
 import { earlierDeployment, type FailingRow, isFailing, messageOf } from './failures.ts'
 import { results } from './outcome-queries.ts'
+import { spreadIn } from './quick-durations.ts'
 
 /** A row of `openQuery`. */
 export interface OpenRow extends GroupRow, FailingRow, Waits {
@@ -56,7 +57,7 @@ export const callGroupsIn = (
       ...groupOf(row, state, nowMs - row.first_ms, nowMs - row.last_ms),
       ...(weight > 1 && { weight }),
     })
-    if (result === results.succeeded) return as('succeeded')
+    if (result === results.succeeded) return { ...as('succeeded'), ...spreadIn(row) }
     if (result === results.failed)
       return { ...as('failed'), error: errorOf(reason, Number(/^\[(\d+)\]/.exec(reason)?.[1] ?? 500)) }
     if (status === 'suspended') return as('waiting')

@@ -33,6 +33,8 @@ export interface CountRow extends GroupRow {
   readonly period: number
   /** How many of `durationSteps` the calls have reached. */
   readonly steps: number
+  /** See `quickColumn`. */
+  readonly quick?: string
   readonly in_a_row: boolean
   /** The shortest and the longest time since one of the calls ended or made progress. */
   readonly last_ms: number

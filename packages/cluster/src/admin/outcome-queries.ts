@@ -1,6 +1,7 @@
 import { durationSteps } from '@restate-preflight/core/model'
 import { waitingColumn } from './ended-waits.ts'
 import { maxRows } from './queries.ts'
+import { quickColumn, quickCounters } from './quick-durations.ts'
 import { rowsToRead, type Sample, weighted } from './sample.ts'
 
 /** The period for which reports count calls. */
@@ -47,7 +48,7 @@ export const countsQuery = (scope: CallScope): string => `-- restate-preflight: 
         CASE WHEN result <> ${results.failed} THEN 0 WHEN age < ${windowSeconds * 1_000} THEN age / 100 ELSE age / 60000 END AS moment,
         count(*) AS count, sum(weight) AS estimate, min(age) AS last, max(age) AS first, min(left(failure, 300)) AS reason,
         min(CASE WHEN result <> ${results.succeeded} OR took >= 1000 THEN id END) AS example, min(erred) AS erred,
-        min(started) AS first_start, max(started) AS last_start, sum(took) AS took_ms,
+        min(started) AS first_start, max(started) AS last_start, sum(took) AS took_ms, ${quickCounters},
         min(created_at) AS created, max(created_at) AS last_created, max(scheduled_start_at) AS last_due,
         min(scheduled_start_at) AS first_due, ${successIds(scope)} AS success_ids,
         ${scope.listsIds ? openIds : "''"} AS open_ids
@@ -63,6 +64,7 @@ export const countsQuery = (scope: CallScope): string => `-- restate-preflight: 
       sum(estimate) AS estimate, min(first_due) AS first_due, min(success_ids) AS success_ids,
       min(last) AS last_ms, max(first) AS first_ms, min(reason) AS reason, min(example) AS example, min(erred) AS erred,
       min(first_start) AS first_start, max(last_start) AS last_start, sum(took_ms) AS took_ms,
+      ${quickColumn(`result = ${results.succeeded} AND period <> ${periods.earlier} AND steps = 0 AND sum(count) > 1`)},
       min(created) AS created, max(last_created) AS last_created, max(last_due) AS last_due, min(open_ids) AS open_ids, now() AS now
     FROM compared GROUP BY ${columns(11)}, age_bin, took_bin, era, kind LIMIT ${maxRows + 1}`
 

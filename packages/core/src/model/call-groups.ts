@@ -14,6 +14,8 @@ export interface CallGroup {
   readonly changed: Ages
   /** Their mean duration so far, with the time in queues. */
   readonly seconds: number
+  /** For quick successes of the window whose durations differ: how many took about how long. */
+  readonly spread?: readonly (readonly [ms: number, calls: number])[] | undefined
   /** The time since the first failed attempt of any of them. Missing if none was retried. */
   readonly erredSeconds?: number | undefined
   /** The error with which they ended, are retried or paused, or last failed before the service sent anything. */

@@ -111,7 +111,10 @@ const outageOf = (verdict: HandlerVerdict, trouble: Trouble, snapshot: Snapshot)
     handler,
     deployment: registered?.deployment ?? null,
     ...(trouble.rule === 'not-recovered' && { isOlderThanDeployment: true }),
-    calls: result === 'retried' ? Math.max(waiting, failed) : failed,
+    calls:
+      because === 'failed' || how.isSlow
+        ? failed
+        : Math.max(result === 'retried' ? waiting : 0, failed, heldUpCalls(verdict, trouble, snapshot)),
     example: exampleIn(groups),
     seen: describeCalls(groups, verdict, snapshot),
     seconds: roundedSeconds(trouble.seconds * 1_000),
@@ -122,6 +125,21 @@ const outageOf = (verdict: HandlerVerdict, trouble: Trouble, snapshot: Snapshot)
         ? { revision: registered.revision, ageSeconds: releaseSeconds }
         : null,
   }
+}
+
+/** All open calls of the handler that are held up, also those that are too young or too old to be evidence. */
+const heldUpCalls = (verdict: HandlerVerdict, { calls, failed }: Trouble, snapshot: Snapshot): number => {
+  const isHeldUp = (group: CallGroup): boolean =>
+    group.error !== undefined ||
+    group.state === 'behind-failure' ||
+    ['late', 'stuck', ...(failed === calls && group.state !== 'waiting' ? ['open'] : [])].includes(
+      verdict.results.get(group) ?? 'open',
+    )
+  return Math.round(
+    (valueOf(snapshot, facts.outcomes)?.groups ?? [])
+      .filter((group) => isOpen(group) && handlerKey(group) === handlerKey(verdict) && isHeldUp(group))
+      .reduce((sum, { count, weight = 1 }) => sum + count * weight, 0),
+  )
 }
 
 /** With fewer keys, all failures can fall on one node by chance. */

@@ -15,6 +15,10 @@ export const withinWindow = (groups: readonly CallGroup[], windowSeconds: number
     return count > 0 ? { ...group, count, changed: [windowSeconds - 0.001, group.changed[1]] } : []
   })
 
+/** A group of a sample with the number of calls that it stands for. */
+export const weighted = (group: CallGroup): CallGroup =>
+  group.weight === undefined ? group : { ...group, count: Math.round(group.count * group.weight) }
+
 /** The figures of the calls within a window. `open` also counts the calls that are in no group. */
 export const figuresOf = (
   groups: readonly CallGroup[],
@@ -68,7 +72,17 @@ const between = (groups: readonly CallGroup[], oldest: number, newest: number): 
 const failedIn = (groups: readonly CallGroup[]): number =>
   countOf(groups.filter(({ error }) => error !== undefined))
 
+const byDuration = (group: CallGroup): readonly CallGroup[] => {
+  const { spread, count } = group
+  const total = spread?.reduce((sum, [, calls]) => sum + calls, 0) ?? 0
+  return (
+    spread?.map(([ms, calls]) => ({ ...group, seconds: ms / 1_000, count: (count * calls) / total })) ?? [
+      group,
+    ]
+  )
+}
+
 const durationMs = (groups: readonly CallGroup[], share: number): number | null => {
-  const successes = groups.filter(({ state }) => state === 'succeeded')
+  const successes = groups.filter(({ state }) => state === 'succeeded').flatMap(byDuration)
   return successes.length === 0 ? null : Math.round(1_000 * quantileSeconds(successes, share))
 }

@@ -1,6 +1,7 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { invokedStatuses } from '@restate-preflight/core/helpers'
 import { type CallReader, handlerKey, isOpen, positionOf } from '@restate-preflight/core/host'
+import { weighted } from './call-figures.ts'
 import type { CallsAt } from './calls-report.ts'
 import type { HandlerTraffic } from './traffic-report.ts'
 
@@ -35,7 +36,7 @@ export const savedOpenCalls = (snapshot: Snapshot, traffic: HandlerTraffic): rea
       .filter((group) => isOpen(group) && handlerKey(group) === handlerKey(traffic))
       .map((group) => ({
         position: positionOf(group) ?? null,
-        calls: group.count,
+        calls: weighted(group).count,
         isEstimate: traffic.isEstimate || (group.count > 1 && group.error === undefined),
         oldestSeconds: group.started[0],
         example: group.example ?? null,

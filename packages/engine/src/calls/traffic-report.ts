@@ -42,6 +42,30 @@ export interface HandlerTraffic extends JudgedCalls {
   readonly isRetained: boolean
   /** Up to 3 kinds of errors, the most frequent first. */
   readonly errors: readonly FrequentError[]
+  /** Missing if Restate retains no call of the handler. */
+  readonly reasoning?: Reasoning
+}
+
+/** How the calls of a handler were judged. */
+export interface Reasoning {
+  /** The name of the deciding rule, and what it says. */
+  readonly rule: string
+  readonly ruleText: string
+  readonly baseline: CallBaseline
+}
+
+/** The ordinary calls that a handler is compared with. */
+export interface CallBaseline {
+  /** Their number, which is 0 without a past. */
+  readonly calls: number
+  /** The time from the first to the last of them. */
+  readonly seconds: number
+  /** The share of them with an error, from 0 to 1. */
+  readonly failingShare: number
+  /** The time within which 9 of 10 succeed; below 500 ms, it is closer to their mean. Null if it is not known. */
+  readonly p90Ms: number | null
+  /** The duration from which a call is late; null if there is no such limit. */
+  readonly lateMs: number | null
 }
 
 /** Counts and durations of calls. */

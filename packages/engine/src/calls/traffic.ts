@@ -11,8 +11,9 @@ import {
   verdictsIn,
 } from '@restate-preflight/core/host'
 import type { CallGroup } from '@restate-preflight/core/model'
-import { figuresOf, frequentErrors, seriesSteps, withinWindow } from './call-figures.ts'
+import { figuresOf, frequentErrors, seriesSteps, weighted, withinWindow } from './call-figures.ts'
 import { registeredHandlers } from './names.ts'
+import { reasoningOf } from './reasoning.ts'
 import type {
   HandlerTraffic,
   JudgedCalls,
@@ -40,10 +41,11 @@ export const trafficOf = (snapshot: Snapshot): TrafficReport | undefined => {
       const own = groupsOf.get(key) ?? []
       // Groups lack the calls that an operator has paused, and come from a later query.
       const opened = Math.max(countOf(openOf.get(key) ?? []), isEstimate ? 0 : countOf(own.filter(isOpen)))
-      const figures = figuresOf(own, opened, windowSeconds)
-      const unproven = `Restate shows no call to ${key} that succeeded in the last ${elapsed(windowSeconds * 1_000)}`
+      const figures = figuresOf(own.map(weighted), opened, windowSeconds)
+      const verdict = verdicts.get(key)
+      const unproven = `no recent call to ${key} is known to have succeeded`
       const calm: Judged =
-        figures.calls === 0 || hasGoodCalls(own, verdicts.get(key))
+        figures.calls === 0 || hasGoodCalls(own, verdict)
           ? { state: figures.calls === 0 ? 'idle' : 'fine', problem: null }
           : { state: 'doubt', problem: unproven }
       return {
@@ -53,7 +55,8 @@ export const trafficOf = (snapshot: Snapshot): TrafficReport | undefined => {
         ...figures,
         isEstimate,
         isRetained: retainsCalls(byName.get(service), handler),
-        errors: frequentErrors(own),
+        errors: frequentErrors(own.map(weighted)),
+        ...(verdict && { reasoning: reasoningOf(verdict) }),
       }
     })
     .sort((a, b) => worstFirst(a, b) || compareText(a.handler, b.handler))
@@ -66,7 +69,7 @@ export const trafficOf = (snapshot: Snapshot): TrafficReport | undefined => {
       state: own[0]?.state ?? 'idle',
       problem: own[0]?.problem ?? null,
       ...figuresOf(
-        own.flatMap((one) => groupsOf.get(handlerKey(one)) ?? []),
+        own.flatMap((one) => groupsOf.get(handlerKey(one)) ?? []).map(weighted),
         own.reduce((sum, one) => sum + one.open, 0),
         windowSeconds,
       ),

@@ -57,7 +57,7 @@ export const rollbackSteps = (
   const replace: ActionText =
     resource === undefined
       ? {
-          text: `${begin(`run the code of ${previous}`, 'run the fix')} at a new address, and register that one:`,
+          text: `${begin(`run the code of ${previous}`, 'run the fix')} at a new address, and register it:`,
           command: restate('deployments', 'register', '<URL>'),
         }
       : `${begin(`revert the RestateDeployment ${resource}, and change an annotation of its pods`, `update the RestateDeployment ${resource}`)}. The operator then registers that code at a new address.`

@@ -9,6 +9,7 @@ import {
   thresholds,
 } from '@restate-preflight/core/host'
 import type { CallGroup } from '@restate-preflight/core/model'
+import { reasoningOf } from '../calls/reasoning.ts'
 import { hasFailedAgain } from './inheritance.ts'
 import type { ServiceOfRelease } from './release.ts'
 import type { RevisionCalls, VerifiedHandler } from './verify-report.ts'
@@ -32,6 +33,7 @@ export const verifiedHandler = (
   return {
     service,
     handler,
+    reasoning: reasoningOf(verdict),
     result: resultOf(verdict, after.calls),
     before: earlierRevision === 0 ? null : { revision: earlierRevision, ...before },
     after: { revision, ...after },

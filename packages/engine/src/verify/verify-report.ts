@@ -1,5 +1,6 @@
 import type { Action, ErrorRecord } from '@restate-preflight/core'
 import type { Deployment, Instant } from '@restate-preflight/core/model'
+import type { Reasoning } from '../calls/traffic-report.ts'
 import type { ReportSchemaVersion } from '../report/report.ts'
 
 /** Whether a deployment does as well as the one before it. */
@@ -72,6 +73,8 @@ export interface SmokeTestRun {
 export interface VerifiedHandler {
   readonly service: string
   readonly handler: string
+  /** Missing in reports of earlier versions. */
+  readonly reasoning?: Reasoning
   /**
    * - `worse`: clearly more of its calls fail or are late than before.
    * - `failing`: it does not work, and did not before or has no earlier calls.

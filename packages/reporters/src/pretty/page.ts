@@ -73,13 +73,13 @@ export const stepsBlock = (page: Page, actions: readonly Action[], indent = 0): 
   })
 
 /** The steps without the optional ones, unless the page is verbose. */
-export const mainStepsBlock = (page: Page, actions: readonly Action[], indent: number): Block => {
-  const shown = actions.filter(({ optional }) => page.verbose || optional !== true)
-  const hint = `${' '.repeat(indent)}… and ${counted(actions.length - shown.length, 'optional step')} (use -v)`
-  return [
-    ...stepsBlock(page, shown, indent),
-    ...(shown.length < actions.length ? [page.style.faint(hint)] : []),
-  ]
+export const mainStepsBlock = (page: Page, actions: readonly Action[], indent: number): Block =>
+  stepsBlock(page, actions.filter(({ optional }) => page.verbose || optional !== true), indent)
+
+/** What `mainStepsBlock` leaves out; empty if nothing. */
+export const optionalStepsHint = ({ verbose }: Page, actions: readonly Action[]): string => {
+  const count = actions.filter(({ optional }) => optional).length
+  return verbose || count === 0 ? '' : `-v adds ${counted(count, 'optional step')}`
 }
 
 export const commandBlock = ({ style }: Page, lines: Block, indent: number): Block =>

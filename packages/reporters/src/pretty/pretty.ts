@@ -1,6 +1,7 @@
 import { counted } from '@restate-preflight/core'
 import { percent } from '@restate-preflight/core/host'
 import type { Report, Verdict } from '@restate-preflight/engine'
+import { trafficBlock } from '../calls.ts'
 import { headlineOf, caveatsOf } from '../headline.ts'
 import { gradeText, shownVerdict } from '../phrases.ts'
 import type { Reporter } from '../reporter.ts'
@@ -10,7 +11,7 @@ import { findingBlocks } from './findings.ts'
 import { hiddenText, outOfReachLines, unknownLines } from './gaps.ts'
 import { headerLines } from './header.ts'
 import { hanging, wrap } from './layout.ts'
-import { joinBlocks, pageOf, stepsBlock, textWidth, type Block, type ScreenMark, type Page } from './page.ts'
+import { beside, joinBlocks, optionalStepsHint, pageOf, stepsBlock, textWidth, type Block, type ScreenMark, type Page } from './page.ts'
 import { printable } from './printable.ts'
 import { reviewLines } from './review.ts'
 import { waiverNotes } from './waivers.ts'
@@ -41,9 +42,10 @@ export const pretty: Reporter = (original, options = {}) => {
     outOfReachLines(page, report),
     problems.length === 0 && impact.problem !== null ? stepsBlock(page, lifecycle.nextSteps) : [],
     waiverNotes(page, report),
+    page.verbose ? trafficBlock(page, report.cluster.services?.traffic) : [],
     checkLines(page, report),
     page.verbose ? gateLines(page, report) : [],
-    isHealthy && !page.verbose ? [] : wrap(resultText(report), page.width),
+    isHealthy && !page.verbose ? [] : beside(page, wrap(resultText(report), page.width), optionalStepsHint(page, report.findings.flatMap(({ actions }) => actions))),
   ])
 }
 

@@ -21,6 +21,7 @@ import {
   waitingCount,
 } from '../../failures.ts'
 import { asOptional, noteOnPins, stepsForMismatch, stepsForServerBug } from '../../steps.ts'
+import { earlierPins, stepsForOldHangs } from './earlier-calls.ts'
 import { messages, rollBack } from './messages.ts'
 import { remedyAt, stepForFirstPolls } from './remedies.ts'
 import { pausedCalls, retriedCalls, stepToResume, waitingCalls } from './single-calls.ts'
@@ -88,9 +89,11 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
   const paused = failing.filter(({ status }) => status === 'paused')
   const resume = stepToResume('Then resume', paused, facts)
   const isReleased = shows.some(({ release }) => release !== null)
+  const [usual, moves] = [withRemedy(messages[message].fix, first.position), stepsForOldHangs(shows, facts)]
   const steps = [
     ...stepsForServerBug(failing, look('api')),
-    ...withRemedy(messages[message].fix, first.position),
+    ...moves,
+    ...(moves.length > 0 ? asOptional(usual) : usual),
     ...stepForFirstPolls(failing, look('outcomes')),
     ...stepsForMismatch(failing),
     ...noteOnPins(failing),
@@ -102,11 +105,12 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
     {
       example,
       handlers: shows.map(({ handler }) => `${service}/${handler}`),
-      deployments: first.deployment ?? 'none',
+      deployments:
+        first.isOlderThanDeployment === true ? earlierPins(shows, facts) : (first.deployment ?? 'none'),
       seen: first.seen.replace(/[\s.:]+$/, ''),
       beginning: beginningOf(shows),
       waiting: callsThat(count, 'waits', 'wait'),
-      share: `${count} of ${shows.reduce((sum, { share }) => sum + (share?.calls ?? 0), 0)} calls`,
+      share: `${shows.reduce((sum, { share, calls }) => sum + (share?.failed ?? calls), 0)} of ${shows.reduce((sum, { share }) => sum + (share?.calls ?? 0), 0)} calls`,
       ended: callsThat(count, 'has', 'have'),
       age: elapsed(Math.max(...shows.map(({ seconds }) => seconds)) * 1_000),
     },
@@ -171,10 +175,12 @@ const reportSingleCalls = (
 ): void => {
   const { failing, services } = facts
   const retried = Map.groupBy(outages.filter(isRetried), ({ deployment }) => deployment)
+  const older = outages.filter((outage) => isRetried(outage) && outage.isOlderThanDeployment === true)
   const api = look('api')
   const hasLasted = (calls: FailingCalls): boolean =>
     calls.status === 'paused' ||
-    ((calls.oldestSeconds >= options.maxSeconds || isLeftBehind(calls, facts)) && !polling.includes(calls))
+    isAmong(calls, older) ||
+    ((calls.oldestSeconds >= options.maxSeconds || calls.hasFailedAgain === true || isLeftBehind(calls, facts)) && !polling.includes(calls))
   const stuck = failing.filter((calls) => {
     const cause = causeOf(calls, facts)
     const isInOutage =
@@ -193,8 +199,9 @@ const reportSingleCalls = (
     // Other calls wait for the keys of these calls, or for their results.
     const causes = outages.filter(
       (outage) =>
-        outage.because === 'unmoved' &&
-        ((outage.service === service && queued > 0) || outage.awaited?.includes(service) === true),
+        (older.includes(outage) && all.some((calls) => calls.reason !== null && isAmong(calls, [outage]))) ||
+        (outage.because === 'unmoved' &&
+          ((outage.service === service && queued > 0) || outage.awaited?.includes(service) === true)),
     )
     const [one, many] = verbs[message]
     report(
@@ -206,6 +213,7 @@ const reportSingleCalls = (
         handlers: all.map(({ handler }) => handler),
         deployments: all.map((calls) => deploymentOf(calls, services)),
         error: errorOf(all),
+        beginning: beginningOf(causes.filter(({ release }) => release === null)),
         change:
           first.failedOn === undefined
             ? 'Other calls have succeeded since the last error.'

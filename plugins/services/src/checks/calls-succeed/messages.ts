@@ -19,7 +19,7 @@ const waiting = '{waiting}, the oldest for {age}.'
 
 const calls = {
   details:
-    '{handlers|Handler|Handlers}: {handlers}. {deployments|Deployment|Deployments}: {deployments}. Error: {error}.',
+    '{beginning}{handlers|Handler|Handlers}: {handlers}. {deployments|Deployment|Deployments}: {deployments}. Error: {error}.',
   impact: waiting,
   fix: [inspect],
 } as const
@@ -90,7 +90,8 @@ export const messages = {
   retried: { ...calls, summary: '{calls} failing in {service}' },
   'next-attempt': {
     summary: '{calls} for another attempt in {service}',
-    details: '{change} {handlers|Handler|Handlers}: {handlers}. Last error, on {deployments}: {error}.',
+    details:
+      '{beginning}{change} {handlers|Handler|Handlers}: {handlers}. Last error, on {deployments}: {error}.',
     impact: waiting,
     fix: ['The next attempt starts by itself, as the retry policy sets it.'],
   },

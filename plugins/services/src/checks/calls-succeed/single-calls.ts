@@ -47,7 +47,7 @@ export const pausedCalls = (all: readonly FailingCalls[], facts: FailureFacts): 
   }
 }
 
-/** For retried calls of one service. Those that began to fail within `maxSeconds` may still succeed, and are left out. */
+/** For retried calls of one service. Those that began to fail within `maxSeconds` may still succeed, and are left out, unless a repair has failed. */
 export const retriedCalls = (
   all: readonly FailingCalls[],
   facts: FailureFacts,
@@ -56,13 +56,13 @@ export const retriedCalls = (
   const earlier = all.filter((calls) => isOnEarlierDeployment(calls, facts))
   const current = all.filter((calls) => !earlier.includes(calls))
   const youngOf = ({ newestSeconds }: FailingCalls) => newestSeconds.filter((age) => age < maxSeconds).length
-  const young = current.reduce((sum, calls) => sum + youngOf(calls), 0)
+  const young = current.some(({ hasFailedAgain }) => hasFailedAgain) ? 0 : current.reduce((sum, calls) => sum + youngOf(calls), 0)
   const left = chosenFailing(earlier, facts)
   const lasting =
     young === 0 ? chosenFailing(current, facts) : failingFor(maxSeconds, failingQuery(current, facts))
   return {
     count: countOf(all) - young,
-    isUpperBound: current.some((calls) => youngOf(calls) === calls.newestSeconds.length),
+    isUpperBound: young > 0 && current.some((calls) => youngOf(calls) === calls.newestSeconds.length),
     fix: [
       { ...inspect, optional: earlier.length > 0 },
       ...stepsForMismatch(all),

@@ -102,17 +102,17 @@ export const deploymentsAnswer = defineCheck({
     for (const { all, first } of findingsBy(failed, keyOf)) {
       const [key, message] = [deploymentOf(first, services), messageIdOf(first)]
       const waiting = waitingCount(all, services)
-      const causes = outages.filter(({ service, handler, deployment, because }) =>
+      const causes = outages.filter(({ service, handler, deployment, because, isOlderThanDeployment }) =>
         all.some(
           (calls) =>
             calls.service === service &&
             (because === 'unmoved'
               ? deployment === key || waiting > countOf(all)
-              : deployment === key && calls.handler === handler),
+              : (deployment === key || isOlderThanDeployment === true) && calls.handler === handler),
         ),
       )
       const hasLasted = all.some(
-        (calls) => calls.oldestSeconds >= options.maxSeconds || isLeftBehind(calls, facts),
+        (calls) => calls.oldestSeconds >= options.maxSeconds || calls.hasFailedAgain === true || isLeftBehind(calls, facts),
       )
       if (causes.length === 0 && !hasLasted) continue
       const earlier = all.filter((calls) => isOnEarlierDeployment(calls, facts))
