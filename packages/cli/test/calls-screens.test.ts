@@ -21,7 +21,10 @@ const completed = <Report extends object>(report: Report): Report =>
 const checked = async (cluster: ClusterBuilder, verbose = false) => {
   const report = completed(await judge(cluster.build()))
   // The title without a fabric address is the longer one.
-  return pretty({ ...report, cluster: { ...report.cluster, name: `Restate at ${adminUrl}` } }, { width: 80, verbose })
+  return pretty(
+    { ...report, cluster: { ...report.cluster, name: `Restate at ${adminUrl}` } },
+    { width: 80, verbose },
+  )
 }
 const verified = async (cluster: ClusterBuilder, verbose = false) => {
   const clock = { now: () => 0, random: () => 0, sleep: async () => undefined }
@@ -59,7 +62,11 @@ const releases: Readonly<Record<string, readonly CallGroup[]>> = {
   'retried and paused': [past, group(20, 'paused', [59, 30]), group(31, 'retrying', [29, 1])],
   'ending with errors': [past, group(31, 'failed', [59, 1])],
   hanging: [past, group(31, 'in-step', [59, 3], inStep)],
-  unreachable: [past, group(31, 'retrying', [59, 1], { ...unreachable, deployment: null })],
+  'unreachable after the start': [
+    past,
+    group(9, 'succeeded', [59, 50]),
+    group(31, 'retrying', [45, 1], { ...unreachable, deployment: null }),
+  ],
   'retried with the longest error': [
     past,
     group(31, 'retrying', [59, 1], {
@@ -171,7 +178,9 @@ describe('check', () => {
   it('reports young failures at once only if they follow a move', async () => {
     const young = scene(past, working('submit'), group(2, 'retrying', [5, 4]))
     expect(await checked(young)).not.toContain('keep failing')
-    const again = young.change(facts.failingCalls, (all) => all.map((one) => ({ ...one, hasFailedAgain: true as const })))
+    const again = young.change(facts.failingCalls, (all) =>
+      all.map((one) => ({ ...one, hasFailedAgain: true as const })),
+    )
     expect(await checked(again)).toContain('2 calls keep failing')
   })
 

@@ -11,7 +11,8 @@ import {
   joinBlocks,
   type Page,
   pageOf,
-  mainStepsBlock, optionalStepsHint,
+  mainStepsBlock,
+  optionalStepsHint,
   textWidth,
   title,
 } from './pretty/page.ts'

@@ -62,7 +62,11 @@ Exit codes: 0 it does no worse, 1 it does worse, does not work or fails the smok
       helpValue: 'N',
     }),
     output: formatFlag(ciFormatNames),
-    verbose: Flags.boolean({ char: 'v', description: 'show all handlers with their baselines, and optional steps', helpGroup: 'OUTPUT' }),
+    verbose: Flags.boolean({
+      char: 'v',
+      description: 'show all handlers with their baselines, and optional steps',
+      helpGroup: 'OUTPUT',
+    }),
     'no-color': outputFlags['no-color'],
   }
 

@@ -1,5 +1,5 @@
 import { countOf, countOlder, isOpen, quantileSeconds } from '@restate-preflight/core/host'
-import type { CallGroup } from '@restate-preflight/core/model'
+import type { Ages, CallGroup, FailingCalls } from '@restate-preflight/core/model'
 import type { CallFigures, FrequentError } from './traffic-report.ts'
 
 /** The number of points in a series. */
@@ -18,6 +18,28 @@ export const withinWindow = (groups: readonly CallGroup[], windowSeconds: number
 /** A group of a sample with the number of calls that it stands for. */
 export const weighted = (group: CallGroup): CallGroup =>
   group.weight === undefined ? group : { ...group, count: Math.round(group.count * group.weight) }
+
+/** The groups of a sample, with all retried and paused calls in place of the sampled ones. */
+export const withAllFailing = (
+  groups: readonly CallGroup[],
+  failing: readonly FailingCalls[],
+): readonly CallGroup[] => [
+  ...groups.filter(({ state }) => state !== 'retrying' && state !== 'paused'),
+  ...failing.flatMap(
+    ({ status: state, code, reason, oldestSeconds: seconds, newestSeconds, ...calls }): CallGroup | [] => {
+      const ages: Ages = [seconds, Math.min(seconds, ...newestSeconds)]
+      if (reason === null) return []
+      return {
+        ...calls,
+        state,
+        started: ages,
+        changed: ages,
+        seconds,
+        error: { status: 500, code: code ?? undefined, reason, kind: -1 },
+      }
+    },
+  ),
+]
 
 /** The figures of the calls within a window. `open` also counts the calls that are in no group. */
 export const figuresOf = (

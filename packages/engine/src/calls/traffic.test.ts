@@ -1,5 +1,5 @@
 import { facts } from '@restate-preflight/core'
-import { invocations } from '@restate-preflight/testkit'
+import { failingCalls, invocations, openCalls } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { released } from '../../test/releases.ts'
 import { type Call, calls, some } from '../../test/traffic.ts'
@@ -53,4 +53,21 @@ it('puts the worst first, and sums up each service', () => {
 
 it('counts calls that an earlier deployment has served since the release', () => {
   expect(traffic(calls(9, [1, 50], { deployment: 'dp_1' })).handlers[0]?.calls).toBe(9)
+})
+
+it('estimates the ended calls of a sample, and counts all open calls', () => {
+  const sampled = released({ calls: [calls(90, [0, 50]), calls(10, [0, 50], retried)] })
+    .change(facts.outcomes, ({ groups = [], ...rest }) => ({
+      ...rest,
+      sample: { calls: 90, retained: 900 },
+      groups: groups.map((group) => (group.state === 'succeeded' ? { ...group, weight: 10 } : group)),
+    }))
+    .set(facts.invocations, invocations([openCalls({ status: 'backing-off', count: 103 })]))
+    .set(facts.failingCalls, [failingCalls({ count: 103 })])
+  expect(trafficOf(sampled.build())?.handlers[0]).toMatchObject({
+    calls: 1_003,
+    failed: 103,
+    open: 103,
+    isEstimate: true,
+  })
 })

@@ -11,7 +11,14 @@ import {
   verdictsIn,
 } from '@restate-preflight/core/host'
 import type { CallGroup } from '@restate-preflight/core/model'
-import { figuresOf, frequentErrors, seriesSteps, weighted, withinWindow } from './call-figures.ts'
+import {
+  figuresOf,
+  frequentErrors,
+  seriesSteps,
+  weighted,
+  withAllFailing,
+  withinWindow,
+} from './call-figures.ts'
 import { registeredHandlers } from './names.ts'
 import { reasoningOf } from './reasoning.ts'
 import type {
@@ -31,7 +38,9 @@ export const trafficOf = (snapshot: Snapshot): TrafficReport | undefined => {
   const { windowSeconds, sample, groups: counted } = outcomes
   const verdicts = byHandler(verdictsIn(snapshot))
   // A verdict leaves out the calls that say nothing about the latest code. Their callers have still seen them.
-  const groups = withinWindow(counted ?? verdictsIn(snapshot).flatMap((one) => one.groups), windowSeconds)
+  const read = counted ?? verdictsIn(snapshot).flatMap((one) => one.groups)
+  const failing = sample && valueOf(snapshot, facts.failingCalls)
+  const groups = withinWindow(failing ? withAllFailing(read, failing) : read, windowSeconds)
   const [groupsOf, openOf] = [Map.groupBy(groups, handlerKey), Map.groupBy(open, handlerKey)]
   const isEstimate = sample !== undefined || counted === undefined
   const problems = problemsIn(snapshot)

@@ -74,7 +74,11 @@ export const stepsBlock = (page: Page, actions: readonly Action[], indent = 0): 
 
 /** The steps without the optional ones, unless the page is verbose. */
 export const mainStepsBlock = (page: Page, actions: readonly Action[], indent: number): Block =>
-  stepsBlock(page, actions.filter(({ optional }) => page.verbose || optional !== true), indent)
+  stepsBlock(
+    page,
+    actions.filter(({ optional }) => page.verbose || optional !== true),
+    indent,
+  )
 
 /** What `mainStepsBlock` leaves out; empty if nothing. */
 export const optionalStepsHint = ({ verbose }: Page, actions: readonly Action[]): string => {

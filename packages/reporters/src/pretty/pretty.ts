@@ -11,7 +11,17 @@ import { findingBlocks } from './findings.ts'
 import { hiddenText, outOfReachLines, unknownLines } from './gaps.ts'
 import { headerLines } from './header.ts'
 import { hanging, wrap } from './layout.ts'
-import { beside, joinBlocks, optionalStepsHint, pageOf, stepsBlock, textWidth, type Block, type ScreenMark, type Page } from './page.ts'
+import {
+  beside,
+  joinBlocks,
+  optionalStepsHint,
+  pageOf,
+  stepsBlock,
+  textWidth,
+  type Block,
+  type ScreenMark,
+  type Page,
+} from './page.ts'
 import { printable } from './printable.ts'
 import { reviewLines } from './review.ts'
 import { waiverNotes } from './waivers.ts'
@@ -45,7 +55,16 @@ export const pretty: Reporter = (original, options = {}) => {
     page.verbose ? trafficBlock(page, report.cluster.services?.traffic) : [],
     checkLines(page, report),
     page.verbose ? gateLines(page, report) : [],
-    isHealthy && !page.verbose ? [] : beside(page, wrap(resultText(report), page.width), optionalStepsHint(page, report.findings.flatMap(({ actions }) => actions))),
+    isHealthy && !page.verbose
+      ? []
+      : beside(
+          page,
+          wrap(resultText(report), page.width),
+          optionalStepsHint(
+            page,
+            report.findings.flatMap(({ actions }) => actions),
+          ),
+        ),
   ])
 }
 

@@ -44,7 +44,8 @@ export const awaitedBy = (groups: readonly CallGroup[], snapshot: Snapshot): rea
       isOpen(group) &&
       group.caller === parent.service &&
       handlerKey(group) !== handlerKey(parent) &&
-      (name === undefined || handlerKey(group) === name) &&
+      // Redaction turns the name into a single token.
+      (name?.includes('/') !== true || handlerKey(group) === name) &&
       group.seconds >= freshSeconds &&
       group.started[1] <= oldest,
   )

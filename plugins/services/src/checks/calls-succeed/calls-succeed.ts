@@ -180,7 +180,10 @@ const reportSingleCalls = (
   const hasLasted = (calls: FailingCalls): boolean =>
     calls.status === 'paused' ||
     isAmong(calls, older) ||
-    ((calls.oldestSeconds >= options.maxSeconds || calls.hasFailedAgain === true || isLeftBehind(calls, facts)) && !polling.includes(calls))
+    ((calls.oldestSeconds >= options.maxSeconds ||
+      calls.hasFailedAgain === true ||
+      isLeftBehind(calls, facts)) &&
+      !polling.includes(calls))
   const stuck = failing.filter((calls) => {
     const cause = causeOf(calls, facts)
     const isInOutage =

@@ -56,7 +56,9 @@ export const retriedCalls = (
   const earlier = all.filter((calls) => isOnEarlierDeployment(calls, facts))
   const current = all.filter((calls) => !earlier.includes(calls))
   const youngOf = ({ newestSeconds }: FailingCalls) => newestSeconds.filter((age) => age < maxSeconds).length
-  const young = current.some(({ hasFailedAgain }) => hasFailedAgain) ? 0 : current.reduce((sum, calls) => sum + youngOf(calls), 0)
+  const young = current.some(({ hasFailedAgain }) => hasFailedAgain)
+    ? 0
+    : current.reduce((sum, calls) => sum + youngOf(calls), 0)
   const left = chosenFailing(earlier, facts)
   const lasting =
     young === 0 ? chosenFailing(current, facts) : failingFor(maxSeconds, failingQuery(current, facts))

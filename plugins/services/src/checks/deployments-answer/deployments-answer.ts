@@ -112,7 +112,10 @@ export const deploymentsAnswer = defineCheck({
         ),
       )
       const hasLasted = all.some(
-        (calls) => calls.oldestSeconds >= options.maxSeconds || calls.hasFailedAgain === true || isLeftBehind(calls, facts),
+        (calls) =>
+          calls.oldestSeconds >= options.maxSeconds ||
+          calls.hasFailedAgain === true ||
+          isLeftBehind(calls, facts),
       )
       if (causes.length === 0 && !hasLasted) continue
       const earlier = all.filter((calls) => isOnEarlierDeployment(calls, facts))
