@@ -1,5 +1,5 @@
 import { serveServices } from '@restate-preflight/local-cluster'
-import { type Context, object, serde, service, TerminalError } from '@restatedev/restate-sdk'
+import { type Context, object, service, TerminalError } from '@restatedev/restate-sdk'
 import { expect, it } from 'vitest'
 import { startOwnServer } from '../src/own-server.ts'
 
@@ -40,8 +40,7 @@ it('sees harm behind calls that succeed: a caught step, a refused payload and a 
       context.genericSend({
         service: 'Mail',
         method: 'send',
-        parameter: fault !== 'payload',
-        inputSerde: serde.json,
+        parameter: Buffer.from(String(fault !== 'payload')),
       })
     }
     await deploy(

@@ -8,7 +8,7 @@ import { once } from './once.ts'
 import { type CallScope, countsQuery, openQuery } from './outcome-queries.ts'
 import { utcMs } from './queries.ts'
 import type { Query } from './query-budget.ts'
-import { chooseSample, deeperFactor, maxScanned, retainedIn, type Sample, withEstimates } from './sample.ts'
+import { chooseSample, deeperFactor, maxScanned, retainedIn, type Sample } from './sample.ts'
 import { readTimers } from './timers.ts'
 
 /** What to read, and from which server. */
@@ -95,6 +95,21 @@ export const idleIn = (
     ({ status, first_ms: ms }) =>
       statuses.some((one) => one === status) && (status === 'paused' || ms >= freshSeconds * 1_000),
   )
+
+/** The rows with estimates that add up to the ended calls which Restate counts for each service. */
+const withEstimates = (rows: readonly CountRow[], sample: Sample | undefined): readonly CountRow[] =>
+  sample === undefined
+    ? rows
+    : [...Map.groupBy(rows, ({ service }) => service)].flatMap(([service, own]) => {
+        const ended = own.filter(({ status }) => status === 'completed')
+        const sum = ended.reduce((all, { count, estimate = count }) => all + estimate, 0)
+        const factor = (sample.retained.get(service) ?? sum) / sum
+        return own.map(({ estimate = 0, ...row }) =>
+          row.status === 'completed'
+            ? { ...row, estimate: Math.max(Math.round(estimate * factor), row.count) }
+            : row,
+        )
+      })
 
 const byHandler = (all: readonly CallGroup[], { source: { deployments, release }, nowMs }: CallRead) => {
   const since = new Map([

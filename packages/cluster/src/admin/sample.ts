@@ -1,5 +1,4 @@
 import { countOf, sqlText } from '@restate-preflight/core/host'
-import type { CountRow } from './counts.ts'
 import type { Query } from './query-budget.ts'
 
 /** Up to this number of stored calls, all of them are read. */
@@ -77,21 +76,6 @@ export const weighted = (calls: string, sample: Sample | undefined): string => {
   )
   return `(SELECT *, CASE ${cases.join(' ')} ELSE 1.0 END AS weight FROM ${calls})`
 }
-
-/** The rows with estimates that add up to the ended calls which Restate counts for each service. */
-export const withEstimates = (rows: readonly CountRow[], sample: Sample | undefined): readonly CountRow[] =>
-  sample === undefined
-    ? rows
-    : [...Map.groupBy(rows, ({ service }) => service)].flatMap(([service, own]) => {
-        const ended = own.filter(({ status }) => status === 'completed')
-        const sum = ended.reduce((all, { count, estimate = count }) => all + estimate, 0)
-        const factor = (sample.retained.get(service) ?? sum) / sum
-        return own.map(({ estimate = 0, ...row }) =>
-          row.status === 'completed'
-            ? { ...row, estimate: Math.max(Math.round(estimate * factor), row.count) }
-            : row,
-        )
-      })
 
 /** A condition that keeps a query for open calls from scanning the ended ones. */
 export const amongOpen = (sample: Sample | undefined): string =>

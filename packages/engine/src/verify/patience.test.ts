@@ -80,3 +80,12 @@ it.for([
     cluster.change(facts.services, (known) => [...known, { ...known[0]!, name: 'Mail', deployment: 'dp_1' }])
   expect(await watched(all, { change })).toMatchObject(expected)
 })
+
+it.for([
+  ['one of three calls', 2, retry, 1],
+  ['one of many calls, which may have a bad input', 150, retry, 3],
+  ['a call whose journal does not fit', 150, { ...retry, code: 'RT0016' }, 1],
+] as const)('judges %s, if it keeps failing', async ([, successes, how, exitCode]) => {
+  const all = [old(30), calls(1, [0, 1], how), calls(successes, [0, successes])]
+  expect(await watched(all, { minCalls: 3 })).toMatchObject({ exitCode })
+})

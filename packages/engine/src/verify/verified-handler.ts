@@ -72,18 +72,23 @@ const resultOf = (verdict: HandlerVerdict, calls: number): VerifiedHandler['resu
   return !limits.isOff && (calls > 0 || failedAgain >= limits.calls) ? 'undecided' : 'not-called'
 }
 
-/** Attempt after attempt with a new error is as clear as many calls, if the handler worked until the release and has no success now. */
+/**
+ * Attempt after attempt with a new error is as clear as many calls, if the handler worked until the release and has hardly succeeded
+ * since. A journal that does not fit the code is always the release's fault.
+ */
 const keepsFailing = ({ doubt, groups, results, releaseSeconds }: HandlerVerdict): boolean => {
+  const retried =
+    doubt?.rule === 'new-error' ? doubt.groups.filter((group) => results.get(group) === 'retried') : []
+  const isEarlier = (group: CallGroup): boolean => changedAgo(group).newest > releaseSeconds
   const good = groups.filter((group) => group.state === 'succeeded' || results.get(group) === 'ok')
-  const earlier = groups.filter(
-    (group) => results.get(group) !== 'open' && changedAgo(group).newest > releaseSeconds,
+  const lastGood = changedAgo(...good.filter(isEarlier)).newest
+  const lastBad = groups.filter(
+    (group) => isEarlier(group) && results.get(group) !== 'open' && changedAgo(group).oldest < lastGood,
   )
-  const lastGood = changedAgo(...good).newest
+  const areFew = (own: readonly CallGroup[]): boolean => countOf(own) < thresholds.outageCalls
   return (
-    doubt?.rule === 'new-error' &&
-    doubt.groups.some((group) => results.get(group) === 'retried') &&
-    lastGood > releaseSeconds &&
-    countOf(earlier.filter((group) => changedAgo(group).oldest < lastGood)) < thresholds.outageCalls
+    retried.some(({ error }) => error?.code === 'RT0016') ||
+    (retried.length > 0 && areFew(lastBad) && areFew(good.filter((group) => !isEarlier(group))))
   )
 }
 

@@ -77,9 +77,7 @@ export const chooseBaseline = (
   const candidates = past.filter(({ calls, failed }) => mayBeMost || 2 * failed <= calls)
   const steady = new Set(withoutBurst(past.flatMap(({ slices }) => slices)).slices)
   return periodOf(
-    ordinaryPeriods(candidates).flatMap((period) =>
-      isLongAndMild(period, past) ? period.slices : period.slices.filter((slice) => steady.has(slice)),
-    ),
+    ordinaryPeriods(candidates).flatMap(({ slices }) => slices.filter((slice) => steady.has(slice))),
   )
 }
 
@@ -99,7 +97,7 @@ export const ordinaryPeriods = (all: readonly Period[]): readonly Period[] => {
 const isLongAndMild = ({ slices, calls, failed }: Period, all: readonly Period[]): boolean =>
   failed < thresholds.cycleShare * calls &&
   (lengthOf(slices) >= thresholds.cycleSeconds ||
-    calls >= Math.max(thresholds.substantialCalls, thresholds.substantialShare * totalOf(all).calls))
+    calls >= Math.max(thresholds.quickestCalls, thresholds.substantialShare * totalOf(all).calls))
 
 /** The time from the first to the last of these slices. */
 const lengthOf = (slices: readonly Slice[]): number =>
@@ -110,8 +108,11 @@ export const withoutBurst = (slices: readonly CountedSlice[]): Period => {
   const all = periodOf(slices)
   const hasFailed = ({ failed }: Share): boolean => failed > 0
   const [from, to] = [slices.findIndex(hasFailed), slices.findLastIndex(hasFailed) + 1]
-  const span = (totalOf(slices.slice(from, to)).calls - 1) / all.calls
+  const burst = periodOf(slices.slice(from, to))
+  const span = (burst.calls - 1) / all.calls
   const isBurst =
     all.failed >= thresholds.outageCalls && all.failed * span ** (all.failed - 1) < thresholds.doubtfulChance
-  return isBurst && 2 * span < 1 ? periodOf(slices.toSpliced(from, to - from)) : all
+  return isBurst && 2 * span < 1 && !isLongAndMild(burst, [all])
+    ? periodOf(slices.toSpliced(from, to - from))
+    : all
 }

@@ -62,7 +62,7 @@ export const thresholdTable = {
   ],
   cycleSeconds: [
     7_200,
-    'A period that has come and gone belongs to the rhythm of the handler if it lasted this long, or had a substantial number and share of the calls.',
+    'A period that has come and gone belongs to the rhythm of the handler if it lasted this long, or had a substantial share of the calls.',
   ],
   cycleShare: [0.25, 'With this share of bad calls or more, such a period is still an incident.'],
   pastOdds: [
