@@ -89,6 +89,18 @@ it('stops a command that outlasts --for, with its children', async () => {
   })
 })
 
+it('stops the command when it is terminated, and does not take that for a failure', async () => {
+  expect(await verify('--', 'sh', '-c', 'kill $PPID; sleep 900; true')).toMatchObject({
+    exitCode: 143,
+    result: 'inconclusive',
+    smokeTest: { status: 'stopped' },
+  })
+})
+
+it('warns of too little traffic without a command', async () => {
+  expect((await verify('--for', '10s')).stderr).toMatch(/^No calls from before .* -- \.\/smoke-test\n/)
+})
+
 it('takes a deployment after --, even if a program has its name', async () => {
   for (const word of [await release('false'), 'false', 'Idle'])
     expect(await verify('--for', '1s', '--', word)).toMatchObject({
