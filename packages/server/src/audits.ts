@@ -73,7 +73,8 @@ export const changesBetween = (before: Report, after: Report): readonly AuditCha
   }),
   ...before.findings.filter(isCounted).flatMap((finding): AuditChange | readonly [] => {
     const later = sameIn(after, finding)
-    if (later !== undefined) return isHiddenByWaiver(later) ? { kind: 'waived', text: later.summary } : []
+    if (later !== undefined && later.confirmation !== 'transient')
+      return isHiddenByWaiver(later) ? { kind: 'waived', text: later.summary } : []
     return { kind: wasChecked(finding, after) ? 'resolved' : 'not checked', text: finding.summary }
   }),
   ...clusterChanges(before, after),
@@ -90,8 +91,8 @@ const wasChecked = ({ check }: Finding, { checks }: Report): boolean =>
       id === check && (outcome === 'pass' || outcome === 'finding') && unknown.length === 0,
   )
 
-/** These properties also change in a healthy cluster, or repeat the findings. */
-const routine = /^(?:grade|coverage|verdict|metadata leader|partitions|generation|error|role .*)$/u
+/** These properties also change in a healthy cluster, or repeat other changes. */
+const routine = /^(?:plugins|grade|coverage|verdict|metadata leader|partitions|generation|error|role .*)$/u
 
 const clusterChanges = (before: Report, after: Report): readonly AuditChange[] => {
   const side = (report: Report) => ({ name: report.run.id, kind: 'report', report, contents: null }) as const

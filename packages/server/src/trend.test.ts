@@ -21,3 +21,12 @@ it('keeps the peaks of a long series', () => {
   expect(points).toHaveLength(200)
   expect(points.filter(({ value }) => value === 7)).toEqual([{ at: '2026-01-05T12:20:34.000Z', value: 7 }])
 })
+
+it('has as many points for the days with one run an hour as for those with all runs', () => {
+  const minutes = Array.from({ length: 28 * 1_440 }, (_, minute) => minute).filter(
+    (minute) => minute % 60 === 0 || minute > 14 * 1_440,
+  )
+  const samples = minutes.map((minute) => ({ at: at(60 * minute), value: 1 }))
+  const { points } = trendOf({ id: 'findings', title: 'findings', unit: 'count', per: 'cluster' }, samples)
+  expect(points.filter((point) => Date.parse(point.at) < at(14 * 86_400))).toHaveLength(100)
+})

@@ -16,8 +16,10 @@ const maxPoints = 200
 /** Growing counts become rates. If there are too many points, the highest one of each part is kept, so that peaks remain visible. */
 export const trendOf = ({ id, title, unit }: MetricInfo, samples: readonly Sample[]): Trend => {
   const values = unit === 'total' ? ratesOf(samples) : samples
-  const size = Math.ceil(values.length / maxPoints)
-  const highest = Map.groupBy(values, (_, index) => Math.floor(index / size))
+  const start = values[0]?.at ?? 0
+  // The parts have the same duration, because the history keeps fewer runs of earlier days.
+  const partMs = values.length <= maxPoints ? 1 : ((values.at(-1)?.at ?? 0) - start + 1) / maxPoints
+  const highest = Map.groupBy(values, ({ at }) => Math.floor((at - start) / partMs))
     .values()
     .flatMap((part) => part.toSorted((a, b) => b.value - a.value).slice(0, 1))
   return {

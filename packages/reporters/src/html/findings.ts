@@ -6,7 +6,7 @@ import { findingTexts } from '../finding-text.ts'
 import { namesIn } from '../node-names.ts'
 import { severityMarks } from '../pretty/marks.ts'
 import { countedFirst, standingOf, standingText } from '../standing.ts'
-import { breakable, glyph, html, prose, section, wideTable, type Markup } from './markup.ts'
+import { glyph, html, prose, section, wideTable, type Markup } from './markup.ts'
 
 const maxFindings = 100
 const maxEvidence = 20
@@ -95,7 +95,7 @@ export const findingCard = (finding: Finding, report: Report, checkUrl: string):
   return html`<article id="finding-${id}" class="finding ${counts ? tone : ''}">
     <h3>
       <span class="chip ${counts ? tone : 'faint'}">${glyph(sign)} ${severity}</span>
-      <span>${summary.includes('`') ? prose(summary) : breakable(summary)}</span>
+      <span>${prose(summary)}</span>
       <a class="id" href="${checkUrl}">${check}</a>
     </h3>
     <p class="excerpt">${prose(details)}</p>

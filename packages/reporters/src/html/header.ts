@@ -4,7 +4,7 @@ import { actionText, percent, secondOf } from '@restate-preflight/core/host'
 import { headlineOf } from '../headline.ts'
 import { gradeText, shownVerdict, verdictGlyphs } from '../phrases.ts'
 import { stateMarks } from '../pretty/header.ts'
-import { glyph, html, prose, type Markup } from './markup.ts'
+import { breakable, glyph, html, prose, type Markup } from './markup.ts'
 
 const tones: Readonly<Record<Verdict, 'good' | 'warning' | 'bad'>> = {
   ok: 'good',
@@ -21,7 +21,7 @@ export const header = (report: Report): Markup => {
   const mark = stateMarks[state]
   return html`<header>
     <p class="faint">Restate cluster</p>
-    <h1><bdi>${answer}</bdi></h1>
+    <h1><bdi>${breakable(answer)}</bdi></h1>
     <div class="hero ${tones[shownVerdict(report)]}">
       <div>
         <p class="verdict">${glyph(verdictGlyphs[shownVerdict(report)])} ${verdict.toUpperCase()}</p>

@@ -28,17 +28,17 @@ const textOf = (part: Part): string => {
 
 /** A text in which the parts in backticks are shown as code. */
 export const prose = (text: string): Markup =>
-  html`${text.split(/`([^`]+)`/u).map((part, index) => (index % 2 === 1 ? html`<code>${part}</code>` : part))}`
+  html`${text.split(/`([^`]+)`/u).map((part, index) => (index % 2 === 1 ? html`<code>${part}</code>` : breakable(part)))}`
 
-/** A text whose long names break between their words, such as after `Checkout` in `CheckoutPayment`, if they do not fit into a line. */
+/** A text whose long names wrap between their words, such as after `Checkout` in `CheckoutPayment`. IDs of Restate stay whole. */
 export const breakable = (text: string): Markup =>
-  html`${text.split(/(\S{25,})/u).map((part, index) => (index % 2 === 0 ? part : longName(part)))}`
+  html`${text.split(/(?<!\S)(?!dp_|inv_)(\w[\w./]{24,})/u).map((part, index) => (index % 2 === 0 ? part : longName(part)))}`
 
 const longName = (name: string): Markup => ({
-  markup: `<span class="name">${name
+  markup: name
     .split(/(?<=[a-z])(?=[A-Z])|(?<=[._/])/u)
     .map(escapeXml)
-    .join('<wbr>')}</span>`,
+    .join('<wbr>'),
 })
 
 /** A symbol that repeats the meaning of the word next to it. */

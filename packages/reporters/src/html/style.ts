@@ -72,7 +72,6 @@ td.behind { background: var(--warning-tint); color: var(--warning); font-weight:
 .facts dt, .finding dt { color: var(--faint) } .facts dd, .finding dd { margin: 0 }
 .facts { display: grid; grid-template-columns: 11rem 1fr; gap: .25rem 1rem }
 .finding dl { display: grid; grid-template-columns: 6rem 1fr; gap: .25rem 1rem; margin-top: .6rem }
-.name { display: inline-block; max-width: 100%; text-decoration: inherit }
 .calls :is(th, td) { padding: .42rem .6rem; vertical-align: middle }
 .calls tr > :not(:first-child) { width: 5rem; text-align: right; white-space: nowrap }
 .calls tr > :first-child { position: relative; padding-left: 2rem } .calls tbody th { font-weight: 500 }

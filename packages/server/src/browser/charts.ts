@@ -13,7 +13,7 @@ const wholeSteps = Array.from({ length: 16 }, (_, power) =>
 ).flat()
 const compact = new Intl.NumberFormat('en-US', { notation: 'compact' })
 
-interface TimeAxis {
+interface ChartAxis {
   readonly range?: [from: number, until: number]
   readonly marks?: readonly Mark[]
 }
@@ -55,7 +55,8 @@ const optionsOf = (
   }
   const [value, note] = ['strong', '.peak'].map((part) => element.closest('figure')?.querySelector(part))
   const highest = note?.textContent ?? ''
-  const { range, marks = [] } = JSON.parse(element.dataset['axis'] ?? '{}') as TimeAxis
+  const { range, marks = [] } = JSON.parse(element.dataset['axis'] ?? '{}') as ChartAxis
+  const [divisor, suffix] = scaleOf(element.dataset['unit'], Math.max(...values.map(Number)))
   return {
     width: element.clientWidth,
     height: element.clientHeight,
@@ -71,11 +72,13 @@ const optionsOf = (
       { ...axis, size: 20, space: 60, values: timeLabels },
       {
         ...axis,
-        size: 44,
+        size: suffix.length > 1 ? 56 : 44,
         space: 24,
-        ...(values.every((one) => Number.isInteger(one ?? 0)) && { incrs: wholeSteps }),
+        ...(values.every((one) => Number.isInteger(one ?? 0)) && {
+          incrs: wholeSteps.map((step) => step * divisor),
+        }),
         grid: { stroke: line ?? '', width: 1 },
-        values: (_, ticks) => ticks.map((value) => compact.format(value)),
+        values: (_, ticks) => ticks.map((value) => compact.format(value / divisor) + suffix),
       },
     ],
     series: [
@@ -102,6 +105,18 @@ const optionsOf = (
   }
 }
 
+const durationUnits = [
+  [3_600_000, ' h'],
+  [60_000, ' min'],
+  [1_000, ' s'],
+] as const
+
+/** The unit in which an axis shows values up to `highest`. */
+const scaleOf = (unit: string | undefined, highest: number): readonly [divisor: number, suffix: string] =>
+  unit === 'milliseconds'
+    ? (durationUnits.find(([size]) => highest >= 2 * size) ?? [1, ' ms'])
+    : [1, unit === 'percent' ? '%' : '']
+
 /** The marks are the newest first. A label that would run into a newer one is left out. */
 const drawMarks = (chart: UPlot, marks: readonly Mark[], style: CSSStyleDeclaration): void => {
   const { ctx, bbox } = chart
@@ -118,7 +133,7 @@ const drawMarks = (chart: UPlot, marks: readonly Mark[], style: CSSStyleDeclarat
     const x = Math.round(chart.valToPos(at, 'x', true))
     ctx.stroke(new Path2D(`M${x + 0.5} ${bbox.top}v${bbox.height}`))
     const { width } = ctx.measureText(text)
-    const left = Math.min(x - width / 2, ctx.canvas.width - width)
+    const left = Math.min(Math.max(x - width / 2, bbox.left), ctx.canvas.width - width)
     if (left + width > taken) continue
     ctx.fillText(text, left, bbox.top - 2 * pixel)
     taken = left - 6 * pixel

@@ -1,5 +1,5 @@
 import { elapsed } from '@restate-preflight/core/host'
-import { html, type Markup, printable, section } from '@restate-preflight/reporters/page'
+import { breakable, html, type Markup, printable, section } from '@restate-preflight/reporters/page'
 import { type Alert, changeWords, titleOf } from '../alerts/alert.ts'
 import type { DashboardPage, StatusTone } from './document.ts'
 import { runPath } from './paths.ts'
@@ -52,7 +52,7 @@ const rowOf = (alert: Alert): Markup => {
     <span class="faint">${timeElement(changedAt)}</span>
     <span class="chip ${toneOf(alert)}">${changeWords[change]}</span>
     <span>
-      ${run === null ? answer : html`<a href="${runPath(cluster, run)}">${answer}</a>`}
+      ${run === null ? answer : html`<a href="${runPath(cluster, run)}">${breakable(answer)}</a>`}
       <span class="faint">${notes.map((note) => ` \u00b7 ${note}`)}</span>
     </span>
   </li>`

@@ -66,7 +66,7 @@ const auditArticle = (
 const resultOf = (cluster: string, report: Report): Markup =>
   html`<p class="parts">
     ${verdictChip(report.verdict)}
-    <a href="${runPath(cluster, report.run.id)}">${printable(answerIn(report))}</a>
+    <a href="${runPath(cluster, report.run.id)}">${prose(printable(answerIn(report)))}</a>
     <span class="faint"
       >${counted(report.findings.filter(isCounted).length, 'finding')}, ${ageMarkup(report.run.endedAt)}</span
     >

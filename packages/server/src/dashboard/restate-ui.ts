@@ -18,7 +18,7 @@ export const restateUiOf = ({ run: { adminUrl = '', kubernetes } }: Report): Res
   const only = (name: string): string => JSON.stringify({ operation: 'IN', value: [name] })
   return {
     home,
-    service: (service) => page('overview', { service }),
+    service: (service) => page('overview', { service, panel: 'service' }),
     invocations: (service, handler) =>
       page('invocations', {
         filter_target_service_name: only(service),

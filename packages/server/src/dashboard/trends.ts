@@ -1,9 +1,13 @@
+import { durationText } from '@restate-preflight/core/host'
 import { breakable, html, type Markup, quantity, section } from '@restate-preflight/reporters/page'
 import type { Trend } from '../trend.ts'
 
+/** Those of the cluster come first, and then the services with the most waiting calls. */
+const maxCharts = 8
+
 /** A small chart for each number. The script draws them; the texts contain the latest and the highest value. */
 export const trendsSection = (trends: readonly Trend[]): Markup | null => {
-  const shown = trends.filter(({ points }) => points.length > 1)
+  const shown = trends.filter(({ points }) => points.length > 1).slice(0, maxCharts)
   if (shown.length === 0) return null
   return section('trends', 'Trends', html`<div class="trends">${shown.map((trend) => figure(trend))}</div>`)
 }
@@ -33,8 +37,10 @@ interface TimeAxis {
 
 const figure = ({ id, service, title, unit, points }: Trend, axis: TimeAxis = {}): Markup => {
   const values = points.map(({ value }) => value)
-  const text = (value: number) =>
-    unit === 'per second' ? `${quantity(value, 'count')}/s` : quantity(value, unit)
+  const text = (value: number): string => {
+    if (unit === 'per second') return `${quantity(value, 'count')}/s`
+    return unit === 'milliseconds' && value >= 1_000 ? durationText(value) : quantity(value, unit)
+  }
   const data = withGaps(points.map(({ at, value }) => [Date.parse(at) / 1_000, value, text(value)]))
   const [from, until] = axis.range ?? [0, 0]
   const last = points.at(-1)
@@ -55,6 +61,7 @@ const figure = ({ id, service, title, unit, points }: Trend, axis: TimeAxis = {}
       class="chart"
       id="trend-${service === undefined ? id : `${id}-${encodeURIComponent(service)}`}"
       data-axis="${JSON.stringify(axis)}"
+      data-unit="${unit}"
       data-latest="${latest}"
       data-points="${JSON.stringify(data)}"
     ></div>
