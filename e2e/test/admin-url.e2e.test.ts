@@ -184,7 +184,7 @@ describe('an Admin API that requires a token', () => {
     onTestFinished(() => void server.kill())
     const page = await vi.waitFor(async () => {
       const text = words(await (await fetch(`http://127.0.0.1:${port}/clusters/default`)).text())
-      expect(text).toContain('1 service with 203 waiting calls')
+      expect(text).toMatch(/data-name="Cart">.*?<\/th> <td>203</u)
       return text
     }, eventually)
     expect(page).not.toContain(token)
