@@ -53,6 +53,12 @@ describe.for([
     })
   })
 
+  it('lets the calls that waited finish their first good attempt', async () => {
+    const working = down(5, 30, { takes: 45, open: 'running', shows: { erredSeconds: 35, changed: [1, 0] } })
+    const report = await watched([...past, working], { ...input, from: 40, forMs: 0 })
+    expect(report).toMatchObject({ exitCode: 3, downtime: { hasEnded: true, open: 25 } })
+  })
+
   it('lets calls queue behind one that waits for its next attempt', async () => {
     const queued = calls(60, [6, 66], (index) => ({ takes: 63.1 - index, open: 'behind-failure' }))
     const all = [...past, down(5, 6, { takes: 64 }), queued, steady(40, { handler: 'view' }), steady(70)]

@@ -44,7 +44,10 @@ export const findDowntime = (
   const isLate = (group: CallGroup): boolean =>
     group.seconds - (group.timerSeconds ?? 0) >= (limits.get(handlerKey(group)) ?? Infinity)
   const isDelayed = (group: CallGroup): boolean =>
-    isLate(group) && (!isOpen(group) || (group.state === 'running' && group.deployment === null))
+    isLate(group) &&
+    (!isOpen(group) ||
+      (wasRetried(group) && group.error === undefined) ||
+      (group.state === 'running' && group.deployment === null))
   const isFixed = hasFixedAddress(release, verdicts)
   // At a new address, older calls have waited for other code.
   const delayed = own.filter(

@@ -18,7 +18,9 @@ export const smokeTestFailed: ReleaseRule = (evidence) => {
       `${namesOf(release, evidence.handlers).subject} failed the smoke test`,
       {
         broken: verdicts.filter(({ trouble, doubt }) => (trouble ?? doubt) !== undefined),
-        hasWorked: release.services.some(({ earlierRevision }) => earlierRevision > 0),
+        hasWorked:
+          release.services.some(({ earlierRevision }) => earlierRevision > 0) &&
+          !evidence.handlers.some(({ before }) => before !== null && 2 * before.failed > before.calls),
       },
     ),
     notes: [
