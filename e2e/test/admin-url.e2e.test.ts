@@ -116,7 +116,9 @@ describe('an Admin API that requires a token', () => {
       '✗ simulated: all calls to Cart/add fail 3 nodes · Restate 1.8.1 For 12 min. 203 calls wait. The nodes are healthy.',
     )
     expect(words(check.stdout)).toContain('restate-preflight calls Cart/add')
-    expect(check.stdout).toContain(`RESTATE_ADMIN_URL=${url} xargs -rn1 -P4 restate -y invocations resume`)
+    expect(words(check.stdout.replaceAll('\\\n', ''))).toContain(
+      `RESTATE_ADMIN_URL=${url} xargs -rn1 -P4 restate -y invocations resume`,
+    )
     expect(preDeploy.stdout).toContain('ADVISORY  All calls to Cart/add fail')
     expect(words(canI.stdout)).toContain(
       'All calls to Cart/add fail (services/calls-succeed). This does not change the answer.',

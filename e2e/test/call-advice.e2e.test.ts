@@ -92,7 +92,8 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
 
     const latest = await bench.deploy(job('Release', fixed))
     const retried = await bench.found('calls-succeed retried', '4 calls keep failing')
-    expect(retried.report.gate.exitCode).toBe(0)
+    // A registration alone does not end an outage.
+    expect(retried.report.gate.exitCode).toBe(1)
     await bench.follow(retried.actions, moves, [...healthy, ...pinned.slice(4)])
     await bench.follow((await bench.found('calls-succeed paused', '2 calls')).actions, moves, healthy)
     await bench.until(pinned, `${succeeded} AND pinned_deployment_id = '${latest}'`)
@@ -332,7 +333,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
 
     await bench.deploy(definition)
     const { report, details, actions } = await bench.found('calls-succeed next-attempt', '3 calls wait')
-    expect(report).toMatchObject({ verdict: 'ok', findings: [{ severity: 'info' }] })
+    expect(report).toMatchObject({ verdict: 'failing', findings: [{ severity: 'high' }] })
     expect(details).toContain(`Last error, on ${old}: RT0010`)
     await bench.follow(actions, /resume the 3 calls/, await asleep('Moved'))
     await bench.until(calls, succeeded)
