@@ -81,6 +81,12 @@ export const delayCases: readonly Case[] = [
     'few-succeed',
     'undecided',
   ],
+  [
+    'hangs of which the first arrived just before the registration',
+    [old(200), calls(1, [-0.02, 0], { ...hang, deployment: 'dp_2' }), fresh(30, hang)],
+    'all are stuck',
+    'does-worse',
+  ],
   ['calls that hang', [old(900), fresh(30, hang), busyView], 'all are stuck', 'does-worse'],
   ['a first revision whose calls mostly hang', [fresh(100, some(7, 10, hang))], 'few-end', 'undecided'],
   ['calls that hang after only five successes', [old(5), fresh(20, hang)], 'all are stuck', 'does-worse'],

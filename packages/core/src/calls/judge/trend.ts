@@ -4,6 +4,7 @@ import {
   type CountedSlice,
   counting,
   groupsIn,
+  isOpen,
   type Period,
   periodOf,
   periodsOf,
@@ -73,6 +74,10 @@ export const trendOf = (
   const onsetSeconds = sinceFirst.slices[0]?.ageSeconds ?? 0
   const badIn = (slices: readonly CountedSlice[]) =>
     groupsIn(slices.filter(({ failed }) => failed > 0)).filter(isBad)
+  // Calls that arrive a moment before a release can run on its code.
+  const wasInFlight = ({ slices }: Period): boolean =>
+    slices.every(({ ageSeconds }) => ageSeconds <= releaseSeconds + thresholds.freshSeconds) &&
+    badIn(slices).some(isOpen)
   return {
     now,
     sinceFirst,
@@ -82,7 +87,7 @@ export const trendOf = (
     badAfter: badIn(after.flatMap(({ slices }) => slices)),
     previous: after.at(-2) ?? periodOf([]),
     usual: chooseBaseline(past, { mayBeMost }),
-    before: before.at(-1) ?? periodOf([]),
+    before: before.findLast((period) => !wasInFlight(period)) ?? before.at(-1) ?? periodOf([]),
     after: totalOf(after),
     all: totalOf(counted),
     isSinceRelease: after.length === 1 || releaseSeconds - onsetSeconds <= thresholds.warmUpSeconds,
