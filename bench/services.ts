@@ -61,7 +61,7 @@ await developer.call('Cart/first/add')
 console.log('2 services')
 const [all, nodesOnly] = await withAndWithout(node, Number(process.env['BENCH_ROUNDS'] ?? 21))
 printFigures({ figure: 'check with ÷ without services', value: all / nodesOnly, goal: 1.2, recorded: 1.16 })
-printFigures({ figure: 'calls ÷ check', value: await callsAndCheck(node, 11), goal: 1, recorded: 0.9 })
+printFigures({ figure: 'calls ÷ check', value: await callsAndCheck(node, 11), goal: 1, recorded: 0.92 })
 
 if (invocations > 0) {
   // These calls make a run send every query.
@@ -83,6 +83,5 @@ if (invocations > 0) {
     figure: 'calls ÷ check, many invocations',
     value: await callsAndCheck(node, 3),
     goal: 1,
-    recorded: 0.9,
   })
 }
