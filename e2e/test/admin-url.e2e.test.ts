@@ -186,9 +186,11 @@ describe('an Admin API that requires a token', () => {
     onTestFinished(() => void server.kill())
     const page = await vi.waitFor(async () => {
       const text = words(await (await fetch(`http://127.0.0.1:${port}/clusters/default`)).text())
-      expect(text).toMatch(/data-name="Cart">.*?<\/th> <td>203</u)
+      expect(text).toContain('data-name="Cart"')
       return text
     }, eventually)
+    const [, , open] = page.slice(page.indexOf('data-name="Cart"')).matchAll(/<td[^>]*>([^<]*)/gu)
+    expect(open?.[1]).toBe('203')
     expect(page).not.toContain(token)
     expect((await preflight(['trend', 'calls-waiting', ...history])).stdout).toContain('203')
     const ofCart = await preflight(['trend', 'service-calls-waiting', '--service', 'Cart', ...history])
