@@ -108,9 +108,7 @@ const judged = (before: AlertState, watched: Watched, report: Report): Transitio
     report,
     ignored.filter((key) => !known.includes(key)),
   )
-  const recent = isFirst
-    ? trackOutages(before.recent ?? [], condition, report.run.endedAt)
-    : (before.recent ?? [])
+  const recent = isFirst ? trackOutages(before.recent ?? [], condition, report) : (before.recent ?? [])
   const state = {
     ...before,
     checkedAt: isFirst ? report.run.endedAt : before.checkedAt,

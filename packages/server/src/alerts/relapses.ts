@@ -1,4 +1,4 @@
-import { isServiceOutage } from '@restate-preflight/engine'
+import { isServiceOutage, type Report } from '@restate-preflight/engine'
 import type { AlertCondition } from './condition.ts'
 
 /** An outage of a service that goes on, or has ended a short time ago. */
@@ -16,12 +16,15 @@ const quietMs = 30 * 60_000
 export const trackOutages = (
   before: readonly RecentOutage[],
   condition: AlertCondition | null,
-  now: string,
+  { run: { endedAt: now }, scope }: Report,
 ): readonly RecentOutage[] => {
+  const wasSeen = scope?.services.status !== 'not-examined'
   const recent = before.filter(({ seenAt }) => Math.abs(Date.parse(now) - Date.parse(seenAt)) < quietMs)
   const current = condition?.outages?.filter(isServiceOutage) ?? []
   return [
-    ...recent.filter(({ key }) => !current.includes(key)).map((one) => ({ ...one, hasEnded: true })),
+    ...recent
+      .filter(({ key }) => !current.includes(key))
+      .map((one) => ({ ...one, hasEnded: one.hasEnded || wasSeen })),
     ...current.map((key) => {
       const hasRelapsed = recent.some((one) => one.key === key && (one.hasEnded || one.hasRelapsed))
       return { key, seenAt: now, hasEnded: false, hasRelapsed }
