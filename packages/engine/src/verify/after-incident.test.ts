@@ -47,3 +47,14 @@ describe.for(pairs)('a handler that usually has %o, after an incident with %o', 
     })
   })
 })
+
+it('does not show the calls that have waited for a fix as its late calls', async () => {
+  const all = [
+    calls(200, [-900, -120]),
+    calls(40, [-30, -10], { ...retry, takes: 40, deployment: 'dp_2' }),
+    fresh(20),
+  ]
+  expect((await verified([released({ calls: all })], { forMs: 0 })).handlers).toMatchObject([
+    { after: { calls: 60, late: 0, usualMs: 40 } },
+  ])
+})

@@ -94,12 +94,19 @@ const keepsFailing = ({ doubt, groups, results, releaseSeconds }: HandlerVerdict
 
 const callsOf = (
   groups: readonly CallGroup[],
-  { results }: HandlerVerdict,
+  { results, releaseSeconds }: HandlerVerdict,
   untilSeconds: number,
 ): Omit<RevisionCalls, 'revision'> => {
+  // A call that has waited for a fix does not show how long the fix takes.
+  const timed = groups.filter(
+    (group) =>
+      group.state !== 'succeeded' ||
+      (group.erredSeconds ?? 0) <= releaseSeconds ||
+      changedAgo(group).oldest > releaseSeconds,
+  )
   const count = (...wanted: readonly string[]) =>
-    countOf(groups.filter((group) => wanted.includes(results.get(group) ?? '')))
-  const successes = groups.filter(({ state }) => state === 'succeeded')
+    countOf(timed.filter((group) => wanted.includes(results.get(group) ?? '')))
+  const successes = timed.filter(({ state }) => state === 'succeeded')
   const slow = countOf(successes.filter((group) => results.get(group) === 'late'))
   const seconds = Math.max(...groups.map(({ changed }) => changed[0])) - untilSeconds
   return {
