@@ -207,6 +207,20 @@ describe('an outage of a handler in the sums of an earlier release', () => {
       },
       'add partly-retried 60 s',
     ],
+    [
+      'a queue behind a failing call, until a call succeeds on the fix',
+      {
+        ended: [{ ...quiet, ...stuck({ state: 'behind-failure' }) }],
+        failing: [{ ...refused, failedOn: 'dp_0' }],
+        deployedSeconds: 30,
+      },
+      'add unmoved 60 s',
+    ],
+    [
+      'errors of the old deployment, until a call succeeds on the fix',
+      { failing: [{ ...refused, count: 3 }], deployedSeconds: 5 },
+      'add retried 12 s',
+    ],
   ])('is found for %s', (_, seen, expected) => {
     expect(brief(seen)).toEqual([expected])
   })
@@ -226,19 +240,7 @@ describe('an outage of a handler in the sums of an earlier release', () => {
       'calls without a pin whose error an old deployment has caused',
       { failing: [{ ...refused, count: 3, oldestSeconds: 600, failedOn: 'dp_0' }], deployedSeconds: 120 },
     ],
-    [
-      'a queue behind such a call, just after the fix',
-      {
-        ended: [{ ...quiet, ...stuck({ state: 'behind-failure' }) }],
-        failing: [{ ...refused, failedOn: 'dp_0' }],
-        deployedSeconds: 30,
-      },
-    ],
     ['failures on an old deployment', { failing: [{ ...retried, deployment: 'dp_0' }] }],
-    [
-      'errors of the old deployment just after the fix',
-      { failing: [{ ...refused, count: 3 }], deployedSeconds: 5 },
-    ],
     [
       'terminal errors before the fix',
       {
