@@ -118,6 +118,8 @@ export const describeOutages = (version: ServerVersion): void => {
           "SELECT id FROM sys_invocation WHERE target_service_name = 'Till' AND status IN ('running', 'suspended')",
         )
         for (const { id } of open) await developer.admin('PATCH', `/invocations/${id}/kill`)
+        // Other calls still hang on the broken deployment, so only a success ends the outage.
+        await callAll(1, 'call')
       }
       await solve(cluster, {
         args: ['services'],
@@ -129,7 +131,6 @@ export const describeOutages = (version: ServerVersion): void => {
           },
         ],
       })
-      await callAll(1, 'call')
       expect(outagesIn(await judged())).toEqual([])
     })
 
