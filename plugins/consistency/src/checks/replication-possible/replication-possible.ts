@@ -1,4 +1,12 @@
-import { counted, defineCheck, facts, list, type NameOf, restatectl } from '@restate-preflight/core'
+import {
+  clusterTarget,
+  counted,
+  defineCheck,
+  facts,
+  list,
+  type NameOf,
+  restatectl,
+} from '@restate-preflight/core'
 import { firstOf } from '@restate-preflight/core/helpers'
 import { formatReplication, locationScopes } from '@restate-preflight/core/model'
 import { isNotLocated } from '../../causes.ts'
@@ -57,7 +65,10 @@ export const replicationPossible = defineCheck({
       ],
     },
   },
-  run({ target, facts, available, nameOf, report }) {
+  run({ target, facts, available, lifecycle, nameOf, report }) {
+    // The missing nodes run, but have formed clusters of their own.
+    const split =
+      lifecycle.state === 'split' ? [{ check: 'provisioning/one-cluster', target: clusterTarget }] : []
     const { logs, table, register } = facts
     const ofLogs = logShortfall(logs, register)
     if (ofLogs !== null) {
@@ -68,7 +79,7 @@ export const replicationPossible = defineCheck({
         follows:
           ofLogs.has + unlocated.length >= ofLogs.needs && ofLogs.scope !== 'node'
             ? unlocated.map(isNotLocated)
-            : [],
+            : split,
       })
     }
     const ofPartitions = partitionShortfall(table, register)
@@ -77,6 +88,7 @@ export const replicationPossible = defineCheck({
     report('partitions-lack-nodes', dataOf(ofPartitions, nameOf), {
       ...sizeOf(ofPartitions),
       targets: [target, partitionsCannotBeReplicated.target],
+      follows: split,
       // Partitions keep the replicas that they have.
       severity: isUnplaced ? 'critical' : 'medium',
     })
