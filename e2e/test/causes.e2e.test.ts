@@ -5,7 +5,12 @@ import {
   availableVersions,
   startCluster,
 } from '@restate-preflight/local-cluster'
-import { counterIn, snapshotSettings, startObjectStore } from '@restate-preflight/local-cluster/harness'
+import {
+  counterIn,
+  snapshotSettings,
+  startObjectStore,
+  until,
+} from '@restate-preflight/local-cluster/harness'
 import { expect, it, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
 import { operatorOf } from '../src/operator.ts'
@@ -149,6 +154,39 @@ it('does not pass one of three nodes that have each provisioned themselves', asy
   expect(causesIn(await check(cluster.addresses.join(',')))).toEqual([
     'provisioning/one-cluster split cluster',
   ])
+})
+
+it('keeps the configured number of partitions if a cluster is provisioned as advised', async () => {
+  await using cluster = await startCluster({
+    driver: 'processes',
+    nodes: 1,
+    env: { RESTATE_DEFAULT_NUM_PARTITIONS: '3' },
+  })
+  const { address } = cluster.node('n1')
+  const { actions } = findingOf(await check(address), 'provisioning/cluster-provisioned')
+  const [command = ''] = actions.flatMap((action) => action.command ?? [])
+  await cluster.restatectl([...command.split(' ').slice(1), '--yes'])
+  await cluster.waitUntilServing({ settled: false })
+  expect((await check(address)).cluster.partitions).toMatchObject({ count: 3 })
+})
+
+it('blames the split, and not the replication, if nodes that need two copies provision themselves', async () => {
+  const alone = { metadataAddresses: [] }
+  const env = {
+    RESTATE_AUTO_PROVISION: 'true',
+    RESTATE_DEFAULT_NUM_PARTITIONS: '2',
+    RESTATE_DEFAULT_REPLICATION: '2',
+  }
+  await using cluster = await startCluster({ driver: 'processes', nodes: [alone, alone], env })
+  for (const address of cluster.addresses)
+    await until(`${address} lacks nodes`, async () => {
+      const { findings } = await check(address, {
+        args: ['consistency/replication-possible', '--settle', '0', '--confirm', 'off'],
+      })
+      return findings.length > 0
+    })
+  const report = await check(cluster.addresses.join(','))
+  expect(causesIn(report)).toEqual(['provisioning/one-cluster split cluster'])
 })
 
 it('passes a node that provisions itself once the nodes that it lists have joined', async () => {

@@ -6,6 +6,7 @@ import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { crc32 } from 'node:zlib'
 import {
   developerAt,
   findFreePorts,
@@ -19,14 +20,14 @@ import { until } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
 import { describe, inject, it } from 'vitest'
 import { repository } from '../src/action-runner.ts'
-import { binary } from '../src/preflight.ts'
+import { binary, preflight } from '../src/preflight.ts'
 
 const reason = await whyNoContainers()
 const guide = await readFile(join(repository, 'docs/how-to/gate-a-service-deployment.md'), 'utf8')
 const script = join(repository, 'e2e/fixtures/cart-service.mjs')
 
 /** The variables of the service. It answers with its version. */
-type Release = Readonly<Record<'CODE' | 'VERSION', string>>
+type Release = Readonly<Record<'CODE' | 'VERSION', string> & { ANNOTATION?: string }>
 
 /** What a platform does to run a release. */
 type Rollout = (release: Release) => Promise<unknown>
@@ -50,14 +51,26 @@ const atFixedAddress = (node: LocalNode, REGISTER_AT = ''): Rollout => {
   }
 }
 
-/** Not the operator itself, but the address and the request of its `register_service_with_restate`, some time after `kubectl` has returned. */
-const likeTheOperator =
-  (node: LocalNode): Rollout =>
-  async (env) => {
-    const host = `cart-5d4f9b8c7${'bcdf'.charAt(Number(env.VERSION.slice(1)) - 1)}.shop.svc.cluster.local`
-    await Promise.all([startServiceContainer(node, { script, host, env }), delay(5_000)])
+/**
+ * Imitates operator 2, some time after `kubectl` has returned. The same template gets the same address, which is registered without force.
+ * A drained version loses its pods, but stays registered.
+ */
+const likeTheOperator = (node: LocalNode): Rollout => {
+  const running = new Map<string, AsyncDisposable>()
+  return async (env) => {
+    const digits = String(crc32(JSON.stringify(env))).padStart(10, '0')
+    const host = `cart-${digits.replaceAll(/\d/g, (digit) => '456789bcdf'.charAt(Number(digit)))}.shop.svc.cluster.local`
+    if (!running.has(host)) {
+      const [pods] = await Promise.all([startServiceContainer(node, { script, host, env }), delay(5_000)])
+      for (const [name, drained] of [...running].slice(0, -1)) {
+        running.delete(name)
+        await drained[Symbol.asyncDispose]()
+      }
+      running.set(host, pods)
+    }
     await developerAt(node).register({ uri: `http://${host}:9080/` })
   }
+}
 
 const ways = [
   {
@@ -168,6 +181,19 @@ describe.skipIf(reason !== undefined)(
         expect(answers).toContain('error')
         expect(buggy.text).toContain('the price list is missing')
         expect(buggy.text).toContain(advice)
+        if (platform !== likeTheOperator) return
+
+        await rollOut({ CODE: 'good', VERSION: 'v2' })
+        expect(await call(1), 'a plain revert has no effect').not.toBe('v2')
+        let checked = ''
+        await until('check fails', async () => {
+          const { stdout, exitCode } = await preflight(['check', '--admin-url', node.adminUrl])
+          checked = stdout.replaceAll(/\s+/g, ' ')
+          return exitCode === 1
+        })
+        expect(checked).toContain(`${advice}, and change an annotation of its pods`)
+        await rollOut({ CODE: 'good', VERSION: 'v2', ANNOTATION: 'rollback' })
+        await until('the previous code answers', async () => (await call(1)) === 'v2')
       },
     )
   },

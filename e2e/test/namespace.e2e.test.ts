@@ -3,6 +3,7 @@ import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
+import { operatorDefinitions } from '@restate-preflight/local-cluster/kubernetes'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
 import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
@@ -68,6 +69,24 @@ const crashing = {
     lastState: { terminated: { reason: 'OOMKilled', exitCode: 137, finishedAt: new Date().toISOString() } },
   }),
 }
+
+/** A condition that has lasted ten minutes. */
+const ready = (status: string, reason: string) => {
+  const lastTransitionTime = new Date(Date.now() - 600_000).toISOString()
+  return {
+    status: {
+      conditions: [{ type: 'Ready', status, reason, message: 'shop has a problem', lastTransitionTime }],
+    },
+  }
+}
+
+const release = (name: string, register: object, annotations = {}) => ({
+  apiVersion: 'restate.dev/v1beta1',
+  kind: 'RestateDeployment',
+  metadata: { name, namespace: 'two', annotations },
+  spec: { restate: { register } },
+  ...ready('False', 'ClusterNotReady'),
+})
 
 // Skipped only if its programs are not installed, which the output shows, and never with CI=true.
 describe.skipIf(noKubernetes !== undefined)('--namespace', () => {
@@ -274,6 +293,75 @@ describe.skipIf(noKubernetes !== undefined)('--namespace', () => {
     })
     const misspelled = await preflight(['can-i', 'stop', '--kube-node', 'rak-1', ...shop()], { env })
     expect(misspelled).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('RP1063') })
+  })
+
+  const create = async (items: readonly object[]): Promise<void> => {
+    await writeFile(join(folder, 'objects.json'), JSON.stringify({ apiVersion: 'v1', kind: 'List', items }))
+    await kubernetes.run('kubectl create -f objects.json')
+  }
+
+  it('reports the resources of the operator that stay not Ready, if it may read them', async () => {
+    const asDev = () => report('check', ...shop(), '--kube-context', 'dev', '--skip', 'health/pods-spread')
+    await kubernetes.run(`set -e
+      kubectl create role lists -n shop --verb list --resource pods
+      kubectl create rolebinding lists -n shop --role lists --serviceaccount default:dev`)
+    const withoutOperator = await asDev()
+    expect(withoutOperator).toHaveProperty('scope.nodes', { status: 'examined' })
+
+    await create(operatorDefinitions)
+    await kubernetes.run('kubectl wait crd --all --for=condition=Established')
+    await create([
+      {
+        apiVersion: 'restate.dev/v1',
+        kind: 'RestateCluster',
+        metadata: { name: 'shop' },
+        ...ready('Unknown', 'FailedReconcile'),
+      },
+      release('cart', { cluster: 'shop' }),
+      release('mail', { url: 'http://restate.shop.svc.cluster.local:9070' }),
+      release('elsewhere', { cluster: 'other' }),
+      release('frozen', { cluster: 'shop' }, { 'restate.dev/reconcile': 'disabled' }),
+      { ...release('working', { cluster: 'shop' }), ...ready('True', 'Deployed') },
+    ])
+    const { findings, exitCode } = await report('check', ...shop())
+    const own = findings.filter(({ check }) => check === 'services/operator-ready')
+    expect([exitCode, ...own.map(({ key }) => key)]).toEqual([1, 'shop', 'two/cart', 'two/mail'])
+    expect(own[0]?.details).toContain('FailedReconcile: shop has a problem.')
+    for (const { actions } of own)
+      expect(await kubernetes.run(actions.at(-1)?.command ?? 'false')).toContain('shop has a problem')
+    // A restart can be what the operator waits for.
+    expect(await report('can-i', 'stop', 'restate-2', ...shop())).toMatchObject({ answer: 'yes' })
+
+    expect(await asDev()).toMatchObject({
+      exitCode: 0,
+      verdict: withoutOperator.verdict,
+      scope: {
+        nodes: { leftOut: expect.stringContaining('Not checked: RestateClusters and RestateDeployments') },
+      },
+    })
+
+    await kubernetes.run('kubectl delete restatecluster shop')
+    expect(await report('check', 'services/operator-ready', ...shop())).toMatchObject({ exitCode: 0 })
+    // This cluster has no Admin API.
+    expect(await report('check', 'services', ...shop())).toMatchObject({ exitCode: 3 })
+  })
+
+  it('fails if all pods crash, and suggests their log', async () => {
+    const names = ['restate-0', 'restate-1', 'restate-2']
+    await kubernetes.run('kubectl create namespace crash')
+    await create(names.map((name) => pod('crash', name, 'rack-4')))
+    const status = container({
+      state: { waiting: { reason: 'CrashLoopBackOff' } },
+      lastState: { terminated: { reason: 'Error', exitCode: 1 } },
+    })
+    for (const name of names) await setStatus('crash', name, { phase: 'Running', ...status })
+    const { stdout, exitCode } = await preflight(['check', '-n', 'crash'], { env })
+    expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
+      /restate-0, restate-1 and restate-2 \(CrashLoopBackOff\).*kubectl logs restate-0 --previous/,
+    )
+    const shown = await preflight(['status', '-n', 'crash'], { env })
+    expect(stdout + shown.stdout).not.toMatch(/nothing is known/i)
+    expect(exitCode).toBe(1)
   })
 
   it('adds the state of its pod to the finding about a node, also in a capture without names', async () => {

@@ -16,6 +16,15 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     findings: ['health/pods-spread shared-node', 'health/pods-spread shared-zone'],
   },
   {
+    reason:
+      'The finding is tested with the real API server of Kubernetes, but the pods and the operator are imitated',
+    findings: [
+      'health/pods-run all-fail',
+      'services/operator-ready cluster-not-ready',
+      'services/operator-ready deployment-not-ready',
+    ],
+  },
+  {
     reason: 'The finding is for causes that no check knows, so its advice is only where to look',
     findings: [
       'consistency/replicas-run replica-stuck',

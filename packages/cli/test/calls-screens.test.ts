@@ -97,6 +97,21 @@ describe('a terminal of 24 lines and 80 columns', () => {
   it.each(Object.entries({ ...releases, ...fixes }))('holds check for calls that are %s', async (_, calls) =>
     expectToFit(await checked(scene(...calls, ...others))),
   )
+  it.each(Object.entries(releases))(
+    'holds the same advice for the operator if calls are %s',
+    async (_, calls) => {
+      const address = 'http://checkout-d7fdd74948.shop.svc.cluster.local:9080/'
+      const cluster = scene(...calls, ...others).change(facts.deployments, (all) =>
+        all.map((one, index) => (index === all.length - 1 ? { ...one, address } : one)),
+      )
+      for (const screen of [checked(cluster), verified(cluster)]) {
+        expectToFit(await screen)
+        expect(await words(screen)).not.toMatch(
+          /register (?:it|that)|roll back, (?!revert the RestateDeployment checkout, and change an annotation)/,
+        )
+      }
+    },
+  )
   it.each(Object.entries(releases))('holds verify for calls that are %s', async (_, calls) =>
     expectToFit(await verified(scene(...calls, ...others))),
   )

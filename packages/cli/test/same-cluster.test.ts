@@ -198,7 +198,8 @@ describe('a command for a cluster in Kubernetes', () => {
 
   it.each([
     ['kubectl get pods', 'kubectl get pods -n shop --context production'],
-    ['kubectl get pods -n other', 'kubectl get pods -n other'],
+    ['kubectl get pods -n other', 'kubectl get pods -n other --context production'],
+    ['kubectl get pods -A --context test', 'kubectl get pods -A --context test'],
     ['restatectl nodes list', `${exec} statefulset/restate -- restatectl nodes list`],
     ['restate deployments list', `${exec} statefulset/restate -- restate deployments list`],
     ['restate-preflight status', 'restate-preflight status --cluster shop'],

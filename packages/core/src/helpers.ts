@@ -3,6 +3,16 @@
  * @packageDocumentation
  */
 export { kubectl, restate } from './advice/command.ts'
+export {
+  notReadyText,
+  openThePorts,
+  operatorResourceOf,
+  type ResourceName,
+  stepToDescribe,
+  whyNotReady,
+} from './advice/operator.ts'
+export { failingPods, stepsForFailingPods } from './advice/pod-steps.ts'
+export { type BrokenRelease, stepToReplaceCode } from './advice/replace-code.ts'
 export { type CallChange, changeCalls, noteOnPause, stepsToMove } from './calls/call-commands.ts'
 export { type CallQuery, type CallSelection, invokedStatuses, selectionOf } from './calls/selection.ts'
 export { brokenPaths, ingressNodes, wasExamined } from './cluster/broken-paths.ts'

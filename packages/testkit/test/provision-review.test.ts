@@ -50,7 +50,7 @@ describe('the review before provisioning', () => {
       logReplication: 2,
       partitionReplication: 2,
       partitions: 24,
-      command: `restatectl provision --address ${addressOf(1)} --log-provider replicated --log-replication 2 --partition-replication 2 --num-partitions 24`,
+      command: `restatectl provision --address ${addressOf(1)} --log-provider replicated --log-replication 2 --partition-replication 2`,
     })
     expect(
       nextSteps
@@ -146,6 +146,16 @@ describe('the review before provisioning', () => {
       expect(nextSteps.map(actionText).join().includes('restatectl provision')).toBe(isReady)
     },
   )
+
+  it('warns of `cluster.autoProvision` only at an address that the operator uses', () => {
+    const plain = JSON.stringify(waiting(1).build())
+    const operated = plain.replaceAll(new URL(addressOf(1)).host, 'restate-0.restate-cluster:5122')
+    const warns = (snapshot: string): boolean =>
+      reviewProvisioning(JSON.parse(snapshot) as ReturnType<ClusterBuilder['build']>).nextSteps.some(
+        ({ text }) => text.includes('autoProvision'),
+      )
+    expect([plain, operated].map(warns)).toEqual([false, true])
+  })
 
   it('reports what it could not read as unknown, not as a problem', () => {
     const { lines, plan } = reviewProvisioning(unprovisionedBuilder().build())

@@ -34,6 +34,7 @@ import { outagesExplained } from './checks/outages-explained/outages-explained.t
 import { partitionLed } from './checks/partition-led/partition-led.ts'
 import { partitionMakesProgress } from './checks/partition-makes-progress/partition-makes-progress.ts'
 import { partitionsNotBlocked } from './checks/partitions-not-blocked/partitions-not-blocked.ts'
+import { podsRun } from './checks/pods-run/pods-run.ts'
 import { podsSpread } from './checks/pods-spread/pods-spread.ts'
 import { replicasIntact } from './checks/replicas-intact/replicas-intact.ts'
 import { rolesReady } from './checks/roles-ready/roles-ready.ts'
@@ -64,6 +65,7 @@ export default definePlugin(
     outagesExplained,
     replicasIntact,
     survivesNodeLoss,
+    podsRun,
     podsSpread,
     logWritable,
     logServersReached,

@@ -13,8 +13,19 @@ export type Stdin = keyof typeof stdinFlags
 
 const stdinFlags = { terminal: ['-it'], pipe: ['-i'], none: [] } as const
 
+/** The flags that a command lacks. It can be about another namespace of the same Kubernetes cluster. */
+export const missingKubectlFlags = (args: readonly string[], target: KubectlTarget): readonly string[] => {
+  const has = (flag: RegExp): boolean => args.some((arg) => flag.test(arg))
+  if (has(/^--$/)) return []
+  return kubectlFlags({
+    ...target,
+    ...(has(/^(?:-n|--namespace|-A|--all-namespaces)/) && { namespace: null }),
+    ...(has(/^--(?:context|kubeconfig)/) && { context: null }),
+  })
+}
+
 /** The flags with which kubectl uses the namespace and the context of the cluster. */
-export const kubectlFlags = ({ namespace, context }: KubectlTarget): readonly string[] => [
+const kubectlFlags = ({ namespace, context }: KubectlTarget): readonly string[] => [
   ...(namespace === null ? [] : ['-n', namespace]),
   ...(context === null ? [] : ['--context', context]),
 ]

@@ -21,7 +21,7 @@ import type { StatusReport } from '@restate-preflight/engine'
 import { ownShell, tokenSourceOf, tokenVariables } from '../connect/admin-token.ts'
 import { type ClusterFlags, preflightFlags, restatectlFlags } from '../flags/cluster-flags.ts'
 import { ofRestateCli } from '../connect/for-deployments.ts'
-import { inPod, kubectlFlags, type KubectlTarget, type Stdin } from './kubectl-command.ts'
+import { inPod, missingKubectlFlags, type KubectlTarget, type Stdin } from './kubectl-command.ts'
 import { restatectlCommand } from './restatectl-command.ts'
 
 /** Where restatectl finds the cluster. It does not read our configuration. */
@@ -172,9 +172,7 @@ const wordsOf = (text: string): Command => {
 
 const flagsFor = ({ program, args }: Command, to: Destination): readonly string[] => {
   const { flags, restatectl = {}, kubernetes } = to
-  // The command of a custom check can be about another namespace.
-  const hasNamespace = args.some((arg) => /^(?:-n|--namespace|-A|--all-namespaces|--$)/.test(arg))
-  if (program === 'kubectl') return kubernetes === undefined || hasNamespace ? [] : kubectlFlags(kubernetes)
+  if (program === 'kubectl') return kubernetes === undefined ? [] : missingKubectlFlags(args, kubernetes)
   if (program === 'restatectl') return restatectlFlags(args, restatectl)
   if (program !== 'restate-preflight') return []
   const isUnnamed = args[0] === 'calls' && to.isUnnamed === true

@@ -21,6 +21,22 @@ export const podsIn = (snapshot: Snapshot): readonly PodView[] =>
     return exitCode !== 0 && isRecent ? pod : { ...pod, lastExit: null }
   })
 
+/** The pods that crash or cannot start, if Restate runs in no pod. */
+export const failingPods = (pods: readonly PodView[]): readonly PodView[] => {
+  if (pods.some(({ status }) => ['Running', 'Terminating', 'NodeLost'].includes(status))) return []
+  return pods.filter(({ status, lastExit }) =>
+    status === lastExit?.reason ? lastExit.exitCode !== 0 : /BackOff|Err|Invalid/.test(status),
+  )
+}
+
+/** Pods that fail together usually have one cause, so the steps name the first. */
+export const stepsForFailingPods = (pods: readonly PodView[]): readonly Action[] => [
+  ...pods.slice(0, 1).map(stepToDiagnose),
+  toAction(
+    'Correct the `RestateCluster` or the values of the Helm chart. Then delete the pods that still fail, because a StatefulSet may not replace them.',
+  ),
+]
+
 /** A step, and what it asks to do with the servers of some nodes. */
 export interface ServerStep {
   readonly action: Action

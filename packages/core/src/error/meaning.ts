@@ -1,4 +1,5 @@
 import { toAction, type Action } from '../advice/action.ts'
+import { mayBeOperated, openThePorts } from '../advice/operator.ts'
 import type { ClusterState, NodeState } from '../lifecycle/state.ts'
 import { errorCatalogue, isErrorCode, type ErrorCode } from './catalogue.ts'
 import type { ErrorRecord } from './error-record.ts'
@@ -29,8 +30,14 @@ export const meaningOf = (code: ErrorCode, situation?: StatesAtError): ErrorMean
 }
 
 /** How to fix an error, in steps: its own, or those of its code in the situation. */
-export const actionsFor = ({ code, actions }: ErrorRecord, situation?: StatesAtError): readonly Action[] =>
-  actions ?? (isErrorCode(code) ? meaningOf(code, situation).actions : [])
+export const actionsFor = (
+  { code, actions, target }: ErrorRecord,
+  situation?: StatesAtError,
+): readonly Action[] =>
+  actions ?? [
+    ...(code === 'RP2103' && mayBeOperated(target ?? '') ? [{ text: openThePorts }] : []),
+    ...(isErrorCode(code) ? meaningOf(code, situation).actions : []),
+  ]
 
 /** A short name of an error: `connection refused (RP2101)`. */
 export const errorName = ({ code, message }: ErrorRecord): string =>

@@ -279,7 +279,8 @@ const readFacts = {
   pods: builtInFact<Pods, 'cluster'>({
     id: 'kubernetes.pods',
     per: 'cluster',
-    summary: 'the pods of the nodes, with their states, Kubernetes nodes and zones (--namespace)',
+    summary:
+      'the pods of the nodes, with their states, Kubernetes nodes and zones, and the resources of restate-operator (--namespace)',
     reads: [],
     brief: ({ pods }) =>
       pods.slice(0, 10).map(({ name, status, kubeNode, zone }) => ({ name, status, kubeNode, zone })),

@@ -2,11 +2,12 @@ import { type Command, commandText, restatectl } from '../advice/command.ts'
 import { counted } from '../words/words.ts'
 import type { AnsweringNode, ReviewLine } from './review-line.ts'
 
-/** The command that provisions the cluster. It sets all options explicitly, so that it does not depend on the defaults of a node. */
+/** The command that provisions the cluster. It sets the replication, and leaves the number of partitions to the node. */
 export interface ProvisionPlan {
   readonly address: string
   readonly logReplication: number
   readonly partitionReplication: number
+  /** The default of Restate, which applies unless the node sets `default-num-partitions`. */
   readonly partitions: number
   readonly command: string
 }
@@ -50,8 +51,6 @@ export const provisionCommand = (plan: Omit<ProvisionPlan, 'command'>): Command 
     String(plan.logReplication),
     '--partition-replication',
     String(plan.partitionReplication),
-    '--num-partitions',
-    String(plan.partitions),
   )
 
 /** Two copies if there are two or more nodes, which is the usual choice. `restatectl config set` can increase it later. */

@@ -1,4 +1,5 @@
 import { preflight } from '../advice/command.ts'
+import { mayBeOperated } from '../advice/operator.ts'
 import { toAction, type Action, type ActionText } from '../advice/action.ts'
 import type { ErrorRecord } from '../error/index.ts'
 import { facts } from '../facts/facts.ts'
@@ -57,7 +58,15 @@ const stepsToProvision = (plan: ProvisionPlan): readonly ActionText[] => [
   {
     text: 'Make sure that all nodes of the cluster answer, and that none of them was provisioned before. If nodes are missing, add their addresses with --address and run this command again.',
   },
-  { text: 'Provision the cluster once, on this node only:', command: provisionCommand(plan) },
+  ...(mayBeOperated(plan.address)
+    ? [
+        'If a RestateCluster sets `cluster.autoProvision`, skip the next step: only the operator may provision that cluster.',
+      ]
+    : []),
+  {
+    text: 'Provision the cluster once, on this node only. Its `default-num-partitions` applies permanently:',
+    command: provisionCommand(plan),
+  },
   { text: 'Then wait:', command: preflight('wait', '--for', 'serving', '-s', plan.address) },
 ]
 

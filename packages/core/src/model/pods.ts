@@ -15,6 +15,30 @@ export interface Pods {
   readonly pods: readonly PodView[]
   /** Why zones are missing; null if they could be read. */
   readonly error: ErrorRecord | null
+  /** Missing in snapshots of earlier releases. */
+  readonly operator?: OperatorView
+}
+
+/** What restate-operator reports about a cluster and its services. Both lists are empty if it manages neither. */
+export interface OperatorView {
+  readonly resources: readonly OperatorResource[]
+  /** The kinds that could not be read. */
+  readonly unread: readonly { readonly kind: OperatorResource['kind']; readonly error: ErrorRecord }[]
+}
+
+/** A resource of restate-operator, with its condition `Ready`. */
+export interface OperatorResource {
+  readonly kind: 'RestateCluster' | 'RestateDeployment'
+  readonly name: string
+  /** Null for a RestateCluster, which belongs to no namespace. */
+  readonly namespace: string | null
+  /** `waiting` for `Ready=False` or no condition. `failed` for `Ready=Unknown`, which the operator sets after an error. */
+  readonly state: 'ready' | 'waiting' | 'failed'
+  readonly reason: string | null
+  /** The message of the condition. */
+  readonly explanation: string | null
+  /** When it got this state. */
+  readonly since: Instant
 }
 
 /** The pod of a node. */

@@ -50,6 +50,7 @@ const kinds: Readonly<Record<string, TextKind>> = {
   kubeNode: 'node-name',
   'pods.zone': 'location',
   'lastExit.reason': 'keep',
+  'resources.reason': 'keep',
   'kubernetes.context': 'cluster-name',
   'kubernetes.namespace': 'cluster-name',
   'databases.name': 'keep',

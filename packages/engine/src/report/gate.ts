@@ -45,7 +45,7 @@ export const gateOf = (
   const verdict = worstVerdict(
     verdictOf(
       findings,
-      checks.map((check) => checkEvidence(check, findings)),
+      checks.map((check) => checkEvidence(check, evidence)),
       policy,
     ),
     byPolicy.map((rule) => (rule.held ? null : rule.breaks)),
@@ -82,11 +82,18 @@ const worstVerdict = (
   return abortedBy !== null || broken.includes('inconclusive') ? 'inconclusive' : verdict
 }
 
-const checkEvidence = (check: CheckReport, findings: readonly Finding[]) => ({
+const checkEvidence = (check: CheckReport, { findings, checks }: GateEvidence) => ({
   required: check.required,
-  judged: saysSomething(check),
+  judged: supportsPass(check, checks),
   incomplete: hasOpenTargets(check, findings),
 })
+
+/** Without the Admin API, what Kubernetes shows about services is not enough to pass a run that has asked for their calls. */
+const supportsPass = (check: CheckReport, all: readonly CheckReport[]): boolean => {
+  const isOfServices = ({ id }: CheckReport): boolean => id.startsWith('services/')
+  const needed = isOfServices(check) ? all.filter((other) => isOfServices(other) && other.required) : []
+  return saysSomething(check) && (needed.length === 0 || needed.some(saysSomething))
+}
 
 const saysSomething = ({ targets }: CheckReport): boolean => targets.judged > 0
 
@@ -126,7 +133,7 @@ const ownRules = (
   const incomplete = checks.filter(
     (check) => hasOpenTargets(check, findings) && matters(check, failOnUnknown),
   ).length
-  const judged = checks.filter(saysSomething).length
+  const judged = checks.filter((check) => supportsPass(check, checks)).length
   return [
     {
       name: 'fail-on',
@@ -169,7 +176,7 @@ const gapReasons = (
             text: `unknown checks: ${firstNames(incomplete.map(({ id }) => id))}`,
           },
         ]),
-    ...(isFailing || checks.some(saysSomething)
+    ...(isFailing || checks.some((check) => supportsPass(check, checks))
       ? []
       : [{ rule: 'checks-judged', checks: [], text: 'no check could run' }]),
     ...(abortedBy === null ? [] : [{ rule: 'run-complete', checks: [], text: abortReasons[abortedBy] }]),

@@ -10,7 +10,7 @@ import {
   without,
   working,
 } from '@restate-preflight/core'
-import { loopingNodes } from '@restate-preflight/core/helpers'
+import { failingPods, loopingNodes } from '@restate-preflight/core/helpers'
 import { capitalized, isWithoutNodes, partsOf, podsIn, type Tolerance } from '@restate-preflight/core/host'
 import { firstHandlersWording } from './outages/services.ts'
 import { allOf, partitionsOut } from './outages/stalled.ts'
@@ -29,6 +29,8 @@ export const impactOf = (
   const { snapshot, lifecycle } = observations
   const stoppedPartitions = first === undefined ? 0 : partitionsOut(lifecycle.outages).size
   const loop = loopIn(snapshot)
+  if (lifecycle.state === 'no-contact' && failingPods(podsIn(snapshot)).length > 0)
+    return { problem: 'Restate runs in no pod', effect: 'All calls fail.', stoppedPartitions, nodes: [] }
   if (lifecycle.state === 'no-contact')
     return {
       problem: isWithoutNodes(snapshot) ? 'the Admin API could not be read' : (loop ?? 'no node answers'),

@@ -6,6 +6,7 @@ import { type Decide, done } from '../drive/decide.ts'
 import { repeatUntil } from '../drive/repeat-until.ts'
 import { fullRequest } from '../run/decide/requests.ts'
 import { everyRunReads } from '../source.ts'
+import { awaitedRollout } from './awaited-rollout.ts'
 import { type ReleaseResult, unreadResult, unregisteredResult } from './judge-release.ts'
 import { releaseOf, type ServiceRelease } from './release.ts'
 
@@ -78,7 +79,7 @@ const releaseIn = (snapshot: Snapshot, initial: Snapshot, question: ReleaseQuest
       : Date.parse(createdAt) >= Date.parse(since)
   return deployment !== undefined && isNew(deployment)
     ? releaseOf(all, deployment, since)
-    : unregisteredResult(word, since)
+    : unregisteredResult(word, since, awaitedRollout(snapshot, deployment, word !== null))
 }
 
 /** `all` is sorted by age. A word that is both a host and a service means the host. */

@@ -8,6 +8,7 @@ import {
 } from '@restate-preflight/core'
 import { actionsFor, secondOf, toAction } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
+import type { AwaitedRollout } from './awaited-rollout.ts'
 import {
   callsAreTooFew,
   errorIsNew,
@@ -105,12 +106,17 @@ export const unreadResult = (what: string, error: ErrorRecord): ReleaseResult =>
 })
 
 /** The result if the awaited registration has not come. */
-export const unregisteredResult = (word: string | null, since: Instant | undefined): ReleaseResult => ({
+export const unregisteredResult = (
+  word: string | null,
+  since: Instant | undefined,
+  { notes, steps }: AwaitedRollout,
+): ReleaseResult => ({
   ...nothingSeen,
   rule: 'not-registered',
   because: `${word === null ? 'nothing was' : `${word} was not`} registered since ${since === undefined ? 'the run began' : secondOf(since)}`,
+  notes,
   nextSteps: [
-    'Check the rollout. If it keeps its address and does not register by force, use --since without --wait.',
+    ...steps,
     ...(since === undefined
       ? ['To include earlier registrations, add --since with the time at which the rollout began.']
       : []),

@@ -1,6 +1,6 @@
 import { counted, facts, preflight, valueOf } from '@restate-preflight/core'
+import { operatorResourceOf } from '@restate-preflight/core/helpers'
 import { thresholds } from '@restate-preflight/core/host'
-import { operatorResourceOf } from '../can-i/deployments/operator.ts'
 import type { ReleaseEvidence, Ruling } from './evidence.ts'
 import { awaitedByPass } from './patience.ts'
 import { namesOf } from './release-words.ts'

@@ -1,9 +1,13 @@
 import { type ActionText, preflight } from '@restate-preflight/core'
-import { changeCalls, restate, stepsToMove } from '@restate-preflight/core/helpers'
+import {
+  changeCalls,
+  operatorResourceOf,
+  stepsToMove,
+  stepToReplaceCode,
+} from '@restate-preflight/core/helpers'
 import { handlerKey, type HandlerVerdict } from '@restate-preflight/core/host'
 import type { CallGroup } from '@restate-preflight/core/model'
 import { shortList } from '../can-i/deployments/calls-text.ts'
-import { operatorResourceOf } from '../can-i/deployments/operator.ts'
 import type { ServiceRelease } from './release.ts'
 
 /**
@@ -37,15 +41,10 @@ export const rollbackSteps = (
     const targets = shortList(places.map(handlerKey))
     return places.length === 0 ? [] : stepsOf(targets, places)
   }
-  const resource = operatorResourceOf({ address })
-  const begin = (rollBack: string, fix: string): string =>
-    hasWorked ? `To roll back, ${rollBack}` : `Fix the cause. If it is in the code, ${fix}`
-  if (isLatest && isFixed && resource === undefined)
+  const replace = stepToReplaceCode({ address, hasWorked, isFixed, previous })
+  if (isLatest && isFixed && operatorResourceOf({ address }) === undefined)
     return [
-      {
-        text: `${begin('deploy the previous code', 'deploy the fix')} at ${address}. Unless it registers itself, register it with your usual flags:`,
-        command: restate('deployments', 'register', '--force', address),
-      },
+      replace,
       ...stepsFor(isRetried, undefined, (targets, places) => [
         {
           text: `Calls of ${targets} reach that code with their next retry. Resume those that are paused:`,
@@ -53,14 +52,6 @@ export const rollbackSteps = (
         },
       ]),
     ]
-  // Restate ignores the registration of an address that it knows, also one by the operator.
-  const replace: ActionText =
-    resource === undefined
-      ? {
-          text: `${begin(`run the code of ${previous}`, 'run the fix')} at a new address, and register it:`,
-          command: restate('deployments', 'register', '<URL>'),
-        }
-      : `${begin(`revert the RestateDeployment ${resource}, and change an annotation of its pods`, `update the RestateDeployment ${resource}`)}. The operator then registers that code at a new address.`
   return [
     isLatest
       ? replace

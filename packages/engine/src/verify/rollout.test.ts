@@ -117,3 +117,31 @@ it('leaves registering and removing to the operator', async () => {
   expect(await stepsAfter(good)).toEqual([])
   expect(await stepsAfter(bad)).toEqual([{ text: having('revert the RestateDeployment my-cart,') }])
 })
+
+it('shows why the operator has not registered a release, or where to look', async () => {
+  const address = 'http://cart-d7fdd74948.shop.svc.cluster.local:9080/'
+  const scene = () => released({}).set(facts.deployments, [{ ...first, address }])
+  const input = { deployment: 'Cart', waitMs: 1_000, since }
+  expect((await verified([scene()], input)).nextSteps).toEqual([
+    { text: having('conditions'), command: 'kubectl describe restatedeployment cart -n shop' },
+    { text: having('annotation') },
+  ])
+  const waiting = {
+    kind: 'RestateDeployment',
+    namespace: 'shop',
+    state: 'waiting',
+    reason: 'ClusterNotReady',
+    explanation: null,
+    since,
+  } as const
+  const resources = [
+    { ...waiting, kind: 'RestateCluster', name: 'restate', namespace: null, reason: 'FailedReconcile' },
+    { ...waiting, name: 'mail' },
+    { ...waiting, name: 'cart' },
+  ] as const
+  const pods = { pods: [], error: null, operator: { resources, unread: [] } }
+  expect((await verified([scene().set(facts.pods, pods)], input)).notes).toEqual([
+    'The RestateCluster restate is not Ready: FailedReconcile.',
+    'The RestateDeployment cart is not Ready: ClusterNotReady.',
+  ])
+})

@@ -6,9 +6,10 @@ import {
   ofCluster,
   withFacts,
 } from '@restate-preflight/core/host'
-import type { Pods } from '@restate-preflight/core/model'
+import type { OperatorView, Pods } from '@restate-preflight/core/model'
 import type { KubernetesApi } from '../api.ts'
 import { listRestatePods, type RestatePod } from '../restate-pods.ts'
+import { operatorReader } from './operator-resources.ts'
 import { expectedPodAt, podAt, startAddresses } from './pod-addresses.ts'
 import { missingPod, type PodState, stateOf } from './pod-view.ts'
 import { podsOf } from './pods-fact.ts'
@@ -35,6 +36,8 @@ export const openGateway = (
   const place = { context: api.context, namespace }
   const forwards = new Map<string, Promise<PortForward>>()
   const readZones = zoneReader(api)
+  const readOperator = operatorReader(api, namespace)
+  let operator: Promise<OperatorView> = Promise.resolve({ resources: [], unread: [] })
   let listing: Listing | undefined
   let running: Promise<Listing> | undefined
   /** Every pod that was seen, by name. It shows which addresses belong to a StatefulSet after all its pods are gone. */
@@ -94,6 +97,7 @@ export const openGateway = (
     find: async (given, signal) => {
       const { pods, error } = await list(signal)
       zones = readZones(error === null ? pods : [], signal)
+      if (error === null) operator = readOperator(signal)
       try {
         start = startAddresses(pods, given, namespace)
       } catch (thrown) {
@@ -120,7 +124,12 @@ export const openGateway = (
       const { pods, error, at } = listing
       const fact: Fact<Pods> =
         error === null
-          ? { status: 'collected', value: podsOf(pods, snapshot.nodes, await zones), node: null, readAt: at }
+          ? {
+              status: 'collected',
+              value: { ...podsOf(pods, snapshot.nodes, await zones), operator: await operator },
+              node: null,
+              readAt: at,
+            }
           : { status: 'unavailable', error, askedAt: at, gaveUpAt: at }
       const first = podAt(pods, snapshot.addresses[0] ?? '') ?? pods[0]
       return {

@@ -9,6 +9,7 @@ import { judge, judgeAlone } from './judge.ts'
 import { readObjects } from './objects.ts'
 import { type PodEntry, type State, withApproval } from './state.ts'
 import { changeState } from './state-store.ts'
+import { isOperated } from './stateful-set.ts'
 import { deniedByError, type GuardVerdict, withOverrides } from './verdict.ts'
 
 /** The result of an attempt. */
@@ -65,7 +66,9 @@ export const decideFromRequest = (
 ): GuardDecision => {
   const error = toErrorRecord(thrown)
   const claimed = claimedChange(attempt, request)
-  const held = attempt.operation === 'scale-down' ? { replicas: undefined } : 'pod'
+  const wanted = claimed?.operation === 'scale-down' ? claimed.after : null
+  const held =
+    attempt.operation === 'scale-down' ? { replicas: undefined, isOperated: isOperated(wanted) } : 'pod'
   const verdict = (claimed && judgeAlone(claimed)) ?? withOverrides(deniedByError(error), held, settings)
   return { ...verdict, attempt, change: null, result: resultOf(verdict, settings), errors: [error] }
 }

@@ -18,6 +18,7 @@ import {
   type WithObjects,
 } from './rules.ts'
 import { silentNodesIn } from './silent-nodes.ts'
+import { isOperated } from './stateful-set.ts'
 import { allowed, type GuardVerdict, withOverrides } from './verdict.ts'
 import { whyNotWorking } from './voluntary.ts'
 
@@ -47,7 +48,9 @@ export const judge = async (
   const seen = { ...objects, change, settings: guard.settings }
   const verdict = firstVerdict(objectRules, seen) ?? (await askRestate(guard, seen, signal))
   const wanted = change.operation === 'scale-down' ? change.after : objects.statefulSet
-  const held = isRemoval(change, objects) ? { replicas: wanted?.spec?.replicas } : 'pod'
+  const held = isRemoval(change, objects)
+    ? { replicas: wanted?.spec?.replicas, isOperated: isOperated(wanted) }
+    : 'pod'
   return { ...withOverrides(verdict, held, guard.settings), objects }
 }
 

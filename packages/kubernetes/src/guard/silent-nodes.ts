@@ -1,10 +1,11 @@
 import { counted } from '@restate-preflight/core'
+import { openThePorts } from '@restate-preflight/core/helpers'
 import type { Membership } from '@restate-preflight/engine'
 
 const maxNamed = 3
 
-/** A sentence with the address and the cause for each node that does not answer. */
-export const silentNodesIn = ({ silent }: Membership): readonly string[] => {
+/** A sentence with the address and the cause for each node that does not answer, and the usual remedy if packets to all of them are dropped. */
+export const silentNodesIn = ({ silent, state }: Membership): readonly string[] => {
   const left = silent.length - maxNamed
   return [
     ...silent
@@ -14,6 +15,7 @@ export const silentNodesIn = ({ silent }: Membership): readonly string[] => {
           `No answer from ${name === null ? '' : `${name} at `}${address}: ${causeAt(address, cause)}.`,
       ),
     ...(left > 0 ? [`No answer from ${counted(left, 'more node')}.`] : []),
+    ...(state === 'no-contact' && silent.some(({ code }) => code === 'RP2103') ? [openThePorts] : []),
   ]
 }
 

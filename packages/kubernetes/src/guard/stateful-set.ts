@@ -47,6 +47,10 @@ export const hasLostOwner = ({ metadata }: V1Pod, statefulSet: V1StatefulSet | n
   return uid !== owner.uid || (deletionTimestamp !== undefined && !finalizers.includes('orphan'))
 }
 
+/** Whether restate-operator manages the StatefulSet. */
+export const isOperated = (statefulSet: V1StatefulSet | null): boolean =>
+  statefulSet?.metadata?.ownerReferences?.some(({ kind }) => kind === 'RestateCluster') === true
+
 const ordinalsOf = ({ spec }: V1StatefulSet): { readonly start: number; readonly end: number } => {
   const start = spec?.ordinals?.start ?? 0
   return { start, end: start + (spec?.replicas ?? 1) }

@@ -67,7 +67,7 @@ export const deniedByError = ({ code, message }: ErrorRecord): GuardVerdict => (
 })
 
 /** What a denial holds up: a pod, or a scale-down to a number of replicas, which may be unknown. */
-export type Held = 'pod' | { readonly replicas: number | undefined }
+export type Held = 'pod' | { readonly replicas: number | undefined; readonly isOperated: boolean }
 
 /** Ends a denial with the ways to override it. All denials pass through here. */
 export const withOverrides = (verdict: GuardVerdict, held: Held, settings: GuardSettings): GuardVerdict => {
@@ -80,8 +80,16 @@ export const withOverrides = (verdict: GuardVerdict, held: Held, settings: Guard
     verdict.isTemporary === true || settings.mode === 'warn'
       ? []
       : [`To turn all denials into warnings, ${choose('mode', 'warn', settings)}.`]
-  return { ...verdict, message: [verdict.message, verdict.override ?? annotate, ...forAll].join(' ') }
+  const wayBack = held !== 'pod' && held.isOperated && settings.mode === 'enforce' ? [blockedReleases] : []
+  return {
+    ...verdict,
+    message: [verdict.message, ...wayBack, verdict.override ?? annotate, ...forAll].join(' '),
+  }
 }
+
+/** The user's change of the RestateCluster has succeeded. Only the operator gets the denial, and copies it to the condition `Ready`. */
+const blockedReleases =
+  'Meanwhile, the RestateCluster is not Ready, and the operator registers no new service versions. To go back, restore its `spec.compute.replicas`.'
 
 const flags = { mode: '--mode', singleNode: '--single-node' } as const
 

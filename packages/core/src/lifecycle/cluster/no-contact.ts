@@ -1,4 +1,5 @@
 import { kubectl } from '../../advice/command.ts'
+import { failingPods, podsIn, stepsForFailingPods } from '../../advice/pod-steps.ts'
 import { isWithoutNodes } from '../../evaluate/scope.ts'
 import { identOf } from '../cluster-view.ts'
 import type { ClusterStateDefinition } from '../definition.ts'
@@ -21,6 +22,8 @@ export const noContact: ClusterStateDefinition = {
   nextSteps: ({ snapshot }) => {
     if (isWithoutNodes(snapshot))
       return ['Check the URL of the Admin API (default port: 9070) and its token.']
+    const failing = failingPods(podsIn(snapshot))
+    if (failing.length > 0) return stepsForFailingPods(failing)
     if (snapshot.kubernetes !== undefined)
       return [{ text: 'Check that the pods are running:', command: kubectl('get', 'pods') }]
     return [

@@ -104,3 +104,27 @@ it.each([
   const drained = cluster().set(facts.deployments, [deployment({ address }), deployment({ id: 'dp_2b' })])
   expect((await ask('dp_1', [drained])).nextSteps).toMatchObject([{ text: expect.stringMatching(text) }])
 })
+
+it.each([
+  ['failed', true],
+  ['ready', false],
+] as const)('can-i register notes a RestateCluster in the state %s: %s', async (state, isNoted) => {
+  const resource = {
+    kind: 'RestateCluster',
+    name: 'shop',
+    namespace: null,
+    state,
+    reason: 'Why',
+    explanation: null,
+    since: '2026-01-01T00:00:00.000Z',
+  } as const
+  const pods = { pods: [], error: null, operator: { resources: [resource], unread: [] } }
+  const { notes } = await canIDeployment({
+    tool: { name: 'restate-preflight', version: '0.0.0' },
+    question: { step: 'register', address: null, accept: [] },
+    source: sourceOf(cluster().set(facts.pods, pods)).source,
+    clock: testClock().clock,
+    signal: new AbortController().signal,
+  })
+  expect(notes.join().includes('The RestateCluster shop is not Ready: Why.')).toBe(isNoted)
+})

@@ -1,4 +1,5 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { notReadyText } from '@restate-preflight/core/helpers'
 import { neededFacts } from '@restate-preflight/core/host'
 import { abortCause } from '../../abort-cause.ts'
 import { repeatUntil } from '../../drive/repeat-until.ts'
@@ -62,11 +63,20 @@ export const canIDeployment = async (input: CanIDeploymentInput): Promise<CanIDe
     because: judged.because,
     blockers: judged.blockers,
     accepted: judged.accepted,
-    notes: judged.notes,
+    notes: [...judged.notes, ...(question.step === 'register' ? operatorNotes(snapshot) : [])],
     nextSteps: judged.nextSteps,
     unused: judged.unused,
   }
 }
+
+/** Restate itself would accept the registration, so the answer stays. */
+const operatorNotes = (snapshot: Snapshot): readonly string[] =>
+  (valueOf(snapshot, facts.pods)?.operator?.resources ?? [])
+    .filter(({ kind, state }) => kind === 'RestateCluster' && state !== 'ready')
+    .map(
+      (cluster) =>
+        `The operator currently registers no version with \`register.cluster\`. ${notReadyText(cluster)}`,
+    )
 
 interface DeploymentAttempt {
   readonly judged: DeploymentAnswer

@@ -8,6 +8,7 @@ import {
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
+import { operatorResourceOf } from '@restate-preflight/core/helpers'
 import {
   changeCalls,
   invokedStatuses,
@@ -18,7 +19,6 @@ import {
 import { countOf, deploymentFacts } from '@restate-preflight/core/host'
 import type { Deployment, OpenCalls } from '@restate-preflight/core/model'
 import { callsThat, handlerNames, oldestOf, shortList } from './calls-text.ts'
-import { operatorResourceOf } from './operator.ts'
 import { errorsOf } from './register-situation.ts'
 import { applyAllRules, type DeploymentAnswer, type DeploymentRule, unreadObjection } from './ruling.ts'
 

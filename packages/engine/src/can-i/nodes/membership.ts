@@ -19,7 +19,10 @@ export interface Membership {
   readonly because: string
   readonly nodes: readonly Member[]
   /** The nodes and given addresses that did not answer, and why. */
-  readonly silent: readonly (Pick<Member, 'name' | 'address'> & { readonly cause: string })[]
+  readonly silent: readonly (Pick<Member, 'name' | 'address'> & {
+    readonly cause: string
+    readonly code: string
+  })[]
 }
 
 /** A node that is registered, or whose address was given. */
@@ -66,6 +69,6 @@ const silentIn = (snapshot: Snapshot): Membership['silent'] => {
       .filter((address) => !nodes.some((node) => node.address === address))
       .map((address) => ({ name: null, address, fact: factOf(snapshot, facts.addressContact, address) })),
   ].flatMap(({ fact, ...node }) =>
-    fact.status === 'unavailable' ? [{ ...node, cause: fact.error.message }] : [],
+    fact.status === 'unavailable' ? [{ ...node, cause: fact.error.message, code: fact.error.code }] : [],
   )
 }

@@ -195,6 +195,22 @@ describe('can-i remove', () => {
       ],
     }))
 
+  it('deletes the volume claim of the removed pod last, and no other', () => {
+    const usual = {
+      status: 'Running',
+      message: null,
+      restarts: 0,
+      lastExit: null,
+      kubeNode: null,
+      zone: null,
+    }
+    const pods = ['N2', 'N1', 'N3', 'N4'].map((node, index) => ({ ...usual, node, name: `restate-${index}` }))
+    expect(remove(drained().set(facts.pods, { pods, error: null }), [4]).nextSteps).toMatchObject([
+      { command: 'restatectl nodes remove --nodes N4' },
+      { command: 'kubectl delete pvc storage-restate-3' },
+    ])
+  })
+
   it('says yes once nothing is left', () => {
     expect(remove(drained(), [4])).toMatchObject({
       answer: 'yes',

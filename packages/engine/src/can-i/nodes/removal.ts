@@ -11,12 +11,14 @@ import {
   restatectl,
   without,
 } from '@restate-preflight/core'
+import { kubectl } from '@restate-preflight/core/helpers'
 import {
   canPlaceReplicas,
   cautionFor,
   destinationOf,
   isActiveWorker,
   isDown,
+  podsIn,
   spareLogServer,
   toAction,
   withoutDanger,
@@ -124,6 +126,10 @@ export const nothingLeftOnNode = ({
 }: Modelled): Judged | null => {
   if (step !== 'remove') return null
   const ids = [...nodes].map(nodeKey)
+  // The operator and Restate's chart both use this name, and keep the claim after a scale-down.
+  const claims = podsIn(snapshot)
+    .filter(({ node }) => ids.some((id) => id === node))
+    .map(({ name }) => `storage-${name}`)
   return {
     ...noDetails,
     answer: 'yes',
@@ -137,6 +143,14 @@ export const nothingLeftOnNode = ({
             : 'Lower the replicas in the `RestateCluster` or in the values of the Helm chart, which stops the pods with the highest numbers. Then remove the node:',
         command: restatectl('nodes', 'remove', '--nodes', ids.join(',')),
       }),
+      ...(claims.length === 0
+        ? []
+        : [
+            toAction({
+              text: `Then delete the volume ${agree(claims.length, 'claim', 'claims')}. After a scale-up, a pod with the data of a removed node would keep crashing:`,
+              command: kubectl('delete', 'pvc', ...claims),
+            }),
+          ]),
     ],
   }
 }

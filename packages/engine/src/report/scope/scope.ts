@@ -1,4 +1,4 @@
-import { facts, valuesOf } from '@restate-preflight/core'
+import { facts, list, type Snapshot, valueOf, valuesOf } from '@restate-preflight/core'
 import { isWithoutNodes, noFabricAddress, whyTooOld } from '@restate-preflight/core/host'
 import { examineCalls } from './calls.ts'
 import { type ExaminedPart, unexaminedPart, type Observations, type Scope } from './examination.ts'
@@ -27,6 +27,15 @@ export const scopeOf = ({ nodes, calls, services }: Examinations): Scope => ({
 const examineNodes = ({ snapshot, lifecycle }: Observations): ExaminedPart => {
   if (valuesOf(snapshot, facts.ident).size === 0) return unexaminedPart('no node answers')
   // In other states, the report names what is wrong, and gaps follow from that.
-  const leftOut = lifecycle.state === 'serving' ? unreadText(snapshot) : null
-  return { scope: { status: 'examined', ...(leftOut !== null && { leftOut }) } }
+  const gaps = lifecycle.state === 'serving' ? unreadText(snapshot) : null
+  const leftOut = [gaps ?? [], unreadResources(snapshot)].flat().join(' ')
+  return { scope: { status: 'examined', ...(leftOut !== '' && { leftOut }) } }
+}
+
+const unreadResources = (snapshot: Snapshot): readonly string[] => {
+  const unread = valueOf(snapshot, facts.pods)?.operator?.unread ?? []
+  const kinds = unread.filter(({ error }) => error.code === 'RP2503').map(({ kind }) => `${kind}s`)
+  return kinds.length === 0
+    ? []
+    : [`Not checked: ${list(kinds)}, because the permission to read them is missing.`]
 }

@@ -1,5 +1,10 @@
 import { type ActionText, type CheckContext, defineCheck, facts } from '@restate-preflight/core'
-import { defaultOutageLimit, elapsed, type HandlerOutage } from '@restate-preflight/core/helpers'
+import {
+  defaultOutageLimit,
+  elapsed,
+  type HandlerOutage,
+  stepToReplaceCode,
+} from '@restate-preflight/core/helpers'
 import type { CallPosition, FailingCalls } from '@restate-preflight/core/model'
 import {
   beginningOf,
@@ -22,7 +27,7 @@ import {
 } from '../../failures.ts'
 import { asOptional, noteOnPins, stepsForMismatch, stepsForServerBug } from '../../steps.ts'
 import { earlierPins, stepsForOldHangs } from './earlier-calls.ts'
-import { messages, rollBack } from './messages.ts'
+import { messages } from './messages.ts'
 import { remedyAt, stepForFirstPolls } from './remedies.ts'
 import { pausedCalls, retriedCalls, stepToResume, waitingCalls } from './single-calls.ts'
 
@@ -89,6 +94,7 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
   const paused = failing.filter(({ status }) => status === 'paused')
   const resume = stepToResume('Then resume', paused, facts)
   const isReleased = shows.some(({ release }) => release !== null)
+  const address = facts.deployments.find(({ id }) => id === first.deployment)?.address ?? ''
   const [usual, moves] = [withRemedy(messages[message].fix, first.position), stepsForOldHangs(shows, facts)]
   const steps = [
     ...stepsForServerBug(failing, look('api')),
@@ -119,7 +125,7 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
       magnitude: count,
       severity: 'high',
       shows,
-      fix: isReleased ? [rollBack, ...steps] : steps,
+      fix: isReleased ? [stepToReplaceCode({ address, hasWorked: true }), ...steps] : steps,
     },
   )
 }

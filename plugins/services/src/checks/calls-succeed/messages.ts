@@ -11,10 +11,6 @@ const ifIntended = {
   command: preflight('explain', 'services/calls-succeed'),
 } as const
 
-/** The first step if the failures began with a deployment. */
-export const rollBack =
-  'To roll back, run the previous code at a new address, and register that address. At a fixed address, deploy the previous code there. With the operator, revert the RestateDeployment instead.'
-
 const waiting = '{waiting}, the oldest for {age}.'
 
 const calls = {

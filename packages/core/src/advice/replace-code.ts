@@ -1,0 +1,42 @@
+/**
+ * The advice of `check` and `verify` for a release that does not work.
+ * @packageDocumentation
+ */
+
+import type { ActionText } from './action.ts'
+import { restate } from './command.ts'
+import { operatorResourceOf } from './operator.ts'
+
+/** What is known about a release that does not work. */
+export interface BrokenRelease {
+  readonly address: string
+  /** Whether the code before it did better. */
+  readonly hasWorked: boolean
+  /** Whether the address has also served that code; undefined if this is not known. */
+  readonly isFixed?: boolean
+  /** The deployment of that code, for example `revision 7`. */
+  readonly previous?: string
+}
+
+/** How to make new calls reach code that works. Restate ignores the registration of an address that it knows, also one by the operator. */
+export const stepToReplaceCode = ({ address, hasWorked, isFixed, previous }: BrokenRelease): ActionText => {
+  const begin = hasWorked ? 'To roll back,' : 'Fix the cause. If it is in the code,'
+  const resource = operatorResourceOf({ address })?.name
+  if (resource !== undefined) {
+    const change = hasWorked
+      ? `revert the RestateDeployment ${resource}, and change an annotation of its pods`
+      : `update the RestateDeployment ${resource}`
+    return `${begin} ${change}. The operator then registers that code at a new address.`
+  }
+  const code = hasWorked ? 'the previous code' : 'the fix'
+  if (isFixed === true)
+    return {
+      text: `${begin} deploy ${code} at ${address}. Unless it registers itself, register it with your usual flags:`,
+      command: restate('deployments', 'register', '--force', address),
+    }
+  const named = hasWorked && previous !== undefined ? `the code of ${previous}` : code
+  const elsewhere = `${begin} run ${named} at a new address, and register it`
+  return isFixed === false
+    ? { text: `${elsewhere}:`, command: restate('deployments', 'register', '<URL>') }
+    : `${elsewhere}. At a fixed address, deploy ${code} there.`
+}
