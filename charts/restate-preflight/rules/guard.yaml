@@ -45,6 +45,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The guard has held back a rollout for 30 min. The event StopDenied of the pod has the reason.
+      - alert: RestateScaleDownBlocked
+        # restate-operator repeats its request every 30 seconds. A single denial does not last long enough.
+        expr: sum by (namespace) (increase(restate_preflight_guard_decisions_total{namespace="NAMESPACE", job="SERVICE", operation="scale-down", decision="denied"}[5m])) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The guard has denied a scale-down for 10 min. restate-operator registers no new service versions until you restore the replicas.
       - alert: RestateGuardCertificateExpires
         expr: min by (namespace) (restate_preflight_guard_certificate_expiry_timestamp_seconds{namespace="NAMESPACE", job="SERVICE"}) - time() < 14 * 86400
         labels: { severity: warning }

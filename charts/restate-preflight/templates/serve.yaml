@@ -138,6 +138,15 @@ rules:
   - apiGroups: ['']
     resources: [nodes]
     verbs: [get]
+  {{- if $serve.readOperator }}
+  - apiGroups: [restate.dev]
+    resources: [restateclusters]
+    resourceNames: [{{ .Release.Namespace | quote }}]
+    verbs: [get]
+  - apiGroups: [restate.dev]
+    resources: [restatedeployments]
+    verbs: [list]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
