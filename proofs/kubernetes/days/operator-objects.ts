@@ -9,25 +9,19 @@ import { namespace } from '../stage.ts'
 
 /** What the user writes into the `RestateCluster`. */
 export interface ClusterSpec {
-  readonly replicas: number
+  readonly compute: { readonly replicas: number }
   /** The text of config.toml. */
   readonly config: string
+  readonly security?: object
+}
+
+/** The `RestateCluster` as Kubernetes returns it. */
+export interface StoredCluster {
+  readonly metadata: { readonly uid: string; readonly annotations?: Readonly<Record<string, string>> }
+  readonly spec: ClusterSpec
 }
 
 export const operatorImage = restateImage('1.8.1')
-
-/** Without a schema, because the resource only has to own the other objects. */
-export const clusterDefinition = {
-  apiVersion: 'apiextensions.k8s.io/v1',
-  kind: 'CustomResourceDefinition',
-  metadata: { name: 'restateclusters.restate.dev' },
-  spec: {
-    group: 'restate.dev',
-    scope: 'Cluster',
-    names: { kind: 'RestateCluster', plural: 'restateclusters' },
-    versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } }],
-  },
-} as const
 
 export const cluster = {
   apiVersion: 'restate.dev/v1',
@@ -35,8 +29,11 @@ export const cluster = {
   metadata: { name: namespace },
 } as const
 
-/** The objects of the `RestateCluster` with this ID. It owns all of them, including the namespace. */
-export const objectsOf = (uid: string, { replicas, config }: ClusterSpec): readonly object[] => {
+/** The objects of the `RestateCluster`. It owns all of them, including the namespace. */
+export const objectsOf = ({
+  metadata: { uid, annotations },
+  spec: { compute, config },
+}: StoredCluster): readonly object[] => {
   const owner = { apiVersion: cluster.apiVersion, kind: cluster.kind, name: namespace, uid, controller: true }
   const object = (apiVersion: string, kind: string, name: string, fields: object = {}): object => ({
     apiVersion,
@@ -64,11 +61,12 @@ export const objectsOf = (uid: string, { replicas, config }: ClusterSpec): reado
     object('policy/v1', 'PodDisruptionBudget', 'restate', { spec: { maxUnavailable: 1, selector } }),
     object('apps/v1', 'StatefulSet', 'restate', {
       spec: {
-        replicas,
+        replicas: compute.replicas,
         selector,
         serviceName: 'restate-cluster',
         podManagementPolicy: 'Parallel',
-        template: { metadata: { labels }, spec: pod(configName) },
+        // These include the last applied configuration, so each change with `kubectl apply` restarts all pods.
+        template: { metadata: { labels, annotations }, spec: pod(configName) },
         volumeClaimTemplates: [claim],
       },
     }),

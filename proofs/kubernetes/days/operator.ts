@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict'
-import { writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { Report } from '@restate-preflight/engine'
 import { until } from '@restate-preflight/local-cluster/harness'
-import { provisionRestate } from '@restate-preflight/local-cluster/kubernetes'
-import { openDashboard } from '../chart.ts'
+import { operatorDefinitions, provisionRestate } from '@restate-preflight/local-cluster/kubernetes'
+import { globalKinds, openDashboard } from '../chart.ts'
 import { observe } from '../observer.ts'
 import { summaryOf, violationsOf } from '../outcome.ts'
 import { register, untilSettled } from '../restate.ts'
-import { namespace, partitions, podNames, type Stage } from '../stage.ts'
-import { assertProtected, type Day, denialOf, installChartWith } from './day.ts'
-import { cluster, clusterDefinition, type ClusterSpec, objectsOf, operatorImage } from './operator-objects.ts'
+import { blocksOf, namespace, partitions, podNames, type Stage } from '../stage.ts'
+import { assertProtected, type Day, installChartWith, uidsOf } from './day.ts'
+import { operatorImage } from './operator-objects.ts'
+import { applyCluster, patchReplicas, reconcile, retryMs } from './operator-stand-in.ts'
 
 const config = `auto-provision = false
 disable-telemetry = true
@@ -24,58 +24,71 @@ export const operatorObjects: Day = async (stage, service) => {
   const { kubernetes } = stage
   await kubernetes.addImage(operatorImage)
   for (const pod of podNames) await kubernetes.addVolume(`storage-${pod}`)
-  const reconcile = await createCluster(stage)
-  assert.equal(await reconcile({ replicas: 3, config }), null)
+  await kubernetes.apply(operatorDefinitions)
+  await kubernetes.kubectlUntilItWorks('get', 'restateclusters,restatedeployments')
+  const spec = { compute: { replicas: 3 }, config }
+  assert.equal((await applyCluster(stage, spec)).status, 'False')
   await untilAdvisedToProvision(stage)
   await provisionRestate(kubernetes, { namespace, partitions })
   await installChartWith(stage, 'serve.persistence.enabled=false,guard.failurePolicy=Fail')
   await untilSettled(stage)
   await register(service)
+  assert.equal((await reconcile(stage)).status, 'True')
   await assertAllIsRead(stage)
   await openDashboard(stage)
-  assert.match(
-    (await reconcile({ replicas: 1, config })) ?? 'The guard allows a scale-down to one pod.',
-    /allow-replicas/,
-  )
+  const asServe = `--as=system:serviceaccount:${namespace}:restate-preflight-serve`
+  await stage.kubectl('get', 'restatecluster', namespace, asServe)
+  await stage.kubectl('get', 'restatedeployments', '--all-namespaces', asServe)
+  await denyScaleDown(stage)
 
   // To resize the volumes, the operator replaces the StatefulSet, and leaves its pods running.
   await stage.kubectl('delete', 'statefulset/restate', '--cascade=orphan')
   await kubernetes.signal('SIGSTOP', '-n', namespace, 'restate-2')
   await assertProtected(stage, 'restate-0')
   await kubernetes.signal('SIGCONT', '-n', namespace, 'restate-2')
-  assert.equal(await reconcile({ replicas: 3, config }), null)
+  assert.notEqual((await reconcile(stage)).status, 'Unknown')
   await untilSettled(stage)
 
   const outcome = await observe(stage, async (scene) => {
-    assert.equal(await reconcile({ replicas: 3, config: `log-filter = "warn"\n${config}` }), null)
+    const node = [{ podSelector: { matchLabels: { 'reads-restate-nodes': 'true' } } }]
+    assert.notEqual(
+      (await applyCluster(stage, { ...spec, security: { networkPeers: { node } } })).status,
+      'Unknown',
+    )
     await scene.untilReplaced(podNames)
   })
   assert.deepEqual(violationsOf(outcome), [], summaryOf(outcome))
 
   await stage.kubectl('delete', 'restatecluster', namespace)
   await stage.kubectl('wait', `namespace/${namespace}`, '--for=delete', '--timeout=5m')
-  return `a new configuration: ${summaryOf(outcome).trim()}`
+  const leftovers = () =>
+    stage.kubectl('get', globalKinds, '-l', 'app.kubernetes.io/name=restate-preflight', '-o', 'name')
+  assert.match(await leftovers(), /validatingwebhookconfiguration/)
+  const [, cleanUp = 'false'] = await blocksOf('run-in-kubernetes.md', 'Uninstall')
+  await stage.shell(cleanUp)
+  assert.equal(await leftovers(), '')
+  return `new network peers: ${summaryOf(outcome).trim()}`
 }
 
-/** Creates the `RestateCluster`. The result applies its objects as the operator does, and returns the denial if there is one. */
-const createCluster = async (stage: Stage): Promise<(spec: ClusterSpec) => Promise<string | null>> => {
-  await stage.kubernetes.apply([clusterDefinition])
-  await stage.kubernetes.kubectlUntilItWorks('get', 'restateclusters')
-  await stage.kubernetes.apply([cluster])
-  const uid = await stage.kubectl('get', 'restatecluster', namespace, '-o', 'jsonpath={.metadata.uid}')
-  const file = join(stage.cwd, 'operator.json')
-  return async (spec) => {
-    await writeFile(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objectsOf(uid, spec) }))
-    return denialOf(
-      stage,
-      'apply',
-      '--server-side',
-      '--force-conflicts',
-      '--field-manager=restate-operator',
-      '-f',
-      file,
-    )
+/** The user's command succeeds, so `check` must show the denial and the way back. */
+const denyScaleDown = async (stage: Stage): Promise<void> => {
+  const check = async (): Promise<Report> =>
+    JSON.parse(
+      (await stage.shell(`restate-preflight check services/operator-ready -n ${namespace} -o json || true`))
+        .stdout,
+    ) as Report
+  const pods = await uidsOf(stage, podNames)
+  assert.match((await patchReplicas(stage, 2)).message, /allow-replicas/)
+  for (let retry = 0; retry < 2; retry += 1) {
+    await delay(retryMs)
+    assert.equal((await reconcile(stage)).reason, 'FailedReconcile')
   }
+  const { findings, gate } = await check()
+  assert.match(findings[0]?.details ?? '', /registers no new service versions.*spec\.compute\.replicas/)
+  assert.equal(gate.exitCode, 1)
+  assert.equal((await patchReplicas(stage, 3)).status, 'True')
+  assert.equal((await check()).verdict, 'ok')
+  assert.deepEqual(await uidsOf(stage, podNames), pods)
 }
 
 const untilAdvisedToProvision = (stage: Stage): Promise<void> =>
