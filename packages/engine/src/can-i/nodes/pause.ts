@@ -1,4 +1,4 @@
-import { type Action, agree } from '@restate-preflight/core'
+import { type Action, agree, canStoreLogs, preflight } from '@restate-preflight/core'
 import { listNodes, toAction } from '@restate-preflight/core/host'
 import { blockerOf } from './loss-text.ts'
 import { type Judged, noDetails, sameQuestion } from './question.ts'
@@ -12,16 +12,31 @@ export const pauseAccepted = (situation: Modelled): Judged | null => {
   const { parts, withoutRepository, question } = situation
   const { nodes, downtimeMs } = question
   if (downtimeMs === undefined || !situation.isOnlyPause) return null
+  const back = `${listNodes(nodes, parts.nameOf)} ${agree(nodes.size, 'is', 'are')} back`
+  const broken = alreadyBroken(situation)
   return {
     ...noDetails,
     answer: 'yes',
-    because: `everything continues when ${listNodes(nodes, parts.nameOf)} ${agree(nodes.size, 'is', 'are')} back`,
+    because:
+      broken === undefined
+        ? `everything continues when ${back}`
+        : `calls may not work when ${back}, because ${broken}`,
+    nextSteps:
+      broken === undefined ? [] : [toAction({ text: 'To find the cause:', command: preflight('check') })],
     pause: {
       maxMs: downtimeMs,
       stops: withoutRepository.effect.blockers.map((loss) => blockerOf(loss, 'now')),
     },
   }
 }
+
+/** What a restart is not known to repair. A silent leader is left out, because another replica or its own start replaces it. */
+export const alreadyBroken = ({ lifecycle, parts: { logs, configuration } }: Modelled): string | undefined =>
+  // Open segments keep working, but each log needs a new one after a restart.
+  logs.defaultProvider.kind === 'replicated' && !canStoreLogs(configuration, logs.defaultProvider.replication)
+    ? 'there are too few log servers for the log replication'
+    : lifecycle.outages.find(({ kind, because }) => kind !== 'handler' && because !== 'leader-silent')
+        ?.problem
 
 /** How to restart nodes that the cluster cannot do without. */
 export const acceptPause = (situation: Modelled): readonly Action[] => {

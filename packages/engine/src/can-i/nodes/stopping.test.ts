@@ -1,4 +1,4 @@
-import { type ErrorCode, facts } from '@restate-preflight/core'
+import { type ErrorCode, facts, valueOf } from '@restate-preflight/core'
 import {
   clusterBuilder,
   type ClusterBuilder,
@@ -163,6 +163,16 @@ describe('can-i stop', () => {
           { subsystem: 'partitions' },
         ],
       },
+    })
+  })
+
+  it('does not promise that an accepted pause repairs an impossible replication', () => {
+    const { defaultProvider } = valueOf(clusterBuilder().build(), facts.logs) ?? expect.unreachable()
+    const builder = clusterBuilder({ nodes: 1 }).change(facts.logs, (logs) => ({ ...logs, defaultProvider }))
+    expect(restart(builder, 120_000, 1)).toMatchObject({
+      answer: 'yes',
+      because:
+        'calls may not work when n1 (N1) is back, because there are too few log servers for the log replication',
     })
   })
 

@@ -19,7 +19,7 @@ import { isSilent } from '@restate-preflight/core/helpers'
 import { brokenBeside, listNodes, toAction } from '@restate-preflight/core/host'
 import type { Blocker } from './can-i-report.ts'
 import { blockerOf } from './loss-text.ts'
-import { acceptPause } from './pause.ts'
+import { acceptPause, alreadyBroken } from './pause.ts'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
 import { viewPauseMs } from './steadiness.ts'
@@ -31,6 +31,9 @@ export const onlyNode = (situation: Modelled): Judged | null => {
   if (only === undefined || more.length > 0 || !question.nodes.has(only.id)) return null
   const name = parts.nameOf(only.id)
   const count = parts.table.partitions.length
+  const broken = alreadyBroken(situation)
+  const afterwards =
+    broken === undefined ? ', and then continue' : `, and may not work then, because ${broken}`
   return {
     ...noDetails,
     answer: 'no',
@@ -38,7 +41,7 @@ export const onlyNode = (situation: Modelled): Judged | null => {
     blockers: [{ subsystem: 'partitions', reason: `${name} has all partitions`, count, examples: [] }],
     nextSteps:
       question.step === 'stop'
-        ? [{ text: 'If a pause is fine, stop it anyway: calls wait until it is back, and then continue.' }]
+        ? [{ text: `If a pause is fine, stop it anyway: calls wait until it is back${afterwards}.` }]
         : acceptPause(situation),
   }
 }
