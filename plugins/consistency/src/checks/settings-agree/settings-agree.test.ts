@@ -29,9 +29,18 @@ const withoutSettings = (builder: ClusterBuilder, ids = [1, 2, 3]): ClusterBuild
   return builder
 }
 
+const listing = (ofFirst: string): ClusterBuilder =>
+  ['N1', 'N2', 'N3'].reduce(
+    (builder, node) =>
+      set(node, { 'metadata-client.addresses': node === 'N1' ? ofFirst : 'http:#1 http:#2' }, builder),
+    cluster(),
+  )
+
 testCheck({ describe, it }, settingsAgree, {
   passes: [
     { name: 'nodes with the same settings', snapshot: cluster() },
+    { name: 'the first node of a cluster that has grown', snapshot: listing('') },
+    { name: 'a shorter list of the same metadata servers', snapshot: listing('http:#1') },
     {
       name: 'a setting that one version formats differently',
       snapshot: [3, 4].reduce(
@@ -66,6 +75,11 @@ testCheck({ describe, it }, settingsAgree, {
     },
   ],
   finds: [
+    {
+      name: 'a list of other metadata servers',
+      snapshot: listing('http:#9'),
+      findings: [{ message: 'differs', targets: ['N1'], severity: 'low' }],
+    },
     {
       name: 'a setting that may be about to change on all nodes, with other advice',
       snapshot: set('N2', { 'worker.snapshots.destination': 's3:#000000000001' }).change(

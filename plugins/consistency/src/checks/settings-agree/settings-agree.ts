@@ -72,6 +72,7 @@ export const settingsAgree = defineCheck({
         valueOf,
       )
       if (usual.value === value) continue
+      if (setting === 'metadata-client.addresses' && leadToSameServers(value, usual.value)) continue
       const difference = `${setting} is ${value} on ${nameOf(target.id)}, but ${usual.value} on ${listNodes(usual.nodes, nameOf)}`
       const details = isChanging ? { severity, fix: finishRestarts } : { severity }
       report('differs', { node: target.id, setting, difference }, details)
@@ -86,6 +87,12 @@ const finishRestarts: ActionText = {
   text: 'If you are changing this setting, restart the other nodes with the new value, too. If not, correct it on {node}, and restart {node|it|them}.',
   tasks: ['configure'],
 }
+
+/**
+ * One metadata server is enough to find the others. The first node of a cluster that has grown lists none, because it uses its own.
+ */
+const leadToSameServers = (some: string, others: string): boolean =>
+  some === '' || others === '' || some.split(' ').some((address) => others.split(' ').includes(address))
 
 /** Whether a node uses a setting. Some settings only matter for nodes with a certain role. */
 const applies = (name: SettingName, { roles }: RegisteredNode): boolean => {
