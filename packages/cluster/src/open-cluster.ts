@@ -6,6 +6,7 @@ import { adminFactsFor, servicesReader } from './admin/with-services.ts'
 import { assemble } from './assemble/assemble.ts'
 import { collect } from './collect/collect.ts'
 import type { CollectContext } from './collect/collection.ts'
+import { withIngressCounts } from './collect/ingress-counts.ts'
 import { planFor } from './collect/plan.ts'
 import { sleep } from './collect/signals.ts'
 import { readerOf, type MetadataReader } from './metadata/metadata-reader.ts'
@@ -66,20 +67,19 @@ export const openCluster = (options: ClusterOptions): Cluster => {
     if (running === 1) sessions.renew()
     try {
       const plan = planFor(needs, withoutEpochs)
-      const snapshot = assemble(
-        await read({
-          singleAddress: options.singleAddress ?? false,
-          plan,
-          signal: ending,
-          skipped: (key) =>
-            skip?.has(key) === true || skip?.has(keyOfAddress(key)) === true
-              ? (failures.get(key) ?? unknownSilence(key))
-              : undefined,
-        }),
-      )
+      const collected = await read({
+        singleAddress: options.singleAddress ?? false,
+        plan,
+        signal: ending,
+        skipped: (key) =>
+          skip?.has(key) === true || skip?.has(keyOfAddress(key)) === true
+            ? (failures.get(key) ?? unknownSilence(key))
+            : undefined,
+      })
+      const snapshot = assemble(collected)
       remember(snapshot)
       const probed = plan.wants(facts.probes) ? await withProbes(snapshot, ending) : snapshot
-      const complete = await withServices(probed, asked, ending)
+      const complete = await withServices(withIngressCounts(probed, collected.ingressCounts), asked, ending)
       const api = factOf(complete, facts.adminApi)
       if (api.status === 'collected')
         lastRead = {

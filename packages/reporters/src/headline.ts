@@ -64,7 +64,8 @@ const clauseOf = ({ cluster, verdict, scope, findings }: Report): string | null 
     return `${wasExamined('nodes', scope) ? 'the nodes are healthy, but ' : ''}the services could not be checked completely`
   const { succeeded = 0, failed = 0 } = cluster.services?.ended ?? {}
   if (succeeded === 0 && failed > 0) return 'nothing is stuck'
-  if (wasExamined('calls', scope)) return null
+  const isInDoubt = scope?.calls.status === 'examined' && scope.calls.isInDoubt === true
+  if (wasExamined('calls', scope) && !isInDoubt) return null
   if (wasExamined('nodes', scope)) return 'the nodes are healthy'
   if (!wasExamined('services', scope)) return 'the checks that ran have passed'
   return succeeded > 0 ? 'the services work' : 'nothing is stuck'

@@ -42,7 +42,13 @@ export const putClusterFacts = (collected: AllCollected, membership: SnapshotMem
     wanted(facts.stored, key, storedFact(key, read, collected, membership))
   }
   const configuration = effectiveFact('nodes_config', nodes, 'cachedNodes', collected, membership)
-  wanted(facts.nodesConfiguration, 'cluster', configuration)
+  wanted(
+    facts.nodesConfiguration,
+    'cluster',
+    collected.hasMovedOut && configuration.status === 'collected'
+      ? { ...configuration, value: { ...configuration.value, hasMovedOut: true } }
+      : configuration,
+  )
   const effectiveTable = effectiveFact(
     'partition_table',
     table,

@@ -11,10 +11,15 @@ export const crashingReplicasOf = ({ members }: Members): readonly CrashingRepli
   const inactive = inactiveReplicas({ members })
   return members.flatMap(({ entry, contact }) => {
     const metrics = contact?.replies.metrics
-    const counts = metrics?.ok === true ? metrics.value.replicaErrors : undefined
+    const { replicaErrors, failedDownloads } = metrics?.ok === true ? metrics.value : {}
     return [...(inactive.get(entry.id) ?? [])]
       .toSorted((a, b) => a - b)
-      .map((partition) => ({ node: entry.key, partition, errors: counts?.[partition] ?? 0 }))
+      .map((partition) => ({
+        node: entry.key,
+        partition,
+        errors: replicaErrors?.[partition] ?? 0,
+        ...(failedDownloads !== undefined && { failedDownloads }),
+      }))
       .filter(({ errors }) => errors >= minErrors)
   })
 }

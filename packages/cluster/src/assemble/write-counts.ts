@@ -8,15 +8,15 @@ import type { SnapshotMembers } from './members.ts'
 type Members = Pick<SnapshotMembers, 'members'>
 
 /** Whether the counts are read. Restate's own store needs its quorum for reads too, so reads show whether it works. */
-export const needsWriteCounts = ({ members }: Members): boolean =>
-  hasExternalMetadataStore({ nodes: members.flatMap(({ registered }) => registered ?? []) })
+export const needsWriteCounts = ({ members }: Members, hasMovedOut: boolean): boolean =>
+  hasExternalMetadataStore({ nodes: members.flatMap(({ registered }) => registered ?? []), hasMovedOut })
 
 /** The counts of the nodes whose metrics could be read; unavailable if there are none. */
 export const writeCountsFact = (
-  { startedAt, endedAt }: Collected,
+  { startedAt, endedAt, hasMovedOut }: Collected,
   { members }: Members,
 ): Fact<readonly WritesOfNode[]> => {
-  if (!needsWriteCounts({ members })) return collectedAt([], endedAt)
+  if (!needsWriteCounts({ members }, hasMovedOut)) return collectedAt([], endedAt)
   const counts = members.flatMap(({ entry, contact }) => {
     const { ident, metrics } = contact?.replies ?? {}
     const own = metrics?.ok === true ? metrics.value.metadataWrites : undefined

@@ -18,11 +18,13 @@ import { createEpochReader } from './epochs.ts'
 import { contactGiven, contactPeer, contactRegistered, isDiscovered } from './rounds.ts'
 import { createChanges, createTaskGroup } from './signals.ts'
 import { readClocks } from './clocks.ts'
+import { readIngressCounts } from './ingress-counts.ts'
 import { completeMetrics } from './metrics.ts'
 import { readNames } from './names.ts'
 import { findOutOfReach } from './out-of-reach.ts'
 import { readEpoch, readLater, readStore } from './store.ts'
 import { readVersionsAfter } from './versions-after.ts'
+import { hasMetadataMovedOut } from './settings.ts'
 import { readStoreHealth } from './store-health.ts'
 
 /**
@@ -110,7 +112,8 @@ export const collect = async (context: CollectContext): Promise<AllCollected> =>
     contacts: [...collection.contacts.values()],
     nodesConfiguration: store.nodesConfiguration,
   })
-  const [versionsAfter, throughAdmin, outOfReach, storeHealth] = await Promise.all([
+  const movedOut = hasMetadataMovedOut(collection, membership)
+  const [versionsAfter, throughAdmin, outOfReach, ingressCounts, storeHealth] = await Promise.all([
     plan.versionsAfter
       ? readVersionsAfter(collection, membership.own, {
           nodes_config: membership.stored,
@@ -121,8 +124,9 @@ export const collect = async (context: CollectContext): Promise<AllCollected> =>
       : undefined,
     queried,
     findOutOfReach(collection, membership),
-    readStoreHealth(collection, membership),
-    completeMetrics(collection, membership),
+    readIngressCounts(collection, membership),
+    movedOut.then((hasMovedOut) => readStoreHealth(collection, membership, hasMovedOut)),
+    movedOut.then((hasMovedOut) => completeMetrics(collection, membership, hasMovedOut)),
     plan.wants(facts.clock) &&
       readClocks(
         collection,
@@ -148,6 +152,8 @@ export const collect = async (context: CollectContext): Promise<AllCollected> =>
     versionsAfter,
     throughAdmin,
     storeHealth,
+    ingressCounts,
+    hasMovedOut: await movedOut,
     cost: meter.cost(performance.now() - startedAt),
   }
 }

@@ -1,6 +1,7 @@
 import type { ErrorRecord, StoredVersions } from '@restate-preflight/core'
 import type {
   EpochMetadata,
+  IngressCounts,
   LaterKey,
   Logs,
   MetadataValue,
@@ -35,6 +36,10 @@ export interface Collected {
   readonly epochs: ReadonlyMap<number, StoreRead<MetadataValue<EpochMetadata> | null>>
   readonly versionsAfter: StoreRead<StoredVersions> | undefined
   readonly storeHealth: StoreHealth
+  /** See `NodesConfiguration.hasMovedOut`. */
+  readonly hasMovedOut: boolean
+  /** By node key. */
+  readonly ingressCounts: ReadonlyMap<string, IngressCounts>
   readonly cost: SnapshotCost
 }
 

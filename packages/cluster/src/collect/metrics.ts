@@ -22,9 +22,10 @@ export const readMetrics = async (contact: Contact, { call }: Asking): Promise<R
 export const completeMetrics = async (
   collection: Pick<Collection, 'call' | 'context'>,
   membership: Pick<SnapshotMembers, 'members'>,
+  hasMovedOut: boolean,
 ): Promise<void> => {
   const { plan } = collection.context
-  const needsAll = plan.wants(facts.writeCounts) && needsWriteCounts(membership)
+  const needsAll = plan.wants(facts.writeCounts) && needsWriteCounts(membership, hasMovedOut)
   const inactive = plan.wants(facts.crashingReplicas) ? inactiveReplicas(membership) : undefined
   await Promise.all(
     membership.members.map(async ({ entry, contact }) => {

@@ -1,7 +1,8 @@
 import type { NodeSettings } from '@restate-preflight/core/model'
 import { toNodeSettings } from '@restate-preflight/wire'
 import { createHash } from 'node:crypto'
-import { derived } from '@restate-preflight/core'
+import { derived, facts } from '@restate-preflight/core'
+import type { SnapshotMembers } from '../assemble/members.ts'
 import type { QueryAnswer, QueryWarning } from '../transport/query.ts'
 import { isBrokenOff } from '../errors/services.ts'
 import { isTimeout, mapReply, type Reply } from '../transport/reply.ts'
@@ -48,6 +49,21 @@ export const readSettings = derived(async (collection: Collection): Promise<Sett
     await tasks.settled()
   }
 })
+
+/** Whether all nodes that report their settings use an external store, while metadata servers are still registered. Needs no further request. */
+export const hasMetadataMovedOut = async (
+  collection: Collection,
+  { members, own }: SnapshotMembers,
+): Promise<boolean> => {
+  const hasServers = members.some(({ registered }) => registered?.roles.includes('metadata-server'))
+  const read =
+    hasServers && collection.context.plan.wants(facts.settings) ? await readSettings(collection) : undefined
+  if (read?.reply.ok !== true || !own.includes(read.via)) return false
+  const types = [...read.reply.value.byNode.values()].map(
+    (settings) => settings['metadata-client.type'] ?? '',
+  )
+  return types.length > 0 && types.every((type) => ['etcd', 'object-store', 'dynamo-db'].includes(type))
+}
 
 const readThrough = async ({ session }: Contact, call: CallContext): Promise<Reply<SettingsOfNodes>> => {
   const ask = () => session.query('config', call)

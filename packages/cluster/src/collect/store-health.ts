@@ -11,9 +11,11 @@ import { readSettings } from './settings.ts'
 export const readStoreHealth = async (
   collection: Collection,
   membership: SnapshotMembers,
+  hasMovedOut: boolean,
 ): Promise<StoreHealth> => {
   const { plan, singleAddress, signal, sleep } = collection.context
-  const isWanted = plan.wants(facts.storeHealth) && !singleAddress && needsWriteCounts(membership)
+  const isWanted =
+    plan.wants(facts.storeHealth) && !singleAddress && needsWriteCounts(membership, hasMovedOut)
   const read = isWanted && membership.stored?.reply.ok === true ? await readSettings(collection) : undefined
   const settings = read?.reply.ok === true && membership.own.includes(read.via) ? read.reply.value.etcd : []
   const nodes = membership.members.flatMap(({ registered }) => registered?.address ?? [])

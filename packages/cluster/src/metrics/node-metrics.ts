@@ -41,6 +41,7 @@ const names = {
   lonely: 'restate_failure_detector_lonely',
   blocked: 'restate_partition_blocked_flare',
   stops: 'restate_partition_stop_total',
+  failedDownloads: 'restate_partition_store_snapshots_download_failed_total',
   poolUsage: 'restate_memory_pool_usage_bytes',
   poolCapacity: 'restate_memory_pool_capacity_bytes',
   snapshotAge: 'restate_partition_snapshot_age_seconds',
@@ -53,10 +54,11 @@ const olderNames = { delayedWrites: 'restate_rocksdb_actual_delayed_write_rate' 
 
 const wanted: ReadonlySet<string> = new Set([...Object.values(names), ...Object.values(olderNames)])
 
-/** Exported only after a partition was blocked or has stopped, with a view of its partitions, after a write, or since 1.7. */
+/** Exported only after a partition was blocked or has stopped, with a view of its partitions, after a write or a failed download, or since 1.7. */
 const onlySometimes: ReadonlySet<string> = new Set([
   names.blocked,
   names.stops,
+  names.failedDownloads,
   names.snapshotAge,
   names.blobFiles,
   names.puts,
@@ -69,6 +71,7 @@ export const toNodeMetrics = (text: string): NodeMetrics | null => {
   if (samples === null) return null
   const byName = Map.groupBy(samples, ({ name }) => name)
   const all = (name: string): readonly MetricLine[] => byName.get(name) ?? []
+  const failedDownloads = total(all(names.failedDownloads)) ?? 0
   return {
     bytes: Buffer.byteLength(text),
     databases: databasesIn(all),
@@ -82,6 +85,7 @@ export const toNodeMetrics = (text: string): NodeMetrics | null => {
       }))
       .toSorted((a, b) => Number(a.partition) - Number(b.partition) || compareText(a.reason, b.reason)),
     ...replicaErrorsIn(all),
+    ...(failedDownloads > 0 && { failedDownloads }),
     memoryPools: memoryPoolsIn(all),
     snapshotAgeSeconds: single(
       all(names.snapshotAge).filter(({ labels }) => labels.get('quantile') === '0.5'),

@@ -16,6 +16,7 @@ export const raftMembers = (
   servers: ReadonlyMap<string, MetadataServerView>,
   registered?: NodesConfiguration,
 ): readonly number[] => {
+  if (registered?.hasMovedOut === true) return []
   const reported = Object.keys(newestRaftConfiguration(servers)?.members ?? {}).map(Number)
   const members =
     reported.length > 0 ? reported : (registered?.nodes ?? []).filter(isMetadataMember).map(({ id }) => id)

@@ -95,7 +95,7 @@ export const errorCatalogue = define({
   RP6004: {
     title: 'no node available',
     meaning: 'None of the nodes that answer could provide this data.',
-    fix: ['Start the nodes that do not answer, or restore their network connection.'],
+    fix: ['If a node does not answer, start it or restore its network connection.'],
   },
   RP6005: {
     title: 'node skipped',

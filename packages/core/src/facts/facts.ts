@@ -384,7 +384,7 @@ export const facts = {
     per: 'cluster',
     summary: 'whether an external metadata store accepts writes; derived from the re-checks of the run',
     compares: [readFacts.writeCounts],
-    uses: [readFacts.storeHealth],
+    uses: [readFacts.storeHealth, readFacts.settings],
   }),
   restarts,
   ...serviceFacts,

@@ -36,6 +36,16 @@ export interface IngressProbes {
   readonly refusedWith?: number
   /** Set if it accepts connections, but does not even answer the request for its health. */
   readonly isSilent?: true
+  /** Only read if `ingress.request-size-limit` is 1 MiB or less. */
+  readonly requests?: IngressCounts
   /** Why some or all probes have no result, for example a closed port; null if all have one. */
   readonly error: ErrorRecord | null
+}
+
+/** What an ingress has counted since the start of its process. */
+export interface IngressCounts {
+  /** Includes health checks and probes, and since Restate 1.8 all requests that are too large. */
+  readonly admitted: number
+  /** The requests that became calls and were answered, also with an error of the handler. */
+  readonly calls: number
 }

@@ -14,6 +14,8 @@ export interface NodeMetrics {
   readonly blockedPartitions: readonly { readonly partition: string; readonly reason: string }[]
   /** How often the replica of each partition has stopped with an error since the start of the process. Missing if none has. */
   readonly replicaErrors?: { readonly [partition: string]: number }
+  /** How many downloads of a snapshot have failed since the start of the process. Missing if none has. */
+  readonly failedDownloads?: number
   readonly memoryPools: readonly MemoryPoolMetrics[] | null
   /**
    * The median age of the latest snapshots, over the partitions of this node whose latest snapshot it knows. Null if there are none;
@@ -33,6 +35,8 @@ export interface CrashingReplica {
   readonly partition: number
   /** Since the start of the node. */
   readonly errors: number
+  /** The failed downloads of snapshots on its node, for all partitions. Missing if there are none. */
+  readonly failedDownloads?: number
 }
 
 /** One RocksDB database of a node. */

@@ -27,6 +27,11 @@ export interface NodesConfiguration {
   readonly modifiedAt: Instant | null
   /** Features of the cluster that were fixed at provisioning; null if the field is missing (written by 1.6). */
   readonly features: readonly string[] | null
+  /**
+   * Set if the running nodes use an external store, while others are still registered as metadata servers. It is not part of the
+   * stored value, and is only known if the settings were read.
+   */
+  readonly hasMovedOut?: true
 }
 
 /** The address without a trailing slash, for output and connections. Nodes report their own address with one. */

@@ -54,6 +54,7 @@ import {
   type Report,
   type StatusReport,
 } from './report.ts'
+import { withClues } from './unusual/with-clues.ts'
 import { withPods } from './pods.ts'
 
 /** The input of a report. */
@@ -106,7 +107,8 @@ export const buildReport = (input: ReportInput): Report => {
   const { graded } = findingsOf(judged, snapshot, holdingIn(input.waivers?.waivers ?? [], snapshot))
   const ofNodes = new Set(judged.flatMap(({ check }) => (check.per === 'node' ? check.id : [])))
   const findings = graded
-    .map(({ finding }) => (ofNodes.has(finding.check) ? withPods(finding, pods) : finding))
+    .map(({ finding }) => withClues(finding, snapshot, lifecycle))
+    .map((finding) => (ofNodes.has(finding.check) ? withPods(finding, pods) : finding))
     .sort(compareFindings)
   const explain = explanations(findings, judged, snapshot)
   const checks = judged.map((check) => checkReport(check, findings, { explain, advise }))

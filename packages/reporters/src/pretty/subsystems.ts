@@ -61,7 +61,12 @@ const metadataLine = (cluster: ClusterReport, outages: readonly OutageReport[]):
   const { metadata, nodes, partitions, lifecycle } = cluster
   const isOut = outages.some(({ kind }) => kind === 'metadata')
   if (metadata === null) {
-    if (partitions === null || !hasExternalMetadataStore({ nodes })) return null
+    // A report only leaves out registered members if the nodes no longer use them.
+    const hasMovedOut = nodes.some(
+      ({ roles, registered }) =>
+        roles.includes('metadata-server') && registered?.metadataServerState === 'member',
+    )
+    if (partitions === null || !hasExternalMetadataStore({ nodes, hasMovedOut })) return null
     const isSilent = lifecycle.state === 'metadata-unavailable'
     return {
       name: 'metadata',

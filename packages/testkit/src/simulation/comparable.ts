@@ -224,6 +224,8 @@ const settingsLine = (settings: NodeSettings, _: string, { snapshot }: NamedSnap
     'base-dir': _folder,
     'rocksdb-total-memory-size': _memory,
     'bifrost.replicated-loglet.sequencer-inactivity-timeout': _missingInOlderRecordings,
+    'ingress.request-size-limit': _sizeLimit,
+    'worker.invoker.http-proxy': _proxy,
     ...others
   } = settings
   return {

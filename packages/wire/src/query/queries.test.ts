@@ -21,7 +21,7 @@ describe('queries', () => {
         "'experimental-enable-unique-random-seeds', 'experimental-enable-vqueue-obsolete-cleanup', 'experimental-enable-vqueues', " +
         "'experimental-enable-vqueues-migration-skip-completed', 'gossip-failure-threshold', " +
         "'gossip-loneliness-threshold', 'gossip-suspect-interval', 'gossip-tick-interval', " +
-        "'gossip-time-skew-threshold', 'metadata-client.addresses', 'metadata-client.message-size-limit', 'metadata-client.path', 'metadata-client.type', " +
+        "'gossip-time-skew-threshold', 'ingress.request-size-limit', 'metadata-client.addresses', 'metadata-client.message-size-limit', 'metadata-client.path', 'metadata-client.type', " +
         "'metadata-server.raft-election-tick', 'metadata-server.raft-tick-interval', " +
         "'networking.connect-retry-policy.factor', 'networking.connect-retry-policy.initial-interval', " +
         "'networking.connect-retry-policy.interval', 'networking.connect-retry-policy.max-attempts', " +
@@ -29,7 +29,7 @@ describe('queries', () => {
         "'networking.connect-timeout', 'networking.data-stream-window-size', 'networking.disable-compression', " +
         "'networking.fabric-memory-limit', 'networking.handshake-timeout', 'networking.http2-adaptive-window', " +
         "'networking.http2-keep-alive-interval', 'networking.http2-keep-alive-timeout', " +
-        "'networking.message-size-limit', 'process-total-memory-size', 'rocksdb-total-memory-size', 'tls.mode', 'tracing-filter', 'tracing-json-path', 'tracing-runtime-endpoint', 'worker.durability-mode', 'worker.invoker.concurrent-invocations-limit', 'worker.invoker.in-memory-queue-length-limit', 'worker.invoker.tmp-dir', 'worker.snapshots.destination', " +
+        "'networking.message-size-limit', 'process-total-memory-size', 'rocksdb-total-memory-size', 'tls.mode', 'tracing-filter', 'tracing-json-path', 'tracing-runtime-endpoint', 'worker.durability-mode', 'worker.invoker.concurrent-invocations-limit', 'worker.invoker.http-proxy', 'worker.invoker.in-memory-queue-length-limit', 'worker.invoker.tmp-dir', 'worker.snapshots.destination', " +
         "'worker.snapshots.num-retained', 'worker.snapshots.snapshot-interval', " +
         "'worker.snapshots.snapshot-interval-num-records', 'worker.use-multi-db-layout')",
     })

@@ -12,6 +12,7 @@ import { firstOf, wasExamined } from '@restate-preflight/core/helpers'
 import { hasResults, listNodes } from '@restate-preflight/core/host'
 import type { CallProbes, IngressProbes } from '@restate-preflight/core/model'
 import { type ExaminedPart, unexaminedPart, type Observations } from './examination.ts'
+import { lostRequestsText } from './lost-requests.ts'
 
 /** Which paths of calls the probes have tried. */
 export const examineCalls = ({ snapshot, lifecycle: { outages } }: Observations): ExaminedPart => {
@@ -25,9 +26,14 @@ export const examineCalls = ({ snapshot, lifecycle: { outages } }: Observations)
     return unexaminedPart(fact.error.code === 'RP6003' ? 'no ingress was tried' : fact.error.message)
   }
   const total = valueOf(snapshot, facts.partitionTable)?.partitions.length ?? fact.value.partitions.length
-  const leftOut = leftOutOf(fact.value, snapshot)
+  const lost = lostRequestsText(fact.value, snapshot)
+  const leftOut = [leftOutOf(fact.value, snapshot), ...lost].join(' ').trim()
   return {
-    scope: { status: 'examined', ...(leftOut !== '' && { leftOut }) },
+    scope: {
+      status: 'examined',
+      ...(leftOut !== '' && { leftOut }),
+      ...(lost.length > 0 && { isInDoubt: true }),
+    },
     summary: summaryOf(tried.filter(hasResults), total),
   }
 }

@@ -17,6 +17,8 @@ export type ScopePart =
       readonly status: 'examined'
       /** What was not examined within this part, in sentences. Missing if nothing was left out. */
       readonly leftOut?: string
+      /** Set if what was left out may be failing, so that the part is not known to work. */
+      readonly isInDoubt?: true
     }
   | {
       readonly status: 'not-examined'

@@ -10,6 +10,9 @@ export const settingSeverities: { readonly [Name in SettingName]: Severity | nul
   'rocksdb-total-memory-size': null,
   'worker.invoker.concurrent-invocations-limit': null,
   'worker.invoker.in-memory-queue-length-limit': null,
+  // Nodes can serve different callers, and be in different networks.
+  'ingress.request-size-limit': null,
+  'worker.invoker.http-proxy': null,
   // They only concern the files and traces of the node.
   'base-dir': null,
   'tracing-filter': null,
@@ -28,7 +31,7 @@ export const settingSeverities: { readonly [Name in SettingName]: Severity | nul
   'default-replication': 'low',
   // All nodes read both encodings.
   'experimental-enable-schema-bilrost-encoding': 'low',
-  // Nodes with a longer or a shorter list reach the same servers.
+  // Only lists that have no address in common are reported.
   'metadata-client.addresses': 'low',
   // The nodes understand each other, but some give up on others sooner, or move data more slowly.
   'networking.connect-retry-policy.factor': 'low',

@@ -1,5 +1,5 @@
 import { defineCheck, facts, preflight, restatectl } from '@restate-preflight/core'
-import type { Logs } from '@restate-preflight/core/model'
+import { type Logs, plainAddress } from '@restate-preflight/core/model'
 import { registrationOf } from '../../registration.ts'
 
 export const logStorageIntact = defineCheck({
@@ -13,10 +13,12 @@ export const logStorageIntact = defineCheck({
   messages: {
     'data-loss': {
       summary: '{node} {node|has|have} lost {node|its|their} log data',
-      details: 'nodes_config has the storage state data-loss for {node}. Affected logs: {logs}.',
+      details:
+        'nodes_config has the storage state data-loss for {node}, which last started at {address}. Affected logs: {logs}.',
       impact:
         'The affected logs have one copy fewer, and restate-server on {node} exits whenever it starts. If another copy fails, records are lost.',
       fix: [
+        'If {address} {address|is|are} not where {node} used to run, another machine has taken {node|its name|their names}, and the original data may be intact. First stop that copy, and give it its own `node-name` and `force-node-id`.',
         {
           text: 'Stop restate-server on {node}, and mount the original data {node|directory|directories}. Do not use a backup, because it lacks the latest records.',
           tasks: ['inspect'],
@@ -46,11 +48,15 @@ export const logStorageIntact = defineCheck({
   run(context) {
     const { facts, nameOf, report, notApplicable } = context
     const node = context.target.id
-    const { id, roles, storageState } = registrationOf(facts.configuration, node, context)
+    const { id, roles, storageState, address } = registrationOf(facts.configuration, node, context)
     if (!roles.includes('log-server')) return notApplicable(`${nameOf(node)} does not run a log server`)
     if (storageState !== 'data-loss') return
     const logs = logsOn(facts.logs, id)
-    report('data-loss', { node, logs: logs.map(String) }, { magnitude: Math.max(logs.length, 1) })
+    report(
+      'data-loss',
+      { node, address: plainAddress(address), logs: logs.map(String) },
+      { magnitude: Math.max(logs.length, 1) },
+    )
   },
 })
 

@@ -67,7 +67,14 @@ export const trimmedLogsHaveSnapshots = defineCheck({
         const message = `${nameOf(leader.node.id)} has just started, and has not read the snapshot repository yet`
         return unknown(errorRecord('RP6009', { target: nodeKey(leader.node.id), message }))
       }
-      if (hasDestination) return unknown('its leader has not read the latest snapshot')
+      if (hasDestination) {
+        const message = 'its leader has not read the latest snapshot'
+        return unknown(
+          leader === undefined
+            ? message
+            : errorRecord('RP6004', { target: target.id, message, fix: toLearnOfSnapshots }),
+        )
+      }
     }
     // Usually, records are trimmed only once a snapshot contains them. After a failover, the leader may know an older one.
     const mayBeOutdated =
@@ -87,6 +94,9 @@ export const trimmedLogsHaveSnapshots = defineCheck({
     )
   },
 })
+
+const toLearnOfSnapshots =
+  'Run `restatectl snapshots create`. Without `worker.snapshots.snapshot-interval`, a leader only knows the snapshots that it has taken itself.'
 
 /** A worker with a schedule reads its latest snapshots for the first time 30 to 60 s after it has started. */
 const willRead = ({ node }: ReplicaOnNode, settings: NodeSettings = {}): boolean =>

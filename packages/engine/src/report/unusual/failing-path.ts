@@ -1,0 +1,44 @@
+/**
+ * Clues from the counters and settings of the path that fails.
+ * @packageDocumentation
+ */
+
+import { agree, counted, facts, nodeKey, restatectl, valueOf } from '@restate-preflight/core'
+import { listNodes } from '@restate-preflight/core/host'
+import type { Clue, ClueSearch } from './clue.ts'
+
+/** The counter does not distinguish denied access from a damaged snapshot. */
+export const failedDownloads = ({ snapshot, nodes, nameOf }: ClueSearch): readonly Clue[] =>
+  nodes.flatMap(({ id }) => {
+    const count = valueOf(snapshot, facts.crashingReplicas)?.find(
+      ({ node }) => node === nodeKey(id),
+    )?.failedDownloads
+    if (count === undefined) return []
+    return {
+      details: `${nameOf(id)} has counted ${counted(count, 'failed snapshot download')} since it started.`,
+      steps: [
+        `Check that ${nameOf(id)} may read the snapshot bucket: compare its credentials, its role and its section \`[worker.snapshots]\` with a node that works. If access is denied, a new snapshot does not help.`,
+      ],
+    }
+  })
+
+/** Workers take a proxy from their environment, where it is often meant for other programs. */
+export const proxyToServices = ({ snapshot, registered, nameOf }: ClueSearch): readonly Clue[] => {
+  const ids = registered
+    .filter(({ roles }) => roles.includes('worker'))
+    .map(({ id }) => id)
+    .filter((id) => valueOf(snapshot, facts.settings, nodeKey(id))?.['worker.invoker.http-proxy'] != null)
+  if (ids.length === 0) return []
+  const names = listNodes(ids, nameOf)
+  return [
+    {
+      details: `${names} ${agree(ids.length, 'has', 'have')} a proxy for requests to services (\`worker.invoker.http-proxy\` or HTTP_PROXY).`,
+      steps: [
+        {
+          text: `If the proxy does not reach the service, add the host of the service to NO_PROXY on ${names}, which needs a restart. To show the proxy and its exceptions:`,
+          command: restatectl('sql', "select plain_node_id, key, value from config where key like '%-proxy'"),
+        },
+      ],
+    },
+  ]
+}

@@ -1,0 +1,74 @@
+import { defineCheck, facts, type Finding } from '@restate-preflight/core'
+import type { RegisteredNode } from '@restate-preflight/core/model'
+import { type ClusterBuilder, clusterBuilder } from '@restate-preflight/testkit'
+import { expect, it } from 'vitest'
+import { run, sourceOf } from '../../../test/runs.ts'
+
+/** The finding about N3 of a check with this ID. */
+const findingIn = async (
+  builder: ClusterBuilder,
+  id: `${string}/${string}`,
+): Promise<Finding | undefined> => {
+  const check = defineCheck({
+    id,
+    should: 'the node works',
+    messages: { 'no-answer': { summary: 'It fails', impact: 'Copies are missing.', fix: ['Look at it.'] } },
+    facts: {},
+    run: ({ report }) => report('no-answer', {}, { targets: [{ kind: 'node', id: 'N3' }] }),
+  })
+  const { report } = await run(sourceOf(builder).source, [check], 'off')
+  return report.findings.find((finding) => finding.check === id)
+}
+
+const registered = (id: number, changes: Partial<RegisteredNode>): ClusterBuilder =>
+  clusterBuilder({ nodes: 4 }).change(facts.nodesConfiguration, (configuration) => ({
+    ...configuration,
+    nodes: configuration.nodes.map((node) => (node.id === id ? { ...node, ...changes } : node)),
+  }))
+
+const crashing = { node: 'N3', partition: 0, errors: 5 }
+const withProxy = (proxy: string | null) =>
+  clusterBuilder().set(facts.settings, { 'worker.invoker.http-proxy': proxy }, 'N2')
+
+it.each([
+  [
+    'n4 (N4) has registered with the address of n3',
+    'health/node-alive',
+    registered(4, { address: 'http://127.0.0.1:5003/' }).down('N3'),
+  ],
+  [
+    'n3 (N3) is registered at http://copy:5122, but',
+    'health/node-alive',
+    registered(3, { address: 'http://copy:5122/' }),
+  ],
+  ['but is registered as worker.', 'health/node-alive', registered(3, { roles: ['worker'] })],
+  [
+    'n3 (N3) has counted 7 failed snapshot downloads',
+    'consistency/replicas-run',
+    clusterBuilder().set(facts.crashingReplicas, [{ ...crashing, failedDownloads: 7 }]),
+  ],
+  ['n2 (N2) has a proxy', 'services/deployments-answer', withProxy('http:#1')],
+] as const)('adds "%s" to %s', async (text, id, builder) => {
+  expect((await findingIn(builder, id))?.details).toContain(text)
+})
+
+it.each([
+  ['a node that matches its entry', 'health/node-alive', clusterBuilder()],
+  [
+    'a drained node that still has data',
+    'health/node-alive',
+    registered(3, { workerState: 'draining', storageState: 'read-only' }).down('N3'),
+  ],
+  [
+    'a replica without failed downloads',
+    'consistency/replicas-run',
+    clusterBuilder().set(facts.crashingReplicas, [crashing]),
+  ],
+  ['workers without a proxy', 'services/deployments-answer', withProxy(null)],
+] as const)('adds nothing for %s', async (_, id, builder) => {
+  expect(await findingIn(builder, id)).toMatchObject({
+    details: '',
+    impact: 'Copies are missing.',
+    actions: [{ text: 'Look at it.' }],
+  })
+})

@@ -1,0 +1,45 @@
+import {
+  facts,
+  type Finding,
+  type Lifecycle,
+  nodeKey,
+  nodeNames,
+  type Snapshot,
+  valueOf,
+} from '@restate-preflight/core'
+import { toAction } from '@restate-preflight/core/host'
+import type { Clue, ClueSearch } from './clue.ts'
+import { failedDownloads, proxyToServices } from './failing-path.ts'
+import { emptiedNodes, sharedAddresses, unregisteredChanges } from './registration.ts'
+
+/** Adds what is unusual about the nodes of a finding, or about the path that fails. It never changes whether a finding counts. */
+export const withClues = (finding: Finding, snapshot: Snapshot, lifecycle: Lifecycle): Finding => {
+  const searches = searchesByCheck.get(finding.check)
+  if (searches === undefined) return finding
+  const registered = valueOf(snapshot, facts.nodesConfiguration)?.nodes ?? []
+  const targets = new Set(finding.targets.flatMap(({ kind, id }) => (kind === 'node' ? id : [])))
+  const nodes = registered.filter(({ id }) => targets.has(nodeKey(id)))
+  const nameOf = nodeNames(snapshot.nodes)
+  const clues = searches
+    .flatMap((search) => search({ finding, snapshot, lifecycle, registered, nodes, nameOf }))
+    .slice(0, maxClues)
+  return {
+    ...finding,
+    details: [finding.details, ...clues.map(({ details }) => details)].join(' ').trim(),
+    impact: clues.find(({ impact }) => impact !== undefined)?.impact ?? finding.impact,
+    actions: [...clues.flatMap(({ steps = [] }) => steps.map(toAction)), ...finding.actions],
+  }
+}
+
+const maxClues = 3
+
+const searchesByCheck = new Map<string, readonly ((search: ClueSearch) => readonly Clue[])[]>([
+  ['health/node-alive', [emptiedNodes, sharedAddresses, unregisteredChanges]],
+  ['health/advertised-address-reachable', [sharedAddresses, unregisteredChanges]],
+  ['health/log-storage-intact', [unregisteredChanges]],
+  ['health/roles-ready', [unregisteredChanges]],
+  ['consistency/generation-current', [unregisteredChanges]],
+  ['consistency/replicas-run', [failedDownloads]],
+  ['health/partitions-not-blocked', [failedDownloads]],
+  ['services/deployments-answer', [proxyToServices]],
+])
