@@ -53,9 +53,11 @@ const proofs = files(
   'node-versions',
   'old-calls',
   'outdated-server',
+  'procedures',
   'serve-services',
   'single-node',
   'starved-nodes',
+  'unusual-nodes',
   'whole-deployment',
 )
 
