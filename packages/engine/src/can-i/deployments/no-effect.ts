@@ -1,11 +1,11 @@
 import { type ActionText, facts, valueOf } from '@restate-preflight/core'
-import { hasAbility, minorOf } from '@restate-preflight/core/helpers'
+import { hasAbility, minorOf, stepToReplaceCode } from '@restate-preflight/core/helpers'
 import { firstWith, type IgnoredOption } from '@restate-preflight/core/host'
 import { shortList } from './calls-text.ts'
 import type { RegisterSituation } from './register-situation.ts'
 import type { Objection } from './ruling.ts'
 
-export const rollbackHasNoEffect = ({ known }: RegisterSituation): readonly Objection[] => {
+export const rollbackHasNoEffect = ({ known, question }: RegisterSituation): readonly Objection[] => {
   if (known === undefined || known.superseded.length === 0) return []
   const stays = known.superseded.map(({ name, deployment }) => `${name} stays on ${deployment}`)
   return [
@@ -13,7 +13,7 @@ export const rollbackHasNoEffect = ({ known }: RegisterSituation): readonly Obje
       reason: `this address is already registered as ${known.id}, and registering it again would not roll back`,
       details: [`Restate would report success, but ${shortList(stays)}.`],
       consequence: `no-effect:${known.id}`,
-      steps: ['Run the old code at a new address, and register that one.'],
+      steps: [stepToReplaceCode({ address: question.address ?? '', hasWorked: true, isFixed: false })],
     },
   ]
 }
