@@ -7,10 +7,11 @@ import { connect, type Server } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
-import { createAuthority } from '@restate-preflight/local-cluster'
+import { createAuthority, restateBinary } from '@restate-preflight/local-cluster'
 import { listen } from '@restate-preflight/local-cluster/harness'
 import { deployment, service } from '@restate-preflight/testkit'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
+import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished, vi } from 'vitest'
 import { readAction, runAction } from '../src/action-runner.ts'
 import { preflight } from '../src/preflight.ts'
@@ -35,7 +36,7 @@ afterAll(() => Promise.all([cluster.stop(), rm(folder, { recursive: true })]))
 
 /** The proxies of the machine that runs the tests are never used. */
 const withoutProxies = Object.fromEntries(
-  ['http_proxy', 'https_proxy', 'no_proxy']
+  ['http_proxy', 'https_proxy', 'all_proxy', 'no_proxy']
     .flatMap((name) => [name, name.toUpperCase()])
     .map((name) => [name, '']),
 )
@@ -86,6 +87,19 @@ describe('--environment', () => {
     const inputs = { version: inject('tarball'), environment: 'prod' }
     const { exitCode, logs } = await runAction(await readAction(), inputs, inject('installation'))
     expect({ exitCode, text: Object.values(logs).join() }).toEqual(ending(0, adminUrl))
+  })
+
+  it.each([
+    ['', true],
+    ['bearer_token = "wrong"', false],
+  ])('suggests a new login only if the token is from a login (%j)', async (line, isSuggested) => {
+    const file = join(folder, 'cloud.toml')
+    await writeFile(
+      file,
+      `[global.cloud]\naccess_token = "expired"\n[prod]\nenvironment_type = "cloud"\nadmin_base_url = "${adminUrl}"\n${line}`,
+    )
+    const { exitCode, text } = await run('check -e prod', { ...env, RESTATE_CLI_CONFIG: file })
+    expect([exitCode, text.includes('restate cloud login')], text).toEqual([3, isSuggested])
   })
 
   it('asks no other cluster if the name is wrong', async () => {
@@ -139,6 +153,35 @@ describe('--proxy', () => {
     expect(seen).toEqual([])
     expect(await run(`${line} --proxy env`, env)).toMatchObject({ exitCode: 0 })
   })
+
+  it.each([
+    ['http', 'HTTP_PROXY', '10.0.0.0/8, 127.0.0.0/8', false],
+    ['http', 'HTTP_PROXY', '10.0.0.0/8,fd00::/8', true],
+    ['https', 'HTTP_PROXY', '', false],
+    ['https', 'ALL_PROXY', '', true],
+    ['http', 'all_proxy', '', true],
+  ])(
+    "selects the way of Restate's CLI for %s with %s and NO_PROXY=%s",
+    async (scheme, name, noProxy, isUsed) => {
+      let connections = 0
+      const proxy = await serve(
+        createServer((_, response) => response.writeHead(403).end())
+          .on('connect', (_, socket) => socket.end('HTTP/1.1 403 Forbidden\r\n\r\n'))
+          .on('connection', () => connections++),
+      )
+      const url = `${scheme}://${await serveNothing()}`
+      const env = { [name]: `http://${proxy}`, NO_PROXY: noProxy }
+      await execa(restateBinary(), ['deployments', 'list'], {
+        env: { ...env, HOME: folder, RESTATE_ADMIN_URL: url },
+        extendEnv: false,
+        reject: false,
+        timeout: 60_000,
+      })
+      const ofRestate = connections
+      await run(`check --admin-url ${url} --proxy env --settle 0`, env)
+      expect([ofRestate > 0, connections > ofRestate]).toEqual([isUsed, isUsed])
+    },
+  )
 
   it('is a setting of a cluster, whose password is not printed', async () => {
     const config = join(folder, 'preflight.json')

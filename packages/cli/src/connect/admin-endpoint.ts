@@ -6,7 +6,7 @@ import {
   readTokenFile,
 } from '@restate-preflight/cluster'
 import type { Settings } from '@restate-preflight/config'
-import { ownShell, tokenSourceOf } from './admin-token.ts'
+import { ownShell, type TokenSource, tokenSourceOf } from './admin-token.ts'
 
 /**
  * How to reach the Admin API at a URL of the settings. The token is read here, so that it is never part of the settings.
@@ -15,22 +15,26 @@ import { ownShell, tokenSourceOf } from './admin-token.ts'
 export const adminEndpointOf = async (settings: Settings, url: string): Promise<AdminEndpoint> => {
   const address = parseAdminUrl(url)
   // The URL has been chosen together with its own credentials.
-  const token = address.basicAuth === undefined ? await tokenOf({ ...settings, adminUrl: url }) : undefined
+  const source =
+    address.basicAuth === undefined ? tokenSourceOf({ ...settings, adminUrl: url }, ownShell()) : undefined
   return {
     ...address,
-    token,
+    token: source && (await tokenOf(source)),
+    ...(source?.from === 'cli' &&
+      source.isLogin && {
+        tokenFix: 'Your login to Restate Cloud may have expired. Run `restate cloud login`.',
+      }),
     proxies:
       settings.proxy === null || address.socketPath !== undefined
         ? null
-        : (await import('@restate-preflight/cluster/deployments')).parseProxy(settings.proxy),
+        : (await import('@restate-preflight/cluster/deployments')).parseProxy(settings.proxy, address.url),
     tls: await readTlsFiles(settings.adminTls),
     connectTimeoutMs: settings.connectTimeoutMs,
     timeoutMs: settings.rpcTimeoutMs,
   }
 }
 
-const tokenOf = async (settings: Settings): Promise<string | undefined> => {
-  const source = tokenSourceOf(settings, ownShell())
+const tokenOf = async (source: TokenSource): Promise<string | undefined> => {
   if (source.from === 'none') return undefined
   if (source.from === 'file') return readTokenFile(source.file)
   return parseToken(

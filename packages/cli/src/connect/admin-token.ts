@@ -12,7 +12,7 @@ import { adminUrlIn, type RestateCli, restateCliIn, type Shell } from './restate
 export type TokenSource =
   | { readonly from: 'file'; readonly file: string }
   | { readonly from: 'variable'; readonly token: string }
-  | { readonly from: 'cli'; readonly token: string; readonly environment: string }
+  | { readonly from: 'cli'; readonly token: string; readonly environment: string; readonly isLogin: boolean }
   | { readonly from: 'none'; readonly isAtRisk: boolean }
 
 /** The variables and the working directory of this process. */
@@ -41,7 +41,7 @@ export const tokenSourceOf = (
   const { stored, environment = '' } = readable(shell, named) ?? {}
   if (stored === undefined) return { from: 'none', isAtRisk: false }
   return isMeant(stored.url)
-    ? { from: 'cli', token: stored.token, environment }
+    ? { from: 'cli', token: stored.token, environment, isLogin: stored.isLogin }
     : { from: 'none', isAtRisk: true }
 }
 

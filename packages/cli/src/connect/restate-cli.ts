@@ -18,7 +18,8 @@ export interface RestateCli {
   /** Undefined if the environment has none. */
   readonly adminUrl: string | undefined
   /** The token in its files, and the URL that it was stored for. The variable `RESTATE_AUTH_TOKEN` of the process has priority. */
-  readonly stored: { readonly token: string; readonly url: string | undefined } | undefined
+  readonly stored:
+    { readonly token: string; readonly url: string | undefined; readonly isLogin: boolean } | undefined
 }
 
 /** The variables and the working directory of a process. */
@@ -54,7 +55,12 @@ export const restateCliIn = (shell: Shell, named: string | null = null): Restate
     setting('bearer_token') ??
     (setting('environment_type') === 'cloud' ? setting('cloud', 'access_token') : undefined)
   const url = ofDotenv === undefined ? (ownUrl ?? adminUrl) : adminUrl
-  return { environment, adminUrl, stored: token === undefined ? undefined : { token, url } }
+  return {
+    environment,
+    adminUrl,
+    stored:
+      token === undefined ? undefined : { token, url, isLogin: token === setting('cloud', 'access_token') },
+  }
 }
 
 /**

@@ -48,7 +48,7 @@ const clientOf = (endpoint: AdminEndpoint): AdminClient => {
 export const jsonOf = (
   { status, location, text }: AdminReply,
   what: string,
-  { url, basicAuth, token = basicAuth }: AdminEndpoint,
+  { url, basicAuth, token = basicAuth, tokenFix }: AdminEndpoint,
 ): unknown => {
   // A proxy can repeat the headers of the request in its response.
   const hidden = (shown: string): string => (token === undefined ? shown : shown.replaceAll(token, '***'))
@@ -58,6 +58,7 @@ export const jsonOf = (
     throw failure(
       'RP4020',
       `HTTP ${status}, ${token === undefined ? 'and no token was sent' : 'the credentials were not accepted'}`,
+      tokenFix,
     )
   if (status >= 300 && status < 400)
     throw failure('RP2422', `redirects to ${hidden(URL.parse(location ?? '', url)?.origin ?? 'another URL')}`)

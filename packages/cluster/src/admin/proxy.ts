@@ -1,3 +1,4 @@
+import { BlockList, isIP } from 'node:net'
 import { PreflightError } from '@restate-preflight/core'
 import { hasUnencodedPassword, unencodedPasswordText } from '@restate-preflight/core/host'
 
@@ -9,26 +10,44 @@ export interface Proxies {
 }
 
 /**
- * Parses the value of `--proxy`: a URL, or `env` for the usual variables.
+ * Parses the value of `--proxy`: a URL, or `env` for the usual variables. Like Restate's CLI, it selects the variable by the scheme of `target`.
  * @throws PreflightError RP1007
  */
-export const parseProxy = (text: string): Proxies => {
+export const parseProxy = (text: string, target?: string): Proxies => {
   if (text.trim() !== 'env') {
     const url = proxyUrl(text, '--proxy')
     return { httpProxy: url, httpsProxy: url, noProxy: '' }
   }
-  const urlIn = (name: string): string => variable(name) && proxyUrl(variable(name), name)
-  return { httpProxy: urlIn('HTTP_PROXY'), httpsProxy: urlIn('HTTPS_PROXY'), noProxy: variable('NO_PROXY') }
+  const noProxy = variable('NO_PROXY')
+  const proxyFor = (url: string): string => {
+    const name = variableFor(url)
+    return name === undefined || isInRange(url, noProxy) ? '' : proxyUrl(variable(name), name)
+  }
+  return { httpProxy: proxyFor(target ?? 'http:'), httpsProxy: proxyFor(target ?? 'https:'), noProxy }
 }
 
 /** What to add to the error of a direct connection, if `--proxy env` might have helped. */
 export const proxyAdvice = (url: string): string => {
-  const names = url.startsWith('https:') ? ['HTTPS_PROXY', 'HTTP_PROXY'] : ['HTTP_PROXY']
-  const name = url.startsWith('unix:') ? undefined : names.find((one) => variable(one) !== '')
+  const name = url.startsWith('unix:') ? undefined : variableFor(url)
   return name === undefined ? '' : `; ${name} is set, but only used with --proxy env`
 }
 
 const variable = (name: string): string => (process.env[name.toLowerCase()] || process.env[name] || '').trim()
+
+const variableFor = (url: string): string | undefined =>
+  [url.startsWith('https:') ? 'HTTPS_PROXY' : 'HTTP_PROXY', 'ALL_PROXY'].find((name) => variable(name) !== '')
+
+/** undici matches the names and addresses in `NO_PROXY`, but not ranges such as `10.0.0.0/8`. */
+const isInRange = (url: string, noProxy: string): boolean => {
+  const host = URL.parse(url)?.hostname.replaceAll(/[[\]]/g, '') ?? ''
+  if (isIP(host) === 0) return false
+  const [family, maxBits] = isIP(host) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const)
+  const ranges = new BlockList()
+  for (const [, network = '', bits] of noProxy.matchAll(/([^\s,/]+)\/(\d+)/g))
+    if (isIP(network) === isIP(host) && Number(bits) <= maxBits)
+      ranges.addSubnet(network, Number(bits), family)
+  return ranges.check(host, family)
+}
 
 /** The error does not repeat the text, because it can contain a password. */
 const proxyUrl = (text: string, origin: string): string => {

@@ -18,6 +18,8 @@ export interface AdminEndpoint {
   readonly proxies?: Proxies | null | undefined
   /** Sent as a bearer token, only to `url`. */
   readonly token?: string | undefined
+  /** What to do if the token is not accepted, instead of the usual advice. */
+  readonly tokenFix?: string | undefined
   /** User name and password in Base64. Sent if there is no token. */
   readonly basicAuth?: string | undefined
   readonly tls?: TlsMaterial | undefined

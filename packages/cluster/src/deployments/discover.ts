@@ -72,7 +72,12 @@ export const discoverCopy = async (
       reasons.push(messageOf(error))
     }
   }
-  const reason = reasons.find((text) => /HTTP \d{3}|manifest/.test(text)) ?? reasons[0] ?? ''
+  // The attempt with the wrong version fails at once, so a response or a timeout comes from the right one.
+  const reason =
+    reasons.find((text) => /HTTP \d{3}|manifest|larger than/.test(text)) ??
+    reasons.find((text) => text.includes('no response within')) ??
+    reasons[0] ??
+    ''
   throw new PreflightError('RP4035', reason, {
     target: copy.shown,
     ...(reason.endsWith('HTTP 404') && {
