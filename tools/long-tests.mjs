@@ -5,6 +5,7 @@
 export const longTests = {
   'packages/cli': [
     'test/agreement.test.ts',
+    'test/configure-tools.test.ts',
     'test/followed-advice.test.ts',
     'test/less-knowledge.test.ts',
     'test/simulated-clocks.test.ts',

@@ -30,7 +30,7 @@ command -v ip > /dev/null || debian+=(iproute2)
 command -v busybox > /dev/null || debian+=(busybox-static)
 [ -x /usr/lib/cni/bridge ] || debian+=(containernetworking-plugins)
 conda=()
-for name in actionlint coredns helm kube-apiserver kube-controller-manager kube-scheduler kubectl kubelet minio; do
+for name in actionlint coredns docker-compose helm kube-apiserver kube-controller-manager kube-scheduler kubectl kubelet minio; do
   command -v "$name" > /dev/null || conda+=("$name")
 done
 missing=("${debian[@]}" "${conda[@]}")
@@ -54,7 +54,7 @@ install_from_conda_forge() {
   local verb=create
   [ ! -d "$CONDA_FOLDER/conda-meta" ] || verb=install
   timeout "$INSTALL_TIMEOUT_S" micromamba "$verb" -q -y -p "$CONDA_FOLDER" -c conda-forge \
-    actionlint coredns kubernetes-helm kubernetes-server kubernetes-client minio-server > "$log" 2>&1 || fail "micromamba $verb failed: $(tail -n 3 "$log")"
+    actionlint coredns docker-compose kubernetes-helm kubernetes-server kubernetes-client minio-server > "$log" 2>&1 || fail "micromamba $verb failed: $(tail -n 3 "$log")"
   ln -sf "${conda[@]/#/$CONDA_FOLDER/bin/}" /usr/local/bin/
 }
 

@@ -114,6 +114,7 @@ export const preflight = async (
   options: {
     readonly env?: Readonly<Record<string, string>>
     readonly cwd?: string
+    readonly input?: string
     readonly signal?: AbortSignal
     readonly timeoutMs?: number
     /** A command that runs it, with the arguments that come before it. */
@@ -127,6 +128,7 @@ export const preflight = async (
   const running = execa(command ?? binary(), [...before, ...args], {
     cwd: options.cwd ?? installation,
     reject: false,
+    ...(options.input !== undefined && { input: options.input }),
     // Only ends a hang. A busy machine may need long.
     timeout: options.timeoutMs ?? 180_000,
     // Task runners set FORCE_COLOR, and Node warns on stderr where both are.

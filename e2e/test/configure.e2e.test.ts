@@ -64,6 +64,24 @@ describe('can-i configure', () => {
     )
   })
 
+  it('reads a pipe, and refuses replicas that would each provision a cluster', async () => {
+    const ask = async (input: string) => {
+      const { exitCode, stdout, stderr } = await preflight(['can-i', 'configure', '-', '--server', server], {
+        input,
+      })
+      return `${exitCode} ${stdout} ${stderr}`.replaceAll(/\s+/g, ' ')
+    }
+    const resource = (replicas: number, config = '') =>
+      `kind: RestateCluster\nspec:\n  cluster: { autoProvision: ${replicas > 1} }\n  compute: { replicas: ${replicas} }\n  config: '${config}'`
+    expect(await ask(resource(3))).toMatch(/^5 .* \(stdin\):4: each of the 3 replicas may provision/)
+    expect(await ask(resource(3, 'auto-provision = false'))).toMatch(/^0 .* The server was not started/)
+    expect(await ask(resource(1))).toMatch(/^0 /)
+    expect(await ask(resource(1, 'worker.snapshots.destination = "file:///snap"'))).toMatch(
+      /^5 .* refused at the start/,
+    )
+    expect(await ask('')).toMatch(/^2 .* the input is empty/)
+  })
+
   it('runs a command that never starts the server, gets no other variables, and leaves no files', async () => {
     const log = fixture('server-runs.log')
     const wrapper = await saved('wrapper.sh', `#!/bin/sh\n{ echo "run $2"; env; } >> '${log}'\nexec "$@"\n`)

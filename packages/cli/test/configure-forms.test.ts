@@ -9,7 +9,8 @@ type Files = Readonly<Record<string, string>>
 /** The settings of each server in the first file. A value that is only known at the start is `?`. */
 const read = async (files: Files, as: 'argument' | 'env-file' = 'argument') => {
   await using folder = await temporaryFolder()
-  for (const [name, text] of Object.entries(files)) await writeFile(folder.file(name), text)
+  for (const [name, text] of Object.entries(files))
+    await writeFile(folder.file(name), text.replaceAll('HERE', folder.path))
   const first = folder.file(Object.keys(files)[0] ?? '')
   const servers = await (as === 'argument'
     ? readConfigurations(first, [])
@@ -71,8 +72,9 @@ Environment=RESTATE_FORGOTTEN=1
 Environment=
 Environment="RESTATE_ROLES=[\"admin\"]" \
   RESTATE_NODE_NAME=%H
-EnvironmentFile=-missing.env
-EnvironmentFile=r.env
+EnvironmentFile=-HERE/missing.env
+EnvironmentFile=HERE/r.env
+WorkingDirectory=HERE
 ExecStart=/usr/bin/restate-server -c r.toml
 `
 
@@ -88,7 +90,7 @@ const forms: readonly (readonly [string, Files, unknown])[] = [
   [
     'Helm values',
     { values: 'replicaCount: 3\nenv:\n  - name: RESTATE_A\n    value: "1.0"\n' },
-    [['values:1 node-name=?', 'values:3 a=1.0']],
+    [['values:1 node-name=?', 'values:1 log-filter=info', 'values:1 advertised-address=?', 'values:3 a=1.0']],
   ],
   [
     'a RestateCluster',
@@ -130,7 +132,8 @@ describe.each(['argument', 'env-file'] as const)('as the %s', (as) => {
   })
 
   it.each([
-    ['kind: StatefulSet\nspec: secret', /this is not TOML/],
+    ['kind: StatefulSet\nspec: secret', /no RestateCluster, StatefulSet or Deployment runs/],
+    ['```yaml\ncontent: |\n  a = secret\n```', /Markdown/],
     ['Remember the secret', /this is not TOML|expected NAME=VALUE/],
     ['services:\n  db:\n    image: secret', /no service has the image/],
     ['services:\n  restate:\n    extends: secret', /:3: `include` and `extends` are not followed/],
@@ -142,7 +145,7 @@ describe.each(['argument', 'env-file'] as const)('as the %s', (as) => {
     ['export RESTATE_A=1\u00A0RESTATE_B=secret', /:1: a value contains another variable/],
     ['RESTATE_CONFIG=missing.toml', /missing.toml" was not found/],
     ['[Service]\nExecStart=/usr/bin/docker run -e RESTATE_A=secret restate', /:2: ExecStart does not run/],
-    ['[Service]\nEnvironmentFile=missing.env', /:2: .* was not found/],
+    ['[Service]\nEnvironmentFile=HERE/missing.env', /:2: .* was not found/],
   ])('%j gets no answer, but the cause', async (text, cause) => {
     const reading = read({ file: text }, as)
     await expect(reading).rejects.toThrow(cause)

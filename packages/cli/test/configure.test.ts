@@ -131,7 +131,7 @@ describe('can-i configure', () => {
     ['5m hunter2', "unparsed input 'hunter2' remains", "unparsed input '…' remains"],
     ['s3://a:b@c', 'invalid URL s3://a:b@c', 'invalid URL …'],
   ])('removes %j from a message', (value, message, cleaned) => {
-    expect(withoutValues(message, [{ contents: [value] } as unknown as Setting])).toBe(cleaned)
+    expect(withoutValues(message, [{ id: 'a', contents: [value] } as unknown as Setting])).toBe(cleaned)
   })
 })
 

@@ -18,3 +18,4 @@ export {
 } from './services.ts'
 export { type Postgres, startPostgres, whyNoPostgres } from './postgres.ts'
 export { startServiceContainer } from './containers/service-container.ts'
+export { skippedFor } from './skip.ts'

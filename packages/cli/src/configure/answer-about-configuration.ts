@@ -31,14 +31,19 @@ export const answerAboutConfiguration = async (
   settings: Settings,
   tool: CanIConfigureReport['tool'],
 ): Promise<void> => {
-  const { server = 'restate-server', 'env-file': envFiles = [], accept = [] } = flags
+  const { server = 'restate-server', 'env-file': envFiles = [] } = flags
+  const accept = (flags.accept ?? [])
+    .flatMap((value) => value.split(','))
+    .map((key) => key.trim())
+    .filter((key) => key !== '')
   const files = [...names, ...envFiles]
   if (files.length === 0) throw usage('Name the settings: can-i configure FILE, or use --env-file FILE.')
   if (names.length > 1) throw usage(`can-i configure takes one file, but ${names.length} were given.`)
+  if (files.filter((file) => file === '-').length > 1) throw usage('Only one of the files can be -.')
   if (server.trim() === '') throw usage('--server is empty. Name the program, for example ./restate-server.')
   const hasCluster = namesNodes(flags, settings)
   const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
-  const configurations = await readConfigurations(names[0], envFiles)
+  const configurations = await readConfigurations(names[0], envFiles, { accept })
   const written = configurations.flatMap((one) => one.settings).filter((setting) => !isEmptyTable(setting))
   const count = new Set(written.map(({ file, line, key }) => `${file}:${line} ${key}`)).size
   using run = startRun(flags, settings, { prepared: null })
@@ -51,10 +56,7 @@ export const answerAboutConfiguration = async (
     files,
     settings: count,
     examinations,
-    accept: accept
-      .flatMap((value) => value.split(','))
-      .map((key) => key.trim())
-      .filter((key) => key !== ''),
+    accept,
     source,
     hostName: hostname(),
     signal: run.signal,
@@ -94,7 +96,7 @@ const examined = async (
   progress.showing(
     () => `asking the server about ${counted(count, 'setting')} (${counted(runs, 'run')} done)`,
   )
-  using server = serverProgram(command, signal, () => runs++)
+  using server = serverProgram(command, configuration.switches ?? [], signal, () => runs++)
   try {
     return await examineConfiguration(configuration, server)
   } catch (error) {

@@ -13,7 +13,7 @@ export const configureFlags = {
   'env-file': Flags.string({
     char: 'e',
     ...repeatable,
-    description: 'for configure: a file with RESTATE_* variables; may be repeated',
+    description: 'for configure: a file with RESTATE_* variables, or an override; may be repeated',
     helpValue: 'FILE',
     helpGroup,
   }),

@@ -2,7 +2,8 @@ import { PreflightError } from '@restate-preflight/core'
 import { placeOf } from '@restate-preflight/engine'
 import { idOf, pathOfVariable, type Setting } from './setting.ts'
 import { notRendered, notUnderstood, openPart, type Variable } from './launch.ts'
-import { bytesOf, textOf } from './settings-file.ts'
+import { shownKey } from './secrets.ts'
+import { matchesIn } from './settings-file.ts'
 
 /** The settings in a file of variables, and why other variables that start with `RESTATE_` are left out. */
 export interface Variables {
@@ -11,7 +12,7 @@ export interface Variables {
 }
 
 /**
- * Reads a file as Compose, systemd and shells write it. `parseEnv` of Node.js reports no lines, and skips those that it cannot read.
+ * Reads a file of variables whose reader is not known, as shells write it. `parseEnv` of Node.js reports no lines, and skips those that it cannot read.
  * @throws PreflightError RP1081. The message never repeats the line, which can be a secret.
  */
 export const variablesIn = (source: string, file: string): readonly Variable[] => {
@@ -19,12 +20,9 @@ export const variablesIn = (source: string, file: string): readonly Variable[] =
     throw new PreflightError('RP1081', `${file} is not a text file.`, { target: file })
   const hasOwn = /^[^#;\n]*RESTATE_/im.test(source)
   const variables: Variable[] = []
-  let line = 1
-  for (const [whole, name, followed, written = followed] of source
-    .replaceAll(/\r\n?/g, '\n')
-    .matchAll(entries)) {
+  for (const { line, match } of matchesIn(source.replaceAll(/\r\n?/g, '\n'), entries)) {
+    const [whole, name, followed, written = followed] = match
     const origin = { key: name ?? '', file, line }
-    line += whole.split('\n').length - 1
     if (/^\s*(?:[#;]|$)/.test(whole)) continue
     // A script may have other lines around its variables.
     const isForeign = hasOwn
@@ -34,7 +32,7 @@ export const variablesIn = (source: string, file: string): readonly Variable[] =
     if (name === undefined) continue
     const text = written === undefined ? undefined : unquoted(written.trim())
     if (text === null && /^RESTATE_/i.test(name))
-      throw notUnderstood(origin, `${name} has a quote that is not closed`)
+      throw notUnderstood(origin, `${shownKey(origin)} has a quote that is not closed`)
     const isLiteral = written?.startsWith("'") === true
     variables.push({
       ...origin,
@@ -46,35 +44,49 @@ export const variablesIn = (source: string, file: string): readonly Variable[] =
   return variables
 }
 
-/** The variables of a file that another file names. */
-export const variablesInFile = (file: string): readonly Variable[] => variablesIn(textOf(bytesOf(file)), file)
+/** Whether a variable can change what the server does with its settings. */
+export const isForServer = (key: string): boolean =>
+  /^(?:RESTATE_|AWS_ALLOW_HTTP|AWS_ENDPOINT_URL)/i.test(key) || aliases.has(key)
+
+/** These override the variables that start with `RESTATE_`. */
+const aliases: ReadonlyMap<string, string> = new Map([
+  ['RUST_LOG', 'RESTATE_LOG_FILTER'],
+  ['MEMORY_LIMIT', 'RESTATE_ROCKSDB_TOTAL_MEMORY_SIZE'],
+])
 
 /** @throws PreflightError RP1081 if one of them is part of a template. */
 export const settingsAmong = (variables: readonly Variable[]): Variables => {
   const settings: Setting[] = []
   const notes: string[] = []
-  for (const { text, ...origin } of variables.filter(({ key }) => /^RESTATE_(?!CONFIG$)/i.test(key))) {
+  const own = [
+    ...variables.filter(({ key }) => /^\s*RESTATE_(?!CONFIG$)/i.test(key)),
+    ...variables.filter(({ key }) => aliases.has(key)),
+  ]
+  for (const { text, ...origin } of own) {
     const { key } = origin
-    if (ofOtherPrograms.test(key))
-      notes.push(`${placeOf(origin)}: ${key} is not a setting of the server, and was left out.`)
-    else if (text === undefined) notes.push(`${placeOf(origin)}: ${key} has no value, and was left out.`)
+    const leaveOut = (reason: string) =>
+      notes.push(`${placeOf(origin)}: ${shownKey(origin)} ${reason}, and was left out.`)
+    if (!/^[\w.-]+$/.test(key) || text?.includes('\0'))
+      throw notUnderstood(origin, 'expected NAME=VALUE', 'Correct this line, and ask again.')
+    if (ofOtherPrograms.test(key)) leaveOut('is not a setting of the server')
+    else if (text === undefined) leaveOut('has no value')
+    else if (aliases.has(key) && text.includes(openPart)) leaveOut('is only known at the start')
     else if (/\{\{|<%.*%>/.test(text)) throw notRendered(origin)
-    else if (/\sRESTATE_\w+=/.test(text))
+    else if (/\sRESTATE_\w+[=:]|\s-\s+[A-Z]\w*[=:]/.test(text))
       throw notUnderstood(
         origin,
         'a value contains another variable',
-        'Check the quotes, and put each variable on its own line.',
+        'Check the quotes and the indentation, and put each variable on its own line.',
       )
-    else if (/[\0\s=]/.test(key) || text.includes('\0')) throw notUnderstood(origin, 'expected NAME=VALUE')
     else {
-      const path = pathOfVariable(key)
+      const path = pathOfVariable(aliases.get(key) ?? key)
       const value = {
         text,
         scalar: text,
         contents: [text],
         ...(text.includes(openPart) && { isOpen: true as const }),
       }
-      settings.push({ ...origin, ...value, form: 'variable', path, id: idOf(path) })
+      settings.push({ ...origin, ...value, form: 'variable', variable: key, path, id: idOf(path) })
     }
   }
   return { settings, notes }

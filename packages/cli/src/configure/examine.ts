@@ -5,17 +5,18 @@ import { ignoredAmong } from './ignored-settings.ts'
 import { meantKeys } from './meant-keys.ts'
 import type { Configuration } from './read-configuration.ts'
 import { maxRefusals, sortOutRefused } from './refused-settings.ts'
-import { isPublic, withoutWholeValues } from './secrets.ts'
+import { isName, isPublic, isSimple, withoutWholeValues } from './secrets.ts'
 import type { Dump, ServerComplaint, Server } from './server.ts'
 import { byId, idOf, keyFor, type Path, type Setting, type SettingsById } from './setting.ts'
-import { notUnderstood } from './launch.ts'
+import { notUnderstood, orElse } from './launch.ts'
+import { startProblems } from './start-rules.ts'
 
 /** Asks the server which settings it refuses, and which it ignores. */
 export const examineConfiguration = async (
   configuration: Configuration,
   server: Server,
 ): Promise<Examination> => {
-  const { toml, invalid, notes } = configuration
+  const { toml, invalid, notes, fix } = configuration
   // The first run is alone, because it may download the program.
   const version = await server.version()
   const refused = (problems: readonly SettingProblem[], ...more: readonly string[]): Examination => ({
@@ -33,7 +34,10 @@ export const examineConfiguration = async (
     return refused([syntaxProblem(first, toml?.file ?? null)])
   const defaults: SettingsById = plain.kind === 'dump' ? plain.settings : new Map()
   const { problems, rest } = await sortOutRefused(server, configuration.settings, first, defaults)
-  refuseOpen(configuration.settings.filter(({ key }) => problems.some((problem) => problem.key === key)))
+  refuseOpen(
+    configuration.settings.filter(({ key }) => problems.some((problem) => problem.key === key)),
+    fix,
+  )
   if (rest === null)
     return refused(
       problems,
@@ -44,20 +48,25 @@ export const examineConfiguration = async (
   const ignored = await ignoredAmong(server, current, settings, dump)
   const read = current.filter((setting) => !ignored.includes(setting))
   const unknown = ignored.filter(({ id }) => !dump.settings.has(id))
-  refuseOpen(ignored.filter((setting) => !unknown.includes(setting)))
+  refuseOpen(
+    ignored.filter((setting) => !unknown.includes(setting)),
+    fix,
+  )
   // An ignored `type` stays, because the key that it lacks may be the misspelled one.
   const known = current.filter((setting) => !unknown.includes(setting))
   const meant = await meantKeys(server, unknown, known, dump)
   const values: Values = { dump, defaults, given: byId(read) }
-  const secret = read.filter(({ id }) => !isPublic(id, defaults))
+  const secret = read.filter((setting) => !isPublic(setting, defaults))
   return {
     version,
     problems: [
       ...problems,
+      // Without the refused settings, the others can seem incomplete.
+      ...(first.kind === 'dump' ? startProblems(configuration, dump.settings, version) : []),
       ...settings.flatMap((setting) => droppedKey(setting, droppedIn(version, setting), values)),
       ...ignored.map((setting) =>
         unknown.includes(setting)
-          ? ignoredKey(setting, meant.get(setting) ?? [], values)
+          ? ignoredKey(setting, meant.get(setting)?.filter((path) => isName(idOf(path))) ?? [], values)
           : ignoredValue(setting, values),
       ),
     ],
@@ -73,13 +82,13 @@ export const examineConfiguration = async (
 }
 
 /** If the server rejects a stand-in, that shows nothing about the real value. */
-const refuseOpen = (rejected: readonly Setting[]): void => {
+const refuseOpen = (rejected: readonly Setting[], fix: string | undefined): void => {
   const open = rejected.find(({ isOpen }) => isOpen)
   if (open !== undefined)
     throw notUnderstood(
       open,
       `the value of ${open.key} is only known at the start`,
-      'Render the file first, or set this variable in a further --env-file.',
+      orElse('Set this variable in a further --env-file.', fix),
     )
 }
 
@@ -97,6 +106,7 @@ const syntaxProblem = ({ message }: ServerComplaint, file: string | null): Setti
     .split('\n')
     .slice(1)
     .filter((text) => !/^[\s\d]*\|/.test(text))
+    .map((text) => text.replaceAll(/`[^`]*`/g, (quote) => (quote.length > 5 ? '`…`' : quote)))
   const reason = [`invalid TOML in column ${column}`, ...reasons].join(': ')
   return settingProblem('file-refused', reason, { file, line: Number(line) })
 }
@@ -154,7 +164,7 @@ const instead = (
     .replaceAll(/\s*\n\s*/g, ' ')
     .replace('[ ', '[')
     .replace(', ]', ']')
-  const applies = isPublic(id, defaults) || applied.contents.length === 0 ? text : null
+  const applies = isPublic(applied, defaults) || applied.contents.length === 0 ? text : null
   const origin = given.get(id)
   const value = applies === null ? 'Another value' : `The value ${applies}`
   return {
@@ -166,7 +176,7 @@ const instead = (
 /** Some sizes and numbers are limited by other settings. */
 const changedValue = (setting: Setting, values: Values): readonly string[] => {
   const applied = values.dump.settings.get(setting.id)
-  if (applied === undefined || !isPublic(setting.id, values.defaults)) return []
+  if (applied === undefined || !isPublic(setting, values.defaults)) return []
   const [wanted, used] = [amountOf(setting), amountOf(applied)]
   // Sizes are printed with one decimal.
   if (wanted === null || used === null || Math.abs(wanted - used) <= wanted * 0.05) return []
@@ -186,10 +196,12 @@ const appliedIn = ({ dump, given }: Values): Examination['applied'] => {
   const originOf = (id: string) =>
     given.get(id) ?? [...given.values()].find((one) => one.id.startsWith(`${id}.`))
   return new Map(
-    [...dump.settings].map(([id, { scalar, text, contents }]) => [
+    [...dump.settings].map(([id, setting]) => [
       id,
       {
-        value: scalar ?? (text.startsWith('[') ? JSON.stringify(contents) : text),
+        value:
+          setting.scalar ?? (setting.text.startsWith('[') ? JSON.stringify(setting.contents) : setting.text),
+        ...(!isSimple(setting) && { isHidden: true }),
         origin: originOf(id) ?? null,
         ...(originOf(id)?.isOpen && { isOpen: true }),
       },

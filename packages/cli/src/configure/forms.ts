@@ -1,10 +1,15 @@
-import { readLocatedYaml } from '@restate-preflight/config'
+import type { Located } from '@restate-preflight/config'
 import { composeLaunches } from './compose.ts'
 import { variablesIn } from './env-settings.ts'
-import { helmLaunch, operatorLaunch } from './kubernetes.ts'
-import { type Launch, notRendered, notUnderstood } from './launch.ts'
-import { limits } from './settings-file.ts'
-import { systemdLaunch } from './systemd.ts'
+import { helmLaunch } from './helm-values.ts'
+import { manifestLaunches } from './kubernetes.ts'
+import { at, type Launch, notUnderstood } from './launch.ts'
+import { documentsIn, type Source } from './settings-file.ts'
+import { systemdLaunch, systemdVariables } from './systemd.ts'
+
+export interface Input extends Source {
+  readonly form: Form
+}
 
 type Form = 'toml' | 'variables' | 'systemd' | 'yaml'
 
@@ -13,49 +18,72 @@ export const formOf = (file: string, text: string, usual: 'toml' | 'variables'):
   if (/\.toml$/i.test(file)) return usual
   if (file.endsWith('.service')) return 'systemd'
   const first = /^[ \t]*([^#;\s].*)/m.exec(text)?.[1] ?? ''
+  if (first.startsWith('```'))
+    throw notUnderstood({ file }, 'this is a code block of Markdown', 'Remove its first and its last line.')
   if (/\.(?:ya?ml|json)$/i.test(file) || /^(?:---|\{\s*(?:"|$)|["']?[\w.-]+["']?:(?:\s|$))/.test(first))
     return 'yaml'
-  if (/^[ \t]*(?:\[Service\]|Environment=["']?\w+=|EnvironmentFile=)/m.test(text)) return 'systemd'
+  if (/^[ \t]*(?:\[Service\]|Environment=["']?\w+=|EnvironmentFile=|ExecStart=)/m.test(text)) return 'systemd'
   if (/^[ \t]*(?:export[ \t]+)?RESTATE_\w+=/m.test(text)) return 'variables'
   if (usual === 'variables' || first === '' || /^[ \t]*(?:\[|[\w."'-]+\s*=)/m.test(text)) return usual
   throw notUnderstood({ file }, unknownForm)
 }
 
 const unknownForm =
-  'this is not TOML, a file of variables, a systemd unit, a Compose file, a RestateCluster, or Helm values with RESTATE_ variables in `env`'
+  'this is not TOML, a file of variables, a systemd unit, a Compose file, a Kubernetes manifest, or Helm values'
 
-/** The servers that a file defines; at least one. */
-export const launchesIn = async (
-  form: Exclude<Form, 'toml'>,
-  file: string,
-  text: string,
-): Promise<readonly Launch[]> => {
-  if (form === 'systemd') return [systemdLaunch(text, file)]
-  if (form === 'variables') {
-    const variables = variablesIn(text, file)
-    const hasOwn = variables.some(({ key }) => /^RESTATE_/i.test(key))
-    return [{ variables, notes: hasOwn ? [] : [`${file} has no RESTATE_ variables.`] }]
-  }
-  // YAML would read a value that starts with `{{` as a map.
-  const line = text.split('\n').findIndex((one) => /^[\s-]*(?:[\w.-]+:\s+)?\{[{%]/.test(one)) + 1
-  if (line > 0) throw notRendered({ file, line })
-  const documents = await readLocatedYaml(text, file, { ...limits, values: 50_000 })
-  if ('invalidLine' in documents)
+/** For each server that the files define, its launch and the files of variables, in the order of the command line. */
+export const serversIn = async (inputs: readonly Input[]): Promise<readonly (readonly Launch[])[]> => {
+  const definitions = inputs.filter(({ form }) => form !== 'variables')
+  const [first] = definitions
+  const ofVariables = (some: readonly Input[]): readonly Launch[] =>
+    some
+      .filter(({ form }) => form === 'variables')
+      .map(({ file, text }) => {
+        const variables =
+          first?.form === 'systemd' ? systemdVariables({ file, text }) : variablesIn(text, file)
+        const hasOwn = variables.some(({ key }) => /^RESTATE_/i.test(key))
+        return { variables, notes: hasOwn ? [] : [`${file} has no RESTATE_ variables.`] }
+      })
+  if (first === undefined) return [ofVariables(inputs)]
+  refuseMixed(definitions, ({ form }) => form)
+  const launches =
+    first.form === 'systemd'
+      ? [systemdLaunch(definitions, first.file)]
+      : await yamlLaunches(definitions, first.file)
+  const position = inputs.indexOf(first)
+  return launches.map((launch) => [
+    ...ofVariables(inputs.slice(0, position)),
+    launch,
+    ...ofVariables(inputs.slice(position)),
+  ])
+}
+
+const yamlLaunches = async (sources: readonly Source[], file: string): Promise<readonly Launch[]> => {
+  const documents = (await Promise.all(sources.map((one) => documentsIn(one.text, one.file))))
+    .flat()
+    // Helm reports the download of a chart in front of its manifests.
+    .filter((document) => at(document, 'Pulled') === undefined)
+  const [first] = documents
+  if (first === undefined) throw notUnderstood({ file }, unknownForm)
+  refuseMixed(documents, toolOf)
+  if (toolOf(first) === 'helm') return [helmLaunch(documents)]
+  return toolOf(first) === 'compose' ? composeLaunches(documents, file) : manifestLaunches(documents, file)
+}
+
+const toolOf = (document: Located): 'kubectl' | 'compose' | 'helm' => {
+  if (at(document, 'kind') !== undefined) return 'kubectl'
+  return ['services', 'include', 'configs'].some((key) => at(document, key)) ? 'compose' : 'helm'
+}
+
+const refuseMixed = <Part extends { readonly file: string }>(
+  parts: readonly Part[],
+  kindOf: (part: Part) => string,
+): void => {
+  const [, [other] = []] = Map.groupBy(parts, kindOf).values()
+  if (other !== undefined)
     throw notUnderstood(
-      { file, line: documents.invalidLine },
-      'invalid YAML',
-      'Correct this line, and ask again.',
+      other,
+      'this has another form than the input before it',
+      'Ask about each form separately.',
     )
-  const launches = documents
-    .flatMap((document) => document.fields?.get('items')?.items ?? document)
-    .flatMap((document) => {
-      const { fields } = document
-      if (fields?.has('kind') === true)
-        return fields.get('kind')?.text === 'RestateCluster' ? operatorLaunch(document, file) : []
-      return fields?.has('services') === true
-        ? composeLaunches(document, file)
-        : (helmLaunch(document, file) ?? [])
-    })
-  if (launches.length === 0) throw notUnderstood({ file }, unknownForm)
-  return launches
 }

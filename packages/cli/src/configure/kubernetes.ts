@@ -1,72 +1,185 @@
+import { posix } from 'node:path'
 import type { Located } from '@restate-preflight/config'
-import { flagsIn, type Launch, notUnderstood, openPart, type Variable } from './launch.ts'
+import { serversAmong } from './command-line.ts'
+import {
+  at,
+  itemsOf,
+  type Launch,
+  mountOf,
+  notUnderstood,
+  openPart,
+  pipeFrom,
+  type Variable,
+} from './launch.ts'
+import { commandOf, containerLaunch, presetVariables } from './pod-container.ts'
 
-/** Reads values of Restate's Helm chart, also below the key `restate` or `restate-helm` of a parent chart. Null for other YAML. */
-export const helmLaunch = (document: Located, file: string): Launch | null => {
-  const { fields } = document.fields?.get('restate') ?? document.fields?.get('restate-helm') ?? document
-  const env = fields?.get('env')
-  if (env?.items === undefined) return null
-  const ofChart = present(file, {
-    RESTATE_NODE_NAME: fields?.get('nodeName') ?? { line: document.line, text: openPart },
-    RESTATE_ADVERTISED_ADDRESS: fields?.get('advertisedAddress'),
-    RESTATE_LOG_FILTER: fields?.get('logging')?.fields?.get('env_filter'),
-  })
-  const own = containerVariables(env, file)
-  return own.some(({ key }) => key.startsWith('RESTATE_'))
-    ? { variables: withDefaults(own, ofChart), mounted: () => undefined }
-    : null
+/** The servers in Kubernetes manifests: each `RestateCluster`, and the containers of workloads with their ConfigMaps. */
+export const manifestLaunches = (objects: readonly Located[], file: string): readonly Launch[] => {
+  const containers = objects
+    .filter((object) => /^(?:StatefulSet|Deployment|DaemonSet|Pod)$/.test(kindOf(object)))
+    .flatMap((workload) =>
+      itemsOf(at(podOf(workload), 'containers')).map((container) => ({
+        ...commandOf(container),
+        workload,
+        container,
+        name: at(container, 'name')?.text ?? '',
+        image: at(container, 'image')?.text ?? '',
+        keys: at(container, 'env')?.items?.flatMap((entry) => at(entry, 'name')?.text ?? []) ?? [],
+      })),
+    )
+  const servers = serversAmong(containers)
+  const clusters = objects.filter((object) => kindOf(object) === 'RestateCluster')
+  if (servers.length + clusters.length === 0)
+    throw notUnderstood({ file }, 'no RestateCluster, StatefulSet or Deployment runs restate-server')
+  for (const object of [...clusters, ...servers.map(({ workload }) => workload)])
+    onlyObject(objects, object, kindOf(object), at(object, 'metadata', 'name'))
+  return [
+    ...clusters.map(operatorLaunch),
+    ...servers.map(({ workload, container }) => workloadLaunch(workload, container, objects)),
+  ]
 }
 
-/** Reads a `RestateCluster`, with the variables by which the operator names the nodes and places their data. */
-export const operatorLaunch = ({ fields, line }: Located, file: string): Launch => {
-  const spec = fields?.get('spec')?.fields
-  const compute = spec?.get('compute')?.fields
-  const config = spec?.get('config')
-  if (compute === undefined) throw notUnderstood({ file, line }, 'the RestateCluster has no spec.compute')
-  if ((config?.fields ?? config?.items) !== undefined)
-    throw notUnderstood({ file, line: config?.line ?? line }, 'spec.config must be a text with TOML')
-  const ofOperator = present(file, {
-    RESTATE_CLUSTER_NAME: spec?.get('clusterName') ?? fields?.get('metadata')?.fields?.get('name'),
-    RESTATE_NODE_NAME: { line, text: openPart },
-    RESTATE_BASE_DIR: { line, text: '/restate-data' },
-    RESTATE_CONFIG: config && { line: config.line, text: configPath },
-  })
-  const args = compute.get('args')
-  const flags = flagsIn(args?.items?.flatMap(({ text }) => text ?? []) ?? [], {
-    file,
-    line: args?.line ?? line,
+const kindOf = (object: Located): string => at(object, 'kind')?.text ?? ''
+
+const podOf = (workload: Located): Located | undefined =>
+  at(workload, 'spec', 'template', 'spec') ?? at(workload, 'spec')
+
+/** The object with this name in the namespace of `user`. A second one would be a patch. */
+const onlyObject = (
+  objects: readonly Located[],
+  user: Located,
+  kind: string,
+  name: Located | undefined,
+): Located | undefined => {
+  const [object, second] = objects.filter(
+    (one) =>
+      kindOf(one) === kind &&
+      at(one, 'metadata', 'name')?.text === name?.text &&
+      new Set([one, user].flatMap((each) => at(each, 'metadata', 'namespace')?.text ?? [])).size < 2,
+  )
+  if (second !== undefined)
+    throw notUnderstood(second, `this ${kind} is defined twice`, pipeFrom('kubectl kustomize FOLDER'))
+  return object
+}
+
+/** Adds the variables by which the operator names the nodes and places their data. */
+const operatorLaunch = (cluster: Located): Launch => {
+  const [compute, config] = [at(cluster, 'spec', 'compute'), at(cluster, 'spec', 'config')]
+  if (compute?.fields === undefined) throw notUnderstood(cluster, 'the RestateCluster has no spec.compute')
+  if (config !== undefined && (config.fields ?? config.items) !== undefined)
+    throw notUnderstood(config, 'spec.config must be a text with TOML')
+  const open = { ...cluster, text: openPart }
+  const configPath = '/config/config.toml'
+  const before = presetVariables({
+    POD_NAME: open,
+    POD_NAMESPACE: open,
+    POD_ZONE: open,
+    RESTATE_CLUSTER_NAME: at(cluster, 'spec', 'clusterName') ?? at(cluster, 'metadata', 'name'),
+    RESTATE_NODE_NAME: open,
+    RESTATE_BASE_DIR: { ...cluster, text: '/restate-data' },
+    RESTATE_CONFIG: config && { ...config, text: configPath },
   })
   return {
-    variables: withDefaults(
-      [...containerVariables(compute.get('env'), file), ...flags.variables],
-      ofOperator,
-    ),
-    notes: flags.notes,
-    mounted: (path) => (path === configPath ? { file, embedded: { line, text: '', ...config } } : undefined),
+    ...containerLaunch(compute, { before }),
+    replicas: at(compute, 'replicas'),
+    mounted: (path) => (path === configPath ? config : undefined),
   }
 }
 
-const configPath = '/config/config.toml'
+/** The entries of a ConfigMap or a Secret; undefined if it is not among the manifests. */
+type EntriesOf = (
+  kind: 'ConfigMap' | 'Secret',
+  name: Located | undefined,
+) => ReadonlyMap<string, Located> | undefined
 
-const present = (file: string, values: Readonly<Record<string, Located | undefined>>): readonly Variable[] =>
-  Object.entries(values).flatMap(([key, value]) =>
-    value?.text ? { key, file, line: value.line, text: value.text } : [],
-  )
+const addManifest = 'Add the manifest of the ConfigMap or Secret with --env-file.'
 
-const containerVariables = (env: Located | undefined, file: string): readonly Variable[] =>
-  (env?.items ?? (env?.fields === undefined ? [] : [env])).map(({ fields, line }) => {
-    const [key, value] = [fields?.get('name')?.text, fields?.get('value')]
-    if (key === undefined || (value?.items ?? value?.fields) !== undefined)
-      throw notUnderstood({ file, line }, 'each entry of env needs a name, and a text as its value')
-    return { key, file, line, text: fields?.has('valueFrom') === true ? openPart : (value?.text ?? '') }
-  })
+const workloadLaunch = (workload: Located, container: Located, objects: readonly Located[]): Launch => {
+  const entriesOf: EntriesOf = (kind, name) => {
+    const object = onlyObject(objects, workload, kind, name)
+    if (object === undefined) return undefined
+    const [encoded = [], plain = []] = (
+      kind === 'Secret' ? ['data', 'stringData'] : ['binaryData', 'data']
+    ).map((key) => [...(at(object, key)?.fields ?? [])])
+    const nested = plain.find(([, value]) => value.items ?? value.fields)
+    if (nested !== undefined) throw notUnderstood(nested[1], `the values of a ${kind} must be text`)
+    const decoded = encoded.map(
+      ([key, { file, line, text = '' }]) =>
+        [key, { file, line, text: Buffer.from(text, 'base64').toString() }] as const,
+    )
+    return new Map([...decoded, ...plain])
+  }
+  const referred = (valueFrom: Located): string | null | undefined => {
+    const reference = at(valueFrom, 'configMapKeyRef')
+    const entries = reference && entriesOf('ConfigMap', at(reference, 'name'))
+    if (entries === undefined) return undefined
+    const value = entries.get(at(reference, 'key')?.text ?? '')
+    if (value !== undefined) return value.text ?? ''
+    if (at(reference, 'optional')?.text === 'true') return null
+    throw notUnderstood(valueFrom, 'the ConfigMap does not have this key', 'Correct the key, and ask again.')
+  }
+  const before = itemsOf(at(container, 'envFrom')).flatMap((source) => variablesFrom(source, entriesOf))
+  return {
+    ...containerLaunch(container, { before, referred }),
+    replicas: at(workload, 'spec', 'replicas'),
+    mounted: (path) => mountedAt(path, container, itemsOf(at(podOf(workload), 'volumes')), entriesOf),
+    fix: addManifest,
+  }
+}
 
-/** Kubernetes replaces `$(NAME)` by the value of an earlier variable. */
-const withDefaults = (own: readonly Variable[], defaults: readonly Variable[]): readonly Variable[] =>
-  [...defaults.filter(({ key }) => !own.some((one) => one.key === key)), ...own].map((variable) => ({
-    ...variable,
-    text: variable.text?.replaceAll(
-      /\$\((\w+)\)/g,
-      (_, name) => own.find(({ key, text }) => key === name && !text?.includes('$('))?.text ?? openPart,
-    ),
+/** Only the keys of a Secret are used. */
+const variablesFrom = (source: Located, entriesOf: EntriesOf): readonly Variable[] => {
+  const prefix = at(source, 'prefix')?.text ?? ''
+  const secret = at(source, 'secretRef')
+  const kind = secret === undefined ? 'ConfigMap' : 'Secret'
+  const entries = entriesOf(kind, at(secret ?? at(source, 'configMapRef'), 'name'))
+  if (entries === undefined)
+    throw notUnderstood(
+      source,
+      `this ${kind} can set any variable, and is not among the manifests`,
+      addManifest,
+    )
+  return [...entries].map(([key, { file, line, text = '' }]) => ({
+    key: prefix + key,
+    file,
+    line,
+    text: secret === undefined ? text : openPart,
   }))
+}
+
+const mountedAt = (
+  path: string,
+  container: Located,
+  volumes: readonly Located[],
+  entriesOf: EntriesOf,
+): Located | undefined => {
+  const found = mountOf(
+    posix.resolve('/', at(container, 'workingDir')?.text ?? '', path),
+    itemsOf(at(container, 'volumeMounts')).map((mount) => ({
+      mount,
+      target: posix.resolve('/', at(mount, 'mountPath')?.text ?? ''),
+    })),
+  )
+  if (found === undefined || at(found.mount, 'subPathExpr') !== undefined) return undefined
+  const inVolume = posix.join(at(found.mount, 'subPath')?.text ?? '', found.rest)
+  const volume = volumes.find((one) => at(one, 'name')?.text === at(found.mount, 'name')?.text)
+  const files = (at(volume, 'projected', 'sources')?.items ?? [volume]).flatMap((source) => {
+    const secret = at(source, 'secret')
+    const reference = secret ?? at(source, 'configMap')
+    const items = itemsOf(at(reference, 'items'))
+    const key =
+      items.length === 0
+        ? inVolume
+        : at(
+            items.find((item) => at(item, 'path')?.text === inVolume),
+            'key',
+          )?.text
+    if (reference === undefined || key === undefined) return []
+    const entries = entriesOf(
+      secret === undefined ? 'ConfigMap' : 'Secret',
+      at(reference, 'secretName') ?? at(reference, 'name'),
+    )
+    return entries?.has(key) === false ? [] : [entries?.get(key)]
+  })
+  return files.at(-1)
+}

@@ -1,21 +1,27 @@
 import { dirname, isAbsolute, join } from 'node:path'
+import type { Located } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
-import { type Origin, placeOf } from '@restate-preflight/engine'
+import type { Origin } from '@restate-preflight/engine'
 
 /** How a file starts one server. */
 export interface Launch {
   /** A later one overrides an earlier one. */
   readonly variables: readonly Variable[]
+  /** The flags that have no variable. */
+  readonly switches?: readonly string[]
+  /** How many servers start with these settings. */
+  readonly replicas?: Located | undefined
   readonly notes?: readonly string[]
   /** Where the file is that the server sees at a path; undefined if that is not known. Default: next to the file that names it. */
   readonly mounted?: (path: string) => TomlSource | undefined
+  /** How to supply a file or a value that is not known. */
+  readonly fix?: string
 }
 
-/** A TOML file, or TOML that starts on a line of another file. */
-export interface TomlSource {
-  readonly file: string
-  readonly embedded?: { readonly text: string; readonly line: number }
-}
+/** A TOML file, or TOML inside a YAML file. */
+export type TomlSource = string | Located
+
+export type Place = Omit<Origin, 'key'>
 
 /** A variable of any program. Without a text, it has no value. */
 export interface Variable extends Origin {
@@ -25,51 +31,49 @@ export interface Variable extends Origin {
 /** Stands for a part of a value that is only known when the server starts. It is valid in names, paths and addresses. */
 export const openPart = 'set-at-start'
 
+/** The advice for input that only the tool of its form reads exactly. */
+export const pipeFrom = (command: string): string =>
+  `Pass the resolved settings instead: \`${command} | restate-preflight can-i configure -\``
+
+/** Advice with its alternative. */
+export const orElse = (advice: string, other: string | undefined): string =>
+  other === undefined ? advice : `${advice} Or ${other.charAt(0).toLowerCase()}${other.slice(1)}`
+
 /** `NAME=VALUE` or `NAME`. */
-export const assignment = (word: string, place: Omit<Origin, 'key'>): Variable => {
+export const assignment = (word: string, { file, line }: Place): Variable => {
   const [key = '', ...rest] = word.split('=')
-  return { ...place, key, text: rest.length === 0 ? undefined : rest.join('=') }
+  return { file, line, key, text: rest.length === 0 ? undefined : rest.join('=') }
 }
 
-/** The flags of the server that have a variable of the same meaning, and a note for each other flag. */
-export const flagsIn = (
-  words: readonly string[],
-  place: Omit<Origin, 'key'>,
-): Required<Omit<Launch, 'mounted'>> => {
-  const flags = words.flatMap((word, index) => {
-    const { key, text = words[index + 1] } = assignment(word, place)
-    return /^--?[a-z][a-z-]*$/.test(key) && key !== '--no-logo'
-      ? [{ flag: key, key: variableOfFlag.get(key), text }]
-      : []
-  })
-  return {
-    variables: flags.flatMap(({ key, text }) => (key === undefined ? [] : { ...place, key, text })),
-    notes: flags.flatMap(({ flag, key }) =>
-      key === undefined ? `${placeOf({ ...place, key: flag })}: the flag ${flag} was not checked.` : [],
-    ),
-  }
+/** The value below these keys. */
+export const at = (value: Located | undefined, ...keys: readonly string[]): Located | undefined =>
+  keys.reduce((parent, key) => parent?.fields?.get(key), value)
+
+/** The items of a list that may be missing or null. */
+export const itemsOf = (list: Located | undefined): readonly Located[] => {
+  if (list !== undefined && (list.text !== undefined || (list.fields?.size ?? 0) > 0))
+    throw notUnderstood(list, 'expected a list', 'Correct this line, and ask again.')
+  return list?.items ?? []
 }
 
-const variableOfFlag: ReadonlyMap<string, string> = new Map([
-  ['-c', 'RESTATE_CONFIG'],
-  ['--config-file', 'RESTATE_CONFIG'],
-  ['--base-dir', 'RESTATE_BASE_DIR'],
-  ['--cluster-name', 'RESTATE_CLUSTER_NAME'],
-  ['--force-node-id', 'RESTATE_FORCE_NODE_ID'],
-  ['--node-name', 'RESTATE_NODE_NAME'],
-])
-
-/** Splits at spaces outside of quotes, and removes the quotes. */
-export const wordsOf = (text: string): readonly string[] =>
-  (text.match(/(?:"(?:[^"\\]|\\.)*"|'[^']*'|\\.|\S)+/g) ?? []).map((word) =>
-    word.replaceAll(/"((?:[^"\\]|\\.)*)"|'([^']*)'|(\\.)/g, '$1$2$3').replaceAll(/\\(["'\\ ])/g, '$1'),
-  )
+/** The innermost mount that contains a path, and the rest of the path. Of two with the same target, the later one applies. */
+export const mountOf = <Mount extends { readonly target: string }>(
+  path: string,
+  mounts: readonly Mount[],
+): (Mount & { readonly rest: string }) | undefined =>
+  mounts
+    .flatMap((mount) => {
+      const folder = mount.target.replace(/\/*$/, '/')
+      return `${path}/`.startsWith(folder) ? [{ ...mount, rest: path.slice(folder.length) }] : []
+    })
+    .toSorted((a, b) => b.rest.length - a.rest.length)
+    .at(-1)
 
 /** A path that a file names. */
 export const nextTo = (file: string, path: string): string =>
   isAbsolute(path) ? path : join(dirname(file), path)
 
-/** The error for a file that gets neither a yes nor a no. The reason must not repeat a value, which can be a secret. */
+/** The error for a file that gets neither a yes nor a no. Text from the file must pass through `secrets.ts`. */
 export const notUnderstood = (
   { file, line }: { readonly file: string; readonly line?: number },
   reason: string,
@@ -81,7 +85,7 @@ export const notUnderstood = (
   })
 
 /** The error for a template. */
-export const notRendered = (place: Omit<Origin, 'key'>): PreflightError =>
+export const notRendered = (place: Place): PreflightError =>
   notUnderstood(
     place,
     'this line has a placeholder of a template',

@@ -1,15 +1,18 @@
 import { existsSync } from 'node:fs'
-import { pastLimit } from '@restate-preflight/config'
+import { type Located, pastLimit } from '@restate-preflight/config'
 import { placeOf } from '@restate-preflight/engine'
 import { settingsAmong } from './env-settings.ts'
-import { formOf, launchesIn } from './forms.ts'
-import { type Launch, nextTo, notUnderstood, type TomlSource } from './launch.ts'
+import { formOf, type Input, serversIn } from './forms.ts'
+import { type Launch, nextTo, notUnderstood, orElse } from './launch.ts'
 import { noToml, readToml, type Toml } from './read-toml.ts'
+import { shownKey, shownPath } from './secrets.ts'
 import { byId, isEmptyTable } from './setting.ts'
-import { bytesOf, limits, textOf } from './settings-file.ts'
+import { bytesOf, limits, pipedBytes, stdin, textOf } from './settings-file.ts'
 
 /** What the user has written for one server, without the settings that a later one overrides. */
-export interface Configuration extends Toml {
+export interface Configuration extends Toml, Pick<Launch, 'switches' | 'replicas' | 'fix'> {
+  /** The variables of all programs. */
+  readonly environment?: ReadonlyMap<string, string | undefined>
   readonly notes: readonly string[]
 }
 
@@ -20,33 +23,41 @@ export interface Configuration extends Toml {
 export const readConfigurations = async (
   argument: string | undefined,
   envFiles: readonly string[],
+  { accept = [], input }: Options = {},
 ): Promise<readonly Configuration[]> => {
   let toml: Toml | undefined
-  let servers: readonly (readonly Launch[])[] = [[]]
-  for (const [index, file] of [argument, ...envFiles].entries()) {
-    if (file === undefined) continue
-    const bytes = bytesOf(file)
+  const inputs: Input[] = []
+  for (const [index, name] of [argument, ...envFiles].entries()) {
+    if (name === undefined) continue
+    const [file, bytes] =
+      name === '-' ? [stdin, await pipedBytes(input ?? process.stdin)] : [name, bytesOf(name)]
     const text = textOf(bytes)
     const form = formOf(file, text, index === 0 ? 'toml' : 'variables')
     if (form === 'toml') toml = readToml(file, bytes)
-    else {
-      const launches = await launchesIn(form, file, text)
-      if (servers.length > 1 && launches.length > 1)
-        throw notUnderstood(
-          { file },
-          'only one of the files may define several servers',
-          'Merge the files first, for example with `docker compose config`.',
-        )
-      servers = servers.flatMap((before) => launches.map((launch) => [...before, launch]))
-    }
+    else inputs.push({ file, text, form })
   }
-  return servers.map((launches) => configurationOf(toml, launches))
+  return (await serversIn(inputs)).map((launches) => configurationOf(toml, launches, accept))
 }
 
-const configurationOf = (given: Toml | undefined, launches: readonly Launch[]): Configuration => {
+interface Options {
+  /** The names in `--accept`. They are printed in any form, because the user has typed them. */
+  readonly accept?: readonly string[]
+  /** The content of `-`. */
+  readonly input?: AsyncIterable<Buffer>
+}
+
+const configurationOf = (
+  given: Toml | undefined,
+  launches: readonly Launch[],
+  accept: readonly string[],
+): Configuration => {
   const { toml, settings: keys, invalid } = given ?? namedToml(launches)
-  const variables = settingsAmong(launches.flatMap((launch) => launch.variables))
-  const all = [...keys, ...variables.settings]
+  const environment = launches.flatMap((launch) => launch.variables)
+  const variables = settingsAmong(environment)
+  const all = [...keys, ...variables.settings].map((setting) =>
+    accept.includes(setting.key) ? setting : { ...setting, key: shownKey(setting) },
+  )
+  const { switches = [], replicas, fix } = launches.find(({ mounted }) => mounted !== undefined) ?? {}
   const excess = all[limits.values]
   if (excess !== undefined) throw pastLimit(excess.file, limits, limits.values, 'settings')
   const last = byId(all)
@@ -62,6 +73,10 @@ const configurationOf = (given: Toml | undefined, launches: readonly Launch[]): 
     toml,
     settings,
     invalid,
+    switches,
+    replicas,
+    ...(fix !== undefined && { fix }),
+    environment: new Map(environment.map(({ key, text }) => [key, text])),
     notes: [
       ...(replaced === undefined
         ? []
@@ -79,24 +94,33 @@ const configurationOf = (given: Toml | undefined, launches: readonly Launch[]): 
 }
 
 const configVariable = (launches: readonly Launch[]) =>
-  launches.flatMap(({ variables }) => variables).findLast(({ key }) => key === 'RESTATE_CONFIG')
+  launches
+    .flatMap(({ variables }) => variables)
+    .findLast(({ key, text }) => key === 'RESTATE_CONFIG' && text !== undefined)
 
 /** The file in `RESTATE_CONFIG` or `--config-file`. */
 const namedToml = (launches: readonly Launch[]): Toml => {
   const named = configVariable(launches)
   if (named === undefined) return noToml
   const { text: path = '' } = named
-  const { mounted } = launches.find(({ variables }) => variables.includes(named)) ?? {}
-  const source: TomlSource | undefined =
-    mounted === undefined ? { file: nextTo(named.file, path) } : mounted(path)
-  // Empty lines in front give each key the line that it has in the outer file.
-  if (source?.embedded !== undefined)
-    return readToml(source.file, Buffer.from('\n'.repeat(source.embedded.line - 1) + source.embedded.text))
-  if (source !== undefined && path !== '' && existsSync(source.file))
-    return readToml(source.file, bytesOf(source.file))
+  const { mounted, fix } = launches.find(({ variables }) => variables.includes(named)) ?? {}
+  const source = mounted === undefined ? nextTo(named.file, path) : mounted(path)
+  if (typeof source === 'object') return embeddedToml(source)
+  if (source !== undefined && path !== '' && existsSync(source)) return readToml(source, bytesOf(source))
   throw notUnderstood(
     named,
-    `the configuration file "${source?.file ?? path}" was not found on this machine`,
-    'Give a copy of that TOML file as the argument, and this file with --env-file.',
+    `the configuration file ${shownPath(source ?? path)} was not found on this machine`,
+    orElse('Give a copy of that TOML file as the argument, and this file with --env-file.', fix),
   )
+}
+
+/** In a block, empty lines in front give each key its line in the outer file. Other text has only the line on which it starts. */
+const embeddedToml = ({ file, line, text = '', style }: Located): Toml => {
+  const read = readToml(file, Buffer.from('\n'.repeat(line - 1) + text))
+  if (style === 'block') return read
+  return {
+    ...read,
+    settings: read.settings.map((one) => ({ ...one, line })),
+    invalid: read.invalid && { ...read.invalid, line },
+  }
 }

@@ -39,7 +39,7 @@ export const sortOutRefused = async (
               culprit,
               withoutValues(
                 outcome.message,
-                cause.filter(({ id }) => !isPublic(id, defaults)),
+                cause.filter((setting) => !isPublic(setting, defaults)),
               ),
             )
           : missingKey(
@@ -110,6 +110,9 @@ const refusedValue = (setting: Setting, message: string): SettingProblem => {
       `Restate reports: ${reason}.`,
       ...(hasPlaceholder
         ? ['Placeholders are not expanded. Replace them first, for example with envsubst.']
+        : []),
+      ...(/\s#/.test(setting.scalar ?? '')
+        ? ['The comment is part of the value. Move it to its own line.']
         : []),
     ],
   })

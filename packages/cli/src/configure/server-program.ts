@@ -18,10 +18,12 @@ import { tomlSettings, tomlText } from './toml-settings.ts'
  */
 export const serverProgram = (
   command: string,
+  switches: readonly string[],
   signal: AbortSignal,
   onRun: () => void,
 ): Server & Disposable => {
-  const words = commandWords(command)
+  const typed = commandWords(command)
+  const words = [...typed, ...switches.filter((flag) => !typed.includes(flag))]
   const [program = '""'] = words
   const unusable = (problem: string) =>
     new PreflightError('RP1080', `${program} ${problem}`, { target: program })
@@ -58,7 +60,7 @@ export const serverProgram = (
     const isNamed = settings.some(({ id }) => id === 'node-name')
     const given = settings
       .filter(({ form }) => form === 'variable')
-      .map(({ key, text }) => [key, text] as const)
+      .map(({ key, variable = key, text }) => [variable, text] as const)
     const variables = isNamed ? given : [...given, ['RESTATE_NODE_NAME', standInName] as const]
     const name = join(folder, String(runs++))
     const files = { toml: `${name}.toml`, variables: `${name}.env` }

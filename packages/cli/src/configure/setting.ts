@@ -6,6 +6,8 @@ export type Path = readonly (string | number)[]
 /** A key of a TOML file, or a variable. */
 export interface Setting extends Origin {
   readonly form: 'toml' | 'variable'
+  /** The name of the variable, for the server. `key` is the name for messages. */
+  readonly variable?: string
   readonly path: Path
   /** The path as text. It equals `key`, except for a variable. */
   readonly id: string

@@ -24,10 +24,15 @@ export interface Yaml {
 }
 
 /**
- * Parses YAML with anchors, aliases and merge keys (`<<`), or returns why it is invalid.
+ * Parses YAML with anchors, aliases and merge keys (`<<`), or returns why it is invalid. `tags` are accepted in addition to those of YAML.
  * @throws PreflightError RP1026.
  */
-export const parseYaml = (text: string, label: string, limits: FileLimits): Yaml | ParseFailure => {
+export const parseYaml = (
+  text: string,
+  label: string,
+  limits: FileLimits,
+  tags: readonly string[] = [],
+): Yaml | ParseFailure => {
   refuseManyTokens(text, label, limits)
   const lines = new LineCounter()
   // The parser's own search for duplicate keys takes quadratic time.
@@ -48,7 +53,11 @@ export const parseYaml = (text: string, label: string, limits: FileLimits): Yaml
   }
   if (document.errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION'))
     throw pastLimit(label, limits, maxDepth, 'levels of nesting')
-  const error = document.errors[0] ?? document.warnings.find(({ code }) => code === 'TAG_RESOLVE_FAILED')
+  const error =
+    document.errors[0] ??
+    document.warnings.find(
+      ({ code, pos }) => code === 'TAG_RESOLVE_FAILED' && !tags.includes(text.slice(...pos)),
+    )
   if (error !== undefined)
     return failure({ reason: reasons[error.code] ?? error.message, offset: error.pos[0] })
   try {

@@ -5,7 +5,8 @@ import { readlinkSync } from 'node:fs'
 const marker = 'LOCAL_CLUSTER_OUTER_NETWORK'
 const PATH = `${process.env['PATH']}:/usr/sbin:/sbin`
 const asRoot = process.getuid?.() === 0 ? [] : ['--map-root-user']
-const unshare = ['unshare', ...asRoot, '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh']
+/** Runs the command after it in a network that has only loopback. */
+export const unshare = ['unshare', ...asRoot, '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh']
 
 const currentNetwork = (): string => readlinkSync('/proc/self/ns/net')
 

@@ -62,12 +62,12 @@ const refused = settingProblem('value-refused', 'b is refused', { key: 'b' })
 
 describe('can-i configure', () => {
   it.each<[Question, number, string]>([
-    [{}, 0, 'Restate 1.8.1 reads all 5 settings'],
+    [{}, 0, 'Restate 1.8.1 reads all 5 settings. The server was not started'],
     [{ problems: [ignored] }, 5, 'Restate 1.8.1 ignores 1 of 5 settings'],
     [
       { problems: [ignored], accept: ['a'] },
       0,
-      'Restate 1.8.1 reads 4 of 5 settings, and the rest is accepted',
+      'Restate 1.8.1 reads 4 of 5 settings, and the rest is accepted. The server was not started',
     ],
     [
       { problems: [ignored, refused], accept: ['b'] },

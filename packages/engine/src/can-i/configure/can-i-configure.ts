@@ -72,7 +72,7 @@ export const canIConfigure = async (input: CanIConfigureInput): Promise<CanIConf
     answer,
     rule: first?.rule ?? 'settings-read',
     exitCode: signalExitCode(abortCause(signal)) ?? exitCodeByAnswer[answer],
-    because: becauseOf(blockers, accepted, input),
+    because: `${becauseOf(blockers, accepted, input)}${answer === 'yes' ? '. The server was not started' : ''}`,
     blockers,
     accepted,
     notes: [
@@ -109,6 +109,7 @@ const rules: Readonly<Record<SettingProblem['rule'], SettingRule>> = {
   'file-refused': { rank: 0, answer: 'no', canBeAccepted: false },
   'value-refused': { rank: 1, answer: 'no', canBeAccepted: false },
   'cut-off-from-data': { rank: 2, answer: 'no', canBeAccepted: true },
+  'cluster-splits': { rank: 2, answer: 'no', canBeAccepted: true },
   'key-ignored': { rank: 3, answer: 'no', canBeAccepted: true },
   'value-ignored': { rank: 3, answer: 'no', canBeAccepted: true },
   'not-finished': { rank: 4, answer: 'unknown', canBeAccepted: false },
@@ -143,6 +144,8 @@ const becauseOf = (
       return `${restate} would not start. It refuses ${share(refused)}${ignored > 0 ? `, and ignores ${ignored}` : ''}`
     case 'cut-off-from-data':
       return 'the node would be cut off from its data'
+    case 'cluster-splits':
+      return 'the nodes may form separate clusters'
     case 'key-ignored':
     case 'value-ignored':
       return `${restate} ignores ${share(ignored)}`

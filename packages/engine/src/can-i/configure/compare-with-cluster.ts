@@ -56,10 +56,12 @@ export const compareWithCluster = (applied: Applied, snapshot: Snapshot, hostNam
   }
 }
 
+const quoted = ({ value, isHidden }: AppliedSetting): string => `"${isHidden === true ? '…' : value}"`
+
 const otherClusterName = (applied: Applied, { clusterName }: NodesConfiguration): SettingProblem[] => {
   const setting = applied.get('cluster-name')
   if (setting === undefined || setting.isOpen === true || setting.value === clusterName) return []
-  const given = setting.origin === null ? `not set, so it is "${setting.value}"` : `"${setting.value}"`
+  const given = setting.origin === null ? `not set, so it is "${setting.value}"` : quoted(setting)
   return [
     settingProblem('cut-off-from-data', `cluster-name is ${given}, but the cluster is "${clusterName}"`, {
       key: 'cluster-name',
@@ -80,7 +82,7 @@ const otherNodeName = (
   const known = list(names.length > 8 ? firstOf(names, 7) : names)
   if (setting !== undefined)
     return [
-      settingProblem('cut-off-from-data', `the cluster has no node with the name "${setting.value}"`, {
+      settingProblem('cut-off-from-data', `the cluster has no node with the name ${quoted(setting)}`, {
         ...setting.origin,
         details: [
           `A renamed node starts as a new one, without its data. The cluster has ${known}. Keep the name, unless the node is new.`,

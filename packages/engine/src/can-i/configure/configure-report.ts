@@ -38,6 +38,7 @@ export interface SettingProblem {
     | 'file-refused'
     | 'value-refused'
     | 'cut-off-from-data'
+    | 'cluster-splits'
     | 'key-ignored'
     | 'value-ignored'
     | 'node-name-unknown'

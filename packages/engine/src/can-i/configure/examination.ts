@@ -16,6 +16,8 @@ export interface AppliedSetting {
   readonly value: string
   /** Whether the value is a stand-in, because the real one is only set when the server starts. */
   readonly isOpen?: boolean
+  /** Whether the value must not be printed for any key, because it is more than a word or an amount. */
+  readonly isHidden?: boolean
   /** Null for a default. */
   readonly origin: Origin | null
 }

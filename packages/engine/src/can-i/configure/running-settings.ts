@@ -34,12 +34,12 @@ export const compareWithRunning = (
   for (const key of settingNames.filter(
     (name) => name !== 'cluster-name' && applied.get(name)?.isOpen !== true,
   )) {
-    const { value = null, origin = null } = applied.get(key) ?? {}
+    const { value = null, origin = null, isHidden = false } = applied.get(key) ?? {}
     const wanted = shownSetting(key, value, (text) => createHash('sha256').update(text).digest('hex'))
     for (const [used, same] of Map.groupBy(running, ({ settings }) => settings?.[key])) {
       if (used === undefined || used === 'withheld' || isSame(used, wanted)) continue
       const change =
-        settingKinds[key] === 'plain'
+        settingKinds[key] === 'plain' && !isHidden
           ? `${key} changes from ${used ?? 'not set'} to ${wanted ?? 'not set'} on ${named(same)}`
           : `${key} ${wanted === null ? 'is not set, but has a value' : 'differs from its value'} on ${named(same)}`
       const keepsStore = same.some(({ settings }) => settings?.['metadata-client.type'] === store)
