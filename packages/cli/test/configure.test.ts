@@ -4,7 +4,7 @@ import { subjectOf } from '../src/can-i/subject.ts'
 import { namesNodes } from '../src/configure/answer-about-configuration.ts'
 import { settingsAmong, variablesIn } from '../src/configure/env-settings.ts'
 import { examineConfiguration } from '../src/configure/examine.ts'
-import { withoutValues } from '../src/configure/secrets.ts'
+import { isName, withoutValues } from '../src/configure/secrets.ts'
 import { commandWords, dumpCommand } from '../src/configure/server-command.ts'
 import { refusalIn } from '../src/configure/server-program.ts'
 import type { Server } from '../src/configure/server.ts'
@@ -133,6 +133,17 @@ describe('can-i configure', () => {
   ])('removes %j from a message', (value, message, cleaned) => {
     expect(withoutValues(message, [{ id: 'a', contents: [value] } as unknown as Setting])).toBe(cleaned)
   })
+})
+
+it.each([
+  ['log-server.rocksdbDisableL0L1Compression', true],
+  ['ingress.kafka-clusters[0]."sasl.password"', true],
+  ['RESTATE_WORKER__SNAPSHOTS__AWS_ACCESS_KEY_ID', true],
+  ['RESTATE_WORKER__SNAPSHOTS__AWS_ACCESS_KEY_IDQZKIXPLM', false],
+  ['RESTATE_KEYhunter', false],
+  ['"key: hunter"', false],
+])('takes %s for a name: %s', (key, expected) => {
+  expect(isName(key)).toBe(expected)
 })
 
 describe('the server program', () => {

@@ -15,8 +15,10 @@ export const isName = (key: string): boolean =>
   !/(?:access.?key|(?:session|auth).?token|password|authorization)(?!.file$).{5}/i.test(key) &&
   key
     .replaceAll(/\[\d+\]|"/g, '')
-    .split(/[-_.]|(?<=[a-z\d]{2})(?=[A-Z][a-z\d])/)
-    .every((part) => part.length <= 30 && /^(?:[A-Z]*\d{0,2}[A-Z]*|[A-Z]?[a-z]*\d{0,2}[a-z]*)$/.test(part))
+    .split(/[-_.]|(?<=[a-z\d])(?=[A-Z][a-z\d])/)
+    .every(
+      (part) => part.length <= 30 && /^(?:\w{0,5}|[A-Z]*\d{0,2}[A-Z]*|[A-Z]?[a-z]*\d{0,2}[a-z]*)$/.test(part),
+    )
 
 /** A path that a file names, in quotes, if it looks like the path of a file with settings. */
 export const shownPath = (path: string): string =>
