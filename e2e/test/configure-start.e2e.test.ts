@@ -57,6 +57,7 @@ metadata-server.raft-election-tick = 3\n${snapshots}aws-allow-http = true\nsnaps
   `advertised-address = "https://127.0.0.1:5122"\n${tls}mode = "require"\nrequire-client-auth = true\nallowed-subject-names = ["*"]`,
 ]
 
+// In their own network, the servers can use the default ports and reach no other host.
 describe.skipIf(skippedFor(whyNoOwnNetwork())).each(availableVersions())(
   'the start of Restate %s',
   (version) => {

@@ -63,6 +63,7 @@ interface ComposeService {
   readonly volumes: readonly { readonly source: string; readonly target: string }[]
 }
 
+// Needs Compose, but no Docker engine.
 it.skipIf(lacks('docker-compose'))(
   'gives the settings that Compose gives, or refuses',
   { timeout },
@@ -230,6 +231,7 @@ data:
 `,
 }
 
+// Needs Helm, but no cluster.
 it.skipIf(lacks('helm'))('gives the settings that Helm gives, or refuses', { timeout }, async () => {
   const value = oneOf(
     'a',
