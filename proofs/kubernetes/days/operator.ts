@@ -94,7 +94,8 @@ const denyScaleDown = async (stage: Stage): Promise<void> => {
 const untilAdvisedToProvision = (stage: Stage): Promise<void> =>
   until('check shows how to provision the new cluster', async () => {
     const { all } = await stage.shell(`restate-preflight check -n ${namespace} || true`)
-    return all.includes('restatectl provision')
+    // The command can be wrapped.
+    return /restatectl[\s\\]+provision/.test(all)
   })
 
 const assertAllIsRead = async (stage: Stage): Promise<void> => {
