@@ -23,7 +23,10 @@ export interface Scene {
   readonly limits?: readonly OutageLimit[]
 }
 
+/** The deployment before the release. */
 export const first: Deployment = deployment({ createdAt: at(-86_400), revisions: [7] })
+
+/** The deployment of the release. */
 export const second: Deployment = deployment({
   id: 'dp_2',
   address: 'http://cart-v8:9080/',
