@@ -12,10 +12,15 @@ import {
   withFacts,
 } from '@restate-preflight/core/host'
 import type { CallGroup } from '@restate-preflight/core/model'
-import type { Watch } from './evidence.ts'
 import { hasFixedAddress, isUnregistered, type ServiceRelease } from './release.ts'
 import { registeredSecondsOf } from './rollout.ts'
 import type { Downtime } from './verify-report.ts'
+
+/** The time since the overlap, and whether the run has a smoke test. */
+interface Watch {
+  readonly aloneSeconds: number
+  readonly smoke?: object | undefined
+}
 
 /** A downtime, and the snapshot as it would be without it. */
 interface Start {
