@@ -17,8 +17,18 @@ const busyAt = async (minute: number): Promise<Report> => {
   const services = Array.from({ length: 100 }, (_, index): ServiceTraffic => {
     const counts = [...hash('sha256', `${minute} ${index}`, 'buffer')]
     return {
-      ...{ service: `Service${index}`, revision: 1, address: null, state: 'fine', problem: null },
-      ...{ calls: 9, failed: 0, open: 0, medianMs: 1, p90Ms: 2, perMinute: 1, isEstimate: false },
+      service: `Service${index}`,
+      revision: 1,
+      address: null,
+      state: 'fine',
+      problem: null,
+      calls: 9,
+      failed: 0,
+      open: 0,
+      medianMs: 1,
+      p90Ms: 2,
+      perMinute: 1,
+      isEstimate: false,
       series: { calls: counts.slice(0, 15), failed: [], medianMs: counts.slice(-15) },
     }
   })

@@ -16,8 +16,19 @@ import { overviewPage } from './overview.ts'
 import { servicePage } from './service.ts'
 
 const add: HandlerTraffic = {
-  ...{ service: 'Cart', handler: 'add', state: 'fine', problem: null, isRetained: true, errors: [] },
-  ...{ calls: 90, failed: 9, open: 0, medianMs: 40, p90Ms: 80, perMinute: 6, isEstimate: false },
+  service: 'Cart',
+  handler: 'add',
+  state: 'fine',
+  problem: null,
+  isRetained: true,
+  errors: [],
+  calls: 90,
+  failed: 9,
+  open: 0,
+  medianMs: 40,
+  p90Ms: 80,
+  perMinute: 6,
+  isEstimate: false,
   series: { calls: [45, 45], failed: [0, 9], medianMs: [40, 40] },
 }
 
