@@ -1,6 +1,7 @@
 import { mkdtempSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { stripVTControlCharacters } from 'node:util'
 import { restateBinary, restatectlBinary } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
 import { binary, fixture, type Report } from './preflight.ts'
@@ -40,7 +41,7 @@ let folder: string | undefined
 
 /** Tries again, as an operator would, while nodes start, elect leaders or move partitions. Invalid commands fail immediately. */
 const run = async (command: string, ignoresErrors: boolean, attempts = 30): Promise<void> => {
-  const { exitCode, stdout, stderr } = await execa('sh', ['-c', command], {
+  const { exitCode, ...printed } = await execa('sh', ['-c', command], {
     cwd: (folder ??= mkdtempSync(fixture('advice-'))),
     env: {
       PATH: `${dirname(restatectlBinary())}:${dirname(restateBinary())}:${dirname(binary())}:${process.env['PATH']}`,
@@ -50,6 +51,9 @@ const run = async (command: string, ignoresErrors: boolean, attempts = 30): Prom
     reject: false,
     timeout: 120_000,
   })
+  // Restate's CLI also colors its errors in a pipe.
+  const stdout = stripVTControlCharacters(printed.stdout)
+  const stderr = stripVTControlCharacters(printed.stderr)
   // It also returns 0 after some failures.
   if (exitCode === 0 && !/^\s*(\[ERR\]|❌)|\bERROR\b/m.test(`${stdout}\n${stderr}`)) return
   const errors = stderr.match(/^Error: .*/gm) ?? ['']
