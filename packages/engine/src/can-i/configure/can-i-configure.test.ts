@@ -143,3 +143,21 @@ describe('the running settings', () => {
     expect(blockers).toMatchObject(keys.map((key) => ({ key, rule: 'cut-off-from-data' })))
   })
 })
+
+it.each([
+  ['waiting', [expect.stringContaining('The RestateCluster shop is not Ready: FailedReconcile.')]],
+  ['ready', []],
+] as const)('keeps its answer, and notes only what blocks the operator (%s)', async (state, expected) => {
+  const resource = {
+    kind: 'RestateCluster',
+    name: 'shop',
+    namespace: null,
+    state,
+    reason: 'FailedReconcile',
+    explanation: null,
+    since: '2026-01-01T00:00:00.000Z',
+  } as const
+  const pods = { pods: [], error: null, operator: { resources: [resource], unread: [] } }
+  const { answer, notes } = await ask({ given: n1, cluster: cluster().set(facts.pods, pods) })
+  expect([answer, notes.filter((note) => note.includes('operator'))]).toEqual(['yes', expected])
+})

@@ -15,6 +15,7 @@ import { reportSchemaVersion } from '../../report/report.ts'
 import { signalExitCode } from '../../report/verdict.ts'
 import { everyRunReads, type SnapshotSource } from '../../source.ts'
 import { exitCodeByAnswer } from '../nodes/build-can-i-report.ts'
+import { operatorNotes } from '../operator-notes.ts'
 import { compareWithCluster } from './compare-with-cluster.ts'
 import type { CanIConfigureReport, SettingProblem } from './configure-report.ts'
 import type { Examination } from './examination.ts'
@@ -77,6 +78,7 @@ export const canIConfigure = async (input: CanIConfigureInput): Promise<CanIConf
     accepted,
     notes: [
       ...distinct(comparisons.flatMap(({ notes }) => notes)),
+      ...(snapshot === undefined ? [] : operatorNotes(snapshot)),
       ...(isRefused && source !== null ? ['The settings were not compared with the cluster.'] : []),
       ...distinct(examinations.flatMap(({ notes }) => notes)),
       ...needless.map((key) => `--accept ${key} matches no problem.`),

@@ -1,5 +1,4 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
-import { notReadyText } from '@restate-preflight/core/helpers'
 import { neededFacts } from '@restate-preflight/core/host'
 import { abortCause } from '../../abort-cause.ts'
 import { repeatUntil } from '../../drive/repeat-until.ts'
@@ -10,6 +9,7 @@ import { reportSchemaVersion } from '../../report/report.ts'
 import { signalExitCode } from '../../report/verdict.ts'
 import { everyRunReads } from '../../source.ts'
 import { exitCodeByAnswer } from '../nodes/build-can-i-report.ts'
+import { operatorNotes } from '../operator-notes.ts'
 import { checksOfRegistry } from './custom-checks.ts'
 import type { CanIDeploymentReport } from './deployment-report.ts'
 import { judgeRegister } from './judge-register.ts'
@@ -68,15 +68,6 @@ export const canIDeployment = async (input: CanIDeploymentInput): Promise<CanIDe
     unused: judged.unused,
   }
 }
-
-/** Restate itself would accept the registration, so the answer stays. */
-const operatorNotes = (snapshot: Snapshot): readonly string[] =>
-  (valueOf(snapshot, facts.pods)?.operator?.resources ?? [])
-    .filter(({ kind, state }) => kind === 'RestateCluster' && state !== 'ready')
-    .map(
-      (cluster) =>
-        `The operator currently registers no version with \`register.cluster\`. ${notReadyText(cluster)}`,
-    )
 
 interface DeploymentAttempt {
   readonly judged: DeploymentAnswer
