@@ -3,6 +3,7 @@ import type { Day } from './day.ts'
 import { hungNodes } from './hung-nodes.ts'
 import { lostMachineOfAll, lostMachineOfOne, lostMachineOfThree } from './lost-machine.ts'
 import { operatorObjects } from './operator.ts'
+import { operatorScaling } from './operator-scaling.ts'
 import { appliedTemplate, renewedCertificate } from './renewed-certificate.ts'
 
 /** The days on which the guard must not become the outage, by their names for `--scenario`. Each has a new cluster. */
@@ -15,4 +16,5 @@ export const days: ReadonlyMap<string, Day> = new Map([
   ['renewed-certificate', renewedCertificate],
   ['applied-template', appliedTemplate],
   ['operator-objects', operatorObjects],
+  ['operator-scaling', operatorScaling],
 ])

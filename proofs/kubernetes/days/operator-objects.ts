@@ -12,7 +12,12 @@ export interface ClusterSpec {
   readonly compute: { readonly replicas: number }
   /** The text of config.toml. */
   readonly config: string
-  readonly security?: object
+  readonly storage: { readonly storageRequestBytes: number }
+  readonly security?: { readonly networkPeers: Readonly<Record<string, readonly Peer[]>> }
+}
+
+interface Peer {
+  readonly podSelector: { readonly matchLabels: Readonly<Record<string, string>> }
 }
 
 /** The `RestateCluster` as Kubernetes returns it. */
@@ -23,6 +28,8 @@ export interface StoredCluster {
 
 export const operatorImage = restateImage('1.8.1')
 
+export const labels = { 'app.kubernetes.io/name': 'restate', 'app.kubernetes.io/instance': namespace }
+
 export const cluster = {
   apiVersion: 'restate.dev/v1',
   kind: 'RestateCluster',
@@ -32,7 +39,7 @@ export const cluster = {
 /** The objects of the `RestateCluster`. It owns all of them, including the namespace. */
 export const objectsOf = ({
   metadata: { uid, annotations },
-  spec: { compute, config },
+  spec: { compute, config, storage },
 }: StoredCluster): readonly object[] => {
   const owner = { apiVersion: cluster.apiVersion, kind: cluster.kind, name: namespace, uid, controller: true }
   const object = (apiVersion: string, kind: string, name: string, fields: object = {}): object => ({
@@ -67,20 +74,19 @@ export const objectsOf = ({
         podManagementPolicy: 'Parallel',
         // These include the last applied configuration, so each change with `kubectl apply` restarts all pods.
         template: { metadata: { labels, annotations }, spec: pod(configName) },
-        volumeClaimTemplates: [claim],
+        volumeClaimTemplates: [claim(storage.storageRequestBytes)],
       },
     }),
   ]
 }
 
-const labels = { 'app.kubernetes.io/name': 'restate', 'app.kubernetes.io/instance': namespace }
 /** Unlike in Restate's chart, no port of the container is named `node`. */
 const ports = { ingress: 8080, admin: 9070, metrics: 5122 }
 
-const claim = {
+const claim = (bytes: number): object => ({
   metadata: { name: 'storage', labels },
-  spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
-}
+  spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: String(bytes) } } },
+})
 
 const pod = (configName: string): object => ({
   serviceAccountName: 'restate',

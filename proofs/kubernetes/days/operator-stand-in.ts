@@ -1,9 +1,19 @@
-/** Does what restate-operator 2.8.1 does with a `RestateCluster`, but only when it is called. */
+/** Does what restate-operator 2.8.1 does with its resources, but only when it is called. */
+import { randomUUID } from 'node:crypto'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import type { CounterService } from '@restate-preflight/local-cluster/harness'
+import { operatorDefinitions } from '@restate-preflight/local-cluster/kubernetes'
+import { register } from '../restate.ts'
 import { namespace, type Stage } from '../stage.ts'
 import { denialOf } from './day.ts'
-import { cluster, type ClusterSpec, objectsOf, type StoredCluster } from './operator-objects.ts'
+import {
+  cluster,
+  type ClusterSpec,
+  objectsOf,
+  operatorImage,
+  type StoredCluster,
+} from './operator-objects.ts'
 
 /** How long the operator waits after an error. */
 export const retryMs = 30_000
@@ -15,6 +25,17 @@ export interface Readiness {
   readonly message: string
 }
 
+/** Creates a `RestateCluster` with new volumes. `settings` are further sections of its config.toml. It is not provisioned yet. */
+export const createCluster = async (stage: Stage, replicas: number, settings = ''): Promise<void> => {
+  const { kubernetes } = stage
+  await kubernetes.addImage(operatorImage)
+  for (let pod = 0; pod < replicas; pod += 1) await kubernetes.addVolume(randomUUID())
+  await kubernetes.apply(operatorDefinitions)
+  await kubernetes.kubectlUntilItWorks('delete', 'restateclusters,restatedeployments', '--all')
+  const spec = { compute: { replicas }, storage: { storageRequestBytes: 2 ** 29 }, config: config + settings }
+  await applyCluster(stage, spec)
+}
+
 /** A client-side `kubectl apply`, which restarts all pods. */
 export const applyCluster = async (stage: Stage, spec: ClusterSpec): Promise<Readiness> => {
   await stage.kubernetes.apply([{ ...cluster, spec }])
@@ -22,20 +43,34 @@ export const applyCluster = async (stage: Stage, spec: ClusterSpec): Promise<Rea
 }
 
 /** A `kubectl patch`, which leaves the pod template as it is. */
-export const patchReplicas = async (stage: Stage, replicas: number): Promise<Readiness> => {
-  await patch(stage, { spec: { compute: { replicas } } })
+export const patchCluster = async (stage: Stage, spec: Partial<ClusterSpec>): Promise<Readiness> => {
+  await patch(stage, { spec })
+  // The claims of a StatefulSet cannot change, so the operator replaces it, and leaves its pods running.
+  if (spec.storage !== undefined) await stage.kubectl('delete', 'statefulset/restate', '--cascade=orphan')
   return reconcile(stage)
+}
+
+/** Applies the `RestateDeployment` of this service. It is only registered while the `RestateCluster` is Ready. */
+export const release = async (stage: Stage, service: CounterService): Promise<void> => {
+  const isReady = (await storedCluster(stage)).status?.conditions[0]?.status === 'True'
+  if (isReady) await register(service)
+  const ready = isReady
+    ? { status: 'True', reason: 'Deployed' }
+    : { status: 'False', reason: 'ClusterNotReady' }
+  await stage.kubernetes.apply([
+    {
+      apiVersion: 'restate.dev/v1beta1',
+      kind: 'RestateDeployment',
+      metadata: { name: 'counter', namespace },
+      spec: { restate: { register: { cluster: namespace } } },
+      status: { conditions: [{ type: 'Ready', ...ready, lastTransitionTime: new Date().toISOString() }] },
+    },
+  ])
 }
 
 /** Applies the objects of the `RestateCluster`, and writes its condition. */
 export const reconcile = async (stage: Stage): Promise<Readiness> => {
-  const stored = JSON.parse(
-    await stage.kubectl('get', 'restatecluster', namespace, '-o', 'json'),
-  ) as StoredCluster & {
-    readonly status?: {
-      readonly conditions: readonly (Readiness & { readonly lastTransitionTime: string })[]
-    }
-  }
+  const stored = await storedCluster(stage)
   const file = join(stage.cwd, 'operator.json')
   await writeFile(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objectsOf(stored) }))
   const denial = await denialOf(
@@ -57,6 +92,20 @@ export const reconcile = async (stage: Stage): Promise<Readiness> => {
   await patch(stage, { status: { conditions: [{ type: 'Ready', ...ready, lastTransitionTime }] } })
   return ready
 }
+
+const config = `auto-provision = false
+disable-telemetry = true
+rocksdb-total-memory-size = "256MB"
+[metadata-client]
+addresses = ["http://restate-cluster:5122"]
+`
+
+interface ReconciledCluster extends StoredCluster {
+  readonly status?: { readonly conditions: readonly (Readiness & { readonly lastTransitionTime: string })[] }
+}
+
+const storedCluster = async (stage: Stage): Promise<ReconciledCluster> =>
+  JSON.parse(await stage.kubectl('get', 'restatecluster', namespace, '-o', 'json')) as ReconciledCluster
 
 const readinessOfPods = async (stage: Stage, { compute }: ClusterSpec): Promise<Readiness> => {
   const ready = Number(

@@ -1,63 +1,56 @@
 import assert from 'node:assert/strict'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Report } from '@restate-preflight/engine'
-import { until } from '@restate-preflight/local-cluster/harness'
-import { operatorDefinitions, provisionRestate } from '@restate-preflight/local-cluster/kubernetes'
+import { defaultVersion, serverBinary } from '@restate-preflight/local-cluster'
+import { type CounterService, until } from '@restate-preflight/local-cluster/harness'
+import { provisionRestate } from '@restate-preflight/local-cluster/kubernetes'
 import { globalKinds, openDashboard } from '../chart.ts'
 import { observe } from '../observer.ts'
 import { summaryOf, violationsOf } from '../outcome.ts'
-import { register, untilSettled } from '../restate.ts'
+import { untilSettled } from '../restate.ts'
 import { blocksOf, namespace, partitions, podNames, type Stage } from '../stage.ts'
-import { assertProtected, type Day, installChartWith, uidsOf } from './day.ts'
-import { operatorImage } from './operator-objects.ts'
-import { applyCluster, patchReplicas, reconcile, retryMs } from './operator-stand-in.ts'
-
-const config = `auto-provision = false
-disable-telemetry = true
-rocksdb-total-memory-size = "256MB"
-[metadata-client]
-addresses = ["http://restate-cluster:5122"]
-`
+import { assertProtected, type Day, denialOf, installChartWith, recordStops, uidsOf } from './day.ts'
+import type { ClusterSpec } from './operator-objects.ts'
+import { enforcePolicies } from './operator-policies.ts'
+import {
+  applyCluster,
+  createCluster,
+  patchCluster,
+  reconcile,
+  release,
+  retryMs,
+} from './operator-stand-in.ts'
 
 /** The command, `serve` and the guard work with the objects of restate-operator, and with the requests that it sends. */
 export const operatorObjects: Day = async (stage, service) => {
-  const { kubernetes } = stage
-  await kubernetes.addImage(operatorImage)
-  for (const pod of podNames) await kubernetes.addVolume(`storage-${pod}`)
-  await kubernetes.apply(operatorDefinitions)
-  await kubernetes.kubectlUntilItWorks('get', 'restateclusters,restatedeployments')
-  const spec = { compute: { replicas: 3 }, config }
-  assert.equal((await applyCluster(stage, spec)).status, 'False')
+  await createCluster(stage, 3)
+  await using _policies = await enforcePolicies(stage)
   await untilAdvisedToProvision(stage)
-  await provisionRestate(kubernetes, { namespace, partitions })
-  await installChartWith(stage, 'serve.persistence.enabled=false,guard.failurePolicy=Fail')
+  await provisionRestate(stage.kubernetes, { namespace, partitions })
   await untilSettled(stage)
-  await register(service)
   assert.equal((await reconcile(stage)).status, 'True')
+  await release(stage, service)
   await assertAllIsRead(stage)
+
+  // As in the guide, the chart comes first, so that it guards the restart that opens the ports.
+  await installChartWith(stage, 'serve.persistence.enabled=false,guard.failurePolicy=Fail')
+  assert.match(
+    (await denialOf(stage, 'delete', 'pod', 'restate-0', '--dry-run=server')) ?? '',
+    /networkPeers/,
+  )
+  const outcome = await observe(stage, async (scene) => {
+    assert.notEqual((await applyCluster(stage, await withPeersOfGuide(stage))).status, 'Unknown')
+    await scene.untilReplaced(podNames)
+  })
+  assert.deepEqual(violationsOf(outcome), [], summaryOf(outcome))
+  await untilSettled(stage)
+  assert.equal((await reconcile(stage)).status, 'True')
   await openDashboard(stage)
   const asServe = `--as=system:serviceaccount:${namespace}:restate-preflight-serve`
   await stage.kubectl('get', 'restatecluster', namespace, asServe)
   await stage.kubectl('get', 'restatedeployments', '--all-namespaces', asServe)
-  await denyScaleDown(stage)
-
-  // To resize the volumes, the operator replaces the StatefulSet, and leaves its pods running.
-  await stage.kubectl('delete', 'statefulset/restate', '--cascade=orphan')
-  await kubernetes.signal('SIGSTOP', '-n', namespace, 'restate-2')
-  await assertProtected(stage, 'restate-0')
-  await kubernetes.signal('SIGCONT', '-n', namespace, 'restate-2')
-  assert.notEqual((await reconcile(stage)).status, 'Unknown')
-  await untilSettled(stage)
-
-  const outcome = await observe(stage, async (scene) => {
-    const node = [{ podSelector: { matchLabels: { 'reads-restate-nodes': 'true' } } }]
-    assert.notEqual(
-      (await applyCluster(stage, { ...spec, security: { networkPeers: { node } } })).status,
-      'Unknown',
-    )
-    await scene.untilReplaced(podNames)
-  })
-  assert.deepEqual(violationsOf(outcome), [], summaryOf(outcome))
+  await denyScaleDown(stage, service)
+  await denyScaleDownWithNewVolumes(stage)
 
   await stage.kubectl('delete', 'restatecluster', namespace)
   await stage.kubectl('wait', `namespace/${namespace}`, '--for=delete', '--timeout=5m')
@@ -70,15 +63,23 @@ export const operatorObjects: Day = async (stage, service) => {
   return `new network peers: ${summaryOf(outcome).trim()}`
 }
 
+const withPeersOfGuide = async (stage: Stage): Promise<ClusterSpec> => {
+  const [peers] = await blocksOf('run-in-kubernetes.md', 'Open the ports')
+  const preview = ['--type=merge', '--dry-run=server', '-o', 'jsonpath={.spec}']
+  const patched = await stage.kubectl('patch', 'restatecluster', namespace, '-p', peers, ...preview)
+  return JSON.parse(patched) as ClusterSpec
+}
+
 /** The user's command succeeds, so `check` must show the denial and the way back. */
-const denyScaleDown = async (stage: Stage): Promise<void> => {
+const denyScaleDown = async (stage: Stage, service: CounterService): Promise<void> => {
   const check = async (): Promise<Report> =>
     JSON.parse(
       (await stage.shell(`restate-preflight check services/operator-ready -n ${namespace} -o json || true`))
         .stdout,
     ) as Report
   const pods = await uidsOf(stage, podNames)
-  assert.match((await patchReplicas(stage, 2)).message, /allow-replicas/)
+  assert.match((await patchCluster(stage, { compute: { replicas: 2 } })).message, /allow-replicas/)
+  await release(stage, service)
   for (let retry = 0; retry < 2; retry += 1) {
     await delay(retryMs)
     assert.equal((await reconcile(stage)).reason, 'FailedReconcile')
@@ -86,9 +87,41 @@ const denyScaleDown = async (stage: Stage): Promise<void> => {
   const { findings, gate } = await check()
   assert.match(findings[0]?.details ?? '', /registers no new service versions.*spec\.compute\.replicas/)
   assert.equal(gate.exitCode, 1)
-  assert.equal((await patchReplicas(stage, 3)).status, 'True')
+  for (const [command, reason] of [
+    [`verify --since ${new Date().toISOString()} --wait 2s`, /counter is not Ready: ClusterNotReady/],
+    [
+      `can-i configure - --server ${serverBinary(defaultVersion)} <<< 'cluster-name = "restate"'`,
+      /FailedReconcile/,
+    ],
+  ] as const)
+    assert.match(
+      (await stage.shell(`restate-preflight ${command} -n ${namespace} -o json || true`)).all,
+      reason,
+    )
+  assert.equal((await patchCluster(stage, { compute: { replicas: 3 } })).status, 'True')
+  await release(stage, service)
   assert.equal((await check()).verdict, 'ok')
   assert.deepEqual(await uidsOf(stage, podNames), pods)
+}
+
+/** The new StatefulSet already has fewer replicas, so the guard only sees the deletion of a pod that could safely restart. */
+const denyScaleDownWithNewVolumes = async (stage: Stage): Promise<void> => {
+  const pods = await uidsOf(stage, podNames)
+  const stops = await recordStops(stage)
+  const change = { compute: { replicas: 2 }, storage: { storageRequestBytes: 2 ** 30 } }
+  assert.notEqual((await patchCluster(stage, change)).status, 'Unknown')
+  await until('the StatefulSet has tried to delete a pod', async () => (await stops()).length > 0)
+  assert.equal(await stage.kubectl('get', 'pods', ...podNames, '-o', 'jsonpath={..deletionTimestamp}'), '')
+  await patchCluster(stage, { compute: { replicas: 3 } })
+  await untilSettled(stage)
+  assert.deepEqual(await uidsOf(stage, podNames), pods)
+
+  // The pods stay guarded in the moment without a StatefulSet.
+  await stage.kubectl('delete', 'statefulset/restate', '--cascade=orphan')
+  await stage.kubernetes.signal('SIGSTOP', '-n', namespace, 'restate-2')
+  await assertProtected(stage, 'restate-0')
+  await stage.kubernetes.signal('SIGCONT', '-n', namespace, 'restate-2')
+  assert.notEqual((await reconcile(stage)).status, 'Unknown')
 }
 
 const untilAdvisedToProvision = (stage: Stage): Promise<void> =>
