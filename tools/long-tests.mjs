@@ -34,6 +34,7 @@ export const longTests = {
     'test/containers.test.ts',
     'test/nothing-left.test.ts',
     'test/processes.test.ts',
+    'test/ready.test.ts',
   ],
   'packages/server': ['src/alerts/alerts.test.ts'],
   'packages/testkit': ['test/lifecycle-properties.test.ts', 'test/what-if.test.ts'],

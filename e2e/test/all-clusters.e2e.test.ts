@@ -10,8 +10,8 @@ interface AllClusters {
 }
 
 it('all configured clusters are reported, worst first, even if one is stopped', async () => {
-  await using shop = await startCluster({ driver: 'processes', nodes: 1 })
-  await using staging = await startCluster({ driver: 'processes', nodes: 1 })
+  await using shop = await startCluster({ nodes: 1 })
+  await using staging = await startCluster({ nodes: 1 })
   await Promise.all([shop, staging].map((cluster) => cluster.provision({ partitions: 1 })))
   await shop.waitUntilServing({ settled: false })
   await staging.node('n1').kill()

@@ -81,7 +81,6 @@ describe.skipIf(skippedFor(whyNoCuts()))('a broken link between two nodes', () =
 
 it('fails if no node has the ingress role', async () => {
   await using cluster = await startCluster({
-    driver: 'processes',
     nodes: [{ roles: ['admin', 'metadata-server', 'worker', 'log-server'] }],
   })
   await cluster.provision()
@@ -93,7 +92,7 @@ it('fails if no node has the ingress role', async () => {
 })
 
 it('probes as the configuration says: through a URL with a token, or not at all', async () => {
-  await using cluster = await startCluster({ driver: 'processes', nodes: 1 })
+  await using cluster = await startCluster({ nodes: 1 })
   await cluster.provision({ partitions: 2 })
   await cluster.waitUntilServing({ settled: false })
   await using proxy = createServer(tokenProxy(cluster.node('n1').ingressUrl, 's3same'))
@@ -120,7 +119,7 @@ it('probes as the configuration says: through a URL with a token, or not at all'
 it.each(availableVersions())(
   'gets an answer from each partition of Restate %s, and appends to no log',
   async (version) => {
-    await using cluster = await startCluster({ driver: 'processes', version, nodes: 1 })
+    await using cluster = await startCluster({ version, nodes: 1 })
     await cluster.provision({ partitions: 4 })
     await cluster.waitUntilServing({ settled: false })
     const tails = async (): Promise<readonly number[]> =>

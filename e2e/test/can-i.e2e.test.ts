@@ -76,7 +76,7 @@ describe('stopping nodes of a cluster of three', () => {
 describe('a cluster that was provisioned with one node, and grew to three', () => {
   let cluster: LocalCluster
   beforeAll(async () => {
-    cluster = await startCluster({ driver: 'processes', nodes: [{}, { deferred: true }, { deferred: true }] })
+    cluster = await startCluster({ nodes: [{}, { deferred: true }, { deferred: true }] })
     await cluster.provision({ node: 'n1', logReplication: 1, partitionReplication: 1 })
     await Promise.all(['n2', 'n3'].map((name) => cluster.node(name).start()))
     await cluster.waitUntilServing({ settled: false })
@@ -109,8 +109,6 @@ describe('a cluster with one replica of each partition, whose nodes differ', () 
     cluster = await startCluster({ driver: 'processes', nodes: [{ env }, {}, {}] })
     await cluster.provision({ partitions, logReplication: 2, partitionReplication: 1 })
     await cluster.waitUntilServing()
-    // A log that was created before the third log server joined can keep its first segment while it is idle.
-    await cluster.restatectl(['logs', 'reconfigure', '--log-id', `0-${partitions - 1}`])
   })
   afterAll(async () => {
     await cluster.stop()

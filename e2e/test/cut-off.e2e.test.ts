@@ -101,8 +101,8 @@ describe.skipIf(reason !== undefined)(
 describe('two separately provisioned nodes with the same cluster name', () => {
   it('are a split with both fingerprints, without advice to provision', async () => {
     const clusterName = 'local-split'
-    await using first = await startCluster({ driver: 'processes', clusterName, nodes: [{ name: 'n1' }] })
-    await using second = await startCluster({ driver: 'processes', clusterName, nodes: [{ name: 'n2' }] })
+    await using first = await startCluster({ clusterName, nodes: [{ name: 'n1' }] })
+    await using second = await startCluster({ clusterName, nodes: [{ name: 'n2' }] })
     const all = [...first.addresses, ...second.addresses].join(',')
     const watching = observe(all, {
       until: ({ cluster, nodes }) =>

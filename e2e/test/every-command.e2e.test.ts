@@ -8,10 +8,10 @@ import {
   developerAt,
   findFreePorts,
   type LocalCluster,
+  selectedDriver,
   serverBinary,
   serveServices,
   startCluster,
-  whyNoContainers,
 } from '@restate-preflight/local-cluster'
 import { type Context, service, TerminalError } from '@restatedev/restate-sdk'
 import { execa } from 'execa'
@@ -37,15 +37,12 @@ const run = async (line: string, exitCode: number, text: RegExp): Promise<string
   return shown
 }
 
-const driver = (await whyNoContainers()) === undefined ? 'containers' : 'processes'
-
-describe(`three nodes in ${driver}`, () => {
+describe(`three nodes in ${selectedDriver()}`, () => {
   let cluster: LocalCluster
   let at: string
   let checked: string
   beforeAll(async () => {
     cluster = await startCluster({
-      driver,
       nodes: [0, 1, 2].map((ordinal) => ({ name: `restate-${ordinal}` })),
     })
     at = `-s ${cluster.addresses[0]}`

@@ -8,7 +8,7 @@ describe('a check of a real cluster', () => {
   let address = ''
 
   beforeAll(async () => {
-    cluster = await startCluster({ driver: 'processes', nodes: 1 })
+    cluster = await startCluster({ nodes: 1 })
     address = cluster.addresses[0] ?? ''
     await cluster.provision()
     await cluster.waitUntilServing({ settled: false })

@@ -41,7 +41,7 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'preflight-install-'))
   source = join(folder, 'repository')
   await copyRepository(source)
-  cluster = await startCluster({ driver: 'processes', nodes: 1 })
+  cluster = await startCluster({ nodes: 1 })
   await cluster.provision({ partitions: 1 })
 })
 

@@ -11,7 +11,7 @@ describe('a cluster during its lifecycle', () => {
   let address = ''
 
   beforeAll(async () => {
-    cluster = await startCluster({ driver: 'processes', nodes: 3, clusterName: 'shop' })
+    cluster = await startCluster({ nodes: 3, clusterName: 'shop' })
     address = cluster.addresses[0] ?? ''
   })
   afterAll(() => cluster.stop())

@@ -101,7 +101,7 @@ describe('the metadata of a real cluster', () => {
   const partitions = ['0', '1'].map((id) => ({ kind: 'partition', id }))
 
   beforeAll(async () => {
-    cluster = await startCluster({ driver: 'processes', nodes: 3 })
+    cluster = await startCluster({ nodes: 3 })
     address = cluster.addresses[2] ?? ''
   })
   afterAll(async () => {

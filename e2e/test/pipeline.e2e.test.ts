@@ -39,7 +39,7 @@ describe('a real cluster in a pipeline', () => {
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'preflight-pipeline-'))
-    cluster = await startCluster({ driver: 'processes', nodes: 3 })
+    cluster = await startCluster({ nodes: 3 })
     address = cluster.addresses[0] ?? ''
     await cluster.provision({ partitions: 4 })
   })
@@ -73,7 +73,7 @@ describe('a real cluster in a pipeline', () => {
     const names = [live.cluster.name ?? '', ...live.cluster.nodes.flatMap(({ name }) => name ?? [])]
     const text = JSON.stringify(replayed)
     expect(names.filter((name) => new RegExp(`(?<![\\w-])${name}(?![\\w-])`).test(text))).toEqual([])
-    expect(text).not.toContain('127.0.0.1')
+    expect(text).not.toContain(new URL(cluster.node('n1').address).hostname)
   })
 
   it('is captured with facts that no check needs, within the given size', async () => {

@@ -57,7 +57,7 @@ describe.skipIf(skip !== undefined)(
       ;({ alerts } = webhook)
       ;({ active } = manager)
       notified = onCall.alerts
-      cluster = await startCluster({ driver: 'processes', nodes: 3 })
+      cluster = await startCluster({ nodes: 3 })
       await cluster.provision()
       await cluster.waitUntilServing({ settled: false })
       const settings = {

@@ -14,7 +14,6 @@ describe.concurrent('the settings of the nodes', () => {
       RESTATE_WORKER__DURABILITY_MODE: 'none',
     }
     await using cluster = await startCluster({
-      driver: 'processes',
       nodes: [{ name: 'n1' }, { name: 'n2', env: odd }, { name: 'n3' }],
     })
     await cluster.provision({ partitions: 1 })
@@ -45,7 +44,7 @@ describe.concurrent('the settings of the nodes', () => {
     skip,
   }) => {
     skip(lacksServer('1.6.2'))
-    await using cluster = await startCluster({ driver: 'processes', nodes: 2, version: '1.6.2' })
+    await using cluster = await startCluster({ nodes: 2, version: '1.6.2' })
     await cluster.provision({ partitions: 1 })
     await cluster.waitUntilServing({ settled: false })
     const [address = ''] = cluster.addresses

@@ -121,7 +121,7 @@ const compare = (version: keyof typeof stagesOf): void => {
   let simulated: SimulatedCluster
 
   beforeAll(async () => {
-    real = await startCluster({ driver: 'processes', nodes: 3, version })
+    real = await startCluster({ nodes: 3, version })
     simulated = await simulate({ nodes: 3, partitions, version, from: 'waiting' })
   })
   afterAll(async () => {

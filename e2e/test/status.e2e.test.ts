@@ -31,7 +31,7 @@ describe('a cluster of three nodes and 24 partitions', () => {
   let address = ''
 
   beforeAll(async () => {
-    cluster = await startCluster({ driver: 'processes', nodes: 3 })
+    cluster = await startCluster({ nodes: 3 })
     address = cluster.addresses[0] ?? ''
   })
   afterAll(() => cluster.stop())
@@ -225,7 +225,6 @@ describe('a cluster of three nodes and 24 partitions', () => {
 
 it('a node with a wrong metadata address gets no command to provision it', async () => {
   await using lonely = await startCluster({
-    driver: 'processes',
     nodes: [{ metadataAddresses: ['http://127.0.0.1:9'] }],
   })
   const { provisioning, lifecycle } = (await statusOf(lonely.addresses.join(','))).cluster

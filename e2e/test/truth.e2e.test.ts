@@ -23,7 +23,7 @@ import { stopAfterFailure } from '../src/stop-after-failure.ts'
 /** Exit 0 means that every partition has a leader that executes calls. Run in parallel, because the tests mostly wait. */
 describe.concurrent('a cluster that executes no calls', () => {
   it('fails if an active leader applies nothing', async () => {
-    await using cluster = await startCluster({ driver: 'processes', nodes: 1 })
+    await using cluster = await startCluster({ nodes: 1 })
     await cluster.provision()
     await cluster.waitUntilServing()
     const { ctl } = operatorOf(() => cluster)

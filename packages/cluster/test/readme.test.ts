@@ -26,7 +26,7 @@ it.each([
 })
 
 it('the examples read a real cluster', { timeout: 90_000 }, async () => {
-  const servers = await startCluster({ driver: 'processes', nodes: 1 })
+  const servers = await startCluster({ nodes: 1 })
   try {
     const [address = ''] = servers.addresses
     await servers.provision({ partitions: 2 })

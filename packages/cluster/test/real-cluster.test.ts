@@ -11,7 +11,7 @@ const budget = 12 * 3 + partitions + 10
 describe('a real cluster', () => {
   let servers: LocalCluster
   beforeAll(async () => {
-    servers = await startCluster({ driver: 'processes', nodes: 3 })
+    servers = await startCluster({ nodes: 3 })
   }, 60_000)
   afterAll(async () => {
     await servers.stop()
@@ -103,7 +103,6 @@ describe('a real cluster', () => {
 describe('a real cluster whose nodes have different roles', () => {
   it('has no missing facts because of that', { timeout: 60_000 }, async () => {
     await using servers = await startCluster({
-      driver: 'processes',
       nodes: [{ name: 'all' }, { name: 'worker', roles: ['worker'] }],
     })
     const worker = servers.node('worker').address

@@ -1,3 +1,4 @@
+import { completeLogs } from './complete-logs.ts'
 import type { Fleet } from './driver.ts'
 import { failed, runRestatectl } from './restatectl.ts'
 import { provision } from './provision.ts'
@@ -35,6 +36,7 @@ export class RunningCluster implements LocalCluster {
   readonly nodes: readonly LocalNode[]
   readonly addresses: readonly string[]
   readonly #parts: ClusterParts
+  #isFresh = true
   #stopped: Promise<void> | undefined
 
   constructor(parts: ClusterParts) {
@@ -58,11 +60,13 @@ export class RunningCluster implements LocalCluster {
     return provision(this, options)
   }
 
-  waitUntilServing(options: ServingOptions = {}): Promise<void> {
-    return waitUntilServing(this, options)
+  async waitUntilServing(options: ServingOptions = {}): Promise<void> {
+    await this.#completeLogsOnce(options)
+    await waitUntilServing(this, options)
   }
 
-  whileNothingMoves<T>(see: () => Promise<T>, options?: StillOptions): Promise<T> {
+  async whileNothingMoves<T>(see: () => Promise<T>, options?: StillOptions): Promise<T> {
+    await this.#completeLogsOnce(options)
     return whileNothingMoves(this, see, options)
   }
 
@@ -121,6 +125,14 @@ export class RunningCluster implements LocalCluster {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop()
+  }
+
+  /** Later, a log with few servers can be the fault that a test has provoked. */
+  async #completeLogsOnce(options: ServingOptions = {}): Promise<void> {
+    if (!this.#isFresh || this.nodes.length === 1) return
+    await waitUntilServing(this, { ...options, settled: false })
+    await completeLogs(this, options.timeoutMs)
+    this.#isFresh = false
   }
 
   async #stop(): Promise<void> {

@@ -1,4 +1,4 @@
-import type { DriverNode, Fleet } from './driver.ts'
+import { type DriverNode, type Fleet, selectedDriver } from './driver.ts'
 import { NodeStartError } from './health.ts'
 import { RunningCluster } from './running-cluster.ts'
 import { planCluster, type ClusterPlan } from './plan.ts'
@@ -28,16 +28,17 @@ export async function startCluster(options: LocalClusterOptions): Promise<LocalC
 
 async function launch(plan: ClusterPlan, options: LocalClusterOptions): Promise<LocalCluster> {
   options.signal?.throwIfAborted()
+  const { driver = selectedDriver() } = options
   const workspace = openWorkspace({
     baseDir: options.baseDir,
     keep: options.keep ?? false,
-    usesDocker: options.driver === 'containers',
+    usesDocker: driver === 'containers',
   })
   const stopping = new AbortController()
   const signal = AbortSignal.any([stopping.signal, ...(options.signal ? [options.signal] : [])])
   let fleet: Fleet | undefined
   try {
-    fleet = await DRIVERS[options.driver](plan, workspace, signal)
+    fleet = await DRIVERS[driver](plan, workspace, signal)
     await startAll(fleet.nodes.filter((node) => !node.deferred))
     signal.throwIfAborted()
   } catch (error) {
@@ -46,7 +47,7 @@ async function launch(plan: ClusterPlan, options: LocalClusterOptions): Promise<
     throw options.signal?.aborted === true ? options.signal.reason : error
   }
   const cluster = new RunningCluster({
-    driver: options.driver,
+    driver,
     name: plan.clusterName,
     tls: plan.tls,
     fleet,

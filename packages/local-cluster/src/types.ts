@@ -41,7 +41,8 @@ export interface FabricTls {
 }
 
 export interface LocalClusterOptions {
-  readonly driver: DriverName
+  /** Default: the variable `PREFLIGHT_DRIVER`, or else processes. Name a driver only if the test needs it. */
+  readonly driver?: DriverName
   /** The number of nodes, or the options of each one. Default 3. */
   readonly nodes?: number | readonly NodeOptions[]
   /** For nodes without a version. Default 1.8.1. */
@@ -181,7 +182,10 @@ export interface LocalCluster extends AsyncDisposable {
   node(name: string): LocalNode
   /** Provisions the cluster through one node, and verifies the result. */
   provision(options?: ProvisionOptions): Promise<void>
-  /** Waits until the nodes are alive, every partition has one leader and a log, and (by default) nothing changes. */
+  /**
+   * Waits until the nodes are alive, every partition has one leader and a log, and (by default) nothing changes. The first wait also gives
+   * each log all of its log servers.
+   */
   waitUntilServing(options?: ServingOptions): Promise<void>
   /**
    * Repeats `see` until nothing has changed during a run, and returns its result: the tables of the cluster are the same before and

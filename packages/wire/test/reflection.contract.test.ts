@@ -31,7 +31,7 @@ const at = (version: ServerVersion): Announced => {
 
 beforeAll(async () => {
   for (const version of availableVersions()) {
-    await using cluster = await startCluster({ driver: 'processes', nodes: 1, version })
+    await using cluster = await startCluster({ nodes: 1, version })
     announced.set(version, await reflectServer(cluster.node('n1').address))
   }
 }, 90_000)
