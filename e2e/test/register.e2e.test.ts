@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto'
-import { copyFile, writeFile } from 'node:fs/promises'
+import { copyFile, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import {
   type Developer,
@@ -24,7 +24,7 @@ import {
 import { execa } from 'execa'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { repository } from '../src/action-runner.ts'
-import { fixture, preflight } from '../src/preflight.ts'
+import { fixture, preflight, type Report } from '../src/preflight.ts'
 
 const nothing = async () => undefined
 const resources = new AsyncDisposableStack()
@@ -242,4 +242,59 @@ it('runs the custom check of the documentation on the registry as it would be', 
     blockers: [{ reason: 'the check acme/services-private would fail: Ledger is public' }],
   })
   expect(await ask((await ledger(true)).uri, '--config', config)).toMatchObject({ exitCode: 0 })
+})
+
+it('gives custom checks the metadata and the retention of a service, before and after it is registered', async () => {
+  const config = fixture('service-rules.json')
+  await copyFile(join(repository, 'docs/examples/service-rules.ts'), fixture('service-rules.mts'))
+  await writeFile(config, JSON.stringify({ plugins: ['./service-rules.mts'] }))
+  const version = (metadata: Record<string, string>, minutes: number) =>
+    serve(
+      service({ name: 'Owned', metadata, handlers: { nothing }, options: { journalRetention: { minutes } } }),
+    )
+  const [good, bad] = [await version({ owner: 'shop' }, 150), await version({}, 90)]
+  const problems = ['Owned has no owner', 'Owned keeps its journals for less than two hours']
+  for (const flags of [[], ['--manifest']]) {
+    expect(await ask(...flags, good.uri, '--config', config)).toMatchObject({ exitCode: 0 })
+    const refusal = JSON.stringify(await ask(...flags, bad.uri, '--config', config))
+    for (const problem of problems) expect(refusal).toContain(problem)
+  }
+  const foundAfter = async (endpoint: typeof good) => {
+    await developer.register(endpoint)
+    const { stdout } = await preflight([
+      'check',
+      'acme',
+      '--admin-url',
+      node.adminUrl,
+      '--config',
+      config,
+      '-o',
+      'json',
+    ])
+    const { findings } = JSON.parse(stdout) as Report
+    return findings
+      .map(({ summary }) => summary)
+      .filter((summary) => summary.startsWith('Owned'))
+      .toSorted()
+  }
+  expect(await foundAfter(good)).toEqual([])
+  expect(await foundAfter(bad)).toEqual(problems)
+})
+
+it('does not blame the Admin API for a misspelled fact', async () => {
+  const example = await readFile(join(repository, 'docs/examples/private-services.ts'), 'utf8')
+  await writeFile(fixture('misspelled.mts'), example.replace('of facts.services', 'of facts.servces'))
+  await writeFile(fixture('misspelled.json'), JSON.stringify({ plugins: ['./misspelled.mts'] }))
+  const { stdout } = await preflight([
+    'check',
+    'acme',
+    '-s',
+    node.address,
+    '--config',
+    fixture('misspelled.json'),
+  ])
+  const text = stdout.replaceAll(/\s+/g, ' ')
+  expect(text).toContain('servces')
+  expect(text).toContain('services, because their check has crashed')
+  expect(text).not.toContain('could not be read')
 })

@@ -1,6 +1,8 @@
 import { copyFile, mkdtemp, rm } from 'node:fs/promises'
+import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
+import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest'
 import { followPage, pageFile } from '../src/tutorial.ts'
 import { binary } from '../src/preflight.ts'
@@ -30,5 +32,11 @@ describe('the tutorial', () => {
     const followed = await followPage(page, { folder, env: { npm_config_offline: 'true' } })
     expect(followed).toMatch(/^✓ \S+ works /m)
     await expect(followed).toMatchFileSnapshot(page)
+
+    const compiler = createRequire(import.meta.url).resolve('typescript/bin/tsc')
+    const tsc = (...args: readonly string[]) =>
+      execa(process.execPath, [compiler, ...args], { cwd: folder, reject: false })
+    await tsc(...(/`npx tsc (--init.*?)`/.exec(followed)?.[1]?.split(' ') ?? []))
+    expect(await tsc()).toMatchObject({ exitCode: 0, stdout: '' })
   })
 })

@@ -43,6 +43,13 @@ export { releases } from './versions/releases.ts'
 export { rejectedDeployments } from './versions/service-protocol.ts'
 export { remediesFor, segmentAfter, unfreezeElections } from './what-if/index.ts'
 export { listNodes } from './words/node-names.ts'
-export { bytesText, dayMs, elapsed, formatDuration, periodText } from './words/quantities.ts'
+export {
+  bytesText,
+  dayMs,
+  elapsed,
+  formatDuration,
+  periodText,
+  restateDurationMs,
+} from './words/quantities.ts'
 export { isRecord } from './words/unknown-values.ts'
 export { firstOf, instantOf } from './words/words.ts'

@@ -1,5 +1,5 @@
 import { compareText } from '@restate-preflight/core'
-import { instantOf } from '@restate-preflight/core/host'
+import { instantOf, isRecord } from '@restate-preflight/core/host'
 import type { Deployment, Handler, Service, Subscription } from '@restate-preflight/core/model'
 import { base62Digits } from '../probes/invocation-id.ts'
 
@@ -22,10 +22,12 @@ interface RawService {
   readonly deployment_id: string
   readonly revision: number
   readonly public: boolean
+  readonly metadata?: unknown
   readonly handlers: readonly {
     readonly name: string
     readonly ty?: string
     readonly public?: boolean
+    readonly metadata?: unknown
     readonly journal_retention?: string | null
     readonly inactivity_timeout?: string | null
   }[]
@@ -68,11 +70,13 @@ export const registeredServicesIn = (body: unknown): readonly Service[] =>
       deployment: raw.deployment_id,
       revision: raw.revision,
       isPublic: raw.public,
+      ...metadataOf(raw),
       handlers: raw.handlers
         .map(({ name, ty = '', public: isPublic = raw.public, ...own }) => ({
           name,
           kind: handlerKinds.get(ty) ?? 'shared',
           isPublic,
+          ...metadataOf(own),
           ...(own.journal_retention != null && { journalRetention: own.journal_retention }),
           ...(own.inactivity_timeout != null && { inactivityTimeout: own.inactivity_timeout }),
         }))
@@ -84,6 +88,15 @@ export const registeredServicesIn = (body: unknown): readonly Service[] =>
       abortTimeout: raw.abort_timeout ?? null,
     }))
     .sort(byName)
+
+/** The metadata of a service or handler in the Admin API or in a manifest, unless it is empty. */
+export const metadataOf = ({ metadata }: { readonly metadata?: unknown }): Pick<Service, 'metadata'> => {
+  const entries = Object.entries(isRecord(metadata) ? metadata : {})
+    .filter((entry): entry is [string, string] => typeof entry[1] === 'string')
+    // Restate lists them in random order.
+    .sort(([a], [b]) => compareText(a, b))
+  return entries.length === 0 ? {} : { metadata: Object.fromEntries(entries) }
+}
 
 const serviceKinds = new Map<string, Service['kind']>([
   ['VirtualObject', 'virtual-object'],

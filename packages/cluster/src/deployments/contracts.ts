@@ -8,8 +8,10 @@ import {
   type Times,
 } from '@restate-preflight/core/host'
 import type { Handler, Json, Service } from '@restate-preflight/core/model'
+import { metadataOf } from '../admin/registry.ts'
 
 interface RawOptions {
+  readonly metadata?: unknown
   readonly retry_policy?: { readonly max_attempts?: number | null; readonly on_max_attempts?: string | null }
   readonly idempotency_retention?: string | null
   readonly journal_retention?: string | null
@@ -61,6 +63,7 @@ const contractOf = (raw: RawService): ServiceContract => ({
   name: raw.name,
   kind: serviceKindOf(raw.ty),
   isPublic: raw.public,
+  ...metadataOf(raw),
   // Restate leaves out the retention if it keeps no journals.
   times: timesOf({ ...raw, journal_retention: raw.journal_retention ?? '0s' }),
   retries: retriesOf(raw.retry_policy?.max_attempts ?? Infinity, raw.retry_policy?.on_max_attempts),
@@ -69,6 +72,7 @@ const contractOf = (raw: RawService): ServiceContract => ({
       name: handler.name,
       kind: handlerKindOf(handler.ty),
       isPublic: handler.public,
+      ...metadataOf(handler),
       times: timesOf(handler),
       retries: retriesOf(handler.retry_policy?.max_attempts, handler.retry_policy?.on_max_attempts),
       inputType: contentTypeIn(handler.input_description),

@@ -10,6 +10,7 @@ import * as z from 'zod/mini'
 // `z.core` would add all translations of zod to the bundle.
 import { toDotPath } from 'zod/v4/core'
 import { fitsInMemory, jsonFitsInMemory, tooLargeForMemory } from '../memory.ts'
+import { metadataOf } from '../admin/registry.ts'
 import { byName, handlerKindOf, retriesOf, schemaOf, serviceKindOf } from './contracts.ts'
 
 /** A manifest that Restate has not checked. */
@@ -83,6 +84,7 @@ const protocol = z.int().check(z.positive())
 const options = z.object({
   name: z.string().check(z.minLength(1)),
   ingressPrivate: z.nullish(z.boolean()),
+  metadata: z.optional(z.unknown()),
   idempotencyRetention: ms,
   journalRetention: ms,
   workflowCompletionRetention: ms,
@@ -117,6 +119,7 @@ const contractOf = (service: z.infer<typeof serviceSchema>): ServiceContract => 
     name: service.name,
     kind,
     isPublic: service.ingressPrivate !== true,
+    ...metadataOf(service),
     times: timesOf({ ...service, workflowCompletionRetention: run?.workflowCompletionRetention }),
     retries: retriesOf(service.retryPolicyMaxAttempts, service.retryPolicyOnMaxAttempts),
     handlers: service.handlers
@@ -124,6 +127,7 @@ const contractOf = (service: z.infer<typeof serviceSchema>): ServiceContract => 
         name: handler.name,
         kind: handlerKindOf(handler.ty ?? (kind === 'virtual-object' ? 'EXCLUSIVE' : 'SHARED')),
         isPublic: (handler.ingressPrivate ?? service.ingressPrivate) !== true,
+        ...metadataOf(handler),
         times: timesOf({ ...handler, workflowCompletionRetention: null }),
         retries: retriesOf(handler.retryPolicyMaxAttempts, handler.retryPolicyOnMaxAttempts),
         inputType: contentTypeOf(handler.input, '*/*'),

@@ -29,14 +29,14 @@ export interface Retries {
 }
 
 /** What callers rely on in one revision of a service. */
-export interface ServiceContract extends Pick<Service, 'name' | 'kind' | 'isPublic'> {
+export interface ServiceContract extends Pick<Service, 'name' | 'kind' | 'isPublic' | 'metadata'> {
   readonly times: Times
   readonly retries: Retries
   readonly handlers: readonly HandlerContract[]
 }
 
 /** What a handler of a deployment declares. */
-export interface HandlerContract extends Pick<Handler, 'name' | 'kind' | 'isPublic'> {
+export interface HandlerContract extends Pick<Handler, 'name' | 'kind' | 'isPublic' | 'metadata'> {
   readonly times: Times
   readonly retries: Retries
   /** Content types; null if there is no body. The Admin API shows every schema with a type or a title as JSON. */

@@ -35,7 +35,9 @@ export interface Service {
   /** Whether it can be called through the ingress. */
   readonly isPublic: boolean
   readonly handlers: readonly Handler[]
-  /** Durations as Restate formats them, for example `1d` or `1h 30m`; null if the setting does not apply. */
+  /** The option `metadata` of its code. Missing if it is empty, and in snapshots before 0.1.2. */
+  readonly metadata?: Readonly<Record<string, string>>
+  /** Durations such as `1h 30m`, which the helper `restateDurationMs` parses; null if the setting does not apply. */
   readonly idempotencyRetention: string | null
   readonly journalRetention: string | null
   readonly workflowRetention: string | null
@@ -49,6 +51,8 @@ export interface Handler {
   /** An `exclusive` handler locks its key. Handlers of plain services are `shared`. */
   readonly kind: 'exclusive' | 'shared' | 'workflow'
   readonly isPublic: boolean
+  /** The handler's own metadata, without that of the service. Missing if it is empty. */
+  readonly metadata?: Readonly<Record<string, string>>
   /** Missing if that of the service applies. */
   readonly journalRetention?: string
   readonly inactivityTimeout?: string

@@ -1,4 +1,11 @@
-import { errorRecord, type Fact, type FactDefinition, nodeName, type Snapshot } from '@restate-preflight/core'
+import {
+  errorRecord,
+  type Fact,
+  type FactDefinition,
+  facts as builtIn,
+  nodeName,
+  type Snapshot,
+} from '@restate-preflight/core'
 import {
   errorCatalogue,
   hostFacts,
@@ -45,7 +52,16 @@ const redactFacts = (
 ): Snapshot['facts'] =>
   Object.fromEntries(
     Object.entries(facts).map(([id, bySubject]) => {
-      if (hostFacts.has(id)) return [id, walk(bySubject, id, 'facts', how) as typeof bySubject]
+      if (hostFacts.has(id))
+        return [
+          id,
+          walk(
+            bySubject,
+            id,
+            'facts',
+            id === builtIn.services.id ? { ...how, userMap: 'metadata' } : how,
+          ) as typeof bySubject,
+        ]
       const keep = keeping(plain.get(id) ?? new Set(), how)
       const subjects = Object.entries(bySubject).map(([subject, fact]) => {
         const name = how.replaceKey(subject, id)
@@ -83,6 +99,8 @@ const redactOwn = (
 type Replace = (text: string, field: string, parent: string) => string
 
 interface Walk {
+  /** The field with a map whose keys the user has chosen. They are replaced too, and do not count as names of fields. */
+  readonly userMap?: string
   readonly replace: Replace
   readonly replaceKey: (key: string, field: string) => string
   readonly error: (value: Readonly<Record<string, unknown>>) => Readonly<Record<string, unknown>>
@@ -92,6 +110,10 @@ const walk = (value: unknown, field: string, parent: string, how: Walk): unknown
   if (typeof value === 'string') return how.replace(value, field, parent)
   if (Array.isArray(value)) return value.map((item: unknown) => walk(item, field, parent, how))
   if (typeof value !== 'object' || value === null) return value
+  if (field === how.userMap)
+    return Object.fromEntries(
+      Object.entries(value).map((entry) => walk(entry, field, parent, how) as [string, string]),
+    )
   const record = field === 'error' ? how.error({ ...value }) : { ...value }
   return Object.fromEntries(
     Object.entries(record).map(([key, item]) => [how.replaceKey(key, field), walk(item, key, field, how)]),

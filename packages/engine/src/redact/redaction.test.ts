@@ -4,7 +4,7 @@ import type { Json } from '@restate-preflight/core/model'
 import { redactRecording } from './redact.ts'
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { clusterBuilder } from '@restate-preflight/testkit'
+import { clusterBuilder, service } from '@restate-preflight/testkit'
 
 const naming = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 12)
 
@@ -43,6 +43,17 @@ it('keeps known words in settings, and replaces names and places with tokens', (
   expect(factOf(redacted, facts.gossip, 'N1')).toMatchObject({
     value: { nodes: [{ id: 1, state: 'alive' }, { id: 2 }, { id: 3 }] },
   })
+})
+
+it('replaces the keys and values in the metadata of services and handlers', () => {
+  const metadata = { 'billing-team': 'payments', kind: 'ledger', message: 'refunds' }
+  const handlers = [{ name: 'add', kind: 'shared', isPublic: true, metadata }] as const
+  const recording = clusterBuilder()
+    .set(facts.services, [{ ...service({ metadata }), handlers }])
+    .build()
+  const text = JSON.stringify(factOf(redactRecording(recording, 'token', naming), facts.services))
+  expect(text.match(/"metadata":\{"/g)).toHaveLength(2)
+  expect(text).not.toMatch(/billing|payments|ledger|refunds/)
 })
 
 it('uses the same tokens for the same names in previous facts', () => {

@@ -79,7 +79,7 @@ const deploymentOf = (manifest: Manifest, id: string, address: string, createdAt
 })
 
 const serviceOf = (contract: ServiceContract, deployment: string, revision: number): Service => {
-  const { name, kind, isPublic, times } = contract
+  const { name, kind, isPublic, metadata, times } = contract
   const time = (setting: TimeSetting) => durationText(times[setting] ?? builtInMs[setting])
   return {
     name,
@@ -87,12 +87,14 @@ const serviceOf = (contract: ServiceContract, deployment: string, revision: numb
     deployment,
     revision,
     isPublic,
+    ...(metadata && { metadata }),
     handlers: contract.handlers.map((handler) => {
       const ms = handler.times['journal-retention']
       return {
         name: handler.name,
         kind: handler.kind,
         isPublic: handler.isPublic,
+        ...(handler.metadata && { metadata: handler.metadata }),
         ...(ms !== undefined && { journalRetention: durationText(ms) }),
       }
     }),

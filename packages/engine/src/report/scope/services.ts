@@ -31,7 +31,7 @@ export const examineServices = (observations: Observations): ExaminedPart => {
   )
   if (checks.length === 0) return unexaminedPart('no check of services was run')
   const unknown = checks.filter((judged) => judgedCount(judged) === 0).length
-  if (unknown === checks.length) return unexaminedPart('the Admin API could not be read')
+  if (unknown === checks.length) return unexaminedPart(whyUnjudged(checks, snapshot))
   const found = checks.flatMap(draftsOf)
   const unread = [facts.outcomes, facts.failingCalls].some((fact) => hasFailed(factOf(snapshot, fact)))
   const gaps = [
@@ -51,6 +51,16 @@ export const draftsOf = (judged: JudgedCheck): readonly FindingDraft[] =>
     .filter(({ confirmation }) => confirmation !== 'transient')
     .map(({ draft }) => ({ ...draft, severity: severityOf(judged, draft) }))
     .filter(({ severity }) => severity !== 'info')
+
+/** The Admin API is only blamed if one of its facts is missing. */
+const whyUnjudged = (checks: readonly JudgedCheck[], snapshot: Snapshot): string => {
+  if (checks.every(({ judgements }) => judgements.some(({ outcome }) => outcome.kind === 'error')))
+    return `their ${agree(checks.length, 'check has', 'checks have')} crashed`
+  const needed = checks.flatMap(({ check }) => Object.values(check.facts))
+  return needed.some((fact) => fact.scope === 'services' && valueOf(snapshot, fact) === undefined)
+    ? 'the Admin API could not be read'
+    : 'no check of services could run'
+}
 
 /** What was seen of the calls. The absence of findings alone does not show that services work. */
 const summaryOf = (
