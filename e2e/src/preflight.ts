@@ -100,7 +100,6 @@ export interface Outcome {
   readonly exitCode: number | undefined
   readonly stdout: string
   readonly stderr: string
-  readonly durationMs: number
 }
 
 /** Where the fast tests find what the scenarios read. */
@@ -136,9 +135,9 @@ export const preflight = async (
     ...(options.signal === undefined ? {} : { cancelSignal: options.signal, gracefulCancel: false }),
   })
   running.stderr.on('data', (piece: Buffer) => options.onStderr?.(piece.toString()))
-  const { exitCode, stdout, stderr, durationMs } = await running
+  const { exitCode, stdout, stderr } = await running
   await expectDescribed(args, stdout)
-  return { exitCode, stdout, stderr, durationMs }
+  return { exitCode, stdout, stderr }
 }
 
 /** The path of the installed command. */
@@ -163,7 +162,7 @@ export const check = async (
     readonly args?: readonly string[]
     readonly within?: readonly [string, ...string[]]
   } = {},
-): Promise<Report & { readonly tookMs: number; readonly snapshotFile: string }> => {
+): Promise<Report & { readonly snapshotFile: string }> => {
   const { scenario, args = [], within } = options
   // Tests run side by side.
   const file = fixture(`${scenario ?? randomUUID()}.json`)
@@ -179,7 +178,7 @@ export const check = async (
     throw new Error(`the report says exit code ${report.gate.exitCode}, the process ${outcome.exitCode}`)
   }
   if (isRecording && scenario !== undefined) await copyFile(file, join(recordings, `${scenario}.json`))
-  return { ...report, tookMs: outcome.durationMs, snapshotFile: file }
+  return { ...report, snapshotFile: file }
 }
 
 /** `status -o json`. */

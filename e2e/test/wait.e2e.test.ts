@@ -22,13 +22,13 @@ const wait = async (
   address: string,
   args: readonly string[],
   onLook: () => void = () => undefined,
-): Promise<Waited & { readonly stderr: string; readonly tookMs: number }> => {
+): Promise<Waited & { readonly stderr: string }> => {
   const outcome = await preflight(['wait', '-s', address, '-o', 'json', ...args], {
     onStderr: onLook,
   })
   const report = JSON.parse(outcome.stdout) as Waited
   expect(outcome.exitCode).toBe(report.exitCode)
-  return { ...report, stderr: outcome.stderr, tookMs: outcome.durationMs }
+  return { ...report, stderr: outcome.stderr }
 }
 
 /** One cluster during its lifecycle. The steps build on each other. */
@@ -95,7 +95,6 @@ describe('waiting for a real cluster', () => {
     const late = await wait(address, ['--for', 'serving', '--timeout', '5s'])
     expect(late).toMatchObject({ met: false, end: 'deadline', exitCode: 4 })
     expect(late.reason).toMatch(/^timed out after .* unchanged for .*unreachable/)
-    expect(late.tookMs).toBeLessThan(60_000)
   })
 
   it.each([

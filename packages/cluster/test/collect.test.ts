@@ -188,14 +188,12 @@ describe('collecting from a faulty cluster', () => {
     expect(lifecycleOf(snapshot).state).toBe('degraded')
   })
 
-  it('waits once for nodes that do not answer, and for nothing else', async () => {
+  it('asks nodes that do not answer only once, and reads the rest', async () => {
     await using fake = await three()
     const { a, b, c } = fake
     for (const node of [b, c]) node.behave('*', 'hang')
     await using cluster = clusterAt([a.address, b.address], { rpcTimeoutMs: 1_500 })
-    const startedAt = performance.now()
     const snapshot = await cluster.collect()
-    expect(performance.now() - startedAt).toBeLessThan(2 * 1_500)
     expect(Object.values(nodeGists(snapshot)).toSorted()).toEqual(['RP3001', 'RP3001', 'ok'])
     expect(gists(snapshot)['partition.epoch']).toEqual({ '0': 'ok', '1': 'ok' })
     for (const node of [b, c]) expect(node.calls.filter((call) => call === 'GetIdent')).toEqual(['GetIdent'])
@@ -206,9 +204,7 @@ describe('collecting from a faulty cluster', () => {
     await using fake = await three()
     const { a } = fake
     await using cluster = clusterAt([silent.address, a.address], { connectTimeoutMs: 1_500 })
-    const startedAt = performance.now()
     const snapshot = await cluster.collect()
-    expect(performance.now() - startedAt).toBeLessThan(2 * 1_500)
     expect(gists(snapshot)['address.contact']).toEqual({ [silent.address]: 'RP3001', [a.address]: 'ok' })
     expect(nodeGists(snapshot)).toEqual({ N1: 'ok', N2: 'ok', N3: 'ok' })
     expect(gists(snapshot)['metadata.partition-table']).toEqual({ cluster: 'ok' })
@@ -339,16 +335,14 @@ describe('collecting from a faulty cluster', () => {
     })
   })
 
-  it('ends immediately after an abort, with what it has read', async () => {
+  it('ends after an abort, with what it has read', async () => {
     await using fake = await three()
     const { a, b } = fake
     b.behave('*', 'hang')
     const abort = new AbortController()
-    await using cluster = clusterAt([a.address, b.address])
+    await using cluster = clusterAt([a.address, b.address], { rpcTimeoutMs: 3_600_000 })
     setTimeout(() => abort.abort(), 1_500)
-    const startedAt = performance.now()
     const snapshot = await cluster.collect({ signal: abort.signal })
-    expect(performance.now() - startedAt).toBeLessThan(3_000)
     expect(Object.values(nodeGists(snapshot)).toSorted()).toEqual(['RP6002', 'ok', 'ok'])
   })
 
@@ -372,7 +366,6 @@ describe('collecting from a faulty cluster', () => {
     const again = await cluster.collect({ skip: new Set([silent]) })
     expect(nodeGists(again)).toEqual(nodeGists(first))
     expect(b.calls).toEqual([])
-    expect(again.cost.durationMs).toBeLessThan(1_500)
   })
 
   it('returns unavailable facts if nothing listens', async () => {

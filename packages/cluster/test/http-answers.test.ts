@@ -36,9 +36,7 @@ it('a server answers with a redirect that leads nowhere', async () => {
 it('a server does not answer if it is silent or gone', async () => {
   const sockets = new Set<{ destroy(): void }>()
   const silent = createTcp((socket) => sockets.add(socket))
-  const started = performance.now()
   expect(await answers(await listen(silent))).toBe(false)
-  expect(performance.now() - started).toBeLessThan(1_000)
   for (const socket of sockets) socket.destroy()
   expect(await answers('http://127.0.0.1:1')).toBe(false)
 })

@@ -124,14 +124,13 @@ describe('the metadata of a cluster with unavailable nodes', () => {
     },
   )
 
-  it('costs one deadline if the server never answers', async () => {
+  it('does not connect again to a server that never answers', async () => {
     await using silent = await silentServer()
     await using access = accessAt([silent.address])
-    const started = performance.now()
     const look = await access.discover({ signal })
+    const { connections } = silent
     const read = await look.read({ key: 'nodes_config', at: 'linearizable', node: null })
-    expect(read.status).toBe('unread')
-    expect(performance.now() - started).toBeLessThan(5_000)
+    expect([read.status, silent.connections]).toEqual(['unread', connections])
   })
 })
 

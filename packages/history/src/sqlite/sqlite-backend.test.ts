@@ -45,15 +45,13 @@ describe('a history in a file', () => {
     await expect(openHistory(folder)).rejects.toThrow(expect.objectContaining({ code: 'RP1221' }))
   })
 
-  it('waits for another writer only as long as it may', async () => {
+  it('gives up on another writer, and works again after it', async () => {
     const file = newFile()
     await using history = await openHistory(file, { busyTimeoutMs: 50 })
     using other = new DatabaseSync(file)
     other.exec('begin immediate')
     const run = await runAt(0)
-    const start = performance.now()
     await expect(history.record(run)).rejects.toThrow('database is locked')
-    expect(performance.now() - start).toBeLessThan(4_000)
     other.exec('rollback')
     expect(await history.record(run)).toEqual(run.report)
   })

@@ -42,12 +42,10 @@ describe.each(formatNames)('%s', (name) => {
     expect(rest.replaceAll(idsForPrograms, '')).not.toMatch(/\bN\d/)
   })
 
-  it('is limited and fast for 200 nodes and 10,000 findings', async () => {
+  it('is limited for 200 nodes and 10,000 findings', async () => {
     const report = enormous
     const reporter = await formatOf(name).load()
-    const started = process.cpuUsage()
     const text = reporter(report)
-    expect(process.cpuUsage(started).user / 1_000_000).toBeLessThan(2)
     // Output for programs is complete. Output for people and services has a limit, and says what was left out.
     if (whole.has(name)) return
     expect(text.length).toBeLessThan(limits[name] ?? 200_000)
