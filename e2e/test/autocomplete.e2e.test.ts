@@ -3,22 +3,18 @@ import { dirname } from 'node:path'
 import { execa } from 'execa'
 import { describe, expect, inject, it } from 'vitest'
 import { binary, fixture } from '../src/preflight.ts'
+import { onTerminal } from '../src/terminal.ts'
 
-/** What an interactive shell prints for a typed line. `script` gives it the terminal that it needs for completion. */
-const typed = async (shell: string, line: string): Promise<string> => {
-  const { stdout } = await execa('script', ['-qec', `${shell} -i`, '/dev/null'], {
-    cwd: inject('installation'),
-    input: `${line}\nexit\n`,
+/** What an interactive shell prints for a typed line. */
+const typed = (shell: string, line: string): Promise<string> =>
+  onTerminal(shell, ['-i'], {
+    typed: `${line}\nexit\n`,
     env: {
       HOME: inject('installation'),
-      ZDOTDIR: undefined,
+      ZDOTDIR: inject('installation'),
       PATH: `${dirname(binary())}:${process.env['PATH'] ?? ''}`,
     },
-    reject: false,
-    timeout: 60_000,
   })
-  return stdout
-}
 
 describe('completion', () => {
   it.for(['bash', 'zsh'])('completes commands, a flag and a file in %s', async (shell, { skip }) => {

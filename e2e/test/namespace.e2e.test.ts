@@ -12,6 +12,7 @@ import { repository } from '../src/action-runner.ts'
 import { noKubernetes, startKubernetes, type Kubernetes } from '../src/kubernetes.ts'
 import { binary, preflight, type Report, stepsText } from '../src/preflight.ts'
 import { operated } from '../src/restate-operator.ts'
+import { onTerminal } from '../src/terminal.ts'
 
 /** A pod as restate-operator creates it. */
 const pod = (namespace: string, name: string, nodeName?: string, clusterName = 'shop') => ({
@@ -227,13 +228,10 @@ describe.skipIf(noKubernetes !== undefined)('--namespace', () => {
     await kubernetes.run(`set -e; export KUBECONFIG=kubeconfig
       kubectl config set-credentials asked --exec-command sh --exec-arg $PWD/login --exec-api-version client.authentication.k8s.io/v1beta1
       kubectl config set-context asked --cluster test --user asked`)
-    const command = `${binary()} status -n default --kube-context asked --timeout 5s`
-    const terminal = execa('script', ['-qec', command, '/dev/null'], { env, reject: false, timeout: 120_000 })
-    terminal.stdout.on(
-      'data',
-      (piece: Buffer) => piece.includes('Token: ') && terminal.stdin.write('secret\n'),
+    const args = ['status', '-n', 'default', '--kube-context', 'asked', '--timeout', '5s']
+    expect(await onTerminal(binary(), args, { env, prompt: 'Token: ', typed: 'secret\n' })).toContain(
+      'RP2508',
     )
-    expect((await terminal).stdout).toContain('RP2508')
   })
 
   it('reports neither after the scheduler has followed the advice', async () => {

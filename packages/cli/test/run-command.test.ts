@@ -4,6 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { spawn as spawnOnTerminal } from '@lydell/node-pty'
 import { describe, expect, it } from 'vitest'
 
 const alone = fileURLToPath(new URL('./support/run-command-alone.ts', import.meta.url))
@@ -86,27 +87,17 @@ describe.concurrent('a command that is run by the gate', () => {
 })
 
 describe.concurrent('on a real terminal', () => {
-  /**
-   * `script` gives the process its own terminal and types the given text. It starts the process through the user's shell or `sh`.
-   * `exec` replaces this shell. Otherwise, it would also receive Ctrl-C and exit before the process does.
-   */
+  /** Types the text once the command is ready. */
   const onTerminal = async (command: string, typed: string) => {
-    const words = [process.execPath, ...argv, 'sh', '-c', command].map((word) => `'${word}'`).join(' ')
-    const child = spawn('script', ['-qec', `exec ${words}`, '/dev/null'], {
-      stdio: ['pipe', 'pipe', 'inherit'],
-      env: { ...process.env, SHELL: '/bin/sh' },
-    })
+    const terminal = spawnOnTerminal(process.execPath, [...argv, 'sh', '-c', command], {})
+    using _deadline = setTimeout(() => terminal.kill('SIGKILL'), 30_000)
     let text = ''
-    child.stdout.setEncoding('utf8').on('data', (part: string) => {
+    terminal.onData((part) => {
+      const wasReady = text.includes('ready')
       text += part
-      if (text.includes('ready') && typed !== '') {
-        child.stdin.write(typed)
-        typed = ''
-      }
+      if (!wasReady && text.includes('ready')) terminal.write(typed)
     })
-    const [exitCode] = (await once(child, 'close', { signal: AbortSignal.timeout(10_000) })) as [
-      number | null,
-    ]
+    const { exitCode } = await new Promise<{ exitCode: number }>((resolve) => terminal.onExit(resolve))
     return { exitCode, text }
   }
 

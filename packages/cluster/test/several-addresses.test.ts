@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { createSecureServer } from 'node:http2'
 import { createServer } from 'node:net'
 import { factOf, facts } from '@restate-preflight/core'
+import { skippedFor } from '@restate-preflight/local-cluster'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { describe, expect, it, vi } from 'vitest'
 import { clusterAt } from './support/collecting.ts'
@@ -20,8 +21,10 @@ const [down, alsoDown, hung, working] = ['127.0.0.2', '127.0.0.3', '127.0.0.4', 
 /** Accepts connections and never answers, like a stopped process. */
 const hangingAt = (port: number) => serving(createServer(), hung, port)
 
-// Other systems have no loopback address except 127.0.0.1.
-describe.skipIf(process.platform !== 'linux')('a name with the addresses of several nodes', () => {
+const skip = skippedFor(process.platform === 'linux' ? undefined : 'only Linux has 127.0.0.2 by default')
+
+// The output shows the reason.
+describe.skipIf(skip)('a name with the addresses of several nodes', () => {
   it.each([
     ['is down', [down, working, alsoDown]],
     ['hangs', [hung, working]],
