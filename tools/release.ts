@@ -2,6 +2,7 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
+import { execa } from 'execa'
 import { cli, pack, problemsOf } from './package-file.ts'
 
 const main = async (tag: string | undefined): Promise<number> => {
@@ -14,7 +15,7 @@ const main = async (tag: string | undefined): Promise<number> => {
     )
     return 2
   }
-  execFileSync('npm', ['run', '--silent', 'build'], { cwd: cli, stdio: 'inherit', timeout: 600_000 })
+  await execa('npm', ['run', '--silent', 'build'], { cwd: cli, stdio: 'inherit', timeout: 600_000 })
   const folder = join(cli, '../../release')
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder)

@@ -2,6 +2,9 @@
  * `node tools/set-up.mjs TASK [NAME] [--no-build] [OPTION…]`: installs what package-lock.json pins where that has not been done, runs what
  * a task of tasks.mjs needs, and then the task with the options. `--no-build` runs only the task. It runs on any Node ≥ 20 and imports
  * no package: on a fresh clone there is none yet. The tasks see the pinned Node 24, which `npm ci` puts into node_modules/.bin.
+ *
+ * The npm scripts start this file with `exec`, because after Ctrl-C, a shell in between would end before the servers are stopped. Only
+ * `release` does without it: it starts no server, and must run on Windows.
  */
 import { spawn } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
@@ -14,7 +17,12 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 const installTimeoutMs = 10 * 60_000
 const maxInstalls = 3
 const installedLock = 'node_modules/.package-lock.json'
-const env = { ...process.env, PATH: join(root, 'node_modules', '.bin') + delimiter + process.env.PATH }
+const isWindows = process.platform === 'win32'
+/** Folders with pinned programs. On Windows, `.bin` has only a batch file for Node.js. programs.sh installs into the last folder. */
+const pinned = isWindows
+  ? [join(root, 'node_modules/node/bin'), join(root, 'node_modules/.bin')]
+  : [join(root, 'node_modules/.bin'), '/opt/restate-preflight-programs/bin']
+const env = { ...process.env, PATH: [...pinned, process.env.PATH].join(delimiter) }
 /** Tasks start thousands of processes that load the same code. */
 const compileCache = join(root, 'node_modules/.cache/compiled')
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP']
@@ -69,7 +77,9 @@ async function install() {
     if (attempt > maxInstalls)
       fail(1, `set-up: npm left out ${missingPackages().join(', ')}. Check the connection to the registry.`)
     console.error('set-up: installing the pinned dependencies (npm ci), once per package-lock.json …')
-    const code = await run('npm', ['ci', '--no-audit', '--no-fund', '--loglevel=error'], {
+    // On Windows, npm is a batch file.
+    const [program, ...words] = [...(isWindows ? ['cmd.exe', '/d', '/c'] : []), 'npm', 'ci']
+    const code = await run(program, [...words, '--no-audit', '--no-fund', '--loglevel=error'], {
       timeoutMs: installTimeoutMs,
       variables: { PREFLIGHT_SKIP_PREPARE: '1' },
       stdio: ['ignore', 'ignore', 'inherit'],
@@ -121,16 +131,21 @@ function readJson(file) {
  */
 function run(command, args, { timeoutMs, stdio = 'inherit', variables }) {
   return new Promise((resolve) => {
-    const child = spawn(command, args, { cwd: root, env: { ...env, ...variables }, stdio, detached: true })
-    const forward = once((signal) => child.kill(signal))
+    const child = spawn(command, args, {
+      cwd: root,
+      env: { ...env, ...variables },
+      stdio,
+      detached: !isWindows,
+    })
+    const forward = once((signal) => child.kill(isWindows ? 'SIGTERM' : signal))
     for (const signal of signals) process.on(signal, forward)
     const deadline =
       timeoutMs &&
       setTimeout(() => {
         console.error(
-          `set-up: ${command} ${args[0]} did not end within ${timeoutMs / 60_000} minutes; stopping it.`,
+          `set-up: ${command} ${args.join(' ')} did not end within ${timeoutMs / 60_000} minutes; stopping it.`,
         )
-        process.kill(-child.pid, 'SIGKILL')
+        process.kill(isWindows ? child.pid : -child.pid, 'SIGKILL')
       }, timeoutMs)
     const settle = (code) => {
       clearTimeout(deadline)

@@ -113,6 +113,18 @@ describe('set-up', { timeout: 20_000 }, () => {
   })
 })
 
+it('builds and installs the command with scripts that cmd.exe can also run', async () => {
+  const { release, prepare } = await scriptsOf('../package.json')
+  const { build, prepack } = await scriptsOf('../packages/cli/package.json')
+  for (const command of [release, prepare, build, prepack].flatMap((script = '') => script.split(' && ')))
+    expect(command).toMatch(/^(?:node|npm) [\w ./-]+$/u)
+})
+
+async function scriptsOf(manifest: string) {
+  const text = await readFile(new URL(manifest, import.meta.url), 'utf8')
+  return (JSON.parse(text) as { scripts: Record<string, string> }).scripts
+}
+
 /** A clone of a repository with set-up, a manifest and a lock file. The lock file contains a local package, or one is missing. */
 async function clone({ linked = false, unlocked = false } = {}): Promise<string> {
   folder = await mkdtemp(join(tmpdir(), 'set-up-'))
@@ -130,7 +142,7 @@ async function clone({ linked = false, unlocked = false } = {}): Promise<string>
   await writeJson(folder, 'package.json', {
     ...locked,
     ...(unlocked && { dependencies: { part: 'file:part' } }),
-    scripts: { demo: 'exec node tools/set-up.mjs slow' },
+    scripts: { demo: (await scriptsOf('../package.json'))['demo']?.replace(/demo$/u, 'slow') },
   })
   await writeJson(folder, 'package-lock.json', {
     name: 'clone',
