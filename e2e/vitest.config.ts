@@ -33,7 +33,7 @@ const commands = files(
   'usage',
 )
 
-/** `npm run proof -- advice` runs these files, and a scheduled workflow runs that. */
+/** `npm run proof -- advice` runs these files, as a step of `.ci/weekly`. */
 const proofs = files(
   'advice',
   'blind-spots',
@@ -47,10 +47,8 @@ const proofs = files(
   'full-metadata-store',
   'growth',
   'impossible-replication',
-  'install',
   'install-from-git',
   'more-outages',
-  'node-versions',
   'old-calls',
   'outdated-server',
   'procedures',

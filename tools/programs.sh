@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs the programs that some tests need: from Debian, or from conda-forge with micromamba if Debian does not have them.
-# Does nothing for those that are installed.
+# Those from conda-forge are pinned, and the npm scripts prefer them to other versions on the path. It installs only what is missing.
 #
 #   tools/programs.sh
 #
@@ -9,6 +9,16 @@ set -euo pipefail
 
 readonly INSTALL_TIMEOUT_S=600
 readonly CONDA_FOLDER=/opt/restate-preflight-programs
+readonly CONDA_PACKAGES=(
+  actionlint=1.7.12
+  coredns=1.8.4
+  docker-compose=5.5.1
+  kubernetes-client=1.34.3
+  kubernetes-helm=4.2.0
+  kubernetes-node=1.34.3
+  kubernetes-server=1.34.3
+  minio-server=2025.01.20.14.49.07
+)
 
 fail() {
   printf 'programs: %s\n' "$*" >&2
@@ -30,8 +40,8 @@ command -v ip > /dev/null || debian+=(iproute2)
 command -v busybox > /dev/null || debian+=(busybox-static)
 [ -x /usr/lib/cni/bridge ] || debian+=(containernetworking-plugins)
 conda=()
-for name in actionlint coredns docker-compose helm kube-apiserver kube-controller-manager kube-scheduler kubectl kubelet minio; do
-  command -v "$name" > /dev/null || conda+=("$name")
+for package in "${CONDA_PACKAGES[@]}"; do
+  compgen -G "$CONDA_FOLDER/conda-meta/${package/=/-}-*.json" > /dev/null || conda+=("$package")
 done
 missing=("${debian[@]}" "${conda[@]}")
 [ ${#missing[@]} -gt 0 ] || exit 0
@@ -54,8 +64,11 @@ install_from_conda_forge() {
   local verb=create
   [ ! -d "$CONDA_FOLDER/conda-meta" ] || verb=install
   timeout "$INSTALL_TIMEOUT_S" micromamba "$verb" -q -y -p "$CONDA_FOLDER" -c conda-forge \
-    actionlint coredns docker-compose kubernetes-helm kubernetes-server kubernetes-client minio-server > "$log" 2>&1 || fail "micromamba $verb failed: $(tail -n 3 "$log")"
-  ln -sf "${conda[@]/#/$CONDA_FOLDER/bin/}" /usr/local/bin/
+    "${CONDA_PACKAGES[@]}" > "$log" 2>&1 || fail "micromamba $verb failed: $(tail -n 3 "$log")"
+  # For tests that are started without an npm script.
+  for program in "$CONDA_FOLDER"/bin/*; do
+    command -v "${program##*/}" > /dev/null || ln -sf "$program" /usr/local/bin/
+  done
 }
 
 [ ${#debian[@]} -eq 0 ] || install_from_debian

@@ -6,7 +6,7 @@ const source = 'node --conditions=@restate-preflight/source'
 
 const proofs = {
   advice: {
-    about: 'runs the slow end-to-end tests, which follow advice and install the package',
+    about: 'runs the slow end-to-end tests, which follow advice and install from Git',
     needs: ['build'],
     command: 'vitest run --root e2e --project proofs',
   },

@@ -4,6 +4,8 @@ import { join, parse } from 'node:path'
 import { expect, it } from 'vitest'
 
 const root = join(import.meta.dirname, '..')
+const weekly = (...args: readonly string[]) =>
+  spawnSync(join(root, '.ci/weekly'), args, { encoding: 'utf8', timeout: 60_000 })
 
 it('actionlint accepts the workflows', ({ skip }) => {
   const workflows = globSync(['.github/workflows/*.yml', 'docs/examples/*/.github/workflows/*.yml'], {
@@ -37,7 +39,26 @@ it('runs every proof and the long tests each week', () => {
   const proofs = stdout.match(/(?<=^ {2})\S+/gm) ?? []
   const scripts = globSync('*.{ts,sh}', { cwd: join(root, 'proofs') }).map((file) => parse(file).name)
   expect(proofs).toEqual(expect.arrayContaining(scripts))
+  expect(weekly('--list').stdout.trim().split('\n')).toEqual(['test:long', ...proofs])
   const workflow = readFileSync(join(root, '.github/workflows/weekly.yml'), 'utf8')
-  expect(workflow.match(/(?<=- proof -- )\S+/g)).toEqual(proofs)
-  expect(workflow).toContain('- test:long')
+  expect(workflow).toMatch(/\.ci\/weekly --list.*\.ci\/weekly \$\{\{ matrix\.step/s)
+})
+
+it('refuses an unknown weekly step before it runs any', () => {
+  expect(weekly('audits', 'audit')).toMatchObject({
+    status: 64,
+    stdout: '',
+    stderr: expect.stringContaining('Unknown step "audit"'),
+  })
+})
+
+it('prints the time of each step, also of the one that ends the pipeline', () => {
+  const script = 'set -e; source .ci/steps.sh; step true; step sh -c "exit 3"; step echo later'
+  const { status, stdout } = spawnSync('bash', ['-c', script], {
+    cwd: root,
+    encoding: 'utf8',
+    timeout: 60_000,
+  })
+  expect(status).toBe(3)
+  expect(stdout).toMatch(/\n\n +\d+ s +true: passed\n +\d+ s .*FAILED with exit code 3\n +\d+ s +in total\n$/)
 })

@@ -8,8 +8,8 @@ permissions:
 
 jobs:
   build:
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
         with:
@@ -20,17 +20,17 @@ jobs:
       # npm accepts provenance only if the package names the repository that has built it.
       - run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git" repository.directory=packages/cli
         working-directory: packages/cli
-      # The runner has helm, which packages the chart.
+      - uses: mamba-org/setup-micromamba@v3
+      - run: sudo env "PATH=$PATH" tools/programs.sh
       - run: npm run release -- "$GITHUB_REF_NAME"
-      # Without CI, tests that need a program that the runner lacks are skipped.
-      - run: env -u CI npm test
-      - run: env -u CI npm run test:long
-      - uses: actions/upload-artifact@v4
+      # No test is skipped. Some need root.
+      - run: sudo --preserve-env env "PATH=$PATH" .ci/run
+      - uses: actions/upload-artifact@v7
         with:
           name: package
           path: release/*.tgz
           if-no-files-found: error
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: chart
           path: release/charts/*.tgz
@@ -39,13 +39,13 @@ jobs:
   # A separate job, so that no dependency runs with the right to publish.
   publish:
     needs: build
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 10
     environment: npm
     permissions:
       id-token: write
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v7
         with:
           name: package
       - uses: actions/setup-node@v5

@@ -1,4 +1,4 @@
-# The long tests and the full form of every proof. Proofs compare times, so each gets its own machine.
+# The steps of .ci/weekly. Proofs compare times, so each gets its own machine.
 name: weekly
 on:
   schedule:
@@ -9,32 +9,26 @@ permissions:
   contents: read
 
 jobs:
+  list:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      steps: ${{ steps.list.outputs.steps }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        run: echo "steps=$(.ci/weekly --list | jq -Rnc '[inputs]')" >> "$GITHUB_OUTPUT"
+
   run:
-    runs-on: ubuntu-latest
+    needs: list
+    runs-on: ubuntu-24.04
     timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
-        task:
-          - test:long
-          - proof -- advice
-          - proof -- audits
-          - proof -- can-i
-          - proof -- compose
-          - proof -- deploy
-          - proof -- fleet
-          - proof -- fuzz
-          - proof -- healthy
-          - proof -- image
-          - proof -- kubernetes
-          - proof -- lifecycle
-          - proof -- manifests
-          - proof -- recipes
-          - proof -- replay
-          - proof -- rolling
-          - proof -- sdks
-          - proof -- traffic
-          - proof -- truth
+        step: ${{ fromJSON(needs.list.outputs.steps) }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -42,16 +36,15 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version-file: .node-version
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       # The runner has Rust, Maven and both JDKs.
-      - if: matrix.task == 'proof -- sdks' || matrix.task == 'proof -- recipes'
+      - if: matrix.step == 'sdks' || matrix.step == 'recipes'
         uses: actions/setup-go@v6
         with:
           go-version-file: e2e/sdks/go/go.mod
-      - if: matrix.task == 'proof -- sdks' || matrix.task == 'proof -- recipes'
+      - if: matrix.step == 'sdks' || matrix.step == 'recipes'
         uses: actions/setup-python@v6
         with:
           python-version: '3.11'
-      - run: sudo env "PATH=$PATH" tools/programs.sh
       # Kubernetes, small disks and cut links need root.
-      - run: sudo --preserve-env env "PATH=$PATH" npm run ${{ matrix.task }}
+      - run: sudo --preserve-env env "PATH=$PATH" .ci/weekly ${{ matrix.step }}
