@@ -24,6 +24,7 @@ const commands = files(
   'plugin-new',
   'plugins',
   'recipes',
+  'release-commands',
   'release-forms',
   'release-history',
   'simulation-example',

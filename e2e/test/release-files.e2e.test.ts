@@ -19,6 +19,7 @@ it.each([
   ['937a8ccf', '08cf9cc76c25b85d'],
   ['c7e92b09', 'bc85b62e069ac67b'],
   ['44f0dd9b', 'e2cb9876cd87506d'],
+  ['d66bca4f', '9a0f7a8b327ac444'],
 ])('the files of %s are unchanged', (commit, digest) => {
   const hash = createHash('sha256')
   for (const name of readdirSync(fixture(`releases/${commit}`)).toSorted())

@@ -25,7 +25,7 @@ export const addedAfter = {
     'provisioning/listed-nodes-joined',
     'services/subscriptions-unique',
   ],
-  '44f0dd9b': ['health/pods-run', 'services/operator-ready'],
+  d66bca4f: ['health/pods-run', 'services/operator-ready'],
 } as const
 
 /**

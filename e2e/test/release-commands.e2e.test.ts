@@ -1,0 +1,37 @@
+import { renameSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { serverBinary } from '@restate-preflight/local-cluster'
+import { describe, expect, it } from 'vitest'
+import { preflight } from '../src/preflight.ts'
+import { release } from '../src/release.ts'
+
+const env = { ALERTS_TOKEN: 'any', PATH: `${dirname(serverBinary('1.8.1'))}:${process.env['PATH']}` }
+
+describe.each([
+  ['44f0dd9b', 21, 'snapshot-handler-fails.json'],
+  ['d66bca4f', 24, 'snapshot-half-fails.json'],
+])('the command lines of %s', (commit, count, failing) => {
+  const files = release(commit)
+  // Under their own names, each run would find them.
+  renameSync(files.path('restate-preflight.config.yaml'), files.path('own.yaml'))
+  renameSync(files.path('waivers.yaml'), files.path('accepted.yaml'))
+  const run = (line: string) => preflight(line.split(' '), { cwd: files.path('.'), env })
+
+  const table = [...files.text('README.md').matchAll(/^\| `(.+)` \| (\d) \| (.+) \|$/gm)].filter(
+    ([, line = '']) => /^[a-z-]+ /.test(line),
+  )
+
+  it('are all found', () => {
+    expect(table).toHaveLength(count)
+  })
+
+  it.for(table.map((row) => row.slice(1)))('%s exits with %s', async ([line = '', code, shown = '']) => {
+    const { exitCode, stdout, stderr } = await run(line)
+    expect(`${stdout} ${stderr}`.replaceAll(/\s+/g, ' ')).toContain(shown)
+    expect(exitCode).toBe(Number(code))
+  })
+
+  it('keep the finding of a custom check that a saved snapshot cannot show again', async () => {
+    expect(await run(`check acme --config own.yaml --from ${failing}`)).toMatchObject({ exitCode: 1 })
+  })
+})
