@@ -8,7 +8,7 @@ preflight:
   variables:
     RESTATE_PREFLIGHT_ADDRESS: http://restate.internal:5122
   script:
-    - npx --yes --package ./restate-preflight-0.1.1.tgz restate-preflight check pre-deploy -o pretty -o json=report.json -o junit=preflight.xml
+    - npx --yes --package ./restate-preflight-0.1.2.tgz restate-preflight check pre-deploy -o pretty -o json=report.json -o junit=preflight.xml
   artifacts:
     when: always
     paths: [report.json]

@@ -93,5 +93,5 @@ export default definePlugin(
     leadersStay,
     limitsAreDistant,
   ],
-  { name: '@restate-preflight/plugin-health', version: '0.1.1' },
+  { name: '@restate-preflight/plugin-health', version: '0.1.2' },
 )
