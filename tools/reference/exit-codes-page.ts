@@ -31,7 +31,7 @@ const meanings: { readonly [Name in keyof typeof exitCodes]: readonly [meaning: 
 export const exitCodesPage = (): Promise<string> =>
   referencePage(
     { title: 'Exit codes', from: 'packages/engine/src/report/verdict.ts' },
-    'The exit code is the same for every output format. The JSON report contains it in `gate.exitCode`. If a required check could not run, the exit code is never 0 or 1.',
+    'The exit code is the same for every output format. The JSON report contains it in `gate.exitCode`. If a required check could not run, the exit code is 3, or 1 if a finding fails the gate.',
     markdownTable(
       ['code', 'name', 'meaning', 'what to do'],
       (Object.keys(exitCodes) as (keyof typeof exitCodes)[])

@@ -68,7 +68,7 @@ export const sdks: readonly Sdk[] = [
     decoders: [{ name: 'Zod', unknownFields: 'undeclared', missingFields: 'as-declared' }],
     replayed: ['1.9', '1.10', '1.11', '1.12', '1.14', '1.16', '1.17'],
     replayLimit:
-      'In TypeScript 1.15, a call that has handled its cancellation fits, and then fails on any code.',
+      'In TypeScript 1.15, a call that caught its cancellation passes the replay, but fails when it is resumed.',
   },
   {
     name: 'Python',
@@ -101,7 +101,7 @@ export const sdks: readonly Sdk[] = [
     errors: sharedCore,
     replayed: ['0.22', '0.23', '0.24', '1.0', '1.1', '1.2'],
     replayLimit:
-      'In Go 0.25, a call that has handled its cancellation ends as cancelled even without a replay, so the test of replays does not pass.',
+      'In Go 0.25, a call that caught its cancellation ends as cancelled even without a replay, so the test of replays does not pass.',
   },
   {
     name: 'Java and Kotlin',
@@ -119,7 +119,7 @@ export const sdks: readonly Sdk[] = [
     // On JDK 23 and later, 2.9 contains the shared state machine instead of its own. Test a new version on both.
     replayed: ['2.3', '2.4'],
     replayLimit:
-      'In Java 2.9 on JDK 23 and later, a call that has handled its cancellation fits, and then fails even on unchanged code.',
+      'In Java 2.9 on JDK 23 and later, a call that caught its cancellation passes the replay, but fails when it is resumed, even on unchanged code.',
   },
   {
     name: 'Rust',
