@@ -7,6 +7,16 @@ import { release } from '../src/release.ts'
 
 const env = { ALERTS_TOKEN: 'any', PATH: `${dirname(serverBinary('1.8.1'))}:${process.env['PATH']}` }
 
+/**
+ * 0.1.1 answered yes, but these files combine etcd with the default roles, and `configure-start` shows that such a server exits. With the roles
+ * that the recorded node had, the result of 0.1.1 still holds.
+ */
+const corrected = [
+  'can-i configure compose.yaml --from snapshot-healthy.json',
+  'can-i configure restate.service',
+]
+const roles = 'RESTATE_ROLES=["http-ingress","admin","worker","log-server"]'
+
 describe.each([
   ['44f0dd9b', 21, 'snapshot-handler-fails.json'],
   ['d66bca4f', 24, 'snapshot-half-fails.json'],
@@ -26,6 +36,14 @@ describe.each([
   })
 
   it.for(table.map((row) => row.slice(1)))('%s exits with %s', async ([line = '', code, shown = '']) => {
+    if (corrected.includes(line)) {
+      expect(await run(line)).toMatchObject({
+        exitCode: 5,
+        stdout: expect.stringContaining('metadata-server'),
+      })
+      files.write('roles.env', roles)
+      line += ' -e roles.env'
+    }
     const { exitCode, stdout, stderr } = await run(line)
     expect(`${stdout} ${stderr}`.replaceAll(/\s+/g, ' ')).toContain(shown)
     expect(exitCode).toBe(Number(code))
