@@ -297,3 +297,15 @@ describe('loadConfig accepts', () => {
     expect([config, file]).toEqual([{}, join(folder.path, 'a.yaml')])
   })
 })
+
+it.each(['link', 'Mes réglages'])(
+  'names the line of an error in a module in the folder "%s"',
+  async (name) => {
+    await using folder = await folderWith({ 'Mes réglages/a.mjs': "\nthrow new Error('broken')\n" })
+    await symlink('Mes réglages', join(folder.path, 'link'))
+    const { message } = await failure(
+      loadConfig({ cwd: join(folder.path, name), path: 'a.mjs', env: folder.env }),
+    )
+    expect(message).toBe('a.mjs:2:7: broken')
+  },
+)

@@ -25,6 +25,7 @@ export {
 } from './compare/metadata/versions.ts'
 export { contentsOfSnapshot } from './compare/metadata/snapshot-contents.ts'
 export { loadPlugins, type PluginHost, type PluginSpecifier } from './plugins/load-plugins.ts'
+export { stackPosition } from './plugins/stack-position.ts'
 export { planCollectors, type PlannedCollector } from './plugins/planned-collector.ts'
 export { redactRecording } from './redact/redact.ts'
 export type { Naming } from './redact/tokens.ts'

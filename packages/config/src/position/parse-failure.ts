@@ -1,4 +1,5 @@
 import { fileProblem, jsonErrorPosition, messageOf } from '@restate-preflight/core/host'
+import { stackPosition } from '@restate-preflight/engine'
 import type { Position } from './positions.ts'
 
 export interface ParseFailure {
@@ -19,10 +20,3 @@ export const jsonFailure = (text: string, cause: unknown): ParseFailure => ({
   reason: messageOf(cause).replace(/ (?:in JSON )?at position \d+.*$/s, ''),
   position: jsonErrorPosition(text),
 })
-
-const stackPosition = (file: string, cause: unknown): Position | null => {
-  const stack = cause instanceof Error ? (cause.stack ?? '') : ''
-  const [, line, column] = /^:(\d+)(?::(\d+))?/.exec(stack.split(file)[1] ?? '') ?? []
-  if (line === undefined) return null
-  return { line: Number(line), ...(column === undefined ? {} : { column: Number(column) }) }
-}

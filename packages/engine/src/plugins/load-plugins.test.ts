@@ -1,4 +1,4 @@
-import { mkdtemp, mkdir, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, mkdir, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -171,4 +171,10 @@ describe('loadPlugins', () => {
       })
     },
   )
+})
+
+it('names the line of an error in a file behind a link, with a space in its path', async () => {
+  await write('my checks.mjs', "\nthrow new Error('boom')")
+  await symlink('my checks.mjs', join(baseDir, 'linked.mjs'))
+  await expect(loadPlugins(['./linked.mjs'], host())).rejects.toThrow('boom (linked.mjs:2)')
 })

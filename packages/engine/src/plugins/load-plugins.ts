@@ -14,6 +14,7 @@ import {
 import { isVersionRange } from '../judge/applies.ts'
 import { TimeLimitReached, withTimeLimit } from '../judge/time-limit.ts'
 import { importFile } from './import-file.ts'
+import { stackPosition } from './stack-position.ts'
 
 /** A plugin in the configuration: a package name, a path relative to the configuration file, or the plugin object. */
 export type PluginSpecifier = string | Plugin
@@ -177,16 +178,10 @@ const tooSlow = (specifier: string, limitMs: number): PreflightError =>
 
 const loadFailure = (specifier: string, file: string, cause: unknown): PreflightError => {
   const reason = messageOf(cause)
-  const line = cause instanceof Error ? lineIn(file, cause) : null
-  const place = line === null ? '' : ` (${basename(file)}:${line})`
+  const line = stackPosition(file, cause)?.line
+  const place = line === undefined ? '' : ` (${basename(file)}:${line})`
   return (
     unloadableOnThisNode(process, specifier, cause) ??
     new PreflightError('RP1102', `${specifier}: ${reason}${place}`, { target: specifier, cause })
   )
-}
-
-/** The line of the file in the stack trace of an error, or above it, as in syntax errors. */
-const lineIn = (file: string, { stack = '' }: Error): string | null => {
-  const [, ...found] = stack.split(`${file}:`)
-  return found.flatMap((rest) => /^\d+/.exec(rest) ?? [])[0] ?? null
 }
