@@ -15,7 +15,7 @@ describe('three nodes in one region', () => {
   let cluster: LocalCluster
   beforeAll(async () => {
     const nodes = ['eu.a', 'eu.b', 'eu.c'].map((location) => ({ env: { RESTATE_LOCATION: location } }))
-    cluster = await startCluster({ nodes })
+    cluster = await startCluster({ driver: 'processes', nodes })
   })
   afterAll(() => cluster.stop())
 
