@@ -95,7 +95,9 @@ export const errorCatalogue = define({
   RP6004: {
     title: 'no node available',
     meaning: 'None of the nodes that answer could provide this data.',
-    fix: ['If a node does not answer, start it or restore its network connection.'],
+    fix: [
+      'If a node does not answer, start it or restore its network connection. If it has just started, run the command again.',
+    ],
   },
   RP6005: {
     title: 'node skipped',
