@@ -216,6 +216,12 @@ describe('one of three nodes', () => {
     skip(lacksServer('1.5.3'))
     await using cluster = await startCluster({ driver: 'processes', version: '1.5.3' })
     await cluster.provision({ partitions: 2 })
+    // A node that is upgraded before it has joined stays outside of the cluster.
+    await vi.waitFor(async () => {
+      expect((await cluster.restatectl(['metadata', 'get', '--key', 'nodes_config'])).stdout).toContain(
+        '"n3"',
+      )
+    }, eventually)
     const node = cluster.node('n3')
     await node.stopGracefully()
     await node.start({ version: '1.6.2' })
