@@ -145,8 +145,7 @@ describe('the advice of a finding solves it', () => {
           fault: 'A leader dies while the leader election is frozen',
           finds: ['health/partition-led election-frozen'],
           provoke: async () => {
-            // n4 has just joined, and takes over some partitions.
-            await cluster.waitUntilServing({ stableForMs: 10_000 })
+            await cluster.waitUntilServing({ stableForMs: 10_000 }) // Leaders still move to the new n4.
             const partition = await ledBy('n1')
             await ctl('partitions', 'leadership', 'freeze', partition, '--reason', 'test')
             // Otherwise, other nodes get its replicas.
