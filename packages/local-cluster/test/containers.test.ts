@@ -29,6 +29,7 @@ describe.skipIf(skip !== undefined)('the containers driver', () => {
         running: false,
         answers: false,
       })
+      await expect(fetch(n3.adminUrl)).rejects.toMatchObject({ cause: { code: 'ECONNREFUSED' } })
       await n3.start()
       // Same data and same address, so it is the same node.
       expect(await answersHealth(n3.address)).toBe(true)

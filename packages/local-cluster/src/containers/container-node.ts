@@ -1,4 +1,3 @@
-import { GenericContainer, PullPolicy, type WaitStrategy } from 'testcontainers'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { DriverNode } from '../driver.ts'
 import { waitForHealth } from '../health.ts'
@@ -6,21 +5,15 @@ import type { NodePlan } from '../plan.ts'
 import type { NodeSockets } from '../settings.ts'
 import type { StartOptions } from '../types.ts'
 import type { RunnableVersion } from '../versions.ts'
-import { CLUSTER_LABEL, type Workspace } from '../workspace.ts'
 import { textOfFrames, type Container, type Docker } from './docker.ts'
 import { cutOffPeers, readmitPeers } from './isolation.ts'
-import type { PrivateNetwork } from './private-network.ts'
+import { type NodeContainers, startContainers } from './node-containers.ts'
 
-export interface ContainerNodeParts {
+export interface ContainerNodeParts extends NodeContainers {
   readonly plan: NodePlan
   readonly clusterName: string
-  readonly image: string
   readonly docker: Docker
-  readonly network: PrivateNetwork
-  readonly ip: string
   readonly sockets: NodeSockets & { readonly ingressUrl: string; readonly adminUrl: string }
-  readonly env: Readonly<Record<string, string>>
-  readonly workspace: Workspace
   readonly startTimeoutMs: number
   readonly signal: AbortSignal
 }
@@ -129,9 +122,7 @@ export class ContainerNode implements DriverNode {
 
   async #launch(): Promise<void> {
     if (this.#container === undefined) {
-      const { docker } = this.#parts
-      const started = await new ServerContainer(this.#parts).start()
-      this.#container = docker.getContainer(started.getId())
+      this.#container = this.#parts.docker.getContainer(await startContainers(this.#parts))
     } else {
       await this.#container.start()
     }
@@ -172,30 +163,4 @@ export class ContainerNode implements DriverNode {
     const gone = await Promise.race([exit.then(() => true), delay(timeoutMs, false, { ref: false })])
     if (!gone) throw new Error(`node ${this.name} is still running ${timeoutMs} ms after ${after}`)
   }
-}
-
-/** testcontainers does not support fixed addresses. Its own clean-up is disabled, because it needs an image that cannot be pulled. */
-class ServerContainer extends GenericContainer {
-  constructor({ plan, image, network, ip, env, workspace }: ContainerNodeParts) {
-    super(image)
-    this.withName(`${workspace.id}-${plan.name}`)
-      .withPullPolicy(PullPolicy.neverPull())
-      .withAutoCleanup(false)
-      .withLabels({ [CLUSTER_LABEL]: workspace.id })
-      .withEnvironment({ ...env })
-      .withCommand(['--no-logo'])
-      .withNetworkMode(network.name)
-      .withWaitStrategy(NO_WAIT)
-    this.createOpts.NetworkingConfig = {
-      EndpointsConfig: { [network.name]: { IPAMConfig: { IPv4Address: ip } } },
-    }
-  }
-}
-
-/** Both drivers use the same health check. The checks of testcontainers need a shell in the image. */
-const NO_WAIT: WaitStrategy = {
-  waitUntilReady: () => Promise.resolve(),
-  withStartupTimeout: () => NO_WAIT,
-  isStartupTimeoutSet: () => false,
-  getStartupTimeout: () => 0,
 }

@@ -1,7 +1,8 @@
 import { dirname } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { execa } from 'execa'
 import type { LocalNode } from '../types.ts'
+import { CLUSTER_LABEL } from '../workspace.ts'
+import { mountsForNode } from './mount-node.ts'
 
 export interface ServiceContainerOptions {
   /** A module of this repository. It prints `ready` when it listens. */
@@ -22,14 +23,8 @@ export const startServiceContainer = async (
   { script, host, env }: ServiceContainerOptions,
 ): Promise<AsyncDisposable> => {
   const { GenericContainer, getContainerRuntimeClient, PullPolicy, Wait } = await import('testcontainers')
-  const { Config, HostConfig } = await (
-    await getContainerRuntimeClient()
-  ).container
-    .getById(containerId)
-    .inspect()
-  const libraries = (await execa('ldd', [process.execPath])).stdout.match(/\/\S+/g) ?? []
-  const paths = [process.execPath, ...libraries, modules, dirname(script)]
-  const network = HostConfig.NetworkMode ?? ''
+  const { Config } = await (await getContainerRuntimeClient()).container.getById(containerId).inspect()
+  const network = Config.Labels[CLUSTER_LABEL] ?? ''
   // `withNetworkAliases` would also connect it to the default network.
   class Replica extends GenericContainer {
     constructor() {
@@ -42,7 +37,7 @@ export const startServiceContainer = async (
     .withAutoCleanup(false)
     .withLabels(Config.Labels)
     .withNetworkMode(network)
-    .withBindMounts(paths.map((path) => ({ source: path, target: path, mode: 'ro' })))
+    .withBindMounts(await mountsForNode(modules, dirname(script)))
     .withEntrypoint([process.execPath, script])
     .withEnvironment({ ...env })
     .withWaitStrategy(Wait.forLogMessage(/^ready/))
