@@ -11,6 +11,8 @@ interface Script {
   readonly exits?: number | null
   readonly traffic?: readonly Call[]
   readonly unreadFrom?: number
+  /** Whether the command's slow calls end between the two queries of a read, so that this read lacks them. */
+  readonly endsDuringRead?: boolean
 }
 
 const having = (text: string): unknown => expect.stringContaining(text)
@@ -36,7 +38,9 @@ const smoked = (script: Script, input: Partial<VerifyInput> = {}) => {
     source: {
       live: true,
       collect: async () => {
-        const cluster = released({ calls: [all], ageSeconds: seconds })
+        const isEnding = ({ at, takes = 0 }: Call) => at > 0 && takes > 1 && Math.ceil(at + takes) === seconds
+        const seen = script.endsDuringRead === true ? all.filter((call) => !isEnding(call)) : all
+        const cluster = released({ calls: [seen], ageSeconds: seconds })
         return (seconds < unreadFrom ? cluster : cluster.lose(facts.outcomes)).build()
       },
     },
@@ -99,6 +103,18 @@ describe('a smoke test', () => {
     const report = await smoked({ makes: [{}, {}, how], traffic: old(6, { takes: 8 }) })
     expect(report.exitCode === 0).toBe(passes)
     if (passes) expect(report.calls).toBe(3)
+  })
+
+  it.each([2.5, 3.5, 6])('waits for a call of %s s that ends during a read', async (takes) => {
+    const script = { traffic: old(6, { takes: 8 }), endsDuringRead: true }
+    expect(await smoked({ ...script, makes: [{ takes }] })).toMatchObject({ exitCode: 0, calls: 1 })
+  })
+
+  it.each([2.1, 3.1, 6])('does not pass if a call of %s s fails during a read', async (takes) => {
+    const makes = [{}, {}, { takes, error: '[500] no price' }]
+    expect((await smoked({ makes, traffic: old(6, { takes: 8 }), endsDuringRead: true })).exitCode).not.toBe(
+      0,
+    )
   })
 
   it('follows a call only until its usual wait', async () => {

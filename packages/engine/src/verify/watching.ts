@@ -52,15 +52,26 @@ export const watching =
     })
     const next = { ...kept, smoke, last }
     const canStart = smoke?.startedAt !== kept.smoke?.startedAt
-    if (last.waitsFor === null || now.isAborted || leftMs <= 0 || canStart) return done(next)
+    const because =
+      last.waitsFor ?? (mayLackCalls(last, kept) ? 'calls of the smoke test may have just ended' : null)
+    if (because === null || now.isAborted || leftMs <= 0 || canStart) return done(next)
     return {
       kind: 'read',
       request: requestOf(next),
       atMs: now.nowMs + Math.min(restMs, leftMs),
-      progress: { because: last.waitsFor, leftMs, hint: last.hint },
+      progress: { because, leftMs, hint: last.hint },
       handOver: watching(next),
     }
   }
+
+/**
+ * A call that ends between the queries for ended and for open calls is missing from that read. The calls of a smoke test only count as
+ * complete if an earlier read after the command has seen no more of them.
+ */
+const mayLackCalls = ({ result, smokeCalls = 0 }: ReleaseResult, { smoke, last }: Kept): boolean =>
+  smoke?.exitCode !== undefined &&
+  result !== 'failed' &&
+  (smoke.endedAt === undefined || smokeCalls < (last?.smokeCalls ?? 0))
 
 const requestOf = ({
   release: { deployment, since = deployment.createdAt },
