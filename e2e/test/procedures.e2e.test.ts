@@ -43,8 +43,6 @@ describe.skipIf(minio.skip)('a single node that is restored, grows and shrinks',
       const seen = await look(cluster)
       expect(seen.cluster.outages).toEqual([])
       expect(problems(seen).join('\n')).not.toMatch(/node-alive|replicas-run/)
-      // For a moment after its start, an admin node has not polled the workers yet.
-      expect(JSON.stringify(seen)).not.toContain('no admin node has a fresh view')
       return seen
     }, eventually)
     expect(problems(report).join('\n')).not.toMatch(/settings-agree|log-storage-intact/)

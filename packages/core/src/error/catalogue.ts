@@ -96,7 +96,7 @@ export const errorCatalogue = define({
     title: 'no node available',
     meaning: 'None of the nodes that answer could provide this data.',
     fix: [
-      'If a node does not answer, start it or restore its network connection. If it has just started, run the command again.',
+      'If a node does not answer, start it or restore its network connection. If a node has just started, run the command again.',
     ],
   },
   RP6005: {
