@@ -27,7 +27,7 @@ describe('a cluster with data in two zones', () => {
   })
   afterAll(() => cluster.stop())
 
-  const { ctl, restart } = operatorOf(() => cluster)
+  const { ctl, idOf, replicasOf, restart } = operatorOf(() => cluster)
   const judged = (): Promise<Report> =>
     check(address, { args: ['--select', 'consistency/*', '--confirm', 'off', '--settle', '0'] })
 
@@ -87,9 +87,15 @@ describe('a cluster with data in two zones', () => {
   })
 
   it('can write again after a node has started with the wrong location, once this is corrected', async () => {
-    // A log whose sequencer is on n3 can be sealed when n3 restarts. It then has no nodeset that could be checked.
-    const sequencer = (await cluster.nodeIds()).get('n1') ?? ''
-    await ctl('logs', 'reconfigure', '--log-id', '0-1', '--sequencer', sequencer)
+    // A new leader seals its log, which then has no nodeset that could be checked. So n3 must lead nothing when it restarts.
+    const restarted = await idOf('n3')
+    for (const partition of ['0', '1']) {
+      const leader = (await replicasOf(Number(partition))).find((id) => id !== restarted) ?? ''
+      await ctl('partitions', 'leadership', 'pin', '--node', leader, partition)
+      // The sequencer follows the leader.
+      const moved = new RegExp(String.raw`^\s*${partition}\s.* replicated .* ${leader}:\d`, 'm')
+      await vi.waitFor(async () => expect(await ctl('logs', 'list')).toMatch(moved), eventually)
+    }
     await solve(cluster, {
       ask: ['n1'],
       args: ['consistency/nodesets-span-locations', 'consistency/replica-set-complete'],
@@ -105,6 +111,7 @@ describe('a cluster with data in two zones', () => {
         },
       ],
     })
+    await ctl('partitions', 'leadership', 'unpin', '0-1')
   })
 
   it('can lose a zone after log servers and metadata servers were added in a third one', async () => {
