@@ -77,6 +77,9 @@ describe.skipIf(minio.skip)('a single node that is restored, grows and shrinks',
       expect(details).toMatch(/n3 \(N\d\) has counted \d+ failed snapshot downloads/)
       expect(actions[0]?.text).toMatch(/^Check that n3 \(N\d\) may read the snapshot bucket/)
     }, eventually)
+    const args = ['consistency/replicas-run', '--settle', '0', '--confirm', 'all']
+    const confirmed = findingOf(await check(cluster.node('n1').address, { args }), 'consistency/replicas-run')
+    expect(confirmed.details).toMatch(/downloads since it started, \d+ of them during this check/)
     await restart('n3')
     await expectWorking()
   })

@@ -8,6 +8,8 @@ export interface LifecycleMeaning {
   readonly clusters?: readonly ClusterState[]
   /** States of the node that the error is about. For errors of a proxy, this is its peer. */
   readonly nodes?: readonly NodeState[]
+  /** Only if every node of the cluster answers. */
+  readonly allAnswer?: true
   readonly meaning: string
   readonly fix: readonly ActionText[]
 }
@@ -250,6 +252,12 @@ export const lifecycleMeanings: Partial<Readonly<Record<ErrorCode, readonly Life
       fix: [
         'Start the metadata servers that are down, and restart those that hang. If all of them are running, restore the network between them. Do not provision.',
       ],
+    },
+    {
+      clusters: [...starting, ...readable],
+      allAnswer: true,
+      meaning: 'No node has this data. After a start, a node needs some seconds to collect it.',
+      fix: ['If a node has just started, run the command again. Otherwise, fix the other findings first.'],
     },
   ],
 }

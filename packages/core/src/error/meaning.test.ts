@@ -10,6 +10,7 @@ const codes = Object.keys(errorCatalogue).filter(isErrorCode)
 const rows = codes.flatMap((code) => (lifecycleMeanings[code] ?? []).map((row) => ({ code, row })))
 const situations: readonly StatesAtError[] = clusterStates.flatMap((cluster) => [
   { cluster },
+  { cluster, allAnswer: true },
   ...nodeStates.map((node) => ({ cluster, node })),
 ])
 

@@ -9,6 +9,8 @@ import { lifecycleMeanings } from './lifecycle-meanings.ts'
 export interface StatesAtError {
   readonly cluster: ClusterState
   readonly node?: NodeState | undefined
+  /** Whether every node of the cluster answers. */
+  readonly allAnswer?: boolean
 }
 
 /** What an error means and what to do about it. */
@@ -20,8 +22,9 @@ export interface ErrorMeaning {
 /** What a code means in a situation: the first row of the table that applies, or the text of the catalogue. */
 export const meaningOf = (code: ErrorCode, situation?: StatesAtError): ErrorMeaning => {
   const row = lifecycleMeanings[code]?.find(
-    ({ clusters, nodes }) =>
+    ({ clusters, nodes, allAnswer }) =>
       situation !== undefined &&
+      (allAnswer === undefined || situation.allAnswer === true) &&
       (clusters === undefined || clusters.includes(situation.cluster)) &&
       (nodes === undefined || (situation.node !== undefined && nodes.includes(situation.node))),
   )

@@ -27,10 +27,11 @@ const stepsOf = (fix: readonly ActionText[]): string =>
     .map(({ text, ...command }) => `**${actionText({ text: text.replaceAll('<', '\\<'), ...command })}**`)
     .join(' ')
 
-const item = ({ clusters, nodes, meaning, fix }: LifecycleMeaning): string => {
+const item = ({ clusters, nodes, allAnswer, meaning, fix }: LifecycleMeaning): string => {
   const where = [
     ...(clusters === undefined ? [] : [`cluster ${either(clusters)}`]),
     ...(nodes === undefined ? [] : [`node ${either(nodes)}`]),
+    ...(allAnswer === undefined ? [] : ['all nodes answer']),
   ]
   return `- ${where.join(', ')}: ${meaning} ${stepsOf(fix)}`
 }

@@ -69,6 +69,8 @@ export interface ReportInput {
   }
   readonly policy: GatePolicy
   readonly snapshot: Snapshot
+  /** The first snapshot of the run and its re-checks, which show the counters that rise. */
+  readonly reads?: readonly Snapshot[]
   readonly lifecycle: Lifecycle
   readonly checks: readonly JudgedCheck[]
   /** Accepted problems. Findings that they cover do not count. */
@@ -100,14 +102,14 @@ export const buildStatus = (
  * Builds a report with findings, verdict, grade, coverage and the result of the gate. Pure. The order of the input does not matter.
  */
 export const buildReport = (input: ReportInput): Report => {
-  const { snapshot, lifecycle, policy } = input
+  const { snapshot, lifecycle, policy, reads = [snapshot] } = input
   const advise = adviceIn(snapshot, lifecycle)
   const judged = input.checks.toSorted((a, b) => compareText(a.check.id, b.check.id))
   const pods = podsIn(snapshot)
   const { graded } = findingsOf(judged, snapshot, holdingIn(input.waivers?.waivers ?? [], snapshot))
   const ofNodes = new Set(judged.flatMap(({ check }) => (check.per === 'node' ? check.id : [])))
   const findings = graded
-    .map(({ finding }) => withClues(finding, snapshot, lifecycle))
+    .map(({ finding }) => withClues(finding, { snapshot, reads, lifecycle }))
     .map((finding) => (ofNodes.has(finding.check) ? withPods(finding, pods) : finding))
     .sort(compareFindings)
   const explain = explanations(findings, judged, snapshot)
@@ -311,9 +313,12 @@ export const adviceIn = (
   const keys = new Map(
     snapshot.nodes.flatMap(({ key, address }) => [[address, key] as const, [key, key] as const]),
   )
+  const allAnswer = [...lifecycle.nodes.values()].every(
+    ({ state }) => state !== 'unreachable' && state !== 'hung',
+  )
   return (error) => {
     const key = error.target === null ? undefined : keys.get(error.target)
     const node = key === undefined ? undefined : lifecycle.nodes.get(key)?.state
-    return { ...error, actions: actionsFor(error, { cluster: lifecycle.state, node }) }
+    return { ...error, actions: actionsFor(error, { cluster: lifecycle.state, node, allAnswer }) }
   }
 }

@@ -60,6 +60,7 @@ const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
         snapshot,
         timeline.reads.map((read) => read.snapshot),
       ),
+      reads: [first, ...rereads],
       checks: [...checks, ...plan.left.map(({ check, reason }) => skipped(check, reason))],
     })
     return done({ report, recording: recordingOf(first, rereads, compared) })

@@ -15,6 +15,8 @@ export interface Clue {
 export interface ClueSearch {
   readonly finding: Finding
   readonly snapshot: Snapshot
+  /** The snapshots of the run, the oldest first. A re-check has only some facts. */
+  readonly reads: readonly Snapshot[]
   readonly lifecycle: Lifecycle
   /** All nodes in nodes_config. */
   readonly registered: readonly RegisteredNode[]

@@ -8,14 +8,22 @@ import { listNodes } from '@restate-preflight/core/host'
 import type { Clue, ClueSearch } from './clue.ts'
 
 /** The counter does not distinguish denied access from a damaged snapshot. */
-export const failedDownloads = ({ snapshot, nodes, nameOf }: ClueSearch): readonly Clue[] =>
+export const failedDownloads = ({ reads, nodes, nameOf }: ClueSearch): readonly Clue[] =>
   nodes.flatMap(({ id }) => {
-    const count = valueOf(snapshot, facts.crashingReplicas)?.find(
-      ({ node }) => node === nodeKey(id),
-    )?.failedDownloads
-    if (count === undefined) return []
+    const counts = reads.flatMap((read) => {
+      const key = nodeKey(id)
+      const own =
+        valueOf(read, facts.crashingReplicas)?.find(({ node }) => node === key) ??
+        valueOf(read, facts.metrics, key)
+      return own === undefined ? [] : (own.failedDownloads ?? 0)
+    })
+    const [first = 0, last = 0] = [counts[0], counts.at(-1)]
+    if (last === 0) return []
+    // A restart resets the counter.
+    const rise = last < first ? last : last - first
+    const trend = counts.length === 1 ? '' : `, ${rise === 0 ? 'none' : rise} of them during this check`
     return {
-      details: `${nameOf(id)} has counted ${counted(count, 'failed snapshot download')} since it started.`,
+      details: `${nameOf(id)} has counted ${counted(last, 'failed snapshot download')} since it started${trend}.`,
       steps: [
         `Check that ${nameOf(id)} may read the snapshot bucket: compare its credentials, its role and its section \`[worker.snapshots]\` with a node that works. If access is denied, a new snapshot does not help.`,
       ],

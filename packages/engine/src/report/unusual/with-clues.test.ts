@@ -8,15 +8,17 @@ import { run, sourceOf } from '../../../test/runs.ts'
 const findingIn = async (
   builder: ClusterBuilder,
   id: `${string}/${string}`,
+  later?: ClusterBuilder,
 ): Promise<Finding | undefined> => {
   const check = defineCheck({
     id,
     should: 'the node works',
     messages: { 'no-answer': { summary: 'It fails', impact: 'Copies are missing.', fix: ['Look at it.'] } },
     facts: {},
+    settleMs: 1_000,
     run: ({ report }) => report('no-answer', {}, { targets: [{ kind: 'node', id: 'N3' }] }),
   })
-  const { report } = await run(sourceOf(builder).source, [check], 'off')
+  const { report } = await run(sourceOf(builder, later ?? builder).source, [check], later ? 'all' : 'off')
   return report.findings.find((finding) => finding.check === id)
 }
 
@@ -71,4 +73,14 @@ it.each([
     impact: 'Copies are missing.',
     actions: [{ text: 'Look at it.' }],
   })
+})
+
+it.each([
+  [9, '9 failed snapshot downloads since it started, 2 of them during this check.'],
+  [7, '7 failed snapshot downloads since it started, none of them during this check.'],
+  [3, '3 failed snapshot downloads since it started, 3 of them during this check.'],
+])('compares a counter of 7 with %i at the re-check', async (count, text) => {
+  const counting = (failedDownloads: number) =>
+    clusterBuilder().set(facts.crashingReplicas, [{ ...crashing, failedDownloads }])
+  expect((await findingIn(counting(7), 'consistency/replicas-run', counting(count)))?.details).toContain(text)
 })

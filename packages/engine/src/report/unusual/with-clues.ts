@@ -1,19 +1,15 @@
-import {
-  facts,
-  type Finding,
-  type Lifecycle,
-  nodeKey,
-  nodeNames,
-  type Snapshot,
-  valueOf,
-} from '@restate-preflight/core'
+import { facts, type Finding, nodeKey, nodeNames, valueOf } from '@restate-preflight/core'
 import { toAction } from '@restate-preflight/core/host'
 import type { Clue, ClueSearch } from './clue.ts'
 import { failedDownloads, proxyToServices } from './failing-path.ts'
 import { emptiedNodes, sharedAddresses, unregisteredChanges } from './registration.ts'
 
 /** Adds what is unusual about the nodes of a finding, or about the path that fails. It never changes whether a finding counts. */
-export const withClues = (finding: Finding, snapshot: Snapshot, lifecycle: Lifecycle): Finding => {
+export const withClues = (
+  finding: Finding,
+  seen: Pick<ClueSearch, 'snapshot' | 'reads' | 'lifecycle'>,
+): Finding => {
+  const { snapshot } = seen
   const searches = searchesByCheck.get(finding.check)
   if (searches === undefined) return finding
   const registered = valueOf(snapshot, facts.nodesConfiguration)?.nodes ?? []
@@ -21,7 +17,7 @@ export const withClues = (finding: Finding, snapshot: Snapshot, lifecycle: Lifec
   const nodes = registered.filter(({ id }) => targets.has(nodeKey(id)))
   const nameOf = nodeNames(snapshot.nodes)
   const clues = searches
-    .flatMap((search) => search({ finding, snapshot, lifecycle, registered, nodes, nameOf }))
+    .flatMap((search) => search({ ...seen, finding, registered, nodes, nameOf }))
     .slice(0, maxClues)
   return {
     ...finding,
