@@ -14,6 +14,9 @@ import { makeImages } from './compose/images.ts'
 
 const inDocs = (path: string) => new URL(`../docs/${path}`, import.meta.url)
 
+if ((await execa('docker', ['compose', 'version'], { reject: false, timeout: 30_000 })).failed)
+  throw new Error('`docker compose` does not work. Run tools/docker-engine.sh and tools/programs.sh.')
+
 await using stack = new AsyncDisposableStack()
 const scratch = await mkdtemp(join(tmpdir(), 'compose-proof-'))
 stack.defer(() => rm(scratch, { recursive: true }))

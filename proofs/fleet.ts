@@ -301,6 +301,9 @@ console.log(
   `database: ${(all / 1e6).toFixed(1)} MB, of which runs: ${(ofRuns / stored.length).toFixed(0)} bytes each`,
 )
 if (promises.some(([isKept]) => !isKept)) {
+  for (const { cluster } of doubledRuns(regular))
+    for (const run of regular.filter((one) => one.cluster === cluster))
+      console.log(`${cluster}: ${run.id} from ${run.startedAt - startedAt} to ${run.endedAt - startedAt} ms`)
   for (const id of unfinished)
     console.log(
       `job ${id}:`,

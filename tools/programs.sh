@@ -44,6 +44,8 @@ for package in "${CONDA_PACKAGES[@]}"; do
   compgen -G "$CONDA_FOLDER/conda-meta/${package/=/-}-*.json" > /dev/null || conda+=("$package")
 done
 missing=("${debian[@]}" "${conda[@]}")
+lacks_compose_plugin() { command -v docker > /dev/null && ! docker compose version > /dev/null 2>&1; }
+! lacks_compose_plugin || missing+=('the Compose plugin of docker')
 [ ${#missing[@]} -gt 0 ] || exit 0
 
 [ "$(id -u)" -eq 0 ] || fail "run this as root to install ${missing[*]}"
@@ -73,3 +75,7 @@ install_from_conda_forge() {
 
 [ ${#debian[@]} -eq 0 ] || install_from_debian
 [ ${#conda[@]} -eq 0 ] || install_from_conda_forge
+if lacks_compose_plugin; then
+  mkdir -p /usr/local/lib/docker/cli-plugins
+  ln -sf "$CONDA_FOLDER/bin/docker-compose" /usr/local/lib/docker/cli-plugins/
+fi

@@ -140,6 +140,7 @@ export const proveSteps = async (count: number, seed: number): Promise<number> =
       mistakes.find(([, isMade]) => isMade)?.[0] ?? 'right',
       `${name}: ${isYes ? 'yes' : 'no'} (${answer.rule}); ${all.join(', ') || 'no harm'}${afterRegistration}`,
     )
+    if (isFalseAlarm) log('', `${verified.because}: ${JSON.stringify(verified.handlers)}`)
   }
 
   const { refused, allowed, wrongYes, needless, bugs, passedBugs, verified, falseAlarms } = tally
