@@ -21,9 +21,8 @@ export const followAdvice = async (
     .map(({ command = '' }) => command.replaceAll(/<([A-Z]+)>/g, (all, name: string) => choices[name] ?? all))
     .filter(
       (command) =>
-        /^(RESTATE_\w+=("[^"]*"|\S*) )*restate(ctl)? |^echo inv_|^restate-preflight calls .*--ids| xargs /.test(
-          command,
-        ) && !/<[A-Z]+>/.test(command),
+        /^(RESTATE_\w+=("[^"]*"|\S*) )*restate(ctl)? |^restate-preflight .*--ids| xargs /.test(command) &&
+        !/<[A-Z]+>/.test(command),
     )
     .filter((command) => kills || !command.includes(' invocations kill'))
   for (const command of commands) {
@@ -32,7 +31,8 @@ export const followAdvice = async (
   }
   return commands.filter(
     (command) =>
-      command.includes(' xargs ') || !/ (calls|describe|get|list|list-servers|show|sql) /.test(`${command} `),
+      command.includes(' xargs ') ||
+      !/ (calls|describe|get|list|list-servers|replay|show|sql) /.test(`${command} `),
   )
 }
 

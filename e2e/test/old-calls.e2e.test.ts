@@ -75,8 +75,11 @@ it(
     const planned = await preflight(['plan', 'upgrade', '--to', '1.8.1', '-s', node.address, '-o', 'json'])
     expect(JSON.parse(planned.stdout)).toMatchObject({ exitCode: 5, nextSteps: refusal.nextSteps })
     // Otherwise, Restate's CLI would use its default address.
-    for (const { command } of refusal.nextSteps)
-      expect(command).toMatch(`RESTATE_ADMIN_URL=${node.adminUrl} restate `)
+    const [list = '', cancel] = refusal.nextSteps.map(({ command }) => command)
+    expect(cancel).toMatch(`RESTATE_ADMIN_URL=${node.adminUrl} restate `)
+    const listed = async (command: string) => (await preflight(command.split(' ').slice(1))).stdout.trim()
+    expect(await listed(list)).toBe(id)
+    expect(await listed(list.replace('--max-protocol 3', '--max-protocol 1'))).toBe('')
     expect(await followAdvice({ actions: refusal.nextSteps })).toEqual([
       expect.stringContaining(`cancel ${id}`),
     ])

@@ -125,7 +125,17 @@ describe('Restate 1.8', () => {
     })
     expect(await readFile(junit, 'utf8')).toContain('name="Order/run"')
 
-    expect(await followAdvice({ actions: replayed.nextSteps })).toHaveLength(3)
+    const listedOn = (url: string) =>
+      preflight(['replay', url, '--deployment', old, '--ids', '-s', node.address])
+    const { stdout, exitCode } = await listedOn(copy)
+    expect([exitCode, ...stdout.trim().split('\n').sort()]).toEqual([0, ...[first, second, failing].sort()])
+    expect(await listedOn('http://127.0.0.1:1')).toMatchObject({ exitCode: 3, stdout: '' })
+    const secret = ['--extra-header', 'x-key=hunter2', '--limit', '9']
+    const withSecrets = JSON.stringify(await ask(node, 'replay', copy, '--deployment', old, ...secret))
+    expect(withSecrets).toContain('--extra-header x-key=<VALUE> --limit 9')
+    expect(withSecrets).not.toContain('hunter2')
+
+    expect(await followAdvice({ actions: replayed.nextSteps })).toHaveLength(2)
     await vi.waitFor(
       async () => {
         const rows = await developer.sql<Record<string, string>>(

@@ -177,6 +177,23 @@ it('prints all of 10,000 IDs, or nothing', async () => {
   expect(await ask('calls', '-o', 'json')).toMatchObject({ exitCode: 3 })
 })
 
+it('lists more deadlocks than a check searches for, and no call that only sends to its own key', async () => {
+  const { developer, deploy, ask, until } = await startOwnServer()
+  const self = { name: 'Lock' } as const
+  const run = async (context: ObjectContext): Promise<void> => {
+    if (context.key !== 'sends')
+      return context.objectClient<{ inner: typeof never }>(self, context.key).inner()
+    context.objectSendClient<{ inner: typeof never }>(self, context.key).inner()
+    await context.sleep(3_600_000)
+  }
+  await deploy(object({ name: 'Lock', handlers: { run, inner: never } }))
+  await developer.send('Lock/sends/run')
+  const locked: string[] = []
+  for (let key = 0; key < 230; key++) locked.push(await developer.send(`Lock/${key}/run`))
+  await until(231, "target_handler_name = 'inner'")
+  expect(linesOf((await ask('calls', '--deadlocked', '--ids')).stdout)).toEqual(locked.sort())
+})
+
 it('moves the calls that a finding counts, skips their delay, and touches no other call', async () => {
   await using bench = await openCallBench(defaultVersion)
   await bench.deploy(job('Order', { isBroken: true }, { retryPolicy: retries.rare }))

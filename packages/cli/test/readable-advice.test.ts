@@ -102,6 +102,8 @@ it('names only a single call by its ID', () => {
 
 it.each<CallQuery>([
   { places: [{}] },
+  { places: [{}], maxProtocol: 3 },
+  { places, deadlocked: true },
   { places: [{ deployment: 'dp_1' }, { deployment: null }], statuses: ['paused', 'suspended'] },
   {
     places: [

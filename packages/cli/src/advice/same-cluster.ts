@@ -175,7 +175,7 @@ const flagsFor = ({ program, args }: Command, to: Destination): readonly string[
   if (program === 'kubectl') return kubernetes === undefined ? [] : missingKubectlFlags(args, kubernetes)
   if (program === 'restatectl') return restatectlFlags(args, restatectl)
   if (program !== 'restate-preflight') return []
-  const isUnnamed = args[0] === 'calls' && to.isUnnamed === true
+  const isUnnamed = (args[0] === 'calls' || args.includes('--ids')) && to.isUnnamed === true
   if (isUnnamed && kubernetes === undefined)
     return preflightFlags(args, { ...flags, 'admin-url': to.adminUrl })
   // Addresses replace the cluster of the configuration, and are only valid with its namespace.

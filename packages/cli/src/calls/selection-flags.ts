@@ -3,7 +3,7 @@ import { list, PreflightError } from '@restate-preflight/core'
 import { type CallQuery, invokedStatuses } from '@restate-preflight/core/helpers'
 import type { CallPlace } from '@restate-preflight/core/host'
 import type { InvocationStatus } from '@restate-preflight/core/model'
-import { durationOf } from '../flags/flag-values.ts'
+import { countInFlag, durationOf } from '../flags/flag-values.ts'
 import { repeatable } from '../flags/flags.ts'
 import { parseSince } from '../verify/since.ts'
 
@@ -50,6 +50,15 @@ export const selectionFlags = {
     description: 'only calls whose SDK has reported no wait, not even for a step',
     helpGroup,
   }),
+  deadlocked: Flags.boolean({
+    description: 'only calls that lock a key, and wait for a call that needs it',
+    helpGroup,
+  }),
+  'max-protocol': Flags.string({
+    description: 'only calls that are pinned to this service protocol, or to an older one',
+    helpValue: 'N',
+    helpGroup,
+  }),
   idle: Flags.string({
     description: 'only calls without progress for this long',
     helpValue: 'DURATION',
@@ -69,9 +78,9 @@ export const selectionFlags = {
 
 type SelectionFlags = Partial<
   Readonly<
-    Record<'failing' | 'or-paused' | 'hanging' | 'not-waiting', boolean> &
+    Record<'failing' | 'or-paused' | 'hanging' | 'not-waiting' | 'deadlocked', boolean> &
       Record<'code' | 'deployment' | 'status', readonly string[] | undefined> &
-      Record<'idle' | 'idle-since' | 'before', string | undefined>
+      Record<'max-protocol' | 'idle' | 'idle-since' | 'before', string | undefined>
   >
 >
 
@@ -87,6 +96,7 @@ export const selectionIn = (names: readonly string[], flags: SelectionFlags): Ca
   const wanted = valuesIn('status', flags.status)?.flatMap(statusesIn) ?? (hanging ? ['running'] : undefined)
   const codes = valuesIn('code', flags.code)?.map(codeIn)
   const idleMs = durationOf('idle', flags.idle, '30s')
+  const maxProtocol = countInFlag('max-protocol', flags['max-protocol'])
   return {
     places: (names.length === 0 ? [{}] : names.map(placeIn)).flatMap((place: CallPlace) =>
       pins === undefined || 'deployment' in place
@@ -100,6 +110,8 @@ export const selectionIn = (names: readonly string[], flags: SelectionFlags): Ca
       withoutWaiting: true,
       withEndedWaits: flags['not-waiting'] !== true,
     }),
+    ...(flags.deadlocked === true && { deadlocked: true }),
+    ...(maxProtocol !== undefined && { maxProtocol }),
     ...(idleMs !== undefined && { idleSeconds: idleMs / 1_000 }),
     // Advice has times of the server, whose clock may be ahead.
     ...(idleSince !== undefined && { idleSince: parseSince(idleSince, Date.now(), 'idle-since', Infinity) }),

@@ -20,6 +20,17 @@ export const copyAt = (text: string, headers: readonly string[] | undefined): Ca
   )
 }
 
+/** The arguments that repeat a replay on this copy. Secrets become placeholders. */
+export const repeatedArguments = (
+  { address, shown, headers = {} }: Candidate,
+  flags: { readonly limit?: string | undefined; readonly 'risk-executing-steps'?: boolean },
+): readonly string[] => [
+  shown === address ? shown : '<URL>',
+  ...Object.keys(headers).flatMap((name) => ['--extra-header', `${name}=<VALUE>`]),
+  ...(flags.limit === undefined ? [] : ['--limit', flags.limit]),
+  ...(flags['risk-executing-steps'] === true ? ['--risk-executing-steps'] : []),
+]
+
 /** The parts of a replay that connect it to the copy, the cluster and the terminal. */
 export const replayConnections = (
   { signal, progress }: CommandRun,

@@ -10,7 +10,7 @@ import { countInFlag } from '../flags/flag-values.ts'
 import { configFlags, connectionFlags, formatFlag, outputFlags, repeatable } from '../flags/flags.ts'
 import { forDeployments } from '../connect/for-deployments.ts'
 import { gatewayOf } from '../connect/gateway.ts'
-import { parseOutputs } from '../output/outputs.ts'
+import { parseOutputs, writeOutput } from '../output/outputs.ts'
 
 export default class Replay extends PreflightCommand {
   static override summary = 'Check whether new code can continue the open calls.'
@@ -18,7 +18,7 @@ export default class Replay extends PreflightCommand {
 
 It reads the journals of open calls through the Admin API, and replays them on a copy of the service at URL. A registered address is refused. It needs Restate 1.7 or later, and a tested version of an SDK.
 
-Exit codes: 0 all calls can continue, 1 some cannot, 3 unknown.`
+Exit codes: 0 all calls can continue, 1 some cannot, 3 unknown. With --ids: 0, or 3 if the replay did not finish.`
   static override examples = [
     '<%= config.bin %> replay http://localhost:9081',
     '<%= config.bin %> replay http://localhost:9081 --deployment dp_14Ls --admin-url http://restate:9070',
@@ -55,6 +55,10 @@ Exit codes: 0 all calls can continue, 1 some cannot, 3 unknown.`
     'risk-executing-steps': Flags.boolean({
       description: 'also replay on an SDK that is not tested, which may execute steps',
     }),
+    ids: Flags.boolean({
+      description:
+        'print the IDs of the replayed calls that fit, one on each line; the report goes to stderr',
+    }),
     output: formatFlag(ciFormatNames),
     verbose: Flags.boolean({
       char: 'v',
@@ -73,7 +77,9 @@ Exit codes: 0 all calls can continue, 1 some cannot, 3 unknown.`
     // An empty variable in a script must not select all calls.
     if (flags.deployment?.trim() === '')
       throw new PreflightError('RP1007', 'Missing value for --deployment. Use an ID or a URL.')
-    const { copyAt, replayConnections } = await import('../can-i/replay-input.ts')
+    if (flags.ids && flags.output !== undefined)
+      throw new PreflightError('RP1007', '--ids prints plain lines. Remove --output.')
+    const { copyAt, repeatedArguments, replayConnections } = await import('../can-i/replay-input.ts')
     const { deploymentNamed } = await import('../can-i/deployment-question.ts')
     const { adminOptionsOf } = await import('../connect/admin-options.ts')
     const { replayForCi, replayPretty } = await import('@restate-preflight/reporters')
@@ -89,7 +95,20 @@ Exit codes: 0 all calls can continue, 1 some cannot, 3 unknown.`
       services,
       limit,
       allowsUntestedSdk: flags['risk-executing-steps'],
+      repeatWith: repeatedArguments(copy, flags),
     })
+    if (flags.ids) {
+      run.progress.done()
+      const isFinished = report.error === null && !run.signal.aborted
+      const shown = run.completed(isFinished ? { ...report, nextSteps: [] } : report)
+      process.stderr.write(replayPretty(shown, { ...run.streams.stderr, verbose: flags.verbose }))
+      // A signal keeps its own exit code.
+      process.exitCode = isFinished ? 0 : Math.max(report.exitCode, 3)
+      const ids = report.groups.flatMap(({ verdict, calls }) =>
+        isFinished && verdict === 'fits' ? calls : [],
+      )
+      return writeOutput(ids.map((id) => `${id}\n`).join(''), null)
+    }
     await finishForCi(run, report, {
       outputs,
       exitCode: report.exitCode,

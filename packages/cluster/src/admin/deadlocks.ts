@@ -1,6 +1,8 @@
 import { handlerKey } from '@restate-preflight/core/host'
 import type { DeadlockedCalls, Service } from '@restate-preflight/core/model'
-import { secondsSince } from './queries.ts'
+import { queries, secondsSince } from './queries.ts'
+import type { Query } from './query-budget.ts'
+import type { Sample } from './sample.ts'
 
 /** A row of `queries.waits`: a call with its caller and, if the call is queued, one call that has started on its key. */
 export type WaitRow = { readonly id: string; readonly caller: string } & (
@@ -15,6 +17,33 @@ interface HolderRow {
   readonly since: string
   readonly queued: number
   readonly now: string
+}
+
+/** A check searches this many calls between services, and reads the journals of one batch of callers. */
+const [maxWaits, batchSize] = [5_000, 200]
+
+/** Searches the open calls for deadlocks. With `isComplete`, the search has no limit. */
+export const readDeadlocks = async (
+  query: Query,
+  services: readonly Service[],
+  { isComplete = false, sample }: { readonly isComplete?: boolean; readonly sample?: Sample | undefined },
+): Promise<readonly DeadlockedCalls[]> => {
+  const suspects = inCycles(
+    await query<WaitRow>(queries.waits(isComplete ? Infinity : maxWaits, sample)),
+    services,
+  )
+  const callers = [...new Set(suspects.map(({ caller }) => caller))].slice(
+    0,
+    isComplete ? Infinity : batchSize,
+  )
+  const callees = new Set<string>()
+  for (let from = 0; from < callers.length; from += batchSize)
+    for (const { id } of await query<{ readonly id: string }>(
+      queries.callees(callers.slice(from, from + batchSize)),
+    ))
+      callees.add(id)
+  const awaited = suspects.filter(({ id }) => callees.has(id))
+  return deadlocksIn(inCycles(awaited, services))
 }
 
 /** The rows whose calls are part of a cycle, if each caller waits for its call, and each queued call for the holder of its key. */

@@ -13,6 +13,7 @@ export const listingQuery = (selection: CallQuery, hasScheduler: boolean): strin
     idleSeconds,
     withoutWaiting,
     withEndedWaits,
+    maxProtocol,
   } = selection
   const where = [
     `(${places.map(placeSql).join(' OR ') || 'false'})`,
@@ -22,6 +23,11 @@ export const listingQuery = (selection: CallQuery, hasScheduler: boolean): strin
     ...(idleSince === undefined ? [] : [`changed <= ${Date.parse(idleSince)}`]),
     ...(idleSeconds === undefined ? [] : [`changed <= ${nowMs} - ${idleSeconds * 1_000}`]),
     ...(withoutWaiting === true && withEndedWaits !== true ? ['NOT waits'] : []),
+    ...(maxProtocol === undefined
+      ? []
+      : [
+          `id IN (SELECT id FROM sys_invocation_status WHERE pinned_service_protocol_version <= ${maxProtocol})`,
+        ]),
   ]
   const states = failing
     ? openStates({ sample: undefined, splits: [], hasScheduler, listsIds: false })

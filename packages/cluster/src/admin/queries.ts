@@ -5,10 +5,6 @@ import { amongOpen, type Sample } from './sample.ts'
 /** The most rows that a query for counts may return. */
 export const maxRows = 50_000
 
-/** The most calls between services in which deadlocks are searched, and the most callers whose journals are read. */
-const maxWaits = 5_000
-export const maxSuspects = 200
-
 /**
  * The SQL that looks for causes; `outcome-queries.ts` has the counts. The server aggregates, and no query selects keys, state or payloads. Each query returns the clock of
  * the server, so that ages do not depend on the clock of this machine. Its first line identifies it in logs and for simulated clusters.
@@ -42,7 +38,7 @@ export const queries = {
     GROUP BY 1 ORDER BY 1`,
 
   /** Open calls whose caller is open too, with the calls that have started on the key that they wait for. */
-  waits: (sample?: Sample): string => `-- restate-preflight: waits
+  waits: (limit: number, sample?: Sample): string => `-- restate-preflight: waits
     WITH open AS (SELECT * FROM sys_invocation_status WHERE ${amongOpen(sample)}), started AS (
       SELECT id, target_service_name AS service, target_service_key AS key, target_handler_name AS handler,
         pinned_deployment_id AS deployment, modified_at
@@ -58,7 +54,7 @@ export const queries = {
     LEFT JOIN started h ON i.status = 'inboxed' AND h.service = i.target_service_name AND h.key = i.target_service_key
     LEFT JOIN queues q ON q.service = h.service AND q.key = h.key
     WHERE i.status IN ('inboxed', 'invoked', 'suspended', 'paused')
-    ORDER BY h.id IS NULL, i.created_at LIMIT ${maxWaits}`,
+    ORDER BY h.id IS NULL, i.created_at ${limit === Infinity ? '' : `LIMIT ${limit}`}`,
 
   /** The calls that these invocations have made and can wait for, unlike one-way calls. */
   callees: (ids: readonly string[]): string => `-- restate-preflight: callees

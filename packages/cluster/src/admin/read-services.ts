@@ -6,14 +6,14 @@ import type { AdminApi, InvocationStatus } from '@restate-preflight/core/model'
 import type { CollectOptions } from '../options.ts'
 import type { AdminClient } from './admin-client.ts'
 import { lastOf, openCallsIn, successesBy } from './counts.ts'
-import { deadlocksIn, inCycles, type WaitRow } from './deadlocks.ts'
+import { readDeadlocks } from './deadlocks.ts'
 import { readFailedSteps } from './failed-steps.ts'
 import { failingCallsIn } from './failures.ts'
 import { once } from './once.ts'
 import { type CallScope, windowSeconds } from './outcome-queries.ts'
 import { openCallersIn, outcomesIn } from './outcomes.ts'
 import { withPositions } from './positions.ts'
-import { maxRows, maxSuspects, queries } from './queries.ts'
+import { maxRows, queries } from './queries.ts'
 import { restMs } from './query-budget.ts'
 import { type CallRead, idleIn, readCalls, readGroups, sampleCalls } from './read-calls.ts'
 import { deploymentsIn, registeredServicesIn, subscriptionsIn } from './registry.ts'
@@ -137,22 +137,10 @@ export const serviceReads = (
     callsWithoutSlot: withoutSlot,
     stalledCalls: async () =>
       (await withoutSlot()).length === 0 ? [] : readStalled(query, hasScheduler, (await read()).sample),
-    deadlockedCalls: async () => {
-      if (!(await idle('pending')).some((row) => row.invoked_by === 'service')) return []
-      const registered = await services()
-      const suspects = inCycles(await query<WaitRow>(queries.waits((await read()).sample)), registered)
-      const callers = [...new Set(suspects.map(({ caller }) => caller))].slice(0, maxSuspects)
-      if (callers.length === 0) return []
-      const callees = new Set(
-        (await query<{ readonly id: string }>(queries.callees(callers))).map(({ id }) => id),
-      )
-      return deadlocksIn(
-        inCycles(
-          suspects.filter(({ id }) => callees.has(id)),
-          registered,
-        ),
-      )
-    },
+    deadlockedCalls: async () =>
+      (await idle('pending')).some((row) => row.invoked_by === 'service')
+        ? readDeadlocks(query, await services(), { sample: (await read()).sample })
+        : [],
   }
 }
 

@@ -1,8 +1,9 @@
-import type { Snapshot } from '@restate-preflight/core'
+import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { hasAbility } from '@restate-preflight/core/helpers'
 import type { CallReader } from '@restate-preflight/core/host'
 import type { AdminApi, CallPosition } from '@restate-preflight/core/model'
 import { openAdminClient } from '../admin/admin-client.ts'
+import { readDeadlocks } from '../admin/deadlocks.ts'
 import { listingQuery } from '../admin/listing-query.ts'
 import { positionsOf } from '../admin/positions.ts'
 import type { Query } from '../admin/query-budget.ts'
@@ -27,13 +28,19 @@ export const openCallReader = async (
       found.push(...(await positionsOf(ids.slice(from, from + batchSize), query, version)))
     return new Map(found)
   }
+  const deadlockedIds = async (): Promise<ReadonlySet<string>> => {
+    const found = await readDeadlocks(query, valueOf(snapshot, facts.services) ?? [], { isComplete: true })
+    return new Set(found.flatMap(({ ids = [] }) => ids))
+  }
   return {
     positions,
     list: async (selection) => {
       const rows = await query<{ readonly id: string; readonly age_ms: number }>(
         listingQuery(selection, hasAbility(version, 'scheduler')),
       )
+      const deadlocked = selection.deadlocked === true ? await deadlockedIds() : undefined
       const calls = rows
+        .filter(({ id }) => deadlocked?.has(id) ?? true)
         .toSorted((a, b) => b.age_ms - a.age_ms)
         .map(({ id, age_ms: ms }) => ({ id, ageSeconds: Math.max(ms, 0) / 1_000 }))
       if (selection.withoutWaiting !== true || selection.withEndedWaits !== true) return calls

@@ -9,7 +9,7 @@ import { shellWord } from './shell-word.ts'
 export interface Command<Args extends readonly string[] = readonly string[]> {
   readonly program: string
   readonly args: Args
-  /** The command whose output is piped into this one. Its arguments have no placeholders. */
+  /** The command whose output is piped into this one. Its arguments are not filled in from a message. */
   readonly input?: Command
   /** The file that it reads as its standard input. */
   readonly inputFile?: string

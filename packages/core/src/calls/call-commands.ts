@@ -7,13 +7,13 @@ import type { ActionDraft } from '../advice/action.ts'
 import { type Command, preflight, restate } from '../advice/command.ts'
 import { isBefore } from '../versions/lookup.ts'
 import { selectionArguments } from './selection-arguments.ts'
-import { type CallSelection, invokedStatuses } from './selection.ts'
+import { type CallSelection, invokedStatuses, type ListedCalls } from './selection.ts'
 
 /** What a command does to calls. `resume` also retries them at once. `resumeOn` is the ID of a deployment, or `latest`. */
 export type CallChange = 'pause' | 'resume' | 'cancel' | 'kill' | { readonly resumeOn: string }
 
 /** The command that changes exactly these calls. A pause saves their IDs, because it changes what they were selected by. */
-export const changeCalls = (change: CallChange, calls: CallSelection): Command => {
+export const changeCalls = (change: CallChange, calls: CallSelection | ListedCalls): Command => {
   const [only, ...others] = 'ids' in calls ? calls.ids : []
   if (only !== undefined && others.length === 0) return restate(...wordsOf(change), only)
   if ('places' in calls && calls.afterPause === true) return changeSaved(change)
@@ -26,7 +26,11 @@ export const changeCalls = (change: CallChange, calls: CallSelection): Command =
  * The steps that move pinned calls to another deployment. `purpose` is the sentence of the first step without its end, such as `Move the 31
  * calls to the latest deployment`. Restate only moves calls that are paused or suspended, so the others are paused first.
  */
-export const stepsToMove = (purpose: string, calls: CallSelection, to = 'latest'): readonly ActionDraft[] => {
+export const stepsToMove = (
+  purpose: string,
+  calls: CallSelection | ListedCalls,
+  to = 'latest',
+): readonly ActionDraft[] => {
   const statuses = calls.statuses ?? [...invokedStatuses, 'paused']
   const invoked = statuses.filter((status) => invokedStatuses.includes(status))
   if (invoked.length === 0) return [{ text: `${purpose}:`, command: changeCalls({ resumeOn: to }, calls) }]
@@ -72,7 +76,8 @@ const changeEach = (change: CallChange): Command => ({
 const changeSaved = (change: CallChange): Command => ({ ...changeEach(change), inputFile: idFile })
 
 /** An empty list matches no call, but without its flag, `calls` would list all. */
-const listCalls = (calls: CallSelection): Command => {
+const listCalls = (calls: CallSelection | ListedCalls): Command => {
+  if ('listedBy' in calls) return calls.listedBy
   if ('ids' in calls) return { program: 'echo', args: calls.ids }
   return [calls.places, calls.statuses, calls.codes].some((list) => list?.length === 0)
     ? { program: 'echo', args: [] }

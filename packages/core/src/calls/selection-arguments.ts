@@ -4,7 +4,7 @@ import { type CallPlace, type CallQuery, invokedStatuses } from './selection.ts'
 /** The arguments with which `calls --ids` lists these calls. No list in the query may be empty. */
 export const selectionArguments = (query: CallQuery): readonly string[] => {
   const { places, failing = false, withError = false, codes, asOf, idleSince, idleSeconds } = query
-  const { withoutWaiting = false, withEndedWaits = false } = query
+  const { withoutWaiting = false, withEndedWaits = false, deadlocked = false, maxProtocol } = query
   const isHanging = withoutWaiting && withEndedWaits
   const statuses = statusWords(query.statuses ?? (isHanging ? everyStatus : []))
   const implied = isHanging ? 'running' : failing ? 'invoked,paused' : ''
@@ -15,6 +15,8 @@ export const selectionArguments = (query: CallQuery): readonly string[] => {
     ...flag('--code', failing ? codes?.map(orNone) : []),
     ...flag('--status', statuses.join() === implied ? [] : statuses),
     ...(withoutWaiting ? [isHanging ? '--hanging' : '--not-waiting'] : []),
+    ...(deadlocked ? ['--deadlocked'] : []),
+    ...flag('--max-protocol', maxProtocol === undefined ? [] : [String(maxProtocol)]),
     ...flag('--idle', idleSeconds ? [`${Math.ceil(idleSeconds)}s`] : []),
     ...flag('--idle-since', idleSince === undefined ? [] : [idleSince]),
     ...flag('--before', asOf == null ? [] : [asOf]),
@@ -55,6 +57,7 @@ const placeArguments = (places: readonly CallPlace[]): readonly string[] => {
       (place) => nameOf(place) + (place.deployment === undefined ? '' : `@${orNone(place.deployment)}`),
     ),
   )
+  if (pairs.includes('*')) return []
   const isShared = pins.length === places.length && pairs.length === names.length * distinct(pins).length
   return isShared ? [...(names.includes('*') ? [] : names), ...flag('--deployment', pins)] : pairs
 }

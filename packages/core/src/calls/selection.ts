@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 
+import type { Command } from '../advice/command.ts'
 import type { CallPosition, Calls, Instant, InvocationStatus } from '../model/index.ts'
 
 /** The calls that a step is about. */
@@ -13,6 +14,11 @@ export interface CallList {
   readonly ids: readonly string[]
   /** The statuses that they have, if known. Steps that no such call needs are left out. */
   readonly statuses?: readonly InvocationStatus[]
+}
+
+/** The calls whose IDs a command prints. */
+export interface ListedCalls extends Pick<CallList, 'statuses'> {
+  readonly listedBy: Command
 }
 
 /** Calls by conditions, for any number of them. The query runs when the user runs the command. */
@@ -37,6 +43,10 @@ export interface CallQuery {
   readonly withEndedWaits?: boolean
   /** With `failing`: leaves out paused calls that show no error, as after a pause by an operator. */
   readonly withError?: boolean
+  /** Only calls that are pinned to this service protocol, or to an older one. */
+  readonly maxProtocol?: number
+  /** Only calls that lock a key, and wait for a call that needs it. */
+  readonly deadlocked?: boolean
   /** Has no effect, and is accepted for earlier plugins. */
   readonly seenAt?: Instant | undefined
   /** The calls whose IDs the preceding command to pause them has saved. */
@@ -66,7 +76,8 @@ export const invokedStatuses: readonly InvocationStatus[] = ['ready', 'running',
 
 /** The calls of these groups, which `query` must describe. A single call is selected by its ID, for either purpose. */
 export const selectionOf = (
-  groups: readonly (Calls & { readonly ids?: readonly string[] })[],
+  groups: readonly (Pick<Calls, 'count' | 'example'> &
+    Partial<Calls> & { readonly ids?: readonly string[] })[],
   query: CallQuery,
   _purpose?: 'move' | 'end',
 ): CallSelection => {

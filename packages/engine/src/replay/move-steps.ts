@@ -1,39 +1,51 @@
-import { type ActionText, agree, counted, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import {
+  type ActionText,
+  agree,
+  counted,
+  facts,
+  preflight,
+  type Snapshot,
+  valueOf,
+} from '@restate-preflight/core'
 import { invokedStatuses, stepsToMove } from '@restate-preflight/core/helpers'
 import type { PinnedCall } from '@restate-preflight/core/host'
 
-/** Above this number, a query is shorter than the IDs. */
-const maxIds = 10
+interface ReplayedDeployment {
+  readonly snapshot: Snapshot
+  readonly deployment: string
+  /** The arguments that repeat the replay, without those that select calls. */
+  readonly repeatWith: readonly string[]
+}
 
 /**
  * The commands that move exactly the calls that fit from a deployment to the latest one of their service. Only the user knows whether that
- * one runs the code of the copy. `open` is the number of selected calls.
+ * one runs the code of the copy. The calls are replayed again, because they may have added steps.
  */
 export const moveSteps = (
-  snapshot: Snapshot,
-  deployment: string,
+  { snapshot, deployment, repeatWith }: ReplayedDeployment,
   fitting: readonly PinnedCall[],
-  open: number,
 ): readonly ActionText[] => {
   const latest = new Map(valueOf(snapshot, facts.services)?.map((one) => [one.name, one.deployment]))
   const byTarget = Map.groupBy(fitting, ({ service }) => latest.get(service) ?? deployment)
   const steps = [...byTarget].flatMap(([target, calls]): readonly ActionText[] => {
     if (target === deployment)
       return ['To move the calls that fit, register this code at a new address, and replay them again.']
-    const purpose = (what: string) => `If ${target} runs this code, move the ${what} there`
-    if (fitting.length === open && calls.length > maxIds) {
-      const places = [...new Set(calls.map(({ service }) => service))].map((service) => ({
-        service,
-        deployment,
-      }))
-      return stepsToMove(purpose(counted(calls.length, 'call')), { places }, target)
-    }
-    return [false, true].flatMap((isInvoked) => {
-      const ids = calls.filter((call) => call.isInvoked === isInvoked).map(({ id }) => id)
-      const what = `${counted(ids.length, isInvoked ? 'running call' : 'suspended or paused call')} that ${agree(ids.length, 'fits', 'fit')}`
-      const statuses = isInvoked ? invokedStatuses : (['suspended', 'paused'] as const)
-      return ids.length === 0 ? [] : stepsToMove(purpose(what), { ids, statuses }, target)
-    })
+    const services = [...new Set(calls.map(({ service }) => service))].sort().join()
+    const listedBy = preflight(
+      'replay',
+      ...repeatWith,
+      '--deployment',
+      deployment,
+      '--service',
+      services,
+      '--ids',
+    )
+    const statuses = [...new Set(calls.flatMap(({ isInvoked }) => (isInvoked ? invokedStatuses : resting)))]
+    return stepsToMove(
+      `If ${target} runs this code, move the ${counted(calls.length, 'call')} that ${agree(calls.length, 'fits', 'fit')} there`,
+      { ...(calls.length === 1 ? { ids: calls.map(({ id }) => id) } : { listedBy }), statuses },
+      target,
+    )
   })
   const pauses = [...byTarget].some(
     ([target, calls]) => target !== deployment && calls.some(({ isInvoked }) => isInvoked),
@@ -45,3 +57,5 @@ export const moveSteps = (
       ]
     : steps
 }
+
+const resting = ['suspended', 'paused'] as const

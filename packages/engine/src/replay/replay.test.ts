@@ -187,22 +187,23 @@ describe('the commands that move calls', () => {
   const commands = async (calls: readonly Stored[], input: Partial<ReplayInput> = { deployment: 'dp_1' }) =>
     (await replay(replayerOf(calls), input)).nextSteps.flatMap(({ command }) => command ?? [])
 
-  it('name exactly those that fit, and pause only those that run', async () => {
-    expect(await commands([fitting, broken, unreadable, fitting, { ...fitting, isInvoked: true }])).toEqual([
-      'echo inv_0 inv_3 | xargs -rn1 -P4 restate -y invocations resume --deployment dp_2',
-      'restate invocations pause inv_4',
-      'restate invocations resume --deployment dp_2 inv_4',
-    ])
-  })
+  const listed = 'restate-preflight replay http://localhost:9081 --deployment dp_1 --service Cart --ids'
 
-  it('use a query only if all calls fit', async () => {
-    expect(await commands(times(11, fitting))).toEqual([
-      'restate-preflight calls Cart --deployment dp_1 --ids > calls.txt',
+  it('list those that fit with another replay, and pause them only if some run', async () => {
+    expect(await commands([fitting, broken, unreadable, fitting])).toEqual([
+      `${listed} | xargs -rn1 -P4 restate -y invocations resume --deployment dp_2`,
+    ])
+    expect(await commands([fitting, broken, { ...fitting, isInvoked: true }])).toEqual([
+      `${listed} > calls.txt`,
       expect.stringContaining('pause < calls.txt'),
       expect.stringContaining('dp_2 < calls.txt'),
     ])
-    expect(await commands(times(12, fitting), { deployment: 'dp_1', limit: 11 })).toEqual([
-      expect.stringMatching(/^echo/),
+  })
+
+  it('name a single call by its ID', async () => {
+    expect(await commands([broken, { ...fitting, isInvoked: true }])).toEqual([
+      'restate invocations pause inv_1',
+      'restate invocations resume --deployment dp_2 inv_1',
     ])
   })
 

@@ -24,6 +24,8 @@ export interface ReplayInput extends Omit<ReplayOptions, 'selection' | 'limit'> 
   readonly deployment?: string | undefined
   readonly services?: readonly string[] | undefined
   readonly limit?: number | undefined
+  /** The URL and the flags with which advice repeats this replay, without secrets. Default: the address. */
+  readonly repeatWith?: readonly string[]
 }
 
 const request = fullRequest([...everyRunReads, facts.adminApi, facts.deployments, facts.services])
@@ -37,7 +39,7 @@ export const replay = async (source: SnapshotSource, input: ReplayInput): Promis
 
 /** The same for a snapshot with the deployments and services. */
 export const replayIn = async (snapshot: Snapshot, input: ReplayInput): Promise<ReplayReport> => {
-  const { tool, clock, address, services, signal } = input
+  const { tool, clock, address, services, signal, repeatWith = [address] } = input
   const startedMs = clock.now()
   const deployments = valueOf(snapshot, facts.deployments)
   const named =
@@ -50,7 +52,12 @@ export const replayIn = async (snapshot: Snapshot, input: ReplayInput): Promise<
   }
   const unread = registryError(snapshot)
   const results = unread === undefined ? await resultsOf(snapshot, input, named?.id) : notStarted(unread)
-  const summary = summarize(results, { snapshot, deployment: named?.id, hasServices: services !== undefined })
+  const summary = summarize(results, {
+    snapshot,
+    deployment: named?.id,
+    hasServices: services !== undefined,
+    repeatWith,
+  })
   const api = valueOf(snapshot, facts.adminApi)
   return {
     schemaVersion: reportSchemaVersion,

@@ -23,6 +23,7 @@ interface ReplayScope {
   readonly snapshot: Snapshot
   readonly deployment: string | undefined
   readonly hasServices: boolean
+  readonly repeatWith: readonly string[]
 }
 
 /** The verdict, the groups of calls, and what to do. */
@@ -40,15 +41,9 @@ export const summarize = (results: ReplayResults, asked: ReplayScope): Summary =
   const verdict = calls.doNotFit > 0 ? 'does-not-fit' : isUnknown ? 'unknown' : 'fits'
   const groups = groupsOf(replayed)
   const lacking = lackingServices(results, asked)
-  const moves =
-    asked.deployment === undefined
-      ? []
-      : moveSteps(
-          asked.snapshot,
-          asked.deployment,
-          having('fits').map(({ call }) => call),
-          open,
-        )
+  const { deployment } = asked
+  const fitting = having('fits').map(({ call }) => call)
+  const moves = deployment === undefined ? [] : moveSteps({ ...asked, deployment }, fitting)
   return {
     verdict,
     because: headline(verdict, calls, subjectOf(results, asked), lacking.length > 0),

@@ -33,7 +33,9 @@ checkTester(noDeadlocks, {
           severity: 'medium',
           magnitude: 104,
           data: { keys: '2 keys' },
-          commands: ['echo inv_1 inv_2 | xargs -rn1 -P4 restate -y invocations cancel'],
+          commands: [
+            'restate-preflight calls Cart/add --deployment dp_1 --deadlocked --ids | xargs -rn1 -P4 restate -y invocations cancel',
+          ],
         },
       ],
     },

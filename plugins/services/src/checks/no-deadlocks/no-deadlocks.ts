@@ -1,5 +1,5 @@
 import { agree, counted, defineCheck, facts } from '@restate-preflight/core'
-import { changeCalls } from '@restate-preflight/core/helpers'
+import { changeCalls, selectionOf } from '@restate-preflight/core/helpers'
 import {
   callsThat,
   explaining,
@@ -39,10 +39,9 @@ export const noDeadlocks = defineCheck({
     )
     for (const { key, all, first, count } of findingsBy(lasting, handlerKey)) {
       const waiting = all.reduce((sum, { queued }) => sum + queued, count)
-      const ids = all.flatMap(({ example, ids: own = [example] }) => own)
       const cancel = {
-        text: `Cancel ${agree(ids.length, 'the call that locks its key', `the ${ids.length} calls that lock their keys`)}. Then run this check again, because the next call of a key can do the same:`,
-        command: changeCalls('cancel', { ids }),
+        text: `Cancel ${agree(count, 'the call that locks its key', `the ${count} calls that lock their keys`)}. Then run this check again, because the next call of a key can do the same:`,
+        command: changeCalls('cancel', selectionOf(all, { places: all, deadlocked: true })),
       }
       report(
         'deadlock',

@@ -1,6 +1,15 @@
-import { agree, counted, factOf, facts, list, type Snapshot, valueOf } from '@restate-preflight/core'
-import { changeCalls, rejectedDeployments, restate } from '@restate-preflight/core/helpers'
-import { countOf, storedCalls, type StoredCalls, toAction } from '@restate-preflight/core/host'
+import {
+  agree,
+  counted,
+  factOf,
+  facts,
+  list,
+  preflight,
+  type Snapshot,
+  valueOf,
+} from '@restate-preflight/core'
+import { changeCalls, rejectedDeployments, selectionOf } from '@restate-preflight/core/helpers'
+import { countOf, storedCalls, toAction } from '@restate-preflight/core/host'
 import { type Judged, noDetails, sameQuestion } from '../question.ts'
 import type { Modelled } from '../situation.ts'
 import { endedProtocol, mayHaveEndedCalls, whyUncounted } from './ended-calls.ts'
@@ -43,9 +52,8 @@ export const callsUnread = ({ parts, snapshot, question }: Modelled): Judged | n
         text: 'Ask again with an address of the Admin API that this machine can reach:',
         command: sameQuestion(parts.configuration, question, '--admin-url', '<URL>'),
       }),
-      // Without the address, `restate sql` would ask the cluster in its own configuration.
       {
-        text: `Or run \`${oldCallsSql(protocol)}\` in this cluster. If it has no rows, install the version with \`plan rolling-restart\` or \`can-i restart\`.`,
+        text: `Or run \`restate-preflight calls --max-protocol ${protocol} --ids\` on a machine that reaches it. If that lists no calls, install the version with \`plan rolling-restart\` or \`can-i restart\`.`,
       },
     ],
   }
@@ -77,30 +85,15 @@ const endedCallsRefusal = (snapshot: Snapshot, to: string): UpgradeRefusal | nul
   const [first] = ended
   if (first === undefined) return null
   const count = countOf(ended)
-  const cancel = cancelOnly(ended, started)
+  const cancel = changeCalls('cancel', selectionOf(ended, { places: [{}], maxProtocol: protocol }))
   return {
     because: `Restate ${to} would end ${counted(count, 'open call')} with service protocol ${protocol} or older (RT0020)${agree(count, ':', ', for example')} ${first.example} on deployment ${first.deployment}`,
     nextSteps: [
       toAction({
         text: 'Let these calls complete before you upgrade. To list them:',
-        command: restate('sql', oldCallsSql(protocol)),
+        command: preflight('calls', '--max-protocol', String(protocol), '--ids'),
       }),
-      ...(cancel === null ? [] : [toAction({ text: 'Or cancel them:', command: cancel })]),
+      toAction({ text: 'Or cancel them:', command: cancel }),
     ],
   }
 }
-
-type Started = StoredCalls['started']
-
-/** Null if the command would also cancel calls that can continue. */
-const cancelOnly = (ended: Started, all: Started) => {
-  if (ended.every(({ count }) => count === 1))
-    return changeCalls('cancel', { ids: ended.map(({ example }) => example) })
-  const deployments = new Set(ended.map(({ deployment }) => deployment))
-  return all.some((calls) => deployments.has(calls.deployment) && !ended.includes(calls))
-    ? null
-    : changeCalls('cancel', { places: [...deployments].map((deployment) => ({ deployment })) })
-}
-
-const oldCallsSql = (protocol: number): string =>
-  `SELECT id, target, status FROM sys_invocation_status WHERE pinned_service_protocol_version <= ${protocol} AND status <> 'completed'`

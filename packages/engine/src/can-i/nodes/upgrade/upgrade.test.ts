@@ -107,7 +107,7 @@ describe('open calls with an old service protocol', () => {
       because:
         'Restate 1.8.1 would end 1 open call with service protocol 3 or older (RT0020): inv_1 on deployment dp_1',
       nextSteps: [
-        { command: expect.stringContaining('<= 3') },
+        { command: 'restate-preflight calls --max-protocol 3 --ids' },
         { command: 'restate invocations cancel inv_1' },
       ],
     })
@@ -115,11 +115,10 @@ describe('open calls with an old service protocol', () => {
     expect(ask(beforeUpgrade({ started: [calls(4)] }), '1.8.1').answer).toBe('yes')
   })
 
-  it('are only cancelled by deployment if it has no other calls', () => {
-    expect(commandsOf(beforeUpgrade({ started: [calls(2, 5)] }), '1.8.1')[1]).toContain(
-      'calls --deployment dp_1 --ids',
+  it('are cancelled without the other calls of their deployment', () => {
+    expect(commandsOf(beforeUpgrade({ started: [calls(2, 5), calls(4)] }), '1.8.1')[1]).toMatch(
+      /^restate-preflight calls --max-protocol 3 --ids \| .* cancel$/,
     )
-    expect(commandsOf(beforeUpgrade({ started: [calls(2, 5), calls(4)] }), '1.8.1')).toHaveLength(1)
   })
 
   it('leave the answer unknown if neither they nor the deployments can be read', () => {
