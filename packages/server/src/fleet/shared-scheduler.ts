@@ -3,9 +3,10 @@ import { setTimeout } from 'node:timers/promises'
 import { PreflightError } from '@restate-preflight/core'
 import { historyName } from '@restate-preflight/history'
 import type { SchedulerHost } from '../serve.ts'
-import { checkKey, type Scheduler, type Task } from '../task.ts'
+import type { Scheduler, Task } from '../task.ts'
 import type { JobQueue, QueuedTask } from './job-queue.ts'
 import { isAbandoned, queuesFor } from './queues.ts'
+import { reportFollower } from './report-follower.ts'
 import { afterLeaving, configurationOf, type FleetMember, membersIn, withPresence } from './roster.ts'
 import { firstDelayMs, nextTurnAt, resumedDelayMs } from './turns.ts'
 
@@ -23,13 +24,14 @@ const maxFailures = 2
 const repairMs = 60_000
 /** Within this time, the worker that has run a task so far learns that it has moved. */
 const handoverMs = pollMs + 1_000
+const maxLoadingMs = 250
 
 /** Shares the tasks with all processes that use the same database, and follows their results. While it is not available, no task runs. */
 export const sharedScheduler = ({ url, labels }: Worker, host: SchedulerHost): Scheduler => {
   const { history, clock, name } = host
   const id = randomUUID()
   const stopping = new AbortController()
-  let showReports = reportFollower(host)
+  const reports = reportFollower(host, stopping.signal)
   let tasks: readonly Task[] = []
   let configuration = configurationOf(host.outline(), tasks)
   let queuedFor = ''
@@ -39,7 +41,8 @@ export const sharedScheduler = ({ url, labels }: Worker, host: SchedulerHost): S
   const poll = async () => {
     // This also creates the schema that the queue needs.
     await clock.follow(() => history.watch.now())
-    const lastRuns = await showReports()
+    // A worker that runs tasks must soon learn that they have moved, however many reports there are to load.
+    const lastRuns = await reports.follow(queue === undefined ? undefined : maxLoadingMs)
     queue ??= await (await import('./job-queue.ts')).openJobQueue(url)
     queue.throwIfFailed()
     if (stopping.signal.aborted) return
@@ -87,7 +90,7 @@ export const sharedScheduler = ({ url, labels }: Worker, host: SchedulerHost): S
       configuration = configurationOf(host.outline(), all)
       queuedAt = -Infinity
       // The history can have results of the clusters that are new here.
-      showReports = reportFollower(host)
+      reports.showAllAgain()
     },
     dueAt: (key) => {
       const task = tasks.find((one) => one.key === key)
@@ -119,33 +122,6 @@ const queuedTasks = (
 /** Changes whenever tasks may have to move. */
 const lineupOf = (members: readonly FleetMember[]): string =>
   members.map(({ id, rank, isActive }) => `${id} ${rank} ${isActive}`).join()
-
-/** Returns a function that passes on the reports that are new since its last call, and returns the end of the last run of each check. */
-const reportFollower = ({
-  history,
-  clock,
-  showRecorded,
-}: SchedulerHost): (() => Promise<ReadonlyMap<string, number>>) => {
-  let shown = new Set<string>()
-  let readAt = -Infinity
-  return async () => {
-    const askedAt = performance.now()
-    const latest = await history.watch.latestRuns()
-    for (const { cluster, schedule, run, at } of latest.filter(({ run }) => !shown.has(run))) {
-      const report = await history.report(run).catch((error: unknown) => {
-        // The next run replaces a damaged report.
-        if (PreflightError.is(error) && error.code === 'RP1240') return null
-        throw error
-      })
-      // Earlier releases date a run by their own clock, but it was recorded after the last call.
-      const ageMs = Math.min(Math.max(clock.now() - at, 0), performance.now() - readAt)
-      if (report !== null) showRecorded(cluster, schedule, report, ageMs)
-    }
-    shown = new Set(latest.map(({ run }) => run))
-    readAt = askedAt
-    return new Map(latest.map(({ cluster, schedule, at }) => [checkKey(cluster, schedule), at]))
-  }
-}
 
 /** pg-boss adds the names of its queue and worker to some errors, and passes others on as plain objects. */
 const problemOf = (url: string, error: unknown): string => {

@@ -1,0 +1,59 @@
+import { setTimeout } from 'node:timers/promises'
+import { PreflightError } from '@restate-preflight/core'
+import type { SchedulerHost } from '../serve.ts'
+import { checkKey } from '../task.ts'
+
+/** Shows the reports that any worker has recorded. */
+interface ReportFollower {
+  /**
+   * Loads the new reports, and returns the end of the last run of each check. After `maxWaitMs`, the loading continues in the background,
+   * and the next call throws its error.
+   */
+  follow(maxWaitMs?: number): Promise<ReadonlyMap<string, number>>
+  showAllAgain(): void
+}
+
+type Host = Pick<SchedulerHost, 'history' | 'clock' | 'showRecorded'>
+type LatestRuns = Awaited<ReturnType<Host['history']['watch']['latestRuns']>>
+
+export const reportFollower = (
+  { history, clock, showRecorded }: Host,
+  signal: AbortSignal,
+): ReportFollower => {
+  let known = { shown: new Set<string>(), readAt: -Infinity }
+  let loading: Promise<void> | undefined
+
+  const load = async (latest: LatestRuns, askedAt: number): Promise<void> => {
+    const before = known
+    for (const { cluster, schedule, run, at } of latest.filter(({ run }) => !before.shown.has(run))) {
+      if (signal.aborted) return
+      const report = await history.report(run).catch((error: unknown) => {
+        // The next run replaces a damaged report.
+        if (PreflightError.is(error) && error.code === 'RP1240') return null
+        throw error
+      })
+      // Earlier releases date a run by their own clock, but it was recorded after the last read.
+      const ageMs = Math.min(Math.max(clock.now() - at, 0), performance.now() - before.readAt)
+      if (report !== null) showRecorded(cluster, schedule, report, ageMs)
+    }
+    if (known === before) known = { shown: new Set(latest.map(({ run }) => run)), readAt: askedAt }
+  }
+
+  return {
+    follow: async (maxWaitMs) => {
+      const askedAt = performance.now()
+      const latest = await history.watch.latestRuns()
+      loading ??= load(latest, askedAt).then(() => (loading = undefined))
+      try {
+        await Promise.race([loading, ...(maxWaitMs === undefined ? [] : [setTimeout(maxWaitMs)])])
+      } catch (error) {
+        loading = undefined
+        throw error
+      }
+      return new Map(latest.map(({ cluster, schedule, at }) => [checkKey(cluster, schedule), at]))
+    },
+    showAllAgain: () => {
+      known = { shown: new Set(), readAt: -Infinity }
+    },
+  }
+}
