@@ -70,6 +70,12 @@ it('any value in the structure of a snapshot gives a verdict or a coded error', 
   )
 })
 
+it('reads null for the re-checks as none', async () => {
+  expect(await outcomeOf(withValue(['rereads'], null))).toBe(
+    await outcomeOf(withValue(['rereads'], undefined)),
+  )
+})
+
 it('any value in a fact gives a verdict, or an error that names the file', async () => {
   suspect('a.json')
   await fc.assert(

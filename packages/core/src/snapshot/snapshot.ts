@@ -149,7 +149,8 @@ export const parseRecording = (text: string, source: string): Recording => {
     const message = `${source} is an incomplete snapshot: ${defect} is missing or invalid`
     throw new PreflightError('RP1204', message, { target: source })
   }
-  return value as unknown as Recording
+  const { rereads, ...first } = value
+  return (rereads === null ? first : value) as unknown as Recording
 }
 
 const parseJson = (text: string, source: string): unknown => {
