@@ -97,18 +97,6 @@ describe('a pass', () => {
     expect(judge(run(0), all)).toMatchObject({ verdict: right, mustFail: null })
   })
 
-  it.each([
-    [[70, 99], 'right'],
-    [[70, 99, 101], 'false pass'],
-  ])('after nodes have returned at 100, with failed calls at %j, is %s', (times, kind) => {
-    const returned: Intervention = { text: 'start n2', beganMs: 99_700, endedMs: 100_000, heals: true }
-    const serviceCalls = callsTo('Video/encode', fails).filter(({ beganMs }) =>
-      times.includes(beganMs / 1_000),
-    )
-    const all = seen(succeeds, { serviceCalls, interventions: [provisioned, killed, returned] })
-    expect(judge(run(0), all).verdict.kind).toBe(kind)
-  })
-
   it('counts for the nodes if they make the calls fail', () => {
     const end = between(61, Infinity, hangs)
     const all = seen(end, { calls: partitionCalls(end), interventions: [provisioned, killed] })

@@ -1,10 +1,4 @@
-import {
-  type Call,
-  graceMs,
-  type Intervention,
-  type Run,
-  slowMs,
-} from '@restate-preflight/local-cluster/harness'
+import { type Call, graceMs, type Run, slowMs } from '@restate-preflight/local-cluster/harness'
 
 /** A call of a handler, as seen by the caller. */
 export interface ServiceCall {
@@ -39,16 +33,8 @@ const longestBlipMs = blipMs + 1_000
 /** The time for a call that meets a blip, which includes the pause before its next attempt. */
 const retriedMs = 20_000
 
-/**
- * The handlers to which no call succeeded from `noticeMs` before the run until `graceMs` after it, although they were called. Calls that
- * failed before the nodes were repaired do not show that a handler still fails.
- */
-export const failingHandlers = (
-  run: Span,
-  { serviceCalls, interventions }: ServiceRecord & { readonly interventions: readonly Intervention[] },
-): readonly string[] => {
-  const repairedMs =
-    interventions.findLast(({ heals, beganMs }) => heals && beganMs <= run.endedMs)?.beganMs ?? 0
+/** The handlers to which no call succeeded from `noticeMs` before the run until `graceMs` after it, although they were called. */
+export const failingHandlers = (run: Span, { serviceCalls }: ServiceRecord): readonly string[] => {
   const sinceMs = run.beganMs - noticeMs
   return [...Map.groupBy(serviceCalls, ({ handler }) => handler)]
     .filter(([, calls]) => {
@@ -57,9 +43,6 @@ export const failingHandlers = (
       return (
         first !== undefined &&
         calls.some(({ beganMs }) => beganMs > sinceMs && beganMs <= run.endedMs) &&
-        calls.some(
-          ({ beganMs, endedMs }) => beganMs <= run.endedMs + graceMs && (endedMs ?? Infinity) >= repairedMs,
-        ) &&
         !successes.some(({ endedMs }) => (endedMs ?? 0) >= first.beganMs)
       )
     })
