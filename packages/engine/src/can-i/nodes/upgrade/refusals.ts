@@ -53,7 +53,7 @@ export const callsUnread = ({ parts, snapshot, question }: Modelled): Judged | n
         command: sameQuestion(parts.configuration, question, '--admin-url', '<URL>'),
       }),
       {
-        text: `Or run \`restate-preflight calls --max-protocol ${protocol} --ids\` on a machine that reaches it. If that lists no calls, install the version with \`plan rolling-restart\` or \`can-i restart\`.`,
+        text: `Or run \`restate-preflight calls --max-protocol ${protocol} --ids --admin-url URL\` on a machine that reaches this Admin API. If it exits with 0 and lists no calls, install the version with \`plan rolling-restart\` or \`can-i restart\`.`,
       },
     ],
   }
