@@ -76,7 +76,7 @@ export const play = async (round: Round, name: string, setting: Setting): Promis
   }
   const breakages: Breakage[] = []
   const seen = { calls: callers.calls, serviceCalls: serviceCallers.calls, interventions, breakages }
-  const watcher = watch({ name, setting, stage, seen })
+  const watcher = watch({ name, setting, stage, serviceCallers, seen })
   const gaps: string[] = []
   try {
     // If one of them fails, the other one is aborted.

@@ -1,11 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Developer, LocalNode } from '@restate-preflight/local-cluster'
+import { graceMs } from '@restate-preflight/local-cluster/harness'
 import type { Random } from './random.ts'
 import type { ServiceCall } from './service-verdicts.ts'
 import { workloads, type Request, type Workload } from './workloads.ts'
 
 export interface ServiceCallers extends AsyncDisposable {
   readonly calls: readonly ServiceCall[]
+  /** Calls those of the handlers now whose next regular call may be more than `graceMs` away. */
+  begin(handlers: readonly string[]): void
 }
 
 const giveUpMs = 60_000
@@ -19,7 +22,9 @@ export const callServices = (
   const stopping = new AbortController()
   const calls: ServiceCall[] = []
 
-  const call = async (handler: string, request: Request): Promise<void> => {
+  const call = async (workload: Workload): Promise<void> => {
+    const { handler } = workload
+    const request = workload.request(calls.length, random)
     const up = nodes.filter((node) => node.running && !node.paused)
     const node = up[Math.floor(random() * up.length)]
     const open: ServiceCall = { handler, beganMs: performance.now(), endedMs: null, error: null }
@@ -42,9 +47,10 @@ export const callServices = (
       .then(({ invocationId }) => developer.admin('PATCH', `/invocations/${invocationId}/cancel`))
       .catch(() => undefined)
 
-  const repeat = async ({ handler, everyMs, backlog = 1, request }: Workload): Promise<void> => {
+  const repeat = async (workload: Workload): Promise<void> => {
+    const { everyMs, backlog = 1 } = workload
     for (let count = 1; !stopping.signal.aborted; count++) {
-      const calling = call(handler, request(count, random))
+      const calling = call(workload)
       await (count < backlog
         ? calling
         : delay(everyMs, undefined, { signal: stopping.signal }).catch(() => undefined))
@@ -54,6 +60,10 @@ export const callServices = (
 
   return {
     calls,
+    begin: (handlers) => {
+      for (const workload of workloads)
+        if (handlers.includes(workload.handler) && workload.everyMs > graceMs) void call(workload)
+    },
     [Symbol.asyncDispose]: async () => {
       stopping.abort(new Error('the round has ended'))
       await repeating

@@ -6,6 +6,7 @@ import { keepEvidence } from './evidence.ts'
 import type { Stage } from './faults.ts'
 import { judgementOf, type Judgement, type Seen } from './judgement.ts'
 import { between, type Random } from './random.ts'
+import type { ServiceCallers } from './service-calls.ts'
 import { failingHandlers, haveCallersSucceeded } from './service-verdicts.ts'
 import { runTool, saveSnapshot, type ToolRun } from './tool.ts'
 
@@ -37,6 +38,7 @@ interface Watched {
   readonly name: string
   readonly setting: WatchSetting
   readonly stage: Stage
+  readonly serviceCallers: ServiceCallers
   readonly seen: Seen
 }
 
@@ -77,7 +79,8 @@ export const watch = (watched: Watched): Watcher => {
   }
 }
 
-const judge = async (run: ToolRun, folder: string, { setting, stage, seen }: Watched): Promise<Judged> => {
+const judge = async (run: ToolRun, folder: string, watched: Watched): Promise<Judged> => {
+  const { setting, stage, seen } = watched
   const { callers, cluster, signal } = stage
   const hung = suspects(run, seen, run.endedMs)
   const took = `${((run.endedMs - run.beganMs) / 1_000).toFixed(1)} s`
@@ -94,7 +97,7 @@ const judge = async (run: ToolRun, folder: string, { setting, stage, seen }: Wat
   const isInDoubt = run.exitCode === 0 ? notes.length > 0 : succeeded() !== 'no'
   await Promise.all([
     isInDoubt && saveSnapshot(run.addresses, folder, signal),
-    isInDoubt && run.exitCode === 0 && untilDecided(run, hung, stage, seen),
+    isInDoubt && run.exitCode === 0 && untilDecided(run, hung, watched),
     waitWhile(() => succeeded() === 'not yet', patienceMs, signal),
   ])
   const judgement = judgementOf(run, seen, performance.now())
@@ -113,10 +116,10 @@ const judge = async (run: ToolRun, folder: string, { setting, stage, seen }: Wat
 const untilDecided = async (
   run: ToolRun,
   hung: readonly number[],
-  { callers, signal }: Stage,
-  seen: Seen,
+  { stage: { callers, signal }, serviceCallers, seen }: Watched,
 ): Promise<void> => {
   callers.begin(hung)
+  serviceCallers.begin(failingHandlers(run, seen))
   await Promise.all([
     waitWhile(() => suspects(run, seen, performance.now()).length > 0, graceMs + answerMs + 500, signal),
     waitWhile(() => failingHandlers(run, seen).length > 0, graceMs, signal),
