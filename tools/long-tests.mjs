@@ -28,7 +28,11 @@ export const longTests = {
     'test/services.test.ts',
     'test/waits.test.ts',
   ],
-  'packages/engine': ['src/verify/every-read.test.ts', 'src/verify/series.test.ts'],
+  'packages/engine': [
+    'src/verify/every-read.test.ts',
+    'src/verify/lasting-faults.test.ts',
+    'src/verify/series.test.ts',
+  ],
   'packages/history': ['test/contract.test.ts', 'test/crash.test.ts'],
   'packages/local-cluster': [
     'test/containers.test.ts',

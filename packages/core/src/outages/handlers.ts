@@ -2,7 +2,7 @@ import { handlerKey } from '../calls/handler-key.ts'
 import { describeCalls, awaitedBy, mainPosition } from '../calls/judge/describe.ts'
 import { type HandlerVerdict, handlerVerdicts } from '../calls/judge/handler-verdicts.ts'
 import { defaultOutageLimit } from '../calls/judge/limits.ts'
-import { countOf, isOpen } from '../calls/judge/series.ts'
+import { countOf, isOpen, quantileSeconds } from '../calls/judge/series.ts'
 import { thresholds } from '../calls/judge/thresholds.ts'
 import type { Trouble } from '../calls/judge/troubles.ts'
 import { roundedSeconds } from '../calls/rounded-seconds.ts'
@@ -100,6 +100,19 @@ const outageOf = (verdict: HandlerVerdict, trouble: Trouble, snapshot: Snapshot)
   return {
     kind: 'handler',
     ...how,
+    level: {
+      result,
+      share: Number((failed / calls).toPrecision(3)),
+      ...(how.isSlow && {
+        slowMs: Math.round(
+          1_000 *
+            quantileSeconds(
+              groups.filter((group) => !isOpen(group)),
+              0.5,
+            ),
+        ),
+      }),
+    },
     ...(awaited.length > 0 && { awaited }),
     isUnanswered:
       groups.some(({ state }) => state === 'running') &&

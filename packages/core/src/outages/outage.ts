@@ -52,6 +52,8 @@ export interface HandlerOutage extends OutageParts {
   readonly because: 'retried' | 'failed' | 'unmoved' | 'partly-retried'
   /** How many calls there were since it began, and how many of them are affected. */
   readonly share?: { readonly calls: number; readonly failed: number }
+  /** The result of the bad calls, their share, and their median duration if they are slow. */
+  readonly level?: { readonly result: string; readonly share: number; readonly slowMs?: number }
   /** For `unmoved`: whether late calls still end. */
   readonly isSlow?: boolean
   /** For `unmoved`: the services whose calls these calls wait for. */

@@ -2,7 +2,7 @@ import { type HandlerVerdict, judgeRules } from '@restate-preflight/core/host'
 import type { Reasoning } from './traffic-report.ts'
 
 /** The rule and the baseline of a verdict, as reports show them. */
-export const reasoningOf = ({ rule, baseline }: HandlerVerdict): Reasoning => ({
+export const reasoningOf = ({ rule, baseline, ongoing }: HandlerVerdict): Reasoning => ({
   rule,
   ruleText: judgeRules[rule],
   baseline: {
@@ -12,6 +12,11 @@ export const reasoningOf = ({ rule, baseline }: HandlerVerdict): Reasoning => ({
     p90Ms: msOf(baseline.p90Seconds),
     lateMs: msOf(baseline.lateSeconds),
   },
+  ...(Object.keys(ongoing).length > 0 && {
+    ongoing: Object.fromEntries(
+      Object.entries(ongoing).map(([result, share]) => [result, Number(share.toPrecision(3))]),
+    ),
+  }),
 })
 
 const msOf = (seconds: number | null): number | null =>

@@ -52,6 +52,8 @@ export interface Reasoning {
   readonly rule: string
   readonly ruleText: string
   readonly baseline: CallBaseline
+  /** The present share of each bad result, such as `failed` or `late`, even if it is usual. Missing if there is none. */
+  readonly ongoing?: Readonly<Record<string, number>>
 }
 
 /** The ordinary calls that a handler is compared with. */

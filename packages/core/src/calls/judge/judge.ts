@@ -17,6 +17,7 @@ import { type CallResult, classify } from './classify.ts'
 import { type CallDoubt, findDoubt } from './doubts.ts'
 import { type ClassifiedCalls, gatherEvidence, type HandlerCalls, undecidedSeconds } from './evidence.ts'
 import { learnExpectations } from './expectations.ts'
+import { ongoingShares } from './recovery.ts'
 import type { JudgeRule } from './rules.ts'
 import { countOf, countOlder, type Slice } from './series.ts'
 import { findTrouble, type Trouble } from './troubles.ts'
@@ -28,6 +29,8 @@ export interface CallVerdict {
   readonly trouble: Trouble | undefined
   readonly doubt: CallDoubt | undefined
   readonly results: ReadonlyMap<CallGroup, CallResult>
+  /** The present share of each bad result, even if it is usual. */
+  readonly ongoing: Readonly<Record<string, number>>
   readonly lateSeconds: number
   /** The calls since the release whose result is known, without those that have overtaken an open call. */
   readonly provenCalls: number
@@ -60,6 +63,7 @@ export const judgeCalls = (calls: HandlerCalls): CallVerdict => {
     trouble,
     doubt,
     results,
+    ongoing: evidence === undefined ? {} : ongoingShares(evidence),
     lateSeconds,
     provenCalls,
   }

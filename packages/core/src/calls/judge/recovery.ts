@@ -18,6 +18,14 @@ export const hasRecovered = ({ slices }: Period, { results }: Evidence): boolean
   return ((calls - failed) / Math.max(calls - 2, 1)) ** successes < thresholds.recoveryChance
 }
 
+/** The share of each kind of bad calls in its last period, unless the handler has recovered from them. */
+export const ongoingShares = (evidence: Evidence): Readonly<Record<string, number>> =>
+  Object.fromEntries(
+    Object.entries(evidence.trends)
+      .filter(([, { now, sinceFirst }]) => now.failed > 0 && !hasRecovered(sinceFirst, evidence))
+      .map(([result, { now }]) => [result, now.failed / now.calls]),
+  )
+
 /** The bad calls of a lasting incident that only a few good calls have followed. */
 export const beforeShortRecovery = (trend: Trend, evidence: Evidence): readonly CallGroup[] => {
   const { limits } = evidence

@@ -29,7 +29,7 @@ export const thresholdTable = {
   // Choose the baseline
   newReleaseSeconds: [
     3_600,
-    'For this time, a release is held to the calls before it. Then its own calls become usual.',
+    'For this time, a release is held to the calls before it. Then its durations become usual, but a rise of errors does not.',
   ],
   usualQuantile: [
     0.9,

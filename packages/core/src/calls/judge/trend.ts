@@ -10,7 +10,7 @@ import {
   periodsOf,
   type Slice,
 } from './series.ts'
-import { type Share, totalOf } from './shares.ts'
+import { hasRisen, type Share, totalOf } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 
 /** How the share of one kind of bad calls has developed. */
@@ -37,6 +37,8 @@ export interface Trend {
   readonly all: Share
   /** Whether the release has had no period that was much better than the last one. */
   readonly isSinceRelease: boolean
+  /** Whether the release was clearly worse than the time before it, except for lulls, which many calls have by chance. */
+  readonly hasStayedWorse: boolean
 }
 
 interface TrendOptions {
@@ -64,12 +66,6 @@ export const trendOf = (
     after.slice(0, -1).flatMap(({ slices }) => slices),
     'past',
   )
-  const calm = new Set(
-    (overall ? [...overall.usual.slices, ...overall.now.slices] : series).map(({ ageSeconds }) => ageSeconds),
-  )
-  const past = [...before, ...since].map(({ slices }) =>
-    periodOf(slices.filter(({ ageSeconds }) => calm.has(ageSeconds))),
-  )
   const sinceFirst = periodOf(now.slices.slice(now.slices.findIndex(({ failed }) => failed > 0)))
   const onsetSeconds = sinceFirst.slices[0]?.ageSeconds ?? 0
   const badIn = (slices: readonly CountedSlice[]) =>
@@ -78,6 +74,16 @@ export const trendOf = (
   const wasInFlight = ({ slices }: Period): boolean =>
     slices.every(({ ageSeconds }) => ageSeconds <= releaseSeconds + thresholds.freshSeconds) &&
     badIn(slices).some(isOpen)
+  const last = before.findLast((period) => !wasInFlight(period)) ?? before.at(-1) ?? periodOf([])
+  const lulls = after.slice(0, -1).filter((period) => !hasRisen(last, period, thresholds.blameChance))
+  const hasStayedWorse =
+    totalOf(lulls).calls < thresholds.substantialShare * totalOf(after.slice(0, -1)).calls
+  const calm = new Set(
+    (overall ? [...overall.usual.slices, ...overall.now.slices] : series).map(({ ageSeconds }) => ageSeconds),
+  )
+  const past = [...before, ...(hasStayedWorse ? [] : since)].map(({ slices }) =>
+    periodOf(slices.filter(({ ageSeconds }) => calm.has(ageSeconds))),
+  )
   return {
     now,
     sinceFirst,
@@ -87,10 +93,11 @@ export const trendOf = (
     badAfter: badIn(after.flatMap(({ slices }) => slices)),
     previous: after.at(-2) ?? periodOf([]),
     usual: chooseBaseline(past, { mayBeMost }),
-    before: before.findLast((period) => !wasInFlight(period)) ?? before.at(-1) ?? periodOf([]),
+    before: last,
     after: totalOf(after),
     all: totalOf(counted),
     isSinceRelease: after.length === 1 || releaseSeconds - onsetSeconds <= thresholds.warmUpSeconds,
+    hasStayedWorse,
   }
 }
 

@@ -155,10 +155,14 @@ const isClearRise = (usual: Share, now: Share, trend: Trend, evidence: Evidence)
   return hasRisen(usual, now, chance, isOfRelease ? releaseRise : largeRise)
 }
 
-const roseWithRelease = ({ before, now, isSinceRelease }: Trend): boolean =>
-  isSinceRelease && before.calls > 0 && (before.failed === 0 || hasRisen(before, now, thresholds.blameChance))
+const roseWithRelease = ({ before, now, isSinceRelease, hasStayedWorse }: Trend): boolean =>
+  (isSinceRelease || hasStayedWorse) &&
+  before.calls > 0 &&
+  (before.failed === 0 || hasRisen(before, now, thresholds.blameChance))
 
-const isBlamed = (trend: Trend, { isNewRelease }: Evidence): boolean => isNewRelease && roseWithRelease(trend)
+/** A release may be slower on purpose, so its durations become usual. Its errors do not. */
+const isBlamed = (trend: Trend, { isNewRelease, trends }: Evidence): boolean =>
+  (isNewRelease || trend !== trends.late) && roseWithRelease(trend)
 
 /** The age of the first bad call. If the release has changed nothing, that call came before it. */
 const beginningOf = (trend: Trend): number => {

@@ -16,6 +16,18 @@ export interface OutageReport {
   readonly service?: string
   readonly handler?: string
   readonly deployment?: string | null
+  /** Missing in reports of earlier versions. */
+  readonly level?: OutageLevel | undefined
+}
+
+/** How bad the calls of a handler are. A later report is compared with it, to see whether they have recovered. */
+export interface OutageLevel {
+  /** What becomes of the bad calls: `failed`, `refused`, `retried`, `stuck` or `late`. */
+  readonly result: string
+  /** Their share, from 0 to 1. */
+  readonly share: number
+  /** The median duration of the late calls that have ended. */
+  readonly slowMs?: number
 }
 
 /** The words for one or more outages. */

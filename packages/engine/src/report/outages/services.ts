@@ -32,6 +32,7 @@ export const serviceOutages = (observations: Observations): readonly OutageRepor
       service: outage.service,
       handler: outage.handler,
       deployment: outage.deployment,
+      level: outage.level,
     })),
   ]
 }
