@@ -66,3 +66,15 @@ it.each([
     { path: ['serve', 'schedules', 'audit'], reason: expect.stringContaining(reason) },
   ])
 })
+
+it('goes on when the clocks change by half an hour', async () => {
+  expect(await timesOf('15 2 * * * Australia/Lord_Howe', '2027-10-02T15:29Z', 2)).toEqual([
+    '10-02T15:45',
+    '10-03T15:15',
+  ])
+  expect(await timesOf('0 3 * * * Australia/Lord_Howe', '2027-04-02T00:00Z', 3)).toEqual([
+    '04-02T16:00',
+    '04-03T16:30',
+    '04-04T16:30',
+  ])
+})

@@ -1,6 +1,6 @@
 // Import this file only on demand, so that a configuration without cron expressions does not load the library.
 import { dayMs, hourMs, messageOf } from '@restate-preflight/core/host'
-import { type CronExpression, CronExpressionParser } from 'cron-parser'
+import { CronDate, type CronExpression, CronExpressionParser } from 'cron-parser'
 import { shown, suggestion } from '../validation/mistake.ts'
 
 /** The times of a cron expression in its time zone. */
@@ -26,7 +26,13 @@ export const parseCron = (text: string): Cron | { readonly reason: string } => {
       reason: `unknown time zone ${shown(timeZone)}${hint || '; use a name such as Europe/Berlin or UTC'}`,
     }
   }
-  const next = (after: number): number => nextTime(timesOf(expression, timeZone, after), after)
+  // The library cannot step over a day on which the clocks go back by half an hour.
+  const shiftsByHours =
+    (offsetAt(firstDay, timeZone) - offsetAt(firstDay + 182 * dayMs, timeZone)) % hourMs === 0
+  const next = (after: number): number =>
+    shiftsByHours
+      ? nextTime(timesOf(expression, timeZone, after), after)
+      : nextByOffsets(expression, timeZone, after)
   try {
     next(firstDay)
     return { expression, timeZone, next }
@@ -92,6 +98,19 @@ const nextTime = (times: CronExpression, after: number): number => {
   while (at <= after) at = times.next().getTime()
   return at
 }
+
+const nextByOffsets = (expression: string, timeZone: string, after: number): number => {
+  const offset = offsetAt(after, timeZone)
+  const local = timesOf(expression, 'UTC', after + offset)
+    .next()
+    .getTime()
+  const time = local - offsetAt(local - offset, timeZone)
+  // The clocks may skip this time of day.
+  return time + offsetAt(time, timeZone) === local ? time : local - offset
+}
+
+const offsetAt = (time: number, timeZone: string): number =>
+  new CronDate(time, timeZone).getUTCOffset() * 60_000
 
 const longestStep = (times: readonly number[]): number =>
   Math.max(...times.map((time, index) => time - (times[index - 1] ?? time)))
