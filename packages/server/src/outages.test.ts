@@ -128,7 +128,13 @@ const lanesIn = (page: string) =>
   [...page.matchAll(/role="img"\s+aria-label="((?:Cart|Stock|Services)[^"]*)"/gu)].map(([, text]) => text)
 
 const changesIn = (runs: readonly Report[], before = noIncidents) => {
-  const watched = { cluster: 'shop', profile: 'default', profiles: ['default', 'audit'], link: '' }
+  const watched = {
+    cluster: 'shop',
+    profile: 'default',
+    failsSoon: () => true,
+    profiles: ['default', 'audit'],
+    link: '',
+  }
   let state: AlertState = before
   const changes = inOrder(runs).map((report) => {
     const next = afterRun(state, watched, report)

@@ -1,8 +1,9 @@
 import { credentials, makeGenericClientConstructor, Metadata } from '@grpc/grpc-js'
 import { service } from 'grpc-health-check'
 import { expect, it, vi } from 'vitest'
+import { startReceiver, webhookAt } from '../test/receiver.ts'
 import { failing, reportOf } from '../test/reports.ts'
-import { explain, watchedClusterOf, settings, started, workplace } from '../test/serving.ts'
+import { eventually, explain, watchedClusterOf, settings, started, workplace } from '../test/serving.ts'
 
 const HealthClient = makeGenericClientConstructor(service, 'Health')
 
@@ -76,4 +77,28 @@ it('reports an address that is in use', async () => {
   const port = Number(new URL(server.url).port)
   const setup = { explain, clusters: [], settings: { ...settings, listen: { host: '127.0.0.1', port } } }
   await expect(started(history, setup)).rejects.toMatchObject({ code: 'RP1025' })
+})
+
+it('alerts once about a schedule that throws, and goes on with the others', { timeout: 30_000 }, async () => {
+  const { history } = workplace()
+  await using receiver = await startReceiver()
+  const cluster = watchedClusterOf('shop', history, () =>
+    reportOf('shop', receiver.alerts().length > 0 ? failing() : undefined),
+  )
+  const [first] = cluster.schedules
+  const audit = { ...first, profile: 'audit', check: () => Promise.reject(new Error('out of order')) }
+  await using _server = await started(history, {
+    explain,
+    clusters: [{ ...cluster, schedules: [first, audit] }],
+    settings: { ...settings, alerts: [webhookAt(receiver.url)] },
+  })
+  await eventually(() =>
+    expect(receiver.alerts()).toMatchObject([
+      {
+        answer: 'shop: the check with the profile audit could not run',
+        effect: expect.stringContaining('out of order'),
+      },
+      { profile: 'default', severity: 'critical' },
+    ]),
+  )
 })

@@ -1,4 +1,5 @@
 import type { Rhythm, ServeSettings } from '@restate-preflight/config'
+import type { Finding } from '@restate-preflight/core'
 import type { Report, StatusReport } from '@restate-preflight/engine'
 import type { WatchedRun } from '@restate-preflight/history'
 
@@ -31,6 +32,8 @@ export interface Schedule extends Rhythm {
   readonly timeoutMs: number
   /** A hash of all settings that can change the result of a check. */
   readonly variant: string
+  /** Whether its checks would fail because of a finding that another schedule has. */
+  readonly failsOn: (finding: Finding) => boolean
   /** Checks the cluster once and records the run, unless the signal has fired. */
   check(request: CheckRequest): Promise<Report>
 }

@@ -9,6 +9,7 @@ import {
   onlyProfiles,
   type Transition,
   type Watched,
+  whenFailed,
   whenOutdated,
 } from './alerts/incidents.ts'
 import type { Ledger, AlertUpdate } from './alerts/ledger.ts'
@@ -64,7 +65,14 @@ export const checkOnce = async (
     })
   } catch (error) {
     self.count('check_failures', cluster.name)
-    return log(`${cluster.name}: the check failed: ${messageOf(error)}`)
+    log(`${cluster.name}: the check failed: ${messageOf(error)}`)
+    if (turn.signal.aborted) return
+    return change(watching, cluster.key, (state, outlines) => {
+      const watched = watchedOf(watching, cluster, schedule.profile, profilesIn(outlines, cluster.key))
+      return watched.profiles.includes(schedule.profile)
+        ? whenFailed(state ?? noIncidents, watched, toErrorRecord(error), instantOf(watching.clock.now()))
+        : unchanged(state)
+    })
   }
   // An interrupted check says nothing about the cluster.
   if (turn.signal.aborted) return
@@ -192,17 +200,25 @@ const updateAfter =
 
 const unchanged = (state: AlertState | null): Transition => ({ state: state ?? noIncidents, alerts: [] })
 
+/** An alert waits at most this long for the next check. */
+const soonMs = 5 * 60_000
+
 const watchedOf = (
-  { url }: Watching,
-  { name }: WatchedCluster,
+  { url, clock }: Watching,
+  { name, schedules }: WatchedCluster,
   profile: string,
   profiles: readonly string[],
-): Watched => ({
-  cluster: name,
-  profile,
-  profiles,
-  link: `${url}/clusters/${encodeURIComponent(name)}`,
-})
+): Watched => {
+  const { cron, intervalMs, failsOn } = schedules.find((one) => one.profile === profiles[0]) ?? schedules[0]
+  const pauseMs = cron === undefined ? intervalMs : cron.next(clock.now()) - clock.now()
+  return {
+    cluster: name,
+    profile,
+    profiles,
+    failsSoon: pauseMs <= soonMs ? failsOn : null,
+    link: `${url}/clusters/${encodeURIComponent(name)}`,
+  }
+}
 
 const noteRecording = ({ self, log }: Watching, failure: unknown): void => {
   if (failure !== undefined) self.count('history_failures')

@@ -56,6 +56,7 @@ export const watchedClusterOf = (
       intervalMs: settings.intervalMs,
       timeoutMs,
       variant: '',
+      failsOn: () => true,
       check: async ({ signal, watched, onUnrecorded }) => {
         const report = await read(signal)
         if (!signal.aborted) await history.record({ report, watched }).catch(onUnrecorded)

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import type { LoadedConfig, Rhythm, Settings } from '@restate-preflight/config'
 import { facts } from '@restate-preflight/core'
-import { hourMs } from '@restate-preflight/core/host'
+import { compareSeverity, hourMs } from '@restate-preflight/core/host'
 import type { Report, StatusReport } from '@restate-preflight/engine'
 import { type History, historyReader } from '@restate-preflight/history'
 import type { Schedule } from '@restate-preflight/server'
@@ -42,6 +42,10 @@ export const scheduleOf = (input: ScheduleInput): Schedule => {
     cron,
     timeoutMs: settings.timeoutMs,
     variant: variantOf(input),
+    failsOn: ({ check, severity }) =>
+      settings.failOn !== 'never' &&
+      compareSeverity(severity, settings.failOn) >= 0 &&
+      prepared.plan.planned.some((one) => one.check.id === check && one.advisory !== true),
     check: async ({ runId, signal: stopped, watched, onStatus, onUnrecorded }) => {
       using limited = limitedSignal(stopped, settings.timeoutMs)
       const { signal } = limited

@@ -25,6 +25,7 @@ export interface Alert {
   /** The answer when the incident was at its worst. Missing in alerts of earlier releases. */
   readonly problem?: string
   readonly effect: string
+  /** The new findings first. */
   readonly findings: readonly AlertFinding[]
   /** The waivers that cover findings of the incident. */
   readonly waivers: readonly AlertWaiver[]
@@ -50,6 +51,10 @@ export interface AlertFinding {
   readonly check: string
   readonly severity: Severity
   readonly summary: string
+  /** The first step of its advice. Missing in alerts of earlier releases, as is `isNew`. */
+  readonly fix?: string | null
+  /** Whether this alert is the first to report it. */
+  readonly isNew?: boolean
 }
 
 export interface AlertWaiver {

@@ -15,30 +15,34 @@ export interface AlertCondition {
   readonly problems: readonly string[]
 }
 
-/** Null if the gate passes. `ignored` are problems that another incident reports. */
-export const alertConditionOf = (report: Report, ignored: readonly string[] = []): AlertCondition | null => {
+/** Null if the gate passes. */
+export const alertConditionOf = (report: Report): AlertCondition | null => {
   if (report.gate.passed) return null
   const { impact, lifecycle } = report.cluster
   const failing = failingFindings(report)
-  const own = failing.filter((finding) => problemsIn([finding]).some((key) => !ignored.includes(key)))
-  if (own.length === 0 && failing.length > 0) return null
-  const isBlind = lifecycle.state === 'no-contact'
+  const isBlind = lifecycle.state === 'no-contact' && impact.problem !== null
   return {
     severity:
-      impact.problem === null ? (worstSeverity(own.map(({ severity }) => severity)) ?? 'medium') : 'critical',
+      impact.problem === null
+        ? (worstSeverity(failing.map(({ severity }) => severity)) ?? 'medium')
+        : 'critical',
     isBlind,
     affectsCalls: impact.problem !== null && !isBlind,
     stoppedPartitions: impact.stoppedPartitions,
     outages: [...new Set(outagesInReport(report).map(outageKey))],
-    problems: problemsIn(own),
+    problems: problemsIn(failing),
   }
 }
 
-/** Rules such as `max-findings-low` do not name their checks. */
-const failingFindings = ({ gate, findings, verdict }: Report): readonly Finding[] => {
+/** The findings that fail the gate. Rules such as `max-findings-low` do not name their checks. */
+export const failingFindings = ({ gate, findings, verdict }: Report): readonly Finding[] => {
   const counted = verdict === 'failing' ? findings.filter(isCounted) : []
   const checks = gate.reasons.filter(({ rule }) => rule === 'fail-on').flatMap(({ checks }) => checks)
-  return checks.length === 0 ? counted : counted.filter(({ check }) => checks.includes(check))
+  const isTooMany = (severity: Severity) =>
+    gate.reasons.some(({ rule }) => rule === `max-findings-${severity}`)
+  return counted.filter(
+    ({ check, severity }) => checks.length === 0 || checks.includes(check) || isTooMany(severity),
+  )
 }
 
 /**

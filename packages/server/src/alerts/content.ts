@@ -1,29 +1,61 @@
+import { counted, type Finding } from '@restate-preflight/core'
 import { actionText, isCounted, isHiddenByWaiver } from '@restate-preflight/core/host'
-import type { Report } from '@restate-preflight/engine'
+import { outageKey, outagesInReport, type Report } from '@restate-preflight/engine'
 import { namedHeadline } from '../summary.ts'
 import { waiverText } from '../waivers.ts'
 import type { AlertContent, AlertWaiver } from './alert.ts'
-import { problemsIn } from './condition.ts'
+import { failingFindings, problemsIn } from './condition.ts'
+import { withoutOutages } from './share.ts'
 
 const maxListed = 5
+/** Chats refuse long messages. */
+const maxNew = 50
 
-/** What an alert reports about a run. `waived` are the problems of the incident that a waiver covers. */
-export const alertContentOf = (cluster: string, report: Report, waived: readonly string[]): AlertContent => {
-  const findings = report.findings.filter(isCounted)
+/** What the receivers know before an alert. */
+export interface Known {
+  /** The keys of problems and outages. */
+  readonly keys: readonly string[]
+  /** The answer in the last alert of the incident. */
+  readonly answer?: string | undefined
+  readonly stoppedPartitions?: number | undefined
+}
+
+/** What an alert reports about a run. Title and advice are those of what is new. `waived` are the problems of the incident that a waiver covers. */
+export const alertContentOf = (
+  cluster: string,
+  report: Report,
+  waived: readonly string[],
+  known: Known = { keys: [] },
+): AlertContent => {
+  const added = failingFindings(report).filter((one) =>
+    problemsIn([one]).some((key) => !known.keys.includes(key)),
+  )
+  const findings = [...new Set([...added, ...report.findings.filter(isCounted)])]
   const waivers = waiversFor(waived, report)
   const [waiver] = waivers
-  const { answer, effect } = namedHeadline(cluster, report)
-  const step = findings.flatMap(({ actions }) => actions)[0] ?? report.cluster.lifecycle.nextSteps[0]
+  const { effect } = namedHeadline(cluster, report)
+  const step =
+    (added.length > 0 ? added : findings).flatMap(({ actions }) => actions)[0] ??
+    report.cluster.lifecycle.nextSteps[0]
   return {
     verdict: report.verdict,
     answer:
       report.gate.passed && waiver !== undefined
         ? `${cluster}: ${waiverText(waiver.finding, waiver)}`
-        : answer,
-    effect,
+        : answerAbout(added, cluster, report, known),
+    effect:
+      added.length > maxNew
+        ? `${effect} The report has ${counted(added.length - maxNew, 'more new finding')}.`
+        : effect,
     findings: findings
-      .slice(0, maxListed)
-      .map(({ check, severity, summary }) => ({ check, severity, summary })),
+      .slice(0, Math.min(Math.max(added.length, maxListed), maxNew))
+      .map(({ check, severity, summary, actions: [first] }, index) => ({
+        check,
+        severity,
+        summary,
+        fix: first === undefined ? null : actionText(first),
+        isNew: index < added.length,
+      })),
     waivers,
     fix: report.gate.passed || step === undefined ? null : actionText(step),
     changedAt: report.run.endedAt,
@@ -32,20 +64,23 @@ export const alertContentOf = (cluster: string, report: Report, waived: readonly
   }
 }
 
-/** The headline of a report names its worst problem. If the last alert had the same one, the new finding comes first. */
-export const worseAnswer = (
-  answer: string,
-  last: string,
-  known: readonly string[],
-  report: Report,
-): string => {
-  const added = report.findings
-    .filter(isCounted)
-    .find((one) => problemsIn([one]).some((key) => !known.includes(key)))
-  const [, title, problem = ''] = /^(.*?): (.*)$/.exec(answer) ?? []
-  return added && title && last.endsWith(problem)
-    ? `${title}: ${added.summary}; as before, ${problem}`
-    : answer
+/** The headline of a report names its worst problem. If that is known, the new finding comes first. */
+const answerAbout = (added: readonly Finding[], cluster: string, report: Report, known: Known): string => {
+  const { answer } = namedHeadline(cluster, report)
+  const { impact } = report.cluster
+  const [, problem = ''] = /^.*?: (.*)$/.exec(answer) ?? []
+  const outages = outagesInReport(report)
+    .filter(({ kind }, _, [first]) => kind === first?.kind)
+    .map(outageKey)
+  const isKnown =
+    impact.problem === null
+      ? added[0] !== report.findings.find(isCounted)
+      : known.answer?.endsWith(problem) === true ||
+        (outages.length > 0 &&
+          outages.every((key) => known.keys.includes(key)) &&
+          impact.stoppedPartitions <= (known.stoppedPartitions ?? 0))
+  if (added.length === 0 || !isKnown) return answer
+  return `${namedHeadline(cluster, { ...withoutOutages(report), findings: added }).answer}; as before, ${problem}`
 }
 
 /** What an alert reports if no run is its cause. */

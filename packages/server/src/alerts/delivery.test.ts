@@ -14,6 +14,7 @@ import { retryAfterMs, send } from './send.ts'
 const watched = {
   cluster: 'shop',
   profile: 'default',
+  failsSoon: () => true,
   profiles: ['default', 'audit'],
   link: 'http://preflight/clusters/shop',
 }

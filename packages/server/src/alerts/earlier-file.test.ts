@@ -34,7 +34,13 @@ it.each([
   ['reports the end', ['inconclusive'], clusterBuilder(), ['resolved']],
   ['reports no end of what had ended', ['ok'], clusterBuilder(), []],
 ])('the first check after an upgrade %s', async (_, received, cluster, expected) => {
-  const watched = { cluster: 'shop', profile: 'default', profiles: ['default'], link: '' }
+  const watched = {
+    cluster: 'shop',
+    profile: 'default',
+    failsSoon: () => true,
+    profiles: ['default'],
+    link: '',
+  }
   const report = await reportOf('shop', cluster)
   const { alerts } = afterRun(stateFromEarlier(received, watched, report), watched, report)
   expect(alerts.map(({ last }) => last.status)).toEqual(expected)

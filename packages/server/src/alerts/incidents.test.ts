@@ -10,6 +10,7 @@ import { alertBodyOf } from './message.ts'
 const shop: Watched = {
   cluster: 'shop',
   profile: 'default',
+  failsSoon: () => true,
   profiles: ['default', 'audit'],
   link: 'http://preflight/clusters/shop',
 }
@@ -27,10 +28,10 @@ const audited = (cluster: ClusterBuilder): Promise<Report> =>
 const since = (checkedAt: string) => ({ checkedAt, now: new Date().toISOString(), maxAgeMs: 60_000 })
 
 /** The alerts after each report. The state is stored as JSON in between. */
-const play = async (...reports: readonly Promise<Report>[]) => {
+const playFor = async (watched: Watched, reports: readonly Promise<Report>[]) => {
   let state = noIncidents
   const steps = (await Promise.all(reports)).map((report): readonly Alert[] => {
-    const next = afterRun(state, { ...shop, profile: report.run.profile }, report)
+    const next = afterRun(state, { ...watched, profile: report.run.profile }, report)
     state = alertStateIn(JSON.parse(JSON.stringify(next.state))) ?? expect.unreachable()
     return next.alerts.map(({ last }) => last)
   })
@@ -40,6 +41,11 @@ const play = async (...reports: readonly Promise<Report>[]) => {
     changes: steps.map((alerts) => alerts.map(({ change }) => change).join() || '-').join(' '),
   }
 }
+
+const play = (...reports: readonly Promise<Report>[]) => playFor(shop, reports)
+
+/** No schedule runs within minutes. */
+const playRare = (...reports: readonly Promise<Report>[]) => playFor({ ...shop, failsSoon: null }, reports)
 
 describe('an incident', () => {
   it.each<[string, readonly (readonly string[])[], string]>([
@@ -175,7 +181,7 @@ describe('a slower schedule', () => {
 
   it('opens an incident that the most frequent one continues', async () => {
     const n5 = down('N5')
-    const { changes, alerts } = await play(
+    const { changes, alerts } = await playRare(
       audited(n5),
       audited(n5),
       seen(n5),
@@ -184,15 +190,19 @@ describe('a slower schedule', () => {
       audited(n5),
       seen(down()),
     )
-    expect(changes).toBe('- opened - - worse - resolved')
+    expect(changes).toBe('opened - - - worse - resolved')
     expect(new Set(alerts.map(({ incident, profile }) => `${incident} ${profile}`)).size).toBe(1)
   })
 
   it('keeps an incident with further problems, and the most frequent one opens none', async () => {
     const [both, n5] = [down('N4', 'N5'), down('N5')]
-    expect((await play(audited(both), audited(both), seen(n5), seen(n5), audited(down()))).changes).toBe(
-      '- opened - - resolved',
+    expect((await playRare(audited(both), audited(both), seen(n5), seen(n5), audited(down()))).changes).toBe(
+      'opened - - - resolved',
     )
+  })
+
+  it('sends nothing about a node that restarts during its run', async () => {
+    expect((await play(audited(down('N5')), seen(down()), audited(down()))).changes).toBe('- - -')
   })
 
   it.each([

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import type { Severity } from '@restate-preflight/core'
+import type { ErrorRecord, Finding, Severity } from '@restate-preflight/core'
 import { secondOf, worstSeverity } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { type Alert, alertAfter, type AlertChange, type AlertContent, type AlertSubject } from './alert.ts'
@@ -10,10 +10,12 @@ import {
   alertConditionOf,
   failsByChange,
   overlooks,
+  problemsIn,
   waivedProblems,
 } from './condition.ts'
-import { alertContentOf, contentWithoutRun, worseAnswer } from './content.ts'
+import { alertContentOf, contentWithoutRun } from './content.ts'
 import { isLull, type RecentOutage, trackOutages } from './relapses.ts'
+import { keysOf, shareOf, withHiddenProblems } from './share.ts'
 
 /** What is remembered about a cluster between its checks. It is stored as JSON. */
 export interface AlertState {
@@ -55,8 +57,10 @@ export interface Transition {
 
 /** A schedule of a cluster. */
 export interface Watched extends AlertSubject {
-  /** The profiles of all schedules of the cluster. The first one is the most frequent, and reports outages. */
+  /** The profiles of all schedules of the cluster. The first one is the most frequent. */
   readonly profiles: readonly string[]
+  /** Whether a finding fails the first schedule. Null unless that schedule runs again within minutes. */
+  readonly failsSoon: ((finding: Finding) => boolean) | null
 }
 
 export const noIncidents: AlertState = { version: 1, checkedAt: null, incidents: [], suspicions: [] }
@@ -81,14 +85,19 @@ export const afterRun = (before: AlertState, watched: Watched, report: Report): 
  * The most frequent schedule continues the incident of another one if it sees the same problem, because it sees its end sooner. An incident
  * with further problems stays with the schedule that can see those.
  */
-const takenOver = (state: AlertState, { profile, profiles }: Watched, report: Report): AlertState => {
+const takenOver = (
+  state: AlertState,
+  { profile, profiles, failsSoon }: Watched,
+  report: Report,
+): AlertState => {
   const now = alertConditionOf(report)
   if (now === null || incidentOf(state, profile) !== undefined) return state
   const isSeen = (key: string) => now.problems.includes(key)
   const taken = state.incidents.find((incident) => {
     const { problems = [], affectsCalls = false, isBlind = false } = incident.condition ?? {}
-    if (affectsCalls || isBlind) return true
-    if (profiles.includes(scheduleOf(incident))) return problems.length > 0 && problems.every(isSeen)
+    const isScheduled = profiles.includes(scheduleOf(incident))
+    if ((affectsCalls || isBlind) && (failsSoon !== null || !isScheduled)) return true
+    if (isScheduled) return (problems.length > 0 || affectsCalls || isBlind) && problems.every(isSeen)
     return now.isBlind || problems.length === 0 || problems.some(isSeen)
   })
   const incidents = state.incidents.map((one) => (one === taken ? { ...one, schedule: profile } : one))
@@ -98,16 +107,13 @@ const takenOver = (state: AlertState, { profile, profiles }: Watched, report: Re
 const judged = (before: AlertState, watched: Watched, report: Report): Transition => {
   const { profile } = watched
   const isFirst = profile === watched.profiles[0]
-  // A slower schedule would go on reporting an outage long after its end.
-  if (!isFirst && report.cluster.impact.problem !== null) return { state: before, alerts: [] }
   const incident = incidentOf(before, profile)
   const suspicion = before.suspicions.find((one) => one.profile === profile)
-  const ignored = report.cluster.impact.problem === null ? problemsOfOthers(before, watched) : []
-  const known = [...(incident?.condition?.problems ?? []), ...(incident?.waived ?? [])]
-  const condition = alertConditionOf(
-    report,
-    ignored.filter((key) => !known.includes(key)),
-  )
+  const open = incident?.condition ?? null
+  const others = conditionsOfOthers(before, watched)
+  const share = shareOf(report, { own: open, others, failsSoon: isFirst ? null : watched.failsSoon })
+  const condition = isFirst ? share.condition : withHiddenProblems(share.condition, open, report)
+  const known = [...(open?.problems ?? []), ...(incident?.waived ?? [])]
   const recent = isFirst ? trackOutages(before.recent ?? [], condition, report) : (before.recent ?? [])
   const state = {
     ...before,
@@ -117,25 +123,56 @@ const judged = (before: AlertState, watched: Watched, report: Report): Transitio
   }
   const waived = waivedProblems(report).filter((key) => known.includes(key))
   const change = changeOf(incident, condition, waived, report)
-  const open = incident?.condition ?? null
-  if (change === null || (change !== 'waived' && open !== null && isLull(open, condition, recent)))
+  if (change === null || (isFirst && change !== 'waived' && open !== null && isLull(open, condition, recent)))
     return { state, alerts: [] }
   const since = suspicion?.since ?? report.run.endedAt
   const suspected = (kept: AlertCondition): Transition => ({
     state: { ...state, suspicions: [...state.suspicions, { profile, since, condition: kept }] },
     alerts: [],
   })
-  if (condition !== null && needsSecondCheck({ change, condition, incident, suspicion, report, isFirst }))
+  const checksAgainSoon = isFirst && watched.failsSoon !== null
+  if (
+    checksAgainSoon &&
+    condition !== null &&
+    needsSecondCheck({ change, condition, incident, suspicion, report })
+  )
     return suspected(condition)
   // One failed read of the Admin API does not end an outage. A second one does, because services may no longer be checked at all.
   if (change === 'resolved' && suspicion === undefined && open !== null && overlooks(report, open))
     return suspected(open)
-  const content = alertContentOf(watched.cluster, report, waived)
-  const answer =
-    change === 'worse' && incident
-      ? worseAnswer(content.answer, incident.last.answer, known, report)
-      : content.answer
-  return reported(state, watched, { change, condition, waived, content: { ...content, answer }, since })
+  const told = open === null ? others : [open, ...others]
+  const content = alertContentOf(watched.cluster, share.report, waived, {
+    keys: share.condition === null ? problemsIn(report.findings) : told.flatMap(keysOf),
+    answer: incident?.last.answer,
+    stoppedPartitions: Math.max(0, ...told.map(({ stoppedPartitions }) => stoppedPartitions)),
+  })
+  const fix = condition === null ? null : content.fix
+  return reported(state, watched, { change, condition, waived, content: { ...content, fix }, since })
+}
+
+/** Reports that a check has ended with an error instead of a report. For a frequent schedule, `whenOutdated` does that. */
+export const whenFailed = (
+  state: AlertState,
+  watched: Watched,
+  error: ErrorRecord,
+  now: string,
+): Transition => {
+  const incident = incidentOf(state, watched.profile)
+  const open = incident?.condition ?? { ...unknownCondition('high'), isBlind: false }
+  const isFrequent = watched.profile === watched.profiles[0] && watched.failsSoon !== null
+  if (isFrequent || open.problems.includes(`error ${watched.profile}`)) return { state, alerts: [] }
+  const text = {
+    answer: `${watched.cluster}: the check with the profile ${watched.profile} could not run`,
+    effect: `${error.code} ${error.message}`,
+    fix: `Run \`restate-preflight explain ${error.code}\`, and read the log of \`serve\`.`,
+  }
+  return reported(state, watched, {
+    change: incident === undefined ? 'opened' : 'worse',
+    condition: { ...open, problems: [...open.problems, `error ${watched.profile}`] },
+    waived: incident?.waived ?? [],
+    content: contentWithoutRun(text, now),
+    since: now,
+  })
 }
 
 /** Reports that no check has ended since `checkedAt`, unless another process has recorded one within `maxAgeMs`. */
@@ -211,11 +248,14 @@ const incidentOf = ({ incidents }: AlertState, profile: string): Incident | unde
 const scheduleOf = ({ schedule, last }: Incident): string => schedule ?? last.profile
 
 /** What other schedules report, and what the most frequent one is about to. */
-const problemsOfOthers = (state: AlertState, { profile, profiles: [first] }: Watched): readonly string[] =>
+const conditionsOfOthers = (
+  state: AlertState,
+  { profile, profiles: [first] }: Watched,
+): readonly AlertCondition[] =>
   [
     ...state.incidents.filter((incident) => scheduleOf(incident) !== profile),
     ...state.suspicions.filter((one) => one.profile === first && first !== profile),
-  ].flatMap(({ condition }) => condition?.problems ?? [])
+  ].flatMap(({ condition }) => condition ?? [])
 
 const changeOf = (
   incident: Incident | undefined,
@@ -237,19 +277,16 @@ interface Sighting {
   readonly incident: Incident | undefined
   readonly suspicion: Suspicion | undefined
   readonly report: Report
-  readonly isFirst: boolean
 }
 
 /** During a rolling restart, a single check can fail. So only outages, and what the next check cannot show, are reported at once. */
-const needsSecondCheck = ({ change, condition, incident, suspicion, report, isFirst }: Sighting): boolean => {
+const needsSecondCheck = ({ change, condition, incident, suspicion, report }: Sighting): boolean => {
   const before = incident?.condition ?? null
   if (suspicion !== undefined || change === 'waived' || before?.isBlind === true || failsByChange(report))
     return false
   // If only one address is known, its node may be the one that restarts.
   if (condition.isBlind) return report.run.addresses.length === 1
-  if (before === null ? condition.affectsCalls : compareImpact(condition, before) !== 0) return false
-  // The second check of a slower schedule can be hours away.
-  return isFirst || report.cluster.nodes.some(({ state }) => state !== 'serving')
+  return before === null ? !condition.affectsCalls : compareImpact(condition, before) === 0
 }
 
 interface News extends Pick<Incident, 'condition' | 'waived'> {

@@ -43,8 +43,10 @@ const stateOf = (alert: Alert): readonly string[] => [
   alert.effect,
 ]
 
-const details = ({ findings, waivers }: Alert): readonly string[] => [
-  ...findings.map(({ summary }) => summary),
+const details = ({ findings, waivers, fix: first }: Alert): readonly string[] => [
+  ...findings.map(({ summary, fix, isNew }) =>
+    isNew && fix && fix !== first ? `${summary}. Fix: ${fix}` : summary,
+  ),
   ...waivers.map((waiver) => `${waiverText(waiver.finding, waiver)}: ${waiver.reason}`),
 ]
 

@@ -1,0 +1,93 @@
+import type { Finding } from '@restate-preflight/core'
+import { isCounted, worstSeverity } from '@restate-preflight/core/host'
+import { outageKey, outagesInReport, type Report } from '@restate-preflight/engine'
+import { type AlertCondition, alertConditionOf, failingFindings, problemsIn } from './condition.ts'
+
+/** The part of a report that one schedule alerts about. Each problem belongs to the incident of one schedule. */
+export interface Share {
+  /** Null if nothing is left. */
+  readonly condition: AlertCondition | null
+  /** The report without what other schedules alert about; the whole report if nothing is left. */
+  readonly report: Report
+}
+
+/** What is reported apart from a run. */
+export interface Reported {
+  /** By the schedule of the run. */
+  readonly own: AlertCondition | null
+  readonly others: readonly AlertCondition[]
+  /** Whether a finding fails another schedule that runs within minutes. Null if there is no such schedule. */
+  readonly failsSoon: ((finding: Finding) => boolean) | null
+}
+
+/**
+ * Outages and restarts are left to a schedule that runs within minutes, because a slower one would go on reporting them long after their end.
+ * Findings that do not fail that schedule are never left to it.
+ */
+export const shareOf = (report: Report, { own, others, failsSoon }: Reported): Share => {
+  const known = own === null ? [] : keysOf(own)
+  const taken = new Set(others.flatMap(keysOf).filter((key) => !known.includes(key)))
+  const isFree = (key: string): boolean => !taken.has(key)
+  const { impact, nodes, lifecycle } = report.cluster
+  const hasOutage = impact.problem !== null
+  const leaves = failsSoon !== null && (hasOutage || nodes.some(({ state }) => state !== 'serving'))
+  const failing = failingFindings(report)
+  const foreign = failing.filter(
+    (finding) =>
+      !problemsIn([finding]).some(leaves && failsSoon(finding) ? (key) => known.includes(key) : isFree),
+  )
+  const outages = lifecycle.state === 'no-contact' ? [blindKey] : outagesInReport(report).map(outageKey)
+  const ownsOutage = !leaves && outages.some(isFree)
+  if (!ownsOutage && foreign.length === failing.length && (failing.length > 0 || hasOutage || leaves))
+    return { condition: null, report }
+  const rest = { ...report, findings: report.findings.filter((finding) => !foreign.includes(finding)) }
+  const part = hasOutage && !ownsOutage ? withoutOutages(rest) : rest
+  const condition = alertConditionOf(part)
+  if (condition === null) return { condition, report }
+  const [problems, ownOutages] = [condition.problems.filter(isFree), condition.outages?.filter(isFree) ?? []]
+  const stoppedPartitions = isFree('partitions') ? condition.stoppedPartitions : 0
+  return { condition: { ...condition, stoppedPartitions, problems, outages: ownOutages }, report: part }
+}
+
+/** Adds the reported problems that the run could not check, or has folded under a cause. Otherwise, they would be reported again later. */
+export const withHiddenProblems = (
+  condition: AlertCondition | null,
+  reported: AlertCondition | null,
+  { checks, findings }: Report,
+): AlertCondition | null => {
+  const unknown = checks.filter(({ outcome }) => outcome === 'unknown' || outcome === 'error')
+  const folded = problemsIn(findings.filter(({ causedBy }) => causedBy !== null))
+  const hidden = (reported?.problems ?? []).filter(
+    (key) => folded.includes(key) || unknown.some(({ id }) => id === key.split(' ')[0]),
+  )
+  if (reported === null || hidden.length === 0) return condition
+  return {
+    ...(condition ?? reported),
+    severity: worstSeverity([reported.severity, condition?.severity ?? 'info']) ?? reported.severity,
+    problems: [...new Set([...(condition?.problems ?? []), ...hidden])].toSorted(),
+  }
+}
+
+/** A report whose headline is its first finding. */
+export const withoutOutages = (report: Report): Report => ({
+  ...report,
+  cluster: {
+    ...report.cluster,
+    outages: [],
+    impact: {
+      ...report.cluster.impact,
+      problem: null,
+      effect: report.findings.find(isCounted)?.impact ?? '',
+      stoppedPartitions: 0,
+    },
+  },
+})
+
+/** Everything that a condition reports. */
+export const keysOf = ({ problems, outages = [], isBlind }: AlertCondition): readonly string[] => [
+  ...problems,
+  ...outages,
+  ...(isBlind ? [blindKey] : []),
+]
+
+const blindKey = 'no-contact'
