@@ -12,6 +12,7 @@ const commands = files(
   'action',
   'admin-access',
   'admin-url',
+  'audit-guide',
   'autocomplete',
   'chart',
   'collector-example',
