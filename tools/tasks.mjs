@@ -143,6 +143,11 @@ const benchmarks = {
     needs: ['cli'],
     command: `${source} bench/serve.ts`,
   },
+  'serve-memory': {
+    about: 'measures the memory of `serve` during 5,000 checks',
+    needs: ['cli'],
+    command: `${source} bench/serve-memory.ts`,
+  },
   services: {
     about: 'measures the queries with 100,000 invocations',
     needs: ['cli'],
