@@ -70,7 +70,7 @@ describe('the arguments of can-i', () => {
     ['register cart', { 'assume-role-arn': 'arn:x' }, 'only for an ARN'],
     ['register', { manifest: 'missing.json' }, 'Cannot read the manifest missing.json'],
     ['register', { manifest: '/dev/zero' }, 'larger than 16 MiB'],
-    ['stop n1', { accept: ['public:A'] }, '--accept is only for can-i register'],
+    ['stop n1', { breaking: true }, '--breaking is only for can-i register'],
     ['remove deployment', {}, 'Name the deployment'],
     ['remove deployment dp_1', { unused: true }, 'but not both'],
   ])('"%s" with %j are refused', (line, flags, message) => {

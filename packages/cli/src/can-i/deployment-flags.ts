@@ -13,7 +13,7 @@ export const registerFlags = {
   accept: Flags.string({
     ...repeatable,
     description:
-      'for register: accept a consequence that the answer names, for example public:Cart or short-calls; for configure: accept the problem of this key',
+      'accept a consequence that the answer names, for example public:Cart, short-calls or check:ID; for configure: accept the problem of this key',
     helpValue: 'NAME',
     helpGroup,
   }),

@@ -12,7 +12,7 @@ import { encodingOf, mebibyte, readAtMost } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { fileProblem } from '@restate-preflight/core/host'
 import { consequenceKinds, type DeploymentQuestion, shortCalls } from '@restate-preflight/engine'
-import { durationOf } from '../flags/flag-values.ts'
+import { namesIn, durationOf } from '../flags/flag-values.ts'
 import type { DeploymentFlags } from './deployment-flags.ts'
 import type { Subject } from './subject.ts'
 
@@ -86,7 +86,7 @@ const registration = (
 }
 
 const acceptedIn = (values: readonly string[]): readonly string[] => {
-  const names = values.flatMap((value) => value.split(/[\s,]+/)).filter((name) => name !== '')
+  const names = namesIn(values)
   const invalid = names.find(
     (name) => name !== shortCalls && !consequenceKinds.some((kind) => new RegExp(`^${kind}:.`).test(name)),
   )

@@ -12,7 +12,6 @@ export type Subject = { readonly names: readonly string[] } & (
 )
 
 const nodeFlags = ['zone', 'kube-node', 'max', 'to', 'downtime', 'from']
-const alsoForConfigure = ['accept', 'from']
 
 /**
  * Decides whether the words are about nodes, a deployment or a configuration.
@@ -41,7 +40,8 @@ export const subjectOf = (words: readonly string[], flags: DeploymentFlags, hasN
       ? [['wait', 'nodes and deployments']]
       : Object.keys(configureFlags).map((name) => [name, 'can-i configure'])),
   ].find(
-    ([name = '']) => Object.hasOwn(flags, name) && !(word === 'configure' && alsoForConfigure.includes(name)),
+    ([name = '']) =>
+      Object.hasOwn(flags, name) && name !== 'accept' && !(word === 'configure' && name === 'from'),
   )
   if (foreign === undefined) return subject
   throw new PreflightError(

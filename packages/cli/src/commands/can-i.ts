@@ -9,7 +9,7 @@ import { registerFlags, removalFlags } from '../can-i/deployment-flags.ts'
 import { subjectOf } from '../can-i/subject.ts'
 import { configureFlags } from '../configure/configure-flags.ts'
 import { configFlags, connectionFlags, formatFlag, outputFlags } from '../flags/flags.ts'
-import { durationOf, versionOf } from '../flags/flag-values.ts'
+import { durationOf, namesIn, versionOf } from '../flags/flag-values.ts'
 import { forDeployments } from '../connect/for-deployments.ts'
 import { kubernetesOf } from '../connect/gateway.ts'
 import { ciFormatNames, finishForCi } from '../output/ci-outputs.ts'
@@ -136,6 +136,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
       nodes: { names, zone: flags.zone, kubeNode },
       to,
       downtimeMs,
+      accepted: namesIn(flags.accept),
       withLargest: flags.max,
       waitMs,
       signal,

@@ -66,3 +66,7 @@ export const listenOf = (flag: string, text: string): Listen => {
     `Invalid address for --${flag}: "${text}". Use a value such as 0.0.0.0:9443.`,
   )
 }
+
+/** The names in a flag that can be repeated, or list them with commas. */
+export const namesIn = (values: readonly string[] = []): readonly string[] =>
+  values.flatMap((value) => value.match(/[^\s,]+/g) ?? [])

@@ -3,8 +3,8 @@ import type { InferredFlags } from '@oclif/core/interfaces'
 import type { Settings } from '@restate-preflight/config'
 import { dayMs } from '@restate-preflight/core/host'
 import { startRun } from '../running/command-run.ts'
-import { durationOf } from '../flags/flag-values.ts'
-import { configFlags, connectionFlags, outputFlags } from '../flags/flags.ts'
+import { durationOf, namesIn } from '../flags/flag-values.ts'
+import { configFlags, connectionFlags, outputFlags, repeatable } from '../flags/flags.ts'
 import { parseOutputs } from '../output/outputs.ts'
 import { type RunPlanInput, runPlan } from './run-plan.ts'
 
@@ -24,6 +24,11 @@ export const planFlags = {
   downtime: Flags.string({
     description: 'accept that calls wait until a node is back, for at most this time per node',
     helpValue: 'TIME',
+  }),
+  accept: Flags.string({
+    ...repeatable,
+    description: 'override a refusal by the name that it shows, for example check:acme/no-freeze',
+    helpValue: 'NAME',
   }),
   state: Flags.string({
     description: 'file that keeps the progress, so that an interrupted run can continue',
@@ -54,6 +59,7 @@ export const planCommand = async (
     command: flags.run,
     waitMs: durationOf('wait', flags.wait, '5m') ?? defaultWaitMs,
     downtimeMs: durationOf('downtime', flags.downtime, '2m'),
+    accepted: namesIn(flags.accept),
     stateFile: flags.state,
   })
   const { planPretty } = await import('@restate-preflight/reporters')

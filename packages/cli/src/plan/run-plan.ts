@@ -37,6 +37,7 @@ export interface RunPlanInput {
   readonly waitMs: number
   /** How long the cluster may pause for each node, in milliseconds; undefined if not at all. */
   readonly downtimeMs: number | undefined
+  readonly accepted: readonly string[]
   readonly stateFile: string
 }
 
@@ -48,7 +49,7 @@ export const runPlan = async (
   run: CommandRun,
   input: RunPlanInput,
 ): Promise<{ readonly report: PlanReport; readonly snapshot: Snapshot }> => {
-  const { prepared, tool, to, command, waitMs, downtimeMs, stateFile } = input
+  const { prepared, tool, to, command, waitMs, downtimeMs, accepted, stateFile } = input
   if (command !== undefined) refuseWithoutNode(command)
   await using source = await run.open()
   const { signal, progress } = run
@@ -59,6 +60,7 @@ export const runPlan = async (
     checks,
     to,
     downtimeMs,
+    accepted,
     signal,
     clock: systemClock,
     onWait: progress.waiting,
@@ -81,6 +83,7 @@ export const runPlan = async (
     done: state.done,
     waitMs,
     downtimeMs,
+    accepted,
     signal,
     clock: systemClock,
     onWait: progress.waiting,

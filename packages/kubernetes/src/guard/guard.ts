@@ -45,6 +45,8 @@ export const annotations = {
   allowStop: 'restate-preflight/allow-stop',
   /** A number on the StatefulSet allows lowering `replicas` to it. Unlike `true`, it does not cover the next scale-down too. */
   allowReplicas: 'restate-preflight/allow-replicas',
+  /** Names as in `--accept`, on a pod or on the StatefulSet. All other rules still apply. */
+  accept: 'restate-preflight/accept',
   /** Any change of a pod makes the StatefulSet controller try again. */
   retryAt: 'restate-preflight/retry-at',
 } as const

@@ -7,7 +7,7 @@ import type { Guard } from './guard.ts'
 import { unjudgedIn, upgradeBegunBy } from './image.ts'
 import type { Objects } from './objects.ts'
 import { fabricAddressesOf } from './pod-nodes.ts'
-import { isRemoval, questionFor, type WithNodes } from './question.ts'
+import { acceptedIn, isRemoval, questionFor, type WithNodes } from './question.ts'
 import {
   answerRules,
   changeRules,
@@ -107,6 +107,7 @@ const askCanI = async (
     to,
     alreadyDown,
     downtimeMs,
+    accepted: acceptedIn(seen),
   })
   const unjudged = to === undefined ? [] : unjudgedIn(snapshot, to)
   return (

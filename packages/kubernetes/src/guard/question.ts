@@ -1,7 +1,7 @@
 import type { Member, Membership } from '@restate-preflight/engine'
 import { stoppingPods } from './approvals.ts'
 import type { Change } from './change.ts'
-import type { GuardSettings } from './guard.ts'
+import { annotations, type GuardSettings } from './guard.ts'
 import type { Objects } from './objects.ts'
 import { nodeOf, podNamesIn } from './pod-nodes.ts'
 import { isReplica } from './stateful-set.ts'
@@ -40,6 +40,12 @@ export const questionFor = (seen: WithNodes): GuardQuestion => {
   const isAlone = seen.membership.nodes.filter(({ isRegistered }) => isRegistered).length === 1
   return { step: isAlone && seen.settings.singleNode === 'allow' ? 'restart' : 'stop', nodes, alreadyDown }
 }
+
+/** The refusals of `can-i` that annotations override. */
+export const acceptedIn = ({ change, statefulSet }: WithNodes): readonly string[] =>
+  [statefulSet, change.operation === 'scale-down' ? change.after : change.pod.object].flatMap(
+    (object) => object?.metadata?.annotations?.[annotations.accept]?.match(/[^\s,]+/g) ?? [],
+  )
 
 /** The names of the registered nodes of these pods. */
 export const registeredIn = (pods: readonly string[], seen: WithNodes): readonly string[] => {

@@ -8,6 +8,7 @@ import type { Change } from './change.ts'
 import { annotations } from './guard.ts'
 import { nodeOf, podNamesIn } from './pod-nodes.ts'
 import {
+  acceptedIn,
   isRemoval,
   leavingPods,
   type GuardQuestion,
@@ -173,8 +174,17 @@ export const answerRules: readonly GuardRule<WithAnswer>[] = [
   },
   {
     name: 'can-i',
-    judge: ({ question, report, settings }) =>
-      report.answer === 'yes' ? null : deniedBy({ ...report, answer: report.answer }, question, settings),
+    judge: (seen) => {
+      const { question, report, settings } = seen
+      if (report.answer === 'yes') return null
+      const denial = deniedBy({ ...report, answer: report.answer }, question, settings)
+      if (report.consequences === undefined) return denial
+      const names = [...new Set([...acceptedIn(seen), ...report.consequences])].join()
+      return {
+        ...denial,
+        override: `To go ahead anyway, annotate the pod or the StatefulSet with ${annotations.accept}=${names}.`,
+      }
+    },
   },
   {
     // Kubernetes checks the budget after the webhook. A drain that keeps trying would renew its approval, and block all other pods.

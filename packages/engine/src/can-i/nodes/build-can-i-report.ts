@@ -34,6 +34,7 @@ export const buildCanIReport = (asked: Asked, { tool, abortedBy }: CanIOptions):
     rule: asked.rule,
     because: asked.because,
     blockers: asked.blockers,
+    ...(asked.consequences && { consequences: asked.consequences }),
     alreadyBroken: asked.alreadyBroken,
     waitFor: asked.waitFor,
     pause: asked.pause,

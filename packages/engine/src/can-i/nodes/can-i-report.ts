@@ -31,6 +31,8 @@ export interface CanIReport {
   readonly because: string
   /** What the step would stop. Empty if the answer is yes. */
   readonly blockers: readonly Blocker[]
+  /** The names with which `--accept` overrides this refusal. Missing if it cannot be overridden. */
+  readonly consequences?: readonly string[]
   /** What does not work already, and does not use these nodes. */
   readonly alreadyBroken: readonly Blocker[]
   /** What the answer depends on, if it is `not-now`. */

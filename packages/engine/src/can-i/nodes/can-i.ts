@@ -10,7 +10,7 @@ import type { Question } from './question.ts'
 export interface CanIInput
   extends
     Pick<AskInput, 'source' | 'checks' | 'signal' | 'clock' | 'onWait' | 'onAnswer'>,
-    Pick<Question, 'step' | 'to' | 'downtimeMs' | 'withLargest'> {
+    Pick<Question, 'step' | 'to' | 'downtimeMs' | 'accepted' | 'withLargest'> {
   readonly tool: CanIReport['tool']
   readonly nodes: NodeWords
   /**
@@ -46,7 +46,7 @@ export const canI = async (
 
 const questionIn = (
   snapshot: Snapshot,
-  { step, nodes: words, alreadyDown = [], to, downtimeMs, withLargest }: CanIInput,
+  { step, nodes: words, alreadyDown = [], to, downtimeMs, accepted, withLargest }: CanIInput,
 ): Question => {
   const found = nodesNamed(snapshot, words)
   if ('problem' in found) throw new PreflightError('RP1007', found.problem)
@@ -59,6 +59,7 @@ const questionIn = (
     alreadyDown: nodesMatching(snapshot, alreadyDown).difference(nodes),
     to,
     downtimeMs,
+    accepted,
     withLargest,
   }
 }

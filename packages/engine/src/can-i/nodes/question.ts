@@ -20,6 +20,8 @@ export interface Question {
   readonly to?: string | undefined
   /** How long calls may wait until nodes that restart are back, in milliseconds. Default: not at all. */
   readonly downtimeMs?: number | undefined
+  /** The refusals that the operator overrides, as in `--accept`. Default: none. */
+  readonly accepted?: readonly string[] | undefined
   /** Whether to search for the largest sets of nodes that can stop together. Default false. */
   readonly withLargest?: boolean | undefined
 }
@@ -27,24 +29,33 @@ export interface Question {
 /** The command that asks it again, with further flags. */
 export const sameQuestion = (
   { nodes: all }: NodesConfiguration,
-  { step, nodes, to, downtimeMs }: Question,
+  question: Question,
   ...flags: readonly string[]
 ): Command => {
+  const { step, nodes } = question
   const names = [...nodes].map((id) => all.find((node) => node.id === id)?.name ?? nodeKey(id))
-  return preflight(
-    'can-i',
-    step,
-    ...(names.length === 0 ? ['--max'] : names),
-    ...(to === undefined ? [] : ['--to', to]),
-    ...(downtimeMs === undefined ? [] : ['--downtime', formatDuration(downtimeMs)]),
-    ...flags,
-  )
+  return preflight('can-i', step, ...(names.length === 0 ? ['--max'] : names), ...flagsOf(question), ...flags)
 }
+
+/** The flags that `can-i` and `plan` have in common. */
+export const flagsOf = ({ to, downtimeMs, accepted = [] }: Question): readonly string[] => [
+  ...(to === undefined ? [] : ['--to', to]),
+  ...(downtimeMs === undefined ? [] : ['--downtime', formatDuration(downtimeMs)]),
+  ...(accepted.length === 0 ? [] : ['--accept', accepted.join()]),
+]
 
 /** The answer of a rule. */
 export interface Judged extends Pick<
   CanIReport,
-  'answer' | 'because' | 'blockers' | 'alreadyBroken' | 'waitFor' | 'pause' | 'notes' | 'nextSteps'
+  | 'answer'
+  | 'because'
+  | 'blockers'
+  | 'alreadyBroken'
+  | 'waitFor'
+  | 'pause'
+  | 'notes'
+  | 'nextSteps'
+  | 'consequences'
 > {
   /** Set if another read after this many milliseconds may give a better answer, even without `--wait`. */
   readonly recheckMs?: number | undefined

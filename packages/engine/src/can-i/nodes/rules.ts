@@ -22,14 +22,30 @@ export interface Ruling extends Judged {
   readonly rule: string
 }
 
-/** The answer of the first rule that applies. */
+/** The answer of the first rule that applies, and whose consequences are not accepted. */
 export const applyRules = (situation: NodeSituation): Ruling => {
+  const { accepted = [] } = situation.question
+  const overridden: string[] = []
   for (const { name, judge } of rules) {
     const judged = judge(situation)
     if (judged === null) continue
+    const { consequences } = judged
+    if (consequences?.every((one) => accepted.includes(one)) === true) {
+      overridden.push(`Accepted: ${judged.because}.`)
+      continue
+    }
     const stopsNodes = judged.answer === 'yes' && !('unread' in situation) && !situation.areDown
     const unread = stopsNodes ? unreadText(situation.snapshot) : null
-    return { ...judged, rule: name, notes: unread === null ? judged.notes : [...judged.notes, unread] }
+    const all = [...new Set([...accepted, ...(consequences ?? [])])].join()
+    return {
+      ...judged,
+      rule: name,
+      notes: [...overridden, ...judged.notes, ...(unread === null ? [] : [unread])],
+      nextSteps: [
+        ...judged.nextSteps,
+        ...(consequences ? [{ text: `To go ahead anyway, add --accept ${all}` }] : []),
+      ],
+    }
   }
   throw new Error('the last rule of can-i always applies')
 }

@@ -1,15 +1,13 @@
 import { type Action, type ActionDraft, preflight, type Snapshot } from '@restate-preflight/core'
 import { kubectl } from '@restate-preflight/core/helpers'
-import { commandText, formatDuration, podsIn, toAction } from '@restate-preflight/core/host'
+import { commandText, podsIn, toAction } from '@restate-preflight/core/host'
 import type { KubernetesPlace } from '@restate-preflight/core/model'
-import type { Question } from './question.ts'
+import { flagsOf, type Question } from './question.ts'
 
 /** How to carry out a plan: by hand, or automatically. */
-export const waysToRun = ({ step, to, downtimeMs }: Question, snapshot: Snapshot): readonly Action[] => {
-  const flags = [
-    ...(to === undefined ? [] : ['--to', to]),
-    ...(downtimeMs === undefined ? [] : ['--downtime', formatDuration(downtimeMs)]),
-  ]
+export const waysToRun = (question: Question, snapshot: Snapshot): readonly Action[] => {
+  const { step, to } = question
+  const flags = flagsOf(question)
   const withRun = (text: string, command: string): ActionDraft => ({
     text,
     command: preflight('plan', step === 'restart' ? 'rolling-restart' : step, ...flags, '--run', command),

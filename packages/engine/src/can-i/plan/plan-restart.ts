@@ -15,7 +15,7 @@ import { waysToRun } from '../nodes/ways-to-run.ts'
 export interface PlanInput
   extends
     Pick<AskInput, 'source' | 'checks' | 'signal' | 'clock' | 'onWait'>,
-    Pick<Question, 'to' | 'downtimeMs'> {
+    Pick<Question, 'to' | 'downtimeMs' | 'accepted'> {
   readonly tool: PlanReport['tool']
 }
 

@@ -30,6 +30,8 @@ export interface RollInput extends Pick<AskInput, 'source' | 'checks' | 'signal'
   readonly waitMs: number
   /** How long the cluster may pause for each node, in milliseconds. Default: not at all. */
   readonly downtimeMs?: number | undefined
+  /** The refusals that the operator overrides. Default: none. */
+  readonly accepted?: readonly string[] | undefined
   /** Restarts a node. Resolves to an exit code. */
   restart(node: PlannedNode): Promise<number>
   /** Called after each node that restarted, with all of them. */

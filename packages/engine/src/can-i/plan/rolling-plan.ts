@@ -45,11 +45,12 @@ export const restartOrder = ({
 /** The question that a plan asks before it restarts a node. */
 export const planQuestion = (
   node: PlannedNode | undefined,
-  { to, downtimeMs }: Pick<Question, 'to' | 'downtimeMs'>,
+  { to, downtimeMs, accepted }: Pick<Question, 'to' | 'downtimeMs' | 'accepted'>,
 ): Question => ({
   step: to === undefined ? 'restart' : 'upgrade',
   nodes: new Set(node === undefined ? [] : [node.plainId]),
   to,
   downtimeMs,
+  accepted,
   isForPlan: true,
 })
