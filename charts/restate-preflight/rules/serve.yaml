@@ -19,6 +19,22 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The Restate cluster {{ $labels.cluster }} has not been checked for 10 min.
+      - alert: RestateStoreMemberWeak
+        expr: max by (namespace, cluster, node) (restate_preflight_store_member_weak{namespace="NAMESPACE", job="SERVICE"}) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The node {{ $labels.node }} of the Restate cluster {{ $labels.cluster }} is slow or stuck.
+      - alert: RestateStoreElectionsRepeat
+        expr: max by (namespace, cluster) (restate_preflight_store_repeated_elections{namespace="NAMESPACE", job="SERVICE"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: The metadata store of the Restate cluster {{ $labels.cluster }} keeps electing a leader.
+      - alert: RestateStoreValueLarge
+        expr: max by (namespace, cluster, key) (restate_preflight_store_value_bytes{namespace="NAMESPACE", job="SERVICE"}) / ignoring (key) group_left max by (namespace, cluster) (restate_preflight_store_value_limit_bytes{namespace="NAMESPACE", job="SERVICE"}) > 0.8
+        labels: { severity: warning }
+        annotations:
+          summary: The value {{ $labels.key }} of the Restate cluster {{ $labels.cluster }} is close to its size limit.
       - alert: RestatePreflightDown
         expr: absent(up{namespace="NAMESPACE", job="SERVICE"} == 1)
         for: 5m

@@ -19,6 +19,22 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The Restate cluster {{ $labels.cluster }} has not been checked for 10 min.
+      - alert: RestateStoreMemberWeak
+        expr: restate_preflight_store_member_weak == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The node {{ $labels.node }} of the Restate cluster {{ $labels.cluster }} is slow or stuck.
+      - alert: RestateStoreElectionsRepeat
+        expr: restate_preflight_store_repeated_elections > 0
+        labels: { severity: warning }
+        annotations:
+          summary: The metadata store of the Restate cluster {{ $labels.cluster }} keeps electing a leader.
+      - alert: RestateStoreValueLarge
+        expr: restate_preflight_store_value_bytes / ignoring (key) group_left restate_preflight_store_value_limit_bytes > 0.8
+        labels: { severity: warning }
+        annotations:
+          summary: The value {{ $labels.key }} of the Restate cluster {{ $labels.cluster }} is close to its size limit.
       - alert: RestatePreflightDown
         expr: up{job="restate-preflight"} == 0
         for: 5m

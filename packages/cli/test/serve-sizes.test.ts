@@ -21,7 +21,7 @@ it.each([
   const schedule = scheduleOf({
     settings,
     intervalMs: 5_000,
-    readsSizes: true,
+    readsTrimPoints: true,
     loaded,
     prepared: await prepare(loaded, settings),
     history,

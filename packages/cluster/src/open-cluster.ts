@@ -43,7 +43,9 @@ export const openCluster = (options: ClusterOptions): Cluster => {
   let failures: ReadonlyMap<string, ErrorRecord> = new Map()
 
   const { addresses, gateway } = options
-  const read = async (asked: Pick<CollectContext, 'plan' | 'signal' | 'singleAddress' | 'skipped'>) =>
+  const read = async (
+    asked: Pick<CollectContext, 'plan' | 'signal' | 'singleAddress' | 'skipped' | 'largeValues'>,
+  ) =>
     collect({
       addresses: gateway === undefined ? addresses : await foundBy(gateway, addresses, asked.signal),
       now,
@@ -70,6 +72,7 @@ export const openCluster = (options: ClusterOptions): Cluster => {
       const collected = await read({
         singleAddress: options.singleAddress ?? false,
         plan,
+        largeValues: asked.largeValues,
         signal: ending,
         skipped: (key) =>
           skip?.has(key) === true || skip?.has(keyOfAddress(key)) === true

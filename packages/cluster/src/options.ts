@@ -1,4 +1,4 @@
-import type { Gateway } from '@restate-preflight/core/host'
+import type { Gateway, LargeValues } from '@restate-preflight/core/host'
 import type { Address, AddressMap } from './address.ts'
 import type { AdminEndpoint } from './admin/exchange.ts'
 import type { TlsMaterial } from './tls.ts'
@@ -60,6 +60,8 @@ export interface CollectOptions {
   readonly release?:
     | { readonly since: string; readonly services: readonly string[]; readonly splits?: readonly string[] }
     | undefined
+  /** Keeps large metadata values, so that a later collection with the same map only asks for their versions. Default: none are kept. */
+  readonly largeValues?: LargeValues | undefined
   /** Ends the collection immediately. The snapshot then contains the data that was read so far. */
   readonly signal?: AbortSignal
 }

@@ -217,3 +217,6 @@ export {
 export { capitalized, instantOf, minuteOf, secondOf } from './words/words.ts'
 export { whyTooOld } from './versions/too-old.ts'
 export { shownSetting } from './metadata/shown-setting.ts'
+export { memberReadOf } from './members/member-read.ts'
+export { membersIn, termReadingOf, weaknessIn } from './members/weakness.ts'
+export type { LargeValues } from './metadata/large-values.ts'

@@ -1,9 +1,10 @@
 import type { FactDefinition, Snapshot } from '@restate-preflight/core'
 import {
   foundationFacts,
+  type LargeValues,
   lifecycleFacts,
-  withEarlierSnapshot,
   type Recording,
+  withEarlierSnapshot,
 } from '@restate-preflight/core/host'
 
 /** Facts that every run reads, because the state of the cluster and its nodes depends on them. */
@@ -32,6 +33,8 @@ export interface CollectRequest {
     readonly services: readonly string[]
     readonly splits?: readonly string[]
   }
+  /** Where the source keeps large metadata values from one read to the next. Default: it downloads them each time. */
+  readonly largeValues?: LargeValues | undefined
   readonly signal: AbortSignal
 }
 

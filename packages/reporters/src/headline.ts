@@ -59,6 +59,8 @@ const clauseOf = ({ cluster, verdict, scope, findings }: Report): string | null 
   if (cause !== undefined) return asClause(cause.summary)
   const open = verdict === 'ok' || verdict === 'degraded' ? unprovenCalls(cluster) : 0
   if (open > 0) return `${counted(open, 'call')} ${agree(open, 'is', 'are')} open, and none has ended`
+  if (verdict === 'degraded' && cluster.store?.weakness != null)
+    return `the store works, but ${cluster.store.weakness}`
   if (verdict !== 'ok') return null
   if (scope?.services.status === 'examined' && scope.services.leftOut !== undefined)
     return `${wasExamined('nodes', scope) ? 'the nodes are healthy, but ' : ''}the services could not be checked completely`

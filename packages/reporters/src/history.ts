@@ -39,6 +39,50 @@ export const historyPretty = (original: HistoryReport, options: ReporterOptions 
   ])
 }
 
+/** The changes of the metadata, for people. Those of one key between two runs stand together. */
+export const metadataHistoryPretty = (original: HistoryReport, options: ReporterOptions = {}): string => {
+  if (original.runs.length === 0) return historyPretty(original, options)
+  const page = pageOf(options)
+  const report = printable(original)
+  const { cluster, from, until, before, events, omitted } = report
+  const byWrite = Map.groupBy(
+    events,
+    (event) => `${padEnd(timeOf(event.since), timeWidth)}  ${versionsText(event)}`,
+  )
+  return joinBlocks([
+    wrap(`${cluster} · metadata · ${timeOf(from)} to ${timeOf(before ?? until)} UTC`, textWidth(page)).map(
+      page.style.strong,
+    ),
+    omitted === 0 ? [] : [earlierLine(page, counted(omitted, 'earlier change'), events[0]?.since)],
+    [...byWrite].flatMap(([head, own]) => [
+      page.style.faint(head),
+      ...own.flatMap(({ value }) => hanging('  • ', wrap(value, textWidth(page) - 4))),
+    ]),
+    wrap(unlistedText(report), textWidth(page)).filter(Boolean),
+  ])
+}
+
+/** `nodes_config v17 → v19`. */
+export const versionsText = ({ change }: HistoryEvent): string => {
+  const { key = '', fromVersion = null, toVersion = null } = change ?? {}
+  return fromVersion === null || toVersion === null || fromVersion === toVersion
+    ? key
+    : `${key} v${fromVersion} → v${toVersion}`
+}
+
+/** What a list of metadata changes does not show, in sentences; empty if it shows all. */
+export const unlistedText = ({ events, routineChanges = 0 }: HistoryReport): string =>
+  [
+    ...(events.length === 0
+      ? ['No change of nodes, replication, deployments or settings was recorded.']
+      : []),
+    ...(routineChanges === 0
+      ? []
+      : [
+          `Not listed: ${counted(routineChanges, 'routine change')}, such as new log segments and leader epochs.`,
+        ]),
+  ].join(' ')
+
 const earlierLine = (page: Page, what: string, before = ''): string =>
   page.style.faint(`… ${what}: use --before ${before}`)
 
@@ -75,6 +119,7 @@ const sentences: Readonly<Record<HistoryEventKind, Sentence>> = {
     `the leader of the metadata store moved from ${name(before ?? '')} to ${name(value)}`,
   fingerprint: ({ value, before }) =>
     `a different cluster answered, without the state of the earlier one (fingerprint ${value}, before ${before})`,
+  metadata: ({ value }) => value,
   finding: (event, now) => withDuration(event, now),
   outage: (event, now) => withDuration(event, now),
   deployment: ({ value, registration }) =>

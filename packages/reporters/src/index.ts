@@ -6,7 +6,7 @@ export { canIDeploymentForCi, canIDeploymentPretty } from './can-i-deployment.ts
 export { diffPretty } from './diff.ts'
 export { forecastPretty } from './trend/forecast.ts'
 export { caveatsOf, type Headline, headlineOf } from './headline.ts'
-export { historyPretty } from './history.ts'
+export { historyPretty, metadataHistoryPretty } from './history.ts'
 export { json } from './json.ts'
 export { allPretty, allStatusPretty, shortAnswerOf } from './pretty/all-clusters.ts'
 export { waiversPretty } from './pretty/waivers.ts'

@@ -42,6 +42,10 @@ export const withNamedServers = <R extends StatusReport>(report: R): R => {
           .sort((a, b) => compareText(a.node, b.node)),
       },
       store: store && {
+        ...store,
+        members: (store.members ?? [])
+          .map((member) => ({ ...member, node: name(member.node) }))
+          .sort((a, b) => compareText(a.node, b.node)),
         nodes: store.nodes
           .map((access) => ({ ...access, node: name(access.node) }))
           .sort((a, b) => compareText(a.node, b.node)),

@@ -153,7 +153,9 @@ const covers = (whole: FindingDraft, part: FindingDraft): boolean =>
 
 /** Whether the fact depends on user input, or exists only if something has happened. Without it, the check may be skipped. */
 const isGiven = (fact: string | undefined): boolean =>
-  [facts.earlierSnapshot, facts.history, facts.pods, facts.restarts].some(({ id }) => id === fact)
+  [facts.earlierSnapshot, facts.history, facts.pods, facts.restarts, facts.memberReads].some(
+    ({ id }) => id === fact,
+  )
 
 /**
  * Whether the target was already skipped, or the fact was not requested or is unreachable from this machine only. Runs convert these

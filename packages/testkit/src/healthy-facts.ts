@@ -18,6 +18,7 @@ import {
   testFingerprint,
 } from './healthy-values.ts'
 import { invocations, outcomes } from './service-builders.ts'
+import { memberReads } from './member-reads.ts'
 
 /** The nodes and partitions of a built cluster. */
 export interface Layout {
@@ -96,5 +97,6 @@ export const healthyFacts = ({
     outageLimits: [],
     stuckLeaders: [],
     restarts: [],
+    memberReads: ofCluster(memberReads({ nodes: ids.length })),
   }
 }

@@ -16,7 +16,10 @@ import type { Prepared } from './prepare.ts'
 import type { Progress } from '../output/progress.ts'
 import type { OpenSource } from '../connect/disposable-source.ts'
 
-export interface CheckClusterInput extends Pick<RunInput, 'also' | 'signal' | 'onPause' | 'untilPassed'> {
+export interface CheckClusterInput extends Pick<
+  RunInput,
+  'also' | 'isFrequent' | 'signal' | 'onPause' | 'untilPassed'
+> {
   readonly settings: Settings
   readonly prepared: Prepared
   readonly waivers: WaiverSet | undefined
@@ -57,6 +60,7 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
     policy: input.policy ?? settings,
     source: earlier === undefined ? source : comparedWith(source, earlier),
     also: input.also ?? [],
+    isFrequent: input.isFrequent,
     runId: input.runId ?? randomUUID(),
     signal: input.signal,
     untilPassed: input.untilPassed,

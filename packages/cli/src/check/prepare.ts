@@ -1,4 +1,4 @@
-import { PreflightError, type Plugin } from '@restate-preflight/core'
+import { type FactDefinition, type Plugin, PreflightError } from '@restate-preflight/core'
 import { collectorsOf } from '@restate-preflight/core/host'
 import {
   loadPlugins,
@@ -38,7 +38,10 @@ export interface Prepared {
 export const prepare = async (
   loaded: LoadedConfig,
   settings: Settings,
-  { all = false }: { readonly all?: boolean } = {},
+  {
+    all = false,
+    read = [],
+  }: { readonly all?: boolean; readonly read?: readonly FactDefinition<unknown>[] } = {},
 ): Promise<Prepared> => {
   const { select, skip, advisory, counted, checks, costly } = settings
   const plugins = await loadPlugins(settings.plugins, pluginHost(settings))
@@ -57,6 +60,7 @@ export const prepare = async (
       settings: checks,
       costly: costly || all,
       onRequest: all,
+      read,
     })
     return { plugins, collectors, plan }
   } catch (error) {

@@ -3,6 +3,7 @@ import * as Flags from '@oclif/core/flags'
 import { actionsFor, actionText, capturableFacts } from '@restate-preflight/core/host'
 import { exitCodes, type Report, runChecks } from '@restate-preflight/engine'
 import { printable } from '@restate-preflight/reporters/formats'
+import { facts } from '@restate-preflight/core'
 import { PreflightCommand } from '../running/base-command.ts'
 import { startRun } from '../running/command-run.ts'
 import { parseBytes } from '../flags/flag-values.ts'
@@ -76,7 +77,7 @@ Exit codes: 0 written, 2 invalid usage or configuration, 3 written, but no node 
       // A capture shows the cluster as it is now.
       settleMs: 0,
       source,
-      also: settings.select.length === 0 ? capturableFacts : [],
+      also: settings.select.length === 0 ? [...capturableFacts, facts.memberReads] : [],
       runId: randomUUID(),
       signal,
       onWait: progress.waiting,

@@ -11,7 +11,7 @@ import { standardStreams } from '../output/streams.ts'
 
 export default class History extends PreflightCommand {
   static override summary = 'Show what has happened to a cluster, from recorded runs.'
-  static override description = `Shows outages, restarts, updates and findings since the given time, and the last runs. Each event has the ID of its run, for history show. Record runs with check --record. If several clusters were recorded, use --cluster or --address. All times are in UTC.`
+  static override description = `Shows outages, restarts, updates, findings and changes of the metadata since the given time, and the last runs. Each event has the ID of its run, for history show. Record runs with check --record. If several clusters were recorded, use --cluster or --address. All times are in UTC.`
   static override examples = [
     '<%= config.bin %> history',
     { description: 'Show the last month', command: '<%= config.bin %> history --cluster shop --last 30d' },
@@ -21,6 +21,9 @@ export default class History extends PreflightCommand {
     ...recordedClusterFlags,
     history: recordFlags.history,
     last: lastFlag,
+    metadata: Flags.boolean({
+      description: 'list only the changes of the metadata, with the old and the new value',
+    }),
     before: Flags.string({
       description: 'list only events and runs before this time, for example 2026-12-24T18:00Z',
       helpValue: 'TIME',
@@ -40,11 +43,16 @@ export default class History extends PreflightCommand {
     const settings = historySettings(await this.readConfig(flags), flags)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const from = startOf(flags.last)
-    const page = { before: timeOf(flags.before), limit: flags.limit }
+    const page = { before: timeOf(flags.before), limit: flags.limit, onlyMetadata: flags.metadata }
     const { recordedHistory } = await import('../history/open-recorded.ts')
     const report = await recordedHistory(settings, from, page)
-    const { historyPretty } = await import('@restate-preflight/reporters')
-    writeReport(outputs, standardStreams(flags['no-color']).stdout, report, historyPretty)
+    const { historyPretty, metadataHistoryPretty } = await import('@restate-preflight/reporters')
+    writeReport(
+      outputs,
+      standardStreams(flags['no-color']).stdout,
+      report,
+      flags.metadata ? metadataHistoryPretty : historyPretty,
+    )
   }
 }
 

@@ -38,7 +38,7 @@ export default class Status extends PreflightCommand {
     ...outputFlags,
     metadata: Flags.boolean({
       description:
-        'also show the metadata store as seen by each node, and its storage; reads the metrics of every node (150 to 250 kB each)',
+        'also show the members of the metadata store, and their storage; reads the metrics of every node twice, 2 s apart',
     }),
     watch: Flags.boolean({
       description:

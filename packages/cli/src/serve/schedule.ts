@@ -17,8 +17,8 @@ import { statusIn } from '../status/open.ts'
 
 interface ScheduleInput extends Rhythm {
   readonly settings: Settings
-  /** Whether to read the sizes of databases once an hour, although no check of the profile needs them. */
-  readonly readsSizes: boolean
+  /** Whether to read the trim points of logs once an hour, although no check of the profile needs them. */
+  readonly readsTrimPoints: boolean
   readonly loaded: LoadedConfig
   readonly prepared: Prepared
   readonly history: History
@@ -35,7 +35,9 @@ export const scheduleOf = (input: ScheduleInput): Schedule => {
   const readHistory: typeof reader = (from, cluster, query) => reader(from, cluster, { ...query, now: now() })
   const completed = completerOf(settings)
   /** The history keeps one number for each hour. */
-  let hourWithSizes: number | undefined
+  let hourWithTrimPoints: number | undefined
+  // An audit reads every value, because it also looks for damage that leaves the version as it is.
+  const largeValues = settings.costly ? undefined : new Map()
   return {
     profile: settings.profile,
     intervalMs,
@@ -50,16 +52,20 @@ export const scheduleOf = (input: ScheduleInput): Schedule => {
       using limited = limitedSignal(stopped, settings.timeoutMs)
       const { signal } = limited
       const hour = Math.floor(now() / hourMs)
-      const needsSizes = input.readsSizes && hour !== hourWithSizes
+      const needsTrimPoints = input.readsTrimPoints && hour !== hourWithTrimPoints
       const { report } = await checkCluster({
         settings,
         prepared,
         // Read again, because waivers are added and expire.
         waivers: await waiversOf(loaded, settings, prepared.plugins, now()),
         tool,
-        open: () => openOrExplain(settings, prepared.collectors, now),
+        open: async () => {
+          const source = await openOrExplain(settings, prepared.collectors, now)
+          return { ...source, collect: (request) => source.collect({ ...request, largeValues }) }
+        },
         now,
-        also: needsSizes ? [facts.metrics, facts.trimPoint] : [],
+        also: [facts.memberReads, facts.stored, ...(needsTrimPoints ? [facts.trimPoint] : [])],
+        isFrequent: !settings.costly,
         openRecorder: () => recorderIn(history, settings, { readHistory, watched, onFailure: onUnrecorded }),
         shouldRecord: () => !stopped.aborted,
         runId,
@@ -68,7 +74,7 @@ export const scheduleOf = (input: ScheduleInput): Schedule => {
         onPause: (snapshot) =>
           onStatus(completed(statusIn(snapshot, settings, { tool, withStore: false, signal }))),
       })
-      if (report.cluster.fingerprint !== null) hourWithSizes = hour
+      if (report.cluster.fingerprint !== null) hourWithTrimPoints = hour
       return completed(report)
     },
   }

@@ -9,6 +9,7 @@ import {
 import { withoutCredentials } from '@restate-preflight/core/host'
 import type { History } from '@restate-preflight/history'
 import type { WatchedCluster, Schedule, Setup } from '@restate-preflight/server'
+import { facts } from '@restate-preflight/core'
 import type { Judging } from '../check/judging.ts'
 import { prepare, type Prepared, waiversOf } from '../check/prepare.ts'
 import { checkPage } from '../help/check-page.ts'
@@ -49,7 +50,7 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
   const preparedFor = async (own: Settings): Promise<Prepared> => {
     const known = plans.get(own.profile)
     if (known !== undefined) return known
-    const prepared = await prepare(loaded, own)
+    const prepared = await prepare(loaded, own, { read: [facts.memberReads] })
     // Later errors in this file only affect single checks.
     await waiversOf(loaded, own, prepared.plugins)
     plans.set(own.profile, prepared)
@@ -64,11 +65,11 @@ export const setupOf = async (input: SetupInput): Promise<Setup> => {
     const [first = { settings: common, intervalMs: settings.intervalMs }, ...others] = configured.map(
       ({ profile, ...rhythm }) => ({ settings: settingsOf(cluster, profile), ...rhythm }),
     )
-    const scheduled = async (one: typeof first, readsSizes: boolean) =>
+    const scheduled = async (one: typeof first, readsTrimPoints: boolean) =>
       scheduleOf({
         ...one,
         prepared: await preparedFor(one.settings),
-        readsSizes,
+        readsTrimPoints,
         loaded,
         selection,
         history,

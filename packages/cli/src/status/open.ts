@@ -81,7 +81,7 @@ const readStatus = (
     ...judgingOf(settings, prepared, waivers, tool),
     source,
     // Partitions with a single replica can start on another node if its log is complete.
-    also: [facts.trimPoint, ...(withStore ? [facts.metrics] : [])],
+    also: [facts.trimPoint, ...(withStore ? [facts.metrics, facts.memberReads] : [])],
     withStore,
     runId: randomUUID(),
     signal,

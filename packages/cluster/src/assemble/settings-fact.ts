@@ -22,8 +22,9 @@ export const settingsFact = (
   const { reply, via } = settings
   if (!reply.ok) return factOfReply(reply, null)
   const value = reply.value.byNode.get(id)
-  if (value !== undefined) return factOfReply({ ...reply, value }, keyOf(via))
   const warning = reply.value.warnings.find(({ node }) => node === key)?.message
+  // After a scan that broke off, the settings in the missing rows would look unset.
+  if (value !== undefined && warning === undefined) return factOfReply({ ...reply, value }, keyOf(via))
   const { url } = via.session.address
   return unavailable(
     errorRecord(warning === undefined ? 'RP4099' : codeOfWarning(warning), {

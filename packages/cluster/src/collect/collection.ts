@@ -1,5 +1,6 @@
 import type { ErrorRecord } from '@restate-preflight/core'
 import type { Logs, MetadataValue, NodesConfiguration, PartitionTable } from '@restate-preflight/core/model'
+import type { LargeValues } from '@restate-preflight/core/host'
 import type { Address } from '../address.ts'
 import type { Reply } from '../transport/reply.ts'
 import type { CallContext, Session } from '../transport/session.ts'
@@ -14,6 +15,7 @@ export interface CollectContext {
   readonly addresses: readonly Address[]
   readonly singleAddress: boolean
   readonly plan: RequestPlan
+  readonly largeValues?: LargeValues | undefined
   readonly signal: AbortSignal
   readonly now: () => Date
   readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>

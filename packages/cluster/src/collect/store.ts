@@ -15,8 +15,9 @@ import { ownContacts, usesEmptyStore, type Contact, type Route } from './contact
 import { decoders } from './decoding.ts'
 import { readThroughAny, type NextRoute, type StoreRead } from './read-through-any.ts'
 import { isDiscovered } from './rounds.ts'
-import { readKey, readVersion, routesAmong } from './routes.ts'
+import { readVersion, routesAmong } from './routes.ts'
 import { sleep } from './signals.ts'
+import { readUnlessKept } from './large-values.ts'
 
 /** Like `readKey`, but fails if the node does not find the key because it uses an empty store, so that another node is asked. */
 const readKnownKey = async <T>(
@@ -26,7 +27,7 @@ const readKnownKey = async <T>(
   collection: Collection,
   call: CallContext = collection.call,
 ): Promise<Reply<MetadataValue<T> | null>> => {
-  const reply = await readKey(route, key, decode, call)
+  const reply = await readUnlessKept(route, key, decode, collection, call)
   if (!reply.ok || reply.value !== null || !(await isStoreEmpty(route.contact, collection))) return reply
   const { askedAt, readAt: gaveUpAt } = reply
   return { ok: false, askedAt, gaveUpAt, error: errorRecord('RP6004', { target: key }) }

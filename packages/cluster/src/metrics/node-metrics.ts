@@ -4,7 +4,9 @@ import type {
   FailureDetectorMetrics,
   MemoryPoolMetrics,
   NodeMetrics,
+  NodeTimings,
   RaftMetrics,
+  Timing,
   WriteCounts,
 } from '@restate-preflight/core/model'
 import type { Reply } from '../transport/reply.ts'
@@ -52,7 +54,23 @@ const names = {
 /** Different names in 1.6.2. */
 const olderNames = { delayedWrites: 'restate_rocksdb_actual_delayed_write_rate' } as const
 
-const wanted: ReadonlySet<string> = new Set([...Object.values(names), ...Object.values(olderNames)])
+/** Summaries of which the sum and the count are read. The quantiles of RocksDB cover the whole uptime. */
+const timed = {
+  fsync: ['restate_rocksdb_wal_file_sync_seconds'],
+  reads: [
+    'restate_metadata_client_get_duration_seconds',
+    'restate_metadata_client_get_version_duration_seconds',
+  ],
+  writes: [names.putDuration],
+} as const
+
+const wanted: ReadonlySet<string> = new Set([
+  ...Object.values(names),
+  ...Object.values(olderNames),
+  ...Object.values(timed)
+    .flat()
+    .flatMap((name) => [`${name}_sum`, `${name}_count`]),
+])
 
 /** Exported only after a partition was blocked or has stopped, with a view of its partitions, after a write or a failed download, or since 1.7. */
 const onlySometimes: ReadonlySet<string> = new Set([
@@ -91,6 +109,7 @@ export const toNodeMetrics = (text: string): NodeMetrics | null => {
       all(names.snapshotAge).filter(({ labels }) => labels.get('quantile') === '0.5'),
     ),
     metadataWrites: writesIn(all),
+    timings: timingsIn(all),
     absent: Object.values(names)
       .filter((name) => !onlySometimes.has(name) && !byName.has(name))
       .toSorted(compareText),
@@ -193,6 +212,15 @@ const writesIn = (all: Samples): WriteCounts | null => {
         failed: counted('failed'),
         isRecent: greatest(all(names.putDuration)) !== 0,
       }
+}
+
+const timingsIn = (all: Samples): NodeTimings => {
+  const timingOf = (summaries: readonly string[]): Timing | null => {
+    const count = total(summaries.flatMap((name) => all(`${name}_count`)))
+    const seconds = total(summaries.flatMap((name) => all(`${name}_sum`)))
+    return count === null || seconds === null ? null : { count, seconds }
+  }
+  return { fsync: timingOf(timed.fsync), reads: timingOf(timed.reads), writes: timingOf(timed.writes) }
 }
 
 const memoryPoolsIn = (all: Samples): readonly MemoryPoolMetrics[] | null => {

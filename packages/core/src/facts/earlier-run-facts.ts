@@ -5,7 +5,7 @@
 
 import { builtInFact } from './fact-origin.ts'
 import type { ClusterState, NodeState, Stage } from '../lifecycle/state.ts'
-import type { Instant, Json, U64 } from '../model/index.ts'
+import type { Instant, Json, TermSample, U64 } from '../model/index.ts'
 
 /** The state of the cluster and its nodes in an earlier snapshot, for comparison. */
 export interface EarlierSnapshot {
@@ -25,6 +25,8 @@ export interface EarlierSnapshot {
   }[]
   /** The metadata at that time; missing in snapshots of older versions. */
   readonly metadata?: EarlierMetadata
+  /** The recent terms of the metadata store, the oldest first; missing in snapshots of older versions. */
+  readonly terms?: readonly TermSample[]
 }
 
 /** The parts of the metadata that are compared with a later snapshot, if they were ever read. */

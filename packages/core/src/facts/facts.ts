@@ -45,6 +45,7 @@ import {
   reads,
   tableBytes,
 } from './shared-reads.ts'
+import { memberReads } from './member-reads-fact.ts'
 
 /** The node that answered on a given address. */
 export interface AddressContact {
@@ -387,6 +388,7 @@ export const facts = {
     uses: [readFacts.storeHealth, readFacts.settings],
   }),
   restarts,
+  memberReads,
   ...serviceFacts,
   outageLimits: builtInFact<readonly OutageLimit[], 'cluster'>({
     id: 'run.outage-limits',

@@ -12,6 +12,8 @@ import { nodeStateTable } from './node-states.ts'
 import { earlierMetadataOf } from './earlier-metadata.ts'
 import type { NodeState } from './state.ts'
 import { stageReached } from './transition.ts'
+import { recentTerms } from '../members/elections.ts'
+import { termReadingOf } from '../members/weakness.ts'
 
 /** The data of a snapshot that a later one is compared with. Includes the furthest stage from earlier comparisons. */
 export const earlierSnapshotOf = (snapshot: Snapshot): EarlierSnapshot => {
@@ -40,6 +42,7 @@ export const earlierSnapshotOf = (snapshot: Snapshot): EarlierSnapshot => {
     }),
     // Versions, features and policies of another cluster cannot be compared.
     metadata: earlierMetadataOf(snapshot, before?.fingerprint === fingerprint ? before?.metadata : undefined),
+    terms: recentTerms(termReadingOf(snapshot)),
   }
 }
 

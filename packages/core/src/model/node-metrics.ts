@@ -1,4 +1,5 @@
 import type { WriteCounts } from './metadata-writes.ts'
+import type { NodeTimings } from './members.ts'
 
 /**
  * The metrics that are read from a node. They depend on the version of Restate, and some exist only after a certain event. Null means
@@ -24,6 +25,8 @@ export interface NodeMetrics {
   readonly snapshotAgeSeconds?: number | null
   /** Null until the node has tried to write; missing in snapshots of older versions of this tool. */
   readonly metadataWrites?: WriteCounts | null
+  /** Missing in snapshots of older versions of this tool. */
+  readonly timings?: NodeTimings
   /** Names of wanted metrics that this node does not export. */
   readonly absent: readonly string[]
 }

@@ -6,11 +6,12 @@
 import { facts } from '../facts/facts.ts'
 import type { ClusterState, Lifecycle } from '../lifecycle/state.ts'
 import { type Snapshot, valueOf } from '../snapshot/snapshot.ts'
-import type { ClusterOutage, MetadataOutage, Outage } from './outage.ts'
+import type { ClusterOutage, HandlerOutage, MetadataOutage, Outage } from './outage.ts'
 import { handlerOutages } from './handlers.ts'
 import { missingIngress, refusals, unansweredProbes } from './ingress.ts'
 import { stalledPartitions, unreachedLogs } from './partitions.ts'
 import { cutOffFromThemselves } from '../cluster/own-address.ts'
+import { weaknessIn } from '../members/weakness.ts'
 
 /**
  * What does not work for callers. This is the only place that decides it: states, reports, `wait`, `can-i`, `plan` and alerts filter this
@@ -31,9 +32,13 @@ export const outagesIn = (
     ...refusals(snapshot),
     ...unansweredProbes(snapshot),
     ...unreachedLogs(snapshot),
-    ...handlerOutages(snapshot),
+    ...handlerOutages(snapshot).map((outage) => withoutFalseBlame(outage, snapshot)),
   ]
 }
+
+/** Weak nodes delay the calls of any code, so a delay is then no evidence against a release. */
+const withoutFalseBlame = (outage: HandlerOutage, snapshot: Snapshot): HandlerOutage =>
+  outage.because === 'unmoved' && weaknessIn(snapshot) !== null ? { ...outage, release: null } : outage
 
 const metadataUnreadable: Outage = {
   kind: 'metadata',

@@ -64,7 +64,8 @@ const memberReadinessIn = (parts: ClusterParts, id: number): Readiness => {
 }
 
 /** A member that lacks entries cannot confirm new ones, so it adds nothing to a quorum until it has caught up. */
-const isBehind = ({ servers }: ClusterParts, id: number): boolean => {
+const isBehind = ({ servers, members = [] }: ClusterParts, id: number): boolean => {
+  if (members.some(({ node, state }) => state === 'stuck' && node === nodeKey(id))) return true
   const own = servers.get(nodeKey(id))?.raft ?? null
   return (
     own !== null &&

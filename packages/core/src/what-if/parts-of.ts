@@ -6,16 +6,18 @@ import { facts } from '../facts/facts.ts'
 import type { Lifecycle } from '../lifecycle/state.ts'
 import type {
   ClusterStateView,
-  NodeSettings,
   Logs,
+  Member,
   MetadataServerView,
   NodesConfiguration,
+  NodeSettings,
   PartitionTable,
   U64,
 } from '../model/index.ts'
 import { type NameOf, nodeNames } from '../words/node-names.ts'
 import { factOf, type Snapshot, valuesOf } from '../snapshot/snapshot.ts'
 import type { NodeReports } from './readiness.ts'
+import { membersIn } from '../members/weakness.ts'
 
 /** The facts that the effect of stopping nodes depends on. */
 export interface ClusterParts extends NodeReports {
@@ -27,6 +29,8 @@ export interface ClusterParts extends NodeReports {
   /** By metadata server. */
   readonly servers: ReadonlyMap<string, MetadataServerView>
   readonly nameOf: NameOf
+  /** The result of `membersOf`. Default: no member is known to be stuck. */
+  readonly members?: readonly Member[]
   /** By node. Default: no settings are known. */
   readonly settings?: ReadonlyMap<string, NodeSettings>
   /** The views of the admin nodes a few seconds earlier. They show which replicas keep up under load. */
@@ -59,6 +63,7 @@ export const partsOf = (
     identOf: (node) => brokenReadOf(snapshot, node) ?? factOf(snapshot, facts.ident, node),
     metricsOf: (node) => factOf(snapshot, facts.metrics, node),
     settings: valuesOf(snapshot, facts.settings),
+    members: membersIn(snapshot).members,
     disputes: disputesIn(snapshot),
     nameOf: nodeNames(snapshot.nodes),
     lifecycle,

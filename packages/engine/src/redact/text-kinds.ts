@@ -66,6 +66,7 @@ const kinds: Readonly<Record<string, TextKind>> = {
   'value.cluster-name': 'cluster-name',
   // Keys are often numbers.
   lock: 'opaque',
+  objectKey: 'opaque',
   'position.name': 'opaque',
   'position.resource': 'keep',
   format: 'keep',
@@ -76,6 +77,7 @@ const kinds: Readonly<Record<string, TextKind>> = {
   kind: 'keep',
   effects: 'keep',
   roles: 'keep',
+  'nodes.role': 'keep',
   features: 'keep',
   absent: 'keep',
   binaryVersion: 'keep',

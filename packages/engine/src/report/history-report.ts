@@ -23,6 +23,8 @@ export interface HistoryReport {
   readonly events: readonly HistoryEvent[]
   /** Number of earlier events that are not included. */
   readonly omitted: number
+  /** Number of metadata changes since `from` that Restate makes on its own, such as new log segments and leader epochs. They are not events. */
+  readonly routineChanges?: number
   /** The last 10 runs, the earliest first. */
   readonly runs: readonly HistoryRun[]
   /** Whether there are earlier runs since `from`. */
@@ -32,7 +34,7 @@ export interface HistoryReport {
 /**
  * What runs follow over time. `cluster` and `node`: the state. `process`: the generation of a node, which increases with each start.
  * `finding`: a problem of a node, or of the cluster. `fingerprint`: the identity of the cluster, which changes if it is provisioned again.
- * `outage`: something that did not work for callers. `deployment`: the registration of a deployment.
+ * `outage`: something that did not work for callers. `deployment`: the registration of a deployment. `metadata`: a changed value in the metadata store.
  */
 export type HistoryEventKind =
   | 'cluster'
@@ -44,18 +46,21 @@ export type HistoryEventKind =
   | 'fingerprint'
   | 'outage'
   | 'deployment'
+  | 'metadata'
 
 /** A change of the cluster, or a state that is not its normal one. */
 export interface HistoryEvent {
   readonly kind: HistoryEventKind
   /** The ID of the node; null if the event is about the cluster. */
   readonly node: string | null
-  /** The state, generation, version, leader, fingerprint or ID of the deployment; for a finding or an outage, its title. */
+  /** The state, generation, version, leader, fingerprint or ID of the deployment; for a finding, an outage or metadata, its title. */
   readonly value: string
-  /** The value before; null for states, findings, outages and deployments. */
+  /** The value before; null for states, findings, outages, deployments and metadata. */
   readonly before: string | null
   /** Only for a deployment: its services and their revisions. */
   readonly registration?: RegistrationReport | undefined
+  /** Only for metadata: the old and the new value. */
+  readonly change?: MetadataEvent
   /** The first run that showed it; for a deployment, the time of its registration, like the other two times. */
   readonly since: Instant
   /** The last successive run that showed it. */
@@ -64,6 +69,21 @@ export interface HistoryEvent {
   readonly until: Instant | null
   /** The ID of the first run that showed it, for `history show`; null if its report has expired. */
   readonly run: string | null
+}
+
+/** A property in the metadata store that has changed between two recorded runs. */
+export interface MetadataEvent {
+  readonly key: string
+  /** The versions of the key in the two runs; null if a run did not read it. */
+  readonly fromVersion: number | null
+  readonly toVersion: number | null
+  /** `cluster`, `n1 (N1)`, `partition 3`, a deployment, a service or a handler. */
+  readonly subject: string
+  /** The property, for example `roles`. */
+  readonly what: string
+  /** The values as text for people; null if there was none, or is none. */
+  readonly before: string | null
+  readonly after: string | null
 }
 
 /** A recorded run. `history show` prints its report. */

@@ -37,12 +37,16 @@ export interface TrendSeries {
   readonly log: string | null
   /** The name of the service; missing in other series. */
   readonly service?: string
+  /** The error code; only for `error-codes`, which has a series for each node and code. */
+  readonly code?: string
+  /** How many there were in this time; only for a `total`, and for `error-codes`. */
+  readonly count?: number
   readonly minimum: number
   readonly maximum: number
   readonly latest: number
   /** When the level changed suddenly. */
   readonly changedAt: readonly Instant[]
-  /** The earliest first. If there are more than 500, each is the median of a period. */
+  /** The earliest first. If there are more than 500, each is the median of a period, or its maximum for `error-codes`. */
   readonly samples: readonly { readonly at: Instant; readonly value: number }[]
 }
 

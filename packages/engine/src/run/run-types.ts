@@ -12,8 +12,10 @@ export interface RunInput {
   readonly plan: Plan
   /** Facts that are read in addition to those that the checks need. */
   readonly also?: readonly FactDefinition<unknown>[]
-  /** Whether the report includes the metadata store as seen by each node. Default false. */
+  /** Whether the report includes the metadata store as seen by each node. Default: if its members are read. */
   readonly withStore?: boolean
+  /** Whether the counters of the nodes are compared with those of the previous run, which saves reading them twice. Default false. */
+  readonly isFrequent?: boolean | undefined
   readonly policy: GatePolicy
   /** Accepted problems. */
   readonly waivers?: WaiverSet | undefined

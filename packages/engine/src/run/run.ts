@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { neededFacts } from '@restate-preflight/core/host'
+import { facts } from '@restate-preflight/core'
 import { systemClock } from '../clock.ts'
 import { decideRun, type RunProgress } from './decide/decide-run.ts'
 import { type Decide, done } from '../drive/decide.ts'
@@ -11,6 +12,7 @@ import type { RunInput, RunResult } from './run-types.ts'
 import { everyRunReads } from '../source.ts'
 import { type NotPassed, untilPassed } from '../wait/until-passed.ts'
 import { mayBeWaivedBy } from '../waive/waiver.ts'
+import { withMemberReads } from '../collect/member-reads.ts'
 
 /** Checks a cluster once, or until the gate passes. */
 export const runChecks = async (input: RunInput): Promise<RunResult> => {
@@ -20,7 +22,7 @@ export const runChecks = async (input: RunInput): Promise<RunResult> => {
       ? decideReport(input)
       : untilPassed(() => decideReport(input), input.untilPassed.attemptMs)
   const result = await drive<RunResult, RunProgress | NotPassed>(decide, {
-    source,
+    source: withMemberReads(source, clock, input.isFrequent),
     clock,
     signal,
     onProgress: (progress) => show(progress, input),
@@ -34,10 +36,11 @@ export const runChecks = async (input: RunInput): Promise<RunResult> => {
 const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
   const { plan, policy, waivers, tool, also = [], settleMs = 0 } = input
   const compared = new Set<string>()
+  const needs = [...everyRunReads, ...neededFacts(plan.planned.map(({ check }) => check)), ...also]
   const decide = decideRun({
     checks: plan.planned.map((each) => notingPrevious(each, compared)),
     explaining: plan.explaining,
-    needs: [...everyRunReads, ...neededFacts(plan.planned.map(({ check }) => check)), ...also],
+    needs,
     settleMs,
     mode: input.confirm,
     failOn: policy.failOn,
@@ -53,7 +56,7 @@ const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
       policy,
       lifecycle,
       waivers,
-      withStore: input.withStore === true,
+      withStore: input.withStore ?? needs.includes(facts.memberReads),
       nowMs: now.nowMs,
       run: { id: input.runId, profile: input.profile, cluster: input.cluster, abortedBy },
       snapshot: wholeRun(

@@ -1,5 +1,6 @@
 import {
   type Check,
+  type FactDefinition,
   facts,
   type Plugin,
   PreflightError,
@@ -33,6 +34,8 @@ export interface Selection {
    * false.
    */
   readonly costly?: boolean
+  /** Expensive facts that the run reads in any case, so that their checks cost nothing more. Default: none. */
+  readonly read?: readonly FactDefinition<unknown>[]
   /** Whether to include checks that run only on request, for example in a list of all checks. Default false. */
   readonly onRequest?: boolean
 }
@@ -96,9 +99,9 @@ export const checksFor = (planned: readonly PlannedCheck[], snapshot: Snapshot):
 }
 
 /** Checks that run only on request are not mentioned in other runs. */
-const waitsForRequest = (check: Check, { costly, onRequest, select }: Selection): boolean =>
+const waitsForRequest = (check: Check, { costly, onRequest, select, read = [] }: Selection): boolean =>
   ((check.onRequest === true && onRequest !== true) ||
-    (costly !== true && neededFacts([check]).some((fact) => fact.costly === true))) &&
+    (costly !== true && neededFacts([check]).some((fact) => fact.costly === true && !read.includes(fact)))) &&
   !select.some((selector) => !isWholePlugin(selector) && matches(selector, check))
 
 /** The findings of a transitional check are symptoms of an outage. */

@@ -7,9 +7,10 @@ import {
   valuesOf,
 } from '@restate-preflight/core'
 import { isCounted } from '@restate-preflight/core/host'
-import type { NodeMetrics, U64 } from '@restate-preflight/core/model'
+import type { Member, NodeMetrics, U64 } from '@restate-preflight/core/model'
 import type { MetricReport, MetricUnit, NodeReport, Report, ServiceReport } from '@restate-preflight/engine'
 import { trafficMetrics } from './traffic-metrics.ts'
+import { errorCodesIn } from './error-codes.ts'
 
 interface Metric<Reading> {
   readonly title: string
@@ -27,6 +28,7 @@ interface ClusterReading {
 interface NodeReading extends ClusterReading {
   readonly node: NodeReport
   readonly metrics: NodeMetrics | undefined
+  readonly member: Member | undefined
 }
 
 interface LogReading {
@@ -93,7 +95,7 @@ const clusterMetrics = {
     read: ({ snapshot }) => sumOf(valuesIn(snapshot, facts.epoch).map((epoch) => Number(epoch?.epoch ?? 0))),
   },
   'metadata-read-time': {
-    title: 'slowest linearizable read of the metadata store',
+    title: 'slowest read of the metadata store from this machine',
     unit: 'milliseconds',
     read: ({ snapshot }) => maxOf(valuesIn(snapshot, facts.linearizableRead).map(({ tookMs }) => tookMs)),
   },
@@ -180,6 +182,26 @@ const nodeMetrics = {
     read: ({ node, report }) =>
       numberOf(report.cluster.metadata?.servers.find((one) => one.node === node.id)?.snapshotBytes),
   },
+  'fsync-time': {
+    title: 'mean time of an fsync',
+    unit: 'milliseconds',
+    read: ({ member }) => member?.fsyncMs,
+  },
+  'store-read-time': {
+    title: 'mean time of a read of the metadata store',
+    unit: 'milliseconds',
+    read: ({ member }) => member?.readMs,
+  },
+  'store-write-time': {
+    title: 'mean time of a write to the metadata store',
+    unit: 'milliseconds',
+    read: ({ member }) => member?.writeMs,
+  },
+  'failed-writes': {
+    title: 'failed writes to the metadata store',
+    unit: 'total',
+    read: ({ metrics }) => metrics?.metadataWrites?.failed,
+  },
   'disk-usage': {
     title: 'size of the databases on the disk',
     unit: 'bytes',
@@ -247,6 +269,7 @@ const serviceMetrics = {
 
 /** The name of a recorded number. */
 export type MetricId =
+  | 'error-codes'
   | keyof typeof clusterMetrics
   | keyof typeof nodeMetrics
   | keyof typeof logMetrics
@@ -267,6 +290,7 @@ const infosOf = (table: Record<string, Metric<never>>, per: MetricInfo['per']): 
 export const metrics: readonly MetricInfo[] = [
   ...infosOf(clusterMetrics, 'cluster'),
   ...infosOf(nodeMetrics, 'node'),
+  { id: 'error-codes', title: 'failed requests to the node, by error code', unit: 'count', per: 'node' },
   ...infosOf(logMetrics, 'log'),
   ...infosOf(serviceMetrics, 'service'),
   ...infosOf(trafficMetrics, 'service'),
@@ -282,9 +306,10 @@ export const subjectsIn = (numbers: Readonly<Record<string, number>>, metric: Me
 
 /** The numbers of a run by their key. Numbers that were not read are missing. */
 export const numbersOf = (report: Report, snapshot?: Snapshot): Readonly<Record<string, number>> => {
-  if (report.cluster.lifecycle.state === 'no-contact') return {}
+  const errors = snapshot === undefined ? [] : [...errorCodesIn(snapshot)]
+  const numbers = new Map(errors.map(([subject, count]) => [numberKey('error-codes', subject), count]))
+  if (report.cluster.lifecycle.state === 'no-contact') return Object.fromEntries(numbers)
   const reading = { report, snapshot }
-  const numbers = new Map<string, number>()
   const keep = <Reading>(table: Record<string, Metric<Reading>>, of: Reading, subject: string | null) => {
     for (const [id, { read }] of Object.entries(table)) {
       const value = read(of) ?? null
@@ -294,7 +319,8 @@ export const numbersOf = (report: Report, snapshot?: Snapshot): Readonly<Record<
   keep<ClusterReading>(clusterMetrics, reading, null)
   for (const node of report.cluster.nodes) {
     const own = snapshot && valueOf(snapshot, facts.metrics, node.id)
-    keep<NodeReading>(nodeMetrics, { ...reading, node, metrics: own }, node.id)
+    const member = report.cluster.store?.members?.find((one) => one.node === node.id)
+    keep<NodeReading>(nodeMetrics, { ...reading, node, metrics: own, member }, node.id)
   }
   for (const log of longestLogs(snapshot)) keep<LogReading>(logMetrics, log, String(log.id))
   for (const service of report.cluster.services?.listed.slice(0, maxServices) ?? [])

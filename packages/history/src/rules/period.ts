@@ -1,7 +1,10 @@
 import type { HistoryEventKind } from '@restate-preflight/engine'
 
-/** What periods are about. `services`: the runs of a profile have examined the services. `peak`: the magnitude of another period. These are not events. */
-export type PeriodKind = HistoryEventKind | 'services' | 'peak'
+/**
+ * What periods are about. `services`: the runs of a profile have examined the services. `peak`: the magnitude of another period.
+ * `routine`: a number of routine changes of the metadata. These are not events.
+ */
+export type PeriodKind = HistoryEventKind | 'services' | 'peak' | 'routine'
 
 /** The time during which a subject had the same value in all runs. */
 export interface Period {

@@ -14,9 +14,10 @@ import { addToHour, hourlyNumbersOf } from './hours.ts'
 import { latestOf, replaceLatest, saveLatest } from './latest.ts'
 import { failuresOf } from './failures.ts'
 import { pausesOf } from './pauses.ts'
-import { followRun, periodsOf } from './periods.ts'
+import { followRun, periodsOf, savePeriods } from './periods.ts'
 import { prune } from './prune.ts'
 import { findRun, insertRun, listRuns, numbersUntil, runsAfter, runsAt } from './runs.ts'
+import { followMetadata } from '../rules/metadata-periods.ts'
 
 /**
  * Opens the history in a file or at a `postgres://` URL, and creates it if it does not exist. Several processes can use it at the same time.
@@ -105,7 +106,13 @@ const record = async (session: StoreContext, { report, recording, watched }: New
     await followRun(db, cluster, report)
     // The runs of `serve` count in the order in which they are recorded.
     const save = watched === undefined ? saveLatest : replaceLatest
-    if (recording !== undefined) await save(db, cluster, run.at, firstSnapshot(recording))
+    if (recording !== undefined) {
+      // A damaged snapshot is about to be replaced.
+      const latest = await latestOf({ ...session, damaged: () => undefined }, cluster)
+      const { periods, next } = followMetadata(latest, firstSnapshot(recording), run.at)
+      await savePeriods(db, cluster, periods)
+      await save(db, cluster, run.at, next)
+    }
   }
   const recorded = await withHistory(db, cluster, report)
   if (watched !== undefined) await watchRun(session, watched, recorded)

@@ -1,7 +1,13 @@
 import { instantOf } from '@restate-preflight/core/host'
-import type { HistoryEvent, HistoryEventKind } from '@restate-preflight/engine'
+import {
+  type HistoryEvent,
+  type HistoryEventKind,
+  type MetadataEvent,
+  namedPropertyText,
+} from '@restate-preflight/engine'
 import { registrationIn } from '../rules/call-observations.ts'
 import type { Period, PeriodKind } from '../rules/period.ts'
+import { parsed } from '../rules/pack.ts'
 
 /** An event with the time of the first run that showed it, instead of the ID. */
 export type TimedEvent = Omit<HistoryEvent, 'run'> & { readonly runAt: number }
@@ -17,13 +23,15 @@ export const eventsOf = (periods: readonly Period[], from: number): readonly Tim
   const events: TimedEvent[] = []
   for (const period of periods.toSorted(byStartAndKind)) {
     const { kind, subject, value, since } = period
-    if (kind === 'services' || kind === 'deployment' || kind === 'peak') continue
+    if (kind === 'services' || kind === 'deployment' || kind === 'peak' || kind === 'routine') continue
     const before = latest.get(`${kind} ${subject}`)
     latest.set(`${kind} ${subject}`, period)
     if (kind === 'cluster' || kind === 'node') {
       if (value === 'serving') continue
       troubled.add(`${nodeOf(period) ?? outageOfState[value]} ${since}`)
       events.push(eventOf(kind, period, value))
+    } else if (kind === 'metadata') {
+      events.push(...changeIn(period))
     } else if (kind === 'outage') {
       if (!troubled.has(`${subject} ${since}`)) events.push(eventOf(kind, period, period.label))
     } else if (kind === 'finding') {
@@ -60,6 +68,13 @@ export const registrationsIn = (periods: readonly Period[], from: number): reado
       return [{ ...event, registration, runAt: period.since }]
     })
 
+const changeIn = (period: Period): readonly TimedEvent[] => {
+  const change = parsed<MetadataEvent>(period.label)
+  if (change === null) return []
+  const title = namedPropertyText(change.subject, [change.what, change.before, change.after])
+  return [{ ...eventOf('metadata', period, title), node: null, change }]
+}
+
 /** The keys of the outages that a state of the cluster already names. */
 const outageOfState: Readonly<Record<string, string>> = {
   split: 'cluster',
@@ -77,6 +92,7 @@ const kinds: readonly PeriodKind[] = [
   'process',
   'version',
   'metadata-leader',
+  'metadata',
   'outage',
   'finding',
 ]
@@ -104,7 +120,7 @@ const nodeOf = ({ kind, subject }: Period): string | null => {
 const mergedFindings = (events: readonly TimedEvent[]): readonly TimedEvent[] => [
   ...new Map(
     events.map((event) => [
-      event.kind === 'finding' || event.kind === 'outage'
+      ['finding', 'outage', 'metadata'].includes(event.kind)
         ? `${event.since} ${event.value}`
         : `${event.since} ${event.kind} ${event.node}`,
       event,

@@ -15,6 +15,8 @@ export interface HistoryPage {
   readonly before?: number | undefined
   /** The length of both lists. Default: 100 events and 10 runs. */
   readonly limit?: number | undefined
+  /** Whether to list only the changes of the metadata. Default false. */
+  readonly onlyMetadata?: boolean | undefined
 }
 
 /** What has happened to a cluster since `from`, and its last runs. */
@@ -22,11 +24,13 @@ export const historyReport = async (
   history: History,
   cluster: RecordedCluster,
   from: number,
-  { before = Infinity, limit }: HistoryPage = {},
+  { before = Infinity, limit, onlyMetadata = false }: HistoryPage = {},
 ): Promise<HistoryReport> => {
   const periods = await history.periods(cluster.id, { from })
   const all = eventsOf(periods, Math.max(from, cluster.firstRunAt)).filter(
-    ({ since }) => Date.parse(since) < before,
+    (event) =>
+      Date.parse(event.since) < before &&
+      (onlyMetadata ? event.kind === 'metadata' : !isPartOfRegistration(event)),
   )
   const events = lastOf(all, limit ?? maxEvents)
   const runsAt = await history.runsAt(
@@ -44,6 +48,9 @@ export const historyReport = async (
     nodes: nodesOf(periods),
     events: events.map(({ runAt, ...event }) => ({ ...event, run: runsAt.get(runAt) ?? null })),
     omitted: all.length - events.length,
+    routineChanges: periods
+      .filter(({ kind, since }) => kind === 'routine' && since < before)
+      .reduce((sum, { label }) => sum + Number(label), 0),
     runs: runs
       .slice(0, runCount)
       .toReversed()
@@ -51,6 +58,11 @@ export const historyReport = async (
     hasEarlierRuns: runs.length > runCount,
   }
 }
+
+/** Among all events, a registration has one of its own. */
+const isPartOfRegistration = ({ change }: TimedEvent): boolean =>
+  change?.key === 'schema_registry' &&
+  (change.what === 'revision' || (change.before === null && ['deployment', 'service'].includes(change.what)))
 
 /** The events of one run stay together, because the next page starts before their time. */
 const lastOf = (events: readonly TimedEvent[], count: number): readonly TimedEvent[] => {

@@ -6,7 +6,7 @@ import {
   type TrendSeries,
   unknownNodeText,
 } from '@restate-preflight/engine'
-import { max, min } from 'simple-statistics'
+import { max, median, min, sum } from 'simple-statistics'
 import { type MetricInfo, numberKey, subjectsIn } from '../metrics/metrics.ts'
 import type { History, RecordedCluster, RecordedNumbers, Sample } from '../store/history.ts'
 import { namesSince } from '../timeline/names.ts'
@@ -14,6 +14,7 @@ import { changePoints } from './change-points.ts'
 import { mediansPer } from './medians.ts'
 import { samplesOf } from './samples-of.ts'
 import { serviceSamples, servicesIn } from './service-series.ts'
+import { errorSeriesIn, risesOf } from './counts.ts'
 
 const maxSamples = 500
 const maxServices = 10
@@ -54,15 +55,27 @@ export const trendReport = async (
       subject.service === undefined
         ? samplesOf(runs, metric.id, subject.node ?? subject.log)
         : serviceSamples(runs, metric.id, subject.service)
-    return samples.length === 0 ? [] : { ...subject, ...seriesOf(samples) }
+    if (samples.length === 0) return []
+    const count = metric.unit === 'total' ? risesOf(samples, metric.per).at(-1)?.value : undefined
+    return { ...subject, ...seriesOf(samples), ...(count !== undefined && { count }) }
   })
+  const errors = errorSeriesIn(runs)
+    .map(({ samples, ...about }) => ({
+      ...whole,
+      ...about,
+      name: names.nodes.get(about.node) ?? null,
+      // A median would hide rare errors.
+      ...seriesOf(samples, max),
+      count: sum(samples.map(({ value }) => value)),
+    }))
+    .filter((one) => node === null || one.node === node || one.name === node)
   return {
     schemaVersion: reportSchemaVersion,
     cluster: names.cluster,
     metric: { id: metric.id, title: metric.title, unit: metric.unit },
     from: instantOf(from),
     until: instantOf(cluster.lastRunAt),
-    series,
+    series: [...series, ...errors],
   }
 }
 
@@ -109,11 +122,16 @@ const selectedServices = (
   )
 }
 
-const seriesOf = (samples: readonly Sample[]): Omit<TrendSeries, keyof Subject> => {
+const seriesOf = (
+  samples: readonly Sample[],
+  summarize: (values: number[]) => number = median,
+): Omit<TrendSeries, keyof Subject> => {
   const values = samples.map(({ value }) => value)
   const lengthMs = (samples.at(-1)?.at ?? 0) - (samples[0]?.at ?? 0)
   const shown =
-    samples.length <= maxSamples ? samples : [...mediansPer(lengthMs / (maxSamples - 1), samples).values()]
+    samples.length <= maxSamples
+      ? samples
+      : [...mediansPer(lengthMs / (maxSamples - 1), samples, summarize).values()]
   return {
     minimum: min(values),
     maximum: max(values),

@@ -1,7 +1,8 @@
 import { compareText } from '@restate-preflight/core'
 import { printable } from '../pretty/printable.ts'
 import type { AllClustersReporter, Reporter } from '../reporter.ts'
-import { familiesOf, type Family, type MetricSample } from './families.ts'
+import { familiesOf } from './families.ts'
+import type { Family, MetricSample } from './family.ts'
 
 const prefix = 'restate_preflight_'
 

@@ -2,24 +2,13 @@ import { severities, type Severity } from '@restate-preflight/core'
 import { clusterStates, nodeStates, identifyingAddress } from '@restate-preflight/core/host'
 import type { HandlerTraffic, Report, TrafficReport, Verdict } from '@restate-preflight/engine'
 import { standingOf, standings, type Standing } from '../standing.ts'
-
-/** A gauge with its samples. Unknown values have no sample, because they are not zero. */
-export interface Family {
-  /** The name without the prefix. It ends with the unit, if there is one. */
-  readonly name: string
-  readonly help: string
-  readonly samples: readonly MetricSample[]
-}
-
-export interface MetricSample {
-  readonly labels: Readonly<Record<string, string>>
-  readonly value: number
-}
+import type { Family, MetricSample } from './family.ts'
+import { storeFamilies } from './store-families.ts'
 
 type Labels = MetricSample['labels']
 
 /**
- * The report as gauges. There are no labels for nodes, partitions or logs, and a report lists at most 200 handlers. So the number of
+ * The report as gauges. There are no labels for partitions or logs, and a report lists at most 200 handlers. So the number of
  * series is bounded.
  */
 export const familiesOf = (report: Report): readonly Family[] => {
@@ -115,6 +104,7 @@ export const familiesOf = (report: Report): readonly Family[] => {
       help: 'Number of logs that do not accept writes, up to 100.',
       samples: known(cluster.logs?.withoutWriteQuorum.length),
     },
+    ...storeFamilies(cluster, own),
     ...handlerFamilies(cluster.services?.traffic, own),
     { name: 'run_rpcs', help: 'Number of RPCs of the run.', samples: [sample(run.rpcs)] },
     {

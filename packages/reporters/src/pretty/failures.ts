@@ -14,6 +14,7 @@ export const statusMark = (report: StatusReport): Pick<ScreenMark, 'glyph' | 'to
   const { state } = report.cluster.lifecycle
   if (state !== 'serving') return stateMarks[state]
   if (!isUntroubled(report)) return { glyph: '✗', tone: 'bad' }
+  if (report.cluster.store?.weakness != null) return { glyph: '▲', tone: 'warning' }
   return report.unknownChecks === undefined ? stateMarks.serving : { glyph: '?', tone: 'notice' }
 }
 

@@ -11,15 +11,21 @@ import { hanging, listed, wrap } from './layout.ts'
 import { outcomeMarks } from './marks.ts'
 import type { Block, ScreenMark, Page } from './page.ts'
 import { fittingTable, none, tableLines, type Column } from './table.ts'
+import { memberColumns, memberMarks } from '../members.ts'
 
 /** The members of the metadata store, if requested or with -v. Then also shows the store as seen by each node. */
 export const storeLines = (page: Page, { cluster }: StatusReport): readonly Block[] => {
   const { store, metadata } = cluster
   if (store === null && !page.verbose) return []
+  const members = store?.members ?? []
+  const columns = memberColumns.map((column) => ({ ...column, title: column.title.toUpperCase() }))
   return [
+    members.length === 0
+      ? []
+      : section(page, 'As each node measures it', members, columns, ({ state }) => memberMarks[state]),
     metadata === null || metadata.servers.length === 0
       ? []
-      : section(page, 'Metadata members', metadata.servers, memberColumns(metadata), memberMark(metadata)),
+      : section(page, 'Metadata members', metadata.servers, serverColumns(metadata), memberMark(metadata)),
     store === null || store.nodes.length === 0
       ? []
       : [
@@ -47,7 +53,7 @@ const section = <Row>(
   return [page.style.strong(title), ...(table === null ? [] : tableLines(table, rows))]
 }
 
-const memberColumns = (service: MetadataServiceReport): readonly Column<MetadataServerReport>[] => [
+const serverColumns = (service: MetadataServiceReport): readonly Column<MetadataServerReport>[] => [
   { title: 'MEMBER', text: ({ node }) => node, rank: 0 },
   {
     title: 'STATUS',
@@ -86,7 +92,7 @@ const memberMark =
 
 const nodeColumns: readonly Column<MetadataAccessReport>[] = [
   { title: 'NODE', text: ({ node }) => node, rank: 0 },
-  { title: 'READ', text: ({ read }) => readText(read), alignRight: true, rank: 0 },
+  { title: 'READ', text: ({ read }) => readText(read), rank: 0 },
   {
     title: 'VERSION',
     text: ({ read }) => (read.version === null ? none : `v${read.version}`),
@@ -122,8 +128,9 @@ const nodeColumns: readonly Column<MetadataAccessReport>[] = [
   },
 ]
 
+/** The time of our own read would mostly measure this machine. */
 const readText = ({ tookMs, error }: MetadataAccessReport['read']): string => {
-  if (tookMs !== null) return `${tookMs.toFixed(1)} ms`
+  if (tookMs !== null) return 'works'
   if (error === null) return none
   return isSkipped(error) ? 'not checked' : `no: ${error.code}`
 }

@@ -25,7 +25,14 @@ export const statusPretty = (original: StatusReport, options: ReporterOptions = 
   const page = pageOf(options)
   const { nodes, lifecycle, impact } = report.cluster
   const problemsOnly = options.problemsOnly === true
-  if (problemsOnly && isUntroubled(report) && report.unknownChecks === undefined && !report.run.aborted)
+  const weakness = report.cluster.store?.weakness ?? null
+  if (
+    problemsOnly &&
+    isUntroubled(report) &&
+    weakness === null &&
+    report.unknownChecks === undefined &&
+    !report.run.aborted
+  )
     return ''
   const unharmed =
     lifecycle.state === 'serving' ? 'The nodes are serving, but a check would fail.' : impact.effect
@@ -35,7 +42,7 @@ export const statusPretty = (original: StatusReport, options: ReporterOptions = 
       page,
       report,
       statusMark(report),
-      `${clusterTitle(report)} · ${lifecycle.state}`,
+      `${clusterTitle(report)} · ${lifecycle.state}${weakness === null ? '' : `, ${lifecycle.state === 'serving' ? 'but' : 'and'} ${weakness}`}`,
       isUntroubled(report) ? gapsText(report) : effect,
     ),
     nodeLines(page, problemsOnly ? nodes.filter(({ state }) => state !== 'serving') : nodes),

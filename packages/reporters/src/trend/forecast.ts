@@ -18,7 +18,7 @@ export const forecastPretty = (original: ForecastReport, options: ReporterOption
     wrap(`${cluster} · ${timeOf(until)} UTC`, textWidth(page)).map(page.style.strong),
     forecasts.length === 0
       ? wrap('The last run has recorded no number with a known limit.', textWidth(page))
-      : forecasts.flatMap((one) => hanging('- ', wrap(sentence(one, name, until), textWidth(page) - 2))),
+      : forecasts.flatMap((one) => hanging('- ', wrap(forecastText(one, name, until), textWidth(page) - 2))),
     forecasts.some(({ metric, limit }) => metric.id === 'disk-usage' && limit === null)
       ? wrap(capacityHint, textWidth(page))
       : [],
@@ -28,7 +28,8 @@ export const forecastPretty = (original: ForecastReport, options: ReporterOption
 const capacityHint =
   'To see when a disk is full, set `diskCapacity` in the configuration, for example to 500GB.'
 
-const sentence = (
+/** `largest metadata value: 4 MB, grows by …`. */
+export const forecastText = (
   { metric, node, log, latest, limit, growthPerDay, limitReached }: LimitForecast,
   name: NameOf,
   now: string,

@@ -38,7 +38,7 @@ const seriesLines = (
   { metric, series: all }: TrendReport,
   span: Span,
 ): Block => {
-  const { minimum, maximum, latest, changedAt, samples } = series
+  const { minimum, maximum, latest, changedAt, samples, count } = series
   const subject = trendSubjectOf(series, all)
   const text = (value: number) => quantity(value, metric.unit)
   const width = Math.min(textWidth(page), Math.max(...all.map((one) => one.samples.length)))
@@ -47,9 +47,13 @@ const seriesLines = (
   // The highest value of each column, so that short peaks are visible.
   for (const { at, value } of samples)
     columns.set(columnOf(at), Math.max(value, columns.get(columnOf(at)) ?? -Infinity))
+  const figures =
+    count === undefined
+      ? `now ${text(latest)}, minimum ${text(minimum)}, maximum ${text(maximum)}`
+      : `${text(count)} in this time`
   const marks = new Set(changedAt.map(columnOf))
   return [
-    `${subject === null ? '' : `${subject}  `}now ${text(latest)}, minimum ${text(minimum)}, maximum ${text(maximum)}`,
+    `${subject === null ? '' : `${subject}  `}${figures}`,
     drawn(width, (column) => bar(columns.get(column), minimum, maximum)),
     ...(marks.size === 0
       ? []

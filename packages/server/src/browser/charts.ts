@@ -16,6 +16,7 @@ const compact = new Intl.NumberFormat('en-US', { notation: 'compact' })
 interface ChartAxis {
   readonly range?: [from: number, until: number]
   readonly marks?: readonly Mark[]
+  readonly highest?: number
 }
 
 type Mark = readonly [at: number, text: string]
@@ -55,8 +56,12 @@ const optionsOf = (
   }
   const [value, note] = ['strong', '.peak'].map((part) => element.closest('figure')?.querySelector(part))
   const highest = note?.textContent ?? ''
-  const { range, marks = [] } = JSON.parse(element.dataset['axis'] ?? '{}') as ChartAxis
-  const [divisor, suffix] = scaleOf(element.dataset['unit'], Math.max(...values.map(Number)))
+  const {
+    range,
+    marks = [],
+    highest: top = Math.max(...values.map(Number)),
+  } = JSON.parse(element.dataset['axis'] ?? '{}') as ChartAxis
+  const [divisor, suffix] = scaleOf(element.dataset['unit'], top)
   return {
     width: element.clientWidth,
     height: element.clientHeight,
@@ -66,7 +71,7 @@ const optionsOf = (
     cursor: { y: false, drag: { x: false, y: false } },
     scales: {
       x: range === undefined ? {} : { range: () => range },
-      y: { range: (_, __, max) => [0, max === 0 ? 1 : max * 1.15] },
+      y: { range: () => [0, top > 0 ? top * 1.15 : 1] },
     },
     axes: [
       { ...axis, size: 20, space: 60, values: timeLabels },

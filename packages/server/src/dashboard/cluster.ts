@@ -24,7 +24,7 @@ import { auditsSection, type ShownAudit } from './audits.ts'
 import type { DashboardPage } from './document.ts'
 import { hero } from './hero.ts'
 import { checkedAt, clusterMarkOf } from './overview.ts'
-import { checkPath, clusterPath, servicePath } from './paths.ts'
+import { checkPath, clusterPath, servicePath, storePath } from './paths.ts'
 import { restateUiOf } from './restate-ui.ts'
 import { timelineSection } from './timeline.ts'
 import { trendsSection } from './trends.ts'
@@ -76,7 +76,9 @@ export const clusterPage = ({
     title: headline.answer,
     tone: mark.tone,
     main: html`<nav class="parts" aria-label="Clusters and sections">
-        <a href="/">All clusters</a> ${services && html`<a href="#registered">Services</a>`}
+        <a href="/">All clusters</a>
+        ${report?.scope?.nodes.status === 'not-examined' ? null : html`<a href="${storePath(name)}">Metadata store</a>`}
+        ${services && html`<a href="#registered">Services</a>`}
         ${audits.length === 0 ? null : html`<a href="#audits">Audits</a>`}
         ${timeline && html`<a href="#timeline">Timeline</a>`}
       </nav>

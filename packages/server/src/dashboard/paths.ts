@@ -1,5 +1,7 @@
 export const clusterPath = (name: string): string => `/clusters/${encodeURIComponent(name)}`
 
+export const storePath = (cluster: string): string => `${clusterPath(cluster)}/metadata`
+
 export const servicePath = (cluster: string, service: string): string =>
   `${clusterPath(cluster)}/services/${encodeURIComponent(service.toWellFormed())}`
 

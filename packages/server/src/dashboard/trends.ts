@@ -13,10 +13,32 @@ export const trendsSection = (trends: readonly Trend[]): Markup | null => {
 }
 
 /** Charts with the same time axis, and a labeled line at each mark. */
-export const alignedTrends = (
-  trends: readonly Trend[],
-  marks: readonly { readonly at: string; readonly text: string }[],
-): Markup => {
+export const alignedTrends = (trends: readonly Trend[], marks: Marks): Markup => {
+  const axis = axisOf(trends, marks)
+  return html`<div class="trends aligned">${trends.map((trend) => figure(trend, axis))}</div>`
+}
+
+/** Rows of charts with the same time axis. Charts of the same number also have the same scale, so that an outlier stands out. */
+export const comparedTrends = (
+  rows: readonly { readonly title: string; readonly trends: readonly Trend[] }[],
+  marks: Marks,
+): readonly Markup[] => {
+  const all = rows.flatMap(({ trends }) => trends)
+  const axis = axisOf(all, marks)
+  const highestOf = ({ id }: Trend): number =>
+    Math.max(...all.flatMap((one) => (one.id === id ? one.points.map(({ value }) => value) : [])))
+  return rows.map(
+    ({ title, trends }) =>
+      html`<h3>${title}</h3>
+        <div class="trends">
+          ${trends.map((trend) => figure(trend, { ...axis, highest: highestOf(trend) }, trend.title))}
+        </div>`,
+  )
+}
+
+type Marks = readonly { readonly at: string; readonly text: string }[]
+
+const axisOf = (trends: readonly Trend[], marks: Marks): TimeAxis => {
   const times = trends.flatMap(({ points }) => points.map(({ at }) => Date.parse(at) / 1_000))
   const until = Math.max(...times)
   const from = Math.min(...times, until - 60)
@@ -24,18 +46,22 @@ export const alignedTrends = (
     // The clock of the server can be ahead.
     .map(({ at, text }) => [Math.min(Date.parse(at) / 1_000, until), text] as const)
     .filter(([at]) => at >= from)
-  return html`<div class="trends aligned">
-    ${trends.map((trend) => figure(trend, { range: [from, until], marks: shown }))}
-  </div>`
+  return { range: [from, until], marks: shown }
 }
 
 interface TimeAxis {
   /** In seconds since the epoch. */
   readonly range?: readonly [from: number, until: number]
   readonly marks?: readonly (readonly [at: number, text: string])[]
+  /** The value that the scale must include. Default: the highest one of the chart. */
+  readonly highest?: number
 }
 
-const figure = ({ id, service, title, unit, points }: Trend, axis: TimeAxis = {}): Markup => {
+const figure = (
+  { id, service, title, unit, points }: Trend,
+  axis: TimeAxis = {},
+  subject = service,
+): Markup => {
   const values = points.map(({ value }) => value)
   const text = (value: number): string => {
     if (unit === 'per second') return `${quantity(value, 'count')}/s`
@@ -59,7 +85,7 @@ const figure = ({ id, service, title, unit, points }: Trend, axis: TimeAxis = {}
     </figcaption>
     <div
       class="chart"
-      id="trend-${service === undefined ? id : `${id}-${encodeURIComponent(service)}`}"
+      id="trend-${subject === undefined ? id : `${id}-${encodeURIComponent(subject)}`}"
       data-axis="${JSON.stringify(axis)}"
       data-unit="${unit}"
       data-latest="${latest}"

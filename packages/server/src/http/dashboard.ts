@@ -14,6 +14,7 @@ import type { LiveCluster, LiveClusters } from '../live.ts'
 import type { Setup } from '../setup.ts'
 import type { ClusterSummary } from '../summary.ts'
 import { positionIn, type Records, timelinePageIn } from './records.ts'
+import { storePage } from '../dashboard/store.ts'
 
 export interface DashboardInput extends Pick<Setup, 'explain'> {
   readonly live: LiveClusters
@@ -106,6 +107,16 @@ export const dashboard = ({
     return context.html(
       shown(page ?? missingPage('This service is not registered')),
       page === null ? 404 : 200,
+    )
+  })
+  app.get('/clusters/:name/metadata', async (context) => {
+    const cluster = live.get(context.req.param('name'))
+    if (cluster === undefined)
+      return context.html(shown(missingPage('This cluster is not in the configuration')), 404)
+    const periodMs = parsePeriod(context.req.query('last') ?? '') ?? dayMs
+    const past = await records.storePast(cluster, periodMs)
+    return context.html(
+      shown(storePage({ report: cluster.report, summary: summarize(cluster), past, periodMs })),
     )
   })
   app.get('/clusters/:name/report', (context) => {

@@ -10,6 +10,7 @@ import type { LiveCluster } from '../live.ts'
 import { type ServicePast, servicePastOf } from '../service-past.ts'
 import { maxAgeOf, type WatchedCluster } from '../setup.ts'
 import { type Past, pastOf, type DashboardTimeline, timelineOf } from '../timeline.ts'
+import { type StorePast, storePastOf } from '../store-past.ts'
 
 /** What pages and API read from the history. If it cannot be read, they still show the last check, and a notice has the reason. */
 export interface Records {
@@ -17,6 +18,7 @@ export interface Records {
   past(cluster: LiveCluster): Promise<Past | null>
   timeline(cluster: LiveCluster, page: TimelinePage): Promise<DashboardTimeline | null>
   servicePast(cluster: LiveCluster, service: string, periodMs: number): Promise<ServicePast | null>
+  storePast(cluster: LiveCluster, periodMs: number): Promise<StorePast | null>
   /** What came before the last report of an audit; null if the history cannot be read. */
   auditPast(cluster: string, report: Report): Promise<AuditPast | null>
   /** Null if it has expired, or belongs to another cluster. */
@@ -69,6 +71,7 @@ export const recordsIn = (
       timelineOf(history, cluster, spanOf(cluster, periodMs), page).catch(unreadable),
     servicePast: (cluster, service, periodMs) =>
       servicePastOf(history, cluster, service, time() - periodMs).catch(unreadable),
+    storePast: (cluster, periodMs) => storePastOf(history, cluster, time() - periodMs).catch(unreadable),
     auditPast: async (cluster, report) => {
       const past = auditPasts.get(report) ?? (await auditPastOf(history, cluster, report).catch(unreadable))
       if (past !== null) auditPasts.set(report, past)

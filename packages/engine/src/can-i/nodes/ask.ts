@@ -15,6 +15,7 @@ import { applyRules, type Ruling } from './rules.ts'
 import { type NodeSituation, situationOf } from './situation.ts'
 import { withStoredCalls } from './upgrade/with-stored-calls.ts'
 import { derivedFacts } from '../../run/confirm/derived-facts.ts'
+import { withMemberReads } from '../../collect/member-reads.ts'
 
 export interface AskInput extends Pick<DriveInput, 'source' | 'signal' | 'clock'>, Pick<Question, 'to'> {
   /** The step that is asked about, if it is known before the first read. Default: an upgrade if `to` is set. */
@@ -53,12 +54,13 @@ export const askCluster = (input: AskInput): Promise<Asked> => {
     untilMs,
     progressOf: (judged, { leftMs }) => ({ judged, leftMs }),
   })
+  const source = withMemberReads(input.source, input.clock)
   return drive(untilYes, {
     ...input,
     source:
       input.to === undefined
-        ? input.source
-        : withStoredCalls(input.source, { step: input.step ?? 'upgrade', to: input.to }),
+        ? source
+        : withStoredCalls(source, { step: input.step ?? 'upgrade', to: input.to }),
     onProgress: (progress) =>
       'judged' in progress
         ? input.onAnswer?.(progress.judged, progress.leftMs)
@@ -141,6 +143,7 @@ const requestFor = (checks: readonly PlannedCheck[], silent?: ReadonlySet<string
       ...everyRunReads,
       facts.trimPoint,
       facts.metrics,
+      facts.memberReads,
       facts.crashingReplicas,
       facts.settings,
       facts.gossip,

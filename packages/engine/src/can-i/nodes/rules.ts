@@ -16,6 +16,7 @@ import { othersTakeOver } from './yes.ts'
 import { recordsStuck } from './progress.ts'
 import { versionUnknown } from './upgrade/path.ts'
 import { unreadText } from '../../report/scope/unread.ts'
+import { memberSlow, memberStuck } from './weak-members.ts'
 
 /** An answer with the name of the rule that gave it. */
 export interface Ruling extends Judged {
@@ -115,10 +116,12 @@ export const rules: readonly NodeRule<NodeSituation>[] = [
       { name: 'node-unread', judge: stopping.nodeUnread },
       { name: 'node-disputed', judge: nodeDisputed },
       { name: 'replica-crashing', judge: stopping.replicaCrashing },
+      { name: 'member-stuck', judge: memberStuck },
       { name: 'node-not-ready', judge: stopping.nodeNotReady },
       { name: 'connection-broken', judge: stopping.connectionBroken },
       { name: 'node-out-of-reach', judge: nodeOutOfReach },
       { name: 'repository-needed', judge: stopping.repositoryNeeded },
+      { name: 'member-slow', judge: memberSlow },
     ]),
     { name: 'snapshots-missing', judge: removal.snapshotsMissing },
     { name: 'node-still-used', judge: removal.nodeStillUsed },

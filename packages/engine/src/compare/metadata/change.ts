@@ -24,12 +24,20 @@ export const changeText = ({ subject, what, before, after }: MetadataChange, nam
   propertyText(subject, [what, before, after], nameOf)
 
 /** A property that was added, removed or changed, as text. */
-export const propertyText = (
-  { kind, id }: { readonly kind: string; readonly id: string },
-  [what, before, after]: Property,
-  nameOf: NameOf,
-): string => {
-  const subject = kind === 'partition' || kind === 'log' ? `${kind} ${id}` : nameOf(id)
+export const propertyText = (subject: Subject, property: Property, nameOf: NameOf): string =>
+  namedPropertyText(subjectText(subject, nameOf), property)
+
+interface Subject {
+  readonly kind: string
+  readonly id: string
+}
+
+/** `partition 4`, `n1 (N3)`. */
+export const subjectText = ({ kind, id }: Subject, nameOf: NameOf): string =>
+  kind === 'partition' || kind === 'log' ? `${kind} ${id}` : nameOf(id)
+
+/** The text of a property whose subject already has its name. */
+export const namedPropertyText = (subject: string, [what, before, after]: Property): string => {
   const head = `${subject}: ${what}`
   if (before === null) return after === null || after === '' ? `${head} added` : `${head} added: ${after}`
   if (after === null) return before === '' ? `${head} removed` : `${head} removed: ${before}`

@@ -45,11 +45,11 @@ export const diffContent = (
     ...changesOf(key, subject, [
       ['version', text(before.version), text(after.version)],
       ['version inside', insideOf(before), insideOf(after)],
-      ['codec', codecOf(before), codecOf(after)],
+      ['codec', codecOf(before), codecOf(before.codec === after.codec ? before : after)],
       ['body', damageOf(before), damageOf(after)],
     ]),
     ...(before.object === null || after.object === null
-      ? []
+      ? changesOf(key, subject, [['size', `${before.bytes} bytes`, `${after.bytes} bytes`]])
       : diffObjects(key, before.object, after.object, nameOf)),
   ]
 }

@@ -1,5 +1,5 @@
-import { factOf, facts, type Snapshot, valuesOf } from '@restate-preflight/core'
-import { epochKey } from '@restate-preflight/core/model'
+import { factOf, facts, type Snapshot, valueOf, valuesOf } from '@restate-preflight/core'
+import { epochKey, laterKeys } from '@restate-preflight/core/model'
 import {
   bodyVersionOf,
   type MetadataContent,
@@ -34,6 +34,13 @@ export const contentsOfSnapshot = (snapshot: Snapshot): MetadataContents => {
     ...(logs.status === 'collected'
       ? [['bifrost_config', content('bifrost_config', { kind: 'logs', value: logs.value })] as const]
       : []),
+    // Their bodies can contain secrets, so a snapshot has only their versions and sizes.
+    ...laterKeys.flatMap((key) => {
+      const stored = valueOf(snapshot, facts.stored, key)
+      return stored === undefined
+        ? []
+        : [[key, stored && { ...stored, codecName: null, modifiedAt: null, object: null }] as const]
+    }),
     ...[...valuesOf(snapshot, facts.epoch)].map(([partition, epoch]) => {
       const key = epochKey(Number(partition))
       return [key, epoch === null ? null : content(key, { kind: 'epoch', value: epoch })] as const

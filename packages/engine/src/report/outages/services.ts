@@ -9,6 +9,7 @@ import {
   isAboutServices,
   listNodes,
   renderMessage,
+  weaknessIn,
 } from '@restate-preflight/core/host'
 import { explainsOutage } from '../../judge/explained.ts'
 import type { Observations } from '../scope/examination.ts'
@@ -107,8 +108,11 @@ const callsOf = (outages: readonly HandlerOutage[]): string => {
   return `${clauses.join(', and ')}.`
 }
 
-const aboutNodes = ({ lifecycle }: Observations): readonly string[] =>
-  lifecycle.state === 'serving' ? ['The nodes are healthy.'] : []
+const aboutNodes = ({ lifecycle, snapshot }: Observations): readonly string[] => {
+  const weakness = weaknessIn(snapshot)
+  if (weakness !== null) return [`The nodes can delay calls: ${weakness}.`]
+  return lifecycle.state === 'serving' ? ['The nodes are healthy.'] : []
+}
 
 /** The outages that severe findings about services name, largest first. */
 const reportedOutages = (observations: Observations): readonly OutageReport[] =>

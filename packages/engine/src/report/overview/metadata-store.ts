@@ -1,10 +1,29 @@
-import { type ErrorRecord, factOf, facts, type Snapshot } from '@restate-preflight/core'
-import type { DatabaseMetrics, NodeMetrics } from '@restate-preflight/core/model'
+import {
+  compareText,
+  type ErrorRecord,
+  factOf,
+  facts,
+  type Snapshot,
+  valuesOf,
+} from '@restate-preflight/core'
+import type { DatabaseMetrics, Member, NodeMetrics, RepeatedElections } from '@restate-preflight/core/model'
+import { metadataSizeLimit, repeatedElections } from '@restate-preflight/core/helpers'
+import { membersIn, termReadingOf, weaknessIn } from '@restate-preflight/core/host'
 
-/** The metadata store as seen by each node, and its storage (`status --metadata`). */
+/** The metadata store as seen by each node, and its storage (`status --metadata`, audits and `serve`). Reports before 0.1.3 have only `nodes`. */
 export interface MetadataStoreReport {
   /** All nodes that are registered or that answered. */
   readonly nodes: readonly MetadataAccessReport[]
+  /** The figures that each registered node has measured itself. */
+  readonly members?: readonly Member[]
+  /** What weakens the store, as a clause; null if nothing was seen to. */
+  readonly weakness?: string | null
+  /** Null unless recorded runs show four elections in 15 minutes. */
+  readonly repeatedElections?: RepeatedElections | null
+  /** The ten largest values. */
+  readonly keys?: readonly { readonly key: string; readonly version: number | null; readonly bytes: number }[]
+  /** The size from which the nodes refuse a value; null if they do not report it. */
+  readonly limitBytes?: number | null
 }
 
 /** How the metadata store is read through one node. */
@@ -45,7 +64,17 @@ export interface StorageReport {
 
 export const metadataStoreOf = (snapshot: Snapshot, advise: Advise): MetadataStoreReport => ({
   nodes: snapshot.nodes.map(({ key }) => accessThrough(snapshot, key, advise)),
+  members: membersIn(snapshot).members,
+  weakness: weaknessIn(snapshot),
+  repeatedElections: repeatedElections(termReadingOf(snapshot)),
+  keys: [...valuesOf(snapshot, facts.stored)]
+    .flatMap(([key, value]) => (value === null ? [] : { key, version: value.version, bytes: value.bytes }))
+    .toSorted((a, b) => b.bytes - a.bytes || compareText(a.key, b.key))
+    .slice(0, maxKeys),
+  limitBytes: metadataSizeLimit(valuesOf(snapshot, facts.settings).values()),
 })
+
+const maxKeys = 10
 
 type Advise = (error: ErrorRecord) => ErrorRecord
 

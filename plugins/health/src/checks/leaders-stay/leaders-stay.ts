@@ -1,5 +1,5 @@
 import { defineCheck, facts, preflight } from '@restate-preflight/core'
-import type { DailyCount } from '@restate-preflight/core/helpers'
+import { type DailyCount, elapsed, repeatedElections } from '@restate-preflight/core/helpers'
 import { recordedIn } from '../../recorded.ts'
 
 export const leadersStay = defineCheck({
@@ -7,8 +7,14 @@ export const leadersStay = defineCheck({
   should: 'leaders do not change more often than usual',
   tags: ['partitions', 'metadata', 'history'],
   severity: 'low',
-  facts: { history: facts.history, table: facts.partitionTable },
-  absence: { handled: ['history'] },
+  facts: {
+    history: facts.history,
+    table: facts.partitionTable,
+    earlier: facts.earlierSnapshot,
+    servers: facts.metadataServer,
+    configuration: facts.nodesConfiguration,
+  },
+  absence: { handled: ['history'], spared: ['earlier', 'servers', 'configuration'] },
   settleMs: 0,
   required: false,
   options: {
@@ -37,6 +43,16 @@ export const leadersStay = defineCheck({
         'If there are none, check the load of the nodes and the network between them.',
       ],
     },
+    'repeated-elections': {
+      summary: 'The metadata store keeps electing a leader',
+      details: 'There were {count} elections in {time} that no restart explains.',
+      impact:
+        'During an election, failovers and deployments wait. What interrupts the leader can also delay calls.',
+      fix: [
+        'Check the nodes with the metadata-server role for CPU throttling and swapping, and the network between them.',
+        { text: 'To find a slow member:', command: preflight('status', '--metadata') },
+      ],
+    },
     metadata: {
       summary: 'The metadata store elects its leader unusually often',
       details: 'Elections in the last 24 hours: {lastDay}. On a usual day: {usual}.',
@@ -48,11 +64,28 @@ export const leadersStay = defineCheck({
     },
   },
   run(context) {
-    const { options, facts, look, report } = context
+    const { options, facts, look, available, report } = context
     const { leaderChanges, elections } = recordedIn(look('history'), context)
     const { length } = facts.table.partitions
     if (isUnusual(leaderChanges, options.maxChanges * length)) report('partitions', { ...leaderChanges })
-    if (isUnusual(elections, options.maxElections)) report('metadata', { ...elections })
+    const [earlier, configuration] = [look('earlier'), look('configuration')]
+    const servers = available('servers')
+    const repeated =
+      earlier.status === 'collected' && configuration.status === 'collected'
+        ? repeatedElections({
+            at: configuration.readAt,
+            servers,
+            configuration: configuration.value,
+            earlier: earlier.value,
+          })
+        : null
+    if (repeated !== null)
+      report(
+        'repeated-elections',
+        { count: repeated.count, time: elapsed(repeated.seconds * 1_000) },
+        { severity: 'medium' },
+      )
+    else if (isUnusual(elections, options.maxElections)) report('metadata', { ...elections })
   },
 })
 

@@ -1,0 +1,127 @@
+/**
+ * The one model of the members of the metadata store. Checks, `can-i`, reports and the history all use it.
+ * @packageDocumentation
+ */
+
+import { derived } from '../facts/derived.ts'
+import { settlingSeconds } from '../lifecycle/cluster-view.ts'
+import type { Member, MemberCounters, MemberRead, Slowness } from '../model/index.ts'
+import { type Interval, intervalsIn, meanMs, samplesIn, type Series, seriesOf } from './intervals.ts'
+import { memberThresholds as limits } from './thresholds.ts'
+
+/** What the reads of `facts.memberReads` show. */
+export interface Members {
+  readonly members: readonly Member[]
+  /** The time of the fastest node, if all are equally slow. That makes none of them weak. */
+  readonly allSlow: Slowness | null
+  /** Whether another read can give the first figures, or can confirm that a member is slow or stuck. */
+  readonly needsRead: boolean
+}
+
+/** Judges each node by the differences between its own counters, and compares it with its peers in the same seconds. */
+export const membersOf: (reads: readonly MemberRead[]) => Members = derived(
+  (reads: readonly MemberRead[]): Members => {
+    const nodes = (reads.at(-1)?.nodes ?? []).map((now) => ({ now, series: seriesOf(reads, now) }))
+    const [disks, links] = [pacesOf(nodes, 'disk'), pacesOf(nodes, 'network')]
+    const members = nodes.map((node, index) => memberOf(node, [disks[index], links[index]], reads))
+    // An object store is slower than a member may be, and its clients cannot change that.
+    const isOwnStore = nodes.some(({ now }) => now.role !== 'client')
+    return {
+      members,
+      allSlow: sharedSlowness(disks) ?? (isOwnStore ? sharedSlowness(links) : null),
+      needsRead:
+        (reads.length === 1 && nodes.some(({ now }) => (now.fsync ?? now.reads) !== null)) ||
+        [...disks, ...links].includes('suspect') ||
+        nodes.some((node) => progressOf(node, reads) === 'suspect' || mayHang(node, nodes)),
+    }
+  },
+)
+
+interface ReadNode {
+  readonly now: MemberCounters
+  readonly series: Series
+}
+
+/** `suspect`: slow only in the last interval, as after any pause, or without a peer to compare with. */
+type Pace = Slowness | 'suspect' | 'quick' | undefined
+
+const memberOf = (node: ReadNode, paces: readonly Pace[], reads: readonly MemberRead[]): Member => {
+  const { now, series } = node
+  const progress = progressOf(node, reads)
+  const slowness = paces.filter((pace) => typeof pace === 'object').find(standsOut) ?? null
+  const failed = (now.failedWrites ?? NaN) - (series.at(-2)?.failedWrites ?? NaN)
+  const states = [
+    ['down', now.isDown],
+    ['stuck', progress === 'stuck'],
+    ['weak', slowness !== null],
+    ['unknown', progress === 'suspect' || paces.includes('suspect') || !paces.some(Boolean)],
+  ] as const
+  return {
+    node: now.node,
+    role: now.role,
+    state: states.find(([, applies]) => applies)?.[0] ?? 'sound',
+    slowness,
+    behind: now.applied === null ? null : Math.max(0, committedIn(reads.at(-1)) - now.applied),
+    advances: progress === undefined || progress === 'suspect' ? null : progress === 'advances',
+    fsyncMs: meanMs(intervalsIn(series, 'fsync').slice(-1)),
+    readMs: meanMs(intervalsIn(series, 'reads').slice(-1)),
+    writeMs: meanMs(intervalsIn(series, 'writes').slice(-1)),
+    failedWrites: failed >= 0 ? failed : null,
+    storeBytes: now.storeBytes,
+  }
+}
+
+/** Writes are not judged, because they wait for the disks of other nodes. */
+const pacesOf = (nodes: readonly ReadNode[], cause: Slowness['cause']): readonly Pace[] => {
+  const all = nodes.map(({ series }) => intervalsIn(series, cause === 'disk' ? 'fsync' : 'reads'))
+  const isSlow = (interval: Interval): boolean =>
+    (meanMs([interval]) ?? 0) >= (cause === 'disk' ? limits.fsyncMs : limits.readMs)
+  return all.map((own) => {
+    const [before, last] = [own.at(-2), own.at(-1)]
+    if (last === undefined) return undefined
+    if (!isSlow(last)) return 'quick'
+    if (before === undefined || !isSlow(before)) return 'suspect'
+    const others = all
+      .filter((other) => other !== own)
+      .flatMap((other) => meanMs(other.filter(({ from }) => from >= before.from && from <= last.from)) ?? [])
+    if (others.length === 0 && nodes.length > 1) return 'suspect'
+    return { cause, ms: meanMs([last]) ?? 0, othersMs: others.length === 0 ? null : Math.min(...others) }
+  })
+}
+
+const standsOut = ({ ms, othersMs }: Slowness): boolean =>
+  othersMs !== null && ms >= limits.peerFactor * othersMs
+
+const sharedSlowness = (paces: readonly Pace[]): Slowness | null => {
+  const known = paces.filter((pace) => pace !== undefined)
+  const alike = known.filter((pace) => typeof pace === 'object').filter((pace) => !standsOut(pace))
+  return alike.length < known.length ? null : (alike.toSorted((a, b) => a.ms - b.ms)[0] ?? null)
+}
+
+/** A member that has just started is still connecting to the leader. */
+const progressOf = (
+  { now, series }: ReadNode,
+  reads: readonly MemberRead[],
+): 'advances' | 'stuck' | 'suspect' | undefined => {
+  const { applied, ageSeconds } = now
+  if (applied === null) return undefined
+  const behindSince = reads.find(
+    (read, index) => series[index]?.applied === applied && committedIn(read) > applied,
+  )
+  if (behindSince === undefined) return 'advances'
+  if ((ageSeconds ?? 0) < settlingSeconds) return undefined
+  const stillMs = Date.parse(reads.at(-1)?.takenAt ?? '') - Date.parse(behindSince.endedAt)
+  if (stillMs >= limits.stuckMs) return 'stuck'
+  // After each write, some member seems to be behind. One that kept up when the reads began is not worth waiting for.
+  return behindSince === reads[0] ? 'suspect' : 'advances'
+}
+
+const committedIn = (read: MemberRead | undefined): number =>
+  Math.max(0, ...(read?.nodes ?? []).map(({ committed }) => committed ?? 0))
+
+/** An fsync that takes longer than an interval leaves no sample in it. */
+const mayHang = ({ now, series }: ReadNode, nodes: readonly ReadNode[]): boolean =>
+  now.fsync !== null &&
+  series[0]?.storesAllLogs === true &&
+  intervalsIn(series, 'fsync').length === 0 &&
+  nodes.some((peer) => samplesIn(intervalsIn(peer.series, 'fsync')) >= limits.busyFsyncs)

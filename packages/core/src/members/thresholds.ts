@@ -1,0 +1,18 @@
+/** When a member of the metadata store counts as weak. */
+export const memberThresholds = {
+  /** A mean. etcd warns at 500 ms for the slowest 1%, and healthy nodes on a crowded machine took up to 64 ms (Restate 1.8.1). */
+  fsyncMs: 200,
+  /** etcd alerts at this time for a request. */
+  readMs: 150,
+  /** How many times as long as its fastest peer a weak member takes. A busy machine slows all of its nodes. */
+  peerFactor: 4,
+  /** Servers refresh their indexes every 5 s, so a member can seem to stand still for that long. */
+  stuckMs: 7_000,
+  /** A disk may hang if it ends no fsync while a peer ends this many. Idle nodes sync about once in 10 s. */
+  busyFsyncs: 5,
+  /** etcd warns at four leader changes in 15 minutes. */
+  elections: 4,
+  electionsMs: 15 * 60_000,
+  /** A restart costs one election, or two after a split vote. */
+  electionsPerStart: 2,
+} as const

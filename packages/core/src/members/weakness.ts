@@ -1,0 +1,41 @@
+import { facts } from '../facts/facts.ts'
+import type { Member, Slowness } from '../model/index.ts'
+import { type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
+import { nodeNames } from '../words/node-names.ts'
+import { elapsed } from '../words/quantities.ts'
+import { repeatedElections, type TermReading } from './elections.ts'
+import { type Members, membersOf } from './members.ts'
+
+/** The members in a snapshot; none if their figures were not read. */
+export const membersIn = (snapshot: Snapshot): Members =>
+  membersOf(valueOf(snapshot, facts.memberReads) ?? [])
+
+/** What a snapshot shows about elections. */
+export const termReadingOf = (snapshot: Snapshot): TermReading => ({
+  at: snapshot.takenAt,
+  servers: valuesOf(snapshot, facts.metadataServer),
+  configuration: valueOf(snapshot, facts.nodesConfiguration),
+  earlier: valueOf(snapshot, facts.earlierSnapshot),
+})
+
+/** What weakens the metadata store, as a clause: `the disk of n1 (N1) is slow`. Null if nothing was seen to. */
+export const weaknessIn = (snapshot: Snapshot): string | null => {
+  const { members, allSlow } = membersIn(snapshot)
+  const weak = members.find(({ state }) => state === 'stuck') ?? members.find(({ state }) => state === 'weak')
+  if (weak !== undefined) return weaknessOf(weak, nodeNames(snapshot.nodes)(weak.node))
+  if (allSlow !== null) return `the ${allSlow.cause} of every node is slow`
+  const elections = repeatedElections(termReadingOf(snapshot))
+  return (
+    elections && `there were ${elections.count} metadata elections in ${elapsed(elections.seconds * 1_000)}`
+  )
+}
+
+const weaknessOf = ({ slowness }: Member, name: string): string =>
+  slowness === null ? `the metadata server of ${name} is stuck` : `the ${slowness.cause} of ${name} is slow`
+
+/** A mean time: `0.8 ms`, `710 ms`. */
+export const meanText = (ms: number): string => `${ms < 10 ? Number(ms.toPrecision(2)) : Math.round(ms)} ms`
+
+/** `710 ms (others: 5 ms)`. */
+export const slownessText = ({ ms, othersMs }: Slowness): string =>
+  othersMs === null ? meanText(ms) : `${meanText(ms)} (others: ${meanText(othersMs)})`

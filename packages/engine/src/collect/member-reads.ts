@@ -1,0 +1,76 @@
+import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { membersOf } from '@restate-preflight/core/helpers'
+import { collectedAt, lifecycleOf, memberReadOf, ofCluster, withFacts } from '@restate-preflight/core/host'
+import type { MemberRead } from '@restate-preflight/core/model'
+import type { Clock } from '../clock.ts'
+import { silentNodes } from '../run/sightings.ts'
+import type { CollectRequest, SnapshotSource } from '../source.ts'
+
+const counters = [facts.metrics.id, facts.metadataServer.id]
+const pauseMs = 2_000
+/** One pause gives the figures. The others confirm a suspicion, and outlast the time after which a member is stuck. */
+const maxPauses = 4
+/** One hiccup must not show in two intervals. */
+const minIntervalMs = 1_000
+const maxReads = 8
+const maxAgeMs = 5 * 60_000
+
+/**
+ * A source whose snapshots have `facts.memberReads` if it is asked for, or if calls are late, which a weak node can explain. All reads of
+ * the source add to one series, so only the first one has to wait. With `continues`, the series begins with that of the previous run.
+ */
+export const withMemberReads = (source: SnapshotSource, clock: Clock, continues = false): SnapshotSource => {
+  if (!source.live) return source
+  let reads: readonly MemberRead[] = []
+  let pauses = 0
+
+  const readCounters = async (snapshot: Snapshot, { signal }: CollectRequest): Promise<Snapshot> => {
+    const silent = silentNodes(snapshot)
+    const further = await source.collect({ needs: new Set(counters), calls: 'none', silent, signal })
+    if (!signal.aborted) reads = continued(reads, memberReadOf(further))
+    return withFacts(snapshot, {}, { ...further.cost, endedAt: snapshot.endedAt })
+  }
+
+  const collect = async (request: CollectRequest): Promise<Snapshot> => {
+    const isAsked = request.needs.has(facts.memberReads.id)
+    const [isFirst, pausesBefore] = [reads.length === 0, pauses]
+    let snapshot = await source.collect(
+      isAsked ? { ...request, needs: request.needs.union(new Set(counters)) } : request,
+    )
+    if (facts.memberReads.id in snapshot.facts || (!isAsked && !hasLateCalls(snapshot))) return snapshot
+    if (isFirst && continues)
+      reads = valueOf({ ...snapshot, facts: snapshot.previous ?? {} }, facts.memberReads) ?? []
+    if (isAsked) reads = continued(reads, memberReadOf(snapshot))
+    else snapshot = await readCounters(snapshot, request)
+    while (
+      pauses < maxPauses &&
+      membersOf(reads).needsRead &&
+      isStoreRead(snapshot) &&
+      !request.signal.aborted
+    ) {
+      pauses += 1
+      await clock.sleep(pauseMs, request.signal)
+      snapshot = await readCounters(snapshot, request)
+    }
+    // A later read can allow a node to stop, so its facts must not be from before a pause.
+    if (isAsked && !isFirst && pauses > pausesBefore && !request.signal.aborted) return collect(request)
+    return withFacts(snapshot, ofCluster(facts.memberReads, collectedAt(reads, snapshot.endedAt)))
+  }
+  return { live: true, collect }
+}
+
+/** Earlier reads can be from another machine, whose clock is ahead. */
+const continued = (reads: readonly MemberRead[], read: MemberRead): readonly MemberRead[] => {
+  const agoMs = ({ endedAt }: MemberRead): number => Date.parse(read.takenAt) - Date.parse(endedAt)
+  const recent = reads.filter((one) => agoMs(one) >= 0 && agoMs(one) <= maxAgeMs)
+  return recent.some((one) => agoMs(one) < minIntervalMs) ? recent : [...recent, read].slice(-maxReads)
+}
+
+/** Without the store, each further read would wait for its timeout. */
+const isStoreRead = (snapshot: Snapshot): boolean =>
+  snapshot.nodes.some(({ key }) => valueOf(snapshot, facts.linearizableRead, key) !== undefined)
+
+const hasLateCalls = (snapshot: Snapshot): boolean =>
+  (valueOf(snapshot, facts.outcomes)?.groups?.length ?? 0) > 0 &&
+  isStoreRead(snapshot) &&
+  lifecycleOf(snapshot).outages.some(({ because }) => because === 'unmoved')

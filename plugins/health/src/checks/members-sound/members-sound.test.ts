@@ -1,0 +1,77 @@
+import { facts } from '@restate-preflight/core'
+import { clusterBuilder, memberReads, type MembersShape, testCheck } from '@restate-preflight/testkit'
+import { describe, it } from 'vitest'
+import { membersSound } from './members-sound.ts'
+
+const measured = (shape: MembersShape) => clusterBuilder().set(facts.memberReads, memberReads(shape)).build()
+const idle = { N1: null, N2: null, N3: null }
+
+testCheck({ describe, it }, membersSound, {
+  passes: [
+    { name: 'a member that is 15 ms away', snapshot: measured({ readMs: { N3: 33 } }) },
+    { name: 'a slower type of disk', snapshot: measured({ fsyncMs: { N3: 64 } }) },
+    { name: 'one hiccup', snapshot: measured({ fsyncMs: { N3: [4, 4, 4, 900] } }) },
+    { name: 'a disk that has recovered', snapshot: measured({ fsyncMs: { N3: [700, 700, 700, 4] } }) },
+    { name: 'a busy machine', snapshot: measured({ fsyncMs: { N1: 90, N2: 150, N3: 280 } }) },
+    {
+      name: 'a slow node whose peers were only measured earlier',
+      snapshot: measured({ readMs: { N1: [3, null, null, null], N2: null, N3: 300 } }),
+    },
+    {
+      name: 'a follower that has not refreshed its status yet',
+      snapshot: measured({ reads: 4, behind: ['N3'] }),
+    },
+  ],
+  finds: [
+    {
+      name: 'a slow disk',
+      snapshot: measured({ fsyncMs: { N1: 710 } }),
+      findings: [{ message: 'slow-disk', targets: ['N1'], data: { time: '710 ms (others: 4 ms)' } }],
+    },
+    {
+      name: 'a disk that is too slow to have a sample in each interval',
+      snapshot: measured({ fsyncMs: { N2: [null, 3_500] } }),
+      findings: [{ message: 'slow-disk', targets: ['N2'] }],
+    },
+    {
+      name: 'two slow disks',
+      snapshot: measured({ fsyncMs: { N1: 710, N2: 600 } }),
+      findings: [
+        { message: 'slow-disk', targets: ['N1'] },
+        { message: 'slow-disk', targets: ['N2'] },
+      ],
+    },
+    {
+      name: 'a slow link',
+      snapshot: measured({ readMs: { N3: 400 } }),
+      findings: [{ message: 'slow-network', targets: ['N3'] }],
+    },
+    {
+      name: 'a follower that stays behind',
+      snapshot: measured({ behind: ['N3'] }),
+      findings: [{ message: 'stuck', targets: ['N3'] }],
+    },
+    {
+      name: 'disks that are equally slow',
+      snapshot: measured({ fsyncMs: { N1: 700, N2: 400, N3: 900 } }),
+      findings: [{ message: 'all-disks-slow', targets: ['cluster'], data: { time: '400 ms' } }],
+    },
+    {
+      name: 'the slow disk of a single node',
+      snapshot: measured({ nodes: 1, fsyncMs: { N1: 700 } }),
+      findings: [{ message: 'all-disks-slow', targets: ['cluster'] }],
+    },
+    {
+      name: 'a store that is slow for all',
+      snapshot: measured({ readMs: { N1: 200, N2: 400, N3: 400 } }),
+      findings: [{ message: 'all-requests-slow', targets: ['cluster'] }],
+    },
+  ],
+  skips: [
+    { name: 'an idle cluster', snapshot: measured({ fsyncMs: idle, readMs: idle }) },
+    {
+      name: 'a snapshot of an earlier release',
+      snapshot: clusterBuilder().forget(facts.memberReads).build(),
+    },
+  ],
+})
