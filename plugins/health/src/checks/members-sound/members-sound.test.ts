@@ -67,7 +67,7 @@ testCheck({ describe, it }, membersSound, {
       findings: [{ message: 'all-requests-slow', targets: ['cluster'] }],
     },
   ],
-  skips: [
+  skipped: [
     { name: 'an idle cluster', snapshot: measured({ fsyncMs: idle, readMs: idle }) },
     {
       name: 'a snapshot of an earlier release',
