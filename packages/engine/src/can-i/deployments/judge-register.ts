@@ -2,6 +2,7 @@ import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { countOf, elapsed, type Sdk } from '@restate-preflight/core/host'
 import { callsThat, shortList } from './calls-text.ts'
 import { contractNotes, handlerPairs, pairsOf } from './changes.ts'
+import { failingNotes } from './failing-pins.ts'
 import { replayNotes, signalNotes } from './pinned-code.ts'
 import { registerRules } from './register-rules.ts'
 import {
@@ -33,6 +34,7 @@ export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): D
     notes: [
       ...(isCompared ? needless.map((name) => `--accept ${name} matches no consequence.`) : []),
       ...replayNotes(situation),
+      ...(ruling.answer === 'yes' ? failingNotes(situation) : []),
       ...limitNotes(situation),
       ...situation.checks.notes,
       ...situation.services.flatMap((service) => contractNotes(service, situation.sdk)),

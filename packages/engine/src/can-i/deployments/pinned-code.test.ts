@@ -1,9 +1,18 @@
 import { facts } from '@restate-preflight/core'
 import type { Manifest, RegistrationOutcome } from '@restate-preflight/core/host'
-import { type ClusterBuilder, deployment, openCalls, service } from '@restate-preflight/testkit'
+import {
+  type ClusterBuilder,
+  deployment,
+  invocations,
+  openCalls,
+  outcomes,
+  service,
+} from '@restate-preflight/testkit'
+import { at as timeAt, type Behavior, groupsAt } from '@restate-preflight/testkit/traffic'
 import { expect, it } from 'vitest'
 import { cart, manifestOf, registering } from '../../../test/deployments.ts'
 import { journalOf, replayerOf, type Stored } from '../../../test/replays.ts'
+import { calls } from '../../../test/traffic.ts'
 import { withReplay } from '../../replay/with-replay.ts'
 import { judgeRegister } from './judge-register.ts'
 
@@ -82,4 +91,19 @@ it('needs no replay for a version of a Lambda function, or for a new address', a
     answer: 'yes',
     notes: expect.arrayContaining(['Nothing was replayed, because open calls stay on their deployments.']),
   })
+})
+
+it.for<[string, Behavior, number, string]>([
+  ['fail already', {}, 3, 'yes'],
+  ['fail next to a call that works', {}, 4, 'unknown'],
+  ['poll', { error: '[425] not yet' }, 3, 'unknown'],
+  ['only wait for their endpoint', { code: 'RT0010' }, 3, 'unknown'],
+])('judges a revert while three calls %s', async ([, how, count, expected]) => {
+  const failing = calls(3, [-38, -35], { takes: Infinity, open: 'retrying', ...how })
+  const cluster = same()
+    .set(facts.invocations, invocations([openCalls({ status: 'running', count })]))
+    .set(facts.outcomes, { ...outcomes(), now: timeAt(0), groups: groupsAt(failing, 0) })
+  const { answer, notes } = await judge(cluster)
+  expect(answer).toBe(expected)
+  expect(notes.join().includes('3 calls are already failing')).toBe(expected === 'yes')
 })

@@ -5,6 +5,7 @@ import type { ReplayReport } from '../../replay/replay-report.ts'
 import { otherCodeRan } from '../../replay/summary.ts'
 import { replayFact } from '../../replay/with-replay.ts'
 import { callsThat, handlerNames, oldestOf, shortList } from './calls-text.ts'
+import { failingPins, workingPins } from './failing-pins.ts'
 import { errorsOf, isLambdaVersion, type RegisterSituation } from './register-situation.ts'
 import { type DeploymentRule, type Objection, shortCalls, unreadObjection } from './ruling.ts'
 import { areShort, shortSeconds } from './short-calls.ts'
@@ -94,13 +95,18 @@ export const signalNotes = ({ services, open, known, sdkHeader }: RegisterSituat
     return `${callsThat(count, 'stay', `open ${name} workflow`)} on older code, but ${agree(count, 'its', 'their')} signals reach the new code, so keep the names of the promises.${test}`
   })
 
-/** The objections to the pinned calls that `--accept short-calls` leaves, and one for the calls that it accepts. */
+/** The objections to the working calls that `--accept short-calls` leaves, and one for the calls that it accepts. */
 const exceptShortCalls = (
-  { known, question, snapshot }: RegisterSituation,
+  situation: RegisterSituation,
   objectTo: (pinned: readonly OpenCalls[]) => readonly Objection[],
 ): readonly Objection[] => {
-  const pinned = known?.pinned ?? []
-  const { short, long } = Object.groupBy(pinned, (calls) => (areShort(calls, snapshot) ? 'short' : 'long'))
+  const { known, question, snapshot } = situation
+  const failing = failingPins(situation)
+  const pinned = workingPins(known?.pinned ?? [], failing)
+  if (failing.length > 0 && pinned.length === 0) return []
+  const { short, long } = Object.groupBy(pinned, (calls) =>
+    areShort(calls, snapshot, failing) ? 'short' : 'long',
+  )
   if (short === undefined) return objectTo(pinned)
   const usually = `Calls of ${handlerNames(short)} usually end within ${shortSeconds} s.`
   if (!question.accept.includes(shortCalls)) {
