@@ -48,7 +48,9 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     reason: 'The cure is a change in the code of the service, so the advice is only where to look',
     findings: [
       'services/calls-succeed few-end',
+      'services/calls-succeed few-errors',
       'services/calls-succeed few-succeed',
+      'services/calls-succeed left-hanging',
       'services/calls-succeed many-end-in-error',
       'services/calls-succeed many-stuck',
       'services/calls-succeed new-delay',
@@ -56,6 +58,10 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
       'services/calls-succeed returned-error',
       'services/calls-succeed slow',
     ],
+  },
+  {
+    reason: 'The advice is followed on a real server in `lasting-faults.e2e.test.ts`, which records no times',
+    findings: ['services/calls-succeed loop-stopped'],
   },
   {
     reason: 'The advice is followed on a real server in `waiting-calls.e2e.test.ts`, which records no times',

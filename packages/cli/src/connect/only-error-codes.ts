@@ -28,6 +28,12 @@ export const withOnlyErrorCodes = (snapshot: Snapshot): Snapshot => {
           reason: onlyErrorCode(step.reason),
         })),
       }),
+      ...(outcomes.stoppedLoops && {
+        stoppedLoops: outcomes.stoppedLoops.map(({ objectKey: _, reason, ...rest }) => ({
+          ...rest,
+          reason: onlyErrorCode(reason),
+        })),
+      }),
       handlers: outcomes.handlers.map(({ failedInARow: row, ...rest }) => ({
         ...rest,
         failedInARow: row && { ...row, reason: onlyErrorCode(row.reason) },

@@ -15,8 +15,25 @@ export interface CallOutcomes {
   readonly handlers: readonly HandlerOutcomes[]
   /** The steps that have failed in calls which then succeeded. Only `verify` reads them. */
   readonly failedSteps?: readonly FailedStep[]
+  /** Missing if there are none, and in snapshots of older versions. */
+  readonly stoppedLoops?: readonly StoppedLoops[]
   /** Who made the open calls of each handler. Missing if there are none, and in snapshots of older versions. */
   readonly openCallers?: readonly Pick<HandlerOutcomes, 'service' | 'handler' | 'callers'>[]
+}
+
+/** Loops of one handler, in which each call sends the next with a delay. Their last calls have failed with the same status code. */
+export interface StoppedLoops {
+  readonly service: string
+  readonly handler: string
+  /** An object has a loop for each key. */
+  readonly count: number
+  readonly status: number
+  /** The ID, the key and the error of one of these calls. The key and the error can contain payload. */
+  readonly example: string
+  readonly objectKey?: string
+  readonly reason: string
+  /** The time since the last of them failed. */
+  readonly seconds: number
 }
 
 /** A step that has failed since a release, by a sample of the journals of successful calls. */

@@ -30,30 +30,56 @@ export const handlerOutages = (snapshot: Snapshot): readonly HandlerOutage[] =>
         b.calls - a.calls,
     )
 
-/** The handlers without an outage that are not known to work. */
+/** The handlers without an outage that are not known to work, and what earlier faults have left behind. */
 export const handlerDoubts = (snapshot: Snapshot): readonly HandlerDoubt[] =>
-  verdictsIn(snapshot).flatMap((verdict): HandlerDoubt | [] => {
-    const { service, handler, trouble, doubt } = verdict
-    if (
-      trouble !== undefined ||
-      doubt === undefined ||
-      doubt.because === 'unsettled' ||
-      !isCurrent(doubt.groups)
-    )
-      return []
-    const { groups } = doubt
-    return {
+  verdictsIn(snapshot).flatMap((verdict): readonly HandlerDoubt[] => {
+    const { service, handler, trouble, doubt, leftHanging } = verdict
+    const about = (because: HandlerDoubt['because'], groups: readonly CallGroup[]): HandlerDoubt => ({
       service,
       handler,
-      because: doubt.because,
+      because,
       calls: countOf(groups),
       example: exampleIn(groups),
       seen: describeCalls(groups, verdict, snapshot),
       seconds: Math.max(...groups.map(({ changed }) => changed[0])),
       position: mainPosition(groups),
       state: groups[0]?.state ?? 'failed',
-    }
+    })
+    const loops = stoppedLoopsOf(verdict, snapshot)
+    const lasting = [...(leftHanging.length > 0 ? [about('left-hanging', leftHanging)] : []), ...loops]
+    if (trouble !== undefined || doubt === undefined || doubt.because === 'unsettled') return lasting
+    const { because, groups } = doubt
+    const isOfLoops = !groups.some(isOpen) && loops.some(({ calls }) => calls >= countOf(groups))
+    return isCurrent(groups) && !isOfLoops ? [...lasting, about(because, groups)] : lasting
   })
+
+/** A loop was ended on purpose if its code is expected, or if its handler was removed. */
+const stoppedLoopsOf = (
+  { service, handler, limits }: HandlerVerdict,
+  snapshot: Snapshot,
+): readonly HandlerDoubt[] => {
+  const loops = (valueOf(snapshot, facts.outcomes)?.stoppedLoops ?? []).filter(
+    (one) => one.service === service && one.handler === handler && !limits.codes.includes(one.status),
+  )
+  const [last] = loops.toSorted((a, b) => a.seconds - b.seconds)
+  if (last === undefined || limits.isOff) return []
+  const registered = valueOf(snapshot, facts.services)?.find(({ name }) => name === service)
+  if (registered?.handlers.some(({ name }) => name === handler) !== true) return []
+  const { example, reason: seen, seconds, objectKey } = last
+  return [
+    {
+      service,
+      handler,
+      because: 'loop-stopped',
+      calls: countOf(loops),
+      example,
+      seen,
+      seconds,
+      objectKey,
+      state: 'failed',
+    },
+  ]
+}
 
 /** `all calls to Cart/add fail`. */
 export const handlerProblem = (

@@ -87,8 +87,25 @@ export interface HandlerDoubt extends Pick<
   HandlerOutage,
   'service' | 'handler' | 'calls' | 'example' | 'seen' | 'position' | 'seconds'
 > {
-  /** It has a server error that it never had or only had in an incident, or new late calls, few or none of its calls succeed, or its calls wait and few or none have ended. */
-  readonly because: 'new-error' | 'returned-error' | 'new-delay' | 'few-succeed' | 'few-end'
+  /**
+   * - `new-error`, `returned-error`: it has a server error that it never had, or only had in an incident.
+   * - `few-errors`: a known error has become more frequent, but in few calls.
+   * - `new-delay`: it has new late calls.
+   * - `few-succeed`, `few-end`: few or none of its calls succeed, or end at all.
+   * - `left-hanging`: calls of an earlier release still hang.
+   * - `loop-stopped`: a loop of delayed calls has ended with an error.
+   */
+  readonly because:
+    | 'new-error'
+    | 'returned-error'
+    | 'few-errors'
+    | 'new-delay'
+    | 'few-succeed'
+    | 'few-end'
+    | 'left-hanging'
+    | 'loop-stopped'
+  /** For `loop-stopped`: the key of `example`, which can contain payload. */
+  readonly objectKey?: string | undefined
   /** The state of the first of these calls. */
   readonly state: CallState
 }

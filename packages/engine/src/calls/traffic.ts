@@ -114,6 +114,9 @@ const problemsIn = (snapshot: Snapshot): ReadonlyMap<string, Judged> =>
       const problem = {
         'new-error': `calls to ${key} have a new error`,
         'returned-error': `calls to ${key} have an error of an earlier incident`,
+        'few-errors': `a few more calls to ${key} fail than usual`,
+        'left-hanging': `calls to ${key} from an earlier release still hang`,
+        'loop-stopped': `a loop of ${key} has stopped`,
         'new-delay': `some calls to ${key} are late`,
         'few-succeed': `few calls to ${key} succeed`,
         'few-end': `few calls to ${key} end`,

@@ -44,8 +44,8 @@ export const classify = (
       return waits === 'unlimited' ? 'ok' : unlessLate(waits === 'usual' ? 'ok' : 'open')
     case 'running':
     case 'in-step': {
-      // A further attempt may succeed. But nothing speaks for that if neither this call nor any other has got an answer.
-      const hasOnlyFailed = error !== undefined && group.deployment === null && lateSeconds === Infinity
+      // A further attempt may succeed. But nothing speaks for that if this call has got no answer, and few others have.
+      const hasOnlyFailed = error !== undefined && group.deployment === null && expected.areAnswersRare
       return hasOnlyFailed && !polls(error, idleSeconds, expected) ? 'retried' : unlessLate('open')
     }
     case 'behind-call':

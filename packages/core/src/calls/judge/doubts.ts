@@ -10,12 +10,14 @@ import { countOf, isOpen } from './series.ts'
 import { hasRisen, type Share } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 import type { Trend } from './trend.ts'
+import { hasFewMoreErrors } from './troubles.ts'
 
 /** Why a handler without a clear trouble is not known to work. */
 export interface CallDoubt {
   readonly rule: keyof typeof doubtRules
   /** The message of its finding. `unsettled` has no finding, because more calls will show whether a rise is chance. */
-  readonly because: 'new-error' | 'returned-error' | 'new-delay' | 'few-succeed' | 'few-end' | 'unsettled'
+  readonly because:
+    'new-error' | 'returned-error' | 'few-errors' | 'new-delay' | 'few-succeed' | 'few-end' | 'unsettled'
   readonly groups: readonly CallGroup[]
 }
 
@@ -52,6 +54,7 @@ export const findDoubt = (evidence: Evidence): CallDoubt | undefined => {
   ])[] = [
     ['new-error', 'new-error', hasNoLimit, errors.get('new') ?? []],
     ['returned-error', 'returned-error', hasNoLimit, errors.get('returned') ?? []],
+    ['few-errors', 'few-errors', hasFewMoreErrors(evidence), failed.bad],
     ['only-failures', 'few-succeed', !hasSuccess, [...since('failed', 'refused', 'deferred'), ...lasting]],
     ['nearly-half', 'few-succeed', isNearlyHalf, failed.bad],
     ['not-started', 'few-end', !hasSuccess && countOf(queued) >= limits.calls, queued],

@@ -49,7 +49,12 @@ export const gatherEvidence = (calls: ClassifiedCalls): Evidence => {
       })
     return { overall, trendFor }
   }
-  const { overall, trendFor } = trendsIn(seriesOf(settled, 'changed'))
+  // A call at its usual wait counts next to the calls that arrived with it. Its later steps would look like a recovery from their errors.
+  const isAtWait = (group: CallGroup): boolean =>
+    isOpen(group) && results.get(group) === 'ok' && group.erredSeconds === undefined
+  const { overall, trendFor } = trendsIn(
+    seriesOf(settled, (group) => (isAtWait(group) ? group.started : group.changed)),
+  )
   // Errors that take longer than successes would be missing when traffic begins, and alone when it ends. So they count from their start.
   const slowSeconds =
     quantileSeconds(groups.filter(hasSucceeded), thresholds.usualQuantile) + thresholds.freshSeconds

@@ -2,7 +2,16 @@ import type { CallGroup } from '../../model/index.ts'
 import { changedAgo, startedAgo } from './ages.ts'
 import { ordinaryPeriods, usualDuration } from './baseline.ts'
 import type { CallLimits } from './limits.ts'
-import { counting, groupsIn, hasSucceeded, periodsOf, quantileSeconds, seriesOf } from './series.ts'
+import {
+  counting,
+  countOf,
+  groupsIn,
+  hasSucceeded,
+  isOpen,
+  periodsOf,
+  quantileSeconds,
+  seriesOf,
+} from './series.ts'
 import { totalOf } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 
@@ -12,6 +21,8 @@ export interface Expectations {
   readonly usualSeconds: number
   readonly lateSeconds: number
   readonly isDurationSet: boolean
+  /** Whether no call has succeeded, or fewer than have failed one after the other without any answer. */
+  readonly areAnswersRare: boolean
   /** Whether a wait for a signal or another call is part of the handler's work, and whether it may last for any time. */
   readonly waits: 'unusual' | 'usual' | 'unlimited'
   /** For how long calls may poll by retries. */
@@ -65,6 +76,7 @@ export const learnExpectations = (
     usualSeconds,
     lateSeconds,
     isDurationSet: limits.durationSeconds !== undefined,
+    areAnswersRare: lateSeconds === Infinity || areMostUnanswered(all, limits),
     waits: exceeds(thresholds.longWaitSeconds)
       ? 'unlimited'
       : exceeds(thresholds.usualWaitSeconds)
@@ -74,6 +86,15 @@ export const learnExpectations = (
     expectedCodes: new Set([...limits.codes, ...(isLongPoll ? [timeoutCode] : [])]),
     isNewRelease,
   }
+}
+
+/** A restart of the service fails all calls within a moment. */
+const areMostUnanswered = (all: readonly CallGroup[], limits: CallLimits): boolean => {
+  const failing = all.filter(
+    (group) => isOpen(group) && group.error !== undefined && group.deployment === null,
+  )
+  const { oldest, newest } = changedAgo(...failing)
+  return oldest - newest >= limits.seconds && countOf(failing) > countOf(all.filter(hasSucceeded))
 }
 
 const lateAfter = (usualSeconds: number): number =>

@@ -6,6 +6,7 @@ import { type CodeUnderTest, type Release, releasesIn } from './code-under-test.
 import { groupsOfSums } from './earlier-groups.ts'
 import type { HandlerCalls } from './evidence.ts'
 import { type CallVerdict, judgeCalls } from './judge.ts'
+import { leftHangingIn, withoutHealed, withoutOldErrors, worksOffQueue } from './leftovers.ts'
 import { limitsFor } from './limits.ts'
 import { pollingCalls } from './polling.ts'
 import { countOf, hasSucceeded, isOpen } from './series.ts'
@@ -17,6 +18,8 @@ export interface HandlerVerdict extends CallVerdict, HandlerCalls {
   readonly handler: string
   /** The calls that had failed before the release, and have not recovered. They do not count against it. */
   readonly inherited: readonly CallGroup[]
+  /** The calls of earlier releases that still hang, unless they are part of the trouble. */
+  readonly leftHanging: readonly CallGroup[]
 }
 
 /** Judges each handler with calls. With `tested`, the verdicts are about that code, and otherwise about what callers experience. */
@@ -64,16 +67,18 @@ export const handlerVerdicts = (
       const limits = limitsFor(valueOf(snapshot, facts.outageLimits) ?? [], service, handler)
       // Without a retention, only the calls that fail can be seen.
       const isSeen = isUnreached || retainsCalls(byName.get(service), handler)
-      const calls: HandlerCalls = {
-        groups: groups.filter(
-          (group) => isSeen && group.handler === handler && !(awaitsFix && group.state === 'behind-failure'),
-        ),
+      const own = groups.filter(
+        (group) => isSeen && group.handler === handler && !(awaitsFix && group.state === 'behind-failure'),
+      )
+      const seen: HandlerCalls = {
+        groups: withoutHealed(own, releaseOf(service)),
         limits,
         releaseSeconds,
         watchSeconds: tested?.get(service)?.watchSeconds,
         isServiceDown: isUnreached || countOf(unanswered) >= limits.calls,
         stuckStates: mayMove ? [] : isIdle ? ['behind-failure', 'unstarted'] : ['behind-failure'],
       }
+      const calls = withoutOldErrors(seen, tested?.get(service)?.aloneSeconds)
       return { ...calls, ...judgeCalls(calls) }
     }
   }
@@ -94,17 +99,40 @@ export const handlerVerdicts = (
       const inherited = own.filter(
         (group) => isInherited(group, release) && (isOpen(group) || !isOlder(group)),
       )
-      const verdict = { service, handler, inherited, ...judge(handler) }
+      const verdict = {
+        service,
+        handler,
+        inherited,
+        ...withLeftovers(judge(handler), own, tested !== undefined),
+      }
+      const isQueued = verdict.rule === 'inherited-queue'
       const successes = countOf(own.filter((group) => hasSucceeded(group) && !isOlder(group)))
       const isSettled = verdict.trouble?.hasLasted === true || successes >= thresholds.recoveryCalls
-      if (tested !== undefined || isSettled || !own.some(isLeftOpen)) return verdict
+      if (tested !== undefined || (!isQueued && (isSettled || !own.some(isLeftOpen)))) return verdict
       // A registration alone ends no outage.
       const { trouble, ...whole } = judgeWithoutRelease(handler)
-      if (trouble?.hasLasted !== true || !trouble.groups.some(isLeftOpen)) return verdict
+      if (trouble?.hasLasted !== true || !(isQueued || trouble.groups.some(isLeftOpen))) return verdict
       const rule = 'not-recovered'
-      return { ...verdict, ...whole, releaseSeconds, rule, trouble: { ...trouble, rule } }
+      return { ...verdict, ...whole, releaseSeconds, rule, trouble: { ...trouble, rule }, leftHanging: [] }
     })
   })
+}
+
+/** Excuses the delay behind an inherited queue, and adds the calls that earlier releases have left hanging. */
+const withLeftovers = (
+  verdict: HandlerCalls & CallVerdict,
+  all: readonly CallGroup[],
+  isTested: boolean,
+): Omit<HandlerVerdict, 'service' | 'handler' | 'inherited'> => {
+  const { trouble, doubt } = verdict
+  if (!worksOffQueue(all, verdict)) {
+    const leftHanging = leftHangingIn(verdict)
+    const decides = !isTested && leftHanging.length > 0 && (trouble ?? doubt) === undefined
+    return { ...verdict, leftHanging, ...(decides && { rule: 'left-hanging' }) }
+  }
+  if (trouble?.result !== 'late') return { ...verdict, leftHanging: [] }
+  const queued = { rule: 'inherited-queue', because: 'unsettled', groups: trouble.groups } as const
+  return { ...verdict, leftHanging: [], rule: queued.rule, trouble: undefined, doubt: queued }
 }
 
 /** Whether Restate retains the ended calls of a service, or of one of its handlers. */

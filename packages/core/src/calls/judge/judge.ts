@@ -17,6 +17,7 @@ import { type CallResult, classify } from './classify.ts'
 import { type CallDoubt, findDoubt } from './doubts.ts'
 import { type ClassifiedCalls, gatherEvidence, type HandlerCalls, undecidedSeconds } from './evidence.ts'
 import { learnExpectations } from './expectations.ts'
+import { usualLongCalls } from './long-calls.ts'
 import { ongoingShares } from './recovery.ts'
 import type { JudgeRule } from './rules.ts'
 import { countOf, countOlder, type Slice } from './series.ts'
@@ -73,6 +74,7 @@ const classifyAll = (calls: HandlerCalls): ClassifiedCalls => {
   const { groups, limits, releaseSeconds, watchSeconds, stuckStates } = calls
   const expected = learnExpectations(groups, limits, releaseSeconds, watchSeconds)
   const results = new Map(groups.map((group) => [group, classify(group, expected, stuckStates)]))
+  for (const group of usualLongCalls(calls, results, expected.usualSeconds)) results.set(group, 'ok')
   const having = (...wanted: readonly CallResult[]) =>
     groups.filter((group) => wanted.includes(results.get(group) ?? 'open'))
   return { ...calls, ...expected, results, having }

@@ -6,6 +6,7 @@ import { handlerKey } from '../handler-key.ts'
 import { type CodeUnderTest, releasesIn } from './code-under-test.ts'
 import { polls } from './classify.ts'
 import { learnExpectations } from './expectations.ts'
+import { withoutHealed } from './leftovers.ts'
 import { limitsFor } from './limits.ts'
 
 /** The entries of `facts.failingCalls` in which all calls poll, by the rule that classifies each call. */
@@ -22,7 +23,8 @@ export const pollingCalls = (
     const { service, handler, deployment, code, oldestSeconds } = calls
     const own = groupsOf.get(handlerKey(calls)) ?? []
     const limits = limitsFor(valueOf(snapshot, facts.outageLimits) ?? [], service, handler)
-    const expected = learnExpectations(own, limits, releaseOf(service).releaseSeconds)
+    const release = releaseOf(service)
+    const expected = learnExpectations(withoutHealed(own, release), limits, release.releaseSeconds)
     const errors = own.flatMap(({ state, error, ...group }) =>
       state === 'retrying' && group.deployment === deployment && error?.code === code ? error : [],
     )

@@ -15,8 +15,10 @@ export const outageRules = {
 
 /** The rules that leave a handler in doubt, in the order in which they are tried. */
 export const doubtRules = {
+  'inherited-queue': 'Calls are late behind a queue from before the release, which is being worked off.',
   'new-error': 'Calls have an error that the handler has not had before.',
   'returned-error': 'Calls have an error that the handler has only had in an incident.',
+  'few-errors': 'A known error has clearly risen without a release, but in few calls, and most succeed.',
   'only-failures': 'Calls have failed since the release, and none has succeeded.',
   'nearly-half': 'More than 40% of the calls end with a server error.',
   'not-started': 'Calls do not start, and none has succeeded since the release.',
@@ -28,6 +30,7 @@ export const doubtRules = {
   'young-failures': 'Calls have just begun to fail or hang, and none has succeeded since the release.',
   'young-retries': 'A tenth of the calls are retried, but they are too few or too young for an outage.',
   'may-rise': 'A share of bad calls may have risen. More calls will show whether that is chance.',
+  'left-hanging': 'Calls of an earlier release still hang. `verify` does not hold them against this one.',
 } as const
 
 /** What each rule of the judge says. */

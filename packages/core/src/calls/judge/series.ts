@@ -1,4 +1,4 @@
-import type { CallGroup } from '../../model/index.ts'
+import type { Ages, CallGroup } from '../../model/index.ts'
 import { type Share, totalOf } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 
@@ -12,11 +12,15 @@ export interface Slice {
 export interface CountedSlice extends Slice, Share {}
 
 /** The calls in the order of time, oldest first. Those between the first and the last call of a group are spread evenly. */
-export const seriesOf = (groups: readonly CallGroup[], by: 'started' | 'changed'): readonly Slice[] => {
-  const ages = [...new Set(groups.flatMap((group) => group[by]))].sort((a, b) => b - a)
+export const seriesOf = (
+  groups: readonly CallGroup[],
+  by: 'started' | 'changed' | ((group: CallGroup) => Ages),
+): readonly Slice[] => {
+  const agesOf = typeof by === 'function' ? by : (group: CallGroup) => group[by]
+  const ages = [...new Set(groups.flatMap(agesOf))].sort((a, b) => b - a)
   const positions = new Map(ages.map((age, index) => [age, index]))
   const parts = groups.flatMap((group) => {
-    const [oldest, newest] = group[by]
+    const [oldest, newest] = agesOf(group)
     if (oldest <= newest || group.count < 2) return { group, count: group.count, age: oldest }
     const within = ages.slice(positions.get(oldest), (positions.get(newest) ?? 0) + 1)
     const between = within.slice(1).map((to, index) => {

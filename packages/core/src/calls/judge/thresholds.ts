@@ -84,7 +84,7 @@ export const thresholdTable = {
   ],
   manyCalls: [
     10,
-    'Refusals, slow successes without a release, and mixed failures need this many calls. One user can cause a few.',
+    'Refusals, mixed failures and, without a release, slow successes and known errors need this many calls. One user can cause a few.',
   ],
   largeRise: [0.1, 'Shares drift in the course of a day, so an outage needs this rise.'],
   releaseRise: [0.01, 'This rise is enough if it began with a new release.'],
@@ -144,6 +144,11 @@ export const thresholdTable = {
   ],
   excludedRise: [0.2, 'While calls arrive, it also waits until this rise of a usual error is ruled out.'],
   excludedChance: [1e-3, 'The significance level for that. The test is repeated at each read.'],
+  missedCalls: [
+    5,
+    'Calls have stopped after this many of their usual intervals. Chance explains that once in 150 times.',
+  ],
+  rateFactor: [3, '`verify` warns if a release multiplies the calls of a handler by this factor.'],
 } as const satisfies Record<string, readonly [value: number, reason: string]>
 
 /** The values of `thresholdTable`. */

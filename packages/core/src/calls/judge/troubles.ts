@@ -38,7 +38,7 @@ export interface Trouble extends Share {
 export const findTrouble = (evidence: Evidence): Trouble | undefined => {
   const found = [
     blocked('retried', evidence),
-    endedBadly('failed', evidence),
+    areErrorsFew(evidence) ? undefined : endedBadly('failed', evidence),
     endedBadly('refused', evidence),
     blocked('stuck', evidence),
     late(evidence),
@@ -47,6 +47,25 @@ export const findTrouble = (evidence: Evidence): Trouble | undefined => {
     match === undefined || hasRecovered(match.period, evidence) ? [] : describe(match, evidence),
   )
   return found.find(({ hasLasted }) => hasLasted) ?? found[0]
+}
+
+/** Whether errors have clearly risen, and only their small number keeps them from being an outage. */
+export const hasFewMoreErrors = (evidence: Evidence): boolean => {
+  const match = areErrorsFew(evidence) ? endedBadly('failed', evidence) : undefined
+  return match !== undefined && !hasRecovered(match.period, evidence)
+}
+
+/** One user who repeats a bad input causes a few errors of a known kind, among the successes of others. */
+const areErrorsFew = (evidence: Evidence): boolean => {
+  const trend = evidence.trends.failed
+  const { now, all, bad } = trend
+  return (
+    now.failed < Math.min(thresholds.manyCalls, all.failed) &&
+    2 * now.failed <= now.calls &&
+    evidence.limits.failingShare === undefined &&
+    !isBlamed(trend, evidence) &&
+    !bad.map(recognizeErrors(evidence)).includes('new')
+  )
 }
 
 /** A rule that applies, with the calls from the first bad one on. */

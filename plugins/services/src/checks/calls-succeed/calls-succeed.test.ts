@@ -39,8 +39,35 @@ const retrying = (status: number, ages: Ages) =>
   [1, 'retrying', ages, { error: { status, code: 'RT0007', reason: 'not ready', kind: 0 } }] as const
 const forLong = [failingCalls({ code: 'RT0007', oldestSeconds: 500 })]
 
+const withStoppedLoop = () =>
+  withGroups([26, 'succeeded', [50_100, 50_001]], [1, 'failed', [50_000, 50_000]]).change(
+    facts.outcomes,
+    (all) => ({
+      ...all,
+      stoppedLoops: [
+        {
+          service: 'Cart',
+          handler: 'add',
+          count: 1,
+          status: 500,
+          example: 'inv_1',
+          reason: '[500] no price',
+          seconds: 50_000,
+        },
+      ],
+    }),
+  )
+
 checkTester(callsSucceed, {
   passes: [
+    {
+      name: 'a loop that has ended with an expected code',
+      snapshot: withStoppedLoop().set(facts.outageLimits, [{ service: 'Cart', handler: null, codes: [500] }]),
+    },
+    {
+      name: 'a stopped loop whose handler was removed',
+      snapshot: withStoppedLoop().set(facts.services, [service({ handlers: [] })]),
+    },
     { name: 'no failing calls', snapshot: withCart() },
     {
       name: 'calls that began to fail after a newer deployment',
@@ -88,6 +115,25 @@ checkTester(callsSucceed, {
         ['slow', 'high', withGroups(working, [30, 'succeeded', [60, 1], { seconds: 8 }])],
         ['new-error', 'medium', withGroups(working, [1, 'failed', [5, 5]])],
         ['returned-error', 'medium', withGroups([40, 'failed', [700, 650]], working, [1, 'failed', [5, 5]])],
+        [
+          'few-errors',
+          'medium',
+          withGroups(
+            [2_000, 'succeeded', [2_000, 30]],
+            [4, 'failed', [1_900, 300]],
+            [9, 'succeeded', [28, 2]],
+            [6, 'failed', [29, 1]],
+          ),
+        ],
+        [
+          'left-hanging',
+          'medium',
+          withGroups([300, 'succeeded', [19, 1]], [12, 'waiting', [90, 60], { deployment: 'dp_0' }]).change(
+            facts.outcomes,
+            (all) => ({ ...all, now }),
+          ),
+        ],
+        ['loop-stopped', 'medium', withStoppedLoop()],
         ['new-delay', 'medium', withGroups(working, [3, 'running', [40, 5]])],
         ['few-succeed', 'medium', withGroups([2, 'failed', [60, 1]])],
         [

@@ -160,6 +160,9 @@ const reportDoubts = ({ lifecycle: { doubts = [] }, options, report }: Context):
       {
         example: first.example,
         handlers: all.map(handlerKey),
+        handler: handlerKey(first),
+        loop: [first.service, first.objectKey ?? [], first.handler].flat().join('/'),
+        others: count > 1 ? ` In all, ${count} loops of ${first.service} have stopped.` : '',
         seen: first.seen.replace(/[\s.:]+$/, ''),
         waiting: callsThat(count, 'waits', 'wait'),
         ended: callsThat(count, 'has', 'have'),
@@ -169,7 +172,10 @@ const reportDoubts = ({ lifecycle: { doubts = [] }, options, report }: Context):
         key: first.service,
         magnitude: count,
         severity: 'medium',
-        fix: withRemedy(messages[first.because].fix, first.position),
+        fix: withRemedy(
+          messages[first.because].fix,
+          first.because === 'left-hanging' ? undefined : first.position,
+        ),
       },
     )
 }

@@ -69,6 +69,32 @@ export const messages = {
   slow: { ...late, summary: 'Calls to {handlers} take far longer than usual' },
   'new-error': { ...doubt, summary: 'Calls to {handlers} have a new error' },
   'returned-error': { ...doubt, summary: 'Calls to {handlers} have an error of an earlier incident' },
+  'few-errors': { ...doubt, summary: 'A few more calls to {handlers} fail than usual' },
+  'left-hanging': {
+    summary: 'Calls to {handlers} from an earlier release still hang',
+    details: '{seen}.',
+    impact: waiting,
+    fix: [
+      {
+        text: 'See what the calls wait for. To list them all, add --ids:',
+        command: preflight('calls', '{handler}'),
+      },
+      'A later release does not repair these calls. Give them what they wait for, or cancel them and start them again.',
+      ifIntended,
+    ],
+  },
+  'loop-stopped': {
+    summary: 'The loop {loop} has stopped',
+    details: 'Its last call failed before it scheduled the next one. Error: {seen}.{others}',
+    impact: 'It has not run for {age}, and does not start again by itself.',
+    fix: [
+      {
+        text: 'Fix the cause of the error. Then start the loop again, for example by repeating its last call:',
+        command: restate('invocations', 'restart-as-new', '--yes', '{example}'),
+      },
+      ifIntended,
+    ],
+  },
   'new-delay': {
     summary: 'Some calls to {handlers} take far longer than before',
     details: '{seen}.',
