@@ -22,6 +22,7 @@ export const longTests = {
     'test/grouping.test.ts',
     'test/moving-queue.test.ts',
     'test/next-attempt.test.ts',
+    'test/query-sizes.test.ts',
     'test/readme.test.ts',
     'test/real-cluster.test.ts',
     'test/sample.test.ts',

@@ -128,6 +128,11 @@ const benchmarks = {
     needs: ['cli', 'binaries'],
     command: `${source} bench/outcomes.ts`,
   },
+  queries: {
+    about: 'sends each query to a server while it grows to 420,000 calls',
+    needs: ['binaries'],
+    command: 'vitest run --root packages/cluster --mode full query-sizes',
+  },
   replay: {
     about: 'measures `replay` with 1,000 open calls',
     needs: ['cli', 'binaries'],

@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { openAdminClient } from '../src/admin/admin-client.ts'
 import { parseAdminUrl, parseToken } from '../src/admin/admin-url.ts'
+import { rowsOf } from '../src/admin/read-services.ts'
 import { deploymentsIn, subscriptionsIn } from '../src/admin/registry.ts'
 
 const token = 'key_s3cr3t.x'
@@ -55,6 +56,20 @@ describe('the client of the Admin API', () => {
     using client = await openAdminClient({ url, token })
     await expect(client.get('/x', signal)).rejects.toMatchObject({ code, message: `GET ${url}/x: ${reason}` })
   })
+
+  it.each(['Resources exhausted: Failed to allocate', 'Not enough memory to continue external sort.'])(
+    'advises more memory, and does not repeat the query, after "%s"',
+    async (text) => {
+      const { url, requests } = await serve((response) =>
+        response.writeHead(500).end(JSON.stringify({ message: `Datafusion error: ${text}` })),
+      )
+      using client = await openAdminClient({ url })
+      await expect(rowsOf(client, 'SELECT 1', signal)).rejects.toMatchObject({
+        actions: [{ text: expect.stringContaining('admin.query-engine.memory-size') }],
+      })
+      expect(requests).toHaveLength(1)
+    },
+  )
 
   it('has a deadline for the whole response', async () => {
     const { url } = await serve((response) => response.write('{"rows":['))

@@ -69,11 +69,15 @@ export const jsonOf = (
   }
   const { message } = Object(body) as { readonly message?: unknown }
   const reason = typeof message === 'string' ? `: ${errorText(hidden(message))}` : ''
-  const fix = reason.includes('Resources exhausted')
+  const fix = lacksMemory(reason)
     ? 'The query engine has too little memory. Increase `admin.query-engine.memory-size` on the admin nodes.'
     : undefined
   throw failure(status >= 500 || status === 429 ? 'RP4021' : 'RP2422', `HTTP ${status}${reason}`, fix)
 }
+
+/** Whether an error says that the query engine is out of memory. Sorts have their own wording. */
+export const lacksMemory = (message: string): boolean =>
+  /resources exhausted|not enough memory/i.test(message)
 
 const parsed = (text: string): unknown => {
   try {

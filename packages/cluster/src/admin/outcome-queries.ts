@@ -141,7 +141,7 @@ const successIds = ({ listsSuccesses = false }: CallScope): string =>
     : "''"
 
 /** The failures of calls that an operator or a caller has ended. */
-const cancellations = "'[409] Cancelled', '[409] cancelled', '[409] canceled', '[409] killed'"
+export const cancellations = "'[409] Cancelled', '[409] cancelled', '[409] canceled', '[409] killed'"
 
 const carried = `id, partition_key, vqueue_id, service, key, handler, deployment, caller, is_sampled, status, started, running, changed,
   ended, erred, journal_size, waits, retry_count, last_start_at, last_failure, last_failure_error_code, attempted_on`

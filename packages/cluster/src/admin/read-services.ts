@@ -4,11 +4,12 @@ import { hasAbility } from '@restate-preflight/core/helpers'
 import { countOf, instantOf, type serviceFacts } from '@restate-preflight/core/host'
 import type { AdminApi, InvocationStatus } from '@restate-preflight/core/model'
 import type { CollectOptions } from '../options.ts'
-import type { AdminClient } from './admin-client.ts'
+import { type AdminClient, lacksMemory } from './admin-client.ts'
 import { lastOf, openCallsIn, successesBy } from './counts.ts'
 import { readDeadlocks } from './deadlocks.ts'
 import { readFailedSteps } from './failed-steps.ts'
 import { failingCallsIn } from './failures.ts'
+import { readStoppedLoops } from './loops.ts'
 import { once } from './once.ts'
 import { type CallScope, windowSeconds } from './outcome-queries.ts'
 import { openCallersIn, outcomesIn } from './outcomes.ts'
@@ -112,6 +113,7 @@ export const serviceReads = (
     outcomes: async () => {
       const { sample, counts: rows, nowMs, open } = await read()
       const groups = await readGroups(await read())
+      const stoppedLoops = await readStoppedLoops(await read())
       const ended = countOf(rows.filter(({ status }) => status === 'completed'))
       const estimated = rows.map((row) => ({ ...row, count: row.estimate ?? row.count }))
       const tested = rows.filter(({ service }) => release?.services.includes(service))
@@ -122,6 +124,7 @@ export const serviceReads = (
         ...(sample && { sample: { calls: ended, retained: retainedIn(sample) } }),
         handlers: outcomesIn(estimated, (await open()) ?? [], nowMs),
         ...(release && { failedSteps: await readFailedSteps(tested, Date.parse(release.since), query) }),
+        ...(stoppedLoops.length > 0 && { stoppedLoops }),
         ...openCallersIn(rows),
       }
     },
@@ -165,7 +168,7 @@ export const rowsOf = async <Row>(
       const pauseMs = retryPausesMs[attempt]
       if (pauseMs === undefined || !PreflightError.is(error) || error.code !== 'RP4021') throw error
       // A query that lacks memory would only load the server again.
-      if (/resources exhausted/i.test(error.message)) throw error
+      if (lacksMemory(error.message)) throw error
       // After the signal has fired, the next attempt fails with the reason.
       await delay(pauseMs, undefined, { signal }).catch(() => undefined)
     }

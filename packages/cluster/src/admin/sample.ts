@@ -122,7 +122,8 @@ const openIdsQuery = `-- restate-preflight: ids
 
 /**
  * Queues from each service and each doubling of the time since their last call, so that nearly all of the newest calls are read, and old
- * ones too. Taking one queue from each slot bounds the memory that the query needs.
+ * ones too. Taking one queue from each slot bounds the memory that the query needs. The key becomes a text last: sorting such texts
+ * exhausts the default query memory at about 10,000 slots (seen on 1.8.1).
  */
 const queuesQuery = ({ services, focus }: SamplePlan, keys: number): string => {
   const share = `CASE WHEN ${among('service', focus.map(sqlText))} THEN ${focusFactor} ELSE 1 END`
@@ -131,13 +132,13 @@ const queuesQuery = ({ services, focus }: SamplePlan, keys: number): string => {
     WITH slots AS (
       SELECT service, partition_key % CAST(${slots} * ${share} AS BIGINT UNSIGNED) AS slot,
         floor(log2(greatest(CAST(now() AS BIGINT) / 1e6 - CAST(last_enqueued_at AS BIGINT), 1000))) AS age,
-        CAST(min(partition_key) AS VARCHAR) AS key, first_value(num_finished ORDER BY partition_key) AS count, sum(num_finished) AS ended
+        min(partition_key) AS key, first_value(num_finished ORDER BY partition_key) AS count, sum(num_finished) AS ended
       FROM (SELECT *, service_name AS service FROM sys_vqueue_meta) WHERE ${callsInQueue} > 0 GROUP BY 1, 2, 3
     ), ranks AS (
       SELECT *, sum(ended) OVER (PARTITION BY service) AS retained, sum(ended) OVER (PARTITION BY service, age) AS of_age,
         row_number() OVER (PARTITION BY service, age ORDER BY slot) AS place FROM slots
     )
-    SELECT service, key, count, age, of_age, retained,
+    SELECT service, CAST(key AS VARCHAR) AS key, count, age, of_age, retained,
       (row_number() OVER (PARTITION BY service ORDER BY place, age) - 1.0) / ${share} AS turn
     FROM ranks ORDER BY turn LIMIT ${keys}`
 }
