@@ -19,6 +19,8 @@ export interface CiResult {
   readonly headline: string
   /** Further sentences. */
   readonly details: readonly string[]
+  /** Sentences that need attention, whatever the result is. */
+  readonly warnings?: readonly string[] | undefined
   readonly cases: readonly CiCase[]
   readonly nextSteps: readonly Action[]
   readonly startedAt: string
@@ -35,7 +37,9 @@ export interface CiCase {
 
 /** JUnit XML with a case for the whole run, so that a run without other cases does not look like a pass. */
 const junit = (original: CiResult): string => {
-  const { command, result, headline, details, cases, nextSteps, startedAt, durationMs } = printable(original)
+  const { command, result, headline, details, cases, nextSteps, startedAt, durationMs } = withWarnings(
+    printable(original),
+  )
   const name = `restate-preflight ${command}`
   const text = escapeXml([headline, ...details, ...nextSteps.map(stepParts).flat(2)].join('\n'))
   const ofRun = {
@@ -77,7 +81,7 @@ const maxText = 400
 const glyphs = { passed: '✓', failed: '✗', inconclusive: '?', skipped: '–' } as const
 
 const markdown = (original: CiResult): string => {
-  const { result, headline, details, cases, nextSteps } = printable(original)
+  const { result, headline, details, cases, nextSteps } = withWarnings(printable(original))
   const safe = (text: string): string => inline(text.length > maxText ? `${text.slice(0, maxText)}…` : text)
   const rows = failedFirst(cases)
     .slice(0, maxRows)
@@ -107,7 +111,7 @@ const maxFailures = 9
 const levels = { passed: 'notice', failed: 'error', inconclusive: 'warning' } as const
 
 const github = (original: CiResult): string => {
-  const { command, result, headline, details, cases, nextSteps } = printable(original)
+  const { command, result, headline, details, warnings = [], cases, nextSteps } = printable(original)
   return [
     workflowCommandOf({
       level: levels[result],
@@ -118,6 +122,11 @@ const github = (original: CiResult): string => {
       .filter((one) => one.result === 'failed')
       .slice(0, maxFailures)
       .map((one) => workflowCommandOf({ level: 'error', title: handlerKey(one), message: one.message })),
+    ...warnings
+      .slice(0, maxFailures)
+      .map((message) =>
+        workflowCommandOf({ level: 'warning', title: `restate-preflight ${command}`, message }),
+      ),
   ]
     .map((line) => `${line}\n`)
     .join('')
@@ -128,3 +137,8 @@ export const ciFormats = { junit, markdown, github } as const
 
 const failedFirst = (cases: readonly CiCase[]): readonly CiCase[] =>
   cases.toSorted((a, b) => Number(b.result === 'failed') - Number(a.result === 'failed'))
+
+const withWarnings = ({ warnings = [], details, ...rest }: CiResult): CiResult => ({
+  ...rest,
+  details: [...warnings.map((text) => `Warning: ${text}`), ...details],
+})

@@ -57,6 +57,9 @@ const screenOf = (page: Page, report: VerifyReport, hint: string): string => {
       ...beside(page, title(page, `${page.style[tone](glyph)} `, report.because), extentOf(report)),
       ...table(page, shown),
       ...(left === 0 ? [] : sentence(`… and ${counted(left, 'more handler')} (use -v to list them)`)),
+      ...(report.warnings ?? [])
+        .flatMap(({ message }) => sentence(`Warning: ${message}`))
+        .map(page.style.warning),
       ...report.notes.flatMap(sentence),
       ...mainStepsBlock(page, report.nextSteps, 2),
     ],
@@ -70,6 +73,7 @@ export const verifyForCi = (report: VerifyReport): CiResult => ({
   result: report.result,
   headline: [report.because, extentOf(report)].filter((part) => part !== '').join(', '),
   details: [...subjectOf(report), ...report.notes],
+  warnings: report.warnings?.map(({ message }) => message),
   cases: report.handlers.map(({ service, handler, result, before, after, error }) => ({
     service,
     handler,

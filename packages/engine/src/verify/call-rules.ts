@@ -1,6 +1,6 @@
 /** The rules about the calls of a release. `judge-release.ts` has their order. */
 import { agree, counted, preflight } from '@restate-preflight/core'
-import type { ReleaseRule } from './evidence.ts'
+import type { ReleaseEvidence, ReleaseRule } from './evidence.ts'
 import { doesNotWork, doesWorse, targetsOf } from './release-words.ts'
 import { overlapCallsOf } from './rollout.ts'
 import { failed, inconclusive, sameRelease } from './rulings.ts'
@@ -35,7 +35,19 @@ export const movedCallsFailAgain: ReleaseRule = (evidence) => {
 export const fewCallsSucceed: ReleaseRule = (evidence) => {
   const unproven = evidence.verdicts.filter(({ doubt }) => doubt?.because === 'few-succeed')
   if (unproven.length === 0) return undefined
-  return inconclusive(evidence, 'undecided', `too few calls to ${targetsOf(unproven)} have succeeded`)
+  return inconclusive(
+    evidence,
+    'undecided',
+    `too few calls to ${targetsOf(unproven)} have succeeded`,
+    ...stepsForRefusals(evidence),
+  )
+}
+
+export const queueIsInherited: ReleaseRule = (evidence) => {
+  const queued = evidence.verdicts.filter(({ rule }) => rule === 'inherited-queue')
+  if (queued.length === 0) return undefined
+  const because = `calls to ${targetsOf(queued)} wait behind a queue from before the release`
+  return inconclusive(evidence, 'undecided', because)
 }
 
 export const handlerMayDoWorse: ReleaseRule = (evidence) => {
@@ -43,7 +55,7 @@ export const handlerMayDoWorse: ReleaseRule = (evidence) => {
   const undecided = handlers.filter(({ result }) => result === 'undecided')
   if (!undecided.some(({ error }) => error !== null || provenCalls >= minCalls)) return undefined
   const because = `${targetsOf(undecided)} may do worse, but there are too few calls to be sure`
-  return inconclusive(evidence, 'undecided', because)
+  return inconclusive(evidence, 'undecided', because, ...stepsForRefusals(evidence))
 }
 
 export const firstCallsAreOpen: ReleaseRule = (evidence) => {
@@ -91,3 +103,10 @@ export const callsAreTooFew: ReleaseRule = (evidence) => {
     ...(isSuperseded ? [] : ['To let verify run a smoke test, add it at the end: -- ./smoke-test']),
   )
 }
+
+const stepsForRefusals = ({ verdicts }: ReleaseEvidence): readonly string[] =>
+  verdicts.some(({ doubt, results }) => doubt?.groups.some((group) => results.get(group) === 'refused'))
+    ? [
+        'If a 4xx code is intended, add it to the `codes` of its handler under `outages` in the configuration.',
+      ]
+    : []

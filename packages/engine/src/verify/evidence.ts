@@ -1,9 +1,10 @@
 import { type ActionText, compareText, type Snapshot } from '@restate-preflight/core'
 import { handlerKey, type HandlerVerdict, handlerVerdicts } from '@restate-preflight/core/host'
-import type { Instant } from '@restate-preflight/core/model'
+import type { CallGroup } from '@restate-preflight/core/model'
 import { findDowntime } from './downtime.ts'
 import { codeOf, type ServiceRelease } from './release.ts'
 import { ownCallsOf } from './rollout.ts'
+import { intendedRefusals, type SmokeState } from './smoke-calls.ts'
 import { verifiedHandler } from './verified-handler.ts'
 import type { Downtime, VerifiedHandler, VerifyReport } from './verify-report.ts'
 
@@ -18,20 +19,13 @@ export interface Watch {
   readonly smoke?: SmokeState | undefined
 }
 
-/** How far the smoke test has come. The times are those of the server, at the reads before and after the command. */
-export interface SmokeState {
-  readonly program: string
-  readonly startedAt?: Instant | undefined
-  readonly endedAt?: Instant | undefined
-  /** Missing until the command has ended by itself. */
-  readonly exitCode?: number | undefined
-}
-
 /** All that the rules see of one read. */
 export interface ReleaseEvidence extends Watch {
   readonly snapshot: Snapshot
   readonly release: ServiceRelease
   readonly verdicts: readonly HandlerVerdict[]
+  /** The refusals that the smoke test has asked for. */
+  readonly intended: readonly CallGroup[]
   readonly downtime: Downtime | undefined
   /** The verdicts as the report shows them, in the same order. */
   readonly handlers: readonly VerifiedHandler[]
@@ -57,12 +51,16 @@ export type ReleaseRule = (evidence: ReleaseEvidence) => Ruling | undefined
 /** Judges each handler of the release. */
 export const evidenceOf = (snapshot: Snapshot, release: ServiceRelease, watch: Watch): ReleaseEvidence => {
   const judge = (calls: Snapshot) =>
-    handlerVerdicts(calls, codeOf(release, watch.forSeconds)).toSorted((a, b) =>
+    handlerVerdicts(calls, codeOf(release, watch.forSeconds, watch.aloneSeconds)).toSorted((a, b) =>
       compareText(handlerKey(a), handlerKey(b)),
     )
   const whole = judge(snapshot)
   const start = findDowntime(snapshot, release, whole, watch)
-  const verdicts = start === undefined ? whole : judge(start.snapshot)
+  const judged = start === undefined ? whole : judge(start.snapshot)
+  const intendedOf = (own: HandlerVerdict) => intendedRefusals(own, { ...watch, snapshot })
+  const verdicts = judged.map((own): HandlerVerdict =>
+    intendedOf(own).length > 0 ? { ...own, rule: 'as-usual', doubt: undefined } : own,
+  )
   const services = new Map(release.services.map((one) => [one.name, one]))
   const handlers = verdicts.map((own) => verifiedHandler(own, services.get(own.service) ?? {}, snapshot))
   return {
@@ -70,6 +68,7 @@ export const evidenceOf = (snapshot: Snapshot, release: ServiceRelease, watch: W
     snapshot,
     release,
     verdicts,
+    intended: judged.flatMap(intendedOf),
     downtime: start?.downtime,
     handlers,
     settledCalls: handlers.reduce((sum, { after }) => sum + after.calls - (after.open ?? 0), 0),

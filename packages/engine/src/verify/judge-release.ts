@@ -18,11 +18,13 @@ import {
   handlerMayDoWorse,
   movedCallsFailAgain,
   oldCodeMayAnswer,
+  queueIsInherited,
 } from './call-rules.ts'
 import { calledServiceFails, stepFails } from './effect-rules.ts'
 import { evidenceOf, type ReleaseEvidence, type ReleaseRule, type Ruling, type Watch } from './evidence.ts'
 import { inheritanceIn } from './inheritance.ts'
 import { passed } from './pass.ts'
+import { rateWarnings } from './rate-changes.ts'
 import { rateHint } from './rate.ts'
 import { notesOn, unseenNotes } from './release-words.ts'
 import type { ServiceRelease } from './release.ts'
@@ -39,7 +41,16 @@ import type { VerifyReport } from './verify-report.ts'
 /** What one read shows about a release. */
 export interface ReleaseResult extends Pick<
   VerifyReport,
-  'result' | 'rule' | 'because' | 'calls' | 'handlers' | 'notes' | 'nextSteps' | 'error' | 'downtime'
+  | 'result'
+  | 'rule'
+  | 'because'
+  | 'calls'
+  | 'handlers'
+  | 'notes'
+  | 'nextSteps'
+  | 'error'
+  | 'downtime'
+  | 'warnings'
 > {
   /** What a further read could bring, as a clause after "because"; null if the result is final. */
   readonly waitsFor: string | null
@@ -70,6 +81,7 @@ const rules: readonly ReleaseRule[] = [
   onlySlowFirstCalls,
   movedCallsFailAgain,
   fewCallsSucceed,
+  queueIsInherited,
   smokeCallsAreOpen,
   handlerMayDoWorse,
   calledServiceFails,
@@ -163,6 +175,7 @@ const resultOf = (
   }
   if (ruling.result === 'failed')
     return { ...seen, notes: [...notes, ...common], nextSteps: steps.map(toAction) }
+  const warnings = rateWarnings(evidence)
   return {
     ...seen,
     notes: [
@@ -173,5 +186,6 @@ const resultOf = (
     ],
     nextSteps: [...inheritance.steps, ...steps].map(toAction),
     hint: rateHint(evidence),
+    ...(warnings.length > 0 && { warnings }),
   }
 }

@@ -1,6 +1,14 @@
-import { counted, facts, preflight, valueOf } from '@restate-preflight/core'
+import { agree, counted, facts, list, preflight, valueOf } from '@restate-preflight/core'
 import { operatorResourceOf } from '@restate-preflight/core/helpers'
-import { thresholds } from '@restate-preflight/core/host'
+import {
+  countOf,
+  elapsed,
+  handlerKey,
+  type HandlerVerdict,
+  isOpen,
+  thresholds,
+} from '@restate-preflight/core/host'
+import { handlerNames } from '../can-i/deployments/calls-text.ts'
 import type { ReleaseEvidence, Ruling } from './evidence.ts'
 import { awaitedByPass } from './patience.ts'
 import { namesOf } from './release-words.ts'
@@ -28,6 +36,8 @@ export const passed = (evidence: ReleaseEvidence): Ruling => {
             `The result rests on only ${counted(provenCalls, 'call')}, so it can miss a fault that affects some calls.`,
           ]
         : []),
+      ...refusalNotes(evidence),
+      ...evidence.verdicts.flatMap((own) => timerNotes(own, evidence)),
       ...(staleAge === null ? rolloutNotes(snapshot, release, verdicts, aloneSeconds) : []),
     ],
     steps: [
@@ -50,4 +60,24 @@ const claimOf = ({ smoke, handlers, release }: ReleaseEvidence): readonly [rule:
   return handlers.some(({ before, after }) => (before?.calls ?? 0) > 0 && after.calls > 0)
     ? ['no-worse', `does no worse than ${namesOf(release).earlier}`]
     : ['works', 'works']
+}
+
+const refusalNotes = ({ intended }: ReleaseEvidence): readonly string[] => {
+  if (intended.length === 0) return []
+  const codes = list([...new Set(intended.map(({ error }) => String(error?.status)))])
+  return [
+    `${counted(countOf(intended), 'call')} to ${handlerNames(intended)} ended with ${codes} during the smoke test. The test succeeded, so this counts as intended.`,
+  ]
+}
+
+const timerNotes = (own: HandlerVerdict, { forSeconds }: ReleaseEvidence): readonly string[] => {
+  const asleep = own.groups.filter(
+    (group) =>
+      isOpen(group) && group.started[0] <= own.releaseSeconds && (group.timerSeconds ?? 0) > forSeconds,
+  )
+  if (asleep.length === 0) return []
+  const [count, seconds] = [countOf(asleep), Math.max(...asleep.map(({ timerSeconds = 0 }) => timerSeconds))]
+  return [
+    `${counted(count, 'call')} to ${handlerKey(own)} ${agree(count, 'waits', 'wait')} for a timer of ${elapsed(seconds * 1_000)}. The code after it was not verified.`,
+  ]
 }

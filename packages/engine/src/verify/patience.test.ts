@@ -89,3 +89,77 @@ it.for([
   const all = [old(30), calls(1, [0, 1], how), calls(successes, [0, successes])]
   expect(await watched(all, { minCalls: 3 })).toMatchObject({ exitCode })
 })
+
+it.for([
+  ['throws', retry, { exitCode: 1 }],
+  ['works', {}, { exitCode: 0, seconds: 37 }],
+] as const)('waits for a handler that is called every 40 s, and %s', async ([, how, expected]) => {
+  const reasons: string[] = []
+  const all = [busy, calls(5, [-185, 15]), calls(3, [15, 135], how)]
+  expect(await watched(all, { onProgress: ({ because }) => reasons.push(because) })).toMatchObject(expected)
+  expect(reasons).toContain('Cart/add will probably be called soon')
+})
+
+it.for([
+  ['every five minutes', calls(5, [-1_500, 0])],
+  ['by two smoke tests', [...calls(3, [-200, -199]), ...calls(3, [-80, -79])]],
+  ['until ten minutes ago', calls(20, [-800, -600])],
+] as const)('neither waits for a handler nor warns if it was called %s', async ([, earlier]) => {
+  const { exitCode, seconds, warnings } = await watched([busy, earlier])
+  expect([exitCode, seconds, warnings]).toEqual([0, 5, undefined])
+})
+
+it.for([
+  ['stop', old(600), [], ['Calls to Cart/add have stopped: 60 → 0 calls a minute.']],
+  [
+    'multiply',
+    old(120),
+    calls(600, [0, 30]),
+    ['Calls to Cart/add have multiplied: 12 → 1200 calls a minute.'],
+  ],
+  ['double', old(600), calls(300, [0, 150]), undefined],
+  [
+    'come in bursts',
+    [],
+    [-190, -130, -70, -10, 50].flatMap((from) => calls(30, [from, from + 1])),
+    undefined,
+  ],
+] as const)('passes, and compares the rates of calls that %s', async ([, before, after, expected]) => {
+  const { exitCode, warnings } = await watched([busy, before, after])
+  expect([exitCode, warnings?.map(({ message }) => message)]).toEqual([0, expected])
+})
+
+it('warns if the release no longer calls another service', async () => {
+  const mail = old(600, { service: 'Mail', handler: 'send', shows: { caller: 'Cart' } })
+  expect((await watched([old(600), steady(), mail])).warnings).toMatchObject([
+    { service: 'Mail', change: 'stopped', perMinute: { before: 60, after: 0 } },
+  ])
+})
+
+it.for([
+  ['as before', 1, 0],
+  ['six times as often', 6, 3],
+] as const)('judges calls that outlast the run %s', async ([, long, exitCode]) => {
+  const mix = (share: number) => (index: number) => ({
+    ...wait,
+    takes: index % 20 < share ? 56 : index % 2 ? 2 : 20,
+  })
+  const all = [calls(20, [-100, -99], mix(1)), calls(20, [0, 1], mix(long))]
+  expect(await watched(all, { forMs: 40_000 })).toMatchObject({ exitCode })
+})
+
+it.for([
+  [6, 0],
+  [30, 1],
+] as const)(
+  'compares 6 with %i refusals of 60 workflows, of which the others reach their wait later',
+  async ([refused, exitCode]) => {
+    const batch = (count: number, from: number) => {
+      const waiting: Behavior = { ...wait, shows: { changed: [7 - from, 6 - from] } }
+      return calls(60, [from, from + 1], (index) => ((index * count) % 60 < count ? invalid : waiting))
+    }
+    expect(await watched([batch(6, -100), batch(refused, 0)], { from: 10, forMs: 0 })).toMatchObject({
+      exitCode,
+    })
+  },
+)

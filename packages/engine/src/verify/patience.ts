@@ -11,6 +11,7 @@ import {
   thresholds,
 } from '@restate-preflight/core/host'
 import type { ReleaseEvidence } from './evidence.ts'
+import { rhythmOf } from './rate-changes.ts'
 import { targetsOf } from './release-words.ts'
 import { ownCallsOf, registeredSecondsOf } from './rollout.ts'
 
@@ -29,7 +30,9 @@ export const awaitedByPass = (evidence: ReleaseEvidence): string | null => {
   if (rare.length > 0) return `${targetsOf(rare)} ${agree(rare.length, 'has', 'have')} had few calls`
   if (open.length > 0) return `the first calls to ${targetsOf(open)} have not ended`
   if (erring.length > 0) return `a rise of the usual errors of ${targetsOf(erring)} is not ruled out`
-  return due.length > 0 ? `a scheduled call to ${targetsOf(due)} is due` : null
+  if (due.length > 0) return `a scheduled call to ${targetsOf(due)} is due`
+  const likely = those(isLikelyCalled)
+  return likely.length > 0 ? `${targetsOf(likely)} will probably be called soon` : null
 }
 
 /** For how long calls have been able to pass the release. */
@@ -52,6 +55,14 @@ const expectsMoreCalls = (own: HandlerVerdict, evidence: ReleaseEvidence): boole
     expected >= limits.calls &&
     ownCallsOf(own, aloneSeconds) < wanted
   )
+}
+
+/** A handler that was called regularly gets the time for one call, until its calls have clearly stopped. A smoke test chooses its own. */
+const isLikelyCalled = (own: HandlerVerdict, evidence: ReleaseEvidence): boolean => {
+  const { smoke, isSuperseded, aloneSeconds, forSeconds } = evidence
+  if (smoke !== undefined || isSuperseded || ownCallsOf(own, aloneSeconds) > 0) return false
+  const { gapSeconds = Infinity } = rhythmOf(own.groups, own.releaseSeconds, forSeconds) ?? {}
+  return gapSeconds < forSeconds && watchedSeconds(own, evidence) < thresholds.missedCalls * gapSeconds
 }
 
 /** The calls of those 20 s are followed until they end or are late. */

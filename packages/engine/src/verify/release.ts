@@ -71,10 +71,11 @@ export const hasFixedAddress = (release: ServiceRelease, verdicts: readonly Hand
 export const codeOf = (
   { deployment: { id, createdAt }, since = createdAt, services }: ServiceRelease,
   watchSeconds: number,
+  aloneSeconds: number,
 ): ReadonlyMap<string, CodeUnderTest> =>
   new Map(
     services.map(({ name, later }) => [
       name,
-      { since, until: later?.createdAt, deployments: [id], watchSeconds },
+      { since, until: later?.createdAt, deployments: [id], watchSeconds, aloneSeconds },
     ]),
   )

@@ -1,11 +1,11 @@
 /** The rules about the smoke test. `judge-release.ts` has their order. */
 import { agree, counted } from '@restate-preflight/core'
 import { countOf, type HandlerVerdict } from '@restate-preflight/core/host'
-import type { CallGroup, Instant } from '@restate-preflight/core/model'
+import type { CallGroup } from '@restate-preflight/core/model'
 import type { ReleaseEvidence, ReleaseRule } from './evidence.ts'
 import { namesOf, targetsOf } from './release-words.ts'
-import { serverTimeOf } from './rollout.ts'
 import { failed, inconclusive } from './rulings.ts'
+import { smokeGroupsOf } from './smoke-calls.ts'
 
 export const smokeTestFailed: ReleaseRule = (evidence) => {
   const { smoke, release, verdicts } = evidence
@@ -65,13 +65,3 @@ export const smokeCallsAreOpen: ReleaseRule = (evidence) => {
 /** The calls that began during the smoke test. Restate does not show which client made them. */
 export const smokeCallsOf = (evidence: ReleaseEvidence): number =>
   countOf(evidence.verdicts.flatMap((own) => smokeGroupsOf(own, evidence)))
-
-const smokeGroupsOf = (
-  { groups }: HandlerVerdict,
-  { smoke, snapshot }: ReleaseEvidence,
-): readonly CallGroup[] => {
-  if (smoke?.startedAt === undefined) return []
-  const ageOf = (time: Instant): number => (Date.parse(serverTimeOf(snapshot)) - Date.parse(time)) / 1_000
-  const [start, end] = [ageOf(smoke.startedAt), smoke.endedAt === undefined ? 0 : ageOf(smoke.endedAt)]
-  return groups.filter(({ started: [oldest, newest] }) => newest <= start && oldest >= end)
-}

@@ -124,6 +124,44 @@ describe('a smoke test', () => {
     })
   })
 
+  const invalid = { error: '[400] invalid' }
+
+  it('passes at once if it expects a 400', async () => {
+    const { exitCode, notes, run } = await smoked({
+      makes: [{}, {}, invalid],
+      traffic: calls(100, [-200, -100]),
+    })
+    expect(exitCode).toBe(0)
+    expect(notes).toContainEqual(having('1 call to Cart/add ended with 400'))
+    expect(run.durationMs).toBeLessThan(10_000)
+  })
+
+  it.each<[string, Script]>([
+    ['a server error', { makes: [{}, {}, { error: '[500] no price' }] }],
+    ['a handler without a success', { makes: [{ handler: 'view' }, invalid] }],
+    [
+      'the refusals of other clients',
+      { traffic: [...old(600), ...fresh(60, (index) => (index % 8 ? {} : invalid))] },
+    ],
+  ])('does not excuse %s', async (_, script) => {
+    expect(await smoked({ traffic: old(100), ...script })).toMatchObject({ exitCode: 3 })
+  })
+
+  it('does not wait for a long timer that earlier calls had too', async () => {
+    const sleeper = { open: 'waiting', takes: 86_400, shows: { timerSeconds: 86_400 } } as const
+    const makes = [sleeper, {}]
+    expect(await smoked({ makes, traffic: old(100, (index) => (index % 20 ? {} : sleeper)) })).toMatchObject({
+      exitCode: 0,
+      notes: expect.arrayContaining([having('1 call to Cart/add waits for a timer of')]),
+    })
+    expect(await smoked({ makes, traffic: old(100) })).toMatchObject({ exitCode: 3 })
+  })
+
+  it('does not wait for a rare handler that it has not called', async () => {
+    const { exitCode, run } = await smoked({ traffic: old(15, { handler: 'view' }) })
+    expect([exitCode, run.durationMs < 10_000]).toEqual([0, true])
+  })
+
   it('passes although steady traffic always has an open call', async () => {
     expect(await smoked({ traffic: calls(800, [-600, 200], { takes: 1.5 }) })).toMatchObject({ exitCode: 0 })
   })

@@ -37,6 +37,8 @@ export interface VerifyReport {
   readonly handlers: readonly VerifiedHandler[]
   /** What was not seen, and why. */
   readonly notes: readonly string[]
+  /** Changes that can be intended, and do not affect the exit code. Missing if there are none, or if the release has failed. */
+  readonly warnings?: readonly RateWarning[]
   readonly nextSteps: readonly Action[]
   /** Why something could not be read; null otherwise. */
   readonly error: ErrorRecord | null
@@ -44,6 +46,16 @@ export interface VerifyReport {
   readonly downtime?: Downtime
   /** Missing without a command after `--`. */
   readonly smokeTest?: SmokeTestRun
+}
+
+/** The calls of a handler have stopped or multiplied with the release. For another service, only the calls from the release count. */
+export interface RateWarning {
+  readonly service: string
+  readonly handler: string
+  readonly change: 'stopped' | 'multiplied'
+  readonly perMinute: { readonly before: number; readonly after: number }
+  /** A sentence with both rates. */
+  readonly message: string
 }
 
 /** The time from the first call that waited for a deployment to its first answer. */

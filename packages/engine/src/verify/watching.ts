@@ -3,11 +3,11 @@ import { type Decide, done } from '../drive/decide.ts'
 import type { TimedRead } from '../drive/timeline.ts'
 import { fullRequest } from '../run/decide/requests.ts'
 import { everyRunReads } from '../source.ts'
-import type { SmokeState } from './evidence.ts'
 import type { VerifyProgress } from './find-release.ts'
 import { judgeRelease, type ReleaseResult, verifyFacts } from './judge-release.ts'
 import { releaseOf, type ServiceRelease } from './release.ts'
 import { serverTimeOf } from './rollout.ts'
+import type { SmokeState } from './smoke-calls.ts'
 
 /** What is kept from one read to the next. */
 export interface Kept {
