@@ -83,7 +83,11 @@ const requestFor = (question: DeploymentQuestion) =>
     facts.subscriptions,
     facts.invocations,
     ...(question.step === 'register'
-      ? [facts.outcomes, ...neededFacts(checksOfRegistry(question.checks).map(({ check }) => check))]
+      ? [
+          facts.outcomes,
+          facts.settings,
+          ...neededFacts(checksOfRegistry(question.checks).map(({ check }) => check)),
+        ]
       : []),
   ])
 

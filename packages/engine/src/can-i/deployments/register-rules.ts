@@ -14,6 +14,7 @@ import { killedCalls } from './retries.ts'
 import { type DeploymentRule, type Objection, unreadObjection } from './ruling.ts'
 import { lostSettings } from './settings.ts'
 import { callerName, callersText, together } from './uses.ts'
+import { registryFull } from './registry-size.ts'
 
 type Objections = DeploymentRule<RegisterSituation>['objections']
 
@@ -204,6 +205,7 @@ export const registerRules: readonly DeploymentRule<RegisterSituation>[] = [
   { name: 'option-unsupported', answer: 'no', objections: idTokenIgnored },
   { name: 'endpoint-unreachable', answer: 'no', objections: endpointUnreachable },
   { name: 'restate-refuses', answer: 'no', objections: restateRefuses },
+  { name: 'registry-full', answer: 'no', objections: registryFull },
   { name: 'rollback-has-no-effect', answer: 'no', objections: rollbackHasNoEffect },
   { name: 'replay-fails', answer: 'no', objections: replayFails },
   { name: 'code-changed', answer: 'no', objections: codeChanged },

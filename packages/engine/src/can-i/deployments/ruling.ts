@@ -16,6 +16,7 @@ export const consequenceKinds = [
   ...timeSettings,
   'changed-code',
   'no-effect',
+  'size',
   'check',
 ] as const
 

@@ -1,0 +1,33 @@
+import { facts, preflight, valueOf, valuesOf } from '@restate-preflight/core'
+import { bytesText, metadataSizeLimit } from '@restate-preflight/core/helpers'
+import type { RegisterSituation } from './register-situation.ts'
+import type { Objection } from './ruling.ts'
+
+/** Source: `METADATA_SIZE_HARD_LIMIT` in Restate. */
+const usableShare = 0.95
+/** What Restate stores of a deployment besides its manifest. */
+const overheadBytes = 1_000
+
+/** A dry run stores nothing, so it succeeds with a full registry. Only the nodes report the size and the limit. */
+export const registryFull = ({ snapshot, manifest, known }: RegisterSituation): readonly Objection[] => {
+  const bytes = valueOf(snapshot, facts.stored, 'schema_registry')?.bytes
+  const limit = metadataSizeLimit(valuesOf(snapshot, facts.settings).values())
+  if (bytes === undefined || limit === null || manifest === undefined || known !== undefined) return []
+  const [added, usable] = [JSON.stringify(manifest).length + overheadBytes, Math.floor(usableShare * limit)]
+  if (bytes + added < usable) return []
+  return [
+    {
+      reason: 'the registry has no room for this deployment',
+      details: [
+        `It has ${bytesText(bytes)}, this version adds about ${bytesText(added)}, and Restate stores at most ${bytesText(usable)}.`,
+      ],
+      consequence: 'size:registry',
+      steps: [
+        {
+          text: 'Remove unused deployments, or raise the limit. For the steps:',
+          command: preflight('explain', 'health/metadata-values-fit'),
+        },
+      ],
+    },
+  ]
+}
