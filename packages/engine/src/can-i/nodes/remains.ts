@@ -25,6 +25,8 @@ interface Remains {
   readonly unread: number
   /** Whether records have to be deleted, which requires snapshots. */
   readonly hasRecords: boolean
+  /** The first of the steps, after which no quorum counts on the nodes. They need no snapshots. */
+  readonly handOver: readonly ActionDraft[]
   readonly nextSteps: readonly ActionDraft[]
 }
 
@@ -66,8 +68,42 @@ export const remainsOn = (
   const needsForce = writable.some(({ roles }) => !roles.includes('log-server'))
   const frozen = partitions.filter((id) => freezeReason(epochs.get(id)?.placementPolicy ?? null) !== null)
   const hasRecords = written.length + older.length + onOneNode.length > 0
+  const handOver = neededSteps([
+    [
+      active.length > 0,
+      'Move the partitions to other nodes:',
+      restatectl('nodes', 'set-worker-state', '--nodes', idsOf(active), '--worker-state', 'draining'),
+    ],
+    [
+      writable.length > 0,
+      'Write new records to other nodes:',
+      // A node that lost the role keeps its state.
+      restatectl(
+        'nodes',
+        'set-storage-state',
+        '--nodes',
+        idsOf(writable),
+        '--storage-state',
+        'read-only',
+        ...(needsForce ? ['--force'] : []),
+      ),
+      { dangerous: needsForce },
+    ],
+    // Restate does not do this on its own if the new segment would have fewer log servers.
+    [
+      written.length > 0,
+      'Create new log segments, because some logs otherwise keep their log servers:',
+      restatectl('logs', 'reconfigure', '--log-id', rangeOf(written)),
+    ],
+    [
+      voting.length > 0,
+      'Remove it from the metadata store:',
+      restatectl('metadata-server', 'remove-node', voting.join(',')),
+    ],
+  ])
   return {
     hasRecords,
+    handOver,
     blockers: [
       ...found(
         'partitions',
@@ -89,60 +125,32 @@ export const remainsOn = (
       reason: `${list(own.map(({ id }) => nameOf(id)))} ${blocker.reason}`,
     })),
     unread: table.partitions.filter(({ id }) => !epochs.has(String(id))).length,
-    nextSteps: neededSteps([
-      [
-        active.length > 0,
-        'Move the partitions to other nodes:',
-        restatectl('nodes', 'set-worker-state', '--nodes', idsOf(active), '--worker-state', 'draining'),
-      ],
-      [
-        writable.length > 0,
-        'Write new records to other nodes:',
-        // A node that lost the role keeps its state.
-        restatectl(
-          'nodes',
-          'set-storage-state',
-          '--nodes',
-          idsOf(writable),
-          '--storage-state',
-          'read-only',
-          ...(needsForce ? ['--force'] : []),
-        ),
-        { dangerous: needsForce },
-      ],
-      // Restate does not do this on its own if the new segment would have fewer log servers.
-      [
-        written.length > 0,
-        'Create new log segments, because some logs otherwise keep their log servers:',
-        restatectl('logs', 'reconfigure', '--log-id', rangeOf(written)),
-      ],
-      [
-        voting.length > 0,
-        'Remove it from the metadata store:',
-        restatectl('metadata-server', 'remove-node', voting.join(',')),
-      ],
-      [
-        onOneNode.length > 0,
-        'See how to replicate the logs:',
-        preflight('explain', 'provisioning/log-provider-replicated'),
-      ],
-      [
-        frozen.length > 0,
-        'Unfreeze the placement of these partitions, because Restate does not move them otherwise:',
-        restatectl('partitions', 'placement', 'unfreeze', ...frozen),
-      ],
-      [
-        partitions.length > 0,
-        'Wait until the partitions have moved:',
-        preflight('wait', '--for', 'consistency/replicas-settled'),
-      ],
-      [
-        hasRecords,
-        'Create snapshots of all partitions, and delete the older records. This requires a snapshot repository (`worker.snapshots.destination`):',
-        restatectl('snapshots', 'create', '--trim-log'),
-        { dangerous: true },
-      ],
-    ]),
+    nextSteps: [
+      ...handOver,
+      ...neededSteps([
+        [
+          onOneNode.length > 0,
+          'See how to replicate the logs:',
+          preflight('explain', 'provisioning/log-provider-replicated'),
+        ],
+        [
+          frozen.length > 0,
+          'Unfreeze the placement of these partitions, because Restate does not move them otherwise:',
+          restatectl('partitions', 'placement', 'unfreeze', ...frozen),
+        ],
+        [
+          partitions.length > 0,
+          'Wait until the partitions have moved:',
+          preflight('wait', '--for', 'consistency/replicas-settled'),
+        ],
+        [
+          hasRecords,
+          'Create snapshots of all partitions, and delete the older records. This requires a snapshot repository (`worker.snapshots.destination`):',
+          restatectl('snapshots', 'create', '--trim-log'),
+          { dangerous: true },
+        ],
+      ]),
+    ],
   }
 }
 

@@ -77,6 +77,21 @@ describe('can-i remove', () => {
     })
   })
 
+  it('takes a dead node out of the quorums before its workers restart for snapshots', () => {
+    const builder = clusterBuilder({ nodes: 4 }).down('N3')
+    for (const node of ['N1', 'N2', 'N4'])
+      builder.set(facts.settings, { 'worker.snapshots.destination': null }, node)
+    expect(
+      remove(builder, [3])
+        .nextSteps.map(({ command }) => command)
+        .slice(-3),
+    ).toEqual([
+      'restatectl logs reconfigure --log-id 0-3',
+      'restatectl metadata-server remove-node N3',
+      'restate-preflight can-i remove n3',
+    ])
+  })
+
   it('does not give up the quorum of the metadata store', () => {
     const { answer, because, nextSteps } = remove(clusterBuilder().down('N3'), [2])
     expect({ answer, because }).toEqual({

@@ -71,16 +71,24 @@ export const snapshotsMissing = (situation: Modelled): Judged | null => {
 }
 
 /** With a node down, the other nodes may be unable to restart. */
-const stepsBeforeRestarts = ({ parts }: Modelled, restarted: readonly number[]): readonly Action[] => {
+const stepsBeforeRestarts = (
+  { parts, snapshot, question }: Modelled,
+  restarted: readonly number[],
+): readonly Action[] => {
   const down = parts.configuration.nodes
     .map(({ id }) => nodeKey(id))
     .filter((key) => isDown(parts.identOf(key)))
   const components = componentsOf(parts)
   if (down.length === 0 || restarted.every((id) => without(components, new Set([id])).answer === 'yes'))
     return []
+  const isReplaced =
+    new Set(down).isSubsetOf(new Set([...question.nodes].map(nodeKey))) &&
+    fewNodesLeft(parts, question.nodes).length === 0
+  if (isReplaced)
+    return withoutDanger(remainsOn(parts, question.nodes).handOver, cautionFor(snapshot)).map(toAction)
   return [
     toAction({
-      text: `Before the next step, bring ${list(down.map(parts.nameOf))} back, or add a node with the same roles. Until then, restarting a worker stops calls. If a node does not start, see:`,
+      text: `Before the next step, bring ${list(down.map(parts.nameOf))} back, or add a node with the same roles and ask again. Until then, restarting a worker stops calls. If a node does not start, see:`,
       command: preflight('explain', 'health/node-alive'),
     }),
   ]
