@@ -132,6 +132,9 @@ describe.skipIf(etcd.skip)('metadata that was migrated to etcd', () => {
     // This is what --metadata-migration-mode does.
     for (const { name } of cluster.nodes)
       await restart(name, { env: { RESTATE_ROLES: '["admin","metadata-server"]' } })
+    await expect
+      .poll(() => screen(cluster, 'check'), eventually)
+      .toMatch(/without\s+the\s+.*worker[^]*--metadata-migration-mode/)
     await writeFile(
       fixture('etcd.toml'),
       `[metadata-client]\ntype = "etcd"\naddresses = ["${store.address}"]`,
@@ -145,6 +148,8 @@ describe.skipIf(etcd.skip)('metadata that was migrated to etcd', () => {
       for (const args of [['check'], ['status'], ['can-i', 'stop', 'n2']])
         expect(await screen(cluster, ...args)).not.toMatch(/Raft|store has no quorum|stop the metadata store/)
       expect(await screen(cluster, 'status')).toContain('stored outside of the cluster')
+      expect(await screen(cluster, 'status', '--metadata')).toMatch(/n1 \S+ +client/)
+      expect((await screen(cluster, 'check')).includes('`metadata-client`')).toBe(!names.includes('n3'))
     }
   })
 })

@@ -27,3 +27,8 @@ export const hasNoReplicas = ofPartition('consistency/replica-set-complete')
 
 export const adminViewsDiffer: Cause = { check: 'consistency/admin-views-agree', target: clusterTarget }
 export const metadataHasNoQuorum: Cause = { check: 'health/metadata-quorum', target: clusterTarget }
+/** The partition table is the last value that provisioning writes. */
+export const metadataIsIncomplete: Cause = {
+  check: 'provisioning/provisioning-complete',
+  target: { kind: 'metadata-key', id: 'partition_table' },
+}

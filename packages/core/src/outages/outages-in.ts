@@ -58,6 +58,7 @@ const withoutCluster = (state: ClusterState, executesCalls: boolean): readonly C
     case 'unprovisioned':
       return outage('unprovisioned', 'the cluster is not provisioned yet')
     case 'provisioning':
+      return executesCalls ? [] : outage('starting', 'the metadata of the cluster is incomplete')
     case 'forming':
     case 'bootstrapping':
       return executesCalls ? [] : outage('starting', 'the cluster is still starting')

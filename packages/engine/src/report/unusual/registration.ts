@@ -56,6 +56,22 @@ export const unregisteredChanges = ({ snapshot, nodes, nameOf }: ClueSearch): re
     ].map((details) => ({ details }))
   })
 
+/** After a migration, a node with its old settings exits, and keeps the roles that it has registered for the migration. */
+export const leftInOldStore = ({ finding, snapshot, nodes, nameOf }: ClueSearch): readonly Clue[] => {
+  const hasMovedOut = valueOf(snapshot, facts.nodesConfiguration)?.hasMovedOut === true
+  const left = nodes.filter(({ roles }) => roles.includes('metadata-server')).map(({ id }) => id)
+  if (!hasMovedOut || finding.message !== 'no-answer' || left.length === 0) return []
+  const names = listNodes(left, nameOf)
+  return [
+    {
+      details: `The other nodes use an external metadata store, but ${names} still ${agree(left.length, 'has', 'have')} the role metadata-server.`,
+      steps: [
+        `First give ${names} the \`metadata-client\` settings of the other nodes, and remove that role. A node with the old settings exits.`,
+      ],
+    },
+  ]
+}
+
 /** Restate's procedure stops a node after it was emptied, and before its entry is removed. */
 export const emptiedNodes = ({
   finding,

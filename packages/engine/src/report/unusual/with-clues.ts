@@ -2,7 +2,8 @@ import { facts, type Finding, nodeKey, nodeNames, valueOf } from '@restate-prefl
 import { toAction } from '@restate-preflight/core/host'
 import type { Clue, ClueSearch } from './clue.ts'
 import { failedDownloads, proxyToServices } from './failing-path.ts'
-import { emptiedNodes, sharedAddresses, unregisteredChanges } from './registration.ts'
+import { emptiedNodes, leftInOldStore, sharedAddresses, unregisteredChanges } from './registration.ts'
+import { weakNodes } from './weak-nodes.ts'
 
 /** Adds what is unusual about the nodes of a finding, or about the path that fails. It never changes whether a finding counts. */
 export const withClues = (
@@ -30,12 +31,13 @@ export const withClues = (
 const maxClues = 3
 
 const searchesByCheck = new Map<string, readonly ((search: ClueSearch) => readonly Clue[])[]>([
-  ['health/node-alive', [emptiedNodes, sharedAddresses, unregisteredChanges]],
+  ['health/node-alive', [emptiedNodes, leftInOldStore, sharedAddresses, unregisteredChanges]],
   ['health/advertised-address-reachable', [sharedAddresses, unregisteredChanges]],
   ['health/log-storage-intact', [unregisteredChanges]],
   ['health/roles-ready', [unregisteredChanges]],
   ['consistency/generation-current', [unregisteredChanges]],
   ['consistency/replicas-run', [failedDownloads]],
   ['health/partitions-not-blocked', [failedDownloads]],
+  ['services/calls-succeed', [weakNodes]],
   ['services/deployments-answer', [proxyToServices]],
 ])

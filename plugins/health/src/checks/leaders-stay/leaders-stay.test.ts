@@ -72,12 +72,16 @@ testCheck({ describe, it }, leadersStay, {
     {
       name: 'more elections than a restart explains',
       snapshot: afterRuns([-6, 2], [0, 13, 1]),
-      findings: [{ message: 'repeated-elections', targets: ['cluster'], data: { count: 9 } }],
+      findings: [
+        { message: 'repeated-elections', targets: ['cluster'], severity: 'medium', data: { count: 9 } },
+      ],
     },
     {
       name: 'elections all through the hour between two audits',
       snapshot: afterRuns([-60, 2], [0, 42]),
-      findings: [{ message: 'repeated-elections', targets: ['cluster'], data: { count: 40 } }],
+      findings: [
+        { message: 'repeated-elections', targets: ['cluster'], severity: 'medium', data: { count: 40 } },
+      ],
     },
     {
       name: 'more leader changes than usual',

@@ -71,7 +71,7 @@ testCheck({ describe, it }, membersSound, {
     { name: 'an idle cluster', snapshot: measured({ fsyncMs: idle, readMs: idle }) },
     {
       name: 'a snapshot of an earlier release',
-      snapshot: clusterBuilder().forget(facts.memberReads).build(),
+      snapshot: clusterBuilder().build(),
     },
   ],
 })

@@ -9,7 +9,13 @@ import {
   restatectl,
 } from '@restate-preflight/core'
 import { errorName, isGatewayFailure } from '@restate-preflight/core/helpers'
-import { addressIsWrong, metadataHasNoQuorum, processIsOutdated, storageIsLost } from '../../causes.ts'
+import {
+  addressIsWrong,
+  metadataHasNoQuorum,
+  metadataIsIncomplete,
+  processIsOutdated,
+  storageIsLost,
+} from '../../causes.ts'
 import { registrationOf } from '../../registration.ts'
 
 const start = { text: 'Start restate-server on {node}.', tasks: ['start'], on: '{node}' } as const
@@ -178,8 +184,11 @@ export const nodeAlive = defineCheck({
       const error = own.status === 'unavailable' ? own.error.message : 'no error'
       report('isolated', { node, because, error })
     } else if (state !== 'serving') {
-      // It cannot join without the metadata store.
-      const follows = lifecycle.state === 'metadata-unavailable' ? [metadataHasNoQuorum] : []
+      // It cannot join without the metadata store, nor start its roles without all of the metadata.
+      const follows = [
+        ...(lifecycle.state === 'metadata-unavailable' ? [metadataHasNoQuorum] : []),
+        ...(lifecycle.state === 'provisioning' ? [metadataIsIncomplete] : []),
+      ]
       report('not-alive', { node, state, because, ageSeconds }, { follows })
     } else {
       // If this read never reached the node, it may be isolated. health/metadata-path judges all other failures.

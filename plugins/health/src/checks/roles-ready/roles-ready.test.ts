@@ -30,6 +30,18 @@ testCheck({ describe, it }, rolesReady, {
   ],
   finds: [
     {
+      name: 'a node without a role that the metadata counts on',
+      snapshot: clusterBuilder().change(facts.nodesConfiguration, (own) => ({
+        ...own,
+        nodes: own.nodes.map((node) =>
+          node.id === 2 ? { ...node, roles: node.roles.filter((role) => role !== 'worker') } : node,
+        ),
+      })),
+      findings: [
+        { message: 'role-missing', targets: ['N2'], severity: 'medium', data: { role: ['worker'] } },
+      ],
+    },
+    {
       name: 'a worker that is starting',
       snapshot: withIdent(clusterBuilder(), 'N3', { workerStatus: 'starting-up' }),
       findings: [

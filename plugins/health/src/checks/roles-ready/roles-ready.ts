@@ -1,4 +1,4 @@
-import { defineCheck, facts, nodeKey } from '@restate-preflight/core'
+import { clusterSubject, defineCheck, facts, nodeKey } from '@restate-preflight/core'
 import type { Ident } from '@restate-preflight/core/model'
 import { registrationOf } from '../../registration.ts'
 import { answeredValue } from '../../silence.ts'
@@ -13,13 +13,30 @@ const statusOfRole: Readonly<Record<string, (ident: Ident) => string>> = {
 const statusOf = (role: string, ident: Ident): string => statusOfRole[role]?.(ident) ?? 'ready'
 const isReady = (status: string): boolean => ['ready', 'member', 'standby'].includes(status)
 
+const restoreRoles = {
+  text: 'If {role} {role|is|are} missing from `roles` in the configuration of {node}, add {role|it|them} again, and restart the node.',
+  tasks: ['configure'],
+  on: '{node}',
+} as const
+
+const endMigrationMode = {
+  text: 'If {node} {node|was|were} started with `--metadata-migration-mode`, which turns off these roles and the ingress, finish the migration, and restart {node|it|them} without that flag.',
+  tasks: ['restart'],
+  on: '{node}',
+} as const
+
 export const rolesReady = defineCheck({
   id: 'health/roles-ready',
   should: 'every role of an alive node is ready',
   tags: ['nodes'],
   per: 'node',
-  facts: { ident: facts.ident, configuration: facts.nodesConfiguration },
-  absence: { reported: ['ident'] },
+  facts: {
+    ident: facts.ident,
+    configuration: facts.nodesConfiguration,
+    epochs: facts.epoch,
+    logs: facts.logs,
+  },
+  absence: { reported: ['ident'], spared: ['epochs', 'logs'] },
   settleMs: 30_000,
   transitional: true,
   messages: {
@@ -35,6 +52,13 @@ export const rolesReady = defineCheck({
         },
         'If the role was removed from `roles` in the configuration, add it again, or move the data of the role to other nodes first.',
       ],
+    },
+    'role-missing': {
+      summary: '{node} {node|runs|run} without the {role} {role|role|roles}',
+      details: 'The metadata still places {work} there.',
+      impact: 'These copies are missing, and calls wait if too few others are left.',
+      unsettles: true,
+      fix: [restoreRoles],
     },
     'writes-disabled': {
       summary:
@@ -56,10 +80,33 @@ export const rolesReady = defineCheck({
     const { facts, look, available, nameOf, report, notApplicable } = context
     const node = context.target.id
     const { nodes } = facts.configuration
-    const { roles } = registrationOf(facts.configuration, node, context)
+    const { id, roles } = registrationOf(facts.configuration, node, context)
     const ident = answeredValue(look('ident'), node, context)
     if (ident.nodeId === null) return notApplicable(`${nameOf(node)} has not joined: see health/node-alive`)
     if (ident.status === 'shutting-down') return notApplicable(`${nameOf(node)} is shutting down`)
+    const isCountedOn = {
+      worker: () =>
+        available('epochs')
+          .values()
+          .some((epoch) => epoch?.current.replicaSet.includes(id)),
+      'log-server': () =>
+        available('logs')
+          .get(clusterSubject)
+          ?.logs.map(({ chain }) => chain.at(-1)?.loglet)
+          .some((tail) => tail?.kind === 'replicated' && tail.nodeset.includes(id)),
+    }
+    const missing = (['worker', 'log-server'] as const).filter(
+      (role) => !roles.includes(role) && isCountedOn[role](),
+    )
+    if (missing.length > 0) {
+      const work = missing.map((role) => (role === 'worker' ? 'partitions' : 'logs'))
+      const mayMigrate = roles.every((role) => role === 'admin' || role === 'metadata-server')
+      report(
+        'role-missing',
+        { node, role: missing, work },
+        { severity: 'medium', ...(mayMigrate && { fix: [endMigrationMode, restoreRoles] }) },
+      )
+    }
     for (const role of roles) {
       const status = statusOf(role, ident)
       if (isReady(status)) continue

@@ -16,6 +16,7 @@ export const provisioningComplete = defineCheck({
       summary: 'Provisioning did not finish: {keys} {keys|is|are} missing',
       details: 'The metadata store does not have {keys}.',
       impact: 'The cluster cannot create logs or partitions, so it does no work.',
+      unsettles: true,
       fix: [
         {
           text: 'Provision again with the same flags, on the node where you provisioned first and on no other. This writes what is missing, and then reports that the cluster exists:',
