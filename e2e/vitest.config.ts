@@ -56,6 +56,7 @@ const proofs = files(
   'procedures',
   'serve-services',
   'single-node',
+  'sound-store',
   'starved-nodes',
   'unusual-nodes',
   'whole-deployment',
@@ -63,6 +64,7 @@ const proofs = files(
 
 /** They start first, so that none of them runs alone at the end. See the durations that `npm run test:long` prints. */
 const longest = files(
+  'weak-store',
   'verify',
   'states',
   'upgrade',

@@ -125,8 +125,8 @@ describe('the recipe', () => {
     })
     expect(selectors.length).toBeGreaterThan(5)
     // Only `serve` has these, and its test looks for them.
-    // The recording has no calls. The test of the dashboard looks for the metrics of handlers.
-    expect(missing.map(([selector]) => selector).filter((one) => !one.includes('_handler_'))).toEqual([
+    // The recording has no calls. The tests of the dashboard and of a weak store look for their metrics.
+    expect(missing.map(([selector]) => selector).filter((one) => !/_handler_|_store_/.test(one))).toEqual([
       'restate_preflight_serve_up',
       'restate_preflight_alert_failures_total',
     ])

@@ -9,11 +9,13 @@ import { describeRuns } from './contract/runs.ts'
 import { describeServices } from './contract/services.ts'
 import { describeUrls } from './contract/urls.ts'
 import { describeWatch } from './contract/watch.ts'
+import { describeMetadata } from './contract/metadata.ts'
 
 /** What a history does, whatever its database is. */
 const describeContract = (backend: TestBackend) => {
   describeRuns(backend)
   describeServices(backend)
+  describeMetadata(backend)
   describeClocks(backend)
   describeFaults(backend)
   describeWatch(backend)

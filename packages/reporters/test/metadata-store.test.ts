@@ -3,7 +3,7 @@ import { buildStatus, type StatusReport } from '@restate-preflight/engine'
 import { facts } from '@restate-preflight/core'
 import type { NodeMetrics } from '@restate-preflight/core/model'
 import { lifecycleOf } from '@restate-preflight/core/host'
-import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { clusterBuilder, type ClusterBuilder, memberReads } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { json, statusPretty } from '../src/index.ts'
 
@@ -65,6 +65,7 @@ const inTrouble = (): ClusterBuilder => {
 const clusters: Readonly<Record<string, () => ClusterBuilder>> = {
   healthy: () => clusterBuilder(),
   'of-two-versions': () => oldVersion(clusterBuilder()),
+  'slow-disk': () => clusterBuilder().set(facts.memberReads, memberReads({ fsyncMs: { N1: 710 } })),
   'in-trouble': inTrouble,
   'all-down': () => clusterBuilder().down('N1').down('N2').down('N3'),
 }

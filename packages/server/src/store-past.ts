@@ -65,11 +65,11 @@ export const storePastOf = async (
   )
   return {
     plots: [
-      { title: 'The store', trends: ofStore.map((metric) => plot(metric, null)) },
       ...ofNodes.map((metric) => ({
         title: metric.title,
         trends: changes.nodes.map(({ id }) => plot(metric, id)),
       })),
+      { title: 'The store', trends: ofStore.map((metric) => plot(metric, null)) },
       { title: 'Failed requests of each check, by error code', trends: errors },
     ]
       .map(({ title, trends }) => ({

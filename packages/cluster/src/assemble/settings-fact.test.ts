@@ -8,13 +8,13 @@ const url = 'http://10.0.0.1:5122'
 const via = { session: { address: { url } } } as Contact
 
 /** The fact for N2 if the queried node got this message instead of the settings. */
-const told = (message: string) =>
+const told = (message: string, byNode = new Map()) =>
   settingsFact(
     {
       via,
       reply: {
         ok: true,
-        value: { byNode: new Map(), etcd: [], warnings: [{ node: 'N2', message }] },
+        value: { byNode, etcd: [], warnings: [{ node: 'N2', message }] },
         askedAt: at,
         readAt: at,
         tookMs: 1,
@@ -59,4 +59,10 @@ it('leaves out that a node that was suspended is a bug in DataFusion', () => {
       message: `${url} could not read the settings of n1 (N2): Internal error: No such scanner. It could have expired due to a long period of inactivity`,
     },
   })
+})
+
+it('does not take the rows before a scan broke off for all settings of the node', () => {
+  expect(told('External error: connection closed', new Map([[2, { 'cluster-name': 'shop' }]])).status).toBe(
+    'unavailable',
+  )
 })

@@ -43,7 +43,9 @@ describe('costOf', () => {
   })
 
   it('is by far the highest for metrics', () => {
-    const all = Object.values(facts).filter(({ id }) => id !== facts.metrics.id)
+    const all = Object.values(facts).filter(
+      ({ id }) => id !== facts.metrics.id && id !== facts.memberReads.id,
+    )
     expect(costOf([facts.metrics], typicalSize).bytes).toBeGreaterThan(5 * costOf(all, typicalSize).bytes)
   })
 })

@@ -28,7 +28,7 @@ export const memberReadOf = (snapshot: Snapshot): MemberRead => {
       failedWrites: metrics?.metadataWrites?.failed ?? null,
       applied: raft && Number(raft.applied),
       committed: raft && Number(raft.committed),
-      storeBytes: store?.fileBytes ?? null,
+      storeBytes: store?.fileBytes || Number(servers.get(node)?.snapshot?.bytes) || null,
       storesAllLogs: loglets?.every((one) => one?.kind === 'replicated' && one.nodeset.includes(id)) ?? false,
     }
   })

@@ -62,7 +62,7 @@ export interface Member {
   readonly writeMs: number | null
   /** Between the last two reads. Includes writes that lost a race against another node. */
   readonly failedWrites: number | null
-  /** The data files of its metadata server. */
+  /** The data files of its metadata server, or its Raft snapshot until RocksDB has written any. */
   readonly storeBytes: number | null
 }
 

@@ -37,7 +37,7 @@ export const withMemberReads = (source: SnapshotSource, clock: Clock, continues 
     let snapshot = await source.collect(
       isAsked ? { ...request, needs: request.needs.union(new Set(counters)) } : request,
     )
-    if (facts.memberReads.id in snapshot.facts || (!isAsked && !hasLateCalls(snapshot))) return snapshot
+    if (!isAsked && !hasLateCalls(snapshot)) return snapshot
     if (isFirst && continues)
       reads = valueOf({ ...snapshot, facts: snapshot.previous ?? {} }, facts.memberReads) ?? []
     if (isAsked) reads = continued(reads, memberReadOf(snapshot))

@@ -132,8 +132,8 @@ const keysSection = (
   const shareOf = (bytes: number): Markup | string =>
     limitBytes === null
       ? '–'
-      : html`<meter value="${bytes / limitBytes}" high="0.8" aria-hidden="true"></meter>
-          ${percent(bytes / limitBytes)}%`
+      : html`${percent(bytes / limitBytes)}%
+          <meter value="${bytes / limitBytes}" high="0.8" aria-hidden="true"></meter>`
   const rows = keys.map(
     ({ key, version, bytes }) =>
       html`<tr>
@@ -175,7 +175,7 @@ const changesSection = (changes: HistoryReport): Markup => {
       : html`<ol class="events">
           ${items}
         </ol>`,
-    html`<p class="note">
+    html`<p class="faint">
       ${unlistedText(changes)}
       ${changes.omitted === 0 ? null : html`For earlier changes, run <code>restate-preflight history --metadata</code>.`}
     </p>`,

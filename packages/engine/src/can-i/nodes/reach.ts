@@ -6,10 +6,12 @@ import {
   isOutOfReach,
   nodeKey,
   without,
+  working,
 } from '@restate-preflight/core'
 import { isHidden, type LargestSets, largestSets, listNodes } from '@restate-preflight/core/host'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
+import { quorumsWithoutSlow } from './weak-members.ts'
 
 /** The answer depends on nodes that may be down, or only cut off from this machine. */
 export const nodeHidden = ({ parts, effect }: Modelled): Judged | null => {
@@ -36,7 +38,8 @@ export const largestOutOfReach = ({ parts, question }: Modelled): Judged | null 
 export const largestWithinReach = (parts: ClusterParts): LargestSets | null => {
   const unseen = unseenNodes(parts)
   const components = componentsOf({ ...parts, isRepositoryDown: true })
-  const largest = largestSets(assuming(components, unseen, 'unknown'), brokenConnections(parts))
+  const needed = [...components, ...working(quorumsWithoutSlow(parts, components))]
+  const largest = largestSets(assuming(needed, unseen, 'unknown'), brokenConnections(parts))
   return unseen.size > 0 && largest.sets[0]?.length === 0 ? null : largest
 }
 

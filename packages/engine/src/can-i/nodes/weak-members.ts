@@ -3,9 +3,21 @@
  * @packageDocumentation
  */
 
-import { type Action, assuming, nodeKey, preflight, without } from '@restate-preflight/core'
+import {
+  type Action,
+  assuming,
+  type ClusterParts,
+  type Component,
+  logWithId,
+  nodeKey,
+  type NodeSet,
+  preflight,
+  without,
+  writeQuorum,
+} from '@restate-preflight/core'
 import { slownessText } from '@restate-preflight/core/helpers'
 import { toAction } from '@restate-preflight/core/host'
+import type { Slowness } from '@restate-preflight/core/model'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
 
@@ -28,15 +40,9 @@ export const memberStuck = ({ parts, effect }: Modelled): Judged | null => {
 
 /** A quorum of the store or of a log would need a slow member. Slow members can always stop, so this never blocks every node. */
 export const memberSlow = ({ parts, components, question }: Modelled): Judged | null => {
-  const slow = new Map(
-    parts.configuration.nodes.flatMap(({ id }) => {
-      const slowness = parts.members?.find(({ node }) => node === nodeKey(id))?.slowness
-      return slowness == null ? [] : [[id, slowness] as const]
-    }),
-  )
+  const slow = slowNodes(parts)
   if (question.nodes.isSubsetOf(slow)) return null
-  const quorums = components.filter(({ subsystem }) => subsystem === 'metadata' || subsystem === 'logs')
-  const { blockers, dependsOn } = without(assuming(quorums, new Set(slow.keys()), 'arriving'), question.nodes)
+  const { blockers, dependsOn } = without(quorumsWithoutSlow(parts, components), question.nodes)
   const [id, slowness] = [...slow].find(([own]) => dependsOn.some(({ node }) => node === nodeKey(own))) ?? []
   if (id === undefined || slowness === undefined) return null
   const part = `the ${slowness.cause} of ${parts.nameOf(id)}`
@@ -53,6 +59,33 @@ export const memberSlow = ({ parts, components, question }: Modelled): Judged | 
     nextSteps: [repair(parts.nameOf(id))],
   }
 }
+
+/** The quorums that writes wait for, in which slow nodes are not ready. None if no node is slow. */
+export const quorumsWithoutSlow = (
+  parts: ClusterParts,
+  components: readonly Component[],
+): readonly Component[] => {
+  const slow = new Set(slowNodes(parts).keys())
+  if (slow.size === 0) return []
+  const quorums = components.flatMap((component): Component | [] => {
+    if (component.subsystem !== 'logs') return component.subsystem === 'metadata' ? component : []
+    const tail = logWithId(parts.logs, component.ids[0] ?? '')?.chain.at(-1)?.loglet
+    // Sealing a segment can need more nodes than writing to it, but waits for them only once.
+    const canWrite = (ready: NodeSet): boolean =>
+      tail?.kind === 'replicated' &&
+      writeQuorum({ ...tail, nodesConfiguration: parts.configuration, ready }).reached
+    return { ...component, fails: (nodes) => (canWrite(nodes) ? null : component.fails(nodes)) }
+  })
+  return assuming(quorums, slow, 'arriving')
+}
+
+const slowNodes = ({ configuration, members = [] }: ClusterParts): ReadonlyMap<number, Slowness> =>
+  new Map(
+    configuration.nodes.flatMap(({ id }) => {
+      const slowness = members.find(({ node }) => node === nodeKey(id))?.slowness
+      return slowness == null ? [] : [[id, slowness] as const]
+    }),
+  )
 
 const repair = (name: string): Action =>
   toAction({

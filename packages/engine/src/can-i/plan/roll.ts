@@ -1,4 +1,4 @@
-import { nodeName, type Snapshot } from '@restate-preflight/core'
+import { type FactDefinition, facts, nodeName, type Snapshot } from '@restate-preflight/core'
 import { lifecycleOf, partsOf, secondsText } from '@restate-preflight/core/host'
 import { fullRequest } from '../../run/decide/requests.ts'
 import { drive } from '../../drive/drive.ts'
@@ -15,6 +15,7 @@ import {
 import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
 import { isLeftFor } from '../nodes/upgrade/path.ts'
 import { derivedFacts } from '../../run/confirm/derived-facts.ts'
+import { withMemberReads } from '../../collect/member-reads.ts'
 
 /** What happens during a rolling restart, for people who watch it. */
 export type RollEvent =
@@ -72,8 +73,11 @@ export const rollThrough = async (input: RollInput): Promise<Rolled> => {
     })
   for (;;) {
     const { done } = progress
-    const turn = await waitUntil(input, waitMs, (snapshot, before) =>
-      whyNotNext(snapshot, before, done, input),
+    const turn = await waitUntil(
+      input,
+      waitMs,
+      (snapshot, before) => whyNotNext(snapshot, before, done, input),
+      [facts.memberReads],
     )
     // After an interruption, the snapshot is incomplete.
     if (signal.aborted) return end('it was interrupted')
@@ -145,16 +149,22 @@ const whyNotNext = (
   return away ?? (left.length === 0 && mustServe.length > 0 ? whyNotReady(snapshot, mustServe, before) : null)
 }
 
-const waitUntil = async (input: RollInput, maxMs: number, missingIn: Wait['missingIn']): Promise<Awaited> => {
+const waitUntil = async (
+  input: RollInput,
+  maxMs: number,
+  missingIn: Wait['missingIn'],
+  also: readonly FactDefinition<unknown>[] = [],
+): Promise<Awaited> => {
   const { snapshot, missing } = await drive(
     untilNothingMissing({
-      request: fullRequest([...everyRunReads, ...derivedFacts]),
+      request: fullRequest([...everyRunReads, ...derivedFacts, ...also]),
       missingIn,
       startedMs: input.clock.now(),
       maxMs,
     }),
     {
       ...input,
+      source: withMemberReads(input.source, input.clock),
       onProgress: ({ because, leftMs }) => input.onEvent({ kind: 'waiting', because, leftMs }),
     },
   )

@@ -16,16 +16,20 @@ export interface PlannedNode extends NodeOfReport {
 
 /**
  * The nodes in the order in which they should restart: first those that lead few partitions, so that few leaders move twice, and the leader
- * of the metadata store last.
+ * of the metadata store last. A weak node precedes them all, because it may be the only one that can stop.
  */
 export const restartOrder = ({
   configuration,
   views,
   epochs,
   servers,
+  members = [],
 }: ClusterParts): readonly PlannedNode[] => {
   const leaders = [...(leadersOf(views, epochs)?.values() ?? [])]
   const newest = viewWithRaftLeader(servers)
+  const weak = new Set(
+    members.filter(({ state }) => state === 'weak' || state === 'stuck').map(({ node }) => node),
+  )
   return configuration.nodes
     .map(({ id, name, address, binaryVersion }) => ({
       id: nodeKey(id),
@@ -38,7 +42,10 @@ export const restartOrder = ({
     }))
     .toSorted(
       (a, b) =>
-        Number(a.leadsMetadata) - Number(b.leadsMetadata) || a.leads - b.leads || a.plainId - b.plainId,
+        Number(weak.has(b.id)) - Number(weak.has(a.id)) ||
+        Number(a.leadsMetadata) - Number(b.leadsMetadata) ||
+        a.leads - b.leads ||
+        a.plainId - b.plainId,
     )
 }
 

@@ -1,0 +1,95 @@
+import { facts, type Snapshot } from '@restate-preflight/core'
+import { instantOf, membersIn } from '@restate-preflight/core/host'
+import { clusterBuilder, memberReads, type MembersShape } from '@restate-preflight/testkit'
+import { describe, expect, it } from 'vitest'
+import { askCluster } from '../can-i/nodes/ask.ts'
+import { withMemberReads } from './member-reads.ts'
+
+const signal = new AbortController().signal
+const request = { needs: new Set([facts.memberReads.id]), signal }
+
+/** A cluster whose counters rise with its clock. From `restartsAtMs` on, N1 is a new process. */
+const running = (shape: MembersShape, restartsAtMs = Infinity) => {
+  let nowMs = 0
+  const state: { previous: Snapshot['facts'] } = { previous: {} }
+  const clock = { now: () => nowMs, random: () => 0, sleep: async (ms: number) => void (nowMs += ms) }
+  const collect = async (): Promise<Snapshot> => {
+    const cluster = clusterBuilder({ nodes: shape.nodes ?? 3 })
+    for (const own of memberReads({ ...shape, reads: Math.floor(nowMs / 2_000) + 1 }).at(-1)?.nodes ?? []) {
+      const { node, fsync, reads, writes } = own
+      const indexes = { applied: String(own.applied), committed: String(own.committed) }
+      cluster.change(facts.metrics, (all) => ({ ...all, timings: { fsync, reads, writes } }), node)
+      cluster.change(
+        facts.metadataServer,
+        (all) => ({ ...all, raft: all.raft && { ...all.raft, ...indexes } }),
+        node,
+      )
+    }
+    if (nowMs >= restartsAtMs)
+      cluster.change(facts.ident, (own) => ({ ...own, nodeId: { id: 1, generation: 2 } }), 'N1')
+    return { ...cluster.build(), ...state, takenAt: instantOf(nowMs), endedAt: instantOf(nowMs) }
+  }
+  return { source: { live: true, collect }, clock, state }
+}
+
+const idle = { N1: null, N2: null, N3: null }
+
+it.each<[string, MembersShape, string, number]>([
+  ['a sound member', {}, 'sound', 2_000],
+  ['an idle cluster', { fsyncMs: idle, readMs: idle }, 'unknown', 2_000],
+  ['one hiccup', { fsyncMs: { N3: [900, 4] } }, 'sound', 4_000],
+  ['a slow disk', { fsyncMs: { N3: 700 } }, 'weak', 4_000],
+  ['an fsync that outlasts a pause', { fsyncMs: { N3: [null, 3_900] } }, 'weak', 8_000],
+  ['a follower that stays behind', { behind: ['N3'] }, 'stuck', 8_000],
+])('reads no longer than it takes to judge %s', async (_, shape, state, ms) => {
+  const { source, clock } = running(shape)
+  const snapshot = await withMemberReads(source, clock).collect(request)
+  expect([membersIn(snapshot).members[2]?.state, clock.now()]).toEqual([state, ms])
+})
+
+it('does not wait in a run that does not ask for the figures', async () => {
+  const { source, clock } = running({ fsyncMs: { N3: 700 } })
+  const snapshot = await withMemberReads(source, clock).collect({ needs: new Set(), signal })
+  expect([membersIn(snapshot).members, clock.now()]).toEqual([[], 0])
+})
+
+it('has no figures of a node that has restarted between the reads', async () => {
+  const { source, clock } = running({}, 1_000)
+  const [first] = membersIn(await withMemberReads(source, clock).collect(request)).members
+  expect(first).toMatchObject({ state: 'unknown', fsyncMs: null, readMs: null, failedWrites: null })
+})
+
+it('compares a frequent run with the previous one, without waiting', async () => {
+  const { source, clock, state } = running({ fsyncMs: { N3: 700 } })
+  state.previous = (await withMemberReads(source, clock, true).collect(request)).facts
+  await clock.sleep(60_000 - clock.now())
+  const snapshot = await withMemberReads(source, clock, true).collect(request)
+  expect([membersIn(snapshot).members[2]?.state, clock.now()]).toEqual(['weak', 60_000])
+})
+
+describe('can-i stop', () => {
+  it.each<[string, MembersShape, readonly string[], string]>([
+    ['a slow disk', { fsyncMs: { N1: 700 } }, [], 'yes member-slow member-slow'],
+    ['a slow disk that is accepted', { fsyncMs: { N1: 700 } }, ['weak-members'], 'yes yes yes'],
+    ['a slow link', { readMs: { N3: 400 } }, [], 'member-slow member-slow yes'],
+    ['two slow disks', { fsyncMs: { N1: 700, N2: 700 } }, [], 'yes yes member-slow'],
+    ['equally slow disks', { fsyncMs: { N1: 700, N2: 500, N3: 900 } }, [], 'yes yes yes'],
+    ['a slow disk that no quorum depends on', { nodes: 5, fsyncMs: { N5: 700 } }, [], 'yes yes yes'],
+    ['no figures', { fsyncMs: idle, readMs: idle }, [], 'yes yes yes'],
+    ['a stuck follower', { behind: ['N3'] }, ['weak-members'], 'member-stuck member-stuck yes'],
+  ])('answers for each node with %s', async (_, shape, accepted, expected) => {
+    const answers = []
+    for (const id of [1, 2, 3]) {
+      const questionFor = () => ({ step: 'stop', nodes: new Set([id]), accepted }) as const
+      const { answer, rule } = await askCluster({
+        ...running(shape),
+        checks: [],
+        questionFor,
+        waitMs: 0,
+        signal,
+      })
+      answers.push(answer === 'not-now' ? rule : answer)
+    }
+    expect(answers.join(' ')).toBe(expected)
+  })
+})

@@ -1,0 +1,102 @@
+import { facts } from '@restate-preflight/core'
+import type { RegisteredNode } from '@restate-preflight/core/model'
+import { type ClusterBuilder, clusterBuilder, deployment, service } from '@restate-preflight/testkit'
+import { describe, expect, it } from 'vitest'
+import { historyReport, metrics, openHistory, trendReport } from '../../src/index.ts'
+import type { TestBackend } from '../backends.ts'
+import { runAt } from '../runs.ts'
+
+const shop = (nodes = 3) =>
+  clusterBuilder({ nodes })
+    .set(facts.deployments, [deployment({ id: 'dp_1', address: 'http://cart:9080/' })])
+    .set(facts.services, [service({ name: 'Cart', idempotencyRetention: '1d' })])
+const withN3 = (change: Partial<RegisteredNode>) =>
+  shop().change(facts.nodesConfiguration, (own) => ({
+    ...own,
+    nodes: own.nodes.map((node) => (node.id === 3 ? { ...node, ...change } : node)),
+  }))
+const retained = () =>
+  shop().set(facts.services, [
+    service({ name: 'Cart', idempotencyRetention: '3d', metadata: { token: 'secret' } }),
+  ])
+
+export const describeMetadata = (backend: TestBackend) =>
+  describe('the metadata store', () => {
+    const after = async (...clusters: readonly ClusterBuilder[]) => {
+      await using history = await openHistory(await backend.newLocation())
+      for (const [minute, cluster] of clusters.entries())
+        await history.record(await runAt(minute, { cluster }))
+      const [cluster = expect.unreachable()] = await history.clusters()
+      const trend = async (id: string) => {
+        const metric = metrics.find((one) => one.id === id) ?? expect.unreachable()
+        return (await trendReport(history, cluster, { metric, node: null, service: null, from: 0 })).series
+      }
+      const { events, routineChanges } = await historyReport(history, cluster, 0, { onlyMetadata: true })
+      return {
+        changes: events.map(({ value }) => value),
+        routineChanges,
+        elections: await trend('elections'),
+        errors: await trend('error-codes'),
+      }
+    }
+
+    it.each([
+      [
+        'cluster: partition replication {node: 2} → {node: 3}',
+        shop().change(facts.partitionTable, (own) => ({ ...own, replication: { node: 3 } })),
+      ],
+      [
+        'partition 1: leadership policy added: {affinity: {Node: 2}}',
+        shop().change(
+          facts.epoch,
+          (own) => own && { ...own, leadershipPolicy: { affinity: { Node: 2 } } },
+          '1',
+        ),
+      ],
+      ['n4 (N4): node added', shop(4)],
+      ['removed: n3 (N3:1)', shop(2)],
+      [', worker → admin', withN3({ roles: ['admin'] })],
+      [
+        'cluster: voters n1 (N1), n2 (N2), n3 (N3) → n1 (N1), n2 (N2)',
+        withN3({ metadataServerState: 'standby' }),
+      ],
+      ['dp_1: deployment removed: http://cart:9080/', shop().set(facts.deployments, [])],
+    ])('has the event "%s" once', async (text, changed) => {
+      const { changes } = await after(shop(), changed, changed)
+      expect(changes.filter((change) => change.includes(text))).toHaveLength(1)
+    })
+
+    it('shows a change across runs that could not read it, and no free text', async () => {
+      const { changes } = await after(
+        shop(),
+        shop().lose(facts.services),
+        shop().forget(facts.services),
+        retained(),
+      )
+      expect(changes).toEqual(['Cart: idempotency retention 1d → 3d'])
+    })
+
+    it('counts a new epoch, and does not list it', async () => {
+      const moved = shop().change(facts.epoch, (own) => own && { ...own, epoch: '99' }, '0')
+      expect(await after(shop(), moved)).toMatchObject({ changes: [], routineChanges: 1 })
+    })
+
+    it('counts the elections in the period', async () => {
+      const inTerm = (term: string) =>
+        shop().change(
+          facts.metadataServer,
+          (own) => ({ ...own, raft: own.raft && { ...own.raft, term } }),
+          'N1',
+        )
+      expect((await after(inTerm('30'), inTerm('36'), inTerm('40'))).elections).toMatchObject([
+        { count: 10, latest: 40 },
+      ])
+    })
+
+    it('counts errors by node and code', async () => {
+      const failing = shop().lose(facts.linearizableRead, 'N2', 'RP3001').lose(facts.metrics, 'N3', 'RP6005')
+      expect((await after(failing, shop(), failing)).errors).toMatchObject([
+        { name: 'n2', code: 'RP3001', count: 2, samples: [{ value: 1 }, { value: 0 }, { value: 1 }] },
+      ])
+    })
+  })
