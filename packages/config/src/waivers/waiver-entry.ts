@@ -5,6 +5,7 @@ import * as z from 'zod/mini'
 import { type Mistake, shown, suggestion } from '../validation/mistake.ts'
 import { accepted, acceptedText, filledList, mistakesIn, settings } from '../validation/schema.ts'
 import { readInstant } from './instant.ts'
+import { laterMessagesOf } from './later-messages.ts'
 
 /** The data to validate a waiver. */
 export interface WaiverContext {
@@ -76,6 +77,7 @@ export const waiverOf = (value: Readonly<Record<string, unknown>>): Waiver => {
     return read.ok ? read.value : null
   }
   const parts = fingerprintParts(value['fingerprint'])
+  const laterMessages = parts && laterMessagesOf(parts.check, parts.message)
   const targets = Array.isArray(value['targets'])
     ? value['targets'].flatMap((one) => targetOf(String(one)) ?? [])
     : null
@@ -83,6 +85,7 @@ export const waiverOf = (value: Readonly<Record<string, unknown>>): Waiver => {
     id: optional('id') ?? '',
     check: parts?.check ?? optional('check') ?? '',
     message: parts?.message ?? null,
+    ...(laterMessages && { laterMessages }),
     key: parts?.key ?? null,
     targets: parts?.targets ?? targets,
     reason: optional('reason') ?? '',

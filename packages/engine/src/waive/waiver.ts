@@ -10,6 +10,8 @@ export interface Waiver {
   readonly check: string
   /** A message of the check; null for any message and any key. */
   readonly message: string | null
+  /** The messages that later releases have split from `message`, which the waiver also covers. */
+  readonly laterMessages?: readonly string[]
   /** The key of the finding; null if it has none. */
   readonly key: string | null
   /** Findings about other targets are not covered; null for any target. */
@@ -62,7 +64,7 @@ export const overlaps = (waiver: Waiver, finding: Waivable): boolean =>
 
 const isOfKind = (waiver: Waiver, { check, message, key }: Waivable): boolean =>
   concernsCheck(waiver, check) &&
-  (waiver.message === null || (waiver.message === message && waiver.key === key))
+  (waiver.message === null || ([waiver.message, ...(waiver.laterMessages ?? [])].includes(message) && waiver.key === key))
 
 const isAbout = ({ targets }: Waiver, { kind, id }: Target): boolean =>
   targets === null || targets.some((target) => target.kind === kind && target.id === id)

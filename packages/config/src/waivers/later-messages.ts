@@ -1,0 +1,12 @@
+/**
+ * The messages that report a part of what an earlier message of the same check reported. A waiver names a message, so it would otherwise
+ * stop covering its problem after an upgrade.
+ */
+const splits: Readonly<Record<string, readonly string[]>> = {
+  'health/calls-answered:ingress-silent': ['port-silent'],
+  'services/calls-succeed:new-error': ['returned-error'],
+}
+
+/** The messages that were split from this one; undefined if there are none. */
+export const laterMessagesOf = (check: string, message: string): readonly string[] | undefined =>
+  splits[`${check}:${message}`]
