@@ -108,7 +108,7 @@ const connectionFailure = (
   { error: cause, exceeded }: FailedRequest,
   connectTimeoutMs: number,
 ): PreflightError => {
-  const way = proxies === undefined ? '' : proxies === null ? proxyAdvice(url) : ', with --proxy'
+  const way = proxies === undefined ? '' : proxyAdvice(url, proxies)
   if (exceeded === 'connect')
     return new PreflightError(
       'RP2420',

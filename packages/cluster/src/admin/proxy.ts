@@ -10,7 +10,8 @@ export interface Proxies {
 }
 
 /**
- * Parses the value of `--proxy`: a URL, or `env` for the usual variables. Like Restate's CLI, it selects the variable by the scheme of `target`.
+ * Parses the value of `--proxy`: a URL, or `env` for the usual variables. Like Restate's CLI, it selects the variable by the scheme of
+ * `target`, and ignores its value if `NO_PROXY` has the target.
  * @throws PreflightError RP1007
  */
 export const parseProxy = (text: string, target?: string): Proxies => {
@@ -21,25 +22,39 @@ export const parseProxy = (text: string, target?: string): Proxies => {
   const noProxy = variable('NO_PROXY')
   const proxyFor = (url: string): string => {
     const name = variableFor(url)
-    return name === undefined || isInRange(url, noProxy) ? '' : proxyUrl(variable(name), name)
+    return name === undefined || isExempt(url, noProxy) ? '' : proxyUrl(variable(name), name)
   }
   return { httpProxy: proxyFor(target ?? 'http:'), httpsProxy: proxyFor(target ?? 'https:'), noProxy }
 }
 
-/** What to add to the error of a direct connection, if `--proxy env` might have helped. */
-export const proxyAdvice = (url: string): string => {
+/** What to add to the error of a connection: whether it went through a proxy, and if not, why. `proxies` is null without `--proxy`. */
+export const proxyAdvice = (url: string, proxies: Proxies | null): string => {
   const name = url.startsWith('unix:') ? undefined : variableFor(url)
-  return name === undefined ? '' : `; ${name} is set, but only used with --proxy env`
+  if (proxies === null) return name === undefined ? '' : `; ${name} is set, but only used with --proxy env`
+  if ((url.startsWith('https:') ? proxies.httpsProxy : proxies.httpProxy) !== '') return ', with --proxy'
+  return `; no proxy was used, because ${name === undefined ? `${ownVariable(url)} is not set` : 'NO_PROXY has this host'}`
 }
 
 const variable = (name: string): string => (process.env[name.toLowerCase()] || process.env[name] || '').trim()
 
-const variableFor = (url: string): string | undefined =>
-  [url.startsWith('https:') ? 'HTTPS_PROXY' : 'HTTP_PROXY', 'ALL_PROXY'].find((name) => variable(name) !== '')
+const ownVariable = (url: string): string => (url.startsWith('https:') ? 'HTTPS_PROXY' : 'HTTP_PROXY')
 
-/** undici matches the names and addresses in `NO_PROXY`, but not ranges such as `10.0.0.0/8`. */
-const isInRange = (url: string, noProxy: string): boolean => {
-  const host = URL.parse(url)?.hostname.replaceAll(/[[\]]/g, '') ?? ''
+const variableFor = (url: string): string | undefined =>
+  [ownVariable(url), 'ALL_PROXY'].find((name) => variable(name) !== '')
+
+/** An entry of `NO_PROXY` is `*`, a host or a domain with an optional port, or a range such as `10.0.0.0/8`. */
+const isExempt = (url: string, noProxy: string): boolean => {
+  const { hostname = '', port } = URL.parse(url) ?? {}
+  const host = hostname.replaceAll(/[[\]]|\.$/g, '')
+  const names = [host, hostname, `${hostname}:${port || (url.startsWith('https:') ? 443 : 80)}`]
+  const matches = (entry: string): boolean =>
+    names.some((name) =>
+      /^\*(?:[.:]|$)/.test(entry) ? name.endsWith(entry.slice(1)) : `.${name}`.endsWith(entry.replace(/^\.?/, '.')),
+    )
+  return (noProxy.toLowerCase().match(/[^\s,]*[^\s,.]/g) ?? []).some(matches) || isInRange(host, noProxy)
+}
+
+const isInRange = (host: string, noProxy: string): boolean => {
   if (isIP(host) === 0) return false
   const [family, maxBits] = isIP(host) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const)
   const ranges = new BlockList()
