@@ -5,6 +5,6 @@ import { defaultVersion } from './versions.ts'
 restatectlBinary()
 serverBinary(defaultVersion)
 if (process.argv.includes('--all')) {
-  restateBinary()
+  availableVersions().forEach(restateBinary)
   availableVersions().forEach(serverBinary)
 }
