@@ -11,7 +11,7 @@ const listed = 'restate-preflight calls Cart/add --deployment dp_1'
 
 describe('changeCalls', () => {
   it.each<[CallSelection, string]>([
-    [{ ids: ['inv_1'] }, 'restate invocations cancel inv_1'],
+    [{ ids: ['inv_1'] }, 'restate -y invocations cancel inv_1'],
     [{ ids: ['inv_1', 'inv_2'] }, `echo inv_1 inv_2 | ${each} cancel`],
     [{ places: [add] }, `${listed} --ids | ${each} cancel`],
   ])('changes %j', (calls, expected) => {
@@ -29,8 +29,14 @@ describe('changeCalls', () => {
 
   it('finds calls again after their pause', () => {
     expect(commandText(changeCalls('pause', { places: [add] }))).toContain('| tee calls.txt |')
-    expect(commandText(changeCalls('resume', { places: [add], afterPause: true }))).toBe(
-      `${each} resume < calls.txt`,
+    expect(commandText(changeCalls('resume', { places: [add], idleSeconds: 5, afterPause: true }))).toBe(
+      `${listed} --status paused,suspended --ids | grep -Fxf calls.txt | ${each} resume`,
+    )
+  })
+
+  it('needs no file for the calls of a service that another step has paused', () => {
+    expect(commandText(changeCalls('kill', { places: [{ service: 'Mail' }], afterPause: true }))).toBe(
+      `restate-preflight calls Mail --status paused,suspended --ids | ${each} kill`,
     )
   })
 })
@@ -38,7 +44,7 @@ describe('changeCalls', () => {
 describe('stepsToMove', () => {
   it('moves a suspended call without a pause', () => {
     expect(stepsToMove('Move it', { ids: ['inv_1'], statuses: ['suspended'] }).map(toAction)).toEqual([
-      { text: 'Move it:', command: 'restate invocations resume --deployment latest inv_1' },
+      { text: 'Move it:', command: 'restate -y invocations resume --deployment latest inv_1' },
     ])
   })
 

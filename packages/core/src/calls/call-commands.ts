@@ -7,7 +7,7 @@ import type { ActionDraft } from '../advice/action.ts'
 import { type Command, preflight, restate } from '../advice/command.ts'
 import { isBefore } from '../versions/lookup.ts'
 import { selectionArguments } from './selection-arguments.ts'
-import { type CallSelection, invokedStatuses, type ListedCalls } from './selection.ts'
+import { type CallQuery, type CallSelection, invokedStatuses, type ListedCalls } from './selection.ts'
 
 /** What a command does to calls. `resume` also retries them at once. `resumeOn` is the ID of a deployment, or `latest`. */
 export type CallChange = 'pause' | 'resume' | 'cancel' | 'kill' | { readonly resumeOn: string }
@@ -15,8 +15,8 @@ export type CallChange = 'pause' | 'resume' | 'cancel' | 'kill' | { readonly res
 /** The command that changes exactly these calls. A pause saves their IDs, because it changes what they were selected by. */
 export const changeCalls = (change: CallChange, calls: CallSelection | ListedCalls): Command => {
   const [only, ...others] = 'ids' in calls ? calls.ids : []
-  if (only !== undefined && others.length === 0) return restate(...wordsOf(change), only)
-  if ('places' in calls && calls.afterPause === true) return changeSaved(change)
+  if (only !== undefined && others.length === 0) return restate('-y', ...wordsOf(change), only)
+  if ('places' in calls && calls.afterPause === true) return { ...changeEach(change), input: listAfterPause(calls) }
   const input = listCalls(calls)
   const isSaved = change === 'pause' && 'places' in calls
   return { ...changeEach(change), input: isSaved ? { program: 'tee', args: [idFile], input } : input }
@@ -74,6 +74,18 @@ const changeEach = (change: CallChange): Command => ({
 })
 
 const changeSaved = (change: CallChange): Command => ({ ...changeEach(change), inputFile: idFile })
+
+/**
+ * A pause erases the status, the progress and the waits of a call, so only the saved IDs still show which calls had them. The file can be
+ * from other advice, so it only narrows the selection.
+ */
+const listAfterPause = (calls: CallQuery): Command => {
+  const { places, statuses, failing, idleSince, idleSeconds, withoutWaiting } = calls
+  const resting = ['paused', 'suspended'] as const
+  return [statuses, failing, idleSince, idleSeconds, withoutWaiting].some(Boolean)
+    ? { program: 'grep', args: ['-Fxf', idFile], input: listCalls({ places, statuses: resting }) }
+    : listCalls({ ...calls, statuses: resting })
+}
 
 /** An empty list matches no call, but without its flag, `calls` would list all. */
 const listCalls = (calls: CallSelection | ListedCalls): Command => {

@@ -49,7 +49,7 @@ export interface CallQuery {
   readonly deadlocked?: boolean
   /** Has no effect, and is accepted for earlier plugins. */
   readonly seenAt?: Instant | undefined
-  /** The calls whose IDs the preceding command to pause them has saved. */
+  /** The same calls after a step has paused them. Conditions on their status or progress need the pause of `changeCalls`, which saves their IDs. */
   readonly afterPause?: boolean
 }
 
