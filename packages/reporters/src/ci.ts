@@ -5,7 +5,7 @@
 
 import { type Action, counted } from '@restate-preflight/core'
 import { handlerKey } from '@restate-preflight/core/host'
-import { stepParts } from './finding-text.ts'
+import { plainStepParts, stepParts } from './finding-text.ts'
 import { workflowCommandOf } from './github.ts'
 import { inline, listItem, table } from './markdown/escape.ts'
 import { printable } from './pretty/printable.ts'
@@ -41,7 +41,7 @@ const junit = (original: CiResult): string => {
     printable(original),
   )
   const name = `restate-preflight ${command}`
-  const text = escapeXml([headline, ...details, ...nextSteps.map(stepParts).flat(2)].join('\n'))
+  const text = escapeXml([headline, ...details, ...nextSteps.map(plainStepParts).flat(2)].join('\n'))
   const ofRun = {
     passed: element('system-out', {}, text),
     failed: element('failure', { type: command, message: headline }, text),
@@ -116,7 +116,7 @@ const github = (original: CiResult): string => {
     workflowCommandOf({
       level: levels[result],
       title: `restate-preflight ${command}`,
-      message: [headline, ...details, ...nextSteps.map(stepParts).flat(2)].join('\n'),
+      message: [headline, ...details, ...nextSteps.map(plainStepParts).flat(2)].join('\n'),
     }),
     ...cases
       .filter((one) => one.result === 'failed')

@@ -8,11 +8,12 @@ import { standingText } from './standing.ts'
 export const findingTexts = (
   finding: Finding,
   report: Pick<Report, 'cluster' | 'findings' | 'gate'>,
+  partsOf = stepParts,
 ): readonly (readonly [label: string, text: string, command?: readonly string[]])[] =>
   [
     ['details', finding.details] as const,
     ['impact', finding.impact] as const,
-    ...finding.actions.map((action) => ['fix', ...stepParts(action)] as const),
+    ...finding.actions.map((action) => ['fix', ...partsOf(action)] as const),
     ['targets', targetText(finding.targets, report)] as const,
     ['note', finding.note ?? ''] as const,
     ['more', `\`${docsOf(finding.check)}\``] as const,
@@ -24,6 +25,12 @@ export const stepParts = (action: Action): readonly [text: string, command: read
   return lines.length > 1 ? [action.text, lines] : [actionText(action), []]
 }
 
+/** The parts of a step for formats without markup, from which backticks would be copied into a shell. */
+export const plainStepParts: typeof stepParts = ({ text, command }) => [
+  text,
+  command === undefined ? [] : commandLines(command),
+]
+
 /** A finding as lines of plain text, for formats that only support text. */
 export const findingText = (
   finding: Finding,
@@ -32,7 +39,7 @@ export const findingText = (
   [
     [finding.severity, finding.summary] as const,
     ['standing', standingText(finding, report)] as const,
-    ...findingTexts(finding, report),
+    ...findingTexts(finding, report, plainStepParts),
   ].flatMap(([label, text, command = []]) => (text === '' ? [] : [`${label}: ${text}`, ...command]))
 
 /** The command that shows the documentation of a check. */

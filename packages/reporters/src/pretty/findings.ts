@@ -1,7 +1,7 @@
 import { counted, type Evidence, type Finding, type NameOf } from '@restate-preflight/core'
 import type { Report } from '@restate-preflight/engine'
 import { findingHistoryText } from '../finding-history.ts'
-import { findingTexts } from '../finding-text.ts'
+import { findingTexts, plainStepParts } from '../finding-text.ts'
 import { namesIn } from '../node-names.ts'
 import { countedFirst, standingOf, standingText } from '../standing.ts'
 import { wrap } from './layout.ts'
@@ -79,7 +79,7 @@ const allTexts = (page: Page, report: Report, finding: Finding): Block => {
   const { evidence } = finding
   const left = evidence.length - maxEvidence
   return [
-    ...findingTexts(finding, report),
+    ...findingTexts(finding, report, plainStepParts),
     ...evidence
       .slice(0, maxEvidence)
       .map((item) => ['evidence', evidenceText(item, namesIn(report))] as const),
