@@ -1,4 +1,5 @@
-import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { loadWaivers } from '@restate-preflight/config'
@@ -22,8 +23,14 @@ const splits = [
 ] as const
 
 const waiversFor = async (id: string): Promise<WaiverSet> => {
-  using folder = mkdtempDisposableSync(join(tmpdir(), 'waivers-'))
-  const waiver = { id: 'known', fingerprint: `${id}:cluster=cluster#Cart`, reason: 'a fix is planned', severity: 'medium', expires: at(30 * 86_400) }
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'waivers-'))
+  const waiver = {
+    id: 'known',
+    fingerprint: `${id}:cluster=cluster#Cart`,
+    reason: 'a fix is planned',
+    severity: 'medium',
+    expires: at(30 * 86_400),
+  }
   writeFileSync(join(folder.path, 'waivers.yaml'), JSON.stringify({ waivers: [waiver] }))
   const source = { cwd: folder.path, directory: folder.path, file: 'waivers.yaml', nowMs: Date.parse(at(0)) }
   return (await loadWaivers({ ...source, checkIds: checks.map((check) => check.id) })) ?? expect.unreachable()
@@ -32,7 +39,7 @@ const waiversFor = async (id: string): Promise<WaiverSet> => {
 /** An incident in which all calls failed, good calls since, and the same error once more. */
 const calls = Array.from({ length: 2_000 }, (_, second) => ({
   at: second + 1,
-  ...(((second > 600 && second < 700) || second === 1_990) && ({ fails: 500 } as const)),
+  ...(((second > 600 && second < 700) || second === 1_990) && { error: '[500] no price' }),
 }))
 const snapshot = released({ calls: [calls], ageSeconds: 2_002 }).build()
 const options = { select: ['services/calls-succeed'], failOn: 'medium' } as const

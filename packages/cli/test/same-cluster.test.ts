@@ -220,7 +220,10 @@ describe('a command for a cluster in Kubernetes', () => {
 
   it('passes a local file to the pod', () => {
     expect(
-      completeCommand({ program: 'xargs', args: ['restate', 'invocations', 'resume'], inputFile: 'calls.txt' }, { flags: {}, kubernetes }),
+      completeCommand(
+        { program: 'xargs', args: ['restate', 'invocations', 'resume'], inputFile: 'calls.txt' },
+        { flags: {}, kubernetes },
+      ),
     ).toMatch(/^kubectl exec -i -n .* resume < calls.txt$/)
   })
 

@@ -13,7 +13,13 @@ export {
 } from './advice/operator.ts'
 export { failingPods, stepsForFailingPods } from './advice/pod-steps.ts'
 export { type BrokenRelease, stepToReplaceCode } from './advice/replace-code.ts'
-export { type CallChange, changeCalls, noteOnPause, stepsToMove } from './calls/call-commands.ts'
+export {
+  type CallChange,
+  changeCalls,
+  noteOnPause,
+  noteOnProtocol,
+  stepsToMove,
+} from './calls/call-commands.ts'
 export { type CallQuery, type CallSelection, invokedStatuses, selectionOf } from './calls/selection.ts'
 export { brokenPaths, ingressNodes, wasExamined } from './cluster/broken-paths.ts'
 export { offsetText, wrongClocks } from './cluster/clocks.ts'

@@ -14,7 +14,8 @@ import { type RunnableVersion, type ServerVersion, serverVersions, toolsVersion 
 export const serverBinary = (version: RunnableVersion): string => binary('restate-server', version)
 
 /** The path of the `restate` command for this platform. Later versions cannot pause or resume calls on Restate 1.6. */
-export const restateBinary = (server?: ServerVersion): string => binary('restate', server === '1.6.2' ? server : toolsVersion)
+export const restateBinary = (server?: ServerVersion): string =>
+  binary('restate', server === '1.6.2' ? server : toolsVersion)
 
 /** The path of restatectl for this platform. */
 export const restatectlBinary = (): string => binary('restatectl', toolsVersion)

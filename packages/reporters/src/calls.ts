@@ -104,10 +104,17 @@ const details = (
   const { glyph, tone } = marks[state]
   const calm = state === 'fine' ? 'works' : isRetained && !isEstimate ? 'was not called' : 'shows no calls'
   const answer = problem === null ? `${handlerKey(one)} ${calm}` : capitalized(problem)
-  const section = (name: string, items: readonly string[]): Block =>
+  const section = (
+    name: string,
+    items: readonly string[],
+    below: (index: number) => Block = () => [],
+  ): Block =>
     items.length === 0
       ? []
-      : [`  ${page.style.strong(name)}`, ...items.flatMap((item) => sentence(page, item, '  • '))]
+      : [
+          `  ${page.style.strong(name)}`,
+          ...items.flatMap((item, index) => [...sentence(page, item, '  • '), ...below(index)]),
+        ]
   return [
     [
       ...beside(page, title(page, `${page.style[tone](glyph)} `, answer), windowOf(traffic)),
@@ -124,6 +131,7 @@ const details = (
     section(
       'Open calls',
       openCalls.map((calls) => openText(calls, service)),
+      (index) => (openCalls[index]?.position?.thrownAt ?? []).map((line) => `      at ${line}`),
     ),
   ]
 }

@@ -33,6 +33,14 @@ export const countOf = (calls: readonly { readonly count: number }[]): number =>
 export const handlerKey = ({ service, handler }: Pick<Calls, 'service' | 'handler'>): string =>
   `${service}/${handler}`
 
+/** The data of a finding that lead to one of its calls, and to their handler. */
+export const exampleOf = (
+  calls: Pick<Calls, 'service' | 'handler' | 'example'>,
+): Readonly<Record<'example' | 'target', string>> => ({
+  example: calls.example,
+  target: handlerKey(calls),
+})
+
 /** `1 call waits`, `24 calls wait`. */
 export const callsThat = (count: number, one: string, many: string): string =>
   `${counted(count, 'call')} ${agree(count, one, many)}`

@@ -18,6 +18,9 @@ export const failureFacts = {
   outcomes: facts.outcomes,
 } as const
 
+/** The facts of checks whose advice depends on the version of the server. */
+export const repairFacts = { ...failureFacts, api: facts.adminApi } as const
+
 /** Their values, without the outcomes. */
 export interface FailureFacts {
   readonly failing: readonly FailingCalls[]
@@ -72,11 +75,11 @@ export const waitingCount = (all: readonly FailingCalls[], services: readonly Se
 
 /** The error of the largest group: `RT0012, unexpected http status code: 404 Not Found`. */
 export const errorOf = (all: readonly FailingCalls[]): string => {
-  const [{ code, reason } = { code: null, reason: null }] = all
+  const [{ code = null, reason = null, step } = {}] = all
     .filter((calls) => calls.reason !== null)
     .sort((a, b) => b.count - a.count)
   if (reason === null) return 'none, paused by an operator'
-  return `${code === null ? '' : `${code}, `}${reason.replace(/[\s.:]+$/, '')}`
+  return `${code === null ? '' : `${code}, `}${reason.replace(/[\s.:]+$/, '')}${step === undefined ? '' : `, in the step ${JSON.stringify(step)}`}`
 }
 
 /** The outages of handlers that count. The check is unknown without their facts; only snapshots of older versions may lack the outcomes. */

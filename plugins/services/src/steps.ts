@@ -5,6 +5,7 @@ import {
   changeCalls,
   invokedStatuses,
   isBefore,
+  noteOnProtocol,
   releasesOfMinor,
   selectionOf,
   stepsToMove,
@@ -16,7 +17,8 @@ import type {
   InvocationCounts,
   InvocationStatus,
 } from '@restate-preflight/core/model'
-import { countOf } from './calls.ts'
+import { countOf, serviceNamed } from './calls.ts'
+import type { FailureFacts } from './failures.ts'
 
 /** Calls that a step changes, with the words for them. */
 export interface Chosen {
@@ -67,8 +69,29 @@ export const failingQuery = (groups: readonly FailingCalls[], facts: FailingFact
 }
 
 /** The steps for calls that are pinned to a deployment that is no longer the latest. */
-export const stepsToLatest = ({ selection, named, them }: Chosen): readonly ActionText[] =>
-  stepsToMove(`If the latest deployment can replay ${named}, move ${them} there`, selection)
+export const stepsToLatest = (
+  groups: readonly Calls[],
+  { selection, named, them }: Chosen,
+  { deployments, services }: FailureFacts,
+  api: Fact<AdminApi>,
+): readonly ActionText[] => {
+  const version = versionOf(api)
+  const byId = (id: string | null | undefined) => deployments.find((one) => one.id === id)
+  const [note] = groups.flatMap(({ service, deployment }) =>
+    noteOnProtocol(byId(deployment), byId(serviceNamed(services, service)?.deployment), version),
+  )
+  const move = (calls: CallSelection) =>
+    stepsToMove(`If the latest deployment can replay ${named}, move ${them} there`, calls, 'latest', version)
+  if (note === undefined) return move(selection)
+  return [
+    note,
+    ...('places' in selection ? move({ ...selection, movable: true }) : asOptional(move(selection))),
+  ]
+}
+
+/** The version of the server, if it was read. */
+export const versionOf = (api: Fact<AdminApi>): string | undefined =>
+  api.status === 'collected' ? api.value.version : undefined
 
 /** For calls whose journals do not fit their code (RT0016); nothing for other errors. */
 export const stepsForMismatch = (groups: readonly FailingCalls[]): readonly ActionText[] =>

@@ -11,6 +11,7 @@ export const readerOpener =
     if (callErrors !== 'code') return reader
     return {
       ...reader,
+      origins: () => Promise.resolve(new Map()),
       positions: async (ids) =>
         new Map([...(await reader.positions(ids))].map(([id, position]) => [id, withoutPayload(position)])),
     }

@@ -54,6 +54,10 @@ export const selectionFlags = {
     description: 'only calls that lock a key, and wait for a call that needs it',
     helpGroup,
   }),
+  movable: Flags.boolean({
+    description: 'only calls whose handler and service protocol the latest deployment has',
+    helpGroup,
+  }),
   'max-protocol': Flags.string({
     description: 'only calls that are pinned to this service protocol, or to an older one',
     helpValue: 'N',
@@ -78,7 +82,7 @@ export const selectionFlags = {
 
 type SelectionFlags = Partial<
   Readonly<
-    Record<'failing' | 'or-paused' | 'hanging' | 'not-waiting' | 'deadlocked', boolean> &
+    Record<'failing' | 'or-paused' | 'hanging' | 'not-waiting' | 'deadlocked' | 'movable', boolean> &
       Record<'code' | 'deployment' | 'status', readonly string[] | undefined> &
       Record<'max-protocol' | 'idle' | 'idle-since' | 'before', string | undefined>
   >
@@ -111,6 +115,7 @@ export const selectionIn = (names: readonly string[], flags: SelectionFlags): Ca
       withEndedWaits: flags['not-waiting'] !== true,
     }),
     ...(flags.deadlocked === true && { deadlocked: true }),
+    ...(flags.movable === true && { movable: true }),
     ...(maxProtocol !== undefined && { maxProtocol }),
     ...(idleMs !== undefined && { idleSeconds: idleMs / 1_000 }),
     // Advice has times of the server, whose clock may be ahead.

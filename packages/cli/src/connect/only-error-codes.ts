@@ -10,7 +10,10 @@ export const withOnlyErrorCodes = (snapshot: Snapshot): Snapshot => {
   }
   return withFacts(snapshot, {
     ...changed(facts.failingCalls, (all) =>
-      all.map((calls) => ({ ...calls, reason: calls.reason === null ? null : onlyErrorCode(calls.reason) })),
+      all.map(({ step: _, ...calls }) => ({
+        ...calls,
+        reason: calls.reason === null ? null : onlyErrorCode(calls.reason),
+      })),
     ),
     ...changed(facts.outcomes, (outcomes) => ({
       ...outcomes,
@@ -18,7 +21,7 @@ export const withOnlyErrorCodes = (snapshot: Snapshot): Snapshot => {
         groups: outcomes.groups.map(({ error, position, lock: _, ...rest }) => ({
           ...rest,
           ...(position && { position: withoutPayload(position) }),
-          ...(error && { error: { ...error, reason: onlyErrorCode(error.reason) } }),
+          ...(error && { error: { ...error, step: undefined, reason: onlyErrorCode(error.reason) } }),
         })),
       }),
       ...(outcomes.failedSteps && {

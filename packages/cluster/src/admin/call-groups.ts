@@ -2,7 +2,7 @@ import type { CallError, CallGroup, CallState, Deployment, UnmovedCalls } from '
 import type { CountRow, GroupRow } from './counts.ts'
 import type { Waits } from './ended-waits.ts'
 import { errorText } from './error-text.ts'
-import { earlierDeployment, type FailingRow, isFailing, messageOf } from './failures.ts'
+import { earlierDeployment, type FailingRow, isFailing, messageOf, stepOf } from './failures.ts'
 import { results } from './outcome-queries.ts'
 import { spreadIn } from './quick-durations.ts'
 
@@ -75,7 +75,9 @@ export const callGroupsIn = (
       ...(lock !== undefined && { lock }),
       ...(state === 'unstarted' && limit != null && { limit }),
       ...(failedOn !== undefined && { deployment: failedOn ?? '' }),
-      ...(message !== undefined && { error: errorOf(message, row.error_status, row.code) }),
+      ...(message !== undefined && {
+        error: { ...errorOf(message, row.error_status, row.code), ...stepOf(row) },
+      }),
       ...(resumed !== undefined && { resumed }),
     }
   }

@@ -20,6 +20,7 @@ export interface FailingRow extends HandlerRow {
   readonly partition_keys: readonly string[]
   /** The beginning of a JSON string, without the quotes. */
   readonly escaped_message?: string
+  readonly escaped_step?: string
   readonly last_failure?: string
   readonly queued?: number
   readonly resumed?: 'waiting' | 'failed'
@@ -69,6 +70,7 @@ export const failingCallsIn = (
       status: row.state === 'paused' ? 'paused' : 'retrying',
       code: row.code ?? null,
       reason: message === undefined ? null : errorText(message),
+      ...stepOf(row),
       oldestSeconds: ageOf(row.first_since),
       newestSeconds: row.newest.map(ageOf),
       queued: row.queued ?? 0,
@@ -130,6 +132,12 @@ export const messageOf = ({
   escaped_message: escaped,
   last_failure: failure,
 }: FailingRow): string | undefined => (escaped === undefined ? failure : unescaped(escaped))
+
+/** The step that has failed, if the error was thrown in a step with a name. */
+export const stepOf = ({
+  escaped_step: step,
+}: Pick<FailingRow, 'escaped_step'>): Pick<FailingCalls, 'step'> =>
+  step === undefined ? {} : { step: errorText(unescaped(step)) }
 
 /** The server shortens the text, possibly in the middle of an escape sequence. */
 export const unescaped = (text: string): string =>

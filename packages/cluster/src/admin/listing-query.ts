@@ -26,7 +26,7 @@ export const listingQuery = (selection: CallQuery, hasScheduler: boolean): strin
     ...(maxProtocol === undefined
       ? []
       : [
-          `id IN (SELECT id FROM sys_invocation_status WHERE pinned_service_protocol_version <= ${maxProtocol})`,
+          `id IN (SELECT id FROM sys_invocation_status WHERE status <> 'completed' AND (pinned_service_protocol_version <= ${maxProtocol}${selection.movable === true ? ' OR pinned_deployment_id IS NULL' : ''}))`,
         ]),
   ]
   const states = failing

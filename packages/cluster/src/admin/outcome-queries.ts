@@ -122,12 +122,16 @@ export const openQuery = (scope: CallScope): string => `-- restate-preflight: op
       array_slice(array_agg(CAST(partition_key AS VARCHAR) ORDER BY since DESC), 1, 20) AS partition_keys,
       last_value(attempted ${byAttempt}) AS attempted, last_value(attempted_on ${byAttempt}) AS attempted_on,
       last_value(left(regexp_match(event, '"error_message":"((?:[^"\\\\]|\\\\.)*)')[1], 1000) ${byAttempt}) AS escaped_message,
+      last_value(${failedStep} ${byAttempt}) AS escaped_step,
       last_value(left(last_failure, 1000) ${byAttempt}) AS last_failure, sum(queued) AS queued,
       last_value(CASE WHEN state LIKE 'behind%' THEN left(key, 100) END ORDER BY queued) AS lock,
       min(nullif(blocked_on, 'lock')) AS blocked_on, ${waitingColumn("state = 'running' AND waits")}
     FROM states
     GROUP BY ${columns(10)}, ${binOf(`${nowMs} - since`, 2)}, ${binOf(`${nowMs} - started + 1`, 4)}, ${eraOf(scope, 'since')}, least(journal_size, 8)
     LIMIT ${maxRows + 1}`
+
+/** The name of the step in which the error of the column `event` was thrown, as the beginning of a JSON string. */
+export const failedStep = `left(regexp_match(event, '"related_command_name":"((?:[^"\\\\]|\\\\.)+)","related_command_type":"Run"')[1], 100)`
 
 /** Advice names up to this many calls by their IDs. */
 export const maxIds = 10

@@ -19,13 +19,18 @@ it.each([
   ['http://[::1]:9070', '::1'],
 ])('does not validate the proxy for %s with NO_PROXY=%s', (target, NO_PROXY) => {
   setVariables({ ALL_PROXY: socks, NO_PROXY })
-  expect(proxyAdvice(target, parseProxy('env', target))).toBe('; no proxy was used, because NO_PROXY has this host')
+  expect(proxyAdvice(target, parseProxy('env', target))).toBe(
+    '; no proxy was used, because NO_PROXY has this host',
+  )
 })
 
-it.each(['', 'hop.test', 'shop.test:80', '*.restate.shop.test'])('validates it with NO_PROXY=%s', (NO_PROXY) => {
-  setVariables({ ALL_PROXY: socks, NO_PROXY })
-  expect(() => parseProxy('env', url)).toThrow('Invalid proxy in ALL_PROXY')
-})
+it.each(['', 'hop.test', 'shop.test:80', '*.restate.shop.test'])(
+  'validates it with NO_PROXY=%s',
+  (NO_PROXY) => {
+    setVariables({ ALL_PROXY: socks, NO_PROXY })
+    expect(() => parseProxy('env', url)).toThrow('Invalid proxy in ALL_PROXY')
+  },
+)
 
 it.each([
   ['HTTP_PROXY', '; no proxy was used, because HTTPS_PROXY is not set'],

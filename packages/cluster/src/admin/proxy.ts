@@ -49,7 +49,9 @@ const isExempt = (url: string, noProxy: string): boolean => {
   const names = [host, hostname, `${hostname}:${port || (url.startsWith('https:') ? 443 : 80)}`]
   const matches = (entry: string): boolean =>
     names.some((name) =>
-      /^\*(?:[.:]|$)/.test(entry) ? name.endsWith(entry.slice(1)) : `.${name}`.endsWith(entry.replace(/^\.?/, '.')),
+      /^\*(?:[.:]|$)/.test(entry)
+        ? name.endsWith(entry.slice(1))
+        : `.${name}`.endsWith(entry.replace(/^\.?/, '.')),
     )
   return (noProxy.toLowerCase().match(/[^\s,]*[^\s,.]/g) ?? []).some(matches) || isInRange(host, noProxy)
 }

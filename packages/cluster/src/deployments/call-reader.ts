@@ -4,6 +4,7 @@ import type { CallReader } from '@restate-preflight/core/host'
 import type { AdminApi, CallPosition } from '@restate-preflight/core/model'
 import { openAdminClient } from '../admin/admin-client.ts'
 import { readDeadlocks } from '../admin/deadlocks.ts'
+import { originsOf } from '../admin/error-origins.ts'
 import { listingQuery } from '../admin/listing-query.ts'
 import { positionsOf } from '../admin/positions.ts'
 import type { Query } from '../admin/query-budget.ts'
@@ -34,6 +35,7 @@ export const openCallReader = async (
   }
   return {
     positions,
+    origins: (ids) => originsOf(ids, query),
     list: async (selection) => {
       const rows = await query<{ readonly id: string; readonly age_ms: number }>(
         listingQuery(selection, hasAbility(version, 'scheduler')),

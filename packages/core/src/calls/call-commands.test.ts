@@ -56,6 +56,20 @@ describe('stepsToMove', () => {
       { command: `${each} pause < calls.txt` },
       { command: `${each} resume --deployment latest < calls.txt` },
       { command: `${each} resume < calls.txt`, optional: true },
+      { command: `${listed} --failing --ids` },
+    ])
+  })
+
+  it('needs no pause for retried calls on Restate 1.8, and ends with what is left', () => {
+    const steps = stepsToMove(
+      'Move them',
+      { places: [add], failing: true, withError: true },
+      'latest',
+      '1.8.1',
+    )
+    expect(steps.map(toAction).filter(({ optional }) => optional !== true)).toMatchObject([
+      { command: `${listed} --failing --ids | ${each} resume --deployment latest` },
+      { command: `${listed} --failing --ids` },
     ])
   })
 

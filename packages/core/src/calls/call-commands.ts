@@ -5,7 +5,9 @@
 
 import type { ActionDraft } from '../advice/action.ts'
 import { type Command, preflight, restate } from '../advice/command.ts'
+import type { Deployment } from '../model/index.ts'
 import { isBefore } from '../versions/lookup.ts'
+import { acceptedProtocols } from '../versions/service-protocol.ts'
 import { selectionArguments } from './selection-arguments.ts'
 import { type CallQuery, type CallSelection, invokedStatuses, type ListedCalls } from './selection.ts'
 
@@ -16,7 +18,8 @@ export type CallChange = 'pause' | 'resume' | 'cancel' | 'kill' | { readonly res
 export const changeCalls = (change: CallChange, calls: CallSelection | ListedCalls): Command => {
   const [only, ...others] = 'ids' in calls ? calls.ids : []
   if (only !== undefined && others.length === 0) return restate('-y', ...wordsOf(change), only)
-  if ('places' in calls && calls.afterPause === true) return { ...changeEach(change), input: listAfterPause(calls) }
+  if ('places' in calls && calls.afterPause === true)
+    return { ...changeEach(change), input: listAfterPause(calls) }
   const input = listCalls(calls)
   const isSaved = change === 'pause' && 'places' in calls
   return { ...changeEach(change), input: isSaved ? { program: 'tee', args: [idFile], input } : input }
@@ -24,12 +27,56 @@ export const changeCalls = (change: CallChange, calls: CallSelection | ListedCal
 
 /**
  * The steps that move pinned calls to another deployment. `purpose` is the sentence of the first step without its end, such as `Move the 31
- * calls to the latest deployment`. Restate only moves calls that are paused or suspended, so the others are paused first.
+ * calls to the latest deployment`. Restate moves calls that are paused or suspended, so the others are paused first. Since 1.8, it also
+ * moves calls that wait for a retry, so pass the `version` of the server for fewer steps.
  */
 export const stepsToMove = (
   purpose: string,
   calls: CallSelection | ListedCalls,
   to = 'latest',
+  version?: string,
+): readonly ActionDraft[] => {
+  if (!('places' in calls) || calls.failing !== true) return stepsWithPause(purpose, calls, to)
+  const left = {
+    text: noteOnRefusals,
+    command: listCalls({ places: calls.places, failing: true, withError: true }),
+  }
+  if (version === undefined || isBefore(version, '1.8.0') || calls.statuses?.includes('running') === false)
+    return [...stepsWithPause(purpose, calls, to), left]
+  return [
+    { text: `${purpose}:`, command: changeCalls({ resumeOn: to }, calls) },
+    left,
+    ...stepsWithPause('Calls with long attempts only move after a pause', calls, to).map((step) => ({
+      ...step,
+      optional: true,
+    })),
+  ]
+}
+
+const noteOnRefusals = "Restate's CLI also prints OK for a refused move. List the calls that are left:"
+
+/** A sentence if calls of one deployment may need a service protocol that the other lacks. Restate refuses to move them. */
+export const noteOnProtocol = (
+  from: Deployment | undefined,
+  to: Deployment | undefined,
+  version?: string,
+): readonly string[] => {
+  if (from === undefined || to === undefined) return []
+  const needed = Math.min(
+    from.maxProtocol,
+    version === undefined ? Infinity : acceptedProtocols(version).newest,
+  )
+  return needed > to.maxProtocol
+    ? [
+        `Calls that use service protocol ${needed} cannot move to ${to.id}, whose SDK is older. For them, keep ${from.sdk ?? 'the newer SDK'}, and register working code with it at a new address.`,
+      ]
+    : []
+}
+
+const stepsWithPause = (
+  purpose: string,
+  calls: CallSelection | ListedCalls,
+  to: string,
 ): readonly ActionDraft[] => {
   const statuses = calls.statuses ?? [...invokedStatuses, 'paused']
   const invoked = statuses.filter((status) => invokedStatuses.includes(status))
@@ -51,8 +98,8 @@ export const stepsToMove = (
       text: `${statuses.every((status) => status === 'running') ? `${noteOnPause} ` : ''}Then resume ${them} there${afterLatePause}${areRetried ? afterRetry : ''}:`,
       command: change({ resumeOn: to }),
     },
-    ...('places' in calls && calls.failing === true
-      ? [{ text: skipDelay, command: change('resume'), optional: true }]
+    ...((isOne ? areRetried : 'places' in calls && calls.failing === true)
+      ? [{ text: skipDelay, command: change('resume'), optional: !isOne }]
       : []),
   ]
 }
@@ -68,7 +115,8 @@ const wordsOf = (change: CallChange): readonly string[] =>
     ? ['invocations', change]
     : ['invocations', 'resume', '--deployment', change.resumeOn]
 
-const changeEach = (change: CallChange): Command => ({
+/** The command that changes the calls whose IDs it reads. */
+export const changeEach = (change: CallChange): Command => ({
   program: 'xargs',
   args: ['-rn1', '-P4', 'restate', '-y', ...wordsOf(change)],
 })
@@ -87,8 +135,8 @@ const listAfterPause = (calls: CallQuery): Command => {
     : listCalls({ ...calls, statuses: resting })
 }
 
-/** An empty list matches no call, but without its flag, `calls` would list all. */
-const listCalls = (calls: CallSelection | ListedCalls): Command => {
+/** The command that prints the IDs of calls. An empty list matches no call, but without its flag, `calls` would list all. */
+export const listCalls = (calls: CallSelection | ListedCalls): Command => {
   if ('listedBy' in calls) return calls.listedBy
   if ('ids' in calls) return { program: 'echo', args: calls.ids }
   return [calls.places, calls.statuses, calls.codes].some((list) => list?.length === 0)

@@ -2,12 +2,12 @@ import type { CallGroup, CallPosition } from '../model/index.ts'
 import { bytesText, elapsed } from '../words/quantities.ts'
 
 /** Where the calls of a group are. Without a look at one of them, their state shows less. */
-export const positionOf = ({ position, state, lock, limit }: CallGroup): CallPosition | undefined => {
+export const positionOf = ({ position, state, lock, limit, error }: CallGroup): CallPosition | undefined => {
   if (position !== undefined) return position
   if (state.startsWith('behind')) return { kind: 'key', name: lock }
   if (limit !== undefined) return { kind: 'limit', resource: limit }
   const kind = kindsOfStates[state]
-  return kind && { kind }
+  return kind && { kind, ...(error?.step !== undefined && { name: error.step }) }
 }
 
 const kindsOfStates: Partial<Record<CallGroup['state'], CallPosition['kind']>> = {
@@ -22,6 +22,7 @@ export const positionText = (position: CallPosition, service: string, count = 2)
   const { kind, name, dueSeconds, resource, awaitedCall, stateBytes } = position
   const [are, wait, have] = count === 1 ? ['is', 'waits', 'has'] : ['are', 'wait', 'have']
   const named = (noun: string): string => (name ? `the ${noun} ${JSON.stringify(name)}` : `a ${noun}`)
+  const inStep = name ? ` in ${named('step')}` : ''
   const aboutKey = [
     ...(awaitedCall === undefined ? [] : [`held by ${awaitedCall}`]),
     ...(stateBytes === undefined
@@ -39,8 +40,8 @@ export const positionText = (position: CallPosition, service: string, count = 2)
     key: `${wait} for ${named('key')} of ${service}${aboutKey && ` (${aboutKey})`}`,
     limit: `${wait} for the limit ${resource}${name ? ` of ${named('rule')}` : ''}`,
     queue: `${are} accepted, but not started`,
-    retry: `${are} being retried`,
-    pause: `${are} paused`,
+    retry: `${are} being retried${inStep}`,
+    pause: `${are} paused${inStep}`,
   }[kind]
 }
 

@@ -15,6 +15,7 @@ export const selectionArguments = (query: CallQuery): readonly string[] => {
     ...flag('--code', failing ? codes?.map(orNone) : []),
     ...flag('--status', statuses.join() === implied ? [] : statuses),
     ...(withoutWaiting ? [isHanging ? '--hanging' : '--not-waiting'] : []),
+    ...(query.movable === true ? ['--movable'] : []),
     ...(deadlocked ? ['--deadlocked'] : []),
     ...flag('--max-protocol', maxProtocol === undefined ? [] : [String(maxProtocol)]),
     ...flag('--idle', idleSeconds ? [`${Math.ceil(idleSeconds)}s`] : []),

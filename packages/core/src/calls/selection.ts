@@ -45,6 +45,8 @@ export interface CallQuery {
   readonly withError?: boolean
   /** Only calls that are pinned to this service protocol, or to an older one. */
   readonly maxProtocol?: number
+  /** Only calls whose handler and service protocol the latest deployment of their service has when the query runs. */
+  readonly movable?: boolean
   /** Only calls that lock a key, and wait for a call that needs it. */
   readonly deadlocked?: boolean
   /** Has no effect, and is accepted for earlier plugins. */
@@ -69,6 +71,10 @@ export interface CallReader extends Disposable {
   ) => Promise<readonly { readonly id: string; readonly ageSeconds: number }[]>
   /** Where these calls are, unless they have ended. */
   readonly positions: (ids: readonly string[]) => Promise<ReadonlyMap<string, CallPosition>>
+  /** Where the last errors of these calls were thrown, as far as Restate has recorded it. */
+  readonly origins: (
+    ids: readonly string[],
+  ) => Promise<ReadonlyMap<string, Pick<CallPosition, 'name' | 'thrownAt'>>>
 }
 
 /** The statuses of calls that Restate is executing or retrying. They can be paused, and must be before they can move. */

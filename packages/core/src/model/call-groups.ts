@@ -68,6 +68,8 @@ export interface CallError {
   readonly code?: string | undefined
   /** Its first line, which can contain payload. */
   readonly reason: string
+  /** The name of the step that threw it, for open calls. It can contain payload. */
+  readonly step?: string | undefined
   /** Within a snapshot, errors that begin with the same words have the same number. */
   readonly kind: number
 }

@@ -122,6 +122,8 @@ export interface FailingCalls extends Calls {
   readonly code: string | null
   /** The first line of the last error, which can contain payload; null if an operator paused the calls. */
   readonly reason: string | null
+  /** The name of the step that threw this error, if any. It can contain payload. */
+  readonly step?: string
   /** The longest time for which one of the calls has been failing or paused. */
   readonly oldestSeconds: number
   /** The same time for each of the 20 calls that began to fail last. */

@@ -1,6 +1,7 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { invokedStatuses } from '@restate-preflight/core/helpers'
 import { type CallReader, handlerKey, isOpen, positionOf } from '@restate-preflight/core/host'
+import type { CallPosition } from '@restate-preflight/core/model'
 import { weighted } from './call-figures.ts'
 import type { CallsAt } from './calls-report.ts'
 import type { HandlerTraffic } from './traffic-report.ts'
@@ -14,15 +15,19 @@ export const readOpenCalls = async (
 ): Promise<readonly CallsAt[]> => {
   const places = [{ service, handler }]
   const all = await reader.list({ places, statuses: [...invokedStatuses, 'pending', 'suspended', 'paused'] })
-  const retried =
-    errors.length === 0 ? [] : await reader.list({ places, failing: true, statuses: invokedStatuses })
+  const failing = errors.length === 0 ? [] : await reader.list({ places, failing: true, withError: true })
   const stride = Math.ceil(all.length / maxLookedUp)
   const chosen = all.filter((_, index) => index % stride === 0)
-  const retriedIds = new Set(retried.map(({ id }) => id))
-  const positions = await reader.positions(chosen.flatMap(({ id }) => (retriedIds.has(id) ? [] : id)))
+  const failingIds = new Set(failing.map(({ id }) => id))
+  const ids = chosen.map(({ id }) => id)
+  const positions = await reader.positions(ids)
+  const origins = await reader.origins(ids.filter((id) => failingIds.has(id)))
   return merged(
     chosen.flatMap(({ id: example, ageSeconds: oldestSeconds }): CallsAt | [] => {
-      const position = retriedIds.has(example) ? ({ kind: 'retry' } as const) : positions.get(example)
+      const seen = positions.get(example)
+      const position: CallPosition | undefined = failingIds.has(example)
+        ? { kind: seen?.kind === 'pause' ? 'pause' : 'retry', ...origins.get(example) }
+        : seen
       const calls = all.length / chosen.length
       return position === undefined ? [] : { position, calls, isEstimate: stride > 1, oldestSeconds, example }
     }),
@@ -44,7 +49,12 @@ export const savedOpenCalls = (snapshot: Snapshot, traffic: HandlerTraffic): rea
   )
 
 const merged = (all: readonly CallsAt[]): readonly CallsAt[] =>
-  [...Map.groupBy(all, ({ position: at }) => `${at?.kind} ${at?.resource} ${at?.name}`).values()]
+  [
+    ...Map.groupBy(
+      all,
+      ({ position: at }) => `${at?.kind} ${at?.resource} ${at?.name} ${at?.thrownAt?.[0]}`,
+    ).values(),
+  ]
     .map((own) => ({
       ...own.reduce((oldest, next) => (next.oldestSeconds > oldest.oldestSeconds ? next : oldest)),
       calls: Math.round(own.reduce((sum, { calls }) => sum + calls, 0)),

@@ -93,7 +93,16 @@ export const listCallIds = async (
     using reader = await input.openReader(snapshot, api)
     const places: CallPlace[] = []
     for (const place of selection.places) places.push(await resolved(place, snapshot, reader))
-    return { ids: (await reader.list({ ...selection, places })).map(({ id }) => id) }
+    const query = { ...selection, places }
+    const lists = await Promise.all(
+      (query.movable === true ? movableOf(query, snapshot) : [query]).map(reader.list),
+    )
+    return {
+      ids: lists
+        .flat()
+        .sort((a, b) => b.ageSeconds - a.ageSeconds)
+        .map(({ id }) => id),
+    }
   } catch (cause) {
     if (!PreflightError.is(cause) || cause.code === 'RP1052' || cause.code === 'RP1056') throw cause
     return emptyReport(snapshot, toErrorRecord(cause), input)
@@ -105,6 +114,24 @@ type Needs = readonly FactDefinition<unknown, 'cluster'>[]
 const registry: Needs = [facts.adminApi, facts.deployments, facts.services]
 
 const hasName = ({ service, handler }: CallPlace): boolean => (service ?? handler) !== undefined
+
+/** The parts of a query that the latest deployments can take: one for each of their service protocols. */
+const movableOf = (query: CallQuery, snapshot: Snapshot): readonly CallQuery[] => {
+  const protocols = new Map(
+    valueOf(snapshot, facts.deployments)?.map(({ id, maxProtocol }) => [id, maxProtocol]),
+  )
+  const latest = new Map(
+    valueOf(snapshot, facts.services)?.map(({ name, deployment }) => [name, protocols.get(deployment)]),
+  )
+  const kept = registeredHandlers(snapshot).flatMap((one) =>
+    query.places.filter((place) => isAt(one, place)).map((place) => ({ ...place, ...one })),
+  )
+  return [...Map.groupBy(kept, ({ service }) => latest.get(service) ?? 0)].map(([protocol, places]) => ({
+    ...query,
+    places,
+    maxProtocol: Math.min(protocol, query.maxProtocol ?? Infinity),
+  }))
+}
 
 /** The place with the full ID of its deployment. */
 const resolved = async (place: CallPlace, snapshot: Snapshot, reader: CallReader): Promise<CallPlace> => {

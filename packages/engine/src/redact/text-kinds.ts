@@ -67,6 +67,7 @@ const kinds: Readonly<Record<string, TextKind>> = {
   // Keys are often numbers.
   lock: 'opaque',
   objectKey: 'opaque',
+  step: 'opaque',
   'position.name': 'opaque',
   'position.resource': 'keep',
   format: 'keep',

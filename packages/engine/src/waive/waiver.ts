@@ -64,7 +64,8 @@ export const overlaps = (waiver: Waiver, finding: Waivable): boolean =>
 
 const isOfKind = (waiver: Waiver, { check, message, key }: Waivable): boolean =>
   concernsCheck(waiver, check) &&
-  (waiver.message === null || ([waiver.message, ...(waiver.laterMessages ?? [])].includes(message) && waiver.key === key))
+  (waiver.message === null ||
+    ([waiver.message, ...(waiver.laterMessages ?? [])].includes(message) && waiver.key === key))
 
 const isAbout = ({ targets }: Waiver, { kind, id }: Target): boolean =>
   targets === null || targets.some((target) => target.kind === kind && target.id === id)

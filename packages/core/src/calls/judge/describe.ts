@@ -1,5 +1,5 @@
 import { facts } from '../../facts/facts.ts'
-import type { CallGroup, CallPosition } from '../../model/index.ts'
+import type { CallError, CallGroup, CallPosition } from '../../model/index.ts'
 import { type Snapshot, valueOf } from '../../snapshot/snapshot.ts'
 import { elapsed } from '../../words/quantities.ts'
 import { handlerKey } from '../handler-key.ts'
@@ -16,7 +16,7 @@ export const describeCalls = (
 ): string => {
   const isDelay = trouble === undefined ? doubt?.because === 'new-delay' : trouble.result === 'late'
   const { error } = groups.findLast((group) => group.error !== undefined && (isOpen(group) || !isDelay)) ?? {}
-  if (error !== undefined) return error.code === undefined ? error.reason : `${error.code}, ${error.reason}`
+  if (error !== undefined) return errorWords(error)
   const [open, awaited] = [typical(groups.filter(isOpen)), typical(awaitedBy(groups, snapshot))]
   const slow = groups.findLast((group) => !isOpen(group))
   const isNamed = open?.lock !== undefined || open?.limit !== undefined || open?.position?.kind === 'step'
@@ -25,9 +25,24 @@ export const describeCalls = (
       `Calls take ${durationText(slow.seconds * 1_000)}, and are late after ${durationText(lateSeconds * 1_000)}`,
     awaited && `Calls wait for calls to ${handlerKey(awaited)}, which ${doing(awaited)}`,
     awaited === undefined && (slow === undefined || isNamed) ? open && `Calls ${doing(open)}` : undefined,
+    open && holderText(open, snapshot),
   ]
     .filter((sentence) => sentence !== undefined)
     .join('. ')
+}
+
+const errorWords = ({ code, reason, step }: Omit<CallError, 'status' | 'kind'>): string =>
+  (code === undefined ? '' : `${code}, `) +
+  (step === undefined ? reason : `${reason.replace(/[\s.:]+$/, '')}, in the step ${JSON.stringify(step)}`)
+
+/** For calls that wait for a key: the error of the calls that most of them wait for. */
+const holderText = ({ service, state }: CallGroup, snapshot: Snapshot): string | undefined => {
+  const [holder] = (state.startsWith('behind') ? (valueOf(snapshot, facts.failingCalls) ?? []) : [])
+    .filter((calls) => calls.service === service && calls.queued > 0)
+    .sort((a, b) => b.queued - a.queued)
+  if (holder?.reason == null) return undefined
+  const { code, reason, step } = holder
+  return `Error of ${handlerKey(holder)}: ${errorWords({ code: code ?? undefined, reason, step })}`
 }
 
 /** If most of these calls wait: the open calls that their service has made since, and that have not just begun. */

@@ -158,6 +158,7 @@ export const adminRows = (
     case 'size':
     case 'timers':
     case 'attempts':
+    case 'origins':
     case 'positions':
     case 'protocols':
     case 'unmigrated':

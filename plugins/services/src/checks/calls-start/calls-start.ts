@@ -1,5 +1,5 @@
 import { counted, defineCheck, facts } from '@restate-preflight/core'
-import { changeCalls, elapsed, noteOnPause, restate } from '@restate-preflight/core/helpers'
+import { changeCalls, elapsed, noteOnPause, restate, stepsToMove } from '@restate-preflight/core/helpers'
 import type { Calls, OpenCalls, StalledCalls } from '@restate-preflight/core/model'
 import {
   callsThat,
@@ -12,7 +12,7 @@ import {
   standstillsOf,
 } from '../../calls.ts'
 import { isOnEarlierDeployment } from '../../failures.ts'
-import { asOptional, type Chosen, chosen, stepsToLatest, stepToKill } from '../../steps.ts'
+import { asOptional, type Chosen, chosen, stepToKill } from '../../steps.ts'
 
 const inspect = {
   text: 'Find out why the calls hang:',
@@ -79,7 +79,10 @@ export const callsStart = defineCheck({
         ? []
         : [
             ...(hanging.every((one) => isOnEarlierDeployment(one, { services }))
-              ? stepsToLatest(calls)
+              ? stepsToMove(
+                  `If the latest deployment can replay ${calls.named}, move ${calls.them} there`,
+                  calls.selection,
+                )
               : [
                   {
                     text: `To free the slots, pause ${calls.named}. Repeat this while further calls hang. After the fix, \`check\` shows how to resume ${calls.them}:`,

@@ -25,7 +25,7 @@ import { callsSucceed } from './calls-succeed.ts'
 const three = failingCalls({ count: 3 })
 const pinned = { ...three, deployment: 'dp_0', oldestSeconds: 25, newestSeconds: [25, 25, 25] }
 const paused = { ...three, status: 'paused' } as const
-const describe = 'restate invocations describe {example}'
+const describe = 'restate-preflight calls {target}'
 const retried = {
   places: [three],
   failing: true,
@@ -160,9 +160,11 @@ checkTester(callsSucceed, {
           severity: 'medium',
           commands: [
             describe,
+            changing(toLatest, { ...retried, places: [pinned] }),
+            'restate-preflight calls Cart/add --deployment dp_0 --failing --ids',
             `restate-preflight calls Cart/add --deployment dp_0 --failing --status invoked --before ${now} --ids > calls.txt`,
-            ...(['pause', toLatest, 'resume'] as const).map((change) =>
-              changing(change, { ...retried, places: [pinned], afterPause: true }),
+            ...['pause', 'resume --deployment latest', 'resume'].map(
+              (change) => `xargs -rn1 -P4 restate -y invocations ${change} < calls.txt`,
             ),
             changing('kill', { ...retried, places: [pinned] }),
           ],
@@ -179,9 +181,9 @@ checkTester(callsSucceed, {
           commands: [
             describe,
             'restate-preflight replay <URL> --deployment dp_0',
-            'restate invocations resume --deployment latest inv_1',
-            'restate invocations resume inv_1',
-            'restate invocations kill inv_1',
+            'restate -y invocations resume --deployment latest inv_1',
+            'restate -y invocations resume inv_1',
+            'restate -y invocations kill inv_1',
           ],
         },
       ],
@@ -222,7 +224,7 @@ checkTester(callsSucceed, {
         {
           message: 'paused',
           targets: ['cluster'],
-          commands: [describe, 'restate invocations resume inv_1', 'restate invocations kill inv_1'],
+          commands: [describe, 'restate -y invocations resume inv_1', 'restate -y invocations kill inv_1'],
         },
       ],
     },

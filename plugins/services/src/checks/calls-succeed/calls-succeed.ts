@@ -1,4 +1,4 @@
-import { type ActionText, type CheckContext, defineCheck, facts } from '@restate-preflight/core'
+import { type ActionText, type CheckContext, defineCheck } from '@restate-preflight/core'
 import {
   defaultOutageLimit,
   elapsed,
@@ -10,6 +10,7 @@ import {
   beginningOf,
   callsThat,
   countOf,
+  exampleOf,
   explaining,
   findingsBy,
   handlerKey,
@@ -20,7 +21,7 @@ import {
   causeOf,
   deploymentOf,
   errorOf,
-  failureFacts,
+  repairFacts,
   isLeftBehind,
   handlerOutagesOf,
   waitingCount,
@@ -48,14 +49,12 @@ const options = {
   },
 } as const
 
-const used = { ...failureFacts, api: facts.adminApi }
-
 export const callsSucceed = defineCheck({
   id: 'services/calls-succeed',
   should: 'the calls of every handler succeed as they did before, and none is paused or keeps failing',
   tags: ['services'],
   settleMs: 0,
-  facts: used,
+  facts: repairFacts,
   absence: { spared: ['outcomes', 'api'] },
   options,
   messages,
@@ -72,7 +71,7 @@ export const callsSucceed = defineCheck({
   },
 })
 
-type Context = CheckContext<typeof used, typeof messages, typeof options>
+type Context = CheckContext<typeof repairFacts, typeof messages, typeof options>
 
 /** A check may report 100 findings. */
 const maxOfEach = 33
@@ -81,7 +80,7 @@ const maxOfEach = 33
 const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }: Context): void => {
   const [first] = shows
   if (first === undefined) return
-  const { service, example } = first
+  const { service } = first
   const message = messageFor(first)
   const count = shows.reduce((sum, { calls }) => sum + calls, 0)
   const failing = facts.failing.filter(
@@ -95,7 +94,10 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
   const resume = stepToResume('Then resume', paused, facts)
   const isReleased = shows.some(({ release }) => release !== null)
   const address = facts.deployments.find(({ id }) => id === first.deployment)?.address ?? ''
-  const [usual, moves] = [withRemedy(messages[message].fix, first.position), stepsForOldHangs(shows, facts)]
+  const [usual, moves] = [
+    withRemedy(messages[message].fix, first.position),
+    stepsForOldHangs(shows, facts, look('api')),
+  ]
   const steps = [
     ...stepsForServerBug(failing, look('api')),
     ...moves,
@@ -109,7 +111,7 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
   report(
     message,
     {
-      example,
+      ...exampleOf(first),
       handlers: shows.map(({ handler }) => `${service}/${handler}`),
       deployments:
         first.isOlderThanDeployment === true ? earlierPins(shows, facts) : (first.deployment ?? 'none'),
@@ -158,7 +160,7 @@ const reportDoubts = ({ lifecycle: { doubts = [] }, options, report }: Context):
     report(
       first.because,
       {
-        example: first.example,
+        ...exampleOf(first),
         handlers: all.map(handlerKey),
         handler: handlerKey(first),
         loop: [first.service, first.objectKey ?? [], first.handler].flat().join('/'),
@@ -206,9 +208,9 @@ const reportSingleCalls = (
     calls.status === 'paused' ? 'paused' : causeOf(calls, facts) === 'over' ? 'next-attempt' : 'retried'
   const groups = findingsBy(stuck, (calls) => `${calls.service} ${messageIdOf(calls)}`)
   for (const { all, first } of groups.slice(0, maxOfEach)) {
-    const { service, example } = first
+    const { service } = first
     const message = messageIdOf(first)
-    const { count, isUpperBound, fix: steps } = callsFor[message](all, facts, options.maxSeconds)
+    const { count, isUpperBound, fix: steps } = callsFor[message](all, facts, api, options.maxSeconds)
     const fix = [...stepsForServerBug(all, api), ...steps]
     const queued = waitingCount(all, services) - countOf(all)
     // Other calls wait for the keys of these calls, or for their results.
@@ -223,7 +225,7 @@ const reportSingleCalls = (
       message,
       {
         service,
-        example,
+        ...exampleOf(first),
         calls: `${isUpperBound ? 'Up to ' : ''}${callsThat(count, one, many)}`,
         handlers: all.map(({ handler }) => handler),
         deployments: all.map((calls) => deploymentOf(calls, services)),

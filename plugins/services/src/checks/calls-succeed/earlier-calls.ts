@@ -1,7 +1,7 @@
 /** For outages that began before the latest registration. Their calls say nothing about the latest code. */
-import type { ActionText } from '@restate-preflight/core'
+import type { ActionText, Fact } from '@restate-preflight/core'
 import { defaultOutageLimit, type HandlerOutage } from '@restate-preflight/core/helpers'
-import type { OpenCalls } from '@restate-preflight/core/model'
+import type { AdminApi, OpenCalls } from '@restate-preflight/core/model'
 import { handlerKey } from '../../calls.ts'
 import { type FailureFacts, isOnEarlierDeployment } from '../../failures.ts'
 import { stepsToLatest } from '../../steps.ts'
@@ -16,6 +16,7 @@ export const earlierPins = (outages: readonly HandlerOutage[], facts: FailureFac
 export const stepsForOldHangs = (
   outages: readonly HandlerOutage[],
   facts: FailureFacts,
+  api: Fact<AdminApi>,
 ): readonly ActionText[] => {
   const hanging = outages.filter(
     ({ because, isOlderThanDeployment, position }) =>
@@ -26,11 +27,16 @@ export const stepsForOldHangs = (
   const places = leftBehind(hanging, facts).filter(({ status }) => status === 'running')
   if (places.length === 0) return []
   const { seconds: idleSeconds } = defaultOutageLimit
-  return stepsToLatest({
-    selection: { places, statuses: ['running'], withoutWaiting: true, withEndedWaits: true, idleSeconds },
-    named: 'the calls that hang',
-    them: 'them',
-  })
+  return stepsToLatest(
+    places,
+    {
+      selection: { places, statuses: ['running'], withoutWaiting: true, withEndedWaits: true, idleSeconds },
+      named: 'the calls that hang',
+      them: 'them',
+    },
+    facts,
+    api,
+  )
 }
 
 const leftBehind = (outages: readonly HandlerOutage[], facts: FailureFacts): readonly OpenCalls[] => {

@@ -1,7 +1,7 @@
 import { preflight } from '@restate-preflight/core'
-import { restate } from '@restate-preflight/core/helpers'
 
-const describe = restate('invocations', 'describe', '{example}')
+/** `restate invocations describe` shows no error for calls that are retried or paused, and quick calls have no example. */
+const describe = preflight('calls', '{target}')
 
 /** The first step for calls that are retried or paused. The others depend on where the calls are. */
 export const inspect = { text: 'Find and fix the cause of the error:', command: describe } as const
@@ -27,10 +27,7 @@ const forErrors = [
   ifIntended,
 ] as const
 
-const forWaits = [
-  { text: 'Find out what one of the calls waits for:', command: describe },
-  ifIntended,
-] as const
+const forWaits = [{ text: 'Find out what the calls wait for:', command: describe }, ifIntended] as const
 
 const late = {
   details: '{beginning}Deployment: {deployments}. {seen}.',

@@ -1,6 +1,6 @@
-import type { ActionText } from '@restate-preflight/core'
+import type { ActionText, Fact } from '@restate-preflight/core'
 import { type CallQuery, changeCalls, instantOf } from '@restate-preflight/core/helpers'
-import type { FailingCalls } from '@restate-preflight/core/model'
+import type { AdminApi, FailingCalls } from '@restate-preflight/core/model'
 import { countOf } from '../../calls.ts'
 import { type FailureFacts, isOnEarlierDeployment } from '../../failures.ts'
 import {
@@ -24,7 +24,11 @@ export interface SingleCalls {
 }
 
 /** For paused calls of one service. */
-export const pausedCalls = (all: readonly FailingCalls[], facts: FailureFacts): SingleCalls => {
+export const pausedCalls = (
+  all: readonly FailingCalls[],
+  facts: FailureFacts,
+  api: Fact<AdminApi>,
+): SingleCalls => {
   const earlier = all.filter((calls) => isOnEarlierDeployment(calls, facts))
   const current = all.filter((calls) => !earlier.includes(calls))
   return {
@@ -40,7 +44,7 @@ export const pausedCalls = (all: readonly FailingCalls[], facts: FailureFacts): 
       ...stepsForMismatch(all),
       ...noteOnPins(current),
       ...stepToResume('Then resume', current, facts),
-      ...(earlier.length === 0 ? [] : stepsToLatest(chosenFailing(earlier, facts))),
+      ...(earlier.length === 0 ? [] : stepsToLatest(earlier, chosenFailing(earlier, facts), facts, api)),
       ...asOptional(stepToResume('If you have fixed the earlier deployment instead, resume', earlier, facts)),
       stepToKill(hopeless, chosenFailing(all, facts)),
     ],
@@ -51,6 +55,7 @@ export const pausedCalls = (all: readonly FailingCalls[], facts: FailureFacts): 
 export const retriedCalls = (
   all: readonly FailingCalls[],
   facts: FailureFacts,
+  api: Fact<AdminApi>,
   maxSeconds: number,
 ): SingleCalls => {
   const earlier = all.filter((calls) => isOnEarlierDeployment(calls, facts))
@@ -69,7 +74,9 @@ export const retriedCalls = (
       { ...inspect, optional: earlier.length > 0 },
       ...stepsForMismatch(all),
       ...(current.length === 0 ? [] : [...noteOnPins(current), stepToKill(hopeless, lasting)]),
-      ...(earlier.length === 0 ? [] : [...stepsToLatest(left), stepToKill('Otherwise', left)]),
+      ...(earlier.length === 0
+        ? []
+        : [...stepsToLatest(earlier, left, facts, api), stepToKill('Otherwise', left)]),
     ],
   }
 }

@@ -1,10 +1,11 @@
-import { type CheckContext, defineCheck } from '@restate-preflight/core'
-import { elapsed, type HandlerOutage, restate } from '@restate-preflight/core/helpers'
+import { type CheckContext, defineCheck, preflight } from '@restate-preflight/core'
+import { elapsed, type HandlerOutage } from '@restate-preflight/core/helpers'
 import type { FailingCalls } from '@restate-preflight/core/model'
 import {
   beginningOf,
   callsThat,
   countOf,
+  exampleOf,
   explaining,
   findingsBy,
   oldestOf,
@@ -15,13 +16,13 @@ import {
   causeOf,
   deploymentOf,
   errorOf,
-  failureFacts,
+  repairFacts,
   isLeftBehind,
   isOnEarlierDeployment,
   handlerOutagesOf,
   waitingCount,
 } from '../../failures.ts'
-import { asOptional, chosenFailing, noteOnPins, stepsToLatest, stepToKill } from '../../steps.ts'
+import { chosenFailing, noteOnPins, stepsToLatest, stepToKill } from '../../steps.ts'
 
 const texts = {
   details: '{beginning}Deployment: {deployment}. Error: {error}.',
@@ -29,9 +30,9 @@ const texts = {
 } as const
 
 const describe = {
-  text: 'To see the whole error:',
+  text: 'To see the errors and the open calls:',
   optional: true,
-  command: restate('invocations', 'describe', '{example}'),
+  command: preflight('calls', '{target}'),
 } as const
 
 const messages = {
@@ -84,8 +85,8 @@ export const deploymentsAnswer = defineCheck({
   tags: ['services'],
   severity: 'high',
   settleMs: 0,
-  facts: failureFacts,
-  absence: { spared: ['outcomes'] },
+  facts: repairFacts,
+  absence: { spared: ['outcomes', 'api'] },
   options: {
     maxSeconds: secondsOption(
       'how long Restate may fail to reach a deployment that other calls reach, in seconds',
@@ -96,6 +97,7 @@ export const deploymentsAnswer = defineCheck({
     const { facts, options, report } = context
     const { failing, deployments, services } = facts
     const outages = handlerOutagesOf(context)
+    const api = context.look('api')
     reportUnanswered(outages, context)
     const failed = failing.filter((calls) => causeOf(calls, facts) === 'request')
     const keyOf = (calls: FailingCalls) => `${deploymentOf(calls, services)} ${messageIdOf(calls)}`
@@ -124,14 +126,14 @@ export const deploymentsAnswer = defineCheck({
         ...messages[message].fix,
         ...(earlier.length === 0
           ? noteOnPins(all)
-          : [...asOptional(stepsToLatest(left)), stepToKill('If neither is possible', left)]),
+          : [...stepsToLatest(earlier, left, facts, api), stepToKill('If neither is possible', left)]),
       ]
       report(
         message,
         {
           services: servicesOf(all),
           deployment: key,
-          example: first.example,
+          ...exampleOf(first),
           uri: deployments.find(({ id }) => id === key)?.address ?? key,
           error: errorOf(all),
           beginning: beginningOf(causes),
@@ -147,7 +149,7 @@ export const deploymentsAnswer = defineCheck({
 /** A single handler without an answer may hang in its own code. Several, with no success since, point to their endpoint. */
 const reportUnanswered = (
   outages: readonly HandlerOutage[],
-  { facts, report }: Pick<CheckContext<typeof failureFacts, typeof messages>, 'facts' | 'report'>,
+  { facts, report }: Pick<CheckContext<typeof repairFacts, typeof messages>, 'facts' | 'report'>,
 ): void => {
   const unanswered = Map.groupBy(
     outages.filter(({ isUnanswered }) => isUnanswered),
