@@ -1,5 +1,6 @@
 import { closeSync, openSync } from 'node:fs'
 import { constants } from 'node:os'
+import { isatty } from 'node:tty'
 
 /** The reason why a command could not start, with the exit code that a shell would return. */
 export interface NotStarted {
@@ -13,7 +14,7 @@ export interface RunOptions {
   /** Added to the environment variables of this process. */
   readonly env?: NodeJS.ProcessEnv
   /**
-   * Runs the command as a part of a longer run: it gets no input, and prints to stderr, so that stdout has only the report. When this
+   * Runs the command as a part of a longer run: it gets no input from a terminal, and prints to stderr, so that stdout has only the report. When this
    * signal fires, it is ended with the processes that it has started.
    */
   readonly until?: AbortSignal
@@ -52,7 +53,7 @@ export const runCommand = async (
     // A command may need more than 5 s to clean up after SIGTERM.
     forceKillAfterDelay: false,
     ...(until !== undefined && {
-      stdio: ['ignore', 2, 2],
+      stdio: [isatty(0) ? 'ignore' : 'inherit', 2, 2],
       cancelSignal: until,
       killDescendants: true,
       cleanup: true,

@@ -19,11 +19,14 @@ export const verifyDeployment = async (
   const named = deploymentIn(operands.name)
   await using source = await run.open()
   const common = { tool: input.tool, source, signal: run.signal, clock: systemClock }
-  const { name, command } = await resolveOperands(operands, (word) =>
-    verify({ ...common, deployment: word, forMs: 0, minCalls: 1 }).then(
-      () => true,
-      (error: unknown) => !(error instanceof PreflightError && error.code === 'RP1052'),
-    ),
+  const { name, command } = await resolveOperands(
+    operands,
+    (word) =>
+      verify({ ...common, deployment: word, forMs: 0, minCalls: 1 }).then(
+        () => true,
+        (error: unknown) => !(error instanceof PreflightError && error.code === 'RP1052'),
+      ),
+    input.waitMs !== undefined,
   )
   return await verify({
     ...input,
