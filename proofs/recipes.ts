@@ -1,15 +1,23 @@
 /**
- * Follows the recipes of the deployment guide with twelve services on one server. Each gets two harmless releases and a broken one.
+ * Follows the recipes of the deployment guide with twelve services on one server. Each gets two harmless releases and a broken one, which is
+ * rolled back. One more service on each supported version of Restate gets only the broken release.
  *
  *   npm run proof -- recipes [--only 'go_|fixed_smoke' --verbose]
  *
  * Exit code 2 if a broken release passes. Exit code 1 if a harmless release fails, if more than one in 24 does not pass, or if the calls
- * show that a release was not as harmless or as broken as intended.
+ * show that a release was not as harmless or as broken as intended. Also 1 if a rollback is incomplete or harms a call, or if the median
+ * time to the first good call is above 30 s.
  */
 import { parseArgs } from 'node:util'
 import { markdownTable } from '@restate-preflight/core/host'
-import { startCluster } from '@restate-preflight/local-cluster'
+import {
+  availableVersions,
+  defaultVersion,
+  type LocalNode,
+  startCluster,
+} from '@restate-preflight/local-cluster'
 import { type Lane, nameOf, type Released, releasesOf } from './recipes/releases.ts'
+import type { WayBack } from './recipes/way-back.ts'
 import { carts, type Command } from './sdks/toolchains.ts'
 
 const allLanes: readonly Lane[] = [
@@ -25,6 +33,7 @@ const allLanes: readonly Lane[] = [
   ['go', 'new', 'smoke', 'hangs'],
   ['go', 'fixed', 'steady', 'hangs'],
   ['go', 'fixed', 'smoke', 'throws'],
+  ...availableVersions().map((version): Lane => ['typescript', 'new', 'steady', 'throws', version]),
 ]
 
 const { values: options } = parseArgs({
@@ -40,27 +49,35 @@ for (const [language, own] of Map.groupBy(lanes, ([name]) => name)) {
   built.push(...own.map((lane) => [lane, command] as const))
 }
 
-await using cluster = await startCluster({ driver: 'processes', nodes: 1 })
-await cluster.provision({ partitions: 1 })
-await cluster.waitUntilServing({ settled: false })
+const isComplete = ({ scriptCode, verifyCode, lostCalls, disturbedCalls }: WayBack): boolean =>
+  [scriptCode, verifyCode, lostCalls, disturbedCalls].every((value) => value === 0)
 
 const results: Released[] = []
-const prove = async (lane: Lane, command: Command): Promise<void> => {
-  for await (const released of releasesOf(lane, command, cluster.node('n1'))) {
-    const { service, code, hasBug, exitCode, seconds, harmedCalls, output } = released
+const prove = async (lane: Lane, command: Command, node: LocalNode): Promise<void> => {
+  for await (const released of releasesOf(lane, command, node)) {
+    const { service, code, hasBug, exitCode, seconds, harmedCalls, output, wayBack } = released
     results.push(released)
     console.log(`${service}, ${code}: exit code ${exitCode} after ${seconds} s, harmed calls: ${harmedCalls}`)
     if (options.verbose || exitCode !== Number(hasBug)) console.log(output.replaceAll(/^/gm, '    '))
+    if (wayBack === undefined) continue
+    const { output: printed, ...figures } = wayBack
+    console.log(`${service}, rollback: ${JSON.stringify(figures)}`)
+    if (options.verbose || !isComplete(wayBack)) console.log(printed.replaceAll(/^/gm, '    '))
   }
 }
-await Promise.all(
-  built.map(([lane, command]) =>
-    prove(lane, command).catch((error: unknown) => {
-      console.error(`FAILED ${nameOf(lane)}:`, error)
-      process.exitCode = 1
-    }),
-  ),
-)
+for (const [version = defaultVersion, own] of Map.groupBy(built, ([lane]) => lane[4])) {
+  await using cluster = await startCluster({ driver: 'processes', nodes: 1, version })
+  await cluster.provision({ partitions: 1 })
+  await cluster.waitUntilServing({ settled: false })
+  await Promise.all(
+    own.map(([lane, command]) =>
+      prove(lane, command, cluster.node('n1')).catch((error: unknown) => {
+        console.error(`FAILED ${nameOf(lane)}:`, error)
+        process.exitCode = 1
+      }),
+    ),
+  )
+}
 
 const { harmless = [], broken = [] } = Object.groupBy(results, ({ harmedCalls }) =>
   harmedCalls === 0 ? 'harmless' : 'broken',
@@ -72,6 +89,16 @@ const rows = Object.entries({ harmless, broken }).map(([name, all]) =>
   [name, all.length, ...codes.map((code) => count(all, code))].map(String),
 )
 console.log(`\n${markdownTable(['releases', 'all', ...codes.map((code) => `exit code ${code}`)], rows)}`)
+
+const rollbacks = results.flatMap(({ wayBack }) => wayBack ?? [])
+const times = rollbacks.flatMap(({ recoverySeconds }) => recoverySeconds ?? []).sort((a, b) => a - b)
+const median = ((times[(times.length - 1) >> 1] ?? NaN) + (times[times.length >> 1] ?? NaN)) / 2
+console.log(
+  `\n${rollbacks.filter(isComplete).length} of ${rollbacks.length} rollbacks were complete and harmless.`,
+)
+if (times.length > 0)
+  console.log(`First good call at a new address: median ${median} s (${times.join(', ')}).`)
+if (!rollbacks.every(isComplete) || median > 30) process.exitCode = 1
 
 const unintended = results.filter(({ hasBug, harmedCalls }) => hasBug !== harmedCalls > 0)
 for (const { service, code } of unintended) console.log(`NOT AS INTENDED ${service}, ${code}`)

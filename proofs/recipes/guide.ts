@@ -1,13 +1,15 @@
-import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readFile, writeFile } from 'node:fs/promises'
 import { delimiter, dirname, join } from 'node:path'
-import { type LocalNode, restateBinary } from '@restate-preflight/local-cluster'
+import { type LocalNode, restateBinary, type ServerVersion } from '@restate-preflight/local-cluster'
 import { cliPath } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
 
 /** One run of a recipe. */
 export interface Pipeline {
   readonly node: LocalNode
+  readonly version: ServerVersion
+  /** The working directory, which keeps the script of the rollback. */
+  readonly folder: string
   readonly service: string
   readonly address: 'new' | 'fixed'
   readonly hasSmokeTest: boolean
@@ -33,33 +35,47 @@ call add 3
 call notify/send 1
 `
 
-/** Runs a recipe in a shell as the guide prints it, except for the addresses. */
-export const followRecipe = async (
-  pipeline: Pipeline,
-): Promise<{ readonly exitCode: number | undefined; readonly output: string }> => {
-  const { node, service, address, hasSmokeTest, uri, copyUri, rollOut } = pipeline
-  const ending = hasSmokeTest ? scriptUnder('Run a smoke test').replace(/^.*(?= -- )/, '') : ''
-  const recipe = scriptUnder(titles[address])
+/** How a shell has ended. */
+export interface ShellResult {
+  readonly exitCode: number | undefined
+  readonly output: string
+}
+
+/** Runs a recipe in a shell as the guide prints it, except for the addresses. Each recipe writes its rollback. */
+export const followRecipe = (pipeline: Pipeline): Promise<ShellResult> => {
+  const { address, uri, copyUri } = pipeline
+  const outputs = '-o pretty -o sh=rollback.sh'
+  const recipe = `${scriptUnder(titles[address])}${address === 'fixed' ? ` ${outputs}` : ''}`
     .replaceAll(/http:\/\/cart(?:-\$VERSION)?:9080/g, uri)
     .replaceAll('http://localhost:9081', copyUri)
-  await using folder = await mkdtempDisposable(join(tmpdir(), 'preflight-recipe-'))
+    .replace(outputs, outputs + smokeTestOf(pipeline))
+  return runShell(recipe, pipeline)
+}
+
+/** The end of a `verify` command. */
+export const smokeTestOf = ({ hasSmokeTest }: Pipeline): string =>
+  hasSmokeTest ? scriptUnder('Run a smoke test').replace(/^.*(?= -- )/, '') : ''
+
+/** Runs a script with the programs and the variables of a pipeline. */
+export const runShell = async (script: string, pipeline: Pipeline): Promise<ShellResult> => {
+  const { node, version, folder, service, rollOut } = pipeline
   const programs = {
     'smoke-test': smokeTest,
     docker: '#!/bin/sh\necho ROLLOUT\nread -r done\n',
     'restate-preflight': `#!/bin/sh\nexec '${process.execPath}' '${cliPath}' "$@"\n`,
   }
   for (const [name, text] of Object.entries(programs))
-    await writeFile(join(folder.path, name), text, { mode: 0o755 })
-  const shell = execa('sh', ['-c', `${recipe}${ending}`], {
-    cwd: folder.path,
+    await writeFile(join(folder, name), text, { mode: 0o755 })
+  const shell = execa('sh', ['-c', script], {
+    cwd: folder,
     all: true,
     reject: false,
     timeout: 600_000,
     killDescendants: true,
     extendEnv: false,
     env: {
-      PATH: [folder.path, dirname(restateBinary()), process.env['PATH']].join(delimiter),
-      HOME: folder.path,
+      PATH: [folder, dirname(restateBinary(version)), process.env['PATH']].join(delimiter),
+      HOME: folder,
       RESTATE_ADMIN_URL: node.adminUrl,
       SERVICE_URL: `${node.ingressUrl}/${service}`,
     },
