@@ -2,7 +2,7 @@
  * Runs `restate-preflight check`, `can-i`, `replay` or `verify`: annotations, a summary on the page of the run, the page that people read in the log,
  * and a report. Never fails by what was found: the last step of the action does.
  * Environment: RUNNER_TEMP, GITHUB_OUTPUT, GITHUB_STEP_SUMMARY, PREFLIGHT (the folder of the installation), INPUT_*. Outputs: verdict,
- * grade, coverage, answer, result, previous, exit-code, report.
+ * grade, coverage, answer, result, previous, rollback, exit-code, report.
  */
 import { spawnSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
@@ -88,6 +88,7 @@ const [command = commands.at(-1)] = selected
 const folder = mkdtempSync(join(env.RUNNER_TEMP, 'restate-preflight-report-'))
 const report = join(folder, 'report.json')
 const page = join(folder, 'page.txt')
+const rollback = command.words[0] === 'verify' ? join(folder, 'rollback.sh') : ''
 const sarif = input('SARIF')
 const token = input('ADMIN_TOKEN')
 const operand = input(command.inputs[0])
@@ -110,6 +111,7 @@ const args = [
   `--output=json=${report}`,
   `--output=pretty=${page}`,
   ...(sarif === '' ? [] : [`--output=sarif=${sarif}`]),
+  ...(rollback === '' ? [] : [`--output=sh=${rollback}`]),
   ...operands,
 ]
 const bin = join(env.PREFLIGHT, 'node_modules', '.bin')
@@ -192,6 +194,7 @@ setOutputs({
   answer,
   result,
   previous: previous.length === 1 ? previous[0] : '',
+  rollback: existsSync(rollback) ? rollback : '',
   'exit-code': exitCode,
   report: hasReport ? report : '',
 })

@@ -3,12 +3,18 @@
  * restate-preflight at each step. Removes everything at the end, unless `--keep` is set. With `--dashboard`, it serves the dashboard
  * instead, while one node dies and comes back again and again.
  */
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdtempDisposable, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { developerAt, serveServices, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
+import {
+  developerAt,
+  restateBinary,
+  serveServices,
+  startCluster,
+  type LocalCluster,
+} from '@restate-preflight/local-cluster'
 import { cliPath } from '@restate-preflight/local-cluster/harness'
 import { service, TerminalError } from '@restatedev/restate-sdk'
 import { execa } from 'execa'
@@ -41,9 +47,21 @@ const showStep = (title: string, ...lines: readonly string[]): void => {
 }
 
 /** Runs the CLI like a user, and shows its output. A non-zero exit code can be expected. */
-const preflight = async (...args: readonly string[]): Promise<number> => {
-  say(dim(`$ restate-preflight ${args.join(' ')}`))
-  const { exitCode = 70 } = await execa(process.execPath, [cliPath, ...args], {
+const preflight = (...args: readonly string[]): Promise<number> => run('restate-preflight', ...args)
+
+/** The working directory of the commands, which is also on their path. */
+await using scratch = await mkdtempDisposable(join(tmpdir(), 'restate-preflight-demo-'))
+await symlink(cliPath, join(scratch.path, 'restate-preflight'))
+
+const run = async (program: string, ...args: readonly string[]): Promise<number> => {
+  say(dim(`$ ${program} ${args.join(' ')}`))
+  const { exitCode = 70 } = await execa(program, args, {
+    cwd: scratch.path,
+    env: {
+      PATH: [scratch.path, dirname(process.execPath), dirname(restateBinary()), process.env['PATH']].join(
+        delimiter,
+      ),
+    },
     stdio: 'inherit',
     reject: false,
     cancelSignal: interruption.signal,
@@ -76,6 +94,15 @@ const story = async (cluster: LocalCluster): Promise<void> => {
   showStep('The cluster is ready. One address is enough, because the other nodes are discovered.')
   await cluster.waitUntilServing({ settled: true })
   expectExit(0, await preflight('check', '-s', address))
+
+  showStep(
+    'The metadata store is examined on each of its members.',
+    'A quorum would hide a member that is slow or behind.',
+  )
+  expectExit(0, await preflight('status', '--metadata', '-s', address))
+
+  showStep('An audit adds the checks that are too costly for every run.')
+  expectExit(0, await preflight('check', 'audit', '-s', address))
 
   await releases(cluster)
 
@@ -124,15 +151,20 @@ const releases = async (cluster: LocalCluster): Promise<void> => {
   await using broken = await serveCart({ add, expire: works })
   deployments.push(await developer.register(broken))
   await callCart()
-  expectExit(1, await preflight('verify', '--admin-url', node.adminUrl))
+  expectExit(
+    1,
+    await preflight('verify', '--admin-url', node.adminUrl, '-o', 'pretty', '-o', 'sh=rollback.sh'),
+  )
 
   showStep('`calls` shows what was counted, for all handlers or for one.')
   expectExit(0, await preflight('calls', '--admin-url', node.adminUrl))
   expectExit(0, await preflight('calls', 'Cart/add', '--admin-url', node.adminUrl))
 
-  showStep('The previous code is registered at a new address, as advised.')
-  await using restored = await serveCart({ add: works, expire: works })
-  deployments.push(await developer.register(restored))
+  showStep(
+    'The script that `verify` has written rolls back.',
+    'restate-preflight itself never changes a cluster.',
+  )
+  expectExit(0, await run('sh', 'rollback.sh'))
   await callCart()
   expectExit(0, await preflight('verify', '--admin-url', node.adminUrl))
 
@@ -165,10 +197,9 @@ const dashboard = '127.0.0.1:9122'
 
 /** Serves the dashboard until Ctrl-C, while the cluster is provisioned, and then loses a node every minute. */
 const showDashboard = async (cluster: LocalCluster): Promise<void> => {
-  const folder = await mkdtemp(join(tmpdir(), 'restate-preflight-demo-'))
-  const config = join(folder, 'config.json')
+  const config = join(scratch.path, 'config.json')
   const clusters = { demo: { addresses: cluster.addresses } }
-  await writeFile(config, JSON.stringify({ clusters, history: { file: join(folder, 'history.db') } }))
+  await writeFile(config, JSON.stringify({ clusters, history: { file: join(scratch.path, 'history.db') } }))
   const ending = new AbortController()
   const signal = AbortSignal.any([interruption.signal, ending.signal])
   const serving = execa(
@@ -196,7 +227,6 @@ const showDashboard = async (cluster: LocalCluster): Promise<void> => {
   } finally {
     ending.abort()
     await serving
-    await rm(folder, { recursive: true })
   }
 }
 

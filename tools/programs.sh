@@ -33,6 +33,7 @@ command -v promtool > /dev/null || debian+=(prometheus)
 command -v prometheus-alertmanager alertmanager > /dev/null || debian+=(prometheus-alertmanager)
 command -v hyperfine > /dev/null || debian+=(hyperfine)
 command -v strace > /dev/null || debian+=(strace)
+command -v shellcheck > /dev/null || debian+=(shellcheck)
 command -v iptables > /dev/null || debian+=(iptables)
 { command -v initdb || compgen -G "/usr/lib/postgresql/*/bin/initdb"; } > /dev/null || debian+=(postgresql)
 # For the Kubernetes that runs pods.

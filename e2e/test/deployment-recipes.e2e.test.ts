@@ -77,7 +77,7 @@ const ways = [
     title: 'A new address for each version',
     platform: atNewAddresses,
     first: 'http://cart-v1:9080',
-    advice: 'at a new address',
+    advice: 'No open call still fails',
   },
   {
     title: 'A fixed address',
@@ -181,6 +181,7 @@ describe.skipIf(reason !== undefined)(
         expect(answers).toContain('error')
         expect(buggy.text).toContain('the price list is missing')
         expect(buggy.text).toContain(advice)
+        if (platform === atNewAddresses) expect(await call(1)).toBe('v2')
         if (platform !== likeTheOperator) return
 
         await rollOut({ CODE: 'good', VERSION: 'v2' })

@@ -72,13 +72,35 @@ it('is inconclusive if the command makes no call', async () => {
 it('fails with the rollback if the command fails', async () => {
   expect(await verify(await release('Cart', true), ...calling('Cart/add'))).toMatchObject({
     exitCode: 1,
-    nextSteps: [{ text: having('To roll back') }],
+    nextSteps: [{ text: having('To roll back') }, { command: having('register --yes --force') }],
   })
 })
 
 it('exits with 2 if the command cannot start', async () => {
   await release('Idle')
   expect(await verify('--', './no-such-test')).toMatchObject({ exitCode: 2, stderr: having('RP1018') })
+})
+
+it.each([
+  [['--', 'smoke.sh'], '-- ./smoke.sh'],
+  [['--wait', '10m', '--', 'not-installed'], 'neither a program'],
+  [['--', 'npm run smoke'], 'Remove the quotes'],
+  [['Idle', '--', 'not-installed'], 'command not found'],
+])('exits with 2 for %j, and says how to write the command', async (args, text) => {
+  const { exitCode, stderr } = await verify(...args)
+  expect([exitCode, stderr.replaceAll(/\s+/g, ' ')]).toEqual([2, having(text)])
+})
+
+it('runs a smoke test from its input, and refuses a shell without one', async () => {
+  const args = ['verify', '--admin-url', node.adminUrl, '--', 'sh']
+  expect(await preflight(args, { input: 'exit 7' })).toMatchObject({
+    exitCode: 1,
+    stdout: having('sh exited with 7'),
+  })
+  expect(await preflight(args, { within: ['sh', '-c', '"$0" "$@" < /dev/null'] })).toMatchObject({
+    exitCode: 2,
+    stderr: having('it has no script'),
+  })
 })
 
 // A surviving `sleep` would keep stderr open, and the test would time out.

@@ -170,9 +170,9 @@ describe.each(availableVersions())('verify on Restate %s', (version) => {
         // Restate's CLI, which is 1.7, does not pause or resume calls on Restate 1.6. Before 1.8, a pause waits for a call that hangs.
         if (version === '1.6.2' || (version === '1.7.12' && add === hangs)) return
         if (add !== hangs) paused.push(await pausedSleeper(name))
-        await followAdvice({ actions: failed.nextSteps.slice(0, 1) }, { URL: (await serve(name, works)).uri })
+        await followAdvice({ actions: failed.nextSteps.slice(0, 2) })
         expect(await verify('--min-calls', '40')).toMatchObject({ exitCode: 0 })
-        await followAdvice({ actions: failed.nextSteps.slice(1) })
+        await followAdvice({ actions: failed.nextSteps.slice(2) })
         await until(paused, `status = 'paused' AND pinned_deployment_id = '${id}'`)
         for (const own of paused) await developer.admin('PATCH', `/invocations/${own}/kill`)
       }
@@ -193,7 +193,7 @@ describe.each(availableVersions())('verify on Restate %s', (version) => {
         const sleeper = await developer.send(`${name}/add`, { input: -1 })
         const failed = await verify(id, '--for', '1m')
         expect(failed).toMatchObject({ exitCode: 1, rule: 'does-worse' })
-        await followAdvice({ actions: failed.nextSteps.slice(0, 1) }, { URL: (await serve(name, works)).uri })
+        await followAdvice({ actions: failed.nextSteps.slice(0, 2) })
         const hanging = await developer.sql<{ readonly id: string }>(
           `SELECT id FROM sys_invocation WHERE pinned_deployment_id = '${id}' AND target_handler_name = 'add' AND status = 'running'`,
         )
@@ -201,7 +201,7 @@ describe.each(availableVersions())('verify on Restate %s', (version) => {
           hanging.map((call) => call.id),
           "modified_at < now() - INTERVAL '12 seconds'",
         )
-        await followAdvice({ actions: failed.nextSteps.slice(1) })
+        await followAdvice({ actions: failed.nextSteps.slice(2) })
         await until([sleeper], `status = 'running' AND pinned_deployment_id = '${id}'`)
         await developer.admin('PATCH', `/invocations/${sleeper}/kill`)
       }

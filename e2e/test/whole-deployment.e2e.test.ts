@@ -115,6 +115,13 @@ it('the GitLab recipe and the action cover the whole way', async () => {
   const failed = await runWith({ verify: bad, for: '1m', 'min-calls': '5' })
   expect(failed).toMatchObject({ exitCode: 1, outputs: { result: 'failed' } })
   expect(failed.logs['check']).toMatch(/^::error title=Price\/get::Revision 3: .*no price$/m)
-  expect(failed.summary).toContain('To roll back, run the code of revision 2')
+  expect(failed.summary).toContain('To roll back to revision 2')
+  const env = {
+    PATH: `${dirname(restateBinary())}:${process.env['PATH']}`,
+    RESTATE_ADMIN_URL: proxyUrl,
+    RESTATE_AUTH_TOKEN: token,
+  }
+  await execa('sh', [failed.outputs['rollback'] ?? ''], { env })
+  await expect(developer.call('Price/get')).resolves.toBeUndefined()
   expect(await runWith({ verify: bad, register: bad })).toMatchObject({ exitCode: 2 })
 })

@@ -20,6 +20,9 @@ const checks = (await Promise.all(Object.values(builtinPlugins).map((load) => lo
 const splits = [
   ['health/calls-answered:ingress-silent', 'port-silent'],
   ['services/calls-succeed:new-error', 'returned-error'],
+  ['services/calls-succeed:new-error', 'loop-stopped'],
+  ['services/calls-succeed:returned-error', 'loop-stopped'],
+  ['services/calls-succeed:many-end-in-error', 'few-errors'],
 ] as const
 
 const waiversFor = async (id: string): Promise<WaiverSet> => {

@@ -13,6 +13,8 @@ export {
 } from './advice/operator.ts'
 export { failingPods, stepsForFailingPods } from './advice/pod-steps.ts'
 export { type BrokenRelease, stepToReplaceCode } from './advice/replace-code.ts'
+export { planRollback, type Rollback } from './advice/rollback.ts'
+export { stepsToGoBack, stepsToRepair } from './advice/rollback-steps.ts'
 export {
   type CallChange,
   changeCalls,

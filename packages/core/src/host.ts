@@ -4,7 +4,7 @@
  */
 export { actionText, commandOf, toAction } from './advice/action.ts'
 export { commandLines } from './advice/command-lines.ts'
-export { withoutOtherCaveats } from './calls/call-commands.ts'
+export { changeEach, listCalls, withoutOtherCaveats } from './calls/call-commands.ts'
 export { commandText, redirectionText } from './advice/command.ts'
 export { cautionFor, withoutDanger } from './advice/dangerous-steps.ts'
 export {
@@ -14,6 +14,8 @@ export {
   stepToDiagnose,
   type ServerStep,
 } from './advice/pod-steps.ts'
+export { registerAgain } from './advice/replace-code.ts'
+export { askToRollBack, callsOfRollback, noteOnWaits } from './advice/rollback-steps.ts'
 export { shellWord } from './advice/shell-word.ts'
 export { callErrorModes } from './calls/error-codes.ts'
 export { handlerKey } from './calls/handler-key.ts'

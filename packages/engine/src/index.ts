@@ -96,7 +96,7 @@ export { canIDeployment, type DeploymentQuestion } from './can-i/deployments/can
 export type { CanIDeploymentReport } from './can-i/deployments/deployment-report.ts'
 export { verify, type VerifyInput } from './verify/verify.ts'
 export type { VerifyReport } from './verify/verify-report.ts'
-export { consequenceKinds, shortCalls } from './can-i/deployments/ruling.ts'
+export { consequenceKinds, generalConsequences } from './can-i/deployments/ruling.ts'
 export { defaultReplayLimit, replay, type ReplayInput } from './replay/replay.ts'
 export { withReplay } from './replay/with-replay.ts'
 export type { ReplayGroup, ReplayReport } from './replay/replay-report.ts'

@@ -124,8 +124,7 @@ export const completeSteps = (actions: readonly Action[], to: Destination): read
  */
 export const completeCommand = (given: Command | string, to: Destination): string | null => {
   if (typeof given === 'string') return completeStage(given, to, 'terminal')
-  if (given.input === undefined)
-    return completeStage(given, to, given.inputFile === undefined ? 'terminal' : 'pipe')
+  if (given.input === undefined) return completeStage(given, to, stdinOf(given))
   const stages = stagesOf(given)
   const shared = stages.filter(usesRestate).length > 1 ? variablesFor(to) : []
   const texts = stages.map((stage, index) =>
@@ -138,6 +137,12 @@ export const completeCommand = (given: Command | string, to: Destination): strin
   if (texts.includes(null)) return null
   // The subshell keeps the variables from redirecting the user's later commands.
   return shared.length > 0 ? `(export ${shared.join(' ')}; ${texts.join(' | ')})` : texts.join(' | ')
+}
+
+/** Only a command that may ask for a confirmation needs a terminal. */
+const stdinOf = ({ program, args, inputFile }: Command): Stdin => {
+  if (inputFile !== undefined || program === 'xargs') return 'pipe'
+  return program === 'restate' && (args.includes('-y') || args.includes('--yes')) ? 'none' : 'terminal'
 }
 
 const usesRestate = ({ program, args }: Command): boolean =>

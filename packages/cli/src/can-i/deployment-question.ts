@@ -11,7 +11,7 @@ import {
 import { encodingOf, mebibyte, readAtMost } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { fileProblem } from '@restate-preflight/core/host'
-import { consequenceKinds, type DeploymentQuestion, shortCalls } from '@restate-preflight/engine'
+import { consequenceKinds, type DeploymentQuestion, generalConsequences } from '@restate-preflight/engine'
 import { namesIn, durationOf } from '../flags/flag-values.ts'
 import type { DeploymentFlags } from './deployment-flags.ts'
 import type { Subject } from './subject.ts'
@@ -88,11 +88,13 @@ const registration = (
 const acceptedIn = (values: readonly string[]): readonly string[] => {
   const names = namesIn(values)
   const invalid = names.find(
-    (name) => name !== shortCalls && !consequenceKinds.some((kind) => new RegExp(`^${kind}:.`).test(name)),
+    (name) =>
+      !generalConsequences.includes(name) &&
+      !consequenceKinds.some((kind) => new RegExp(`^${kind}:.`).test(name)),
   )
   if (invalid === undefined) return names
   throw usage(
-    `Invalid value for --accept: "${invalid}". Use ${shortCalls}, or the name that the answer shows, such as public:Cart. That name starts with one of: ${consequenceKinds.join(', ')}.`,
+    `Invalid value for --accept: "${invalid}". Use ${generalConsequences.join(', ')}, or the name that the answer shows, such as public:Cart. That name starts with one of: ${consequenceKinds.join(', ')}.`,
   )
 }
 

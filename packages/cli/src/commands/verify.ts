@@ -9,9 +9,10 @@ import { splitAtDashes } from '../flags/dashes.ts'
 import { countInFlag, durationOf } from '../flags/flag-values.ts'
 import { configFlags, connectionFlags, formatFlag, outputFlags } from '../flags/flags.ts'
 import { forDeployments } from '../connect/for-deployments.ts'
-import { parseOutputs } from '../output/outputs.ts'
+import { parseOutputs, writeOutput } from '../output/outputs.ts'
 import { parseSince } from '../verify/since.ts'
 
+const formats = [...ciFormatNames, 'sh'] as const
 const defaultForMs = 120_000
 const defaultMinCalls = 20
 
@@ -21,11 +22,13 @@ export default class Verify extends PreflightCommand {
 
 For a service with little traffic, put a smoke test after --. It runs after the overlap and prints to stderr. The release passes if the test succeeds, at least one call reaches the new code, and these calls do well.
 
+With -o sh=FILE, it writes the rollback as a shell script. After a pass or an error, that script does nothing.
+
 Exit codes: 0 it does no worse, 1 it does worse, does not work or fails the smoke test, 2 invalid usage or the smoke test cannot start, 3 too few calls, they could not be read, or the smoke test outlasts --for.`
   static override examples = [
     '<%= config.bin %> verify',
     '<%= config.bin %> verify http://cart-v8:9080 --admin-url http://localhost:9070',
-    '<%= config.bin %> verify http://cart-v8:9080 -- ./smoke-test',
+    '<%= config.bin %> verify http://cart-v8:9080 -o pretty -o sh=rollback.sh -- ./smoke-test',
     '<%= config.bin %> verify http://cart:9080 --since 2m --overlap 30s',
     '<%= config.bin %> verify Cart --since 2026-01-31T14:30:00Z --wait 10m',
     '<%= config.bin %> verify dp_17cW --for 10m --min-calls 500 -o pretty -o junit=verify.xml',
@@ -61,7 +64,7 @@ Exit codes: 0 it does no worse, 1 it does worse, does not work or fails the smok
       description: `number of calls that must have ended or reached their usual wait (default: ${defaultMinCalls}, or 1 with a smoke test)`,
       helpValue: 'N',
     }),
-    output: formatFlag(ciFormatNames),
+    output: formatFlag(formats),
     verbose: Flags.boolean({
       char: 'v',
       description: 'show all handlers with their baselines, and optional steps',
@@ -72,6 +75,8 @@ Exit codes: 0 it does no worse, 1 it does worse, does not work or fails the smok
 
   override async run(): Promise<void> {
     const { own, command } = splitAtDashes(this.argv)
+    const { disarmScripts, scriptOf, withScriptStep } = await import('../verify/script-output.ts')
+    disarmScripts(own)
     const { flags, args } = await this.parse(Verify, own)
     if (command[0] === '')
       throw new PreflightError(
@@ -79,7 +84,7 @@ Exit codes: 0 it does no worse, 1 it does worse, does not work or fails the smok
         'The command after -- is empty. Name a smoke test, for example: -- ./smoke-test',
       )
     const settings = forDeployments(this.settingsFrom(await this.readConfig(flags), flags), ownShell())
-    const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
+    const outputs = parseOutputs(flags.output ?? [], formats)
     const forMs = durationOf('for', flags.for, '5m') ?? defaultForMs
     const minCalls = countInFlag('min-calls', flags['min-calls'])
     const since = flags.since === undefined ? undefined : parseSince(flags.since, Date.now())
@@ -95,10 +100,18 @@ Exit codes: 0 it does no worse, 1 it does worse, does not work or fails the smok
       { tool: this.tool, forMs, since, waitMs, overlapMs },
       (hasSmokeTest) => minCalls ?? (hasSmokeTest ? 1 : defaultMinCalls),
     )
+    const scripts = outputs.filter(({ format }) => format === 'sh')
+    const script = flags.verbose ? undefined : scripts[0]?.file
+    run.progress.done()
+    for (const { file } of scripts) writeOutput(scriptOf(report, flags, settings), file)
     await finishForCi(run, report, {
-      outputs,
+      outputs: outputs.flatMap(({ format, file }) => (format === 'sh' ? [] : { format, file })),
       exitCode: report.exitCode,
-      pretty: (shown, style) => verifyPretty(shown, { ...style, verbose: flags.verbose }),
+      pretty: (shown, style) =>
+        verifyPretty(script == null ? shown : withScriptStep(shown, script), {
+          ...style,
+          verbose: flags.verbose,
+        }),
       ci: verifyForCi,
     })
   }

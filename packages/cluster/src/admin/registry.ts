@@ -1,12 +1,12 @@
 import { compareText } from '@restate-preflight/core'
 import { instantOf, isRecord } from '@restate-preflight/core/host'
 import type { Deployment, Handler, Service, Subscription } from '@restate-preflight/core/model'
+import type { RawConnection } from '../deployments/known-address.ts'
 import { base62Digits } from '../probes/invocation-id.ts'
 
 /** The used fields of a deployment in `GET /deployments`. */
-interface RawDeployment {
+interface RawDeployment extends RawConnection {
   readonly id: string
-  readonly uri?: string
   readonly arn?: string
   readonly created_at: string
   readonly min_protocol_version: number
@@ -58,8 +58,31 @@ export const deploymentsIn = (body: unknown): readonly Deployment[] =>
       sdk: raw.sdk_version ?? null,
       services: raw.services.map(({ name }) => name).sort(compareText),
       revisions: raw.services.toSorted(byName).map(({ revision }) => revision),
+      ...optionsOf(raw),
     }))
     .sort((a, b) => Date.parse(a.createdAt) - Date.parse(b.createdAt) || compareText(a.id, b.id))
+
+/** A forced registration drops every option that it does not repeat. */
+const optionsOf = (raw: RawDeployment): Pick<Deployment, 'flags' | 'headerNames' | 'isAddressPartial'> => {
+  const token = raw.auth?.GoogleIdToken
+  const valued = {
+    'assume-role-arn': raw.assume_role_arn,
+    'gcp-audience': token?.audience,
+    'gcp-impersonate-service-account': token?.impersonate_service_account,
+  }
+  const flags = [
+    ...(raw.http_version === 'HTTP/1.1' ? ['--use-http1.1'] : []),
+    ...(token === undefined ? [] : ['--gcp-id-token']),
+    ...Object.entries(valued).flatMap(([name, value]) => (value == null ? [] : `--${name}=${value}`)),
+    ...Object.entries(metadataOf(raw).metadata ?? {}).map(([name, value]) => `--metadata=${name}=${value}`),
+  ]
+  const headerNames = Object.keys(raw.additional_headers ?? {}).sort(compareText)
+  return {
+    ...(flags.length > 0 && { flags }),
+    ...(headerNames.length > 0 && { headerNames }),
+    ...(/:\/\/[^/]*@|\?/.test(raw.uri ?? '') && { isAddressPartial: true }),
+  }
+}
 
 /** The services in the body of `GET /services`, by name. Throws a TypeError for another body. */
 export const registeredServicesIn = (body: unknown): readonly Service[] =>

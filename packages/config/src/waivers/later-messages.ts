@@ -4,7 +4,9 @@
  */
 const splits: Readonly<Record<string, readonly string[]>> = {
   'health/calls-answered:ingress-silent': ['port-silent'],
-  'services/calls-succeed:new-error': ['returned-error'],
+  'services/calls-succeed:new-error': ['returned-error', 'loop-stopped'],
+  'services/calls-succeed:returned-error': ['loop-stopped'],
+  'services/calls-succeed:many-end-in-error': ['few-errors'],
 }
 
 /** The messages that were split from this one; undefined if there are none. */

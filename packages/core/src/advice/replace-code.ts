@@ -4,7 +4,7 @@
  */
 
 import type { ActionText } from './action.ts'
-import { restate } from './command.ts'
+import { type Command, restate } from './command.ts'
 import { operatorResourceOf } from './operator.ts'
 
 /** What is known about a release that does not work. */
@@ -18,7 +18,7 @@ export interface BrokenRelease {
   readonly previous?: string
 }
 
-/** How to make new calls reach code that works. Restate ignores the registration of an address that it knows, also one by the operator. */
+/** How to make new calls reach code that works. Without `--force`, Restate ignores the registration of an address that it knows, also one by the operator. */
 export const stepToReplaceCode = ({ address, hasWorked, isFixed, previous }: BrokenRelease): ActionText => {
   const begin = hasWorked ? 'To roll back,' : 'Fix the cause. If it is in the code,'
   const resource = operatorResourceOf({ address })?.name
@@ -32,11 +32,15 @@ export const stepToReplaceCode = ({ address, hasWorked, isFixed, previous }: Bro
   if (isFixed === true)
     return {
       text: `${begin} deploy ${code} at ${address}. Unless it registers itself, register it with your usual flags:`,
-      command: restate('deployments', 'register', '--force', address),
+      command: registerAgain(address),
     }
   const named = hasWorked && previous !== undefined ? `the code of ${previous}` : code
   const elsewhere = `${begin} run ${named} at a new address, and register it`
   return isFixed === false
-    ? { text: `${elsewhere}:`, command: restate('deployments', 'register', '<URL>') }
+    ? { text: `${elsewhere}:`, command: restate('deployments', 'register', '--yes', '<URL>') }
     : `${elsewhere}. At a fixed address, deploy ${code} there.`
 }
+
+/** The command that makes an address the latest deployment of its services, also if Restate knows it. Its ID and its open calls stay. */
+export const registerAgain = (...args: readonly string[]): Command =>
+  restate('deployments', 'register', '--yes', '--force', ...args)

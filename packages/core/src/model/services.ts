@@ -7,7 +7,7 @@ export interface AdminApi {
   readonly version: string
 }
 
-/** A registered deployment. Its `additional_headers` can contain secrets, so they are not kept. */
+/** A registered deployment. Its `additional_headers` can contain secrets, so their values are not kept. */
 export interface Deployment {
   readonly id: string
   readonly kind: 'http' | 'lambda'
@@ -23,6 +23,12 @@ export interface Deployment {
   readonly services: readonly string[]
   /** The revision of each of these services. Missing in snapshots of older versions. */
   readonly revisions?: readonly number[]
+  /** The flags of `restate deployments register` that repeat its options, such as `--metadata=team=shop`. Missing if it has none. */
+  readonly flags?: readonly string[]
+  /** The names of its additional headers. Missing if it has none. */
+  readonly headerNames?: readonly string[]
+  /** Set if `address` lacks the credentials or the query of its URI. */
+  readonly isAddressPartial?: true
 }
 
 /** The latest revision of a service, with the settings that apply to it. */

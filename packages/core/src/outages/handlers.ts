@@ -158,6 +158,8 @@ const outageOf = (verdict: HandlerVerdict, trouble: Trouble, snapshot: Snapshot)
     seen: describeCalls(groups, verdict, snapshot),
     seconds: roundedSeconds(trouble.seconds * 1_000),
     position: mainPosition(groups),
+    ...(because === 'unmoved' &&
+      Number.isFinite(verdict.lateSeconds) && { lateSeconds: roundedSeconds(verdict.lateSeconds * 1_000) }),
     hasLasted: trouble.hasLasted,
     release:
       trouble.beganWithRelease && registered !== undefined

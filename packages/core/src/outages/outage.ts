@@ -56,6 +56,8 @@ export interface HandlerOutage extends OutageParts {
   readonly level?: { readonly result: string; readonly share: number; readonly slowMs?: number }
   /** For `unmoved`: whether late calls still end. */
   readonly isSlow?: boolean
+  /** For calls that are stuck or slow: the duration from which a call is late, if earlier calls show it. */
+  readonly lateSeconds?: number
   /** For `unmoved`: the services whose calls these calls wait for. */
   readonly awaited?: readonly string[]
   /** For `unmoved`: whether the deployment has received the calls, and has sent nothing at all. */

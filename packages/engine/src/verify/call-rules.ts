@@ -12,8 +12,8 @@ export const handlerIsBroken: ReleaseRule = (evidence) => {
   const broken = verdicts.filter((_, index) => [...worse, ...failing].some((one) => one === handlers[index]))
   if (broken.length === 0) return undefined
   return worse.length > 0
-    ? failed(evidence, 'does-worse', doesWorse(worse, release), { broken, hasWorked: true })
-    : failed(evidence, 'does-not-work', doesNotWork(failing), { broken, hasWorked: false })
+    ? failed('does-worse', doesWorse(worse, release), { broken, hasWorked: true })
+    : failed('does-not-work', doesNotWork(failing), { broken, hasWorked: false })
 }
 
 export const errorIsNew: ReleaseRule = (evidence) => {

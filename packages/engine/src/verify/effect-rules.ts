@@ -32,7 +32,7 @@ export const stepFails: ReleaseRule = (evidence) => {
     `It failed in ${after.failed} of ${after.calls} sampled calls, and in ${before.failed} of ${before.calls} before. The handler catches the error: ${reason}`,
   ]
   return pValueOf(before, after) < thresholds.totalChance
-    ? { ...failed(evidence, 'step-fails', because, { broken: [], hasWorked: true }), notes }
+    ? { ...failed('step-fails', because, { broken: [], hasWorked: true }), notes }
     : { ...inconclusive(evidence, 'undecided', because), notes }
 }
 

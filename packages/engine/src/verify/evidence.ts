@@ -41,6 +41,8 @@ export interface ReleaseEvidence extends Watch {
 export interface Ruling extends Pick<VerifyReport, 'result' | 'rule' | 'because'> {
   readonly notes?: readonly string[]
   readonly steps: readonly ActionText[]
+  /** For a failure: the broken handlers, and whether the revision before did better. */
+  readonly blame?: { readonly broken: readonly HandlerVerdict[]; readonly hasWorked: boolean } | undefined
   /** What a further read could bring, as a clause after "because"; null if the result is final. */
   readonly waitsFor: string | null
 }

@@ -28,6 +28,7 @@ import { rateWarnings } from './rate-changes.ts'
 import { rateHint } from './rate.ts'
 import { notesOn, unseenNotes } from './release-words.ts'
 import type { ServiceRelease } from './release.ts'
+import { withRollback } from './rollback.ts'
 import {
   smokeCallsAreOpen,
   smokeCallsOf,
@@ -51,6 +52,7 @@ export interface ReleaseResult extends Pick<
   | 'error'
   | 'downtime'
   | 'warnings'
+  | 'rollback'
 > {
   /** What a further read could bring, as a clause after "because"; null if the result is final. */
   readonly waitsFor: string | null
@@ -150,13 +152,13 @@ const withoutCalls = (evidence: ReleaseEvidence, error: ErrorRecord): ReleaseRes
   const unread = unreadResult('the calls', error)
   const ruling = smokeTestFailed(evidence)
   if (ruling === undefined) return { ...unread, waitsFor: unread.because }
-  const { steps, notes = [], ...rest } = ruling
-  return { ...unread, ...rest, notes: [...notes, ...unread.notes], nextSteps: steps.map(toAction) }
+  const { steps, notes = [], blame: _, ...rest } = ruling
+  return { ...unread, ...rest, notes: [...notes, ...unread.notes], ...withRollback(steps, ruling, evidence) }
 }
 
 /** Adds what every result reports. */
 const resultOf = (
-  { steps, notes = [], waitsFor, ...ruling }: Ruling,
+  { steps, notes = [], waitsFor, blame, ...ruling }: Ruling,
   evidence: ReleaseEvidence,
 ): ReleaseResult => {
   const { snapshot, release, verdicts, handlers, isSuperseded } = evidence
@@ -174,7 +176,7 @@ const resultOf = (
     waitsFor: isOver ? null : waitsFor,
   }
   if (ruling.result === 'failed')
-    return { ...seen, notes: [...notes, ...common], nextSteps: steps.map(toAction) }
+    return { ...seen, notes: [...notes, ...common], ...withRollback(steps, { ...ruling, blame }, evidence) }
   const warnings = rateWarnings(evidence)
   return {
     ...seen,
@@ -184,7 +186,7 @@ const resultOf = (
       ...notesOn(handlers),
       ...notes,
     ],
-    nextSteps: [...inheritance.steps, ...steps].map(toAction),
+    ...withRollback([...inheritance.steps, ...steps], ruling, evidence),
     hint: rateHint(evidence),
     ...(warnings.length > 0 && { warnings }),
   }

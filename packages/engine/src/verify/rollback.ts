@@ -1,113 +1,158 @@
-import { type ActionText, preflight } from '@restate-preflight/core'
+import { type ActionText, facts, preflight, valueOf } from '@restate-preflight/core'
+import { planRollback, type Rollback, stepsToGoBack, stepsToRepair } from '@restate-preflight/core/helpers'
 import {
-  changeCalls,
-  operatorResourceOf,
-  stepsToMove,
-  stepToReplaceCode,
-} from '@restate-preflight/core/helpers'
-import { handlerKey, type HandlerVerdict } from '@restate-preflight/core/host'
-import type { CallGroup } from '@restate-preflight/core/model'
-import { shortList } from '../can-i/deployments/calls-text.ts'
-import type { ServiceRelease } from './release.ts'
+  countOf,
+  handlerKey,
+  type HandlerVerdict,
+  isOpen,
+  positionOf,
+  thresholds,
+  toAction,
+} from '@restate-preflight/core/host'
+import type { CallGroup, FailingCalls } from '@restate-preflight/core/model'
+import type { ReleaseEvidence, Ruling } from './evidence.ts'
+import { hasFixedAddress, isUnregistered } from './release.ts'
+import { serverTimeOf } from './rollout.ts'
+import type { VerifyReport } from './verify-report.ts'
 
-/**
- * What to do about a release with these broken handlers. `hasWorked`: whether the revision before did better. Calls keep arriving until the
- * rollback, so the commands select by conditions, and the texts name no number.
- */
-export const rollbackSteps = (
-  { deployment: { id, address }, services, since }: ServiceRelease,
-  broken: readonly HandlerVerdict[],
-  hasWorked: boolean,
-  { isFixed }: { readonly isFixed: boolean },
-): readonly ActionText[] => {
-  const [first] = broken
-  const isOneService = first !== undefined && broken.every(({ service }) => service === first.service)
-  const previous =
-    isOneService && since === undefined
-      ? `revision ${(services.find(({ name }) => name === first.service)?.revision ?? NaN) - 1}`
-      : 'the previous deployment'
-  const isLatest = services.some(
+/** The steps of a result, followed by those of its rollback, if it has one. */
+export const withRollback = (
+  steps: readonly ActionText[],
+  { result, blame }: Pick<Ruling, 'result' | 'blame'>,
+  evidence: ReleaseEvidence,
+): Pick<VerifyReport, 'nextSteps' | 'rollback'> => {
+  const { snapshot, release, verdicts, isSuperseded } = evidence
+  if (result === 'passed' || (result === 'inconclusive' && (isSuperseded || !isRecent(evidence))))
+    return { nextSteps: steps.map(toAction) }
+  const broken = blame?.broken ?? verdicts.filter((verdict) => groupsOf(verdict).length > 0)
+  const deployments = valueOf(snapshot, facts.deployments) ?? []
+  const version = valueOf(snapshot, facts.adminApi)?.version
+  const { failing, seen } = failuresOf(evidence, broken)
+  const rollback = planRollback({
+    deployment: deployments.find(({ id }) => id === release.deployment.id) ?? release.deployment,
+    deployments,
+    version,
+    hasWorked: blame?.hasWorked === true || mayHaveWorked(evidence),
+    isFixed: hasFixedAddress(release, verdicts),
+    isUnregistered: isUnregistered(release),
+    hasMismatch: seen.some(({ code }) => code === 'RT0016'),
+    failing,
+    hanging: lateHandlers(broken, hangs),
+    waiting: lateHandlers(broken, waits),
+  })
+  const isLive = release.services.some(
     ({ name, later }) =>
-      later === undefined && (first === undefined || broken.some(({ service }) => service === name)),
+      later === undefined && (broken.length === 0 || broken.some(({ service }) => service === name)),
   )
-  const stepsFor = (
-    isMeant: (calls: CallGroup) => boolean,
-    deployment: Place['deployment'] | undefined,
-    stepsOf: (targets: string, places: readonly Place[]) => readonly ActionText[],
-  ): readonly ActionText[] => {
-    const places = broken
-      .filter(has(isMeant))
-      .map(({ service, handler }) => ({ service, handler, ...(deployment !== undefined && { deployment }) }))
-    const targets = shortList(places.map(handlerKey))
-    return places.length === 0 ? [] : stepsOf(targets, places)
+  if (!isLive) {
+    const newer = {
+      text: 'A newer deployment gets the new calls. Verify that one:',
+      command: preflight('verify'),
+    }
+    const repair = stepsToRepair({ ...rollback, way: 'new-address', services: [] }, seen, version)
+    return { nextSteps: [...steps, newer, ...repair].map(toAction) }
   }
-  const replace = stepToReplaceCode({ address, hasWorked, isFixed, previous })
-  if (isLatest && isFixed && operatorResourceOf({ address }) === undefined)
-    return [
-      replace,
-      ...stepsFor(isRetried, undefined, (targets, places) => [
-        {
-          text: `Calls of ${targets} reach that code with their next retry. Resume those that are paused:`,
-          command: changeCalls('resume', { places, failing: true, withError: true, statuses: ['paused'] }),
-        },
-      ]),
-    ]
-  return [
-    isLatest
-      ? replace
-      : { text: 'A newer deployment gets the new calls. Verify that one:', command: preflight('verify') },
-    ...stepsFor(failsPinned, id, (targets, places) =>
-      stepsToMove(`Then move the failing calls of ${targets} there`, {
-        places,
-        failing: true,
-        withError: true,
-      }),
-    ),
-    ...stepsFor(hangs, id, (targets, places) =>
-      stepsToMove(`Then move the hanging calls of ${targets} there`, {
-        places,
-        statuses: ['running'],
-        withoutWaiting: true,
-        withEndedWaits: true,
-        idleSeconds: Math.max(
-          ...broken
-            .filter(has(hangs))
-            .map(({ lateSeconds, limits }) =>
-              Math.floor(Number.isFinite(lateSeconds) ? lateSeconds : limits.seconds),
-            ),
-        ),
-      }),
-    ),
-    ...stepsFor(
-      (calls) => isRetried(calls) && calls.deployment === null,
-      null,
-      (targets, places) => [
-        {
-          text: `Calls of ${targets} that fail before their first step move with their next retry. Resume those that are paused:`,
-          optional:
-            broken.some(has(failsPinned)) &&
-            !broken.some(has(({ state, deployment }) => state === 'paused' && deployment === null)),
-          command: changeCalls('resume', { places, failing: true, withError: true, statuses: ['paused'] }),
-        },
-      ],
-    ),
+  if (result === 'inconclusive' && !rollback.hasWorked)
+    return {
+      nextSteps: [...steps, `${live} No earlier code is known to work, so there is no rollback.`].map(
+        toAction,
+      ),
+    }
+  const actions = [...stepsToGoBack(rollback), ...stepsToRepair(rollback, seen, version)]
+    .map((step, index) =>
+      index === 0 && result === 'inconclusive' ? { ...step, text: `${live} ${step.text}` } : step,
+    )
+    .map(toAction)
+  return { nextSteps: [...steps.map(toAction), ...actions], rollback: { ...rollback, actions } }
+}
+
+const live = 'The release is live.'
+
+/** A pipeline that has registered nothing new must not undo an old release for lack of calls. */
+const isRecent = ({
+  snapshot,
+  release: { deployment, since = deployment.createdAt },
+  forSeconds,
+}: ReleaseEvidence): boolean =>
+  (Date.parse(serverTimeOf(snapshot)) - Date.parse(since)) / 1_000 <=
+  thresholds.newReleaseSeconds + forSeconds
+
+/** Whether there is earlier code, and its calls do not show that it was broken. Otherwise, a rollback could undo a fix. */
+const mayHaveWorked = ({ release, handlers, verdicts }: ReleaseEvidence): boolean =>
+  release.services.some(({ earlierRevision }) => earlierRevision > 0) &&
+  verdicts.every(({ inherited, limits }) => countOf(inherited) < limits.calls) &&
+  handlers.every(
+    ({ before }) =>
+      before === null ||
+      (2 * before.failed <= before.calls &&
+        before.failed - (before.refused ?? 0) <= thresholds.largeRise * before.calls),
+  )
+
+interface Failures extends Pick<Rollback, 'failing'> {
+  readonly seen: readonly Pick<FailingCalls, 'deployment' | 'status' | 'code'>[]
+}
+
+/** The run ends at the first broken handler, and a key can be held by a call of another. So only handlers that fail on purpose are spared. */
+const failuresOf = (
+  { snapshot, release, verdicts }: ReleaseEvidence,
+  broken: readonly HandlerVerdict[],
+): Failures => {
+  const { id, services } = release.deployment
+  const all = (valueOf(snapshot, facts.failingCalls) ?? []).filter(({ service }) =>
+    services.includes(service),
+  )
+  const intended = [
+    ...all.filter(({ isPolling }) => isPolling),
+    ...verdicts.filter(({ limits }) => limits.isOff),
   ]
+  const spared = new Set(
+    intended.map(handlerKey).filter((key) => !broken.some((one) => handlerKey(one) === key)),
+  )
+  const isRepaired = (one: HandlerVerdict | FailingCalls): boolean => !spared.has(handlerKey(one))
+  return {
+    failing: services.flatMap((service): Rollback['failing'] => {
+      const own = verdicts.filter((one) => one.service === service)
+      return own.every(isRepaired)
+        ? [{ service }]
+        : own.filter(isRepaired).map(({ handler }) => ({ service, handler }))
+    }),
+    seen: [
+      ...all.filter((calls) => isRepaired(calls) && calls.reason !== null && (calls.deployment ?? id) === id),
+      ...broken
+        .flatMap(groupsOf)
+        .flatMap(({ state: status, deployment, error }) =>
+          status === 'retrying' || status === 'paused'
+            ? { status, deployment, code: error?.code ?? null }
+            : [],
+        ),
+    ],
+  }
 }
 
-const has =
-  (isMeant: (calls: CallGroup) => boolean) =>
-  ({ trouble, doubt }: HandlerVerdict): boolean =>
-    (trouble ?? doubt)?.groups.some(isMeant) === true
+const groupsOf = ({ trouble, doubt }: HandlerVerdict): readonly CallGroup[] =>
+  (trouble ?? doubt)?.groups ?? []
 
-const isRetried = ({ state }: CallGroup): boolean => state === 'retrying' || state === 'paused'
-
-const failsPinned = (calls: CallGroup): boolean => isRetried(calls) && calls.deployment !== null
-
-const hangs = ({ state, deployment }: CallGroup): boolean =>
-  deployment !== null && (state === 'running' || state === 'in-step')
-
-interface Place {
-  readonly service: string
-  readonly handler: string
-  readonly deployment?: string | null
+const lateHandlers = (
+  broken: readonly HandlerVerdict[],
+  isMeant: (calls: CallGroup) => boolean,
+): Rollback['hanging'] => {
+  const late = broken.filter((verdict) => groupsOf(verdict).some(isMeant))
+  if (late.length === 0) return null
+  const times = late.map(({ lateSeconds, limits }) =>
+    Number.isFinite(lateSeconds) ? lateSeconds : limits.seconds,
+  )
+  return {
+    handlers: late.map(({ service, handler }) => ({ service, handler })),
+    idleSeconds: Math.max(Math.floor(Math.max(...times)), 1),
+  }
 }
+
+/** Not every server and SDK reports a wait, but the journal shows it. */
+const waits = (calls: CallGroup): boolean =>
+  isOpen(calls) &&
+  (calls.state === 'waiting' || ['timer', 'signal', 'call'].includes(positionOf(calls)?.kind ?? ''))
+
+/** A queue stands for the call that holds its key. */
+const hangs = (calls: CallGroup): boolean =>
+  calls.state === 'behind-call' ||
+  (calls.deployment !== null && ['running', 'in-step'].includes(calls.state) && !waits(calls))

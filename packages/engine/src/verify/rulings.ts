@@ -1,24 +1,15 @@
 /** The rulings against a release, with their advice. */
 import { type ActionText, preflight } from '@restate-preflight/core'
-import type { HandlerVerdict } from '@restate-preflight/core/host'
 import type { ReleaseEvidence, Ruling } from './evidence.ts'
 import { minutesForCalls } from './rate.ts'
-import { hasFixedAddress } from './release.ts'
-import { rollbackSteps } from './rollback.ts'
 
-/** A final failure, with the rollback. `hasWorked`: whether the revision before did better. */
-export const failed = (
-  { release, verdicts }: ReleaseEvidence,
-  rule: string,
-  because: string,
-  { broken, hasWorked }: { readonly broken: readonly HandlerVerdict[]; readonly hasWorked: boolean },
-): Ruling => ({
+/** A final failure. Its only advice is the rollback. */
+export const failed = (rule: string, because: string, blame: NonNullable<Ruling['blame']>): Ruling => ({
   result: 'failed',
   rule,
   because,
-  steps: rollbackSteps(release, broken, hasWorked, {
-    isFixed: hasFixedAddress(release, verdicts),
-  }),
+  blame,
+  steps: [],
   waitsFor: null,
 })
 

@@ -12,17 +12,12 @@ export const smokeTestFailed: ReleaseRule = (evidence) => {
   if (smoke?.exitCode === undefined || smoke.exitCode === 0) return undefined
   const isUnreached = smoke.endedAt !== undefined && smokeCallsOf(evidence) === 0
   return {
-    ...failed(
-      evidence,
-      'smoke-test-failed',
-      `${namesOf(release, evidence.handlers).subject} failed the smoke test`,
-      {
-        broken: verdicts.filter(({ trouble, doubt }) => (trouble ?? doubt) !== undefined),
-        hasWorked:
-          release.services.some(({ earlierRevision }) => earlierRevision > 0) &&
-          !evidence.handlers.some(({ before }) => before !== null && 2 * before.failed > before.calls),
-      },
-    ),
+    ...failed('smoke-test-failed', `${namesOf(release, evidence.handlers).subject} failed the smoke test`, {
+      broken: verdicts.filter(({ trouble, doubt }) => (trouble ?? doubt) !== undefined),
+      hasWorked:
+        release.services.some(({ earlierRevision }) => earlierRevision > 0) &&
+        !evidence.handlers.some(({ before }) => before !== null && 2 * before.failed > before.calls),
+    }),
     notes: [
       `${smoke.program} exited with ${smoke.exitCode}.`,
       ...(isUnreached ? ['No call to the new code was seen, so the cause may be in the test.'] : []),

@@ -83,7 +83,7 @@ describe('a smoke test', () => {
     expect(report).toMatchObject({
       exitCode: 1,
       rule: 'smoke-test-failed',
-      nextSteps: [{ text: having('To roll back') }],
+      nextSteps: [{ text: having('To roll back') }, { command: having('register --yes --force') }],
     })
     expect(report.notes).toContain('./smoke exited with 22.')
   })

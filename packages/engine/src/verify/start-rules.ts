@@ -14,7 +14,7 @@ export const deploymentIsDown: ReleaseRule = (evidence) => {
   const broken = verdicts.filter(({ trouble, doubt }) => (trouble ?? doubt) !== undefined)
   const ruling =
     handlerIsBroken(evidence) ??
-    failed(evidence, 'does-not-work', `${namesOf(release).subject} has not come up`, {
+    failed('does-not-work', `${namesOf(release).subject} has not come up`, {
       broken,
       hasWorked: broken.some(({ trouble }) => trouble?.beganWithRelease === true),
     })

@@ -1,4 +1,5 @@
 import type { Action, ErrorRecord } from '@restate-preflight/core'
+import type { Rollback } from '@restate-preflight/core/helpers'
 import type { Deployment, Instant } from '@restate-preflight/core/model'
 import type { Reasoning } from '../calls/traffic-report.ts'
 import type { ReportSchemaVersion } from '../report/report.ts'
@@ -40,6 +41,8 @@ export interface VerifyReport {
   /** Changes that can be intended, and do not affect the exit code. Missing if there are none, or if the release has failed. */
   readonly warnings?: readonly RateWarning[]
   readonly nextSteps: readonly Action[]
+  /** Missing after a pass, if no release was seen, or if it is no longer live. */
+  readonly rollback?: ReportedRollback
   /** Why something could not be read; null otherwise. */
   readonly error: ErrorRecord | null
   /** Missing if no call had to wait for the start of the deployment. */
@@ -56,6 +59,12 @@ export interface RateWarning {
   readonly perMinute: { readonly before: number; readonly after: number }
   /** A sentence with both rates. */
   readonly message: string
+}
+
+/** How to undo the release. `-o sh=FILE` writes it as a script. */
+export interface ReportedRollback extends Rollback {
+  /** Its steps, which are also the last of `nextSteps`. */
+  readonly actions: readonly Action[]
 }
 
 /** The time from the first call that waited for a deployment to its first answer. */

@@ -44,7 +44,11 @@ describe('verify', () => {
         '30 calls that had failed before the registration have failed on this deployment too: Cart/add.',
         '1 call that had failed before the registration has not recovered yet: Cart/add.',
       ],
-      nextSteps: [{ command: 'restate-preflight check' }, {}],
+      nextSteps: [
+        { command: 'restate-preflight check' },
+        {},
+        { text: expect.stringContaining('there is no rollback') },
+      ],
     }
     expect(await verified([released({ calls: [...inherited, fresh(30)] })])).toMatchObject({
       exitCode: 0,

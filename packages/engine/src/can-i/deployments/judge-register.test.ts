@@ -322,7 +322,7 @@ it.each([true, false])('warns if only the address has shown an unchanged manifes
 })
 
 it.each([
-  ['http://cart:9080', 'at a new address, and register it'],
+  ['http://cart:9080', 'register with --force'],
   ['http://cart-d7fdd74948.shop.svc.cluster.local:9080/', 'change an annotation of its pods'],
 ])('shows a rollback that works instead of registering %s again', (address, advice) => {
   expect(judge(registering(known(unread, 'dp_0')), [], address).nextSteps[0]?.text).toContain(advice)

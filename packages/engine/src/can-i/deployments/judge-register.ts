@@ -3,6 +3,7 @@ import { countOf, elapsed, type Sdk } from '@restate-preflight/core/host'
 import { callsThat, shortList } from './calls-text.ts'
 import { contractNotes, handlerPairs, pairsOf } from './changes.ts'
 import { failingNotes } from './failing-pins.ts'
+import { forRollback, takenNotes } from './going-back.ts'
 import { replayNotes, signalNotes } from './pinned-code.ts'
 import { registerRules } from './register-rules.ts'
 import {
@@ -11,21 +12,29 @@ import {
   registerSituation,
   type RegisterSituation,
 } from './register-situation.ts'
-import { applyAllRules, type Consent, type DeploymentAnswer, shortCalls } from './ruling.ts'
+import {
+  applyAllRules,
+  type Consent,
+  type DeploymentAnswer,
+  generalConsequences,
+  rollback,
+} from './ruling.ts'
 import { lostSettings } from './settings.ts'
 
 /** Whether a deployment can be registered. */
 export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): DeploymentAnswer => {
   const { address, accept } = question
   const situation = registerSituation(snapshot, question)
+  const isRollback = accept.includes(rollback)
   const ruling = applyAllRules(
-    registerRules,
+    isRollback ? forRollback(registerRules) : registerRules,
     situation,
-    { ...consentOf(situation), ...doubtAbout(situation) },
+    { ...consentOf(situation), ...(!isRollback && doubtAbout(situation)) },
     accept,
   )
   const needless = accept.filter(
-    (name) => name !== shortCalls && !ruling.accepted.some(({ consequence }) => consequence === name),
+    (name) =>
+      !generalConsequences.includes(name) && !ruling.accepted.some(({ consequence }) => consequence === name),
   )
   const isCompared = situation.outcome !== undefined && situation.outcome.kind !== 'refused'
   return {
@@ -36,6 +45,7 @@ export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): D
       ...replayNotes(situation),
       ...(ruling.answer === 'yes' ? failingNotes(situation) : []),
       ...limitNotes(situation),
+      ...takenNotes(situation),
       ...situation.checks.notes,
       ...situation.services.flatMap((service) => contractNotes(service, situation.sdk)),
       ...(ruling.answer === 'yes' ? [...useNotes(situation), ...untypedNotes(situation)] : []),

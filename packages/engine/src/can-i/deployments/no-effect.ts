@@ -1,5 +1,5 @@
 import { type ActionText, facts, valueOf } from '@restate-preflight/core'
-import { hasAbility, minorOf, stepToReplaceCode } from '@restate-preflight/core/helpers'
+import { hasAbility, minorOf, operatorResourceOf, stepToReplaceCode } from '@restate-preflight/core/helpers'
 import { firstWith, type IgnoredOption } from '@restate-preflight/core/host'
 import { shortList } from './calls-text.ts'
 import type { RegisterSituation } from './register-situation.ts'
@@ -7,13 +7,18 @@ import type { Objection } from './ruling.ts'
 
 export const rollbackHasNoEffect = ({ known, question }: RegisterSituation): readonly Objection[] => {
   if (known === undefined || known.superseded.length === 0) return []
+  const address = question.address ?? ''
   const stays = known.superseded.map(({ name, deployment }) => `${name} stays on ${deployment}`)
   return [
     {
       reason: `this address is already registered as ${known.id}, and registering it again would not roll back`,
       details: [`Restate would report success, but ${shortList(stays)}.`],
       consequence: `no-effect:${known.id}`,
-      steps: [stepToReplaceCode({ address: question.address ?? '', hasWorked: true, isFixed: false })],
+      steps: [
+        operatorResourceOf({ address }) === undefined
+          ? 'To roll back, ask with --force --accept rollback, and register with --force.'
+          : stepToReplaceCode({ address, hasWorked: true }),
+      ],
     },
   ]
 }

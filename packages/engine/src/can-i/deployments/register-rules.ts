@@ -6,6 +6,7 @@ import type { BreakingChange } from './breaking-changes.ts'
 import { callsThat, handlerNames, shortList } from './calls-text.ts'
 import { handlerPairs } from './changes.ts'
 import { findingSummaryOf } from './custom-checks.ts'
+import { notTheEarlierCode, undoesSeveralReleases } from './going-back.ts'
 import { changeIgnored, idTokenIgnored, rollbackHasNoEffect } from './no-effect.ts'
 import { codeChanged, codeUnknown, replayFails } from './pinned-code.ts'
 import { endpointUnreachable, restateRefuses } from './refusals.ts'
@@ -207,6 +208,8 @@ export const registerRules: readonly DeploymentRule<RegisterSituation>[] = [
   { name: 'restate-refuses', answer: 'no', objections: restateRefuses },
   { name: 'registry-full', answer: 'no', objections: registryFull },
   { name: 'rollback-has-no-effect', answer: 'no', objections: rollbackHasNoEffect },
+  { name: 'undoes-several-releases', answer: 'no', objections: undoesSeveralReleases },
+  { name: 'not-the-earlier-code', answer: 'no', objections: notTheEarlierCode },
   { name: 'replay-fails', answer: 'no', objections: replayFails },
   { name: 'code-changed', answer: 'no', objections: codeChanged },
   { name: 'handler-still-needed', answer: 'no', objections: handlerStillNeeded },

@@ -17,14 +17,22 @@ export const consequenceKinds = [
   'changed-code',
   'no-effect',
   'size',
+  'takes-back',
   'check',
 ] as const
 
 /** Accepts the short calls that are pinned to a known address. It has no subject, so that a pipeline can always pass it. */
 export const shortCalls = 'short-calls'
 
+/** Accepts what the return to earlier code undoes. */
+export const rollback = 'rollback'
+
+/** The values for `--accept` that have no subject. */
+export const generalConsequences: readonly string[] = [shortCalls, rollback]
+
 /** A value for `--accept`. */
-export type Consequence = `${(typeof consequenceKinds)[number]}:${string}` | typeof shortCalls
+export type Consequence =
+  `${(typeof consequenceKinds)[number]}:${string}` | typeof shortCalls | typeof rollback
 
 /** What a rule has against a step. */
 export interface Objection {

@@ -1,10 +1,5 @@
 import { type ActionText, type CheckContext, defineCheck } from '@restate-preflight/core'
-import {
-  defaultOutageLimit,
-  elapsed,
-  type HandlerOutage,
-  stepToReplaceCode,
-} from '@restate-preflight/core/helpers'
+import { defaultOutageLimit, elapsed, type HandlerOutage } from '@restate-preflight/core/helpers'
 import type { CallPosition, FailingCalls } from '@restate-preflight/core/model'
 import {
   beginningOf,
@@ -26,10 +21,11 @@ import {
   handlerOutagesOf,
   waitingCount,
 } from '../../failures.ts'
-import { asOptional, noteOnPins, stepsForMismatch, stepsForServerBug } from '../../steps.ts'
+import { asOptional, noteOnPins, stepsForMismatch, stepsForServerBug, versionOf } from '../../steps.ts'
 import { earlierPins, stepsForOldHangs } from './earlier-calls.ts'
 import { messages } from './messages.ts'
 import { remedyAt, stepForFirstPolls } from './remedies.ts'
+import { stepsToRollBack } from './rollback.ts'
 import { pausedCalls, retriedCalls, stepToResume, waitingCalls } from './single-calls.ts'
 
 const messageFor = ({ because, share, isSlow }: HandlerOutage) => {
@@ -93,7 +89,6 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
   const paused = failing.filter(({ status }) => status === 'paused')
   const resume = stepToResume('Then resume', paused, facts)
   const isReleased = shows.some(({ release }) => release !== null)
-  const address = facts.deployments.find(({ id }) => id === first.deployment)?.address ?? ''
   const [usual, moves] = [
     withRemedy(messages[message].fix, first.position),
     stepsForOldHangs(shows, facts, look('api')),
@@ -104,9 +99,9 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
     ...(moves.length > 0 ? asOptional(usual) : usual),
     ...stepForFirstPolls(failing, look('outcomes')),
     ...stepsForMismatch(failing),
-    ...noteOnPins(failing),
-    // After a rollback to a new address, the calls must be moved instead.
-    ...(isReleased ? asOptional(resume) : resume),
+    ...(isReleased
+      ? [...stepsToRollBack(shows, facts, versionOf(look('api'))), ...asOptional(resume)]
+      : [...noteOnPins(failing), ...resume]),
   ]
   report(
     message,
@@ -127,7 +122,7 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
       magnitude: count,
       severity: 'high',
       shows,
-      fix: isReleased ? [stepToReplaceCode({ address, hasWorked: true }), ...steps] : steps,
+      fix: steps,
     },
   )
 }

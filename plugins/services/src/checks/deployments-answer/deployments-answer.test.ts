@@ -52,6 +52,7 @@ checkTester(deploymentsAnswer, {
             'restate-preflight calls {target}',
             'restate -y invocations pause inv_1',
             'restate -y invocations resume --deployment latest inv_1',
+            'restate -y invocations resume inv_1',
             'restate -y invocations kill inv_1',
           ],
         },

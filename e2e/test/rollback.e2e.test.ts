@@ -1,0 +1,251 @@
+/** Runs the script of `verify -o sh` as a pipeline would: without a terminal, `CI`, or the URL of the cluster in its environment. */
+import { existsSync } from 'node:fs'
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import {
+  developerAt,
+  restateBinary,
+  serveEndpoint,
+  serveServices,
+  startCluster,
+} from '@restate-preflight/local-cluster'
+import { until } from '@restate-preflight/local-cluster/harness'
+import { type Context, object, service } from '@restatedev/restate-sdk'
+import * as olderSdk from 'restate-sdk-1-14'
+import { execa } from 'execa'
+import { afterAll, describe, expect, it } from 'vitest'
+import { fixture, preflight } from '../src/preflight.ts'
+import { program } from '../src/program.ts'
+
+const shellcheck = program('ShellCheck', 'shellcheck')
+const resources = new AsyncDisposableStack()
+afterAll(() => resources.disposeAsync())
+const cluster = resources.use(await startCluster({ driver: 'processes', nodes: 1 }))
+await cluster.provision({ partitions: 1 })
+await cluster.waitUntilServing({ settled: false })
+const { adminUrl } = cluster.node('n1')
+const developer = developerAt(cluster.node('n1'))
+
+type Handler = (context: Context, item: number) => Promise<unknown>
+type Services = Parameters<typeof serveServices>[0]
+
+/** A first step pins the call. Calls with a negative item are healthy, and sleep. */
+const after =
+  (rest: Handler): Handler =>
+  async (context, item) => {
+    await context.run('reserve', () => undefined)
+    return item < 0 ? context.sleep(3_600_000) : rest(context, item)
+  }
+const works = after((context) => context.run('price', () => 1))
+const throws = after((context) => context.run('price', () => Promise.reject(new TypeError('no price list'))))
+
+const cart = (name: string, add: Handler, others = {}) => service({ name, handlers: { add, ...others } })
+const serve = async (...services: Services) => resources.use(await serveServices(services))
+const release = async (...services: Services) => developer.register(await serve(...services))
+
+const callOften = async (target: string): Promise<void> => {
+  await until('the service answers', () =>
+    developer.call(target, 1).then(
+      () => true,
+      () => false,
+    ),
+  )
+  for (let count = 0; count < 25; count++) await developer.call(target, 1)
+}
+const send = (target: string, count = 6, input = 1) =>
+  Promise.all(Array.from({ length: count }, () => developer.send(target, { input })))
+const allAre = (ids: readonly string[], condition: string) =>
+  until(condition, async () => {
+    const rows = await developer.sql(
+      `SELECT id FROM sys_invocation WHERE id IN ('${ids.join("', '")}') AND ${condition}`,
+    )
+    return rows.length === ids.length
+  })
+const succeeded = "completion_result = 'success'"
+const latestOf = (name: string) => developer.admin('GET', `/services/${name}`)
+
+const run = async (command: string, ...args: readonly string[]) => {
+  const { exitCode, stdout, stderr } = await preflight([command, '--admin-url', adminUrl, ...args])
+  return { exitCode, text: `${stdout} ${stderr}`.replaceAll(/\s+/g, ' ') }
+}
+
+const verify = async (name: string, ...args: readonly string[]) => {
+  const result = await run('verify', name, '-o', 'pretty', '-o', `sh=${name}.sh`, ...args)
+  if (shellcheck.skip === undefined) await execa(shellcheck.path, [fixture(`${name}.sh`)])
+  return result
+}
+
+const rollBack = async (name: string, args: readonly string[] = [], bin = dirname(restateBinary())) => {
+  const { exitCode, all } = await execa('sh', [`${name}.sh`, ...args], {
+    cwd: fixture(''),
+    env: { PATH: `${bin}:${dirname(process.execPath)}:/usr/bin:/bin`, HOME: fixture('') },
+    extendEnv: false,
+    stdin: 'ignore',
+    all: true,
+    reject: false,
+    detached: true,
+    timeout: 300_000,
+  })
+  return { exitCode, text: all.replaceAll(/\s+/g, ' ') }
+}
+
+const result = (exitCode: number, text: string | RegExp = '') => ({
+  exitCode,
+  text: expect.stringMatching(text),
+})
+
+describe.concurrent('the rollback', () => {
+  it('repeats the options of the old deployment, names what it undoes, and moves only failing calls', async () => {
+    const options = { additional_headers: { 'x-key': 's3cret' }, metadata: { note: "it's $(touch hit) <B>" } }
+    const old = await developer.register(await serve(cart('Cart', works)), options)
+    await callOften('Cart/add')
+    const id = await release(cart('Cart', throws, { expire: works }), cart('Added', works))
+    await developer.admin('PATCH', '/services/Cart', { idempotency_retention: '3d' })
+    const [failing, healthy] = [await send('Cart/add'), await send('Cart/add', 1, -1)]
+    await developer.send('Cart/expire', { delay: '1d', input: 1 })
+
+    expect(await verify('Cart')).toEqual(
+      result(1, /no price list, in the step "price".*sh Cart.sh .*Added is new/),
+    )
+    expect(await run('calls', 'Cart/add')).toEqual(
+      result(0, /retried in the step "price".* at .*rollback\.e2e\.test\.ts:\d+/),
+    )
+    await writeFile(fixture('only-codes.json'), '{ "callErrors": "code" }')
+    const hidden = await run('calls', 'Cart/add', '--config', 'only-codes.json', '-o', 'json')
+    expect(hidden).toEqual({ exitCode: 0, text: expect.not.stringMatching(/price|e2e\.test/) })
+
+    expect(await readFile(fixture('Cart.sh'), 'utf8')).not.toContain('s3cret')
+    expect(await rollBack('Cart')).toEqual(result(2, '--extra-header x-key=VALUE'))
+    expect(await latestOf('Cart')).toMatchObject({ deployment_id: id })
+    const header = ['--extra-header', 'x-key=s3cret']
+    expect(await rollBack('Cart', header)).toEqual(
+      result(0, /1 scheduled call needs the handler Cart\/expire.*idempotency retention of Cart/),
+    )
+    await allAre(failing, succeeded)
+    await allAre(healthy, `pinned_deployment_id = '${id}' AND status IN ('running', 'suspended')`)
+    expect(await developer.admin('GET', `/deployments/${old}`)).toMatchObject(options)
+    expect(existsSync(fixture('hit'))).toBe(false)
+
+    expect(await rollBack('Cart', header)).toEqual(result(0))
+    expect(await latestOf('Cart')).toMatchObject({ deployment_id: old, revision: 3 })
+    await callOften('Cart/add')
+    expect(await verify('Cart')).toEqual(result(0))
+    expect(await rollBack('Cart')).toEqual(result(0, 'Nothing was rolled back'))
+  })
+
+  it('shows the error of the call that holds a key, and moves it', async () => {
+    const counter = (add: Handler) => object({ name: 'Counter', handlers: { add } })
+    await release(counter(works))
+    await callOften('Counter/one/add')
+    await release(counter(throws))
+    const calls = await send('Counter/one/add', 12)
+    expect(await verify('Counter')).toEqual(result(1, 'no price list'))
+    expect(await rollBack('Counter')).toEqual(result(0))
+    await allAre(calls, succeeded)
+  })
+
+  it('moves hanging calls, also if it was killed after their pause', async () => {
+    await release(cart('Hangs', works))
+    await callOften('Hangs/add')
+    await release(
+      cart(
+        'Hangs',
+        after(() => new Promise(() => undefined)),
+      ),
+    )
+    const calls = await send('Hangs/add')
+    expect(await verify('Hangs')).toEqual(result(1))
+    await mkdir(fixture('dying'))
+    // The script has its own process group.
+    const dying = `#!/bin/sh\n'${restateBinary()}' "$@" || exit\n[ "$3" != pause ] || kill -9 0\n`
+    await writeFile(fixture('dying/restate'), dying, { mode: 0o755 })
+    expect((await rollBack('Hangs', [], fixture('dying'))).exitCode).toBeUndefined()
+    expect(await rollBack('Hangs')).toEqual(result(0))
+    await allAre(calls, succeeded)
+  })
+
+  it('lists the calls that wait for ever, and does not end them', async () => {
+    await release(cart('Waits', works))
+    await callOften('Waits/add')
+    const id = await release(
+      cart(
+        'Waits',
+        after((context) => context.awakeable().promise),
+      ),
+    )
+    const calls = await send('Waits/add')
+    expect(await verify('Waits')).toEqual(result(1))
+    expect(await rollBack('Waits')).toEqual(result(1, `${calls.toSorted().join(' ')} Calls that wait`))
+    await allAre(calls, `pinned_deployment_id = '${id}' AND status IN ('running', 'suspended')`)
+  })
+
+  it('leaves calls that an older SDK cannot take, and fails', async () => {
+    const services = [olderSdk.service({ name: 'Older', handlers: { add: async () => 1 } })]
+    await developer.register(
+      resources.use(
+        await serveEndpoint(olderSdk.createEndpointHandler({ services, logger: () => undefined })),
+      ),
+    )
+    await callOften('Older/add')
+    const id = await release(cart('Older', throws))
+    const calls = await send('Older/add')
+    expect(await verify('Older')).toEqual(result(1, 'whose SDK is older'))
+    expect(await rollBack('Older')).toEqual(result(1, calls.toSorted().join(' ')))
+    expect(await developer.call('Older/add')).toBe(1)
+    await allAre(calls, `pinned_deployment_id = '${id}' AND status <> 'paused'`)
+    expect((await run('check', 'services/calls-succeed', '-v', '--settle', '0')).text).toContain(
+      'whose SDK is older',
+    )
+  })
+
+  it('needs an address if the old deployment would take back another service', async () => {
+    const shared = await serve(cart('Shop', works), cart('Mail', works))
+    await developer.register(shared)
+    const mail = await release(cart('Mail', works))
+    await release(cart('Shop', throws))
+    expect(await verify('Shop', '--', 'false')).toEqual(result(1, 'would also roll back Mail'))
+    expect(await rollBack('Shop')).toEqual(result(2, 'sh Shop.sh ADDRESS'))
+    expect(await rollBack('Shop', [shared.uri])).toEqual(result(2, `takes Mail from ${mail}`))
+    expect(await rollBack('Shop', [(await serve(cart('Shop', works))).uri])).toEqual(result(0))
+    expect(await developer.call('Shop/add', 1)).toBe(1)
+    expect(await latestOf('Mail')).toMatchObject({ deployment_id: mail })
+  })
+
+  it('moves only the calls that do not fit the new steps at a fixed address', async () => {
+    const reordered: Handler = (context, item) => context.sleep(1).then(() => works(context, item))
+    let add = works
+    const first = await serveServices([cart('Fixed', (context, item) => add(context, item))])
+    const id = await developer.register(first)
+    await callOften('Fixed/add')
+    // These calls are still open when their code is replaced.
+    add = after(() => new Promise(() => undefined))
+    const before = await send('Fixed/add')
+    await allAre(before, 'journal_size >= 3')
+    await developer.register(first, { force: true })
+    await first[Symbol.asyncDispose]()
+    resources.use(await serveServices([cart('Fixed', reordered)], first.port))
+    const healthy = await send('Fixed/add', 2, -1)
+    await allAre(before, "id IN (SELECT id FROM sys_journal_events WHERE event_json LIKE '%RT0016%')")
+    expect(await verify('Fixed')).toEqual(result(1, 'at a new address'))
+    expect(await rollBack('Fixed', [first.uri])).toEqual(result(2, 'Keep the new code'))
+    expect(await rollBack('Fixed', [(await serve(cart('Fixed', works))).uri])).toEqual(result(0))
+    await allAre(before, succeeded)
+    await allAre(healthy, `pinned_deployment_id = '${id}' AND status IN ('running', 'suspended')`)
+  })
+
+  it('changes nothing if the old endpoint is down or has other code, after another release, and after an error', async () => {
+    const old = await serveServices([cart('Quiet', works)])
+    await developer.register(old)
+    await release(cart('Quiet', works))
+    expect(await verify('Quiet', '--for', '1s')).toEqual(result(3, /The release is live.*sh Quiet.sh/))
+    await old[Symbol.asyncDispose]()
+    expect(await rollBack('Quiet')).toEqual(result(2, 'The registration failed'))
+    resources.use(await serveServices([cart('Quiet', works, { other: works })], old.port))
+    expect(await rollBack('Quiet')).toEqual(result(2, 'no longer runs the code'))
+    const id = await release(cart('Quiet', works))
+    expect(await rollBack('Quiet')).toEqual(result(2, 'Another release was registered'))
+    expect(await verify('Quiet', '--no-such-flag')).toEqual(result(2))
+    expect(await rollBack('Quiet')).toEqual(result(0, 'Nothing was rolled back'))
+    expect(await latestOf('Quiet')).toMatchObject({ deployment_id: id, revision: 3 })
+  })
+})

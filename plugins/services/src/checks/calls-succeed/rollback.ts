@@ -1,0 +1,56 @@
+import type { ActionText } from '@restate-preflight/core'
+import {
+  defaultOutageLimit,
+  type HandlerOutage,
+  planRollback,
+  stepsToGoBack,
+  stepsToRepair,
+} from '@restate-preflight/core/helpers'
+import type { CallPosition } from '@restate-preflight/core/model'
+import type { FailureFacts } from '../../failures.ts'
+import { noteOnPins } from '../../steps.ts'
+
+/** The rollback for outages of one service that began with its latest deployment. */
+export const stepsToRollBack = (
+  outages: readonly HandlerOutage[],
+  { deployments, failing }: FailureFacts,
+  version: string | undefined,
+): readonly ActionText[] => {
+  const deployment = deployments.find(({ id }) => id === outages[0]?.deployment)
+  if (deployment === undefined) return []
+  const seen = failing.filter(
+    (calls) =>
+      calls.reason !== null &&
+      (calls.deployment ?? deployment.id) === deployment.id &&
+      outages.some(
+        ({ service, handler }) =>
+          service === calls.service && (handler === calls.handler || calls.queued > 0),
+      ),
+  )
+  const lateAt = (...kinds: readonly CallPosition['kind'][]) => {
+    const late = outages.filter(
+      ({ because, position }) => because === 'unmoved' && kinds.some((kind) => kind === position?.kind),
+    )
+    const idleSeconds = Math.max(
+      defaultOutageLimit.seconds,
+      ...late.map(({ lateSeconds = 0 }) => lateSeconds),
+    )
+    return late.length === 0 ? null : { handlers: late, idleSeconds }
+  }
+  const rollback = planRollback({
+    deployment,
+    deployments,
+    version,
+    hasWorked: true,
+    hasMismatch: seen.some(({ code }) => code === 'RT0016'),
+    failing: seen,
+    hanging: lateAt('step', 'code'),
+    waiting: lateAt('timer', 'signal', 'call'),
+  })
+  return [
+    ...stepsToGoBack(rollback),
+    ...(rollback.way === 'any-address'
+      ? [...stepsToRepair({ ...rollback, way: 'same-address' }, seen, version), ...noteOnPins(seen)]
+      : stepsToRepair(rollback, seen, version)),
+  ]
+}
