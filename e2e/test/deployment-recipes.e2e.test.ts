@@ -3,7 +3,7 @@
  * `docker compose` and `kubectl` are shell functions, for which this test does the rollout.
  */
 import { once } from 'node:events'
-import { readFile } from 'node:fs/promises'
+import { mkdtemp, readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { crc32 } from 'node:zlib'
@@ -126,7 +126,7 @@ const runRecipe = async (title: string, node: LocalNode, rollOut: Rollout, relea
   await once(copy.stdout, 'data')
   const standIns = 'docker() { echo ROLLOUT; read -r done; }; kubectl() { echo ROLLOUT; }'
   const shell = execa('sh', ['-c', `${standIns}\n${recipe.replaceAll('9081', PORT)}`], {
-    cwd: inject('installation'),
+    cwd: await mkdtemp(join(inject('installation'), 'recipe-')),
     all: true,
     reject: false,
     extendEnv: false,

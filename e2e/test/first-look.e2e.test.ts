@@ -4,7 +4,7 @@ import { findFreePorts, restateBinary, startCluster } from '@restate-preflight/l
 import { execa } from 'execa'
 import { expect, it } from 'vitest'
 import { eventually } from '../src/eventually.ts'
-import { binary } from '../src/preflight.ts'
+import { binary, fixture } from '../src/preflight.ts'
 import { pageFile } from '../src/tutorial.ts'
 
 /** The first words of an answer, without its numbers. */
@@ -21,6 +21,7 @@ it('first-look.md shows the answers for a real node and its service', async () =
     .replaceAll(/\b908([123])\b/g, (_, version: string) => String(ports[Number(version) - 1]))
     .replaceAll('localhost:8080', node.ingressUrl)
     .replaceAll('localcluster', cluster.name)
+    .replaceAll('node_modules/.bin', dirname(restateBinary()))
     .replaceAll('npx restate ', `'${restateBinary()}' `)
   // The first block installs and starts the server.
   const [, code = '', ...steps] = Array.from(page.matchAll(/```\w+\n(.*?)```/gs), ([, block = '']) => block)
@@ -47,6 +48,7 @@ it('first-look.md shows the answers for a real node and its service', async () =
     const [, command = step, output] = /^\$ (.*?)\n(.*)/s.exec(step) ?? []
     const { stdout } = await execa('bash', ['-ec', command], {
       env,
+      cwd: fixture(''),
       stdin: 'ignore',
       reject: output === undefined,
     })
@@ -54,6 +56,6 @@ it('first-look.md shows the answers for a real node and its service', async () =
     answers.push(openingOf(stdout))
     shown.push(openingOf(output))
   }
-  expect(answers).toHaveLength(4)
+  expect(answers).toHaveLength(5)
   expect(answers).toEqual(shown)
 })

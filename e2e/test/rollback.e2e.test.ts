@@ -193,9 +193,6 @@ describe.concurrent('the rollback', () => {
     expect(await rollBack('Older')).toEqual(result(1, calls.toSorted().join(' ')))
     expect(await developer.call('Older/add')).toBe(1)
     await allAre(calls, `pinned_deployment_id = '${id}' AND status <> 'paused'`)
-    expect((await run('check', 'services/calls-succeed', '-v', '--settle', '0')).text).toContain(
-      'whose SDK is older',
-    )
   })
 
   it('needs an address if the old deployment would take back another service', async () => {

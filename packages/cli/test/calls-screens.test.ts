@@ -117,6 +117,37 @@ describe('a terminal of 24 lines and 80 columns', () => {
   )
 })
 
+describe('the advice of check', () => {
+  it('names the failing step, and points to the handler', async () => {
+    const error = { status: 500, code: 'RT0007', kind: 1, reason: 'timed out.', step: 'assess' }
+    expect(await words(checked(scene(past, group(31, 'retrying', [59, 1], { error }))))).toMatch(
+      /timed out, in the step "assess"\.[^→]*→[^→]*restate-preflight calls Checkout\/submit/,
+    )
+  })
+
+  it('has no empty argument for slow calls without an example, and no repair in backticks', async () => {
+    const screen = await checked(
+      scene(past, group(60, 'succeeded', [50, 1], { seconds: 8, example: undefined })),
+      true,
+    )
+    expect(screen).toContain('restate-preflight calls Checkout/submit')
+    expect(screen).not.toMatch(/''|`RESTATE_|`restate-preflight ca/)
+  })
+
+  it('shows the move from an endpoint that is down without -v', async () => {
+    expect(await words(checked(scene(...fixes['unreachable on the old code']!)))).toContain(
+      '--deployment latest',
+    )
+  })
+
+  it('says that calls cannot move to an older SDK', async () => {
+    const cluster = scene(...fixes['retried on the old code']!).change(facts.deployments, (all) =>
+      all.map((one, index) => ({ ...one, maxProtocol: 7 - index })),
+    )
+    expect(await words(checked(cluster))).toMatch(/protocol 7 cannot move .* --movable/)
+  })
+})
+
 it('shows calls as in the golden file', async () => {
   const hostile = { error: { status: 500, kind: 5, reason: '[500] \u001b[2J ::error::gone' } }
   const long = { service: 'SubscriptionRenewalWorkflow', handler: 'sendSecondReminder' }

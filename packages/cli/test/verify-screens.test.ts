@@ -44,7 +44,7 @@ const reportOf = async (...after: readonly CallGroup[]) => {
     clusterBuilder()
       .set(facts.adminApi, { address: 'http://restate:9070', version: '1.8.1' })
       .set(facts.deployments, [
-        deployment({ id: 'dp_14Ls', address: 'http://cart-v7:9080/', createdAt: at(-3_600) }),
+        deployment({ id: 'dp_14Ls', address: 'http://cart-v7:9080/', createdAt: at(-3_600), revisions: [7] }),
         deployment({ id: 'dp_17cW', address: 'http://cart-v8:9080/', createdAt: at(0), revisions: [8] }),
       ])
       .set(facts.services, [

@@ -48,7 +48,7 @@ describe('the CI formats of a command without checks', () => {
 
   it('annotate the result and each failure on GitHub', () => {
     expect(ciFormats.github(failed)).toMatchInlineSnapshot(`
-      "::error title=restate-preflight verify::Cart does worse%0AAfter 14 s.%0ARegister it: \`restate deployments register <URL>\`
+      "::error title=restate-preflight verify::Cart does worse%0AAfter 14 s.%0ARegister it:%0Arestate deployments register <URL>
       ::error title=Cart/add::<b>|@all : :error::100%25
       "
     `)

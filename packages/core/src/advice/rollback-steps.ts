@@ -22,9 +22,7 @@ export const stepsToGoBack = ({
 }: Rollback): readonly ActionDraft[] => {
   const [only, ...others] = services
   const previous =
-    only !== undefined && only.revision > 1 && others.length === 0 && to !== null
-      ? `revision ${only.revision - 1}`
-      : 'the previous deployment'
+    only !== undefined && others.length === 0 ? `revision ${only.revision - 1}` : 'the previous deployment'
   if (to === null) {
     const step = stepToReplaceCode({
       address: from.address,
@@ -37,7 +35,7 @@ export const stepsToGoBack = ({
   const args = [address, ...flags, ...headerNames.map((name) => `--extra-header=${name}=<VALUE>`)]
   return [
     {
-      text: `To roll back to ${previous}, see which handlers and settings that undoes:`,
+      text: `To roll back to ${previous}, see what that undoes:`,
       command: askToRollBack(...args),
     },
     { text: 'Register it again. This resets what was set on the server:', command: registerAgain(...args) },

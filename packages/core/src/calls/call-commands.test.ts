@@ -56,7 +56,7 @@ describe('stepsToMove', () => {
       { command: `${each} pause < calls.txt` },
       { command: `${each} resume --deployment latest < calls.txt` },
       { command: `${each} resume < calls.txt`, optional: true },
-      { command: `${listed} --failing --ids` },
+      { command: 'restate-preflight calls Cart/add --failing --ids' },
     ])
   })
 
@@ -69,7 +69,7 @@ describe('stepsToMove', () => {
     )
     expect(steps.map(toAction).filter(({ optional }) => optional !== true)).toMatchObject([
       { command: `${listed} --failing --ids | ${each} resume --deployment latest` },
-      { command: `${listed} --failing --ids` },
+      { command: 'restate-preflight calls Cart/add --failing --ids' },
     ])
   })
 

@@ -37,9 +37,11 @@ export const stepsToMove = (
   version?: string,
 ): readonly ActionDraft[] => {
   if (!('places' in calls) || calls.failing !== true) return stepsWithPause(purpose, calls, to)
+  // A moved call can fail again on its new deployment.
+  const places = calls.places.map(({ deployment: _, ...named }) => named)
   const left = {
     text: noteOnRefusals,
-    command: listCalls({ places: calls.places, failing: true, withError: true }),
+    command: listCalls({ places, failing: true, withError: true }),
   }
   if (version === undefined || isBefore(version, '1.8.0') || calls.statuses?.includes('running') === false)
     return [...stepsWithPause(purpose, calls, to), left]
@@ -53,7 +55,7 @@ export const stepsToMove = (
   ]
 }
 
-const noteOnRefusals = "Restate's CLI also prints OK for a refused move. List the calls that are left:"
+const noteOnRefusals = 'A refused move also prints OK. List the calls that still fail:'
 
 /** A sentence if calls of one deployment may need a service protocol that the other lacks. Restate refuses to move them. */
 export const noteOnProtocol = (

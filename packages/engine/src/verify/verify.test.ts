@@ -44,11 +44,7 @@ describe('verify', () => {
         '30 calls that had failed before the registration have failed on this deployment too: Cart/add.',
         '1 call that had failed before the registration has not recovered yet: Cart/add.',
       ],
-      nextSteps: [
-        { command: 'restate-preflight check' },
-        {},
-        { text: expect.stringContaining('there is no rollback') },
-      ],
+      nextSteps: [{ command: 'restate-preflight check' }, {}],
     }
     expect(await verified([released({ calls: [...inherited, fresh(30)] })])).toMatchObject({
       exitCode: 0,
@@ -58,6 +54,7 @@ describe('verify', () => {
       exitCode: 3,
       rule: 'undecided',
       ...named,
+      nextSteps: [...named.nextSteps, { text: expect.stringContaining('there is no rollback') }],
     })
   })
 

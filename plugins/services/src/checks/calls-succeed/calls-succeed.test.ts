@@ -161,7 +161,7 @@ checkTester(callsSucceed, {
           commands: [
             describe,
             changing(toLatest, { ...retried, places: [pinned] }),
-            'restate-preflight calls Cart/add --deployment dp_0 --failing --ids',
+            'restate-preflight calls Cart/add --failing --ids',
             `restate-preflight calls Cart/add --deployment dp_0 --failing --status invoked --before ${now} --ids > calls.txt`,
             ...['pause', 'resume --deployment latest', 'resume'].map(
               (change) => `xargs -rn1 -P4 restate -y invocations ${change} < calls.txt`,

@@ -96,7 +96,11 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
   const steps = [
     ...stepsForServerBug(failing, look('api')),
     ...moves,
-    ...(moves.length > 0 ? asOptional(usual) : usual),
+    ...(moves.length > 0
+      ? asOptional(usual)
+      : isReleased
+        ? [...usual.slice(0, 1), ...asOptional(usual.slice(1))]
+        : usual),
     ...stepForFirstPolls(failing, look('outcomes')),
     ...stepsForMismatch(failing),
     ...(isReleased

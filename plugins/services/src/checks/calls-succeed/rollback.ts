@@ -8,7 +8,7 @@ import {
 } from '@restate-preflight/core/helpers'
 import type { CallPosition } from '@restate-preflight/core/model'
 import type { FailureFacts } from '../../failures.ts'
-import { noteOnPins } from '../../steps.ts'
+import { asOptional } from '../../steps.ts'
 
 /** The rollback for outages of one service that began with its latest deployment. */
 export const stepsToRollBack = (
@@ -47,10 +47,15 @@ export const stepsToRollBack = (
     hanging: lateAt('step', 'code'),
     waiting: lateAt('timer', 'signal', 'call'),
   })
+  const repair = stepsToRepair(
+    rollback.way === 'any-address' ? { ...rollback, way: 'same-address' } : rollback,
+    seen,
+    version,
+  )
+  // After the registration, the repair is the main step of the next finding.
   return [
     ...stepsToGoBack(rollback),
-    ...(rollback.way === 'any-address'
-      ? [...stepsToRepair({ ...rollback, way: 'same-address' }, seen, version), ...noteOnPins(seen)]
-      : stepsToRepair(rollback, seen, version)),
+    ...(repair.length === 0 ? [] : ['Then check again, for the calls that are left.']),
+    ...asOptional(repair),
   ]
 }

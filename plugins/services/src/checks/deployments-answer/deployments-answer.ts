@@ -22,7 +22,7 @@ import {
   handlerOutagesOf,
   waitingCount,
 } from '../../failures.ts'
-import { chosenFailing, noteOnPins, stepsToLatest, stepToKill } from '../../steps.ts'
+import { asOptional, chosenFailing, noteOnPins, stepsToLatest, stepToKill } from '../../steps.ts'
 
 const texts = {
   details: '{beginning}Deployment: {deployment}. Error: {error}.',
@@ -123,7 +123,12 @@ export const deploymentsAnswer = defineCheck({
       const earlier = all.filter((calls) => isOnEarlierDeployment(calls, facts))
       const left = chosenFailing(earlier, facts)
       const fix = [
-        ...messages[message].fix,
+        ...(earlier.length < all.length
+          ? messages[message].fix
+          : [
+              'To let the calls continue where they are, restore this endpoint.',
+              ...asOptional(messages[message].fix),
+            ]),
         ...(earlier.length === 0
           ? noteOnPins(all)
           : [...stepsToLatest(earlier, left, facts, api), stepToKill('If neither is possible', left)]),
