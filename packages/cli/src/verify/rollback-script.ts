@@ -156,11 +156,7 @@ const callsPart = (rollback: Rollback, { print }: ScriptSetting): string => {
     listing(
       'left',
       { ...failing, places: rollback.failing },
-      hanging && {
-        ...hanging,
-        movable: false,
-        places: (rollback.hanging?.handlers ?? []).map((one) => ({ ...one, deployment: from.id })),
-      },
+      hanging && { ...hanging, movable: false },
       waiting,
     ),
     '',

@@ -95,7 +95,7 @@ export interface RollbackCalls {
   readonly waiting: CallQuery | undefined
 }
 
-/** Selects them. Calls of a service that stays on the release are not moved. */
+/** Selects them. Failing calls of a service that stays on the release are not moved. */
 export const callsOfRollback = ({ from, services, failing, hanging, waiting }: Rollback): RollbackCalls => {
   const on = (deployment: string | null, handlers: readonly RepairedHandler[]) =>
     handlers.map((one) => ({ ...one, deployment }))
@@ -110,7 +110,7 @@ export const callsOfRollback = ({ from, services, failing, hanging, waiting }: R
       hanging === null
         ? undefined
         : {
-            places: on(from.id, hanging.handlers.filter(goesBack)),
+            places: on(from.id, hanging.handlers),
             statuses: ['running'],
             withoutWaiting: true,
             withEndedWaits: true,

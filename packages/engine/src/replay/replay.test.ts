@@ -202,8 +202,9 @@ describe('the commands that move calls', () => {
 
   it('name a single call by its ID', async () => {
     expect(await commands([broken, { ...fitting, isInvoked: true }])).toEqual([
-      'restate invocations pause inv_1',
-      'restate invocations resume --deployment dp_2 inv_1',
+      'restate -y invocations pause inv_1',
+      'restate -y invocations resume --deployment dp_2 inv_1',
+      'restate -y invocations resume inv_1',
     ])
   })
 

@@ -183,7 +183,7 @@ const resultOf = (
     notes: [
       ...(isSuperseded ? ['A newer deployment gets the new calls.'] : []),
       ...common,
-      ...notesOn(handlers),
+      ...notesOn(evidence),
       ...notes,
     ],
     ...withRollback([...inheritance.steps, ...steps], ruling, evidence),

@@ -1,5 +1,5 @@
 import { agree, facts, list, valueOf } from '@restate-preflight/core'
-import { handlerKey, retainsCalls, secondOf } from '@restate-preflight/core/host'
+import { describeCalls, handlerKey, retainsCalls, secondOf } from '@restate-preflight/core/host'
 import { callsThat, shortList } from '../can-i/deployments/calls-text.ts'
 import { sampleText } from '../report/scope/services.ts'
 import type { ReleaseEvidence } from './evidence.ts'
@@ -46,14 +46,23 @@ export const namesOf = (
 }
 
 /** What limits the comparison of these handlers. */
-export const notesOn = (handlers: readonly VerifiedHandler[]): readonly string[] => {
+export const notesOn = ({ handlers, verdicts, snapshot }: ReleaseEvidence): readonly string[] => {
   const open = handlers.reduce(
     (sum, { result, after }) => sum + (result === 'undecided' ? (after.open ?? 0) : 0),
     0,
   )
+  const places = verdicts.flatMap((verdict, index) => {
+    const { result, error } = handlers[index] ?? {}
+    const groups = verdict.groups.filter(
+      (group) => verdict.results.get(group) === 'open' && group.position !== undefined,
+    )
+    return result === 'undecided' && error === null && groups.length > 0
+      ? `${handlerKey(verdict)}: ${describeCalls(groups, verdict, snapshot)}.`
+      : []
+  })
   const first = handlers.filter(({ before, after }) => (before?.calls ?? 0) === 0 && after.calls > 0)
   return [
-    ...(open === 0 ? [] : [`${callsThat(open, 'are')} still open.`]),
+    ...(open === 0 ? [] : [`${callsThat(open, 'are')} still open.`, ...places]),
     ...(first.length === 0 ? [] : [`No earlier calls to compare with: ${targetsOf(first)}.`]),
   ]
 }

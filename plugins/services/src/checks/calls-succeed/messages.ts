@@ -1,4 +1,5 @@
 import { preflight } from '@restate-preflight/core'
+import { restate } from '@restate-preflight/core/helpers'
 
 /** `restate invocations describe` shows no error for calls that are retried or paused, and quick calls have no example. */
 const describe = preflight('calls', '{target}')
