@@ -108,7 +108,7 @@ describe('open calls with an old service protocol', () => {
         'Restate 1.8.1 would end 1 open call with service protocol 3 or older (RT0020): inv_1 on deployment dp_1',
       nextSteps: [
         { command: 'restate-preflight calls --max-protocol 3 --ids' },
-        { command: 'restate invocations cancel inv_1' },
+        { command: 'restate -y invocations cancel inv_1' },
       ],
     })
     expect(ask(builder, '1.7.13').answer).toBe('yes')
