@@ -18,14 +18,20 @@ const corrected = [
 const roles = 'RESTATE_ROLES=["http-ingress","admin","worker","log-server"]'
 
 describe.each([
-  ['44f0dd9b', 21, 'snapshot-handler-fails.json'],
-  ['d66bca4f', 24, 'snapshot-half-fails.json'],
+  ['44f0dd9b', 21, '--config own.yaml --from snapshot-handler-fails.json'],
+  ['d66bca4f', 24, '--config own.yaml --from snapshot-half-fails.json'],
+  ['8040610f', 22, '--config plugin.yaml --from snapshot-failing.json'],
 ])('the command lines of %s', (commit, count, failing) => {
   const files = release(commit)
   // Under their own names, each run would find them.
   renameSync(files.path('restate-preflight.config.yaml'), files.path('own.yaml'))
   renameSync(files.path('waivers.yaml'), files.path('accepted.yaml'))
-  const run = (line: string) => preflight(line.split(' '), { cwd: files.path('.'), env })
+  const run = (line: string) =>
+    preflight(line.split(' '), {
+      cwd: files.path('.'),
+      env,
+      ...(commit === '8040610f' && line.endsWith(' -') && { input: files.text('statefulset.yaml') }),
+    })
 
   const table = [...files.text('README.md').matchAll(/^\| `(.+)` \| (\d) \| (.+) \|$/gm)].filter(
     ([, line = '']) => /^[a-z-]+ /.test(line),
@@ -50,6 +56,6 @@ describe.each([
   })
 
   it('keep the finding of a custom check that a saved snapshot cannot show again', async () => {
-    expect(await run(`check acme --config own.yaml --from ${failing}`)).toMatchObject({ exitCode: 1 })
+    expect(await run(`check acme ${failing}`)).toMatchObject({ exitCode: 1 })
   })
 })

@@ -20,6 +20,7 @@ it.each([
   ['c7e92b09', 'bc85b62e069ac67b'],
   ['44f0dd9b', 'e2cb9876cd87506d'],
   ['d66bca4f', '9a0f7a8b327ac444'],
+  ['8040610f', '26a6197a5cc59ada'],
 ])('the files of %s are unchanged', (commit, digest) => {
   const hash = createHash('sha256')
   for (const name of readdirSync(fixture(`releases/${commit}`)).toSorted())

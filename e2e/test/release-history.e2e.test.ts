@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { startPostgres, whyNoPostgres } from '@restate-preflight/local-cluster'
 import { describe, expect, it } from 'vitest'
+import { simulate } from '@restate-preflight/testkit/simulation'
 import { fixture, preflight } from '../src/preflight.ts'
 import { release } from '../src/release.ts'
 
@@ -43,3 +44,32 @@ describe('a frozen history', () => {
     await expectAllRuns(url)
   })
 })
+
+it.skipIf(whyNoPostgres())(
+  'the histories of 8040610f take a further run, and keep the earlier ones',
+  async () => {
+    const files = release('8040610f')
+    await using cluster = await simulate({})
+    await using postgres = await startPostgres()
+    const url = await postgres.createDatabase()
+    await postgres.query(url, `\\include '${files.path('history.postgres.sql')}'`)
+    const config = files.write(
+      'shop.json',
+      JSON.stringify({ clusters: { shop: { addresses: cluster.addresses } } }),
+    )
+    for (const location of [files.path('history.db'), url]) {
+      const run = (...args: string[]) => preflight([...args, '--config', config, '--history', location])
+      const runs = async () =>
+        (await run('history', 'export')).stdout
+          .split('\n')
+          .map((line) => (JSON.parse(line) as { id: string }).id)
+      const before = await runs()
+      expect(await run('check', 'health/node-alive', '--record')).toMatchObject({ exitCode: 0, stderr: '' })
+      expect(new Set(await runs()).symmetricDifference(new Set(before)).size).toBe(1)
+      expect(await run('history', '--metadata', '--last', '36500d')).toMatchObject({
+        exitCode: 0,
+        stderr: '',
+      })
+    }
+  },
+)

@@ -26,6 +26,7 @@ export const addedAfter = {
     'services/subscriptions-unique',
   ],
   d66bca4f: ['health/pods-run', 'services/operator-ready'],
+  '8040610f': ['health/members-sound'],
 } as const
 
 /**
