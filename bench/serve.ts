@@ -1,7 +1,8 @@
 /**
  * Measures the cost of `serve` for 50 simulated clusters with three nodes each, at one check a minute, while it answers health probes as
  * fast as they come. A share of a core depends on the processor, so regressions are judged by the CPU time of a check against that of a start
- * of Node.js in the same minutes. `npm run bench -- serve`; exit code 1 after a regression.
+ * of Node.js in the same minutes. `npm run bench -- serve`; exit code 1 after a regression. With `--real`, the 50 names all stand for one real
+ * cluster, whose metrics are far larger, and nothing is judged.
  */
 import { once } from 'node:events'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
@@ -11,6 +12,7 @@ import { setTimeout } from 'node:timers/promises'
 import { cliPath } from '@restate-preflight/local-cluster/harness'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { execa } from 'execa'
+import { startCluster } from '@restate-preflight/local-cluster'
 import { printFigures } from './goals/goals.ts'
 
 const clusterCount = 50
@@ -20,12 +22,18 @@ const minutes = Number(process.env['BENCH_MINUTES'] ?? 3)
 const ticksPerSecond = 100
 
 const folder = await mkdtemp(join(tmpdir(), 'bench-serve-'))
-const clusters = await Promise.all(Array.from({ length: clusterCount }, (_, seed) => simulate({ seed })))
+await using real = process.argv.includes('--real') ? await startCluster({ nodes: 3 }) : undefined
+await real?.provision({ partitions: 24 })
+await real?.waitUntilServing()
+const clusters = await Promise.all(
+  Array.from({ length: real ? 0 : clusterCount }, (_, seed) => simulate({ seed })),
+)
+const watched = real ? Array.from({ length: clusterCount }, () => real) : clusters
 const config = join(folder, 'config.json')
 await writeFile(
   config,
   JSON.stringify({
-    clusters: Object.fromEntries(clusters.map(({ addresses }, index) => [`c${index}`, { addresses }])),
+    clusters: Object.fromEntries(watched.map(({ addresses }, index) => [`c${index}`, { addresses }])),
     history: { file: join(folder, 'history.db') },
   }),
 )
@@ -79,17 +87,20 @@ const perSecond = (1_000 * probes) / (performance.now() - started)
 console.log(
   `${clusterCount} clusters, one check a minute, ${minutes} min: ${percent.toFixed(1)}% of a core (goal: at most ${goalPercent}%)`,
 )
-console.log(`${asked() - askedBefore} RPCs of checks during the probes`)
-printFigures(
-  { figure: 'MB of memory', value: highest, goal: 150 },
-  {
-    figure: 'CPU time of a check ÷ a start of Node.js',
-    value: ratioAt(percent),
-    goal: ratioAt(goalPercent),
-    recorded: 1.63,
-  },
-  { figure: 'seconds for 1,000 probes', value: 1_000 / perSecond, goal: 1 },
+console.log(
+  real ? `${highest.toFixed(0)} MB of memory` : `${asked() - askedBefore} RPCs of checks during the probes`,
 )
+if (real === undefined)
+  printFigures(
+    { figure: 'MB of memory', value: highest, goal: 150 },
+    {
+      figure: 'CPU time of a check ÷ a start of Node.js',
+      value: ratioAt(percent),
+      goal: ratioAt(goalPercent),
+      recorded: 1.63,
+    },
+    { figure: 'seconds for 1,000 probes', value: 1_000 / perSecond, goal: 1 },
+  )
 serving.kill()
 await serving
 await Promise.all(clusters.map((cluster) => cluster.stop()))

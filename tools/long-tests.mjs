@@ -20,6 +20,7 @@ export const longTests = {
     'test/collect.test.ts',
     'test/dry-run.test.ts',
     'test/grouping.test.ts',
+    'test/large-values.test.ts',
     'test/moving-queue.test.ts',
     'test/next-attempt.test.ts',
     'test/query-sizes.test.ts',

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url'
 import { facts } from '@restate-preflight/core'
 import { isCounted } from '@restate-preflight/core/host'
-import { headlineOf } from '@restate-preflight/reporters'
+import { headlineOf, pretty } from '@restate-preflight/reporters'
 import { memberReads, type MembersShape } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { readRecording } from '../src/connect/source.ts'
@@ -44,4 +44,15 @@ it('blames slow calls on a release only while no node is weak', async () => {
   const weak = await textWith({ fsyncMs: { N1: 700 } })
   expect(weak).toContain('the disk of n1 (N1) is slow')
   expect(weak).not.toMatch(/Since revision 8|nodes are healthy|[rR]oll back/)
+})
+
+it('shows a slow disk as in the README', async () => {
+  const cluster = scene(group(1_204, 'succeeded', [800, 1]))
+    .set(facts.memberReads, memberReads({ fsyncMs: { N1: 710 } }))
+    .change(facts.nodesConfiguration, (own) => ({ ...own, clusterName: 'shop' }))
+  const select = ['health/members-sound', 'health/calls-answered', 'services']
+  const screen = pretty(await judge(cluster.build(), { select, failOn: 'medium' }), { width: 80 })
+  await expect(`${'── check audit '.padEnd(80, '─')}\n${screen}`).toMatchFileSnapshot(
+    './screens/slow-disk.txt',
+  )
 })

@@ -41,7 +41,11 @@ export const membersSound = defineCheck({
         'It applies no entries, and is behind by {behind}. The likely cause is that entries do not arrive over the network.',
       impact: '{node} cannot confirm writes, so the metadata store tolerates one failure fewer.',
       fix: [
-        'If `networking.message-size-limit` is lower on {node} than on the leader, raise it, and restart the node.',
+        {
+          text: 'If `networking.message-size-limit` is lower on {node} than on the leader, raise it, and restart the node.',
+          tasks: ['configure'],
+          on: '{node}',
+        },
         {
           text: 'Otherwise, check the log and the disk of {node}, and its connection to the leader.',
           tasks: ['read-log'],
