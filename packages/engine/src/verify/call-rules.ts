@@ -1,5 +1,6 @@
 /** The rules about the calls of a release. `judge-release.ts` has their order. */
 import { agree, counted, preflight } from '@restate-preflight/core'
+import { weaknessIn } from '@restate-preflight/core/host'
 import type { ReleaseEvidence, ReleaseRule } from './evidence.ts'
 import { doesNotWork, doesWorse, targetsOf } from './release-words.ts'
 import { overlapCallsOf } from './rollout.ts'
@@ -10,10 +11,30 @@ export const handlerIsBroken: ReleaseRule = (evidence) => {
   const worse = handlers.filter(({ result }) => result === 'worse')
   const failing = handlers.filter(({ result }) => result === 'failing')
   const broken = verdicts.filter((_, index) => [...worse, ...failing].some((one) => one === handlers[index]))
-  if (broken.length === 0) return undefined
+  if (broken.length === 0 || nodeIsWeak(evidence) !== undefined) return undefined
   return worse.length > 0
     ? failed('does-worse', doesWorse(worse, release), { broken, hasWorked: true })
     : failed('does-not-work', doesNotWork(failing), { broken, hasWorked: false })
+}
+
+/** A slow node delays the calls of any code, so a rollback would not help. */
+export const nodeIsWeak: ReleaseRule = (evidence) => {
+  const { verdicts, handlers, snapshot } = evidence
+  const broken = verdicts.filter((_, index) => ['worse', 'failing'].includes(handlers[index]?.result ?? ''))
+  const areDelayed = broken.every(({ trouble }) =>
+    trouble?.groups.every(({ error, state }) => error === undefined && state !== 'behind-failure'),
+  )
+  const weakness = broken.length > 0 && areDelayed ? weaknessIn(snapshot) : null
+  if (weakness === null) return undefined
+  return {
+    ...inconclusive(evidence, 'undecided', `calls to ${targetsOf(broken)} are late, but ${weakness}`),
+    steps: [
+      {
+        text: 'Repair the node, and then verify the release again:',
+        command: preflight('status', '--metadata'),
+      },
+    ],
+  }
 }
 
 export const errorIsNew: ReleaseRule = (evidence) => {

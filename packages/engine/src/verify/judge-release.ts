@@ -17,6 +17,7 @@ import {
   handlerIsBroken,
   handlerMayDoWorse,
   movedCallsFailAgain,
+  nodeIsWeak,
   oldCodeMayAnswer,
   queueIsInherited,
 } from './call-rules.ts'
@@ -77,6 +78,7 @@ const rules: readonly ReleaseRule[] = [
   handlerIsBroken,
   smokeTestFailed,
   stepFails,
+  nodeIsWeak,
   errorIsNew,
   smokeTestRuns,
   waitingCallsAreOpen,

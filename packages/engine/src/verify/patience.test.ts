@@ -1,8 +1,8 @@
 import { facts } from '@restate-preflight/core'
-import { type ClusterBuilder, invocations, openCalls } from '@restate-preflight/testkit'
+import { type ClusterBuilder, invocations, memberReads, openCalls } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { error, hang, invalid, retry, wait } from '../../test/agreement/parts.ts'
-import { old, watched } from '../../test/releases.ts'
+import { old, released, verified, watched } from '../../test/releases.ts'
 import { type Behavior, calls, some } from '../../test/traffic.ts'
 
 const busy = calls(1_500, [-150, 150], { handler: 'view' })
@@ -163,3 +163,15 @@ it.for([
     })
   },
 )
+
+it.for([
+  ['late calls', { takes: 8 }, 700, { exitCode: 3, because: expect.stringMatching(/are late, but .*n1/) }],
+  ['late calls', { takes: 8 }, 2, { exitCode: 1 }],
+  ['errors', error, 700, { exitCode: 1 }],
+] as const)('judges %s (%o) while a node syncs its disk in %d ms', async ([, how, ms, expected]) => {
+  const snapshot = released({ calls: [old(600), steady(how)] })
+    .set(facts.memberReads, memberReads({ fsyncMs: { N1: ms } }))
+    .build()
+  const source = { live: false, collect: async () => snapshot }
+  expect(await verified([], { source, forMs: 0 })).toMatchObject(expected)
+})

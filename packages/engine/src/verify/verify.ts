@@ -1,5 +1,6 @@
 import { facts, valueOf } from '@restate-preflight/core'
 import { abortCause } from '../abort-cause.ts'
+import { withMemberReads } from '../collect/member-reads.ts'
 import { drive, type DriveInput } from '../drive/drive.ts'
 import { reportSchemaVersion } from '../report/report.ts'
 import { exitCodes, signalExitCode } from '../report/verdict.ts'
@@ -62,6 +63,7 @@ export const verify = async (input: VerifyInput): Promise<VerifyReport> => {
   const fromMs = clock.now() + (overlapMs ?? 0)
   const overlapEndMs = overlapMs === undefined ? -Infinity : fromMs
   const kept = { release: found, minCalls, overlapEndMs, forMs, untilMs: fromMs + forMs }
-  if (smokeTest === undefined) return finish((await drive(watching(kept), input)).last, found)
-  return finish(await watchSmokeTest(smokeTest, kept, input), found)
+  const watch = { ...input, source: withMemberReads(input.source, clock) }
+  if (smokeTest === undefined) return finish((await drive(watching(kept), watch)).last, found)
+  return finish(await watchSmokeTest(smokeTest, kept, watch), found)
 }
