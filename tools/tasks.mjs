@@ -129,7 +129,7 @@ const benchmarks = {
     command: `${source} bench/outcomes.ts`,
   },
   queries: {
-    about: 'sends each query to a server while it grows to 420,000 calls',
+    about: 'sends each query to a server while it grows to 200,000 calls',
     needs: ['binaries'],
     command: 'vitest run --root packages/cluster --mode full query-sizes',
   },

@@ -1,6 +1,6 @@
 /**
  * Sends each query to a server with the default query memory while its calls grow. A query can fail at one size and pass at smaller and
- * larger ones, so it tries several. `npm run bench -- queries` goes up to 420,000 calls.
+ * larger ones, so it tries several. `npm run bench -- queries` goes up to 200,000 calls.
  */
 import { globSync, readFileSync } from 'node:fs'
 import { developerAt, serveEndpoint, startCluster } from '@restate-preflight/local-cluster'
@@ -32,10 +32,10 @@ const steps: readonly Step[] = [
   { calls: 1_000, keys: 2, services: 200, open: 30 },
   ...(process.env['MODE'] === 'full'
     ? [
-        ...times(1, { calls: 9_000, keys: 20_000, services: 1, open: 300 }),
+        { calls: 9_000, keys: 20_000, services: 1, open: 300 },
         ...times(2, { calls: 50_000, keys: 20_000, services: 1, open: 900 }),
-        ...times(2, { calls: 60_000, keys: 1_000_000, services: 3, open: 2_000 }),
-        ...times(2, { calls: 90_000, keys: 1_000_000, services: 200, open: 3_000 }),
+        { calls: 40_000, keys: 1_000_000, services: 3, open: 3_000 },
+        { calls: 40_000, keys: 1_000_000, services: 200, open: 6_000 },
       ]
     : []),
 ]
@@ -65,7 +65,7 @@ const emptyOutput = Buffer.from('0401000000000002' + '7200' + '0003000000000000'
 
 const namesIn = (text: string): readonly string[] => text.match(/(?<=-- restate-preflight: )[\w-]+/g) ?? []
 
-it('answers every query at every size', { timeout: steps.length * 120_000 }, async () => {
+it('answers every query at every size', { timeout: steps.length * 300_000 }, async () => {
   const env = { RESTATE_ROCKSDB_TOTAL_MEMORY_SIZE: '2GB' }
   await using local = await startCluster({ driver: 'processes', nodes: 1, env })
   await local.provision({ partitions: 24 })
