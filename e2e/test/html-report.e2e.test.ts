@@ -71,6 +71,16 @@ describe.skipIf(browser.skip !== undefined)(
       },
     )
 
+    it.each([375, 1280])(
+      'has the verdict and the first finding on the first screen at %i px',
+      async (width) => {
+        await using view = await open('quorum-lost')
+        await view.page.setViewportSize({ width, height: 720 })
+        const { y, height } = (await view.page.locator('.finding h3').first().boundingBox())!
+        expect(y + height).toBeLessThan(720)
+      },
+    )
+
     it('shows on a phone why a check could not run, without horizontal scrolling', async () => {
       await using view = await open('quorum-lost')
       const { page } = view

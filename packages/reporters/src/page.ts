@@ -2,6 +2,7 @@
 export { eventText, registrationText, unlistedText, versionsText } from './history.ts'
 export { callMarks, callTable, serviceTable } from './html/calls.ts'
 export { findingCard } from './html/findings.ts'
+export { hero } from './html/hero.ts'
 export { html as htmlReport } from './html/html.ts'
 export { breakable, glyph, html, type Markup, prose, section, wideTable } from './html/markup.ts'
 export { nodeTable } from './html/nodes.ts'

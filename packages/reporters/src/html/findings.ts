@@ -1,5 +1,11 @@
-import { counted, type Finding, type NameOf, severities } from '@restate-preflight/core'
-import { capitalized } from '@restate-preflight/core/host'
+import { type Action, agree, counted, type Finding, type NameOf } from '@restate-preflight/core'
+import {
+  actionText,
+  capitalized,
+  commandLines,
+  isCounted,
+  isHiddenByWaiver,
+} from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { findingHistoryText } from '../finding-history.ts'
 import { findingTexts } from '../finding-text.ts'
@@ -9,19 +15,30 @@ import { countedFirst, standingOf, standingText } from '../standing.ts'
 import { glyph, html, prose, section, wideTable, type Markup } from './markup.ts'
 
 const maxFindings = 100
+const maxSteps = 20
 const maxEvidence = 20
 const maxValue = 300
 
-/** The number of findings by severity, then each finding. Those that count come first. */
+/** The findings that count and the waived ones. The others are collapsed. */
 export const findingsSection = (report: Report): Markup => {
   const findings = countedFirst(report.findings)
   const left = findings.length - maxFindings
   if (findings.length === 0) return section('findings', 'Findings', html`<p>None.</p>`)
+  const { shown = [], others } = Object.groupBy(findings.slice(0, maxFindings), (finding) =>
+    isCounted(finding) || isHiddenByWaiver(finding) ? 'shown' : 'others',
+  )
   return section(
     'findings',
     'Findings',
-    severityTable(findings),
-    findings.slice(0, maxFindings).map((finding) => findingArticle(finding, report)),
+    shown.map((finding) => findingCard(finding, report)),
+    others === undefined
+      ? null
+      : html`<details>
+          <summary>
+            ${counted(others.length, 'finding')} that ${agree(others.length, 'does', 'do')} not count
+          </summary>
+          ${others.map((finding) => findingCard(finding, report))}
+        </details>`,
     left > 0
       ? html`<p class="note">
           ${counted(left, 'more finding')} are not shown. To see all of them, use <code>-o json</code>.
@@ -30,64 +47,15 @@ export const findingsSection = (report: Report): Markup => {
   )
 }
 
-const severityTable = (findings: readonly Finding[]): Markup => {
-  const rows = severities.toReversed().map((severity) => {
-    const own = findings.filter((finding) => finding.severity === severity)
-    const counting = own.filter((finding) => standingOf(finding) === 'counted').length
-    return { severity, counting, others: own.length - counting }
-  })
-  const most = Math.max(1, ...rows.map(({ counting, others }) => counting + others))
-  return wideTable(
-    'Findings by severity. Findings that are waived, transient, informational or caused by another finding do not count.',
-    ['Severity', 'Count', 'Not counted', 'Share'],
-    rows.map(({ severity, counting, others }) => {
-      const { glyph: sign, tone } = severityMarks[severity]
-      const width = (count: number) => ((100 * count) / most).toFixed(2)
-      return html`<tr class="${counting + others === 0 ? 'faint' : ''}">
-        <th scope="row" class="${tone}">${glyph(sign)} ${severity}</th>
-        <td>${counting}</td>
-        <td>${others}</td>
-        <td>
-          <span class="bar ${tone}" aria-hidden="true"
-            ><svg viewBox="0 0 100 1" preserveAspectRatio="none">
-              <rect class="counted" width="${width(counting)}" height="1" />
-              <rect class="other" x="${width(counting)}" width="${width(others)}" height="1" /></svg
-          ></span>
-        </td>
-      </tr>`
-    }),
-  )
+/** What to do about the state of the cluster, without the steps that a finding has. */
+export const stepsSection = ({ cluster, findings }: Report): Markup | null => {
+  const shown = new Set(findings.filter(isCounted).flatMap(({ actions }) => actions.map(actionText)))
+  const steps = cluster.lifecycle.nextSteps.filter((step) => !shown.has(actionText(step))).slice(0, maxSteps)
+  return steps.length === 0 ? null : section('steps', 'Next steps', stepList(steps))
 }
 
-/** A finding with its history, its texts and its evidence. */
-const findingArticle = (finding: Finding, report: Report): Markup => {
-  const { severity, check, summary, evidence } = finding
-  const { glyph: sign, tone } = severityMarks[severity]
-  const counts = standingOf(finding) === 'counted'
-  const rows = textList(findingTexts(finding, report))
-  const standing = standingText(finding, report)
-  const history = findingHistoryText(finding, report.run.endedAt)
-  const since = history === '' ? null : html`<p class="faint">${history}</p>`
-  return html`<article class="finding ${counts ? tone : ''}">
-    <h3>
-      <span class="chip ${counts ? tone : 'faint'}">${glyph(sign)} ${severity}</span>
-      <span class="id">${check}</span>
-    </h3>
-    <p class="summary">${prose(summary)}</p>
-    ${since}${counts ? rows : html`<p class="faint">Does not count: ${prose(standing)}</p>`}
-    ${
-      counts && evidence.length === 0
-        ? null
-        : html`<details>
-            <summary>${counts ? 'Evidence' : 'Details'}</summary>
-            ${counts ? null : rows} ${evidence.length === 0 ? null : evidenceTable(finding, namesIn(report))}
-          </details>`
-    }
-  </article>`
-}
-
-/** A finding in a few lines, so that several fit on a screen. Its advice is collapsed. `checkUrl` is the page of its check. */
-export const findingCard = (finding: Finding, report: Report, checkUrl: string): Markup => {
+/** A finding with its advice. On a site, `checkUrl` is the page of its check, and the advice is collapsed so that several fit on a screen. */
+export const findingCard = (finding: Finding, report: Report, checkUrl?: string): Markup => {
   const { id, severity, check, summary, details, evidence } = finding
   const { glyph: sign, tone } = severityMarks[severity]
   const counts = standingOf(finding) === 'counted'
@@ -96,13 +64,14 @@ export const findingCard = (finding: Finding, report: Report, checkUrl: string):
     <h3>
       <span class="chip ${counts ? tone : 'faint'}">${glyph(sign)} ${severity}</span>
       <span>${prose(summary)}</span>
-      <a class="id" href="${checkUrl}">${check}</a>
+      ${checkUrl === undefined ? html`<span class="id">${check}</span>` : html`<a class="id" href="${checkUrl}">${check}</a>`}
     </h3>
     <p class="excerpt">${prose(details)}</p>
     ${counts ? null : html`<p class="faint">Does not count: ${prose(standingText(finding, report))}</p>`}
-    <details>
+    <details ${counts && checkUrl === undefined ? 'open' : null}>
       <summary>What to do <span class="faint">${history}</span></summary>
-      ${textList(findingTexts(finding, report).filter(([label]) => label !== 'details'))}
+      ${stepList(finding.actions)}
+      ${textList(findingTexts({ ...finding, actions: [] }, report).filter(([label]) => label !== 'details'))}
       ${
         evidence.length === 0
           ? null
@@ -115,12 +84,38 @@ export const findingCard = (finding: Finding, report: Report, checkUrl: string):
   </article>`
 }
 
+/** Optional steps are collapsed. */
+const stepList = (actions: readonly Action[]): Markup => {
+  const { main, optional } = Object.groupBy(actions, (one) => (one.optional === true ? 'optional' : 'main'))
+  const item = ({ text, command }: Action): Markup =>
+    html`<li>
+      ${prose(text)}${command === undefined ? null : html`<pre>${commandLines(command).join('\n')}</pre>`}
+    </li>`
+  return html`${
+    main === undefined
+      ? null
+      : html`<ul class="steps">
+          ${main.map(item)}
+        </ul>`
+  }
+  ${
+    optional === undefined
+      ? null
+      : html`<details>
+          <summary>${counted(optional.length, 'optional step')}</summary>
+          <ul class="steps">
+            ${optional.map(item)}
+          </ul>
+        </details>`
+  }`
+}
+
 const textList = (texts: ReturnType<typeof findingTexts>): Markup =>
   html`<dl>
     ${texts.map(
-      ([label, text, command = []], index, all) =>
-        html`${label === all[index - 1]?.[0] ? null : html`<dt>${capitalized(label)}</dt>`}
-          <dd>${prose(text)}${command.length === 0 ? null : html`<pre>${command.join('\n')}</pre>`}</dd>`,
+      ([label, text]) =>
+        html`<dt>${capitalized(label)}</dt>
+          <dd>${prose(text)}</dd>`,
     )}
   </dl>`
 

@@ -4,7 +4,8 @@ import { withNamedServers } from '../node-names.ts'
 import { printable } from '../pretty/printable.ts'
 import type { Reporter } from '../reporter.ts'
 import { checksSection, gapsSection } from './checks.ts'
-import { findingsSection } from './findings.ts'
+import { findingsSection, stepsSection } from './findings.ts'
+import { gateSection } from './gate.ts'
 import { header } from './header.ts'
 import { html as template, type Markup } from './markup.ts'
 import { metadataSection } from './metadata.ts'
@@ -65,6 +66,8 @@ interface Section {
 const sectionsOf = (report: Report): readonly Section[] => {
   const sections: readonly (readonly [string, string, Markup | null])[] = [
     ['findings', 'Findings', findingsSection(report)],
+    ['steps', 'Next steps', stepsSection(report)],
+    ['gate', 'Gate', gateSection(report)],
     ['gaps', 'Unknown checks', gapsSection(report)],
     ['waivers', 'Waivers', waiversSection(report)],
     ['nodes', 'Nodes', nodesSection(report)],

@@ -18,9 +18,10 @@ td, th, dd, code, bdi { unicode-bidi: isolate }
 a { color: var(--link) }
 :focus-visible { outline: 3px solid var(--link); outline-offset: 2px; border-radius: .2rem }
 h1, h2, h3, p, ul, ol, dl, figure { margin: 0 }
-h1 { font-size: clamp(1.6rem, 5vw, 2.2rem); line-height: 1.2 }
-h2 { font-size: 1.35rem; margin: 2.5rem 0 .9rem; padding-bottom: .35rem; border-bottom: 1px solid var(--line) }
+h1 { font-size: clamp(1.1rem, 3.5vw, 1.5rem); line-height: 1.3 }
+h2 { font-size: 1.15rem; margin: 1.9rem 0 .7rem; padding-bottom: .35rem; border-bottom: 1px solid var(--line) }
 h3 { font-size: 1.05rem }
+section { font-size: .92rem }
 ul, ol { padding-left: 1.3rem }
 .faint { color: var(--faint) }
 .skip { position: absolute; left: -100rem }
@@ -31,22 +32,13 @@ ul, ol { padding-left: 1.3rem }
 .chip { display: inline-block; padding: .05rem .6rem .1rem .35rem; border-radius: 1rem; font-size: .85rem; font-weight: 600; white-space: nowrap }
 .chip.good { background: var(--good-tint) } .chip.warning { background: var(--warning-tint) }
 .chip.bad { background: var(--bad-tint) } .chip.notice { background: var(--notice-tint) } .chip.faint { background: var(--panel) }
-.hero { display: grid; grid-template-columns: 1fr auto; gap: 1rem 2rem; align-items: center; margin-top: .75rem;
-  padding: 1.25rem 1.5rem; border: 1px solid var(--line); border-left: .5rem solid; border-radius: .6rem; background: var(--panel) }
+.parts { display: flex; flex-wrap: wrap; gap: .1rem 1rem; align-items: baseline }
+.hero { margin-top: .5rem; padding: 1rem 1.25rem; border: 1px solid var(--line); border-left: .5rem solid; border-radius: .6rem; background: var(--panel) }
 .hero > :first-child { color: var(--ink) }
-.hero.good { border-left-color: var(--good) } .hero.warning { border-left-color: var(--warning) } .hero.bad { border-left-color: var(--bad) }
-.hero .verdict { font-size: 1.15rem; font-weight: 700; letter-spacing: .03em }
-.hero.good .verdict { color: var(--good) } .hero.warning .verdict { color: var(--warning) } .hero.bad .verdict { color: var(--bad) }
-.grade { text-align: center; font-size: .9rem }
-.grade svg { display: block; width: 7.5rem; margin: 0 auto .2rem }
-.grade .track { stroke: var(--line) } .grade .value { stroke: currentColor } .grade text { fill: var(--ink) }
-.figures { display: grid; grid-template-columns: repeat(auto-fit, minmax(9rem, 1fr)); gap: .75rem; margin-top: 1rem }
-.figures > div { padding: .6rem .9rem; border: 1px solid var(--line); border-radius: .5rem }
-.figures dt { font-size: .85rem; color: var(--faint) }
-.figures dd { margin: 0; font-weight: 600 }
+.hero h1 { display: flex; gap: .4rem } .hero p { margin-top: .4rem } .hero .parts { font-size: .9rem }
 .note { margin-top: 1rem; padding: .8rem 1.1rem; border-radius: .5rem; border: 1px solid var(--line); background: var(--panel) }
-.note ol, .note ul { margin-top: .3rem }
-nav ul { display: flex; flex-wrap: wrap; gap: .3rem 1.2rem; list-style: none; padding: 0; margin-top: 1rem }
+.steps li { margin-top: .3rem } .steps pre { padding: .3rem .6rem }
+nav ul { display: flex; flex-wrap: wrap; gap: .3rem 1.2rem; list-style: none; padding: 0; margin-top: .75rem; font-size: .9rem }
 .wide { overflow-x: auto; margin-top: 1rem }
 table { border-collapse: collapse; width: 100%; font-size: .92rem; font-variant-numeric: tabular-nums }
 caption { text-align: left; color: var(--faint); padding-bottom: .4rem; font-size: .9rem; max-width: calc(100vw - 2rem) }
@@ -58,17 +50,17 @@ td.newest { background: var(--good-tint); color: var(--good) }
 td.behind { background: var(--warning-tint); color: var(--warning); font-weight: 600 }
 .bar { display: block; min-width: 7rem; margin-top: .35rem; height: .8rem; border-radius: .2rem; background: var(--panel); border: 1px solid var(--line); overflow: hidden }
 .bar svg { display: block; width: 100%; height: 100% }
-.bar .counted { fill: currentColor } .bar .other { fill: currentColor; opacity: .3 }
 .bar .leads { fill: var(--lead) } .bar .follows { fill: var(--follow) }
 .strip { display: flex; flex-wrap: wrap; gap: .3rem; list-style: none; padding: 0 }
 .strip li { padding: .1rem .5rem .15rem .3rem; border-radius: .35rem; font-size: .85rem; font-weight: 600 }
 .strip .good { background: var(--good-tint) } .strip .warning { background: var(--warning-tint) }
 .strip .bad { background: var(--bad-tint) } .strip .notice { background: var(--notice-tint) }
-.finding { margin-top: 1rem; padding: 1rem 1.25rem; border: 1px solid var(--line); border-left: .35rem solid var(--line); border-radius: .5rem }
+.finding { margin-top: .6rem; padding: .7rem 1.1rem; font-size: .92rem; border: 1px solid var(--line); border-left: .35rem solid var(--line); border-radius: .5rem }
 .finding.bad { border-left-color: var(--bad) } .finding.warning { border-left-color: var(--warning) } .finding.notice { border-left-color: var(--notice) }
-.finding, .finding h3, .finding dd { color: var(--ink) } .finding dd { grid-column: -2 }
-.finding h3 { display: flex; flex-wrap: wrap; gap: .3rem .6rem; align-items: baseline }
-.finding .summary { margin-top: .4rem; font-weight: 600 }
+.finding, .finding h3, .finding dd { color: var(--ink) } .facts dd { grid-column: -2 }
+.finding h3 { display: flex; flex-wrap: wrap; gap: .3rem .6rem; align-items: baseline; font-size: 1rem }
+.finding .id { margin-left: auto; color: var(--faint); font-size: .8rem; font-weight: 400 }
+.finding > p, .finding details { margin-top: .3rem } .finding summary .faint { float: right }
 .facts dt, .finding dt { color: var(--faint) } .facts dd, .finding dd { margin: 0 }
 .facts { display: grid; grid-template-columns: 11rem 1fr; gap: .25rem 1rem }
 .finding dl { display: grid; grid-template-columns: 6rem 1fr; gap: .25rem 1rem; margin-top: .6rem }
@@ -85,6 +77,7 @@ details { margin-top: .7rem }
 summary { cursor: pointer; color: var(--link) }
 footer { margin-top: 3rem; padding-top: 1rem; border-top: 1px solid var(--line); color: var(--faint); font-size: .9rem }
 @media screen and (max-width: 52rem) {
+  .hero, .finding { padding: .75rem; font-size: .92rem } .finding h3 > :nth-child(2) { order: 1; width: 100% }
   /* The name gets a line of its own, above the figures. */
   .calls, .calls :is(caption, thead, tbody) { display: block } .calls thead { position: sticky; top: 0; z-index: 1; background: var(--page) }
   .calls tr { display: grid; grid-template-columns: 6fr 6fr 5fr 7fr 7fr 6fr; align-items: center; padding: .4rem; border-bottom: 1px solid var(--line) }
@@ -92,7 +85,6 @@ footer { margin-top: 3rem; padding-top: 1rem; border-top: 1px solid var(--line);
   .calls tr > :first-child { grid-column: 1 / -1; padding: 0 0 0 1.4rem; border: 0 } .calls .mark { left: 0 }
   .calls thead tr > :first-child { position: absolute; clip-path: inset(50%) } .calls svg { width: 80%; height: 1rem; margin-left: auto } }
 @media (max-width: 40rem) {
-  .hero { grid-template-columns: 1fr; padding: 1rem } .grade { justify-self: start }
   /* These tables are too wide for narrow screens, so the cells are stacked. */
   :is(#gaps, #checks, #registered .wide) :is(table, caption, tbody, tr, tbody th, td) { display: block; white-space: normal }
   :is(#gaps, #checks, #registered .wide) :is(tbody th, td) { border: 0; padding: .1rem 0 } :is(#gaps, #checks, #registered .wide) tr { border-top: 1px solid var(--line); padding: .3rem 0 }

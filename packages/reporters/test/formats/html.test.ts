@@ -1,3 +1,4 @@
+import { isCounted } from '@restate-preflight/core/host'
 import { gateAgain } from '@restate-preflight/engine'
 import { HtmlValidate } from 'html-validate'
 import { parse, type DefaultTreeAdapterTypes, type ParserError } from 'parse5'
@@ -92,6 +93,24 @@ describe('HTML', () => {
       expect(new Set(cells.map(textOf))).toEqual(new Set([word]))
     },
   )
+
+  it('gives a reason once, and collapses only the optional steps', () => {
+    const report = mixed()
+    const reason = { rule: 'fail-on', checks: [], text: 'the same reason' }
+    const actions = [{ text: 'Do this.' }, { text: 'Or that.', optional: true }] as const
+    const page = html({
+      ...report,
+      gate: { ...report.gate, reasons: [reason, reason, reason] },
+      findings: [{ ...report.findings.find(isCounted)!, actions }],
+    })
+    expect(page.match(/the same reason/gu)).toHaveLength(1)
+    const collapsed = elementsIn(page)
+      .filter((element) => element.tagName === 'details' && !('open' in attributesOf(element)))
+      .map(textOf)
+      .join()
+    expect(page).toContain('Do this.')
+    expect(actions.map(({ text }) => collapsed.includes(text))).toEqual([false, true])
+  })
 
   it('shows hostile text as text', () => {
     const page = html(hostile())

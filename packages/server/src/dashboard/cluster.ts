@@ -5,6 +5,7 @@ import type { Headline } from '@restate-preflight/reporters'
 import {
   findingCard,
   glyph,
+  hero,
   html,
   type Markup,
   nodeTable,
@@ -22,7 +23,6 @@ import type { DashboardTimeline } from '../timeline.ts'
 import { type AlertList, alertsSection } from './alerts.ts'
 import { auditsSection, type ShownAudit } from './audits.ts'
 import type { DashboardPage } from './document.ts'
-import { hero } from './hero.ts'
 import { checkedAt, clusterMarkOf } from './overview.ts'
 import { checkPath, clusterPath, servicePath, storePath } from './paths.ts'
 import { restateUiOf } from './restate-ui.ts'

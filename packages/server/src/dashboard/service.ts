@@ -12,6 +12,7 @@ import {
   breakable,
   callMarks,
   callTable,
+  hero,
   html,
   type Markup,
   printable,
@@ -20,7 +21,6 @@ import {
 import { type ServicePast, windowTrends } from '../service-past.ts'
 import type { ClusterSummary } from '../summary.ts'
 import type { DashboardPage } from './document.ts'
-import { hero } from './hero.ts'
 import { checkedAt } from './overview.ts'
 import { clusterPath } from './paths.ts'
 import { type RestateUi, restateUiOf } from './restate-ui.ts'

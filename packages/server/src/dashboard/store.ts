@@ -6,6 +6,7 @@ import {
   findingCard,
   forecastText,
   glyph,
+  hero,
   html,
   type Markup,
   memberColumns,
@@ -20,7 +21,6 @@ import {
 import type { StorePast } from '../store-past.ts'
 import type { ClusterSummary } from '../summary.ts'
 import type { DashboardPage, StatusTone } from './document.ts'
-import { hero } from './hero.ts'
 import { checkedAt } from './overview.ts'
 import { checkPath, clusterPath } from './paths.ts'
 import { periodLinks, timeElement } from './time.ts'

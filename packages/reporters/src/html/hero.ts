@@ -1,5 +1,5 @@
-import type { Headline } from '@restate-preflight/reporters'
-import { breakable, glyph, html, type Markup } from '@restate-preflight/reporters/page'
+import type { Headline } from '../headline.ts'
+import { breakable, glyph, html, type Markup } from './markup.ts'
 
 /** The top of a page: the verdict, what it means, and a line of facts. */
 export const hero = (
