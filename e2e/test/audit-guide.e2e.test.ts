@@ -19,12 +19,12 @@ const workspace = async (config: string): Promise<string> => {
   await writeFile(
     join(folder, 'rules.mjs'),
     `import { defineCheck, definePlugin, facts } from 'restate-preflight'
-    export default definePlugin({ name: 'acme', checks: [defineCheck({
+    export default definePlugin('acme', [defineCheck({
       id: 'acme/five-nodes', should: 'there are five nodes', severity: 'medium',
       facts: { cluster: facts.nodesConfiguration },
       messages: { few: { summary: 'There are too few nodes', fix: ['Add nodes.'] } },
       run({ facts, report }) { if (facts.cluster.nodes.length < 5) report('few', {}) },
-    })] })`,
+    })])`,
   )
   return folder
 }
@@ -78,7 +78,9 @@ it('keeps the history of a CI job in its cache', async () => {
   for (const path of cache.paths) await cp(join(first, path), join(second, path), { recursive: true })
   expect(await preflight(args, { cwd: second, env })).toMatchObject({ exitCode: 1 })
   expect(await readFile(join(second, 'audit.html'), 'utf8')).toContain('There are too few nodes')
-  expect((await preflight(['history'], { cwd: second, env })).stdout).toContain('2 runs')
+  expect(
+    (await preflight(['history'], { cwd: second, env })).stdout.match(/ failing .* audit$/gm),
+  ).toHaveLength(2)
 })
 
 interface Job {

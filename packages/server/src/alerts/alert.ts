@@ -27,6 +27,8 @@ export interface Alert {
   readonly effect: string
   /** The new findings first. */
   readonly findings: readonly AlertFinding[]
+  /** The handlers whose outage is no longer reported, although no calls show a recovery. Missing if there are none. */
+  readonly unrecovered?: readonly string[]
   /** The waivers that cover findings of the incident. */
   readonly waivers: readonly AlertWaiver[]
   /** The first step of the advice. */
@@ -69,14 +71,26 @@ export interface AlertWaiver {
 /** What an alert reports, without its place in an incident. */
 export type AlertContent = Pick<
   Alert,
-  'verdict' | 'answer' | 'effect' | 'findings' | 'waivers' | 'fix' | 'changedAt' | 'checkedAt' | 'run'
+  | 'verdict'
+  | 'answer'
+  | 'effect'
+  | 'findings'
+  | 'unrecovered'
+  | 'waivers'
+  | 'fix'
+  | 'changedAt'
+  | 'checkedAt'
+  | 'run'
 >
 
 /** What an incident is about. */
 export type AlertSubject = Pick<Alert, 'cluster' | 'profile' | 'link'>
 
-/** The word for each change in chat, log and dashboard. */
-export const changeWords: Readonly<Record<AlertChange, string>> = {
+/** The word for the change in chat, log and dashboard. */
+export const changeWordOf = ({ change, unrecovered }: Alert): string =>
+  change === 'resolved' && unrecovered !== undefined ? 'Closed' : changeWords[change]
+
+const changeWords: Readonly<Record<AlertChange, string>> = {
   opened: 'Alert',
   worse: 'Worse',
   better: 'Better',

@@ -16,6 +16,7 @@ import {
 import { alertContentOf, contentWithoutRun } from './content.ts'
 import { isLull, type RecentOutage, trackOutages } from './relapses.ts'
 import { keysOf, shareOf, withHiddenProblems } from './share.ts'
+import { withUnrecovered } from './unrecovered.ts'
 
 /** What is remembered about a cluster between its checks. It is stored as JSON. */
 export interface AlertState {
@@ -141,11 +142,12 @@ const judged = (before: AlertState, watched: Watched, report: Report): Transitio
   if (change === 'resolved' && suspicion === undefined && open !== null && overlooks(report, open))
     return suspected(open)
   const told = open === null ? others : [open, ...others]
-  const content = alertContentOf(watched.cluster, share.report, waived, {
+  const news = alertContentOf(watched.cluster, share.report, waived, {
     keys: share.condition === null ? problemsIn(report.findings) : told.flatMap(keysOf),
     answer: incident?.last.answer,
     stoppedPartitions: Math.max(0, ...told.map(({ stoppedPartitions }) => stoppedPartitions)),
   })
+  const content = withUnrecovered(news, report, { ...watched, reported: open, recent: before.recent ?? [] })
   const fix = condition === null ? null : content.fix
   return reported(state, watched, { change, condition, waived, content: { ...content, fix }, since })
 }

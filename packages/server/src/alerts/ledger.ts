@@ -1,6 +1,6 @@
 import type { Decision, FleetParts, NewAlert, Watch } from '@restate-preflight/history'
 import { type Outlines, receiversIn } from '../fleet/outline.ts'
-import { type Alert, changeWords, titleOf } from './alert.ts'
+import { type Alert, changeWordOf, titleOf } from './alert.ts'
 import { type AlertState, alertStateIn, type Transition } from './incidents.ts'
 
 /** Computes the next state of a cluster. Its state is null if it has none yet. */
@@ -58,7 +58,7 @@ export const alertLedger = async ({ watch, outlines, sendFromMemory, log }: Ledg
     }))
   const remember = (cluster: string, { state, alerts }: Transition, unsaved: Remembered['unsaved']) => {
     remembered.set(cluster, { state, unsaved })
-    for (const { last } of alerts) log(`${changeWords[last.change]}: ${titleOf(last)}`)
+    for (const { last } of alerts) log(`${changeWordOf(last)}: ${titleOf(last)}`)
   }
   const entryFor: Ledger['entryFor'] = (cluster) => {
     let decided: Transition | undefined

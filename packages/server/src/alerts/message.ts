@@ -3,7 +3,7 @@ import { type AlertFormat, elapsed, hourMs, instantOf } from '@restate-preflight
 import { printable } from '@restate-preflight/reporters/formats'
 import { checkPath } from '../dashboard/paths.ts'
 import { waiverText } from '../waivers.ts'
-import { type Alert, changeWords, titleOf } from './alert.ts'
+import { type Alert, changeWordOf, titleOf } from './alert.ts'
 
 /** The body of a message with one or more alerts, the oldest first. `now` is the time by the clock of the receiver. */
 export const alertBodyOf = (alerts: readonly Alert[], format: AlertFormat, now: number): string =>
@@ -16,9 +16,9 @@ const formats: Readonly<Record<AlertFormat, (alerts: readonly Alert[], now: numb
 }
 
 const slackText = (alert: Alert): string => {
-  const { change, fix, profile, severity, durationSeconds, link } = alert
+  const { fix, profile, severity, durationSeconds, link } = alert
   const lines = [
-    `*${changeWords[change]}: ${titleOf(alert)}*`,
+    `*${changeWordOf(alert)}: ${titleOf(alert)}*`,
     ...stateOf(alert),
     ...details(alert).map((line) => `\u2022 ${line}`),
     ...(fix === null ? [] : [`Fix: ${fix}`]),

@@ -1,10 +1,18 @@
-import { isServiceOutage, type Report } from '@restate-preflight/engine'
+import {
+  isServiceOutage,
+  outageKey,
+  type OutageReport,
+  outagesInReport,
+  type Report,
+} from '@restate-preflight/engine'
 import type { AlertCondition } from './condition.ts'
 
 /** An outage of a service that goes on, or has ended a short time ago. */
 export interface RecentOutage {
   readonly key: string
   readonly seenAt: string
+  /** How bad it was when it was last seen. */
+  readonly level?: OutageReport['level'] | undefined
   readonly hasEnded: boolean
   readonly hasRelapsed: boolean
 }
@@ -16,9 +24,10 @@ const quietMs = 30 * 60_000
 export const trackOutages = (
   before: readonly RecentOutage[],
   condition: AlertCondition | null,
-  { run: { endedAt: now }, scope }: Report,
+  report: Report,
 ): readonly RecentOutage[] => {
-  const wasSeen = scope?.services.status !== 'not-examined'
+  const now = report.run.endedAt
+  const wasSeen = report.scope?.services.status !== 'not-examined'
   const recent = before.filter(({ seenAt }) => Math.abs(Date.parse(now) - Date.parse(seenAt)) < quietMs)
   const current = condition?.outages?.filter(isServiceOutage) ?? []
   return [
@@ -27,7 +36,8 @@ export const trackOutages = (
       .map((one) => ({ ...one, hasEnded: one.hasEnded || wasSeen })),
     ...current.map((key) => {
       const hasRelapsed = recent.some((one) => one.key === key && (one.hasEnded || one.hasRelapsed))
-      return { key, seenAt: now, hasEnded: false, hasRelapsed }
+      const level = outagesInReport(report).find((one) => outageKey(one) === key)?.level
+      return { key, seenAt: now, level, hasEnded: false, hasRelapsed }
     }),
   ]
 }

@@ -1,6 +1,6 @@
 import { elapsed } from '@restate-preflight/core/host'
 import { breakable, html, type Markup, printable, section } from '@restate-preflight/reporters/page'
-import { type Alert, changeWords, titleOf } from '../alerts/alert.ts'
+import { type Alert, changeWordOf, titleOf } from '../alerts/alert.ts'
 import type { DashboardPage, StatusTone } from './document.ts'
 import { runPath } from './paths.ts'
 import { timeElement } from './time.ts'
@@ -37,7 +37,7 @@ const listOf = ({ alerts, next }: AlertList, cluster: string | undefined): Marku
 }
 
 const rowOf = (alert: Alert): Markup => {
-  const { cluster, run, change, severity, status, revision, durationSeconds, changedAt } = alert
+  const { cluster, run, severity, status, revision, durationSeconds, changedAt } = alert
   const { findings } = printable(alert)
   const answer = printable(titleOf(alert))
   const causes = findings
@@ -46,11 +46,12 @@ const rowOf = (alert: Alert): Markup => {
     .filter((summary) => !answer.toLowerCase().includes(summary.toLowerCase()))
   const notes = [
     ...(status === 'firing' ? [...causes, severity] : []),
+    ...(status === 'resolved' && alert.unrecovered !== undefined ? [printable(alert.answer)] : []),
     ...(revision > 1 ? [`after ${elapsed(durationSeconds * 1_000)}`] : []),
   ]
   return html`<li>
     <span class="faint">${timeElement(changedAt)}</span>
-    <span class="chip ${toneOf(alert)}">${changeWords[change]}</span>
+    <span class="chip ${toneOf(alert)}">${changeWordOf(alert)}</span>
     <span>
       ${run === null ? answer : html`<a href="${runPath(cluster, run)}">${breakable(answer)}</a>`}
       <span class="faint">${notes.map((note) => ` \u00b7 ${note}`)}</span>
@@ -58,8 +59,8 @@ const rowOf = (alert: Alert): Markup => {
   </li>`
 }
 
-const toneOf = ({ change, status, severity }: Alert): StatusTone => {
-  if (change === 'resolved') return 'good'
+const toneOf = ({ change, status, severity, unrecovered }: Alert): StatusTone => {
+  if (change === 'resolved' && unrecovered === undefined) return 'good'
   if (status === 'resolved') return 'notice'
   return severity === 'critical' ? 'bad' : 'warning'
 }

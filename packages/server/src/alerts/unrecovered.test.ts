@@ -1,0 +1,40 @@
+import type { Report } from '@restate-preflight/engine'
+import { type Call, readAt } from '@restate-preflight/testkit/traffic'
+import { expect, it } from 'vitest'
+import { reportOf } from '../../test/reports.ts'
+import { afterRun, alertStateIn, noIncidents } from './incidents.ts'
+import { alertBodyOf } from './message.ts'
+
+const hour = 3_600
+const watched = { cluster: 'shop', profile: 'default', profiles: ['default'], failsSoon: null, link: '' }
+
+/** A call every 10 s between two hours. The release is at hour 0. */
+const calls = (from: number, to: number, takes: number): readonly Call[] =>
+  Array.from({ length: ((to - from) * hour) / 10 }, (_, index) => ({ at: from * hour + index * 10, takes }))
+
+/** Its gate fails during an outage. */
+const reportAt = async (all: readonly Call[], hours: number): Promise<Report> => {
+  const report = await reportOf('shop', undefined, undefined, {
+    source: { live: false, collect: async () => readAt(all, hours * hour) },
+  })
+  const scope = report.scope && { ...report.scope, services: { status: 'examined' as const } }
+  return { ...report, scope, gate: { ...report.gate, passed: report.cluster.impact.problem === null } }
+}
+
+it.each([
+  ['stay slow', calls(1, 30, 8), /Closed: .*Now: shop: the outage of .* have become usual/],
+  ['are no longer retained', [], /Closed: .*Now: shop: the outage of .* no recent call/],
+  ['recover', calls(1, 30, 1), /Resolved: .*Now: shop.* work/],
+])('ends the incident of slow calls that %s with the true reason', async (_, later, text) => {
+  const all = [...calls(-1, 0, 1), ...calls(0, 1, 8), ...later]
+  const { state } = afterRun(noIncidents, watched, await reportAt(all, 0.5))
+  const stored = alertStateIn(JSON.parse(JSON.stringify(state))) ?? expect.unreachable()
+  const { alerts } = afterRun(stored, watched, await reportAt(all, 30))
+  expect(
+    alertBodyOf(
+      alerts.map(({ last }) => last),
+      'slack',
+      0,
+    ),
+  ).toMatch(text)
+})

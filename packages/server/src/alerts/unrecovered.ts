@@ -1,0 +1,39 @@
+import { howOutageEnded, outageKey, outagesInReport, type Report } from '@restate-preflight/engine'
+import type { AlertContent } from './alert.ts'
+import type { AlertCondition } from './condition.ts'
+import type { RecentOutage } from './relapses.ts'
+
+/** Replaces "works" in an alert if a reported outage of a handler is gone, but no calls show a recovery. */
+export const withUnrecovered = (
+  content: AlertContent,
+  report: Report,
+  { cluster, reported, recent }: Before,
+): AlertContent => {
+  const current = outagesInReport(report).map(outageKey)
+  const ended = (reported?.outages ?? []).flatMap((key) => {
+    const [, service, handler] = /^handler ([^/]+)\/(.+)/.exec(key) ?? []
+    if (service === undefined || handler === undefined || current.includes(key)) return []
+    const level = recent.find((one) => one.key === key)?.level
+    const ending = howOutageEnded({ service, handler, ...(level && { level }) }, report)
+    return ending === 'recovered' ? [] : { name: `${service}/${handler}`, reason: reasons[ending] }
+  })
+  const [first] = ended
+  if (first === undefined) return content
+  const more = ended.length > 1 ? ` (and ${ended.length - 1} more)` : ''
+  const news = `outage of ${first.name}${more} is no longer reported, ${first.reason}`
+  const unrecovered = ended.map(({ name }) => name)
+  if (!report.gate.passed) return { ...content, unrecovered, effect: `${content.effect} The ${news}.` }
+  const effect = `To see its calls, run \`restate-preflight calls ${first.name}\`.`
+  return { ...content, unrecovered, answer: `${cluster}: the ${news}`, effect }
+}
+
+interface Before {
+  readonly cluster: string
+  readonly reported: AlertCondition | null
+  readonly recent: readonly RecentOutage[]
+}
+
+const reasons = {
+  'became-usual': 'because its errors or delays have become usual',
+  'not-seen': 'but Restate shows no recent call that proves a recovery',
+} as const
