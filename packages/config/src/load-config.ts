@@ -2,6 +2,7 @@ import { dirname, resolve } from 'node:path'
 import type { Config, PreflightError } from '@restate-preflight/core'
 import { type Environment, findConfigFiles } from './config-search.ts'
 import { withoutExtensions } from './file/extensions.ts'
+import type { FilesByPath } from './imports.ts'
 import { readConfig } from './read-config.ts'
 import { cronMistakes } from './schedules/schedules.ts'
 import type { Mistake } from './validation/mistake.ts'
@@ -16,6 +17,8 @@ export interface LoadedConfig {
   readonly file: string | null
   /** The folder that paths and plugins in the configuration are relative to. */
   readonly directory: string
+  /** Set if the file imports others. */
+  readonly files?: FilesByPath
   /** How the file was found. */
   readonly origin: 'flag' | 'environment' | 'search' | 'none'
   /** To show the position of errors that are found later. */
@@ -107,6 +110,7 @@ const findConfig = async ({
       directory: dirname(source.file),
       origin: path !== undefined ? 'flag' : given !== undefined ? 'environment' : 'search',
       source,
+      ...(parsed.files && { files: parsed.files }),
     }
   }
   return { mistakes: [], config: {}, file: null, directory: resolve(cwd), origin: 'none', source: null }

@@ -5,6 +5,7 @@ import { isRecord, unloadableOnThisNode } from '@restate-preflight/core/host'
 import { moduleName } from './config-search.ts'
 import { configLimits, type FileLimits, jsonCounter, pastLimit } from './file/limits.ts'
 import { readTextFile } from './file/read-file.ts'
+import { type FilesByPath, type FileSettings, mergeFiles } from './imports.ts'
 import { loadModule } from './load-module.ts'
 import { jsonFailure, loadFailure, type ParseFailure } from './position/parse-failure.ts'
 import { type ConfigSource, formatPosition, shortPath } from './validation/refusal.ts'
@@ -14,6 +15,8 @@ export interface ParsedConfig {
   /** Undefined if the file is blank, or a package.json without a configuration. */
   readonly value: unknown
   readonly source: ConfigSource
+  /** Set if the file imports others. */
+  readonly files?: FilesByPath
 }
 
 const moduleExtensions = new Set(['.js', '.mjs', '.cjs', '.ts', '.mts', '.cts'])
@@ -38,14 +41,18 @@ export const readConfig = async (file: string, cwd: string, limitMs: number): Pr
       await parseFile(imported, cwd, limitMs)
       throw new Error(`${shortPath(imported, cwd)} cannot be imported, because it is not a regular file`)
     }
-    return value
+    return sources.length > 1 || importsOf(path, value).length > 0 ? keptApart(path, value) : value
   }
   try {
     const { loadWithImports } = await import('./cosmiconfig.ts')
     const value = await loadWithImports(file, loader)
     const [source = { file, label: shortPath(file, cwd), text: '', root: [] }, ...imported] = sources
-    const label = imported.length === 0 ? source.label : `${source.label} (or a file that it imports)`
-    return { value, source: { ...source, label } }
+    if (imported.length === 0) return { value, source }
+    const { all } = value as { readonly all: readonly FileSettings[] }
+    return {
+      ...mergeFiles(all, dirname(file)),
+      source: { ...source, label: `${source.label} (or a file that it imports)` },
+    }
   } catch (cause) {
     throw PreflightError.is(cause) ? cause : unreadable(file, cwd, loadFailure(file, cause), cause)
   }
@@ -63,8 +70,20 @@ const isSmallFile = (file: string): boolean => {
 
 const isManifest = (file: string): boolean => basename(file, extname(file)) === 'package'
 
+const configIn = (file: string, value: unknown): unknown =>
+  isManifest(file) && isRecord(value) ? value[moduleName] : value
+
+/** cosmiconfig joins these lists in the order of priority. Its own merge would forget which file a value comes from. */
+const keptApart = (file: string, value: unknown): unknown => {
+  const config = configIn(file, value) ?? {}
+  if (!isRecord(config)) throw new Error(`${basename(file)} must contain an object with settings`)
+  const { $import = [], ...settings } = config
+  const apart = { $import, all: [{ file, settings }] }
+  return isManifest(file) ? { [moduleName]: apart } : apart
+}
+
 const importsOf = (file: string, value: unknown): readonly string[] => {
-  const config = isManifest(file) && isRecord(value) ? value[moduleName] : value
+  const config = configIn(file, value)
   const paths: readonly unknown[] = isRecord(config) ? [config['$import']].flat() : []
   return paths.filter((path) => typeof path === 'string').map((path) => resolve(dirname(file), path))
 }

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import { isRecord } from '@restate-preflight/core/host'
 import { servicesCollector } from './admin-settings.ts'
@@ -90,6 +91,7 @@ export const resolveSettings = (input: SettingsInput): Settings => {
     ),
     adminTls: decided.collectors.value[servicesCollector]?.tls ?? target.tls.value,
     pluginDirectory: loaded.directory,
+    importDirectories: loaded.files?.['plugins']?.map(dirname),
     clusterNames: Object.keys(config.clusters ?? {}),
     clusterError: loaded.unset?.get(formatPath(['clusters', cluster ?? ''])) ?? null,
     origins: Object.fromEntries(settings.map(([name, { origin }]) => [name, origin])),

@@ -15,6 +15,8 @@ export interface Settings extends RowValues {
   readonly counted: readonly string[]
   /** The folder that plugins are resolved from. */
   readonly pluginDirectory: string
+  /** The folders of the files that name plugins, if the configuration has imports. */
+  readonly importDirectories?: readonly string[] | undefined
   /** The names of all clusters in the configuration. */
   readonly clusterNames: readonly string[]
   /** Why the selected cluster cannot be read: environment variables in its configuration are not set. */

@@ -78,8 +78,9 @@ export const prepareForRestart = (loaded: LoadedConfig, settings: Settings): Pro
   prepare(loaded, { ...settings, select: [], skip: [], advisory: ['services'], counted: [], costly: true })
 
 /** Where plugins are loaded from: the CLI itself, or the project of the configuration. */
-export const pluginHost = ({ pluginDirectory }: Settings): PluginHost => ({
+export const pluginHost = ({ pluginDirectory, importDirectories = [] }: Settings): PluginHost => ({
   baseDir: pluginDirectory,
+  otherDirs: [...importDirectories, import.meta.dirname],
   builtin: builtinPlugins,
   translate: translatePlugin,
 })

@@ -2,7 +2,13 @@ import * as Args from '@oclif/core/args'
 import { PreflightCommand } from '../running/base-command.ts'
 import { configFlags, connectionFlags, judgementFlags, outputFlags } from '../flags/flags.ts'
 import { parseOutputs, writeOutput } from '../output/outputs.ts'
-import { inColumns, printedSettings, shownServe, withoutSecrets } from '../settings/printed-settings.ts'
+import {
+  inColumns,
+  printedSettings,
+  shownServe,
+  valuesByFile,
+  withoutSecrets,
+} from '../settings/printed-settings.ts'
 
 export default class ConfigPrint extends PreflightCommand {
   static override summary = 'Print the effective settings and where each one comes from.'
@@ -23,6 +29,7 @@ export default class ConfigPrint extends PreflightCommand {
     const {
       origins,
       pluginDirectory: _directory,
+      importDirectories: _imports,
       clusterNames: _names,
       clusterError: _error,
       ...values
@@ -32,8 +39,15 @@ export default class ConfigPrint extends PreflightCommand {
       `profile: ${settings.profile} (${origins.profile})`,
       '',
       inColumns(printedSettings(settings, loaded)),
+      ...valuesByFile(loaded),
     ].join('\n')
-    const json = { file: loaded.file, settings: values, origins, serve: shownServe(loaded.config) }
+    const json = {
+      file: loaded.file,
+      files: loaded.files,
+      settings: values,
+      origins,
+      serve: shownServe(loaded.config),
+    }
     for (const { format, file } of outputs) {
       writeOutput(format === 'json' ? `${JSON.stringify(json, withoutSecrets, 2)}\n` : text, file)
     }

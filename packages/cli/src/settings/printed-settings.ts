@@ -15,7 +15,7 @@ export type PrintedSetting = readonly [name: string, value: string, origin: stri
 /** The effective settings, with the keys and values that a configuration file would have for them. */
 export const printedSettings = (
   settings: Settings,
-  { config, file }: LoadedConfig,
+  { config, file, files = {} }: LoadedConfig,
 ): readonly PrintedSetting[] => {
   const { origins } = settings
   const cluster = formatPath(['clusters', settings.cluster ?? 'NAME'])
@@ -67,8 +67,24 @@ export const printedSettings = (
   )
   const isShown = ([name]: PrintedSetting): boolean =>
     ['$schema', 'clusters', 'profiles', 'serve'].includes(name) || effective.some(([shown]) => shown === name)
-  return [...effective, ...others.filter((other) => !isShown(other))]
+  return [...effective, ...others.filter((other) => !isShown(other))].map(([name, value, origin]) => {
+    const own = Object.entries(files).flatMap(([path, from]) =>
+      `${path}.`.replace('[', '.').startsWith(`${name}.`) ? from : [],
+    )
+    return [
+      name,
+      value,
+      origin.startsWith('file ') && own.length > 0 ? `file ${[...new Set(own)].join(', ')}` : origin,
+    ]
+  })
 }
+
+/** For a configuration with imports, the values in force that each file sets. */
+export const valuesByFile = ({ files = {} }: LoadedConfig): readonly string[] =>
+  [...new Set(Object.values(files).flat())].map((file) => {
+    const paths = Object.keys(files).filter((path) => files[path]?.includes(file))
+    return `Set in ${file}:\n${paths.map((path) => `  ${path}\n`).join('')}`
+  })
 
 /** Longer values, such as lists of plugins, would move the origin of all settings out of a terminal. */
 const maxAligned = 32

@@ -37,6 +37,19 @@ describe('loadPlugins', () => {
     expect(await loadPlugins(['./typed.ts'], host())).toMatchObject([{ name: 'typed' }])
   })
 
+  it('loads a plugin that is assigned to module.exports, with a list as an option', async () => {
+    await write(
+      'common.cjs',
+      withCheck("options: { allowed: ['Cart'] }").replace('export default', 'module.exports ='),
+    )
+    expect(await loadPlugins(['./common.cjs'], host())).toMatchObject([{ name: 'own' }])
+  })
+
+  it('finds a package in another folder, if the project does not have it', async () => {
+    const elsewhere = { ...host(), baseDir: tmpdir(), otherDirs: [baseDir] }
+    expect(await loadPlugins(['import-only'], elsewhere)).toMatchObject([{ name: 'import-only' }])
+  })
+
   it('loads a module with top-level await', async () => {
     await write('awaits.mjs', `await Promise.resolve()\nexport default ${plugin('awaits')}`)
     expect(await loadPlugins(['./awaits.mjs'], host())).toMatchObject([{ name: 'awaits' }])

@@ -22,6 +22,8 @@ export type PluginSpecifier = string | Plugin
 export interface PluginHost {
   /** The folder that paths and package names are resolved from: the folder of the configuration file. */
   readonly baseDir: string
+  /** Where a package is searched if it is not installed in `baseDir`. Default: nowhere. */
+  readonly otherDirs?: readonly string[]
   /** Built-in plugins by package name. */
   readonly builtin: { readonly [name: string]: () => Promise<Plugin> }
   /** Timeout for importing a plugin, in milliseconds. Default 10000. */
@@ -49,7 +51,10 @@ const loadPlugin = async (specifier: PluginSpecifier, host: PluginHost): Promise
   const builtin = host.builtin[specifier]
   if (builtin !== undefined) return builtin()
   const module = await importWithin(host.limitMs ?? loadLimitMs, pluginFile(specifier, host), specifier)
-  return translated(module['default'] ?? module['plugin'], specifier)
+  return translated(
+    module['default'] ?? module['plugin'] ?? ('apiVersion' in module ? module : undefined),
+    specifier,
+  )
 }
 
 const nameOf = (value: unknown): string =>
@@ -91,19 +96,21 @@ const otherVersion = ({ name, version, apiVersion }: Plugin, specifier: string):
  * The file of a plugin that is not built in.
  * @throws PreflightError RP1101
  */
-const pluginFile = (specifier: string, { builtin, baseDir }: PluginHost): string => {
+const pluginFile = (specifier: string, { builtin, baseDir, otherDirs = [] }: PluginHost): string => {
   const path = specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier
   if (isAbsolute(path) || /^\.\.?[\\/]/.test(path)) {
     const file = resolve(baseDir, path)
     if (existsSync(file)) return file
     throw new PreflightError('RP1101', `the file ${file} does not exist`, { target: specifier })
   }
-  const file = resolvePackage(specifier, baseDir)
-  if (file !== null) return file
+  for (const folder of [baseDir, ...otherDirs]) {
+    const file = resolvePackage(specifier, folder)
+    if (file !== null) return file
+  }
   const known = Object.keys(builtin).join(', ')
   throw new PreflightError('RP1101', `the package ${specifier} is not installed in ${baseDir}`, {
     target: specifier,
-    fix: `Install it there, or use a path that starts with ./${known === '' ? '' : ` (built-in plugins: ${known})`}.`,
+    fix: `Install it there or next to restate-preflight, or use a path that starts with ./${known === '' ? '' : ` (built-in plugins: ${known})`}.`,
   })
 }
 

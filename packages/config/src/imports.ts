@@ -1,0 +1,79 @@
+import { existsSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
+import { severities } from '@restate-preflight/core'
+import { isRecord } from '@restate-preflight/core/host'
+import type { Path } from './validation/mistake.ts'
+import { formatPath } from './validation/refusal.ts'
+
+/** The settings of one file, without those that it imports. */
+export interface FileSettings {
+  readonly file: string
+  readonly settings: Readonly<Record<string, unknown>>
+}
+
+/** The files that each value comes from, by its path, such as `checks["acme/rule"].severity`. A joined list has several. */
+export type FilesByPath = Readonly<Record<string, readonly string[]>>
+
+/** Later files override earlier ones. Objects are merged, and lists are joined, unless the later value is `{ $replace: VALUE }`. */
+export const mergeFiles = (
+  all: readonly FileSettings[],
+  directory: string,
+): { readonly value: unknown; readonly files: FilesByPath } => {
+  const files = new Map<string, readonly string[]>()
+  const merge = (given: readonly Written[], path: Path): unknown => {
+    const parts = inForce(
+      given.map((one) => ({ ...one, value: given.length > 1 ? longForm(one.value, path) : one.value })),
+    )
+    const last = parts.at(-1)?.value
+    if (!isTable(last)) {
+      files.set(formatPath(path), [...new Set(parts.map(({ file }) => file))])
+      if (!Array.isArray(last)) return last
+      return parts.flatMap(({ file, value }) =>
+        (value as readonly unknown[]).map((item) =>
+          path.join() === 'plugins' ? located(item, file, directory) : item,
+        ),
+      )
+    }
+    const entries = parts.flatMap(({ file, value: table }) =>
+      Object.entries(table as object).map(([key, value]: [string, unknown]) => ({ key, file, value })),
+    )
+    return Object.fromEntries(
+      [...Map.groupBy(entries, ({ key }) => key)].map(([key, own]) => [key, merge(own, [...path, key])]),
+    )
+  }
+  const value = merge(
+    all.map(({ file, settings }) => ({ file, value: settings })),
+    [],
+  )
+  return { value, files: Object.fromEntries(files) }
+}
+
+interface Written {
+  readonly file: string
+  readonly value: unknown
+}
+
+/** The values that no later one replaces. */
+const inForce = (all: readonly Written[]): readonly Written[] =>
+  all.reduce<readonly Written[]>((kept, { file, value }) => {
+    if (isTable(value) && Object.keys(value).join() === '$replace')
+      return [{ file, value: value['$replace'] }]
+    const both = [kept.at(-1)?.value, value]
+    return [...(both.every(Array.isArray) || both.every(isTable) ? kept : []), { file, value }]
+  }, [])
+
+/** The options in a module can be other objects, such as a regular expression. */
+const isTable = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  isRecord(value) && [Object.prototype, null].includes(Object.getPrototypeOf(value) as object | null)
+
+/** `acme/rule: high` only sets the severity, and keeps the options. */
+const longForm = (value: unknown, path: Path): unknown =>
+  path.length === 2 && path[0] === 'checks' && severities.some((one) => one === value)
+    ? { severity: value }
+    : value
+
+/** The path of a plugin is relative to the main configuration if it exists there, and otherwise to the file that names it. */
+const located = (plugin: unknown, file: string, directory: string): unknown => {
+  const isPath = typeof plugin === 'string' && /^\.\.?[\\/]/.test(plugin) && !plugin.includes('${')
+  return isPath && !existsSync(resolve(directory, plugin)) ? resolve(dirname(file), plugin) : plugin
+}

@@ -1,0 +1,47 @@
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { loadConfig } from '../src/load-config.ts'
+import { folderWith } from './folder.ts'
+
+const base = 'plugins: [./rules.mjs]\nchecks: { acme/rule: { severity: low, options: { allowed: [a, b] } } }'
+
+const load = async (own: string, more: Readonly<Record<string, string>> = {}) => {
+  await using folder = await folderWith({
+    'a.yaml': `$import: platform/base.yaml\n${own}`,
+    'platform/base.yaml': base,
+    ...more,
+  })
+  return await loadConfig({ cwd: folder.path, path: 'a.yaml', env: folder.env })
+}
+
+it.each([
+  ['critical', { severity: 'critical', options: { allowed: ['a', 'b'] } }],
+  ['"off"', 'off'],
+  ['{ options: { allowed: [c] } }', { severity: 'low', options: { allowed: ['a', 'b', 'c'] } }],
+  ['{ options: { allowed: { $replace: [a] } } }', { severity: 'low', options: { allowed: ['a'] } }],
+  ['{ $replace: high }', 'high'],
+])('merges %s into the imported settings of a check', async (own, expected) => {
+  expect((await load(`checks: { acme/rule: ${own} }`)).config.checks).toEqual({ 'acme/rule': expected })
+})
+
+it('finds a plugin next to the file that names it, unless the importer has that path', async () => {
+  const { config, directory } = await load('plugins: [a-package]')
+  expect(config.plugins).toEqual([join(directory, 'platform/rules.mjs'), 'a-package'])
+  expect((await load('', { 'rules.mjs': '' })).config.plugins).toEqual(['./rules.mjs'])
+})
+
+it('knows the files of each value, through several imports', async () => {
+  const { files, directory } = await load('plugins: [x]\nchecks: { acme/rule: high }', {
+    'platform/base.yaml': `$import: package.json\n${base}`,
+    'platform/package.json': '{ "restate-preflight": { "failOn": "low" } }',
+  })
+  const [own, shared, manifest] = ['a.yaml', 'platform/base.yaml', 'platform/package.json'].map((name) =>
+    join(directory, name),
+  )
+  expect(files).toEqual({
+    failOn: [manifest],
+    plugins: [shared, own],
+    'checks["acme/rule"].severity': [own],
+    'checks["acme/rule"].options.allowed': [shared],
+  })
+})
