@@ -19,7 +19,14 @@ import {
 } from '@restate-preflight/engine'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { afterEach, describe, expect, it, vi } from 'vitest'
+import { resolveSettings } from '@restate-preflight/config'
 import { collecting } from '../src/check/own-facts.ts'
+
+const defaults = resolveSettings({
+  flags: {},
+  env: {},
+  config: { config: {}, file: null, directory: '.', origin: 'none', source: null },
+})
 
 const examples = fileURLToPath(new URL('../../../docs/examples/', import.meta.url))
 const pem = (name: string): string =>
@@ -49,7 +56,7 @@ const judged = async (plugin: string, settings: Settings) => {
       tool: { name: 'test', version: '0', plugins: [] },
       signal: new AbortController().signal,
     })
-  await using source = collecting(cluster, planCollectors(plugins, settings))
+  await using source = collecting(cluster, defaults, planCollectors(plugins, settings))
   const { report, recording } = await run(source)
   const saved = JSON.stringify(recording)
   const again = await run(recordedSource(JSON.parse(saved) as typeof recording))

@@ -240,3 +240,29 @@ describe('the HTTP client of collectors', () => {
     expect(() => http.redact({ text: 'x'.repeat(100_001) }, [])).toThrow(/more than 100000 characters/)
   })
 })
+
+describe("the run's own Admin API", () => {
+  const withAdmin = () => {
+    const url = `http://127.0.0.1:${port}`
+    const admin = { url, endpoint: async () => ({ url, token: 'a-long-token' }) }
+    seen.length = 0
+    return openHttpClient({ fact: 'acme.rows', admin, signal: new AbortController().signal })
+  }
+
+  it('gets the token, and no other address does', async () => {
+    await using opened = withAdmin()
+    expect(await opened.client.sql('SELECT 1')).toEqual([{ query: 'SELECT 1' }])
+    await opened.client.sql(`http://127.0.0.1:${port}/`, 'SELECT 1')
+    await opened.client.json('/json')
+    await opened.client.sql(`http://127.0.0.1:${otherPort}`, 'SELECT 1')
+    const bearer = 'Bearer a-long-token'
+    expect(seen.map(({ authorization }) => authorization)).toEqual([bearer, bearer, bearer, undefined])
+    expect(opened.redactText('it is a-long-token')).toBe('it is ***')
+  })
+
+  it('cannot send the token elsewhere with a redirect', async () => {
+    await using opened = withAdmin()
+    await expect(opened.client.json('/away')).rejects.toThrow('redirects to')
+    expect(seen.map(({ path }) => path)).toEqual(['/away'])
+  })
+})

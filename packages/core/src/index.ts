@@ -28,6 +28,7 @@ export {
   type HttpClient,
   type HttpReply,
   type HttpRequest,
+  type PluginFact,
 } from './checks/collector.ts'
 export { type Config, type ConfigFile, defineConfig } from './settings/config.ts'
 export { derived, logWithId, type ReplicaOnNode, replicasIn } from './facts/derived.ts'

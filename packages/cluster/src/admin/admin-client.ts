@@ -67,7 +67,7 @@ export const jsonOf = (
     if (body === undefined) throw failure('RP2422', 'the response is not JSON')
     return body
   }
-  const { message } = Object(body) as { readonly message?: unknown }
+  const message = refusalIn(text)
   const reason = typeof message === 'string' ? `: ${errorText(hidden(message))}` : ''
   const fix = lacksMemory(reason)
     ? 'The query engine has too little memory. Increase `admin.query-engine.memory-size` on the admin nodes.'
@@ -78,6 +78,12 @@ export const jsonOf = (
 /** Whether an error says that the query engine is out of memory. Sorts have their own wording. */
 export const lacksMemory = (message: string): boolean =>
   /resources exhausted|not enough memory/i.test(message)
+
+/** The message in the body of an error of the Admin API. */
+export const refusalIn = (text: string): string | undefined => {
+  const { message } = Object(parsed(text)) as { readonly message?: unknown }
+  return typeof message === 'string' ? message : undefined
+}
 
 const parsed = (text: string): unknown => {
   try {

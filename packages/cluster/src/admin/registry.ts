@@ -3,6 +3,7 @@ import { instantOf, isRecord } from '@restate-preflight/core/host'
 import type { Deployment, Handler, Service, Subscription } from '@restate-preflight/core/model'
 import type { RawConnection } from '../deployments/known-address.ts'
 import { base62Digits } from '../probes/invocation-id.ts'
+import { codeOptionsOf, onlySet, type RawOptions } from './code-options.ts'
 
 /** The used fields of a deployment in `GET /deployments`. */
 interface RawDeployment extends RawConnection {
@@ -16,26 +17,17 @@ interface RawDeployment extends RawConnection {
 }
 
 /** The used fields of a service in `GET /services`. */
-interface RawService {
+interface RawService extends RawOptions {
   readonly name: string
   readonly ty: string
   readonly deployment_id: string
   readonly revision: number
   readonly public: boolean
-  readonly metadata?: unknown
-  readonly handlers: readonly {
+  readonly handlers: readonly (RawOptions & {
     readonly name: string
     readonly ty?: string
     readonly public?: boolean
-    readonly metadata?: unknown
-    readonly journal_retention?: string | null
-    readonly inactivity_timeout?: string | null
-  }[]
-  readonly idempotency_retention?: string | null
-  readonly journal_retention?: string | null
-  readonly workflow_completion_retention?: string | null
-  readonly inactivity_timeout?: string | null
-  readonly abort_timeout?: string | null
+  })[]
 }
 
 interface RawSubscription {
@@ -94,14 +86,20 @@ export const registeredServicesIn = (body: unknown): readonly Service[] =>
       revision: raw.revision,
       isPublic: raw.public,
       ...metadataOf(raw),
+      ...codeOptionsOf(raw),
       handlers: raw.handlers
         .map(({ name, ty = '', public: isPublic = raw.public, ...own }) => ({
           name,
           kind: handlerKinds.get(ty) ?? 'shared',
           isPublic,
           ...metadataOf(own),
-          ...(own.journal_retention != null && { journalRetention: own.journal_retention }),
-          ...(own.inactivity_timeout != null && { inactivityTimeout: own.inactivity_timeout }),
+          ...codeOptionsOf(own),
+          ...onlySet({
+            idempotencyRetention: own.idempotency_retention,
+            journalRetention: own.journal_retention,
+            inactivityTimeout: own.inactivity_timeout,
+            abortTimeout: own.abort_timeout,
+          }),
         }))
         .sort(byName),
       idempotencyRetention: raw.idempotency_retention ?? null,

@@ -8,17 +8,8 @@ import {
   type Times,
 } from '@restate-preflight/core/host'
 import type { Handler, Json, Service } from '@restate-preflight/core/model'
+import { codeOptionsOf, type RawOptions } from '../admin/code-options.ts'
 import { metadataOf } from '../admin/registry.ts'
-
-interface RawOptions {
-  readonly metadata?: unknown
-  readonly retry_policy?: { readonly max_attempts?: number | null; readonly on_max_attempts?: string | null }
-  readonly idempotency_retention?: string | null
-  readonly journal_retention?: string | null
-  readonly workflow_completion_retention?: string | null
-  readonly inactivity_timeout?: string | null
-  readonly abort_timeout?: string | null
-}
 
 interface RawService extends RawOptions {
   readonly name: string
@@ -64,6 +55,7 @@ const contractOf = (raw: RawService): ServiceContract => ({
   kind: serviceKindOf(raw.ty),
   isPublic: raw.public,
   ...metadataOf(raw),
+  ...codeOptionsOf(raw),
   // Restate leaves out the retention if it keeps no journals.
   times: timesOf({ ...raw, journal_retention: raw.journal_retention ?? '0s' }),
   retries: retriesOf(raw.retry_policy?.max_attempts ?? Infinity, raw.retry_policy?.on_max_attempts),
@@ -73,6 +65,7 @@ const contractOf = (raw: RawService): ServiceContract => ({
       kind: handlerKindOf(handler.ty),
       isPublic: handler.public,
       ...metadataOf(handler),
+      ...codeOptionsOf(handler),
       times: timesOf(handler),
       retries: retriesOf(handler.retry_policy?.max_attempts, handler.retry_policy?.on_max_attempts),
       inputType: contentTypeIn(handler.input_description),

@@ -8,4 +8,9 @@ export { type Candidate, parseDeploymentAddress } from './candidate.ts'
 export { parseManifest, type UncheckedManifest } from './manifest.ts'
 export type { ManifestSource } from './registration.ts'
 export { throughTunnel } from './tunnel.ts'
-export { type AdminOptions, type DeploymentReads, withDeploymentFacts } from './with-deployment-facts.ts'
+export {
+  adminEndpointIn,
+  type AdminOptions,
+  type DeploymentReads,
+  withDeploymentFacts,
+} from './with-deployment-facts.ts'

@@ -5,11 +5,12 @@ import {
   type ServiceContract,
   type Times,
 } from '@restate-preflight/core/host'
-import type { Json } from '@restate-preflight/core/model'
+import type { CodeOptions, Json } from '@restate-preflight/core/model'
 import * as z from 'zod/mini'
 // `z.core` would add all translations of zod to the bundle.
 import { toDotPath } from 'zod/v4/core'
 import { fitsInMemory, jsonFitsInMemory, tooLargeForMemory } from '../memory.ts'
+import { codeOptionsOf } from '../admin/code-options.ts'
 import { metadataOf } from '../admin/registry.ts'
 import { byName, handlerKindOf, retriesOf, schemaOf, serviceKindOf } from './contracts.ts'
 
@@ -90,6 +91,12 @@ const options = z.object({
   workflowCompletionRetention: ms,
   inactivityTimeout: ms,
   abortTimeout: ms,
+  // An invalid value is left to the list of refusals, which explains it.
+  documentation: z.catch(z.nullish(z.string()), null),
+  enableLazyState: z.catch(z.nullish(z.boolean()), null),
+  retryPolicyInitialInterval: z.catch(ms, null),
+  retryPolicyMaxInterval: z.catch(ms, null),
+  retryPolicyExponentiationFactor: z.catch(ms, null),
   retryPolicyMaxAttempts: z.nullish(z.number()),
   retryPolicyOnMaxAttempts: z.nullish(z.enum(['PAUSE', 'KILL'])),
 })
@@ -120,6 +127,7 @@ const contractOf = (service: z.infer<typeof serviceSchema>): ServiceContract => 
     kind,
     isPublic: service.ingressPrivate !== true,
     ...metadataOf(service),
+    ...codeOptionsIn(service),
     times: timesOf({ ...service, workflowCompletionRetention: run?.workflowCompletionRetention }),
     retries: retriesOf(service.retryPolicyMaxAttempts, service.retryPolicyOnMaxAttempts),
     handlers: service.handlers
@@ -128,6 +136,7 @@ const contractOf = (service: z.infer<typeof serviceSchema>): ServiceContract => 
         kind: handlerKindOf(handler.ty ?? (kind === 'virtual-object' ? 'EXCLUSIVE' : 'SHARED')),
         isPublic: (handler.ingressPrivate ?? service.ingressPrivate) !== true,
         ...metadataOf(handler),
+        ...codeOptionsIn(handler),
         times: timesOf({ ...handler, workflowCompletionRetention: null }),
         retries: retriesOf(handler.retryPolicyMaxAttempts, handler.retryPolicyOnMaxAttempts),
         inputType: contentTypeOf(handler.input, '*/*'),
@@ -151,6 +160,21 @@ const contentTypeOf = (body: z.infer<typeof payload>, byDefault: string): string
 /** Restate drops a schema that has no content type. */
 const bodySchemaOf = (body: z.infer<typeof payload>): Json =>
   typeof body?.contentType === 'string' ? schemaOf(body.jsonSchema) : null
+
+const codeOptionsIn = (own: z.infer<typeof options>): CodeOptions => {
+  const duration = (value: z.infer<typeof ms>) => (value == null ? null : `${value}ms`)
+  return codeOptionsOf({
+    documentation: own.documentation,
+    enable_lazy_state: own.enableLazyState,
+    retry_policy: {
+      initial_interval: duration(own.retryPolicyInitialInterval),
+      exponentiation_factor: own.retryPolicyExponentiationFactor,
+      max_interval: duration(own.retryPolicyMaxInterval),
+      max_attempts: own.retryPolicyMaxAttempts,
+      on_max_attempts: own.retryPolicyOnMaxAttempts,
+    },
+  })
+}
 
 const timesOf = (own: z.infer<typeof options>): Times => ({
   'idempotency-retention': own.idempotencyRetention ?? undefined,

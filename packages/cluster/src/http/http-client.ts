@@ -4,6 +4,8 @@ import type { Json } from '@restate-preflight/core/model'
 import { PreflightError } from '@restate-preflight/core'
 import { hasUnencodedPassword } from '@restate-preflight/core/host'
 import { Agent, fetch, H2CClient, Pool } from 'undici'
+import { jsonOf, refusalIn } from '../admin/admin-client.ts'
+import { type AdminEndpoint, openExchange } from '../admin/exchange.ts'
 import { jsonFitsInMemory, tooLargeForMemory } from '../memory.ts'
 import { tlsOptions, type TlsMaterial } from '../tls.ts'
 import { readBody } from './body.ts'
@@ -17,6 +19,8 @@ export interface HttpClientOptions {
   readonly fact: string
   /** Trusted CA certificates and a client certificate, which the plugin cannot access. Default: the CA certificates of Node.js. */
   readonly tls?: TlsMaterial
+  /** The run's own Admin API: its configured URL, if there is one, and how to reach it. */
+  readonly admin?: { readonly url: string | null; readonly endpoint: () => Promise<AdminEndpoint> }
   readonly signal: AbortSignal
 }
 
@@ -35,7 +39,7 @@ const jsonHeaders = { accept: 'application/json', 'content-type': 'application/j
 const defaults = { timeoutMs: 5_000, maxBytes: 1 << 20 } as const
 
 /** Creates a client that can only read. Each request has a timeout. */
-export const openHttpClient = ({ fact, tls = {}, signal }: HttpClientOptions): OpenHttpClient => {
+export const openHttpClient = ({ fact, tls = {}, admin, signal }: HttpClientOptions): OpenHttpClient => {
   const secrets = new Set<string>()
   const agents = new Map<1 | 2, Agent>()
   const agentFor = (version: 1 | 2): Agent => {
@@ -98,6 +102,7 @@ export const openHttpClient = ({ fact, tls = {}, signal }: HttpClientOptions): O
     const { status, text } = await request(method, url, options, query === undefined ? {} : { query })
     const { host, origin, pathname } = new URL(url)
     const what = `${method} ${origin}${pathname}`
+    if (query !== undefined) throwIfRefused(fact, host, { status, text })
     if (status < 200 || status > 299) throw unusable(fact, what, host, `status ${status}`)
     if (!jsonFitsInMemory(text)) throw unusable(fact, what, host, `the response is ${tooLargeForMemory}`)
     try {
@@ -107,16 +112,33 @@ export const openHttpClient = ({ fact, tls = {}, signal }: HttpClientOptions): O
     }
   }
 
+  /** The token never passes through `request`, which follows redirects. */
+  const fromAdmin = async (path: string, options?: HttpRequest, query?: string): Promise<unknown> => {
+    if (admin === undefined) throw unusable(fact, path, fact, 'this run has no Admin API')
+    const endpoint = await admin.endpoint()
+    for (const secret of [endpoint.token, endpoint.basicAuth]) if (secret !== undefined) secrets.add(secret)
+    using exchange = openExchange({ ...endpoint, timeoutMs: options?.timeoutMs ?? defaults.timeoutMs })
+    const reply = await exchange.send(path, query === undefined ? undefined : { query }, signal)
+    if (query !== undefined) throwIfRefused(fact, endpoint.url, reply)
+    return jsonOf(reply, `${query === undefined ? 'GET' : 'POST'} ${endpoint.url}${path}`, endpoint)
+  }
+
+  const sql = (first: string, second?: string | HttpRequest, options?: HttpRequest): Promise<unknown> => {
+    if (typeof second !== 'string') return fromAdmin('/query', second, first)
+    const url = first.replace(/\/$/, '')
+    return url === admin?.url && options?.headers === undefined
+      ? fromAdmin('/query', options, second)
+      : jsonFrom('POST', `${url}/query`, options, second)
+  }
+
   return {
     client: {
       get: (url, options) => request('GET', url, options),
       head: (url, options) => request('HEAD', url, options),
-      json: async <T>(url: string, options?: HttpRequest) => (await jsonFrom('GET', url, options)) as T,
-      sql: async <T>(adminUrl: string, query: string, options?: HttpRequest) => {
-        const url = `${adminUrl.replace(/\/$/, '')}/query`
-        const { rows } = (await jsonFrom('POST', url, options, query)) as { readonly rows: readonly T[] }
-        return rows
-      },
+      json: async <T>(url: string, options?: HttpRequest) =>
+        (await (url.startsWith('/') ? fromAdmin(url, options) : jsonFrom('GET', url, options))) as T,
+      sql: async <T>(...args: Parameters<typeof sql>) =>
+        ((await sql(...args)) as { readonly rows: readonly T[] }).rows,
       answers: async (url, { httpVersion, timeoutMs = defaults.timeoutMs, ...options } = {}) => {
         const endsAt = performance.now() + timeoutMs
         // Without TLS, servers often support only one of the two versions.
@@ -141,6 +163,21 @@ export const openHttpClient = ({ fact, tls = {}, signal }: HttpClientOptions): O
       await Promise.all([...agents.values()].map((agent) => agent.destroy()))
     },
   }
+}
+
+/** Restate answers an invalid query with the status 400 or 500, and a message that names the mistake. */
+const throwIfRefused = (
+  fact: string,
+  target: string,
+  { status, text }: Pick<HttpReply, 'status' | 'text'>,
+): void => {
+  const message = status === 400 || status === 500 ? refusalIn(text) : undefined
+  if (message === undefined) return
+  throw new PreflightError('RP5008', `the query of ${fact} failed: ${message}`, {
+    target,
+    layers: [`collector ${fact}`],
+    fix: 'Try the query with `restate sql`, and correct it in the plugin.',
+  })
 }
 
 const parsed = (text: string, fact: string): URL => {

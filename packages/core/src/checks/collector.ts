@@ -109,9 +109,14 @@ export interface HttpClient {
   get(url: string, request?: HttpRequest): Promise<HttpReply>
   /** HEAD: a GET without the body. */
   head(url: string, request?: HttpRequest): Promise<HttpReply>
-  /** The parsed body of a GET. Throws RP5008 unless the status is 2xx and the body is JSON. */
+  /** The parsed body of a GET. Throws RP5008 unless the status is 2xx and the body is JSON. A path such as `/services` is read from the run's own Admin API. */
   json<T>(url: string, request?: HttpRequest): Promise<T>
-  /** The rows of a SQL query to the Admin API of Restate, which rejects queries that would change data. Throws like `json`. */
+  /**
+   * The rows of a SQL query to the run's own Admin API, with the run's token, proxy, certificates and port-forward. Restate rejects queries that
+   * would change data. Redirects are not followed.
+   */
+  sql<T>(query: string, request?: Pick<HttpRequest, 'timeoutMs'>): Promise<readonly T[]>
+  /** The rows of a query to the Admin API at a URL. Only the run's own URL gets its token, unless the request has headers. Throws like `json`. */
   sql<T>(adminUrl: string, query: string, request?: HttpRequest): Promise<readonly T[]>
   /**
    * Whether a server responds with any status. False if the connection fails or times out. Tries HTTP/1 and HTTP/2 unless the request sets

@@ -113,3 +113,15 @@ describe('the types of options', () => {
     expect(check.id).toBe('acme/typed')
   })
 })
+
+it('takes the type of a list from its default', () => {
+  const lists = { names: [], ports: [80] } as const
+  expect(resolveOptions(lists, { names: ['Cart'] })).toEqual({
+    values: { names: ['Cart'], ports: [80] },
+    problems: [],
+  })
+  expect(resolveOptions(lists, { names: 'Cart', ports: ['80'] }).problems).toEqual([
+    { path: ['names'], reason: 'it must be a list of strings' },
+    { path: ['ports'], reason: 'it must be a list of numbers' },
+  ])
+})

@@ -18,6 +18,7 @@ export type OptionDeclaration =
   | number
   | boolean
   | string
+  | ListOption
   | {
       readonly type: 'integer'
       readonly default: number
@@ -28,6 +29,13 @@ export type OptionDeclaration =
     }
   | { readonly type: 'boolean'; readonly default: boolean; readonly summary: string }
   | { readonly type: 'string'; readonly default: string; readonly summary: string }
+
+/** A list of texts or of numbers. An empty default declares a list of texts. */
+type ListOption = readonly string[] | readonly number[]
+
+/** Whether a value declares a list. */
+export const isListOption = (value: unknown): value is ListOption =>
+  Array.isArray(value) && ['string', 'number'].some((type) => value.every((item) => typeof item === type))
 
 /** Options by name. For more complex options, use a Standard Schema. */
 export type OptionSchema = { readonly [name: string]: OptionDeclaration }
@@ -48,7 +56,11 @@ type OptionValue<Declaration> = Declaration extends { readonly type: infer Type 
     ? number
     : Declaration extends string
       ? string
-      : boolean
+      : Declaration extends readonly string[]
+        ? readonly string[]
+        : Declaration extends readonly number[]
+          ? readonly number[]
+          : boolean
 
 interface OptionTypes {
   readonly integer: number
@@ -88,7 +100,8 @@ const declaredValues = (declared: OptionSchema, configured: Configured): Resolve
   const problems: OptionProblem[] = []
   const values: Record<string, unknown> = {}
   for (const [name, declaration] of Object.entries(declared))
-    values[name] = typeof declaration === 'object' ? declaration.default : declaration
+    values[name] =
+      typeof declaration === 'object' && !isListOption(declaration) ? declaration.default : declaration
   for (const [name, value] of Object.entries(configured)) {
     const declaration = Object.hasOwn(declared, name) ? declared[name] : undefined
     const reason = declaration === undefined ? 'unknown option' : refusal(declaration, value)
@@ -99,6 +112,12 @@ const declaredValues = (declared: OptionSchema, configured: Configured): Resolve
 }
 
 const refusal = (declaration: OptionDeclaration, value: unknown): string | null => {
+  if (isListOption(declaration)) {
+    const type = typeof (declaration[0] ?? '')
+    return Array.isArray(value) && value.every((item) => typeof item === type)
+      ? null
+      : `it must be a list of ${type}s`
+  }
   if (typeof declaration !== 'object')
     return typeof value === typeof declaration ? null : `it must be a ${typeof declaration}`
   switch (declaration.type) {

@@ -8,6 +8,7 @@ import type { Check } from './check.ts'
 import { collectorOf, type Collector } from './collector.ts'
 import { severities } from './finding.ts'
 import { hostFacts } from '../facts/host-facts.ts'
+import { isListOption } from './option.ts'
 import { isStandardSchema } from './standard-schema.ts'
 
 /** The plugin API version. */
@@ -157,6 +158,7 @@ const invalidOption = (options: unknown): string | null => {
 }
 
 const isOptionDeclaration = (value: unknown): boolean => {
+  if (isListOption(value)) return true
   if (!isRecord(value)) return ['number', 'boolean', 'string'].includes(typeof value)
   const { type, default: initial, summary } = value
   if (!isText(summary)) return false

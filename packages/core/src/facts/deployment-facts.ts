@@ -5,7 +5,7 @@
 
 import type { ErrorRecord } from '../error/index.ts'
 import { declareFact } from './fact.ts'
-import type { Handler, Json, Service } from '../model/index.ts'
+import type { CodeOptions, Handler, Json, Service } from '../model/index.ts'
 
 /** The durations that can be changed on the server, with the names of the flags of `restate services config patch`. */
 export const timeSettings = [
@@ -29,14 +29,16 @@ export interface Retries {
 }
 
 /** What callers rely on in one revision of a service. */
-export interface ServiceContract extends Pick<Service, 'name' | 'kind' | 'isPublic' | 'metadata'> {
+export interface ServiceContract
+  extends CodeOptions, Pick<Service, 'name' | 'kind' | 'isPublic' | 'metadata'> {
   readonly times: Times
   readonly retries: Retries
   readonly handlers: readonly HandlerContract[]
 }
 
 /** What a handler of a deployment declares. */
-export interface HandlerContract extends Pick<Handler, 'name' | 'kind' | 'isPublic' | 'metadata'> {
+export interface HandlerContract
+  extends CodeOptions, Pick<Handler, 'name' | 'kind' | 'isPublic' | 'metadata'> {
   readonly times: Times
   readonly retries: Retries
   /** Content types; null if there is no body. The Admin API shows every schema with a type or a title as JSON. */

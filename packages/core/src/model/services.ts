@@ -32,7 +32,7 @@ export interface Deployment {
 }
 
 /** The latest revision of a service, with the settings that apply to it. */
-export interface Service {
+export interface Service extends CodeOptions {
   readonly name: string
   readonly kind: 'service' | 'virtual-object' | 'workflow'
   /** The ID of its latest deployment, on which new calls start. */
@@ -51,8 +51,27 @@ export interface Service {
   readonly abortTimeout: string | null
 }
 
+/** Options of a service or a handler. Missing if those of the service apply, and in snapshots before 0.1.3. */
+export interface CodeOptions {
+  readonly documentation?: string
+  /** Whether state is read on demand, instead of being sent with each attempt. */
+  readonly enableLazyState?: boolean
+  /** A handler only has the properties that it overrides. */
+  readonly retryPolicy?: RetryPolicy
+}
+
+/** How a failing call is retried. Intervals are durations such as `500ms`. */
+export interface RetryPolicy {
+  readonly initialInterval?: string
+  readonly exponentiationFactor?: number
+  /** For a service, a missing maximum means that there is no limit. */
+  readonly maxInterval?: string
+  readonly maxAttempts?: number
+  readonly onMaxAttempts?: 'pause' | 'kill'
+}
+
 /** A handler of a service. */
-export interface Handler {
+export interface Handler extends CodeOptions {
   readonly name: string
   /** An `exclusive` handler locks its key. Handlers of plain services are `shared`. */
   readonly kind: 'exclusive' | 'shared' | 'workflow'
@@ -61,7 +80,9 @@ export interface Handler {
   readonly metadata?: Readonly<Record<string, string>>
   /** Missing if that of the service applies. */
   readonly journalRetention?: string
+  readonly idempotencyRetention?: string
   readonly inactivityTimeout?: string
+  readonly abortTimeout?: string
 }
 
 /** A Kafka subscription. Its options can contain secrets, so they are not kept. */

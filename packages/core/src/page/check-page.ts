@@ -1,7 +1,7 @@
 import type { Check } from '../checks/check.ts'
 import { checkCostText } from '../facts/cost.ts'
 import { inSingular } from '../checks/message.ts'
-import type { OptionDeclaration } from '../checks/option.ts'
+import { isListOption, type OptionDeclaration } from '../checks/option.ts'
 import { isStandardSchema } from '../checks/standard-schema.ts'
 import { markdownTable } from './markdown-table.ts'
 import { withHeader } from './with-header.ts'
@@ -53,12 +53,14 @@ const optionsOf = (check: Check): readonly string[] => {
   const options = Object.entries(check.options)
   if (options.length === 0) return ['Options: none.']
   const rows = options.map(([name, option]) =>
-    typeof option === 'object'
-      ? [`\`${name}\``, rangeOf(option), String(option.default), option.summary]
-      : [`\`${name}\``, typeof option, String(option), ''],
+    isListOption(option)
+      ? [`\`${name}\``, 'list', option.join(', '), '']
+      : typeof option === 'object'
+        ? [`\`${name}\``, rangeOf(option), String(option.default), option.summary]
+        : [`\`${name}\``, typeof option, String(option), ''],
   )
   return ['Options:', markdownTable(['option', 'type', 'default', 'meaning'], rows)]
 }
 
-const rangeOf = (option: Extract<OptionDeclaration, object>): string =>
+const rangeOf = (option: Extract<OptionDeclaration, { readonly type: string }>): string =>
   option.type === 'integer' ? `integer, ${option.minimum} to ${option.maximum}` : option.type

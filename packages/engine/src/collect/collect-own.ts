@@ -39,6 +39,7 @@ export interface OpenedClient extends AsyncDisposable {
 export type OpenClient = (wanted: {
   /** The id of the fact. */
   readonly fact: string
+  readonly snapshot: Snapshot
   readonly signal: AbortSignal
 }) => OpenedClient | Promise<OpenedClient>
 
@@ -77,7 +78,7 @@ export const collectOwn = async (
   const found = new Map<string, ValueOrError>()
   let opened: OpenedClient | undefined
   const run = async (): Promise<void> => {
-    const { client, redact } = (opened = await openClient({ fact: id, signal: ending.signal }))
+    const { client, redact } = (opened = await openClient({ fact: id, snapshot, signal: ending.signal }))
     const base = { ...contextBase(collector, options, snapshot), http: client, signal: ending.signal }
     // A collector that never returns blocks everything, so it is not called for other subjects.
     let stuck: ValueOrError | undefined

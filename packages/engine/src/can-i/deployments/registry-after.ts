@@ -2,13 +2,15 @@ import { compareText, facts, type Snapshot, valueOf } from '@restate-preflight/c
 import {
   collectedAt,
   dayMs,
+  type HandlerContract,
   type Manifest,
   ofCluster,
+  restateDurationMs,
   type ServiceContract,
   type TimeSetting,
   withFacts,
 } from '@restate-preflight/core/host'
-import type { Deployment, Service } from '@restate-preflight/core/model'
+import type { Deployment, Handler, RetryPolicy, Service } from '@restate-preflight/core/model'
 import type { Pair } from './changes.ts'
 import { builtInMs } from './settings.ts'
 
@@ -79,32 +81,64 @@ const deploymentOf = (manifest: Manifest, id: string, address: string, createdAt
 })
 
 const serviceOf = (contract: ServiceContract, deployment: string, revision: number): Service => {
-  const { name, kind, isPublic, metadata, times } = contract
+  const { times, retries, retryPolicy, handlers, ...same } = contract
+  // Restate shows the whole policy, in which a missing maximum means no limit. A manifest leaves the rest to the server.
+  const defaults = retries.maxAttempts === Infinity ? {} : builtInRetryPolicy
   const time = (setting: TimeSetting) => durationText(times[setting] ?? builtInMs[setting])
   return {
-    name,
-    kind,
+    enableLazyState: false,
+    ...same,
     deployment,
     revision,
-    isPublic,
-    ...(metadata && { metadata }),
-    handlers: contract.handlers.map((handler) => {
-      const ms = handler.times['journal-retention']
-      return {
-        name: handler.name,
-        kind: handler.kind,
-        isPublic: handler.isPublic,
-        ...(handler.metadata && { metadata: handler.metadata }),
-        ...(ms !== undefined && { journalRetention: durationText(ms) }),
-      }
-    }),
+    retryPolicy: asRestateShows({ ...defaults, ...retryPolicy }),
+    handlers: handlers.map(handlerOf),
     idempotencyRetention: time('idempotency-retention'),
     journalRetention: times['journal-retention'] === 0 ? null : time('journal-retention'),
-    workflowRetention: kind === 'workflow' ? time('workflow-completion-retention') : null,
+    workflowRetention: same.kind === 'workflow' ? time('workflow-completion-retention') : null,
     inactivityTimeout: time('inactivity-timeout'),
     abortTimeout: time('abort-timeout'),
   }
 }
+
+const builtInRetryPolicy: RetryPolicy = {
+  initialInterval: '500ms',
+  exponentiationFactor: 2,
+  maxInterval: '1m',
+  maxAttempts: 70,
+  onMaxAttempts: 'pause',
+}
+
+const handlerTimes = {
+  idempotencyRetention: 'idempotency-retention',
+  journalRetention: 'journal-retention',
+  inactivityTimeout: 'inactivity-timeout',
+  abortTimeout: 'abort-timeout',
+} as const
+
+const handlerOf = (contract: HandlerContract): Handler => {
+  const { name, kind, isPublic, metadata, documentation, enableLazyState, retryPolicy, times } = contract
+  return {
+    name,
+    kind,
+    isPublic,
+    ...(metadata && { metadata }),
+    ...(documentation !== undefined && { documentation }),
+    ...(enableLazyState !== undefined && { enableLazyState }),
+    ...(retryPolicy && { retryPolicy: asRestateShows(retryPolicy) }),
+    ...Object.fromEntries(
+      Object.entries(handlerTimes).flatMap(([field, setting]) => {
+        const ms = times[setting]
+        return ms === undefined ? [] : [[field, durationText(ms)]]
+      }),
+    ),
+  }
+}
+
+const asRestateShows = ({ initialInterval, maxInterval, ...policy }: RetryPolicy): RetryPolicy => ({
+  ...policy,
+  ...(initialInterval && { initialInterval: durationText(restateDurationMs(initialInterval)) }),
+  ...(maxInterval && { maxInterval: durationText(restateDurationMs(maxInterval)) }),
+})
 
 const units = Object.entries({ d: dayMs, h: 3_600_000, m: 60_000, s: 1_000, ms: 1 })
 

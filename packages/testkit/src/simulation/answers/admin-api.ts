@@ -74,27 +74,31 @@ const types = {
 } as const
 
 const rawService = (service: Service) => ({
-  name: service.name,
-  ty: types[service.kind],
+  ...rawSettings(service),
   deployment_id: service.deployment,
   revision: service.revision,
-  public: service.isPublic,
-  metadata: service.metadata,
-  handlers: service.handlers.map(
-    ({ name, kind, isPublic, metadata, journalRetention, inactivityTimeout }) => ({
-      name,
-      ty: types[kind],
-      public: isPublic,
-      metadata,
-      journal_retention: journalRetention,
-      inactivity_timeout: inactivityTimeout,
-    }),
-  ),
-  idempotency_retention: service.idempotencyRetention,
-  journal_retention: service.journalRetention,
+  handlers: service.handlers.map(rawSettings),
   workflow_completion_retention: service.workflowRetention,
-  inactivity_timeout: service.inactivityTimeout,
-  abort_timeout: service.abortTimeout,
+})
+
+const rawSettings = ({ retryPolicy, ...own }: Service | Service['handlers'][number]) => ({
+  name: own.name,
+  ty: types[own.kind],
+  public: own.isPublic,
+  metadata: own.metadata,
+  documentation: own.documentation,
+  enable_lazy_state: own.enableLazyState,
+  idempotency_retention: own.idempotencyRetention,
+  journal_retention: own.journalRetention,
+  inactivity_timeout: own.inactivityTimeout,
+  abort_timeout: own.abortTimeout,
+  retry_policy: retryPolicy && {
+    initial_interval: retryPolicy.initialInterval,
+    exponentiation_factor: retryPolicy.exponentiationFactor,
+    max_interval: retryPolicy.maxInterval,
+    max_attempts: retryPolicy.maxAttempts,
+    on_max_attempts: retryPolicy.onMaxAttempts,
+  },
 })
 
 /** The rows for a query of restate-preflight, which names itself in its first line; undefined for any other SQL. */
