@@ -69,7 +69,13 @@ export { evaluateCheck } from './evaluate/evaluate.ts'
 export type { EvaluationInput, Judgement, Outcome, Reading } from './evaluate/outcome.ts'
 export { outsideOf } from './evaluate/outside.ts'
 export { fileThatCreated, messageWithPlace } from './evaluate/place.ts'
-export { isAboutServices, isWithoutNodes, noFabricAddress, whyServicesAreLeftOut } from './evaluate/scope.ts'
+export {
+  isAboutServices,
+  isAboutStep,
+  isWithoutNodes,
+  noFabricAddress,
+  whyServicesAreLeftOut,
+} from './evaluate/scope.ts'
 export { checkCostText, costOf, requestsOf, typicalSize } from './facts/cost.ts'
 export {
   deploymentFacts,
@@ -107,7 +113,7 @@ export { askedPauseMs } from './input/retry-after.ts'
 export { encodingOf } from './input/text-encoding.ts'
 export { clusterStateTable } from './lifecycle/cluster-states.ts'
 export { lifecycleFacts } from './lifecycle/cluster-view.ts'
-export { earlierSnapshotOf, withEarlierSnapshot } from './lifecycle/earlier-snapshot.ts'
+export { earlierSnapshotOf, lastReadFacts, withEarlierSnapshot } from './lifecycle/earlier-snapshot.ts'
 export { lifecycleOf } from './lifecycle/lifecycle-of.ts'
 export { nodeStateTable } from './lifecycle/node-states.ts'
 export { type ProvisionReview, reviewProvisioning } from './lifecycle/provision-review.ts'

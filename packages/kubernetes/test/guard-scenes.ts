@@ -31,6 +31,7 @@ export const scale = (from: number, to: number, annotations = {}): Change => ({
 
 export interface Scene extends Partial<Objects> {
   readonly change?: Change
+  readonly checks?: Guard['checks']
   readonly restate?: ClusterBuilder
   readonly approvals?: readonly PodEntry[]
   readonly settings?: Partial<GuardSettings>
@@ -48,7 +49,7 @@ export const guardIn = ({ restate = cluster(), ...scene }: Scene): Omit<Guard, '
     settings: { ...settings, ...scene.settings },
     openCluster: async () => source,
     askNode: async () => (replies.length > 1 ? replies.shift() : replies[0]) ?? { hasJoined: true },
-    checks: [],
+    checks: scene.checks ?? [],
     tool: { name: 'restate-preflight', version: '0.0.0' },
     clock: { now: () => clockMs, random: () => 0, sleep: async (ms: number) => void (clockMs += ms) },
   }

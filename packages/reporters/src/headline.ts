@@ -25,8 +25,11 @@ export const headlineOf = (report: Report): Headline => {
 /** The answer without the name of the cluster. */
 export const answerOf = (report: Report): string => clauseOf(report) ?? predicateOf(report)
 
-/** What a result does not cover, in sentences: an outage that does not count, and the parts that were not examined. */
-export const caveatsOf = (report: Report): string => {
+/** What a result does not cover, in sentences: an outage that does not count, the parts that were not examined, and custom checks. */
+export const caveatsOf = (report: Report): string =>
+  [gapsOf(report), ...(report.customChecks?.notes ?? [])].join(' ').trim()
+
+const gapsOf = (report: Report): string => {
   const { gate, cluster, findings, run } = report
   if (cluster.impact.problem === null) return notExaminedText(report)
   if (!gate.passed) return ''

@@ -34,6 +34,7 @@ export const planPretty = (original: PlanReport, options: ReporterOptions = {}):
             ? 'Nothing to do: there are no nodes.'
             : `Nothing to do: all nodes run ${to}.`,
       ),
+      sentences,
     ])
   return joinBlocks([
     [

@@ -153,7 +153,7 @@ const covers = (whole: FindingDraft, part: FindingDraft): boolean =>
 
 /** Whether the fact depends on user input, or exists only if something has happened. Without it, the check may be skipped. */
 const isGiven = (fact: string | undefined): boolean =>
-  [facts.earlierSnapshot, facts.history, facts.pods, facts.restarts, facts.memberReads].some(
+  [facts.earlierSnapshot, facts.history, facts.pods, facts.restarts, facts.memberReads, facts.step].some(
     ({ id }) => id === fact,
   )
 

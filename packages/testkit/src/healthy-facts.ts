@@ -95,6 +95,7 @@ export const healthyFacts = ({
     earlierSnapshot: [],
     history: [],
     outageLimits: [],
+    step: [],
     stuckLeaders: [],
     restarts: [],
     memberReads: ofCluster(memberReads({ nodes: ids.length })),

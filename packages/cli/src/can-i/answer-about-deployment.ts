@@ -11,7 +11,7 @@ import { canIDeploymentForCi, canIDeploymentPretty } from '@restate-preflight/re
 import { adminOptionsOf } from '../connect/admin-options.ts'
 import type { ClusterFlags } from '../flags/cluster-flags.ts'
 import { startRun } from '../running/command-run.ts'
-import { durationOf } from '../flags/flag-values.ts'
+import { durationOf, namesIn } from '../flags/flag-values.ts'
 import { gatewayOf } from '../connect/gateway.ts'
 import { ciFormatNames, finishForCi } from '../output/ci-outputs.ts'
 import { parseOutputs } from '../output/outputs.ts'
@@ -41,7 +41,7 @@ export const answerAboutDeployment = async (
   const copy = replayOn === undefined ? undefined : copyAt(replayOn, flags['extra-header'])
   const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
   const waitMs = durationOf('wait', flags.wait, '5m') ?? 0
-  const custom = question.step === 'register' ? await customChecksOf(loaded, settings) : null
+  const custom = await customChecksOf(loaded, settings)
   using run = startRun(flags, settings, { prepared: custom, timeoutMs: settings.timeoutMs + waitMs })
   await using cluster = await run.open()
   await using gateway = await gatewayOf(settings)
@@ -55,13 +55,17 @@ export const answerAboutDeployment = async (
   const report = await canIDeployment({
     tool,
     source: { live: true, collect },
-    question: { ...question, ...(custom && { checks: custom.checks, waivers: custom.waivers }) },
+    question: {
+      accept: namesIn(flags.accept),
+      ...question,
+      ...(custom && { checks: custom.checks, waivers: custom.waivers }),
+    },
     waitMs,
     signal: run.signal,
     clock: systemClock,
     onProgress: ({ because, leftMs }) => run.progress.blocked(because, leftMs),
   })
-  await finishForCi(run, report, {
+  await finishForCi(run, custom?.noted(report) ?? report, {
     outputs,
     exitCode: report.exitCode,
     pretty: (shown, style) => canIDeploymentPretty(shown, { ...style, verbose: flags.verbose }),

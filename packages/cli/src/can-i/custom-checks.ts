@@ -1,10 +1,10 @@
 import type { LoadedConfig, Settings } from '@restate-preflight/config'
-import type { PlannedCheck, PlannedCollector, Waiver } from '@restate-preflight/engine'
-import { builtinPlugins } from '../plugins/builtin-plugins.ts'
+import type { PlannedCollector, Waiver } from '@restate-preflight/engine'
+import { trackCustomChecks, type TrackedChecks } from '../plugins/custom-notes.ts'
+import { customChecksIn, isBuiltin } from '../plugins/custom-plugins.ts'
 import { prepare, waiversOf } from '../check/prepare.ts'
 
-export interface PreparedCustomChecks {
-  readonly checks: readonly PlannedCheck[]
+export interface PreparedCustomChecks extends TrackedChecks {
   readonly collectors: readonly PlannedCollector[]
   readonly waivers: readonly Waiver[]
 }
@@ -17,17 +17,18 @@ export const customChecksOf = async (
   loaded: LoadedConfig,
   settings: Settings,
 ): Promise<PreparedCustomChecks | null> => {
-  const isBuiltin = (name: unknown) => typeof name === 'string' && Object.hasOwn(builtinPlugins, name)
   if (settings.plugins.every(isBuiltin)) return null
-  const { plugins, plan, collectors } = await prepare(loaded, {
-    ...settings,
-    select: [],
-    skip: [],
-    advisory: [],
-  })
-  const custom = new Set(plugins.filter(({ name }) => !isBuiltin(name)).flatMap(({ checks }) => checks))
+  const prepared = await prepare(
+    loaded,
+    { ...settings, select: [], skip: [], advisory: [] },
+    { forStep: true },
+  )
+  const { plugins, collectors } = prepared
+  const { checks, noted } = trackCustomChecks(prepared)
+  const custom = new Set(customChecksIn(plugins))
   return {
-    checks: plan.planned.filter(({ check }) => custom.has(check)),
+    checks: checks.filter(({ check }) => custom.has(check)),
+    noted,
     collectors,
     waivers: (await waiversOf(loaded, settings, plugins))?.waivers ?? [],
   }

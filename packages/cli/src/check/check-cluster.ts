@@ -8,6 +8,7 @@ import {
   runChecks,
   type WaiverSet,
 } from '@restate-preflight/engine'
+import { withCustomNotes } from '../plugins/custom-notes.ts'
 import type { Recorder } from '../history/recorder.ts'
 import { type Judging, judgingOf } from './judging.ts'
 import { throughKnownNodes } from '../connect/known-nodes.ts'
@@ -55,7 +56,7 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
     })
   const read = reached ?? opened
   const source = recorder?.comparing(read) ?? read
-  const result = await runChecks({
+  const { report, recording } = await runChecks({
     ...judgingOf(settings, prepared, waivers, tool),
     policy: input.policy ?? settings,
     source: earlier === undefined ? source : comparedWith(source, earlier),
@@ -69,6 +70,7 @@ export const checkCluster = async (input: CheckClusterInput): Promise<RunResult>
     onPause: input.onPause,
   })
   progress?.done()
+  const result = { report: withCustomNotes(report, prepared, settings), recording }
   if (recorder === undefined || !shouldRecord()) return result
   return { ...result, report: await recorder.record(result) }
 }

@@ -19,6 +19,7 @@ import {
 } from '@restate-preflight/config'
 import { checkIds } from '../help/check-page.ts'
 import { builtinPlugins } from '../plugins/builtin-plugins.ts'
+import { enforcing } from '../plugins/custom-plugins.ts'
 import { withBaseline } from '../compat/files.ts'
 import { translatePlugin } from '../compat/plugins.ts'
 import { readSourceText } from '../connect/source.ts'
@@ -40,10 +41,15 @@ export const prepare = async (
   settings: Settings,
   {
     all = false,
+    forStep = all,
     read = [],
-  }: { readonly all?: boolean; readonly read?: readonly FactDefinition<unknown>[] } = {},
+  }: {
+    readonly all?: boolean
+    readonly forStep?: boolean
+    readonly read?: readonly FactDefinition<unknown>[]
+  } = {},
 ): Promise<Prepared> => {
-  const { select, skip, advisory, counted, checks, costly } = settings
+  const { skip, counted, checks, costly } = settings
   const plugins = await loadPlugins(settings.plugins, pluginHost(settings))
   await validateChecks(
     loaded,
@@ -51,6 +57,8 @@ export const prepare = async (
     plugins.flatMap((plugin) => collectorsOf(plugin.checks)),
   )
   const collectors = planCollectors(plugins, settings.collectors)
+  const { select, advisory } =
+    loaded.config.enforceCustomChecks === true && !forStep ? enforcing(settings, plugins) : settings
   try {
     const plan = planChecks(plugins, {
       select,
@@ -60,6 +68,7 @@ export const prepare = async (
       settings: checks,
       costly: costly || all,
       onRequest: all,
+      forStep,
       read,
     })
     return { plugins, collectors, plan }
@@ -75,7 +84,11 @@ export const prepare = async (
  * @throws PreflightError RP1002 to RP1004, RP1101 to RP1108.
  */
 export const prepareForRestart = (loaded: LoadedConfig, settings: Settings): Promise<Prepared> =>
-  prepare(loaded, { ...settings, select: [], skip: [], advisory: ['services'], counted: [], costly: true })
+  prepare(
+    loaded,
+    { ...settings, select: [], skip: [], advisory: ['services'], counted: [], costly: true },
+    { forStep: true },
+  )
 
 /** Where plugins are loaded from: the CLI itself, or the project of the configuration. */
 export const pluginHost = ({ pluginDirectory, importDirectories = [] }: Settings): PluginHost => ({

@@ -15,6 +15,7 @@ import { kubernetesOf } from '../connect/gateway.ts'
 import { ciFormatNames, finishForCi } from '../output/ci-outputs.ts'
 import { parseOutputs } from '../output/outputs.ts'
 import { prepareForRestart } from '../check/prepare.ts'
+import { trackCustomChecks } from '../plugins/custom-notes.ts'
 import { withNodes } from '../connect/with-nodes.ts'
 
 export default class CanI extends PreflightCommand {
@@ -128,10 +129,11 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
       const { requireKubeNode } = await import('@restate-preflight/kubernetes')
       await requireKubeNode(api, namespace, kubeNode, signal)
     }
+    const { checks, noted } = trackCustomChecks(prepared)
     const { report, snapshot } = await canI({
       tool: this.tool,
       source,
-      checks: prepared.plan.planned,
+      checks,
       step,
       nodes: { names, zone: flags.zone, kubeNode },
       to,
@@ -145,7 +147,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
       onAnswer: ({ because }, leftMs) => progress.blocked(because, leftMs),
     })
     const { canIForCi, canIPretty } = await import('@restate-preflight/reporters')
-    await finishForCi(run, report, {
+    await finishForCi(run, noted(report), {
       outputs,
       exitCode: report.exitCode,
       pretty: canIPretty,

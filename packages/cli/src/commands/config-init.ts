@@ -19,6 +19,8 @@ defaultCluster: local
 
 # Custom checks: npm packages or paths.
 # plugins: [./my-checks.ts]
+# Also run them in pre-deploy and maintenance. For services, "can-i register" refuses new violations.
+enforceCustomChecks: true
 
 # Lowest severity that fails a check: low, medium, high or critical.
 failOn: high

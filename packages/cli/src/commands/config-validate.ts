@@ -24,7 +24,7 @@ export default class ConfigValidate extends PreflightCommand {
       }),
     )
     const settings = this.settingsFrom(loaded, flags)
-    const { plugins, plan } = await prepare(loaded, settings)
+    const { plugins, plan } = await prepare(loaded, settings, { forStep: true })
     const waivers = await waiversOf(loaded, settings, plugins)
     const { planned, left } = plan
     const checks = planned.length + left.length

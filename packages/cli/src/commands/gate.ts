@@ -30,6 +30,7 @@ import {
 import { durationOf } from '../flags/flag-values.ts'
 import { splitAtDashes } from '../flags/dashes.ts'
 import type { RunOptions } from '../gate/run-command.ts'
+import { withCustomNotes } from '../plugins/custom-notes.ts'
 import { parseOutputs } from '../output/outputs.ts'
 import { prepare, waiversOf, wantedOf, type Prepared } from '../check/prepare.ts'
 import { onSameCluster } from '../advice/same-cluster.ts'
@@ -114,7 +115,7 @@ export default class Gate extends PreflightCommand {
     const report =
       saved === null
         ? await this.check(loaded, settings, { flags, prepared, policy, waitMs })
-        : gateAgain(saved, policy, {
+        : gateAgain(withCustomNotes(saved, prepared, settings), policy, {
             nowMs: systemClock.now(),
             wanted: expectedIn(saved, wantedOf(prepared), { named: settings.select, config: loaded.config }),
           })

@@ -11,6 +11,7 @@ import {
 import { canIConfigureForCi, canIConfigurePretty } from '@restate-preflight/reporters'
 import { type CommandRun, type RunFlags, startRun } from '../running/command-run.ts'
 import { ciFormatNames, finishForCi } from '../output/ci-outputs.ts'
+import { isBuiltin } from '../plugins/custom-plugins.ts'
 import { parseOutputs } from '../output/outputs.ts'
 import { examineConfiguration } from './examine.ts'
 import { type Configuration, readConfigurations } from './read-configuration.ts'
@@ -62,12 +63,17 @@ export const answerAboutConfiguration = async (
     signal: run.signal,
     clock: systemClock,
   })
-  await finishForCi(run, report, {
-    outputs,
-    exitCode: report.exitCode,
-    pretty: (shown, style) => canIConfigurePretty(shown, { ...style, verbose: flags.verbose === true }),
-    ci: canIConfigureForCi,
-  })
+  const custom = settings.plugins.every(isBuiltin) ? [] : ['Custom checks do not run in can-i configure.']
+  await finishForCi(
+    run,
+    { ...report, notes: [...report.notes, ...custom] },
+    {
+      outputs,
+      exitCode: report.exitCode,
+      pretty: (shown, style) => canIConfigurePretty(shown, { ...style, verbose: flags.verbose === true }),
+      ci: canIConfigureForCi,
+    },
+  )
 }
 
 /**

@@ -19,6 +19,7 @@ export const refusalLines = (
   return [
     `✗ ${headlineOf(report).answer}`,
     `  ${resultText(report)}`,
+    ...(report.customChecks?.notes ?? []).map((note) => `  ${note}`),
     `  ${program === undefined ? '' : `Not run: ${program}. `}To see what to do, run: ${check}`,
   ].map(printable)
 }

@@ -6,6 +6,8 @@ import { startRun } from '../running/command-run.ts'
 import { durationOf, namesIn } from '../flags/flag-values.ts'
 import { configFlags, connectionFlags, outputFlags, repeatable } from '../flags/flags.ts'
 import { parseOutputs } from '../output/outputs.ts'
+import type { Prepared } from '../check/prepare.ts'
+import { trackCustomChecks } from '../plugins/custom-notes.ts'
 import { type RunPlanInput, runPlan } from './run-plan.ts'
 
 /** The flags of all plans. */
@@ -47,13 +49,18 @@ const maxRunMs = dayMs
 export const planCommand = async (
   flags: InferredFlags<typeof planFlags>,
   to: string | undefined,
-  { settings, prepared, tool }: Pick<RunPlanInput, 'prepared' | 'tool'> & { readonly settings: Settings },
+  {
+    settings,
+    prepared,
+    tool,
+  }: Pick<RunPlanInput, 'tool'> & { readonly prepared: Prepared; readonly settings: Settings },
 ): Promise<void> => {
   const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
   const timeoutMs = flags.run === undefined ? settings.timeoutMs : maxRunMs
   using run = startRun(flags, settings, { prepared, timeoutMs })
+  const { checks, noted } = trackCustomChecks(prepared)
   const { report, snapshot } = await runPlan(run, {
-    prepared,
+    checks,
     tool,
     to,
     command: flags.run,
@@ -63,5 +70,5 @@ export const planCommand = async (
     stateFile: flags.state,
   })
   const { planPretty } = await import('@restate-preflight/reporters')
-  run.finish(report, { outputs, exitCode: report.exitCode, pretty: planPretty, snapshot })
+  run.finish(noted(report), { outputs, exitCode: report.exitCode, pretty: planPretty, snapshot })
 }

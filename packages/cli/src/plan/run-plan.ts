@@ -12,6 +12,7 @@ import { shellWord } from '@restate-preflight/core/host'
 import {
   abortCause,
   exitCodes,
+  type PlannedCheck,
   type PlannedNode,
   type PlanReport,
   planRestart,
@@ -23,12 +24,11 @@ import {
 import { printable } from '@restate-preflight/reporters/formats'
 import type { CommandRun } from '../running/command-run.ts'
 import { runCommand } from '../gate/run-command.ts'
-import type { Prepared } from '../check/prepare.ts'
 import { openState, removeState, saveState } from './state-file.ts'
 
 export interface RunPlanInput {
   /** The checks that can forbid a restart. */
-  readonly prepared: Prepared
+  readonly checks: readonly PlannedCheck[]
   readonly tool: PlanReport['tool']
   /** The new version; undefined for a restart. */
   readonly to: string | undefined
@@ -49,11 +49,10 @@ export const runPlan = async (
   run: CommandRun,
   input: RunPlanInput,
 ): Promise<{ readonly report: PlanReport; readonly snapshot: Snapshot }> => {
-  const { prepared, tool, to, command, waitMs, downtimeMs, accepted, stateFile } = input
+  const { checks, tool, to, command, waitMs, downtimeMs, accepted, stateFile } = input
   if (command !== undefined) refuseWithoutNode(command)
   await using source = await run.open()
   const { signal, progress } = run
-  const checks = prepared.plan.planned
   const { report: plan, snapshot } = await planRestart({
     tool,
     source,

@@ -222,6 +222,7 @@ const config = settings<Config>({
   defaultCluster: text,
   plugins: z.array(plugin),
   builtinPlugins: z.boolean(),
+  enforceCustomChecks: z.boolean(),
   profiles: tableSchema(profile),
   checks: tableSchema(check),
   outages: tableSchema(outage),

@@ -94,8 +94,8 @@ export interface CheckContext<
    */
   look<K extends keyof F>(fact: K, subject?: string): Fact<FactValue<F[K]>>
   /**
-   * The value in the earlier snapshot that the run compares with (`--since`), for the same subjects as in `facts`. Undefined if there is no
-   * earlier snapshot, or if the value could not be read then.
+   * The value in the last run that read the fact (`--record`), or in the snapshot of `--since`, for the same subjects as in `facts`. Undefined if
+   * there is none.
    */
   previous<K extends keyof F>(fact: K): FactValues<F, Per>[K] | undefined
 }
@@ -121,7 +121,9 @@ export interface FindingDetails {
   readonly severity?: Severity
   /** Affected targets, if they differ from the current target. */
   readonly targets?: readonly Target[]
-  /** Size of the problem, for comparison with an earlier run. Default 1. */
+  /** For a check with `facts.step`: whether waiting helps, so that the answer is "not now" instead of "no". Default false. */
+  readonly notNow?: boolean
+  /** Size of the problem. If it grows, `can-i register` refuses a finding that exists today. Default 1. */
   readonly magnitude?: number
   /**
    * The causes of this finding. Set it only if the evidence proves that the finding would disappear after all causes are fixed. If all of
@@ -144,6 +146,7 @@ export interface FindingDraft {
   readonly severity: Severity
   readonly targets: readonly Target[]
   readonly magnitude: number
+  readonly notNow?: true
   readonly evidence: readonly Evidence[]
   readonly follows: readonly Cause[]
   readonly causes?: readonly Outage[]

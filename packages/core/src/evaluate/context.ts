@@ -95,6 +95,7 @@ export const contextFor = (
     add(
       Object.freeze({
         ...{ ...draft, key, severity, targets, magnitude, evidence, follows },
+        ...(details.notNow === true && { notNow: true as const }),
         ...(causes && { causes }),
         ...(shows && { shows }),
         texts: { ...texts, fix: isList(fix) ? fix : [fix] },

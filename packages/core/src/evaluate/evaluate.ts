@@ -11,7 +11,7 @@ import { messageOf } from '../words/unknown-values.ts'
 import { contextFile, contextFor } from './context.ts'
 import type { EvaluationInput, Judgement, Outcome } from './outcome.ts'
 import { messageWithPlace } from './place.ts'
-import { outOfScope } from './scope.ts'
+import { isAboutStep, outOfScope } from './scope.ts'
 import { targetsOf } from './targets.ts'
 import { whyTooOld } from '../versions/too-old.ts'
 
@@ -116,7 +116,7 @@ const judge = (check: Check, target: Target, input: EvaluationInput): Outcome =>
     hasReturned = true
   }
   // Also if the check caught the exception that should end it.
-  if (verdict !== undefined) return withoutWhatWasNotAsked(verdict)
+  if (verdict !== undefined) return isAboutStep(check) ? verdict : withoutWhatWasNotAsked(verdict)
   return drafts.length === 0 ? pass : { kind: 'finding', drafts }
 }
 

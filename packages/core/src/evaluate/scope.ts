@@ -7,6 +7,10 @@ import { factOf, type Snapshot, valueOf } from '../snapshot/snapshot.ts'
 export const isAboutServices = (check: Check): boolean =>
   Object.values(check.facts).some(({ scope }) => scope === 'services')
 
+/** Whether a check judges the question of `can-i`, `plan` or the guard. */
+export const isAboutStep = (check: Check): boolean =>
+  Object.values(check.facts).some(({ id }) => id === facts.step.id)
+
 /** Whether a snapshot was read from the Admin API alone. */
 export const isWithoutNodes = ({ addresses, adminUrl }: Snapshot): boolean =>
   addresses.length === 0 && adminUrl !== undefined
@@ -16,6 +20,9 @@ export const noFabricAddress = 'no fabric address was given'
 
 /** Why a check is skipped: it is about a part of the cluster that the snapshot does not cover. Null if the check can run. */
 export const outOfScope = (check: Check, snapshot: Snapshot): string | null => {
+  // A skipped check would allow the step. Without a fact that it reads, it is unknown instead.
+  if (isAboutStep(check))
+    return valueOf(snapshot, facts.step) === undefined ? 'it only runs in can-i, plan and the guard' : null
   if (isWithoutNodes(snapshot)) return needsNodes(check) ? noFabricAddress : null
   return isAboutServices(check) ? whyServicesAreLeftOut(snapshot) : null
 }

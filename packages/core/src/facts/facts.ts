@@ -25,7 +25,6 @@ import {
   type NodeMetrics,
   type NodesConfiguration,
   type NodeSettings,
-  type OutageLimit,
   type PartitionTable,
   type Pods,
   type StoreHealth,
@@ -45,6 +44,7 @@ import {
   reads,
   tableBytes,
 } from './shared-reads.ts'
+import { givenFacts } from './given-facts.ts'
 import { memberReads } from './member-reads-fact.ts'
 
 /** The node that answered on a given address. */
@@ -390,10 +390,5 @@ export const facts = {
   restarts,
   memberReads,
   ...serviceFacts,
-  outageLimits: builtInFact<readonly OutageLimit[], 'cluster'>({
-    id: 'run.outage-limits',
-    per: 'cluster',
-    summary: 'when the calls of a handler are an outage, if the configuration sets it (outages)',
-    reads: [],
-  }),
+  ...givenFacts,
 } as const

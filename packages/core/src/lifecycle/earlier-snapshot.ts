@@ -66,8 +66,21 @@ const replacedBy = (
 /** Adds an earlier snapshot for comparison. */
 export const withEarlierSnapshot = (snapshot: Snapshot, earlier: Snapshot): Snapshot => {
   const fact = collectedAt(summaryOf(earlier), earlier.takenAt)
-  return { ...withFacts(snapshot, ofCluster(facts.earlierSnapshot, fact)), previous: earlier.facts }
+  return { ...withFacts(snapshot, ofCluster(facts.earlierSnapshot, fact)), previous: lastReadFacts(earlier) }
 }
+
+/** The facts of a snapshot. Where it has no value, that of the last run that read the fact. */
+export const lastReadFacts = ({ facts: own, previous = {} }: Snapshot): Snapshot['facts'] => ({
+  ...own,
+  ...Object.fromEntries(
+    Object.entries(previous).map(([id, bySubject]) => {
+      const unread = Object.entries(bySubject).filter(
+        ([subject, { status }]) => status === 'collected' && own[id]?.[subject]?.status !== 'collected',
+      )
+      return [id, { ...own[id], ...Object.fromEntries(unread) }]
+    }),
+  ),
+})
 
 /** Each read of a run is compared with the same earlier snapshot. */
 const summaryOf = derived(earlierSnapshotOf)

@@ -36,6 +36,8 @@ export interface ConfigFile {
   readonly plugins?: readonly string[]
   /** Whether to load the built-in plugins. Default true. */
   readonly builtinPlugins?: boolean
+  /** Whether `pre-deploy`, `maintenance` and the profiles that extend them run all custom checks. Those about services are advisory there, so that a fix can be deployed: `can-i register` refuses new violations. Default false. */
+  readonly enforceCustomChecks?: boolean
   /** Profiles by name. A profile with the name of a built-in profile replaces it. */
   readonly profiles?: { readonly [name: string]: ProfileConfig }
   /** Settings of checks by check ID: `off`, a severity, or an object. */

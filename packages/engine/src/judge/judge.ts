@@ -49,6 +49,7 @@ export const judgeSnapshot = (
     const { check, options, onRead } = planned
     const outside = outsideFor(check, snapshot)
     const judgements = evaluate(check, { snapshot, lifecycle, options, outside, onRead })
+    planned.onJudged?.(judgements)
     return { planned, judgements, durationMs: Math.round((performance.now() - started) * 10) / 10 }
   }
   // Each time limit costs a thread, so all checks share one. Only if it is exceeded, the checks run one by one to find the cause.

@@ -3,7 +3,7 @@ import { evaluateCheck, lifecycleOf } from '@restate-preflight/core/host'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import type { Waiver } from '../waive/waiver.ts'
-import { findingsOf } from './findings.ts'
+import { compareFindings, findingsOf } from './findings.ts'
 
 const waiver: Waiver = {
   id: 'w',
@@ -99,4 +99,20 @@ describe('findings of one check about one target', () => {
       ['dp_2', 'w'],
     ])
   })
+})
+
+it('puts a failure of the cluster before a house rule, unless the rule is more severe', () => {
+  const [finding = expect.unreachable()] = findingsFor([['a problem']])
+  const of = (check: string, severity: 'high' | 'critical') => ({
+    ...finding,
+    check,
+    fingerprint: check,
+    severity,
+  })
+  const all = [of('acme/owner', 'high'), of('health/node-alive', 'high'), of('zoo/open', 'critical')]
+  expect(all.toSorted(compareFindings).map(({ check }) => check)).toEqual([
+    'zoo/open',
+    'health/node-alive',
+    'acme/owner',
+  ])
 })

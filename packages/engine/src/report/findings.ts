@@ -195,6 +195,11 @@ const asGraveAsItsConsequences = (
   }
 }
 
-/** Sorts findings by severity, highest first, then by fingerprint, so that equal inputs give equal reports. */
+/** Sorts findings by severity, highest first, and failures of the cluster before house rules. Equal inputs give equal reports. */
 export const compareFindings = (a: Finding, b: Finding): number =>
-  compareSeverity(b.severity, a.severity) || compareText(a.fingerprint, b.fingerprint)
+  compareSeverity(b.severity, a.severity) ||
+  Number(isCustom(a)) - Number(isCustom(b)) ||
+  compareText(a.fingerprint, b.fingerprint)
+
+const isCustom = ({ check }: Finding): boolean =>
+  !/^(?:provisioning|health|consistency|services)\//.test(check)

@@ -63,6 +63,13 @@ export interface Report {
   }
   /** What was examined. Missing in reports of earlier versions. */
   readonly scope?: Scope | undefined
+  /** Missing without custom plugins. */
+  readonly customChecks?: {
+    /** The number of custom checks that have a result. */
+    readonly ran: number
+    /** In sentences: how many ran, which did not run or do not count, and how to change that. */
+    readonly notes: readonly string[]
+  }
   readonly cluster: ClusterReport
   readonly verdict: Verdict
   readonly grade: Grade

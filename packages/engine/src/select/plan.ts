@@ -9,7 +9,14 @@ import {
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
-import { compareSeverity, type EvaluationInput, neededFacts, pluginOf } from '@restate-preflight/core/host'
+import {
+  compareSeverity,
+  type EvaluationInput,
+  isAboutStep,
+  type Judgement,
+  neededFacts,
+  pluginOf,
+} from '@restate-preflight/core/host'
 import { matchesPattern } from './matches-pattern.ts'
 
 /** The settings of a check in the configuration. */
@@ -38,6 +45,8 @@ export interface Selection {
   readonly read?: readonly FactDefinition<unknown>[]
   /** Whether to include checks that run only on request, for example in a list of all checks. Default false. */
   readonly onRequest?: boolean
+  /** Whether to include the checks that declare `facts.step`. Default false. */
+  readonly forStep?: boolean
 }
 
 /** A check that will run, with its settings. */
@@ -48,6 +57,8 @@ export interface PlannedCheck {
   /** Whether its findings are shown without counting. */
   readonly advisory?: true
   readonly options: { readonly [name: string]: unknown }
+  /** Called after each evaluation of the check. */
+  readonly onJudged?: (judgements: readonly Judgement[]) => void
   /** Called for each fact that the check asks for. */
   readonly onRead?: EvaluationInput['onRead']
 }
@@ -81,7 +92,7 @@ export const planChecks = (plugins: readonly Plugin[], selection: Selection): Pl
   for (const check of checks) {
     const setting = selection.settings[check.id]
     const reason = reasonToLeave(check, selection, setting)
-    if (waitsForRequest(check, selection)) {
+    if (!isAboutStep(check) && waitsForRequest(check, selection)) {
       if (reason === null && canExplain(check))
         explaining.push({ ...plannedCheck(check, setting), required: false })
     } else if (reason !== null) left.push({ check, reason })
@@ -122,12 +133,13 @@ const plannedCheck = (check: Check, setting: CheckSetting | undefined): PlannedC
 
 const reasonToLeave = (
   check: Check,
-  { select, skip }: Selection,
+  { select, skip, forStep }: Selection,
   setting: CheckSetting | undefined,
 ): string | null => {
   if (matchesAny(skip, check)) return 'skipped by --skip or the profile'
   const named = select.includes(check.id)
   if (setting?.enabled === false && !named) return 'disabled in the configuration'
+  if (forStep !== true && isAboutStep(check)) return 'it only runs in can-i, plan and the guard'
   if (select.length > 0 && !matchesAny(select, check)) return 'not selected'
   return null
 }

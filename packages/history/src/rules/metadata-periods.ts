@@ -4,24 +4,19 @@
  */
 
 import type { Snapshot } from '@restate-preflight/core'
+import { lastReadFacts } from '@restate-preflight/core/host'
 import { comparedFacts, metadataEvents } from '@restate-preflight/engine'
 import type { Period } from './period.ts'
 
-/** The snapshot of the last run, with the last known values of the metadata that it did not read. */
-export interface LatestSnapshot extends Snapshot {
-  readonly unreadMetadata?: Snapshot['facts']
-}
-
 /** The changes since the last run, and the snapshot that the next run is compared with. A change during an outage shows once it is over. */
 export const followMetadata = (
-  latest: LatestSnapshot | null,
+  latest: Snapshot | null,
   snapshot: Snapshot,
   at: number,
-): { readonly periods: readonly Period[]; readonly next: LatestSnapshot } => {
+): { readonly periods: readonly Period[]; readonly next: Snapshot } => {
   if (latest === null || latest.takenAt > snapshot.takenAt) return { periods: [], next: snapshot }
-  const before = completed(latest)
-  const next = { ...snapshot, unreadMetadata: unreadIn(snapshot, before) }
-  const { events, routine } = metadataEvents(before, completed(next))
+  const next = { ...snapshot, previous: unreadIn(snapshot, lastReadFacts(latest)) }
+  const { events, routine } = metadataEvents(completed(latest), completed(next))
   const moment = { value: '', since: at, until: at, ended: at }
   const periods = events.map((event, index): Period => ({
     ...moment,
@@ -33,20 +28,20 @@ export const followMetadata = (
   return { periods, next }
 }
 
-const completed = ({ unreadMetadata = {}, ...snapshot }: LatestSnapshot): Snapshot => ({
-  ...snapshot,
-  facts: Object.fromEntries(
-    comparedFacts.map((id) => [id, { ...snapshot.facts[id], ...unreadMetadata[id] }]),
-  ),
-})
+const completed = (snapshot: Snapshot): Snapshot => {
+  const all = lastReadFacts(snapshot)
+  return { ...snapshot, facts: Object.fromEntries(comparedFacts.map((id) => [id, all[id] ?? {}])) }
+}
 
-const unreadIn = (snapshot: Snapshot, before: Snapshot): Snapshot['facts'] =>
+/** The last known values of what a run did not ask for, or could not read. Facts that start with `run.` only describe their own run. */
+const unreadIn = ({ facts }: Snapshot, known: Snapshot['facts']): Snapshot['facts'] =>
   Object.fromEntries(
-    comparedFacts.map((id) => {
-      const unread = Object.entries(before.facts[id] ?? {}).filter(
-        ([subject, { status }]) =>
-          status === 'collected' && snapshot.facts[id]?.[subject]?.status !== 'collected',
-      )
-      return [id, Object.fromEntries(unread)]
+    Object.entries(known).flatMap(([id, bySubject]) => {
+      const isListed = facts[id] !== undefined && !comparedFacts.includes(id)
+      const unread = Object.entries(bySubject).filter(([subject, { status }]) => {
+        const now = facts[id]?.[subject]
+        return status === 'collected' && (now === undefined ? !isListed : now.status === 'unavailable')
+      })
+      return unread.length === 0 || id.startsWith('run.') ? [] : [[id, Object.fromEntries(unread)]]
     }),
   )

@@ -10,6 +10,7 @@ import { signalExitCode } from '../../report/verdict.ts'
 import { everyRunReads } from '../../source.ts'
 import { exitCodeByAnswer } from '../nodes/build-can-i-report.ts'
 import { operatorNotes } from '../operator-notes.ts'
+import { checksOfStep } from '../step-checks.ts'
 import { checksOfRegistry } from './custom-checks.ts'
 import type { CanIDeploymentReport } from './deployment-report.ts'
 import { judgeRegister } from './judge-register.ts'
@@ -82,6 +83,7 @@ const requestFor = (question: DeploymentQuestion) =>
     facts.services,
     facts.subscriptions,
     facts.invocations,
+    ...neededFacts(checksOfStep(question.checks).map(({ check }) => check)),
     ...(question.step === 'register'
       ? [
           facts.outcomes,

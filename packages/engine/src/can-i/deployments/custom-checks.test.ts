@@ -109,3 +109,21 @@ it('is unknown if a check throws', () => {
   const check = { ...servicesPrivate(), run: () => JSON.parse('') as unknown }
   expect(judge(check, mail)).toMatchObject({ answer: 'unknown', blockers: [{ error: { code: 'RP7001' } }] })
 })
+
+it('quotes the finding of today, and refuses it only if its magnitude grows', () => {
+  const exposed = (hasMagnitude: boolean) =>
+    defineCheck({
+      id: 'acme/exposed',
+      should: 'no handler is public',
+      facts: { services: facts.services },
+      run({ facts: { services }, report }) {
+        for (const { name, handlers } of services)
+          report(`${name} exposes ${handlers.map((one) => one.name).join()}`, {
+            key: name,
+            magnitude: hasMagnitude ? handlers.length : 1,
+          })
+      },
+    })
+  expect(judge(exposed(false), cart()).notes).toContain('acme/exposed already reports: Cart exposes add.')
+  expect(judge(exposed(true), cart()).answer).toBe('no')
+})

@@ -7,14 +7,22 @@ import {
   type Severity,
   type Snapshot,
 } from '@restate-preflight/core'
-import { compareSeverity, type FindingText, lifecycleOf, renderMessage } from '@restate-preflight/core/host'
+import {
+  compareSeverity,
+  type FindingText,
+  isAboutStep,
+  lifecycleOf,
+  renderMessage,
+} from '@restate-preflight/core/host'
 import { draftsIn, type JudgedPlan, judgeSnapshot } from '../../judge/judge.ts'
 import { severityOf } from '../../report/judged-check.ts'
 import type { PlannedCheck } from '../../select/plan.ts'
 import { coverOf } from '../../waive/cover.ts'
 import type { Waiver } from '../../waive/waiver.ts'
 import { holdingIn } from '../../waive/waivers-in-use.ts'
+import type { StepResults } from '../step-checks.ts'
 import { registryWithout } from './registry-after.ts'
+import type { DeploymentRule } from './ruling.ts'
 
 export interface CustomChecks {
   /** Those that read the registry run on it as it would be afterwards. */
@@ -43,7 +51,9 @@ interface Found {
 export const checksOfRegistry = (checks: readonly PlannedCheck[] = []): readonly PlannedCheck[] =>
   checks.filter(
     ({ check }) =>
-      check.phase !== 'compared' && (reads(check, facts.services) || reads(check, facts.deployments)),
+      check.phase !== 'compared' &&
+      !isAboutStep(check) &&
+      (reads(check, facts.services) || reads(check, facts.deployments)),
   )
 
 const reads = (check: Check, { id }: { readonly id: string }): boolean =>
@@ -92,19 +102,25 @@ export const runCustomChecks = (
     notes: [
       ...open
         .filter((one) => (isOld(one) ? !foreign.has(identityOf(one)) : !counts(one)))
-        .map(
-          (one) =>
-            `${one.check} ${isOld(one) ? 'already reports' : `would report, as ${one.severity}`}: ${findingSummaryOf(one)}.`,
+        .map((one) =>
+          isOld(one)
+            ? `${one.check} already reports: ${findingSummaryOf(known.get(identityOf(one))?.[0] ?? one)}.`
+            : `${one.check} would report, as ${one.severity}: ${findingSummaryOf(one)}.`,
         ),
       ...left.map(
         ({ check }) => `${check.id} did not run: it reads deployments, and a manifest has no address.`,
       ),
-      ...outcomes.flatMap(({ check, outcome }) =>
-        outcome.kind === 'skipped' ? `${check.id} did not run: ${outcome.reason}.` : [],
-      ),
     ],
   }
 }
+
+/** The refusals of checks with `facts.step` that give this answer. */
+export const refusalsOfStep =
+  (
+    answer: StepResults['refusals'][number]['answer'],
+  ): DeploymentRule<{ readonly custom: StepResults }>['objections'] =>
+  ({ custom }) =>
+    custom.refusals.filter((one) => one.answer === answer)
 
 const foundIn = (judged: readonly JudgedPlan[], { nodes }: Snapshot): readonly Found[] =>
   draftsIn(judged).map(({ planned, draft }) => ({

@@ -47,6 +47,7 @@ export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): D
       ...limitNotes(situation),
       ...takenNotes(situation),
       ...situation.checks.notes,
+      ...situation.custom.notes,
       ...situation.services.flatMap((service) => contractNotes(service, situation.sdk)),
       ...(ruling.answer === 'yes' ? [...useNotes(situation), ...untypedNotes(situation)] : []),
       ...callerNotes(situation),

@@ -19,13 +19,17 @@ import {
 import { countOf, deploymentFacts } from '@restate-preflight/core/host'
 import type { Deployment, OpenCalls } from '@restate-preflight/core/model'
 import { callsThat, handlerNames, oldestOf, shortList } from './calls-text.ts'
+import { judgeStep, type StepResults } from '../step-checks.ts'
+import { type CustomChecks, refusalsOfStep } from './custom-checks.ts'
 import { errorsOf } from './register-situation.ts'
 import { applyAllRules, type DeploymentAnswer, type DeploymentRule, unreadObjection } from './ruling.ts'
 
-export interface RemovalQuestion {
+export interface RemovalQuestion extends CustomChecks {
   readonly step: 'remove-deployment'
   /** An ID, the beginning of one, or an address without secrets; null for all deployments that can be removed. */
   readonly deployment: string | null
+  /** The custom checks that are overridden, as `check:ID`. */
+  readonly accept?: readonly string[]
 }
 
 /** What needs a deployment. */
@@ -42,6 +46,7 @@ interface RemovalSituation {
   /** Undefined if the question is about all deployments, or if they could not be read. */
   readonly use: DeploymentUse | undefined
   readonly isFirstRead: boolean
+  readonly custom: StepResults
 }
 
 /** Nodes learn of a newer deployment within this time. */
@@ -62,9 +67,16 @@ export const judgeRemoval = (
   const useOf = usesIn(snapshot)
   const uses = earlier === undefined ? [useOf] : [useOf, usesIn(earlier)]
   const unused = (all ?? []).filter(({ id }) => uses.every((of) => isUnused(of(id))))
+  const services = [...new Set((named === undefined ? unused : [named]).flatMap((one) => one.services))]
+  const custom = judgeStep(question.checks, snapshot, {
+    kind: question.step,
+    nodes: [],
+    services,
+    version: null,
+  })
   const ruling = applyAllRules(
     removalRules,
-    { snapshot, use: named && useOf(named.id), isFirstRead: earlier === undefined },
+    { snapshot, custom, use: named && useOf(named.id), isFirstRead: earlier === undefined },
     named === undefined
       ? {
           rule: 'unused-listed',
@@ -76,11 +88,12 @@ export const judgeRemoval = (
           because: `no call needs ${named.id} (${named.address}), and its services have newer deployments`,
           steps: removeSteps([named], 'Remove it', named.id),
         },
+    question.accept,
   )
   return {
     ...ruling,
     deployment: { id: named?.id ?? null, address: named?.address ?? null },
-    notes: [],
+    notes: custom.notes,
     unused:
       question.deployment === null && ruling.answer === 'yes'
         ? unused.map(({ id, address, createdAt, services }) => ({ id, address, createdAt, services }))
@@ -246,7 +259,10 @@ const readOnce: Objections = (situation) =>
 const removalRules: readonly DeploymentRule<RemovalSituation>[] = [
   { name: 'registry-unread', answer: 'unknown', objections: registryUnread },
   { name: 'latest-deployment', answer: 'no', objections: isLatest },
+  { name: 'custom-check', answer: 'no', objections: refusalsOfStep('no') },
+  { name: 'custom-check-not-now', answer: 'not-now', objections: refusalsOfStep('not-now') },
   { name: 'calls-need-it', answer: 'not-now', objections: callsNeedIt },
   { name: 'calls-unread', answer: 'unknown', objections: callsUnread },
+  { name: 'custom-check-unknown', answer: 'unknown', objections: refusalsOfStep('unknown') },
   { name: 'read-once', answer: 'not-now', objections: readOnce },
 ]

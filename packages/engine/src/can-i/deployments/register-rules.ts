@@ -5,7 +5,7 @@ import type { OpenCalls } from '@restate-preflight/core/model'
 import type { BreakingChange } from './breaking-changes.ts'
 import { callsThat, handlerNames, shortList } from './calls-text.ts'
 import { handlerPairs } from './changes.ts'
-import { findingSummaryOf } from './custom-checks.ts'
+import { findingSummaryOf, refusalsOfStep } from './custom-checks.ts'
 import { notTheEarlierCode, undoesSeveralReleases } from './going-back.ts'
 import { changeIgnored, idTokenIgnored, rollbackHasNoEffect } from './no-effect.ts'
 import { codeChanged, codeUnknown, replayFails } from './pinned-code.ts'
@@ -218,11 +218,20 @@ export const registerRules: readonly DeploymentRule<RegisterSituation>[] = [
   { name: 'calls-killed', answer: 'no', objections: callsKilled },
   { name: 'setting-reset', answer: 'no', objections: settingReset },
   { name: 'change-ignored', answer: 'no', objections: changeIgnored },
-  { name: 'custom-check', answer: 'no', objections: brokenChecks },
+  {
+    name: 'custom-check',
+    answer: 'no',
+    objections: (one) => [...refusalsOfStep('no')(one), ...brokenChecks(one)],
+  },
+  { name: 'custom-check-not-now', answer: 'not-now', objections: refusalsOfStep('not-now') },
   { name: 'manifest-unread', answer: 'unknown', objections: manifestUnread },
   { name: 'code-unknown', answer: 'unknown', objections: codeUnknown },
   { name: 'calls-unread', answer: 'unknown', objections: usersUnread },
   { name: 'schema-not-compared', answer: 'unknown', objections: schemaNotCompared },
   { name: 'handler-may-be-needed', answer: 'unknown', objections: handlerMayBeNeeded },
-  { name: 'custom-check-unknown', answer: 'unknown', objections: unknownChecks },
+  {
+    name: 'custom-check-unknown',
+    answer: 'unknown',
+    objections: (one) => [...refusalsOfStep('unknown')(one), ...unknownChecks(one)],
+  },
 ]

@@ -12,6 +12,7 @@ import {
   type ServiceContract,
 } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
+import { judgeStep, type StepResults } from '../step-checks.ts'
 import { type BreakingChange, breakingChanges } from './breaking-changes.ts'
 import { handlerPairs, type Pair, pairsOf, signsOfOtherCode } from './changes.ts'
 import { type CheckResults, type CustomChecks, runCustomChecks } from './custom-checks.ts'
@@ -61,6 +62,7 @@ export interface RegisterSituation {
   readonly uses: ReadonlyMap<string, readonly Use[]>
   readonly usedWithinMs: number
   readonly checks: CheckResults
+  readonly custom: StepResults
 }
 
 export interface Known {
@@ -92,6 +94,10 @@ export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion
   const callerSdks = new Map(latest.map(({ name, deployment }) => [name, sdkOf(headers.get(deployment))]))
   const sdkHeader = manifest?.sdk ?? headers.get(services[0]?.before?.deployment ?? known?.id ?? '') ?? null
   const sdk = sdkOf(sdkHeader)
+  const after = isUnchanged
+    ? undefined
+    : registryAfter(snapshot, { manifest, services, id: known?.id, address: question.address })
+  const names = manifest?.services.map(({ name }) => name) ?? []
   return {
     snapshot,
     question,
@@ -120,14 +126,13 @@ export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion
     ),
     uses: usesIn(snapshot, usedWithinMs),
     usedWithinMs,
-    checks: runCustomChecks(
-      question,
-      snapshot,
-      isUnchanged
-        ? undefined
-        : registryAfter(snapshot, { manifest, services, id: known?.id, address: question.address }),
-      new Set(services.map(({ name }) => name)),
-    ),
+    custom: judgeStep(question.checks, after ?? snapshot, {
+      kind: 'register',
+      nodes: [],
+      services: names,
+      version: null,
+    }),
+    checks: runCustomChecks(question, snapshot, after, new Set(services.map(({ name }) => name))),
   }
 }
 

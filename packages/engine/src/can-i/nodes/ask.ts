@@ -9,6 +9,8 @@ import type { TimedRead, ReadRequest } from '../../drive/timeline.ts'
 import type { PlannedCheck } from '../../select/plan.ts'
 import { silentNodes } from '../../run/sightings.ts'
 import { everyRunReads } from '../../source.ts'
+import { checksOfStep } from '../step-checks.ts'
+import { judgeNodeStep } from './custom-checks.ts'
 import { type ClusterReading, guarding, guardsAmong } from './danger.ts'
 import type { Judged, Question } from './question.ts'
 import { applyRules, type Ruling } from './rules.ts'
@@ -20,7 +22,7 @@ import { withMemberReads } from '../../collect/member-reads.ts'
 export interface AskInput extends Pick<DriveInput, 'source' | 'signal' | 'clock'>, Pick<Question, 'to'> {
   /** The step that is asked about, if it is known before the first read. Default: an upgrade if `to` is set. */
   readonly step?: Question['step']
-  /** Only checks with a `keepNodesRunning` message run. One such finding forbids every stop. */
+  /** Only checks with `facts.step` or a `keepNodesRunning` message run. */
   readonly checks: readonly PlannedCheck[]
   /** Finds the nodes in the first snapshot with a nodes configuration. */
   readonly questionFor: (snapshot: Snapshot) => Question
@@ -104,6 +106,7 @@ const asking =
     const situation = situationOf({
       ...reading,
       question,
+      custom: judgeNodeStep(input.checks, read.snapshot, question),
       earlier: now.isLive ? kept.earlier.map((own) => ({ ...own, agoMs: read.endedMs - own.endedMs })) : null,
       startedMs: kept.startedMs,
       hasWaited: input.waitMs > 0 && (!now.isLive || now.nowMs >= kept.untilMs),
@@ -137,7 +140,7 @@ const deadlineOf = ({ last, untilMs }: Kept): number | undefined => last && unti
 
 /** The facts that the rules depend on. `silent` are nodes that did not answer just now, and are not asked again. */
 const requestFor = (checks: readonly PlannedCheck[], silent?: ReadonlySet<string>): ReadRequest => {
-  const ofGuards = neededFacts(guardsAmong(checks).map(({ check }) => check))
+  const ofGuards = neededFacts([...guardsAmong(checks), ...checksOfStep(checks)].map(({ check }) => check))
   return fullRequest(
     [
       ...everyRunReads,

@@ -1,4 +1,4 @@
-import { type Command, nodeKey, preflight } from '@restate-preflight/core'
+import { type Action, type Command, nodeKey, preflight } from '@restate-preflight/core'
 import { formatDuration } from '@restate-preflight/core/host'
 import type { NodesConfiguration } from '@restate-preflight/core/model'
 import type { CanIReport, Step } from './can-i-report.ts'
@@ -60,6 +60,12 @@ export interface Judged extends Pick<
   /** Set if another read after this many milliseconds may give a better answer, even without `--wait`. */
   readonly recheckMs?: number | undefined
 }
+
+/** How to override a refusal, if that is possible. */
+export const stepToAccept = ({ consequences }: Judged, { accepted = [] }: Question): readonly Action[] =>
+  consequences === undefined
+    ? []
+    : [{ text: `To go ahead anyway, add --accept ${[...new Set([...accepted, ...consequences])].join()}` }]
 
 /** An answer without details. */
 export const noDetails = {

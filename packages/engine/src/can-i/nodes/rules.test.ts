@@ -212,6 +212,18 @@ const table: readonly Row[] = [
   ['connection-broken', 'not-now', parted(), stop(2)],
   ['node-out-of-reach', 'unknown', clusterBuilder().down('N3', 'RP6006'), stop(1)],
   ['repository-needed', 'unknown', withDestination('s3:#1', onlyReplica()), stop(2)],
+  [
+    'custom-check',
+    'no',
+    clusterBuilder(),
+    stop(1),
+    {
+      custom: {
+        refusals: [{ answer: 'no', consequence: 'check:a/b', reason: 'never', details: [], steps: [] }],
+        notes: [],
+      },
+    },
+  ],
   ['snapshots-missing', 'no', withDestination(null, clusterBuilder({ nodes: 4 })), remove(4)],
   ['node-still-used', 'no', clusterBuilder({ nodes: 4 }), remove(4)],
   ['replicas-unread', 'unknown', withSpare().lose(facts.epoch, '1'), remove(4)],

@@ -1,8 +1,9 @@
 import { actionsFor } from '@restate-preflight/core/host'
 import { judgeHangingCalls } from './calls.ts'
+import { customCheckRefuses } from './custom-checks.ts'
 import { nodeDisputed } from './disputed.ts'
 import { isPauseAccepted, pauseAccepted } from './pause.ts'
-import { type Judged, noDetails } from './question.ts'
+import { type Judged, noDetails, stepToAccept } from './question.ts'
 import { largestOutOfReach, nodeHidden, nodeOutOfReach } from './reach.ts'
 import * as removal from './removal.ts'
 import type { Modelled, NodeSituation } from './situation.ts'
@@ -37,15 +38,16 @@ export const applyRules = (situation: NodeSituation): Ruling => {
     }
     const stopsNodes = judged.answer === 'yes' && !('unread' in situation) && !situation.areDown
     const unread = stopsNodes ? unreadText(situation.snapshot) : null
-    const all = [...new Set([...accepted, ...(consequences ?? [])])].join()
     return {
       ...judged,
       rule: name,
-      notes: [...overridden, ...judged.notes, ...(unread === null ? [] : [unread])],
-      nextSteps: [
-        ...judged.nextSteps,
-        ...(consequences ? [{ text: `To go ahead anyway, add --accept ${all}` }] : []),
+      notes: [
+        ...overridden,
+        ...judged.notes,
+        ...(situation.custom?.notes ?? []),
+        ...(unread === null ? [] : [unread]),
       ],
+      nextSteps: [...judged.nextSteps, ...stepToAccept(judged, situation.question)],
     }
   }
   throw new Error('the last rule of can-i always applies')
@@ -123,6 +125,8 @@ export const rules: readonly NodeRule<NodeSituation>[] = [
       { name: 'repository-needed', judge: stopping.repositoryNeeded },
       { name: 'member-slow', judge: memberSlow },
     ]),
+    // Before the steps of a removal, which would begin what the check forbids.
+    { name: 'custom-check', judge: customCheckRefuses },
     { name: 'snapshots-missing', judge: removal.snapshotsMissing },
     { name: 'node-still-used', judge: removal.nodeStillUsed },
     { name: 'replicas-unread', judge: removal.replicasUnread },

@@ -12,6 +12,7 @@ import {
   without,
 } from '@restate-preflight/core'
 import { beforeStep, disputesIn, partsOf, isDown } from '@restate-preflight/core/host'
+import type { StepResults } from '../step-checks.ts'
 import type { ClusterReading } from './danger.ts'
 import type { Question } from './question.ts'
 import { componentsForRemoval } from './removal-components.ts'
@@ -19,6 +20,8 @@ import { componentsForRemoval } from './removal-components.ts'
 /** A question about the latest read. */
 export interface Asking extends ClusterReading {
   readonly question: Question
+  /** What custom checks have against the step. */
+  readonly custom?: StepResults | undefined
   /** The reads just before, oldest first; null for a recording, which has only one. */
   readonly earlier: readonly EarlierReading[] | null
   /** When the first of these reads began, in milliseconds since the epoch. */

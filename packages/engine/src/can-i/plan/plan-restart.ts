@@ -4,7 +4,8 @@ import { reportSchemaVersion } from '../../report/report.ts'
 import { exitCodes } from '../../report/verdict.ts'
 import { type Asked, askCluster, type AskInput } from '../nodes/ask.ts'
 import type { PlanReport } from './plan-report.ts'
-import type { Question } from '../nodes/question.ts'
+import { customCheckRefuses, judgeNodeStep } from '../nodes/custom-checks.ts'
+import { type Judged, type Question, stepToAccept } from '../nodes/question.ts'
 import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
 import { migrationTooLong } from '../nodes/upgrade/migration.ts'
 import { changeNotes, upgradeNotes } from '../nodes/upgrade/notes.ts'
@@ -28,11 +29,11 @@ export const planRestart = async (
     waitMs: 0,
     questionFor: (snapshot) => planQuestion(nodesLeft(snapshot, input.to)[0], input),
   })
-  return { report: buildPlanReport(asked, input.tool), snapshot: asked.situation.snapshot }
+  return { report: buildPlanReport(asked, input), snapshot: asked.situation.snapshot }
 }
 
 /** `asked` is the answer for the first node. */
-const buildPlanReport = (asked: Asked, tool: PlanReport['tool']): PlanReport => {
+const buildPlanReport = (asked: Asked, { tool, checks }: PlanInput): PlanReport => {
   const { situation, answer, because, nextSteps } = asked
   const { question, danger, snapshot } = situation
   const { to } = question
@@ -48,13 +49,14 @@ const buildPlanReport = (asked: Asked, tool: PlanReport['tool']): PlanReport => 
   }
   if ('unread' in situation)
     return { ...base, stoppedBy: because, nextSteps, exitCode: exitCodes.inconclusive }
-  const refusal = versionUnsupported(situation) ?? migrationTooLong(situation)
+  const refusal =
+    versionUnsupported(situation) ?? migrationTooLong(situation) ?? forbiddenNode(checks, situation)
   if (refusal !== null)
     return {
       ...base,
       stoppedBy: refusal.because,
       notes: refusal.blockers.slice(1).map(({ reason }) => `Also, ${reason}.`),
-      nextSteps: refusal.nextSteps,
+      nextSteps: [...refusal.nextSteps, ...stepToAccept(refusal, question)],
       exitCode: exitCodes.unsafe,
     }
   const nodes = nodesLeft(snapshot, to)
@@ -68,6 +70,17 @@ const buildPlanReport = (asked: Asked, tool: PlanReport['tool']): PlanReport => 
     nextSteps: [...nextSteps, ...(danger === null ? waysToRun(question, snapshot) : [])],
     exitCode: exitCodes.passed,
   }
+}
+
+/** A custom check that forbids a later node would stop the plan halfway. */
+const forbiddenNode = (
+  checks: PlanInput['checks'],
+  { snapshot, question }: Asked['situation'],
+): Judged | null => {
+  const refusals = nodesLeft(snapshot, question.to)
+    .flatMap((node) => judgeNodeStep(checks, snapshot, planQuestion(node, question))?.refusals ?? [])
+    .filter(({ answer, consequence }) => answer === 'no' && question.accepted?.includes(consequence) !== true)
+  return customCheckRefuses({ custom: { refusals, notes: [] }, question })
 }
 
 const nodesLeft = (snapshot: Snapshot, to: string | undefined): readonly PlannedNode[] => {

@@ -1,0 +1,151 @@
+import type { Settings } from '@restate-preflight/config'
+import { agree, type Check, counted, list } from '@restate-preflight/core'
+import {
+  compareSeverity,
+  isAboutStep,
+  isCounted,
+  type Judgement,
+  pluginOf,
+} from '@restate-preflight/core/host'
+import type { PlannedCheck, Report } from '@restate-preflight/engine'
+import type { Prepared } from '../check/prepare.ts'
+import { customChecksIn, isGateProfile } from './custom-plugins.ts'
+
+/** Adds to the report of `check` or `gate` which custom checks ran and count. Without custom plugins, it stays as it is. */
+export const withCustomNotes = (report: Report, prepared: Prepared, settings: Settings): Report => {
+  const all = customChecksIn(prepared.plugins)
+  if (all.length === 0) return report
+  const ran = report.checks.filter(
+    ({ id, targets }) => targets.judged > 0 && all.some((one) => one.id === id),
+  ).length
+  const notes = notesAbout(all, ran, (check) => {
+    const planned = prepared.plan.planned.find((one) => one.check === check)
+    return planned === undefined
+      ? whyNotPlanned(check, prepared, settings)
+      : whyNotCounted(planned, report, settings)
+  })
+  return { ...report, customChecks: { ran, notes } }
+}
+
+/** The checks for a question of `can-i` or `plan`, and a function that adds to the answer which custom ones have run. */
+export interface TrackedChecks {
+  readonly checks: readonly PlannedCheck[]
+  readonly noted: <Answer extends { readonly notes: readonly string[] }>(answer: Answer) => Answer
+}
+
+export const trackCustomChecks = ({ plugins, plan }: Prepared): TrackedChecks => {
+  const all = customChecksIn(plugins)
+  const results = new Map<Check, readonly Judgement[]>()
+  const hasRun = (check: Check): boolean =>
+    results.get(check)?.some(({ outcome }) => outcome.kind === 'pass' || outcome.kind === 'finding') === true
+  const gapOf = (check: Check): Gap | null => {
+    if (plan.left.some((one) => one.check === check)) return disabled(check)
+    const outcome = results.get(check)?.[0]?.outcome
+    if (outcome === undefined)
+      return {
+        what: 'did not run for this question',
+        advice: () => 'To forbid any step, a check must declare `facts.step`.',
+      }
+    if (hasRun(check)) return null
+    return { what: outcome.kind === 'skipped' ? `did not run: ${outcome.reason}` : 'had no result' }
+  }
+  return {
+    checks: plan.planned.map((planned) =>
+      all.includes(planned.check)
+        ? { ...planned, onJudged: (judgements) => void results.set(planned.check, judgements) }
+        : planned,
+    ),
+    noted: (answer) =>
+      all.length === 0
+        ? answer
+        : {
+            ...answer,
+            notes: [notesAbout(all, all.filter(hasRun).length, gapOf).join(' '), ...answer.notes],
+          },
+  }
+}
+
+/** Why a check has no say in a result. */
+interface Gap {
+  /** A predicate that fits one check and several. */
+  readonly what: string
+  /** `them` is the pronoun for the checks. */
+  readonly advice?: (them: string) => string
+}
+
+const notesAbout = (
+  all: readonly Check[],
+  ran: number,
+  gapOf: (check: Check) => Gap | null,
+): readonly string[] => {
+  const gaps = all.flatMap((check) => {
+    const gap = gapOf(check)
+    return gap === null ? [] : { ...gap, id: check.id }
+  })
+  const groups = Map.groupBy(gaps, ({ id, what }) => `${pluginOf(id)} ${what}`)
+  return [
+    `${ran === all.length ? '' : `${ran} of `}${counted(all.length, 'custom check')} ran.`,
+    ...[...groups.values()].flatMap((group) =>
+      group.slice(0, 1).map(({ id, what, advice }) => {
+        const names =
+          group.length > 2 ? `${group.length} checks of ${pluginOf(id)}` : list(group.map((one) => one.id))
+        return `${names} ${what}. ${advice?.(agree(group.length, 'it', 'them')) ?? ''}`.trim()
+      }),
+    ),
+  ]
+}
+
+const whyNotPlanned = (check: Check, { plan }: Prepared, settings: Settings): Gap => {
+  if (settings.checks[check.id]?.enabled === false) return disabled(check)
+  if (isAboutStep(check)) return { what: 'can only run in can-i, plan and the guard' }
+  const where = (key: 'select' | 'skip'): string =>
+    /^(?:flag|env)/.test(settings.origins[key]) ? `\`--${key}\`` : `\`profiles.${settings.profile}.${key}\``
+  const reason = plan.left.find((one) => one.check === check)?.reason
+  if (reason === undefined)
+    return {
+      what: 'can only run on request',
+      advice: (them) => `To run ${them}, name ${them} in ${where('select')}.`,
+    }
+  if (reason !== 'not selected') return { what: `did not run because of ${where('skip')}` }
+  return {
+    what: 'did not run',
+    advice: (them) =>
+      isGateProfile(settings)
+        ? `To run ${them}, set \`enforceCustomChecks: true\`.`
+        : `To run ${them}, add \`${pluginOf(check.id)}\` to ${where('select')}.`,
+  }
+}
+
+const whyNotCounted = (
+  { check: { id, phase }, advisory }: PlannedCheck,
+  { checks, findings }: Report,
+  { profile, failOn, advisory: listed }: Settings,
+): Gap | null => {
+  const result = checks.find((one) => one.id === id)
+  if (result === undefined)
+    return {
+      what:
+        phase === 'compared' ? 'can only run with `--record` or `--since`' : 'did not run for this report',
+    }
+  if (result.targets.judged === 0)
+    return { what: result.outcome === 'skipped' ? `did not run: ${result.reason}` : 'had no result' }
+  if (advisory)
+    return {
+      what: 'cannot fail this gate, so that a fix can be deployed',
+      advice: () =>
+        `To count a check, ${listed.join() === 'services' ? `set \`checks: { ${id}: { required: true } }\`` : `change \`profiles.${profile}.advisory\``}.`,
+    }
+  const own = findings.filter((one) => one.check === id && isCounted(one))
+  if (
+    own.length === 0 ||
+    failOn === 'never' ||
+    own.some(({ severity }) => compareSeverity(severity, failOn) >= 0)
+  )
+    return null
+  return {
+    what: `stayed below \`failOn: ${failOn}\``,
+    advice: () => `To raise a severity, set \`checks: { ${id}: ${failOn} }\`.`,
+  }
+}
+
+const disabled = ({ id }: Check): Gap => ({ what: `did not run because of \`checks: { ${id}: off }\`` })
