@@ -30,6 +30,12 @@ export interface ActionRun {
 /** What steps have left behind that need not run again. */
 export type Done = ReadonlyMap<string, ReadonlyMap<string, string>>
 
+/** The workspace and the variables that the steps of a job share. */
+export interface Job {
+  readonly cwd: string
+  readonly env: Readonly<Record<string, string>>
+}
+
 export const repository = fileURLToPath(new URL('../..', import.meta.url))
 
 export const readAction = async (): Promise<Action> =>
@@ -47,7 +53,13 @@ export const runAction = async (
     done = new Map(),
     actionPath = repository,
     runnerTemp,
-  }: { readonly done?: Done; readonly actionPath?: string; readonly runnerTemp?: string } = {},
+    job,
+  }: {
+    readonly done?: Done
+    readonly actionPath?: string
+    readonly runnerTemp?: string
+    readonly job?: Job
+  } = {},
 ): Promise<ActionRun> => {
   const inputs = new Map(
     Object.entries(declared).map(([name, input]) => [name, given[name] ?? input.default]),
@@ -74,7 +86,7 @@ export const runAction = async (
     await writeFile(path('GITHUB_OUTPUT'), '')
     await writeFile(path('GITHUB_STEP_SUMMARY'), '')
     const ended = await execa('bash', ['--noprofile', '--norc', '-eo', 'pipefail', path('script')], {
-      cwd: workspace,
+      cwd: job?.cwd ?? workspace,
       reject: false,
       all: true,
       timeout: 600_000,
@@ -83,6 +95,7 @@ export const runAction = async (
         PATH: process.env['PATH'] ?? '',
         HOME: process.env['HOME'] ?? '',
         ...registryAccess(),
+        ...job?.env,
         CI: 'true',
         GITHUB_ACTIONS: 'true',
         RUNNER_TEMP: runnerTemp ?? temporary,

@@ -165,7 +165,11 @@ describe('plugin new', () => {
     const source = join(workshop, 'published')
     await done(workshop, binary(), 'plugin', 'new', '@acme/preflight-storage', '--dir', source)
     await symlink(join(plugin, 'node_modules'), join(source, 'node_modules'))
+    // It exports a fact, whose type the declarations must be able to name.
+    await copyFile(join(root, 'docs/examples/house-rules.ts'), join(source, 'src/house-rules.ts'))
+    await copyFile(join(root, 'docs/examples/house-rules.test.ts'), join(source, 'src/house-rules.test.ts'))
     await done(source, 'npm', 'run', 'build')
+    await done(source, 'npm', 'test')
     const packed = await done(source, 'npm', 'pack', '--ignore-scripts', '--pack-destination', workshop)
     const consumer = inject('installation')
     await done(consumer, 'npm', 'install', '--no-save', join(workshop, packed.trim()))
@@ -174,6 +178,23 @@ describe('plugin new', () => {
     await writeFile(config, yaml)
     const report = await judged(binary(), 'storage', config)
     expect(report.gate.exitCode).toBe(1)
+    expect(
+      await run(
+        consumer,
+        binary(),
+        'gate',
+        'pre-deploy',
+        '-s',
+        cluster.addresses.join(),
+        '--config',
+        config,
+        '--',
+        'true',
+      ),
+    ).toEqual({
+      exitCode: 1,
+      text: expect.stringMatching(/3 of 5 workers are registered[^]*1 custom check ran/),
+    })
     expect(findingOf(report, 'storage/enough-workers').summary).toBe('Only 3 of 5 workers are registered')
     expect(await done(consumer, binary(), 'explain', 'storage/enough-workers', '--config', config)).toContain(
       'What it checks',

@@ -1,2 +1,3 @@
 plugins:
   - ./src/plugin.ts
+enforceCustomChecks: true

@@ -15,6 +15,8 @@ start:
 preflight:
   stage: gate
   image: node:24
+  before_script: &install-plugins
+    - if [ -f package-lock.json ]; then npm ci; fi
   script:
     - npx --yes --package ./restate-preflight-0.1.2.tgz restate-preflight can-i register "$SERVICE_URL" -o pretty -o json=answer.json
   artifacts:
@@ -43,6 +45,7 @@ verify:
 remove:
   stage: remove
   image: node:24
+  before_script: *install-plugins
   script:
     - |
       for id in $(node -p 'require("./verify.json").previous.join(" ")'); do

@@ -7,6 +7,8 @@ preflight:
   image: node:24
   variables:
     RESTATE_PREFLIGHT_ADDRESS: http://restate.internal:5122
+  before_script:
+    - if [ -f package-lock.json ]; then npm ci; fi # installs your plugins
   script:
     - npx --yes --package ./restate-preflight-0.1.2.tgz restate-preflight check pre-deploy -o pretty -o json=report.json -o junit=preflight.xml
   artifacts:

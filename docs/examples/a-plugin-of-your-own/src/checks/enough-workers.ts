@@ -3,6 +3,7 @@ import { defineCheck, facts } from 'restate-preflight'
 export const enoughWorkers = defineCheck({
   id: 'acme/enough-workers',
   should: 'enough workers are registered',
+  severity: 'high',
   facts: { configuration: facts.nodesConfiguration },
   options: { minimum: 3 },
   run({ facts, options, report }) {
