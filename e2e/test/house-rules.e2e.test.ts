@@ -213,7 +213,7 @@ it('compares a fact with the last run that read it', async () => {
   const check = (what: string) => run(config, 'check', what, '--record', '--history', 'history.db')
   expect(await check('own')).toMatch(/^exit 0: /)
   await developer.register(await cron('kill'))
-  for (const profile of ['pre-deploy', 'maintenance'])
+  for (const profile of ['pre-deploy', 'services'])
     expect(await check(profile)).toContain('0 of 1 custom check ran')
   expect(await check('own')).toMatch(/^exit 1: .*grew by 1/)
 })
@@ -257,17 +257,21 @@ it('shows a rule every setting of the Admin API, before and after a registration
   expect(after[0]).toMatchObject(asAuthorsRead(await developer.admin('GET', '/services/Full')) as object)
 })
 
+const renamed: Readonly<Record<string, string>> = {
+  public: 'isPublic',
+  state_preload_policy: 'preloadedKeys',
+}
+
 /** The fields of the Admin API with the names of the model, except those that are not settings. */
 const asAuthorsRead = (raw: unknown): unknown => {
   if (Array.isArray(raw)) return raw.map(asAuthorsRead)
   if (typeof raw !== 'object' || raw === null) return raw === 'Kill' ? 'kill' : raw
+  if ('Partial' in raw) return raw.Partial
   return Object.fromEntries(
     Object.entries(raw)
       .filter(([name]) => !/^(?:ty$|deployment_id$|info$|input_|output_)/.test(name))
       .map(([name, value]) => [
-        name === 'public'
-          ? 'isPublic'
-          : name.replaceAll(/_(.)/g, (_, letter: string) => letter.toUpperCase()),
+        renamed[name] ?? name.replaceAll(/_(.)/g, (_, letter: string) => letter.toUpperCase()),
         asAuthorsRead(value),
       ]),
   )

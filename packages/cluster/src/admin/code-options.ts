@@ -5,6 +5,7 @@ export interface RawOptions {
   readonly metadata?: unknown
   readonly documentation?: Optional<string>
   readonly enable_lazy_state?: Optional<boolean>
+  readonly state_preload_policy?: Optional<'All' | { readonly Partial: readonly string[] }>
   readonly retry_policy?: {
     readonly initial_interval?: Optional<string>
     readonly exponentiation_factor?: Optional<number>
@@ -25,6 +26,7 @@ type Optional<T> = T | null | undefined
 export const codeOptionsOf = ({
   documentation,
   enable_lazy_state,
+  state_preload_policy: preload,
   retry_policy: raw,
 }: RawOptions): CodeOptions => {
   const policy = onlySet({
@@ -37,6 +39,7 @@ export const codeOptionsOf = ({
   return onlySet({
     documentation,
     enableLazyState: enable_lazy_state,
+    preloadedKeys: preload === 'All' ? null : preload?.Partial,
     retryPolicy: Object.keys(policy).length === 0 ? null : policy,
   })
 }

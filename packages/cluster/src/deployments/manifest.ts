@@ -94,6 +94,7 @@ const options = z.object({
   // An invalid value is left to the list of refusals, which explains it.
   documentation: z.catch(z.nullish(z.string()), null),
   enableLazyState: z.catch(z.nullish(z.boolean()), null),
+  eagerStateKeysWhitelist: z.catch(z.nullish(z.array(z.string())), null),
   retryPolicyInitialInterval: z.catch(ms, null),
   retryPolicyMaxInterval: z.catch(ms, null),
   retryPolicyExponentiationFactor: z.catch(ms, null),
@@ -166,6 +167,8 @@ const codeOptionsIn = (own: z.infer<typeof options>): CodeOptions => {
   return codeOptionsOf({
     documentation: own.documentation,
     enable_lazy_state: own.enableLazyState,
+    state_preload_policy:
+      own.enableLazyState === true ? { Partial: own.eagerStateKeysWhitelist ?? [] } : null,
     retry_policy: {
       initial_interval: duration(own.retryPolicyInitialInterval),
       exponentiation_factor: own.retryPolicyExponentiationFactor,

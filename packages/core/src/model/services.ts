@@ -56,6 +56,8 @@ export interface CodeOptions {
   readonly documentation?: string
   /** Whether state is read on demand, instead of being sent with each attempt. */
   readonly enableLazyState?: boolean
+  /** With lazy state, the keys that are still sent with each attempt. Missing before Restate 1.8. */
+  readonly preloadedKeys?: readonly string[]
   /** A handler only has the properties that it overrides. */
   readonly retryPolicy?: RetryPolicy
 }

@@ -98,7 +98,7 @@ export const judgeRemoval = (
       question.deployment === null && ruling.answer === 'yes'
         ? unused.map(({ id, address, createdAt, services }) => ({ id, address, createdAt, services }))
         : null,
-    recheckMs: ruling.rule === 'read-once' ? recheckMs : undefined,
+    recheckMs: ruling.blockers.some(({ rule }) => rule === 'read-once') ? recheckMs : undefined,
   }
 }
 

@@ -116,7 +116,17 @@ const handlerTimes = {
 } as const
 
 const handlerOf = (contract: HandlerContract): Handler => {
-  const { name, kind, isPublic, metadata, documentation, enableLazyState, retryPolicy, times } = contract
+  const {
+    name,
+    kind,
+    isPublic,
+    metadata,
+    documentation,
+    enableLazyState,
+    preloadedKeys,
+    retryPolicy,
+    times,
+  } = contract
   return {
     name,
     kind,
@@ -124,6 +134,7 @@ const handlerOf = (contract: HandlerContract): Handler => {
     ...(metadata && { metadata }),
     ...(documentation !== undefined && { documentation }),
     ...(enableLazyState !== undefined && { enableLazyState }),
+    ...(preloadedKeys && { preloadedKeys }),
     ...(retryPolicy && { retryPolicy: asRestateShows(retryPolicy) }),
     ...Object.fromEntries(
       Object.entries(handlerTimes).flatMap(([field, setting]) => {

@@ -88,6 +88,7 @@ const rawSettings = ({ retryPolicy, ...own }: Service | Service['handlers'][numb
   metadata: own.metadata,
   documentation: own.documentation,
   enable_lazy_state: own.enableLazyState,
+  state_preload_policy: own.preloadedKeys && { Partial: own.preloadedKeys },
   idempotency_retention: own.idempotencyRetention,
   journal_retention: own.journalRetention,
   inactivity_timeout: own.inactivityTimeout,
