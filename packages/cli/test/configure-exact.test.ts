@@ -170,6 +170,11 @@ describe('systemd', () => {
       { a: '["b"]', b: '$X"c', c: 'de' },
       { 'r.env': 'RESTATE_A=["b"]\nRESTATE_B = "$X\\"" \'c\'\nRESTATE_C=d\\\ne' },
     ],
+    [
+      'a space without quotes',
+      { 'r.service': '[Service]\nEnvironment=RESTATE_A=4 GiB' },
+      /:2: systemd ends the value/,
+    ],
     ['an open quote', { 'r.service': '[Service]\nEnvironment="RESTATE_A=b' }, /quote is not closed/],
     ['a named drop-in', { ...unit, 'o.conf': dropIn }, { a: 'file', b: '2' }, env],
     [

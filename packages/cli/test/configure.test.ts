@@ -1,9 +1,11 @@
+import { Readable } from 'node:stream'
 import { type Settings, settingTable } from '@restate-preflight/config'
 import { describe, expect, it } from 'vitest'
 import { subjectOf } from '../src/can-i/subject.ts'
 import { namesNodes } from '../src/configure/answer-about-configuration.ts'
 import { settingsAmong, variablesIn } from '../src/configure/env-settings.ts'
 import { examineConfiguration } from '../src/configure/examine.ts'
+import { readConfigurations } from '../src/configure/read-configuration.ts'
 import { isName, withoutValues } from '../src/configure/secrets.ts'
 import { commandWords, dumpCommand } from '../src/configure/server-command.ts'
 import { refusalIn } from '../src/configure/server-program.ts'
@@ -210,5 +212,30 @@ describe('the arguments of can-i configure', () => {
     ['upgrade n1', { server: 'a' }, '--server is only for can-i configure'],
   ])('"%s" with %j are refused', (line, flags, message) => {
     expect(() => subjectOf(line.split(' '), flags, true)).toThrow(message)
+  })
+})
+
+describe('the image of a file', () => {
+  const piped = (text: string) => readConfigurations('-', [], { input: Readable.from([Buffer.from(text)]) })
+  const compose = (image: string) => `name: shop\nservices:\n  restate:\n    image: ${image}`
+
+  it.for([
+    [compose('restatedev/restate:1.6.2'), true],
+    ['kind: RestateCluster\nspec:\n  compute:\n    image: restatedev/restate:1.6.2', true],
+    ['replicaCount: 1\nenv: []\nimage:\n  tag: 1.6.2', true],
+    [compose('restatedev/restate:1.8'), false],
+    [compose('restatedev/restate:latest'), false],
+    [compose('shop/runtime:4.1'), false],
+  ] as const)('is named if it has another version than the server: %j', async ([text, differs]) => {
+    const { notes } = await examineConfiguration((await piped(text))[0]!, server)
+    const note =
+      "(stdin):4 runs Restate 1.6.2, but this answer is for 1.8.1. To test 1.6.2, ask again with --server 'docker run restatedev/restate:1.6.2'"
+    expect(notes.filter((one) => one.includes('--server'))).toEqual(differs ? [note] : [])
+  })
+
+  it('may be missing from the output of Compose because of a profile', async () => {
+    await expect(piped('name: shop\nservices:\n  db:\n    image: postgres')).rejects.toMatchObject({
+      actions: [{ text: expect.stringContaining('--profile') }],
+    })
   })
 })

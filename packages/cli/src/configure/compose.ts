@@ -42,9 +42,17 @@ export const composeLaunches = async (
   const servers = serversIn(project.documents)
   if (written.length === 1 && /^(?:docker-)?compose\.ya?ml$/.test(basename(file)))
     await refuseOverride(project)
-  if (servers.length === 0) throw needsCompose({ file }, 'no service has the image or the name "restate"')
+  if (servers.length === 0)
+    throw notUnderstood(
+      { file },
+      'no service has the image or the name "restate"',
+      isResolved ? addProfile : composeFix,
+    )
   return servers.map((service) => launchOf(service, project))
 }
+
+const addProfile =
+  'If that service has `profiles`, select one of them: `docker compose --profile NAME config`.'
 
 interface Project {
   readonly file: string
@@ -148,6 +156,7 @@ const launchOf = (service: Service, project: Project): Launch => {
   return {
     ...flags,
     variables,
+    image: each(parts, 'image').at(-1),
     mounted: (path) => mountedAt(posix.resolve('/', folder, path), parts, project),
     ...(fix !== undefined && { fix }),
   }

@@ -16,9 +16,10 @@ export const examineConfiguration = async (
   configuration: Configuration,
   server: Server,
 ): Promise<Examination> => {
-  const { toml, invalid, notes, fix } = configuration
+  const { toml, invalid, fix } = configuration
   // The first run is alone, because it may download the program.
   const version = await server.version()
+  const notes = [...imageNotes(configuration, version), ...configuration.notes]
   const refused = (problems: readonly SettingProblem[], ...more: readonly string[]): Examination => ({
     version,
     problems,
@@ -79,6 +80,17 @@ export const examineConfiguration = async (
     ],
     applied: first.kind === 'refusal' ? null : appliedIn(values),
   }
+}
+
+/** Versions differ in the keys that they read. A tag such as `1.8` stands for each of its patch versions. */
+const imageNotes = ({ image }: Configuration, version: string): readonly string[] => {
+  const [name, tag] =
+    /^(?:[\w.:/-]+\/)?restate(?:-server)?:v?(\d+\.\d+(?:\.\d+)?)[\w.-]*/.exec(image?.text ?? '') ?? []
+  if (image === undefined || tag === undefined || `${version.replace(/-.*/, '')}.`.startsWith(`${tag}.`))
+    return []
+  return [
+    `${image.file}:${image.line} runs Restate ${tag}, but this answer is for ${version}. To test ${tag}, ask again with --server 'docker run ${name}'`,
+  ]
 }
 
 /** If the server rejects a stand-in, that shows nothing about the real value. */

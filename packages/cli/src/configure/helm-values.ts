@@ -39,8 +39,11 @@ export const helmLaunch = (documents: readonly Located[]): Launch => {
       RESTATE_ROCKSDB_TOTAL_MEMORY_SIZE: byDefault('3Gi'),
     }),
   })
+  const tag = [at(values, 'image', 'tag'), at(values, 'version')].find((one) => one?.text)
+  const repository = at(values, 'image', 'repository')?.text ?? 'restatedev/restate'
   return {
     ...containerLaunch(values, { before }),
+    image: tag && { ...tag, text: `${repository}:${tag.text}` },
     replicas: at(values, 'replicaCount'),
     notes: hasEnv ? [] : [`${file} has no env, so the defaults of Restate's chart were assumed.`],
     mounted: () => undefined,

@@ -81,6 +81,7 @@ const operatorLaunch = (cluster: Located): Launch => {
   })
   return {
     ...containerLaunch(compute, { before }),
+    image: at(compute, 'image'),
     replicas: at(compute, 'replicas'),
     mounted: (path) => (path === configPath ? config : undefined),
   }
@@ -121,6 +122,7 @@ const workloadLaunch = (workload: Located, container: Located, objects: readonly
   const before = itemsOf(at(container, 'envFrom')).flatMap((source) => variablesFrom(source, entriesOf))
   return {
     ...containerLaunch(container, { before, referred }),
+    image: at(container, 'image'),
     replicas: at(workload, 'spec', 'replicas'),
     mounted: (path) => mountedAt(path, container, itemsOf(at(podOf(workload), 'volumes')), entriesOf),
     fix: addManifest,

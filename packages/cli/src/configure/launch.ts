@@ -11,6 +11,8 @@ export interface Launch {
   readonly switches?: readonly string[]
   /** How many servers start with these settings. */
   readonly replicas?: Located | undefined
+  /** The image of its container. */
+  readonly image?: Located | undefined
   readonly notes?: readonly string[]
   /** Where the file is that the server sees at a path; undefined if that is not known. Default: next to the file that names it. */
   readonly mounted?: (path: string) => TomlSource | undefined

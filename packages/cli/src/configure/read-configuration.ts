@@ -10,7 +10,7 @@ import { byId, isEmptyTable } from './setting.ts'
 import { bytesOf, limits, pipedBytes, stdin, textOf } from './settings-file.ts'
 
 /** What the user has written for one server, without the settings that a later one overrides. */
-export interface Configuration extends Toml, Pick<Launch, 'switches' | 'replicas' | 'fix'> {
+export interface Configuration extends Toml, Pick<Launch, 'switches' | 'replicas' | 'image' | 'fix'> {
   /** The variables of all programs. */
   readonly environment?: ReadonlyMap<string, string | undefined>
   readonly notes: readonly string[]
@@ -57,7 +57,7 @@ const configurationOf = (
   const all = [...keys, ...variables.settings].map((setting) =>
     accept.includes(setting.key) ? setting : { ...setting, key: shownKey(setting) },
   )
-  const { switches = [], replicas, fix } = launches.find(({ mounted }) => mounted !== undefined) ?? {}
+  const { switches = [], replicas, image, fix } = launches.find(({ mounted }) => mounted !== undefined) ?? {}
   const excess = all[limits.values]
   if (excess !== undefined) throw pastLimit(excess.file, limits, limits.values, 'settings')
   const last = byId(all)
@@ -75,6 +75,7 @@ const configurationOf = (
     invalid,
     switches,
     replicas,
+    image,
     ...(fix !== undefined && { fix }),
     environment: new Map(environment.map(({ key, text }) => [key, text])),
     notes: [

@@ -13,7 +13,7 @@ export const systemdLaunch = (sources: readonly Source[], file: string): Launch 
     return own.slice(own.findLastIndex(({ value }) => value === '') + 1)
   }
   const inUnit = named('Environment').flatMap((one) =>
-    wordsIn(one).flatMap((word) => ifValid(assignment(word, one))),
+    assignmentsIn(one).flatMap((word) => ifValid(assignment(word, one))),
   )
   const files = named('EnvironmentFile').map(environmentFile)
   const notes = files.flatMap((one) => one.notes ?? [])
@@ -92,6 +92,18 @@ const ifValid = (variable: Variable): readonly Variable[] => {
   if (/^[a-z_]\w*$/i.test(variable.key) && variable.text !== undefined) return [variable]
   if (!/RESTATE_/i.test(variable.key)) return []
   throw notUnderstood(variable, 'systemd ignores this assignment', 'Write NAME=VALUE, without `export`.')
+}
+
+/** systemd drops the words that are not assignments, so the rest of a value with a space would be lost. */
+const assignmentsIn = (directive: Directive): readonly string[] => {
+  const words = wordsIn(directive)
+  if (words.some((word, index) => !word.includes('=') && /^RESTATE_\w+=/.test(words[index - 1] ?? '')))
+    throw notUnderstood(
+      directive,
+      'systemd ends the value at the space, and ignores the rest',
+      'Put the whole assignment in quotes: Environment="NAME=A B".',
+    )
+  return words
 }
 
 const wordsIn = (directive: Directive): readonly string[] => {
