@@ -179,3 +179,10 @@ describe('help and version', () => {
     expect(stdout).toMatch(/\d+\.\d+\.\d+/)
   })
 })
+
+it('begins the help with examples, and keeps flags out of usage lines', async () => {
+  expect((await preflight(['--help'])).stdout).toMatch(/^(?:.+\n)+\nEXAMPLES\n(?: {2}\$ .+\n){3}\n/)
+  expect((await preflight(['verify', '--help'])).stdout).toContain(
+    'verify [DEPLOYMENT] [FLAGS] [-- COMMAND]\n',
+  )
+})

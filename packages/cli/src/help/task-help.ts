@@ -1,13 +1,37 @@
 import type { Command } from '@oclif/core/command'
-import { Help } from '@oclif/core/help'
+import { CommandHelp, Help } from '@oclif/core/help'
 import { capitalized } from '@restate-preflight/core/host'
 import { type QuestionHelp, questionIn, questions } from './questions.ts'
-import { commandGroups, firstTasks } from './tasks.ts'
+import { commandGroups, firstExamples, firstTasks } from './tasks.ts'
 
 const exitCodes = 'can-i changes nothing. Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.'
 
+/** What the commands take after `--`. */
+const trailing: Readonly<Record<string, string>> = { gate: '-- COMMAND', verify: '[-- COMMAND]' }
+
+/** oclif would repeat every flag in the usage line. */
+class ShortUsage extends CommandHelp {
+  protected override defaultUsage(): string {
+    const { id, args, flags, strict } = this.command
+    const shown = Object.values(flags).filter(({ hidden }) => hidden !== true)
+    return [
+      id,
+      ...Object.values(args).flatMap((arg) =>
+        arg.hidden === true ? [] : this.arg({ ...arg, name: arg.name + (strict === false ? '...' : '') }),
+      ),
+      ...shown.filter(({ required }) => required).map(labelOf),
+      shown.length === 0 ? [] : '[FLAGS]',
+      trailing[id] ?? [],
+    ]
+      .flat()
+      .join(' ')
+  }
+}
+
 /** The help of oclif, with the commands grouped by task and a page for each question of `can-i`. */
 export class TaskHelp extends Help {
+  protected override CommandHelpClass: typeof CommandHelp = ShortUsage
+
   /** The screen of the bare command. */
   showWelcome(): void {
     const { bin } = this.config
@@ -42,7 +66,9 @@ export class TaskHelp extends Help {
       this.config.findCommand(name)?.summary ??
       `${capitalized(this.config.findTopic(name)?.description ?? '')}.`
     this.print(
-      this.formatRoot(),
+      this.wrap(String(this.config.pjson['description'])),
+      this.section('EXAMPLES', firstExamples.map((words) => `$ ${bin} ${words}`).join('\n')),
+      this.section('USAGE', `$ ${bin} COMMAND [FLAGS]`),
       ...Object.entries(commandGroups).map(([task, names]) =>
         this.list(
           task,

@@ -9,6 +9,13 @@ export const firstTasks = [
   ['How do I get a dashboard and alerts?', 'serve'],
 ] as const
 
+/** The examples at the top of `--help`: a check, a gate in a pipeline, and an audit. */
+export const firstExamples = [
+  'check --address n1:5122',
+  'gate -- ./deploy.sh',
+  'check audit -o html=audit.html',
+] as const
+
 type FirstWord<Name> = Name extends `${infer Topic} ${string}` ? Topic : Name
 
 /** The commands and topics by task. A command can serve several tasks. */
