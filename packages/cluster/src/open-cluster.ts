@@ -10,6 +10,7 @@ import { withIngressCounts } from './collect/ingress-counts.ts'
 import { planFor } from './collect/plan.ts'
 import { sleep } from './collect/signals.ts'
 import { readerOf, type MetadataReader } from './metadata/metadata-reader.ts'
+import { withAdviceForNewerServer } from './newer-server.ts'
 import type { ClusterOptions, CollectOptions } from './options.ts'
 import { foundBy } from './passage.ts'
 import { createProber } from './probes/probes.ts'
@@ -112,7 +113,7 @@ export const openCluster = (options: ClusterOptions): Cluster => {
   }
 
   return {
-    collect: collectOnce,
+    collect: async (asked) => withAdviceForNewerServer(await collectOnce(asked)),
     discover: async ({ nearest = false, signal }) => {
       // Each call adds a listener, which is not a leak.
       setMaxListeners(0, signal)

@@ -1,0 +1,53 @@
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { expect, it, onTestFinished } from 'vitest'
+import { preflight } from '../src/preflight.ts'
+
+/** An Admin API that refuses each query. */
+const serve = async (version: string, status: number): Promise<string> => {
+  const deployment = {
+    id: 'dp_1',
+    uri: 'http://cart:9080/',
+    created_at: '2026-01-01T00:00:00Z',
+    services: [],
+  }
+  const body = {
+    version,
+    max_admin_api_version: 4,
+    deployments: [deployment],
+    services: [],
+    subscriptions: [],
+  }
+  const server = createServer(({ url }, response) => {
+    const isQuery = url === '/query'
+    response
+      .writeHead(isQuery ? status : 200)
+      .end(JSON.stringify(isQuery ? { message: 'No field named pinned_deployment_id' } : body))
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => server.close().closeAllConnections())
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+}
+
+it.for([
+  ['check --settle 0s', '9.0.0', 500],
+  ['check --settle 0s', '9.0.0', 400],
+  ['calls', '9.0.0', 400],
+  ['verify --for 1s', '9.0.0', 400],
+  ['calls', '1.8.1', 400],
+] as const)(
+  '%s advises an upgrade only for an unknown version: %s, HTTP %i',
+  async ([line, version, status]) => {
+    const { exitCode, stdout, stderr } = await preflight([
+      ...line.split(' '),
+      '--admin-url',
+      await serve(version, status),
+    ])
+    const shown = `${stdout} ${stderr}`.replaceAll(/\s+/g, ' ')
+    expect(exitCode, shown).toBe(3)
+    expect(shown.includes(`Upgrade restate-preflight. The cluster runs Restate ${version}`), shown).toBe(
+      version === '9.0.0',
+    )
+  },
+)

@@ -1,0 +1,36 @@
+import { type Fact, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { isBefore, releases } from '@restate-preflight/core/helpers'
+import { actionsFor, withFacts } from '@restate-preflight/core/host'
+
+/** The errors that a changed table or format causes: a query that fails or is refused, and a value or reply that cannot be decoded. */
+const codes = new Set(['RP4021', 'RP2422', 'RP5001', 'RP5002'])
+
+/** If Restate is newer than all known versions, the errors that this can explain advise an upgrade first. */
+export const withAdviceForNewerServer = (snapshot: Snapshot): Snapshot => {
+  const known = releases.at(-1)?.version ?? ''
+  const version = [
+    valueOf(snapshot, facts.adminApi)?.version,
+    ...(valueOf(snapshot, facts.nodesConfiguration)?.nodes.map(({ binaryVersion }) => binaryVersion) ?? []),
+  ].find((one) => one != null && isBefore(known, one))
+  if (version === undefined) return snapshot
+  const upgrade = {
+    text: `Upgrade restate-preflight. The cluster runs Restate ${version}, and this release only knows versions up to ${known}.`,
+  }
+  const advised = (fact: Fact<unknown>): Fact<unknown> => {
+    if (fact.status !== 'unavailable' || !codes.has(fact.error.code) || fact.error.actions !== undefined)
+      return fact
+    // If the Admin API has answered, its port is right.
+    const isMisleading = fact.error.code === 'RP2422' && valueOf(snapshot, facts.adminApi) !== undefined
+    return {
+      ...fact,
+      error: { ...fact.error, actions: [upgrade, ...(isMisleading ? [] : actionsFor(fact.error))] },
+    }
+  }
+  return withFacts(
+    snapshot,
+    mapValues(snapshot.facts, (bySubject) => mapValues(bySubject, advised)),
+  )
+}
+
+const mapValues = <T>(all: Readonly<Record<string, T>>, change: (value: T) => T): Record<string, T> =>
+  Object.fromEntries(Object.entries(all).map(([key, value]) => [key, change(value)]))
