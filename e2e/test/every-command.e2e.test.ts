@@ -185,6 +185,12 @@ describe('a service on one node', () => {
     await run(`replay ${(await cart({ add, hold: holding('charge') })).uri} ${at}`, 1, /reserve/)
   })
 
+  it('lists the IDs of the calls of one handler, and no others', async () => {
+    const id = await developer.send('Cart/add', { delay: '1h' })
+    await run(`calls Cart/add --ids ${at}`, 0, new RegExp(`^${id} (?!.*inv_)`))
+    await run(`calls Cart/hold --ids ${at}`, 0, new RegExp(`^(?!${id})inv_\\w+ (?!.*inv_)`))
+  })
+
   it('fails its verification after a broken release', async () => {
     const broken = await developer.register(
       await cart({ hold, add: () => Promise.reject(new TerminalError('no price')) }),
