@@ -18,7 +18,7 @@ const hasFailed = (times: number) =>
   `id IN (SELECT id FROM sys_invocation WHERE retry_count >= ${times} AND status = 'backing-off' UNION SELECT id FROM sys_journal_events GROUP BY id HAVING count(*) >= ${times})`
 const hasPausedTwice =
   "id IN (SELECT id FROM sys_journal_events WHERE event_type = 'Paused' GROUP BY id HAVING count(*) = 2)"
-const moves = /move (it|them) there|^Pause them|^Then resume (it|them) there/
+const moves = /move (it|them) there|long attempts|^Pause them|^Then resume (it|them) there/
 
 interface Answer {
   readonly nextSteps: Report['findings'][number]['actions']

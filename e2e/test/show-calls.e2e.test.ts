@@ -203,9 +203,7 @@ it('moves the calls that a finding counts, skips their delay, and touches no oth
   await bench.until(failing, 'id IN (SELECT id FROM sys_journal_events GROUP BY id HAVING count(*) >= 2)')
   const latest = await bench.deploy(job('Order', { isBroken: false }))
   const { actions } = await bench.found('calls-succeed retried', '12 calls keep failing')
-  await bench.follow(actions, /the 12 calls, move|^Pause them|^Then resume/, healthy)
-  // Their next attempt is in an hour.
-  await bench.until(failing, `status = 'invoked' AND pinned_deployment_id = '${latest}'`)
-  await bench.follow(actions, /resume again/, healthy)
-  await bench.until(failing, "completion_result = 'success'")
+  await bench.follow(actions, /the 12 calls, move/, healthy)
+  // Their next attempt would be in an hour.
+  await bench.until(failing, `completion_result = 'success' AND pinned_deployment_id = '${latest}'`)
 })
