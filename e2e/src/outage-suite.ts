@@ -132,6 +132,11 @@ export const describeOutages = (version: ServerVersion): void => {
         ],
       })
       expect(outagesIn(await judged())).toEqual([])
+      // These calls would stay a finding in the next steps.
+      const hanging = await developer.sql<{ readonly id: string }>(
+        "SELECT id FROM sys_invocation WHERE target = 'Shop/search' AND status <> 'completed'",
+      )
+      for (const { id } of hanging) await developer.admin('PATCH', `/invocations/${id}/kill`)
     })
 
     it('waits for an endpoint that has just stopped, and fails only if it stays down', async () => {
