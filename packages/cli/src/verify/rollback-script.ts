@@ -127,8 +127,8 @@ const registerPart = (rollback: Rollback, { print, binFolder }: ScriptSetting): 
 register() {
   ${print(askToRollBack())} "$@" ||
     refuse 'The rollback is not known to be safe. If you register the code yourself, run this script again for the calls.'
-  ${print(registerAgain())} "$@" > /dev/null ||
-    refuse "The registration failed. Start the code there, or name another address: sh $0 ADDRESS [FLAGS]"
+  errors=$(${print(registerAgain())} "$@" 2>&1 > /dev/null) ||
+    refuse "$errors" "The registration failed. Start the code there, or name another address: sh $0 ADDRESS [FLAGS]"
 }
 
 state=$(read_state 2>&1) || refuse "$state" 'The services could not be read.'

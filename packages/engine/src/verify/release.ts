@@ -67,6 +67,21 @@ export const hasFixedAddress = (release: ServiceRelease, verdicts: readonly Hand
     ),
   )
 
+/** Whether the calls have come back to this deployment from another one, as in a rollback. */
+export const isReturn = (
+  { deployment, since, services }: ServiceRelease,
+  verdicts: readonly HandlerVerdict[],
+): boolean =>
+  since === undefined &&
+  verdicts.some(({ service, groups, releaseSeconds }) => {
+    const { earlier, earlierRevision } = services.find(({ name }) => name === service) ?? {}
+    if (earlier === undefined || earlier.revisions?.[earlier.services.indexOf(service)] !== earlierRevision)
+      return false
+    const leftSeconds =
+      releaseSeconds + (Date.parse(deployment.createdAt) - Date.parse(earlier.createdAt)) / 1_000
+    return groups.some((group) => group.deployment === deployment.id && group.changed[1] > leftSeconds)
+  })
+
 /** What the judge has to test, by service. */
 export const codeOf = (
   { deployment: { id, createdAt }, since = createdAt, services }: ServiceRelease,

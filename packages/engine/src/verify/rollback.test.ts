@@ -3,7 +3,8 @@ import type { Deployment } from '@restate-preflight/core/model'
 import { failingCalls } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { hang, retry } from '../../test/agreement/parts.ts'
-import { first, fresh, old, released, second, verified, watched } from '../../test/releases.ts'
+import { at, first, fresh, old, released, second, verified, watched } from '../../test/releases.ts'
+import { calls } from '../../test/traffic.ts'
 
 const broken = () => released({ calls: [old(300), fresh(30, retry)] })
 
@@ -52,4 +53,20 @@ it.each([
 ])('has no rollback after %s', async (_, code, cluster) => {
   const { exitCode, rollback } = await verified([cluster])
   expect([exitCode, rollback]).toEqual([code, undefined])
+})
+
+it('passes the way back, and blames its endpoint neither for moved calls nor for old code', async () => {
+  const deployment = 'dp_2'
+  const all = [
+    calls(300, [-600, -40], { deployment }),
+    calls(8, [-20, -10], { ...retry, deployment, takes: 22 }),
+    fresh(60),
+  ]
+  const { exitCode, notes } = await verified([
+    released({ calls: all }).set(facts.deployments, [{ ...first, createdAt: at(-30) }, second]),
+  ])
+  expect([exitCode, notes]).toEqual([
+    0,
+    ['8 calls waited for the return to this deployment, and have ended.'],
+  ])
 })

@@ -3,7 +3,7 @@ import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { countOf, elapsed, handlerKey, type HandlerVerdict } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
 import { shortList } from '../can-i/deployments/calls-text.ts'
-import { hasFixedAddress, isUnregistered, type ServiceRelease } from './release.ts'
+import { hasFixedAddress, isReturn, isUnregistered, type ServiceRelease } from './release.ts'
 
 /** The calls that can pass a release. `aloneSeconds` is the time since the last old code has stopped. */
 export const ownCallsOf = (verdict: HandlerVerdict, aloneSeconds: number): number =>
@@ -45,7 +45,7 @@ export const rolloutNotes = (
     ...(early.length > 0
       ? [`Only called while old code could answer: ${shortList(early.map(handlerKey))}.`]
       : []),
-    ...(aloneSeconds === Infinity && hasFixedAddress(release, verdicts)
+    ...(aloneSeconds === Infinity && hasFixedAddress(release, verdicts) && !isReturn(release, verdicts)
       ? [
           'Old code at this address may have answered some of these calls. To keep them from passing the release, add --overlap with the time until it has stopped.',
         ]

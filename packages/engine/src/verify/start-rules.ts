@@ -4,6 +4,7 @@ import { durationText, thresholds } from '@restate-preflight/core/host'
 import { handlerIsBroken } from './call-rules.ts'
 import type { ReleaseEvidence, ReleaseRule } from './evidence.ts'
 import { namesOf } from './release-words.ts'
+import { isReturn } from './release.ts'
 import { failed, inconclusive } from './rulings.ts'
 import { smokeTestFailed } from './smoke-rules.ts'
 
@@ -36,13 +37,15 @@ export const onlySlowFirstCalls: ReleaseRule = (evidence) => {
 }
 
 /** What every result says about the downtime. */
-export const downtimeNotes = ({ downtime }: ReleaseEvidence): readonly string[] => {
+export const downtimeNotes = ({ downtime, release, verdicts }: ReleaseEvidence): readonly string[] => {
   if (downtime === undefined) return []
   const { durationMs, hasEnded, calls, open } = downtime
   const time = durationText(durationMs)
   if (!hasEnded) return [`The endpoint has not answered for ${time}.`]
   const rest =
     open === 0 ? `${agree(calls, 'has', 'have')} ended` : `${open} ${agree(open, 'is', 'are')} still open`
+  if (isReturn(release, verdicts))
+    return [`${counted(calls, 'call')} waited for the return to this deployment, and ${rest}.`]
   return [
     `The endpoint did not answer for ${time} during the rollout. ${counted(calls, 'call')} waited, and ${rest}.`,
   ]
