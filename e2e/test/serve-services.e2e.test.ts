@@ -131,6 +131,8 @@ describe.skipIf(browser.skip !== undefined)(
       expect(events).toMatch(new RegExp(`revision 2 of Cart was registered \\(${release}\\).*Cart/add`, 'su'))
       for (const cluster of ['shop', 'admin'])
         await expect.poll(() => availabilityOf(cluster), soon).toBeLessThan(100)
+      await page.locator('.availability', { hasText: /Cart:\s+\d\d?(?:\.\d+)?%/u }).waitFor()
+      expect(await page.locator('.availability').first().innerText()).toMatch(/^Cluster: 100% /u)
     })
 
     it('reports that the incident gets worse with a second handler', async () => {

@@ -298,3 +298,24 @@ it.each([
 ])('refuses to select %j with %j', (names, flags, message) => {
   expect(() => selectionIn(names, flags)).toThrow(message)
 })
+
+it('groups long names under their service, and keeps the plot', async () => {
+  const service = 'com.example.orders.OrderFulfillmentOrchestration'
+  const screen = await shown(scene(...['reserve', 'ship'].map((name) => ({ ...working(name), service }))))
+  expect(screen).toMatch(/failures\n {2}com\.example\S+\n {2}✓ reserve .*▁\n {2}✓ ship .*▁\n/)
+})
+
+it('ends a quoted error with one period', async () => {
+  const error = { status: 500, code: 'RT0001', kind: 1, reason: 'The handler has stopped its execution.' }
+  for (const state of ['running', 'retrying', 'paused'] as const)
+    expect(await checked(scene(past, group(31, state, [59, 3], { error })))).toMatch(
+      /^(?![^]*\.\.)[^]*execution\./,
+    )
+})
+
+it('reports the age and the place of calls that hang, for the page of their service', async () => {
+  const { cluster } = await judge(scene(past, group(8, 'in-step', [59, 40], inStep)).build())
+  expect(cluster.services?.traffic?.handlers[0]?.openCalls).toMatchObject([
+    { calls: 8, oldestSeconds: 59, ...inStep },
+  ])
+})

@@ -136,7 +136,8 @@ const details = (
   ]
 }
 
-const openText = (
+/** `8 calls are in the step "charge". The oldest arrived 16 min ago.` */
+export const openText = (
   { position, calls, isEstimate, oldestSeconds, example }: CallsAt,
   service: string,
 ): string => {
@@ -146,18 +147,20 @@ const openText = (
   return `${isEstimate ? '~' : ''}${callsText(calls)} ${doing}. ${age}${example === null ? '.' : `: ${example}`}`
 }
 
-/** A name that would push the figures off the page gets its own line. */
+/** The room that the figures and the plot need. */
+const figuresWidth = 52
+
+/** If names would push the plot off the page, the handlers are grouped under their services. A name that is still too long gets its own line. */
 const table = (
   page: Page,
-  handlers: readonly HandlerTraffic[],
+  all: readonly HandlerTraffic[],
   below: (one: HandlerTraffic) => Block = () => [],
 ): Block => {
-  const isLong = (one: HandlerTraffic): boolean => handlerKey(one).length > page.width - 42
-  const name: Column<HandlerTraffic> = {
-    title: '',
-    text: (one) => (isLong(one) ? '' : handlerKey(one)),
-    rank: 0,
-  }
+  const isGrouped = all.length > 1 && all.some((one) => handlerKey(one).length > page.width - figuresWidth)
+  const handlers = isGrouped ? [...Map.groupBy(all, ({ service }) => service).values()].flat() : all
+  const nameOf = (one: HandlerTraffic): string => (isGrouped ? one.handler : handlerKey(one))
+  const isLong = (one: HandlerTraffic): boolean => nameOf(one).length > page.width - 42
+  const name: Column<HandlerTraffic> = { title: '', text: (one) => (isLong(one) ? '' : nameOf(one)), rank: 0 }
   const fitting = fittingTable(
     { ...page, width: page.width - 2 },
     handlers,
@@ -169,9 +172,16 @@ const table = (
     .flatMap((line, index) => {
       const one = handlers[index - 1]
       if (one === undefined) return line
-      if (!isLong(one)) return [line, ...below(one)]
+      const head =
+        isGrouped && handlers[index - 2]?.service !== one.service ? [page.style.strong(one.service)] : []
+      if (!isLong(one)) return [...head, line, ...below(one)]
       const afterMark = line.indexOf(' ')
-      return [`${line.slice(0, afterMark)} ${handlerKey(one)}`, ` ${line.slice(afterMark)}`, ...below(one)]
+      return [
+        ...head,
+        `${line.slice(0, afterMark)} ${nameOf(one)}`,
+        ` ${line.slice(afterMark)}`,
+        ...below(one),
+      ]
     })
     .map((line) => `  ${line}`)
 }

@@ -209,7 +209,7 @@ const columns: readonly Column[] = [
   errorKind('server errors', (side) => errorsOf(side) - (side.retried ?? 0) - (side.refused ?? 0)),
   { head: 'late', cell: parts(({ late = 0 }) => late), isNeeded: ({ after }) => (after.late ?? 0) > 0 },
   {
-    head: 'usual duration',
+    head: 'median',
     cell: (sides) => sides.map(({ usualMs }) => (usualMs == null ? '-' : durationText(usualMs))),
   },
   {

@@ -1,4 +1,4 @@
-import type { History, RunGap, Period } from '@restate-preflight/history'
+import { type History, type Period, type RunGap, serviceIn } from '@restate-preflight/history'
 
 /** How long a cluster could execute calls, as seen by its checks. */
 export interface Availability {
@@ -6,6 +6,14 @@ export interface Availability {
   readonly percent: number
   readonly checkedSeconds: number
   readonly unavailableSeconds: number
+}
+
+/** The availability with all outages counted. If single services had outages, it is also split into its parts. */
+export interface Availabilities extends Availability {
+  /** Without the outages of single services. */
+  readonly ofCluster?: Availability
+  /** The services with the 20 latest outages, the worst first. Outages of the cluster count for each of them. */
+  readonly services?: readonly (Availability & { readonly service: string })[]
 }
 
 /** A run, and whether it found the cluster available. */
@@ -25,6 +33,7 @@ const withoutService: ReadonlySet<string> = new Set([
 
 /** More than the history keeps with an interval of 10 s. */
 const maxRuns = 150_000
+const maxServices = 20
 
 /** A run is unavailable if nothing answered, or during an outage, as `isAvailable` decides for its report. Null with fewer than two runs. */
 export const availabilityIn = async (
@@ -32,16 +41,29 @@ export const availabilityIn = async (
   cluster: number,
   from: number,
   pauses: readonly RunGap[],
-): Promise<Availability | null> => {
+): Promise<Availabilities | null> => {
   const stopped = await history.series(cluster, { metric: 'partitions-stopped', subject: null, from })
   const stalledAt = new Set(stopped.filter(({ value }) => value > 0).map(({ at }) => at))
   const runs = (await history.runs(cluster, { from, limit: maxRuns })).toReversed()
-  const isInOutage = coveredBy(await history.periods(cluster, { from, kinds: ['outage'] }))
-  const readings = runs.map(({ at, state }) => ({
-    at,
-    isAvailable: !isInOutage(at) && !withoutService.has(state) && !stalledAt.has(at),
-  }))
-  return availabilityOf(readings, pauses)
+  const outages = await history.periods(cluster, { from, kinds: ['outage'] })
+  const during = (own: readonly Period[]): Availability | null => {
+    const isInOutage = coveredBy(own)
+    const readings = runs.map(({ at, state }) => ({
+      at,
+      isAvailable: !isInOutage(at) && !withoutService.has(state) && !stalledAt.has(at),
+    }))
+    return availabilityOf(readings, pauses)
+  }
+  const of = (service: string | null): Availability | null =>
+    during(outages.filter((outage) => [null, service].includes(serviceIn(outage))))
+  const names = [...new Set(outages.toReversed().flatMap((outage) => serviceIn(outage) ?? []))].slice(
+    0,
+    maxServices,
+  )
+  const whole = during(outages)
+  if (whole === null || names.length === 0) return whole
+  const services = names.map((service) => ({ ...whole, ...of(service), service }))
+  return { ...whole, ofCluster: of(null) ?? whole, services: services.sort((a, b) => a.percent - b.percent) }
 }
 
 /** Each reading counts until the next one. Pauses count as neither available nor unavailable. */

@@ -15,7 +15,7 @@ import {
   serviceSamples,
   servicesIn,
 } from '@restate-preflight/history'
-import { type Availability, availabilityIn } from './availability.ts'
+import { type Availabilities, availabilityIn } from './availability.ts'
 import type { LiveCluster } from './live.ts'
 import { type Trend, trendOf } from './trend.ts'
 
@@ -64,7 +64,7 @@ export interface StatePeriod {
 /** What has happened to a cluster, with its most important numbers over time. */
 export interface DashboardTimeline extends HistoryReport, Past {
   readonly trends: readonly Trend[]
-  readonly availability: Availability | null
+  readonly availability: Availabilities | null
   /** The times in which checks have examined the services. */
   readonly servicesExamined: readonly Interval[]
   /** The 100 latest registrations of deployments, also those that are not on this page of events. */

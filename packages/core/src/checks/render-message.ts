@@ -132,14 +132,18 @@ const distinct = (values: readonly MessageValue[], order: Order): readonly strin
 const instant = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/
 
 const fillText = (text: string, valuesOf: Values, nameOf: NameOf): string =>
-  text.replaceAll(placeholder, (found: string, name: string, one?: string, many?: string) => {
-    const values = valuesOf(name)
-    if (values === undefined) return found
-    if (one !== undefined && many !== undefined) return values.length === 1 ? one : many
-    return values.length === 0
-      ? 'none'
-      : listed(values.map((value) => (instant.test(value) ? secondOf(value) : nameOf(value))))
-  })
+  text.replaceAll(
+    placeholder,
+    (found: string, ...[name, one, many, at]: [string, string | undefined, string | undefined, number]) => {
+      const values = valuesOf(name)
+      if (values === undefined) return found
+      if (one !== undefined && many !== undefined) return values.length === 1 ? one : many
+      if (values.length === 0) return 'none'
+      const words = listed(values.map((value) => (instant.test(value) ? secondOf(value) : nameOf(value))))
+      // A quoted error can end with a period of its own.
+      return text[at + found.length] === '.' ? words.replace(/\.$/, '') : words
+    },
+  )
 
 /**
  * The words for the values of a placeholder. Several values are inserted next to each other, and many numbers as ranges, such as `0-3 5`. After

@@ -1,7 +1,7 @@
 import type { Action, ErrorRecord } from '@restate-preflight/core'
-import type { CallPosition, Instant } from '@restate-preflight/core/model'
+import type { Instant } from '@restate-preflight/core/model'
 import type { Report } from '../report/report.ts'
-import type { TrafficReport } from './traffic-report.ts'
+import type { CallsAt, TrafficReport } from './traffic-report.ts'
 
 /** The result of `calls`. */
 export interface CallsReport extends Pick<Report, 'schemaVersion'> {
@@ -17,16 +17,4 @@ export interface CallsReport extends Pick<Report, 'schemaVersion'> {
   readonly notes: readonly string[]
   readonly nextSteps: readonly Action[]
   readonly error: ErrorRecord | null
-}
-
-/** Open calls at the same place. */
-export interface CallsAt {
-  /** The position of the oldest call; null if it was not read. */
-  readonly position: CallPosition | null
-  readonly calls: number
-  /** Whether only some calls were looked up. */
-  readonly isEstimate: boolean
-  readonly oldestSeconds: number
-  /** The ID of one of the oldest calls. */
-  readonly example: string | null
 }

@@ -3,8 +3,7 @@ import { invokedStatuses } from '@restate-preflight/core/helpers'
 import { type CallReader, handlerKey, isOpen, positionOf } from '@restate-preflight/core/host'
 import type { CallPosition } from '@restate-preflight/core/model'
 import { weighted } from './call-figures.ts'
-import type { CallsAt } from './calls-report.ts'
-import type { HandlerTraffic } from './traffic-report.ts'
+import type { CallsAt, HandlerTraffic } from './traffic-report.ts'
 
 const [maxLookedUp, maxPlaces] = [1_000, 10]
 
@@ -35,7 +34,10 @@ export const readOpenCalls = async (
 }
 
 /** What a snapshot shows about the open calls of a handler. One call stands for each group. */
-export const savedOpenCalls = (snapshot: Snapshot, traffic: HandlerTraffic): readonly CallsAt[] =>
+export const savedOpenCalls = (
+  snapshot: Snapshot,
+  traffic: Pick<HandlerTraffic, 'service' | 'handler' | 'isEstimate'>,
+): readonly CallsAt[] =>
   merged(
     (valueOf(snapshot, facts.outcomes)?.groups ?? [])
       .filter((group) => isOpen(group) && handlerKey(group) === handlerKey(traffic))

@@ -1,3 +1,5 @@
+import type { CallPosition } from '@restate-preflight/core/model'
+
 /** The calls of the last `windowSeconds`, and all open calls. Cancelled calls and those scheduled for later are not counted. */
 export interface TrafficReport {
   readonly windowSeconds: number
@@ -42,6 +44,8 @@ export interface HandlerTraffic extends JudgedCalls {
   readonly isRetained: boolean
   /** Up to 3 kinds of errors, the most frequent first. */
   readonly errors: readonly FrequentError[]
+  /** Up to 3 places at which the open calls are. Only for an outage or a doubt. */
+  readonly openCalls?: readonly CallsAt[]
   /** Missing if Restate retains no call of the handler. */
   readonly reasoning?: Reasoning
 }
@@ -104,5 +108,17 @@ export interface FrequentError {
   /** How many of these calls are still retried or paused. */
   readonly open: number
   /** The ID of one of the calls. */
+  readonly example: string | null
+}
+
+/** Open calls at the same place. */
+export interface CallsAt {
+  /** The position of the oldest call; null if it was not read. */
+  readonly position: CallPosition | null
+  readonly calls: number
+  /** Whether only some calls were looked up. */
+  readonly isEstimate: boolean
+  readonly oldestSeconds: number
+  /** The ID of one of the oldest calls. */
   readonly example: string | null
 }

@@ -28,6 +28,7 @@ import type {
   TrafficReport,
   TrafficState,
 } from './traffic-report.ts'
+import { savedOpenCalls } from './open-calls.ts'
 
 /** The calls of all handlers, from the counts of the judge. Undefined unless services and their calls were read. */
 export const trafficOf = (snapshot: Snapshot): TrafficReport | undefined => {
@@ -65,6 +66,10 @@ export const trafficOf = (snapshot: Snapshot): TrafficReport | undefined => {
         isEstimate,
         isRetained: retainsCalls(byName.get(service), handler),
         errors: frequentErrors(own.map(weighted)),
+        ...(problems.has(key) &&
+          opened > 0 && {
+            openCalls: savedOpenCalls(snapshot, { service, handler, isEstimate }).slice(0, 3),
+          }),
         ...(verdict && { reasoning: reasoningOf(verdict) }),
       }
     })

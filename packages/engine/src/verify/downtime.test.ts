@@ -80,3 +80,11 @@ it('does not take a crash after the first answers for a start', async () => {
   const report = await watched([old(200), calls(5, [0, 5]), down(5, 30), steady(30)])
   expect([report.exitCode, report.downtime]).toEqual([1, undefined])
 })
+
+it('does not count the retries before a restart as downtime', async () => {
+  const here = { deployment: 'dp_2' }
+  const retried = calls(3, [-120, -117], { ...retry, ...here, takes: 127 })
+  const report = await watched([old(200, here), retried, down(1, 6), steady(6)], { since: at(1), from: 30 })
+  // Calls arrive in the middle of each second, so the first answer comes at 6.5 s.
+  expect(report.downtime?.durationMs).toBe(5_500)
+})

@@ -74,8 +74,18 @@ export const findDowntime = (
   const ends = later.flatMap(({ changed }) => changed).filter((age) => age <= fromSeconds)
   const upSeconds = Math.max(0, ...ends)
   const waited = delayed.filter((group) => waitedAgo(group) >= upSeconds)
+  // Calls can have failed for another reason before the rollout. The endpoint was up for as long as it completed new calls.
+  const completed = (outcomes.groups ?? []).filter(
+    (group) => group.deployment === id && !isOpen(group) && changedAgo(group).newest > upSeconds,
+  )
+  const rolloutSeconds = release.since === undefined ? Infinity : releaseSeconds
+  const downSeconds = Math.min(
+    fromSeconds,
+    rolloutSeconds,
+    ...completed.map((group) => startedAgo(group).newest),
+  )
   const downtime = {
-    durationMs: Math.round(1_000 * (fromSeconds - upSeconds)),
+    durationMs: Math.round(1_000 * Math.max(0, downSeconds - upSeconds)),
     hasEnded: ends.length > 0,
     calls: countOf(waited),
     retried: countOf(waited.filter(wasRetried)),

@@ -173,3 +173,11 @@ it('lists a cluster that does not answer before one that fails', async () => {
   live.update('dead', { report: dead })
   expect(live.all().map(({ name }) => name)).toEqual(['dead', 'shop'])
 })
+
+it('shows the age and the place of calls that hang', async () => {
+  const position = { kind: 'step', name: 'charge' } as const
+  const openCalls = [{ position, calls: 8, isEstimate: false, oldestSeconds: 960, example: null }]
+  expect(Object.values(pagesOf(await reportWith({ open: 8, openCalls }))).join()).toMatch(
+    /8 calls .*charge.* 16 min ago/,
+  )
+})

@@ -15,6 +15,7 @@ import {
   hero,
   html,
   type Markup,
+  openText,
   printable,
   section,
 } from '@restate-preflight/reporters/page'
@@ -84,7 +85,7 @@ export const servicePage = (input: ServicePage): DashboardPage | null => {
       </nav>
       ${hero(mark, { answer: service, effect }, facts)}
       ${plotsSection({ report, past, periodMs }, calls, releases)}
-      ${isKnown ? [handlersSection(handlers, traffic, ui), errorsSection(handlers, ui)] : null}
+      ${isKnown ? [handlersSection(handlers, traffic, ui), openSection(handlers), errorsSection(handlers, ui)] : null}
       ${releasesSection(releases)}`,
   }
 }
@@ -165,6 +166,26 @@ const handlersSection = (
           cluster. To see all of them, run <code>restate-preflight calls</code>.
         </p>`,
   )
+}
+
+const openSection = (handlers: readonly HandlerTraffic[]): Markup | null => {
+  const items = handlers.flatMap(({ service, handler, openCalls = [] }) =>
+    openCalls.map(
+      (calls) =>
+        html`<li>
+          <strong>${breakable(handler)}</strong>: ${breakable(openText({ ...calls, example: null }, service))}
+        </li>`,
+    ),
+  )
+  return items.length === 0
+    ? null
+    : section(
+        'open',
+        'Open calls',
+        html`<ul>
+          ${items}
+        </ul>`,
+      )
 }
 
 const errorsSection = (handlers: readonly HandlerTraffic[], ui: RestateUi | null): Markup | null => {

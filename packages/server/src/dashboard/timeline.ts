@@ -2,6 +2,7 @@ import { parsePeriod } from '@restate-preflight/config'
 import { elapsed } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import {
+  breakable,
   eventText,
   glyph,
   html,
@@ -33,15 +34,19 @@ export const timelineSection = (
     'Timeline',
     html`<div class="ends">
       ${periodLinks(periods, parsePeriod(last), '#timeline')}
-      ${timeline.availability === null ? null : availabilityOf(timeline.availability)}
+      ${timeline.availability === null ? null : availabilityOf(timeline.availability.ofCluster ?? timeline.availability, 'Cluster')}
     </div>`,
+    (timeline.availability?.services ?? []).map((own) => availabilityOf(own, own.service)),
     lanesOf(timeline, summary, report),
     eventsOf(timeline, summary.name, last),
   )
 
-const availabilityOf = ({ percent, checkedSeconds, unavailableSeconds }: Availability): Markup =>
+const availabilityOf = (
+  { percent, checkedSeconds, unavailableSeconds }: Availability,
+  name: string,
+): Markup =>
   html`<p class="availability">
-    <strong>${percent}% available</strong>
+    ${breakable(name)}: <strong>${percent}% available</strong>
     <span class="faint">
       in ${elapsed(checkedSeconds * 1_000)} of
       checks${unavailableSeconds === 0 ? null : `, down for ${elapsed(unavailableSeconds * 1_000)}`}

@@ -16,7 +16,8 @@ export const outageRules = {
 /** The rules that leave a handler in doubt, in the order in which they are tried. */
 export const doubtRules = {
   'inherited-queue': 'Calls are late behind a queue from before the release, which is being worked off.',
-  'new-error': 'Calls have an error that the handler has not had before.',
+  'new-error':
+    'Calls have an error that the handler has not had before. A 4xx never counts, and a retried error only in the first hour of a release.',
   'returned-error': 'Calls have an error that the handler has only had in an incident.',
   'few-errors': 'A known error has clearly risen without a release, but in few calls, and most succeed.',
   'only-failures': 'Calls have failed since the release, and none has succeeded.',

@@ -74,8 +74,10 @@ const handlersWording = (
       ...(nodes.length === 0 ? [] : [`They run on ${listNodes(nodes, nameOf)}.`]),
       ...(cause === undefined
         ? []
-        : [`${renderMessage({ summary: cause.texts.summary }, [cause.data], nameOf).summary}.`]),
-      ...(isUnexplained ? [`${outages[0]?.seen}.`] : []),
+        : [
+            `${renderMessage({ summary: cause.texts.summary }, [cause.data], nameOf).summary.replace(/\.$/, '')}.`,
+          ]),
+      ...(isUnexplained ? [`${outages[0]?.seen.replace(/\.$/, '')}.`] : []),
       ...(nodes.length === 0 ? aboutNodes(observations) : []),
     ].join(' '),
     nodes,
