@@ -18,7 +18,6 @@ import {
   testFingerprint,
 } from './healthy-values.ts'
 import { invocations, outcomes } from './service-builders.ts'
-import { memberReads } from './member-reads.ts'
 
 /** The nodes and partitions of a built cluster. */
 export interface Layout {
@@ -98,6 +97,6 @@ export const healthyFacts = ({
     step: [],
     stuckLeaders: [],
     restarts: [],
-    memberReads: ofCluster(memberReads({ nodes: ids.length })),
+    memberReads: [],
   }
 }

@@ -4,6 +4,7 @@ import type { ReplicaView } from '@restate-preflight/core/model'
 import {
   clusterBuilder,
   type ClusterBuilder,
+  memberReads,
   seeingDead,
   withExternalMetadata,
 } from '@restate-preflight/testkit'
@@ -204,6 +205,12 @@ const table: readonly Row[] = [
     stop(1),
   ],
   [
+    'member-stuck',
+    'not-now',
+    clusterBuilder().set(facts.memberReads, memberReads({ behind: ['N3'] })),
+    stop(1),
+  ],
+  [
     'node-not-ready',
     'not-now',
     clusterBuilder().change(facts.metadataServer, (view) => ({ ...view, leader: null }), 'N3'),
@@ -223,6 +230,24 @@ const table: readonly Row[] = [
         notes: [],
       },
     },
+  ],
+  [
+    'member-slow',
+    'not-now',
+    // With five voters, only the logs need N3.
+    clusterBuilder({ nodes: 5 })
+      .set(facts.memberReads, memberReads({ nodes: 5, fsyncMs: { N3: 700 } }))
+      .change(facts.logs, (all) => ({
+        ...all,
+        logs: all.logs.map((log) => ({
+          ...log,
+          chain: log.chain.map((segment) => ({
+            ...segment,
+            loglet: { ...segment.loglet, nodeset: [1, 2, 3] },
+          })),
+        })),
+      })),
+    stop(1),
   ],
   ['snapshots-missing', 'no', withDestination(null, clusterBuilder({ nodes: 4 })), remove(4)],
   ['node-still-used', 'no', clusterBuilder({ nodes: 4 }), remove(4)],

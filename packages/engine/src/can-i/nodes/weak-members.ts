@@ -10,7 +10,6 @@ import {
   type Component,
   logWithId,
   nodeKey,
-  type NodeSet,
   preflight,
   without,
   writeQuorum,
@@ -71,7 +70,7 @@ export const quorumsWithoutSlow = (
     if (component.subsystem !== 'logs') return component.subsystem === 'metadata' ? component : []
     const tail = logWithId(parts.logs, component.ids[0] ?? '')?.chain.at(-1)?.loglet
     // Sealing a segment can need more nodes than writing to it, but waits for them only once.
-    const canWrite = (ready: NodeSet): boolean =>
+    const canWrite = (ready: Component['uses']): boolean =>
       tail?.kind === 'replicated' &&
       writeQuorum({ ...tail, nodesConfiguration: parts.configuration, ready }).reached
     return { ...component, fails: (nodes) => (canWrite(nodes) ? null : component.fails(nodes)) }

@@ -1,5 +1,6 @@
 import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
 import { describe, it } from 'vitest'
+import { facts } from '@restate-preflight/core'
 import { withIdent, withRegistration } from '../../../test/broken-clusters.ts'
 import { rolesReady } from './roles-ready.ts'
 
