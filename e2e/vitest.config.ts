@@ -59,12 +59,12 @@ const proofs = files(
   'sound-store',
   'starved-nodes',
   'unusual-nodes',
+  'weak-store',
   'whole-deployment',
 )
 
 /** They start first, so that none of them runs alone at the end. See the durations that `npm run test:long` prints. */
 const longest = files(
-  'weak-store',
   'verify',
   'states',
   'upgrade',

@@ -172,7 +172,12 @@ describe.skipIf(skip)(
       async (colorScheme, width) => {
         await page.emulateMedia({ colorScheme })
         await page.setViewportSize({ width, height: 720 })
-        for (const path of [servicePath, '/clusters/shop/report', '/clusters/shop']) {
+        for (const path of [
+          servicePath,
+          '/clusters/shop/metadata',
+          '/clusters/shop/report',
+          '/clusters/shop',
+        ]) {
           await open(path)
           expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width)
           await page.evaluate(axe.source)
