@@ -6,6 +6,14 @@ import { cronNeverPauses, largestState, noFreeze, stateIsSmall } from './house-r
 const askedAt = (at: string) => clusterBuilder().set(facts.step, step({ at }))
 
 checkTester(noFreeze, {
+  unknown: [
+    {
+      name: 'an ambiguous date',
+      targets: ['cluster'],
+      snapshot: askedAt('2030-01-15T00:00:00Z'),
+      options: { from: '01/02/2030' },
+    },
+  ],
   passes: [{ name: 'the end of the freeze', snapshot: askedAt('2030-12-03T00:00:00Z') }],
   finds: [
     {

@@ -1,13 +1,16 @@
 import { defineCheck, defineFact, definePlugin, facts } from 'restate-preflight'
 
+/** `Date.parse` alone would guess what 01/02/2030 means. */
+const timeOf = (text: string): number => (/^\d{4}-/.test(text) ? Date.parse(text) : NaN)
+
 export const noFreeze = defineCheck({
   id: 'acme/no-freeze',
   should: 'nothing changes during a freeze',
   facts: { step: facts.step },
   options: { from: '2030-11-28T00:00:00Z', until: '2030-12-03T00:00:00Z' },
   run({ facts, options, report, unknown }) {
-    const [from, until] = [Date.parse(options.from), Date.parse(options.until)]
-    if (!(from < until)) unknown('from and until must be times, in this order')
+    const [from, until] = [timeOf(options.from), timeOf(options.until)]
+    if (!(from < until)) unknown('from and until must be ISO times such as 2030-11-28, in this order')
     const now = Date.parse(facts.step.at)
     if (now >= from && now < until)
       report(`Changes are frozen until ${options.until}`, {

@@ -28,12 +28,10 @@ export {
   type HttpClient,
   type HttpReply,
   type HttpRequest,
-  type PluginFact,
 } from './checks/collector.ts'
 export { type Config, type ConfigFile, defineConfig } from './settings/config.ts'
 export { derived, logWithId, type ReplicaOnNode, replicasIn } from './facts/derived.ts'
 export type { EarlierSnapshot, RecordedHistory } from './facts/earlier-run-facts.ts'
-export type { PlannedStep } from './facts/given-facts.ts'
 export type { ErrorCode } from './error/catalogue.ts'
 export { type ErrorRecord, isOutOfReach, isSkipped, whyNotAsked } from './error/error-record.ts'
 export { isSilence } from './error/silence.ts'

@@ -1,4 +1,4 @@
-import type { PlannedStep } from '@restate-preflight/core'
+import type { PlannedStep } from '@restate-preflight/core/model'
 
 /** A question for `facts.step`. By default, whether n1 can stop at noon on Monday, 5 January 2026. A step about a deployment has the service `Cart`. */
 export const step = (fields: Partial<PlannedStep> = {}): PlannedStep => {

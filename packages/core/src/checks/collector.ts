@@ -57,6 +57,11 @@ export interface PluginFact<T, Per extends SubjectKind = SubjectKind> extends Fa
   readonly collector: Collector
 }
 
+/** A `PluginFact` in public types. It is not exported, so the declarations of a plugin that exports a fact spell it out. */
+type DefinedFact<T, Per extends SubjectKind> = FactDefinition<T, Per> & {
+  readonly collector: { [Name in keyof Collector]: Collector[Name] }
+}
+
 /**
  * Defines a fact that a plugin reads, for example from a service, a bucket or the Kubernetes API. It is read after the nodes, in parallel
  * with the facts of other plugins, and again when a finding that uses it is checked again. If `collect` throws an exception, the fact is
@@ -72,7 +77,7 @@ export const defineFact = <
   id: string,
   collect: (context: CollectorContext<F, O>) => Promise<T>,
   details: FactDetails<Per, F, O> = {},
-): PluginFact<T, Per> => {
+): DefinedFact<T, Per> => {
   const { per = 'cluster' as Per, summary = '', plain, options = {}, facts = {}, secrets = [] } = details
   const fact = { id, per, summary, ...(plain === undefined ? {} : { plain }) }
   const collector: Collector = {

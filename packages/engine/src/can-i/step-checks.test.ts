@@ -1,4 +1,5 @@
-import { defineCheck, facts, type PlannedStep } from '@restate-preflight/core'
+import { defineCheck, facts } from '@restate-preflight/core'
+import type { PlannedStep } from '@restate-preflight/core/model'
 import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { testClock } from '../../test/runs.ts'

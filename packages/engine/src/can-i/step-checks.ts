@@ -4,7 +4,6 @@ import {
   type ErrorRecord,
   facts,
   nodeNames,
-  type PlannedStep,
   type Snapshot,
 } from '@restate-preflight/core'
 import {
@@ -17,6 +16,7 @@ import {
   renderMessage,
   withFacts,
 } from '@restate-preflight/core/host'
+import type { PlannedStep } from '@restate-preflight/core/model'
 import { draftsIn, judgeSnapshot } from '../judge/judge.ts'
 import { severityOf } from '../report/judged-check.ts'
 import type { PlannedCheck } from '../select/plan.ts'

@@ -1,0 +1,20 @@
+/**
+ * The question that a custom check can refuse.
+ * @packageDocumentation
+ */
+
+import type { Instant } from './scalar.ts'
+
+/** What `can-i`, `plan` or the guard is asked to allow. */
+export interface PlannedStep {
+  /** The guard cannot know whether a pod returns, so it asks to `stop` during a rollout too. */
+  readonly kind: 'stop' | 'restart' | 'upgrade' | 'remove' | 'register' | 'remove-deployment'
+  /** With IDs such as `N2`. Empty for a deployment. */
+  readonly nodes: readonly { readonly id: string; readonly name: string | null }[]
+  /** The names of the services of the deployment. Empty for nodes. */
+  readonly services: readonly string[]
+  /** The version of Restate after an upgrade; null if it is not known. */
+  readonly version: string | null
+  /** When the question is answered. */
+  readonly at: Instant
+}
