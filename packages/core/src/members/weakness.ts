@@ -1,10 +1,11 @@
 import { facts } from '../facts/facts.ts'
-import type { Member, Slowness } from '../model/index.ts'
-import { type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
+import type { Instant, Member, Slowness } from '../model/index.ts'
+import { factOf, type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
 import { nodeNames } from '../words/node-names.ts'
 import { elapsed } from '../words/quantities.ts'
 import { repeatedElections, type TermReading } from './elections.ts'
 import { type Members, membersOf } from './members.ts'
+import type { Fact } from '../facts/fact.ts'
 
 /** The members in a snapshot; none if their figures were not read. */
 export const membersIn = (snapshot: Snapshot): Members =>
@@ -12,11 +13,14 @@ export const membersIn = (snapshot: Snapshot): Members =>
 
 /** What a snapshot shows about elections. */
 export const termReadingOf = (snapshot: Snapshot): TermReading => ({
-  at: snapshot.takenAt,
+  at: readAtOf(factOf(snapshot, facts.nodesConfiguration)),
   servers: valuesOf(snapshot, facts.metadataServer),
   configuration: valueOf(snapshot, facts.nodesConfiguration),
   earlier: valueOf(snapshot, facts.earlierSnapshot),
 })
+
+/** In a report, the times of a snapshot are those of the whole run. */
+const readAtOf = (fact: Fact<unknown>): Instant => (fact.status === 'collected' ? fact.readAt : fact.gaveUpAt)
 
 /** What weakens the metadata store, as a clause: `the disk of n1 (N1) is slow`. Null if nothing was seen to. */
 export const weaknessIn = (snapshot: Snapshot): string | null => {

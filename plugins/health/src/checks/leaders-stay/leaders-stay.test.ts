@@ -26,7 +26,7 @@ const afterRuns = (
         )
       const snapshot = cluster.build()
       const takenAt = new Date(Date.parse(snapshot.takenAt) + minute * 60_000).toISOString()
-      return { ...snapshot, takenAt }
+      return JSON.parse(JSON.stringify(snapshot).replaceAll(snapshot.takenAt, takenAt)) as Snapshot
     })
     .reduce((earlier, later) => withEarlierSnapshot(later, earlier))
 

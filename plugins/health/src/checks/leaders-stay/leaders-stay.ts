@@ -85,7 +85,7 @@ export const leadersStay = defineCheck({
         { count: repeated.count, time: elapsed(repeated.seconds * 1_000) },
         { severity: 'medium' },
       )
-    else if (isUnusual(elections, options.maxElections)) report('metadata', { ...elections })
+    if (isUnusual(elections, options.maxElections)) report('metadata', { ...elections })
   },
 })
 
