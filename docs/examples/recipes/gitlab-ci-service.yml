@@ -18,7 +18,7 @@ preflight:
   before_script: &install-plugins
     - if [ -f package-lock.json ]; then npm ci; fi
   script:
-    - npx --yes --package ./restate-preflight-0.1.2.tgz restate-preflight can-i register "$SERVICE_URL" -o pretty -o json=answer.json
+    - npx --yes --package ./restate-preflight-0.1.3.tgz restate-preflight can-i register "$SERVICE_URL" -o pretty -o json=answer.json
   artifacts:
     when: always
     paths: [answer.json]
@@ -34,7 +34,7 @@ verify:
   stage: verify
   image: node:24
   script:
-    - npx --yes --package ./restate-preflight-0.1.2.tgz restate-preflight verify "$SERVICE_URL" -o pretty -o json=verify.json -o junit=verify.xml
+    - npx --yes --package ./restate-preflight-0.1.3.tgz restate-preflight verify "$SERVICE_URL" -o pretty -o json=verify.json -o junit=verify.xml
   artifacts:
     when: always
     paths: [verify.json]
@@ -49,6 +49,6 @@ remove:
   script:
     - |
       for id in $(node -p 'require("./verify.json").previous.join(" ")'); do
-        npx --yes --package ./restate-preflight-0.1.2.tgz restate-preflight can-i remove deployment "$id" --wait 50m
+        npx --yes --package ./restate-preflight-0.1.3.tgz restate-preflight can-i remove deployment "$id" --wait 50m
         npx --yes @restatedev/restate deployments remove --yes "$id"
       done
