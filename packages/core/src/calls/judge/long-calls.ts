@@ -29,8 +29,13 @@ export const usualLongCalls = (
       group.erredSeconds === undefined &&
       (sleepsLong(group) || group.seconds > slowSeconds),
   )
-  const expected = (countOf(own) * countOf(long)) / countOf(earlier)
+  // Young calls cannot be long yet, and late ones have used up a part of the usual share.
+  const grown = own.filter((group) => startedAgo(group).newest > slowSeconds)
+  const late = own.filter((group) => results.get(group) === 'late')
+  const expected = (countOf(grown) * countOf(long)) / countOf(earlier)
   // A smoke test tries each path once, however rare it is.
   const areFewTimers = open.every(sleepsLong) && countOf(open) < thresholds.outageCalls
-  return areFewTimers || countOf(open) <= Math.round(thresholds.minOddsRatio * expected) ? open : []
+  return areFewTimers || countOf([...open, ...late]) <= Math.round(thresholds.minOddsRatio * expected)
+    ? open
+    : []
 }
