@@ -163,7 +163,7 @@ const reportDoubts = ({ lifecycle: { doubts = [] }, options, report }: Context):
         handlers: all.map(handlerKey),
         handler: handlerKey(first),
         loop: [first.service, first.objectKey ?? [], first.handler].flat().join('/'),
-        others: count > 1 ? ` In all, ${count} loops of ${first.service} have stopped.` : '',
+        others: count > 1 ? `In all, ${count} loops of ${first.service} have stopped. ` : '',
         seen: first.seen.replace(/[\s.:]+$/, ''),
         waiting: callsThat(count, 'waits', 'wait'),
         ended: callsThat(count, 'has', 'have'),

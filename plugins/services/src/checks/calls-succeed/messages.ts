@@ -83,7 +83,7 @@ export const messages = {
   },
   'loop-stopped': {
     summary: 'The loop {loop} has stopped',
-    details: 'Its last call failed before it scheduled the next one. Error: {seen}.{others}',
+    details: 'Its last call failed before it scheduled the next one. {others}Error: {seen}.',
     impact: 'It has not run for {age}, and does not start again by itself.',
     fix: [
       {
