@@ -13,6 +13,8 @@ export interface AlertCondition {
   readonly outages?: readonly string[]
   /** The findings that fail the gate, sorted: see `problemsIn`. */
   readonly problems: readonly string[]
+  /** The titles of those that end in the same way after a repair and after the retention of their calls. Missing if there are none. */
+  readonly expiring?: readonly string[]
 }
 
 /** Null if the gate passes. */
@@ -31,8 +33,13 @@ export const alertConditionOf = (report: Report): AlertCondition | null => {
     stoppedPartitions: impact.stoppedPartitions,
     outages: [...new Set(outagesInReport(report).map(outageKey))],
     problems: problemsIn(failing),
+    ...(failing.some(canExpire) && { expiring: failing.filter(canExpire).map(({ summary }) => summary) }),
   }
 }
+
+/** Whether a finding rests on calls that Restate deletes after some time. */
+export const canExpire = ({ check, message }: Finding): boolean =>
+  check === 'services/calls-succeed' && ['loop-stopped', 'left-hanging'].includes(message)
 
 /** The findings that fail the gate. Rules such as `max-findings-low` do not name their checks. */
 export const failingFindings = ({ gate, findings, verdict }: Report): readonly Finding[] => {

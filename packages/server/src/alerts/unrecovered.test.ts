@@ -1,7 +1,7 @@
 import type { Report } from '@restate-preflight/engine'
 import { type Call, readAt } from '@restate-preflight/testkit/traffic'
 import { expect, it } from 'vitest'
-import { reportOf } from '../../test/reports.ts'
+import { failing, reportOf } from '../../test/reports.ts'
 import { afterRun, alertStateIn, noIncidents } from './incidents.ts'
 import { alertBodyOf } from './message.ts'
 
@@ -37,4 +37,23 @@ it.each([
       0,
     ),
   ).toMatch(text)
+})
+
+it('does not say that a service works when the last call of its stopped loop is gone', async () => {
+  const [healthy, { gate, verdict, findings }] = [await reportOf('shop'), await reportOf('shop', failing())]
+  const loop = {
+    check: 'services/calls-succeed',
+    message: 'loop-stopped',
+    summary: 'The loop Cycle/tick has stopped',
+  }
+  const stopped = {
+    ...healthy,
+    verdict,
+    gate: { ...gate, reasons: [] },
+    findings: findings.map((one) => ({ ...one, ...loop })),
+  }
+  const { alerts } = afterRun(afterRun(noIncidents, watched, stopped).state, watched, healthy)
+  expect(alerts.map(({ last }) => last.answer)).toEqual([
+    'shop: "The loop Cycle/tick has stopped" is no longer reported',
+  ])
 })

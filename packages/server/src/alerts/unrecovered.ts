@@ -1,6 +1,6 @@
 import { howOutageEnded, outageKey, outagesInReport, type Report } from '@restate-preflight/engine'
 import type { AlertContent } from './alert.ts'
-import type { AlertCondition } from './condition.ts'
+import { type AlertCondition, canExpire } from './condition.ts'
 import type { RecentOutage } from './relapses.ts'
 
 /** Replaces "works" in an alert if a reported outage of a handler is gone, but no calls show a recovery. */
@@ -18,13 +18,23 @@ export const withUnrecovered = (
     return ending === 'recovered' ? [] : { name: `${service}/${handler}`, reason: reasons[ending] }
   })
   const [first] = ended
-  if (first === undefined) return content
+  if (first === undefined) return withExpired(content, report, { cluster, reported, recent })
   const more = ended.length > 1 ? ` (and ${ended.length - 1} more)` : ''
   const news = `outage of ${first.name}${more} is no longer reported, ${first.reason}`
   const unrecovered = ended.map(({ name }) => name)
   if (!report.gate.passed) return { ...content, unrecovered, effect: `${content.effect} The ${news}.` }
   const effect = `To see its calls, run \`restate-preflight calls ${first.name}\`.`
   return { ...content, unrecovered, answer: `${cluster}: the ${news}`, effect }
+}
+
+const withExpired = (content: AlertContent, report: Report, { cluster, reported }: Before): AlertContent => {
+  const [title] = reported?.expiring ?? []
+  if (title === undefined || report.findings.some(canExpire)) return content
+  const news = `"${title}" is no longer reported`
+  const effect = 'Either it was repaired, or Restate no longer retains the calls that showed it.'
+  return report.gate.passed
+    ? { ...content, answer: `${cluster}: ${news}`, effect }
+    : { ...content, effect: `${content.effect} ${news}. ${effect}` }
 }
 
 interface Before {
