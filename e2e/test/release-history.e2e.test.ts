@@ -45,6 +45,7 @@ describe('a frozen history', () => {
   })
 })
 
+// Skipped only if PostgreSQL is not installed, which the output shows, and never with CI=true.
 it.skipIf(whyNoPostgres())(
   'the histories of 8040610f take a further run, and keep the earlier ones',
   async () => {

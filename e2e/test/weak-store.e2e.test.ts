@@ -31,6 +31,7 @@ const interrupt = async (leader: LocalNode) => {
   await delay(5_000)
 }
 
+// Skipped only without a program or root, which the title shows.
 describe.skipIf(skip)(
   `a metadata store that weakens${skip === undefined ? '' : ` (skipped: ${skip})`}`,
   () => {

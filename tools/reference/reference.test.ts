@@ -92,7 +92,7 @@ describe('the page of the configuration', () => {
     expect(row(page, '`concurrency`')?.[0]).toBe('a whole number from 1 to 1000')
     expect(row(page, '`plugins`')?.[0]).toBe('a list; each is a string, or a plugin')
     expect(row(page, '`tls.ca`')?.[0]).toBe('a string')
-    expect(row(page, '`audit`')?.[1]).toMatch(/^\d+ RPCs, \d+ kB$/)
+    expect(row(page, '`audit`')?.[1]).toMatch(/^\d+ RPCs, [\d.]+ MB$/)
   })
 
   it('requires a doc comment for every key', async () => {

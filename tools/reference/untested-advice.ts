@@ -1,6 +1,24 @@
 /** Why no end-to-end test solves certain findings, as `check message`. */
 export const untestedAdvice: readonly { readonly reason: string; readonly findings: readonly string[] }[] = [
   {
+    reason:
+      'The fault is provoked and found on real servers, and its advice has no command that changes anything',
+    findings: [
+      'health/leaders-stay repeated-elections',
+      'health/members-sound slow-disk',
+      'health/members-sound stuck',
+      'health/roles-ready role-missing',
+    ],
+  },
+  {
+    reason: 'The finding is only tested with made-up counters, and its advice is where to look',
+    findings: [
+      'health/members-sound all-disks-slow',
+      'health/members-sound all-requests-slow',
+      'health/members-sound slow-network',
+    ],
+  },
+  {
     reason: 'No action is needed, or the advice is only what to avoid',
     findings: [
       'consistency/downgrade-possible needs-newer',

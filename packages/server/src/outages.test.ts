@@ -165,7 +165,13 @@ describe('availability and the timeline count an outage', () => {
     const [healthy, out] = [await shop(), await reportWithOutage()]
     expect([healthy, out].map(isAvailable)).toEqual([true, false])
     const { timeline } = await shownAfter(healthy, out, healthy, healthy, healthy)
-    expect(timeline.availability).toEqual({ percent: 75, checkedSeconds: 240, unavailableSeconds: 60 })
+    const whole = { percent: 75, checkedSeconds: 240, unavailableSeconds: 60 }
+    const service = out.cluster.outages?.[0]?.service
+    const parts = {
+      ofCluster: { ...whole, percent: 100, unavailableSeconds: 0 },
+      services: [{ ...whole, service }],
+    }
+    expect(timeline.availability).toEqual({ ...whole, ...(service && parts) })
     expect(timeline.outages).toMatchObject([
       { since: minute(1), until: minute(2), problem: out.cluster.impact.problem },
     ])

@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder } from '@restate-preflight/testkit'
+import { clusterBuilder, memberReads } from '@restate-preflight/testkit'
 import { pluginTester } from '@restate-preflight/testkit/vitest'
-import { withReplica } from '../test/broken-clusters.ts'
+import { withRegistration, withReplica } from '../test/broken-clusters.ts'
 import { daysAgo, withOldSegment } from '../test/old-segment.ts'
 import { recordedCluster } from '../test/recorded.ts'
 import { withSnapshots } from '../test/snapshots.ts'
@@ -52,6 +52,10 @@ const clockBehind = clusterBuilder()
 pluginTester(plugin, {
   snapshots: [
     withTls,
+    withRegistration(clusterBuilder(), 3, { roles: ['admin', 'metadata-server'] }).build(),
+    clusterBuilder()
+      .set(facts.memberReads, memberReads({ fsyncMs: { N1: 700 } }))
+      .build(),
     clockBehind.build(),
     ...[withSchedule, trimmed, untrimmed, blocked, notStarting, restarted, recordedCluster({})].map(
       (builder) => builder.build(),

@@ -220,18 +220,6 @@ const table: readonly Row[] = [
   ['node-out-of-reach', 'unknown', clusterBuilder().down('N3', 'RP6006'), stop(1)],
   ['repository-needed', 'unknown', withDestination('s3:#1', onlyReplica()), stop(2)],
   [
-    'custom-check',
-    'no',
-    clusterBuilder(),
-    stop(1),
-    {
-      custom: {
-        refusals: [{ answer: 'no', consequence: 'check:a/b', reason: 'never', details: [], steps: [] }],
-        notes: [],
-      },
-    },
-  ],
-  [
     'member-slow',
     'not-now',
     // With five voters, only the logs need N3.
@@ -248,6 +236,18 @@ const table: readonly Row[] = [
         })),
       })),
     stop(1),
+  ],
+  [
+    'custom-check',
+    'no',
+    clusterBuilder(),
+    stop(1),
+    {
+      custom: {
+        refusals: [{ answer: 'no', consequence: 'check:a/b', reason: 'never', details: [], steps: [] }],
+        notes: [],
+      },
+    },
   ],
   ['snapshots-missing', 'no', withDestination(null, clusterBuilder({ nodes: 4 })), remove(4)],
   ['node-still-used', 'no', clusterBuilder({ nodes: 4 }), remove(4)],

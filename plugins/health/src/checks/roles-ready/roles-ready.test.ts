@@ -1,8 +1,14 @@
 import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
 import { describe, it } from 'vitest'
-import { facts } from '@restate-preflight/core'
+import { facts, valueOf } from '@restate-preflight/core'
 import { withIdent, withRegistration } from '../../../test/broken-clusters.ts'
 import { rolesReady } from './roles-ready.ts'
+
+const placedOnTwo = () =>
+  clusterBuilder({ partitions: 1 }).change(
+    facts.logs,
+    (own) => valueOf(clusterBuilder({ nodes: 2, partitions: 1 }).build(), facts.logs) ?? own,
+  )
 
 testCheck({ describe, it }, rolesReady, {
   passes: [
@@ -12,8 +18,8 @@ testCheck({ describe, it }, rolesReady, {
       snapshot: withIdent(clusterBuilder(), 'N3', { metadataServerStatus: 'standby' }),
     },
     {
-      name: 'a role that the node does not have',
-      snapshot: withIdent(withRegistration(clusterBuilder(), 3, { roles: ['admin', 'http-ingress'] }), 'N3', {
+      name: 'a role that the node does not have, and that nothing counts on',
+      snapshot: withIdent(withRegistration(placedOnTwo(), 3, { roles: ['admin', 'http-ingress'] }), 'N3', {
         workerStatus: 'unknown',
         logServerStatus: 'unknown',
         metadataServerStatus: 'unknown',
