@@ -10,7 +10,7 @@ import type {
 import { countOf, handlerOf, lastingHandlerOutages, serviceNamed } from './calls.ts'
 
 /** The facts of checks about failing calls. */
-export const failureFacts = {
+const failureFacts = {
   failing: facts.failingCalls,
   deployments: facts.deployments,
   services: facts.services,
