@@ -201,6 +201,13 @@ describe('a slower schedule', () => {
     )
   })
 
+  it('keeps an outage that it reported while it was the most frequent one', async () => {
+    const { state } = await play(seen(down('N1')))
+    expect(
+      afterRun(state, { ...shop, profiles: ['quick', 'default'] }, await seen(down('N1'))).alerts,
+    ).toEqual([])
+  })
+
   it('sends nothing about a node that restarts during its run', async () => {
     expect((await play(audited(down('N5')), seen(down()), audited(down()))).changes).toBe('- - -')
   })

@@ -22,22 +22,22 @@ export interface Reported {
 
 /**
  * Outages and restarts are left to a schedule that runs within minutes, because a slower one would go on reporting them long after their end.
- * Findings that do not fail that schedule are never left to it.
+ * Findings that do not fail that schedule are never left to it, and neither is what has been reported already.
  */
 export const shareOf = (report: Report, { own, others, failsSoon }: Reported): Share => {
   const known = own === null ? [] : keysOf(own)
-  const taken = new Set(others.flatMap(keysOf).filter((key) => !known.includes(key)))
+  const isKnown = (key: string): boolean => known.includes(key)
+  const taken = new Set(others.flatMap(keysOf).filter((key) => !isKnown(key)))
   const isFree = (key: string): boolean => !taken.has(key)
   const { impact, nodes, lifecycle } = report.cluster
   const hasOutage = impact.problem !== null
   const leaves = failsSoon !== null && (hasOutage || nodes.some(({ state }) => state !== 'serving'))
   const failing = failingFindings(report)
   const foreign = failing.filter(
-    (finding) =>
-      !problemsIn([finding]).some(leaves && failsSoon(finding) ? (key) => known.includes(key) : isFree),
+    (finding) => !problemsIn([finding]).some(leaves && failsSoon(finding) ? isKnown : isFree),
   )
   const outages = lifecycle.state === 'no-contact' ? [blindKey] : outagesInReport(report).map(outageKey)
-  const ownsOutage = !leaves && outages.some(isFree)
+  const ownsOutage = outages.some(leaves ? isKnown : isFree)
   if (!ownsOutage && foreign.length === failing.length && (failing.length > 0 || hasOutage || leaves))
     return { condition: null, report }
   const rest = { ...report, findings: report.findings.filter((finding) => !foreign.includes(finding)) }
