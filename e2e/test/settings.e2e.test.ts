@@ -57,6 +57,7 @@ describe.concurrent('the settings of the nodes', () => {
         // All versions report their gossip.
         'consistency/gossip-matches-polling',
         'health/failure-detector-sees-peers',
+        'health/members-sound',
         'health/metadata-store-small',
         'health/partitions-not-blocked',
         'health/storage-not-stalled',
