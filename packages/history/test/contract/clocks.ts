@@ -59,7 +59,7 @@ export const describeClocks = ({ newLocation }: TestBackend) =>
         const [shop] = await history.clusters()
         if (shop === undefined) throw new Error('nothing was recorded')
         expect(await history.report(first.report.run.id)).toEqual(first.report)
-        expect(await history.latest(shop.id)).toEqual(last.recording)
+        expect({ ...(await history.latest(shop.id)), previous: undefined }).toEqual(last.recording)
         const { events, runs, until } = await historyReport(history, shop, minute(0))
         expect(until).toBe(last.report.run.endedAt)
         expect(runs).toHaveLength(3)

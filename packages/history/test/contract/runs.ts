@@ -39,7 +39,9 @@ export const describeRuns = ({ newLocation }: TestBackend) =>
       expect(await history.runs(shop, { from: 0, limit: 1 })).toHaveLength(1)
       expect(await history.report(first.report.run.id.slice(0, 8))).toEqual(first.report)
       expect(await history.report('')).toBeNull()
-      expect(await history.latest(shop)).toEqual(second.recording)
+      const { previous, ...own } = (await history.latest(shop)) ?? {}
+      expect(own).toEqual(second.recording)
+      expect(previous?.['node.advertised']).toEqual({ N3: first.recording.facts['node.advertised']?.['N3'] })
     })
 
     it('finds the pauses between runs, also one that began before the shown time', async () => {
