@@ -8,6 +8,7 @@ import { clusterBuilder } from '@restate-preflight/testkit'
 import { type Context, createEndpointHandler, object, service } from '@restatedev/restate-sdk'
 import { expect, it, vi } from 'vitest'
 import { type AdminClient, openAdminClient } from '../src/admin/admin-client.ts'
+import { originsOf } from '../src/admin/error-origins.ts'
 import { listingQuery } from '../src/admin/listing-query.ts'
 import { loopsQuery } from '../src/admin/loops.ts'
 import { queries } from '../src/admin/queries.ts'
@@ -137,6 +138,7 @@ const sendAll = async (client: AdminClient, services: number): Promise<void> => 
   )
     .slice(0, 200)
     .map(({ id }) => id)
+  await originsOf(ids, query)
   for (const sql of [
     ...[sample, undefined].flatMap((own) => [
       queries.stalled(true, own),
