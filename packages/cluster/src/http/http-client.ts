@@ -19,8 +19,13 @@ export interface HttpClientOptions {
   readonly fact: string
   /** Trusted CA certificates and a client certificate, which the plugin cannot access. Default: the CA certificates of Node.js. */
   readonly tls?: TlsMaterial
-  /** The run's own Admin API: its configured URL, if there is one, and how to reach it. */
-  readonly admin?: { readonly url: string | null; readonly endpoint: () => Promise<AdminEndpoint> }
+  /** The run's own Admin API. */
+  readonly admin?: {
+    /** Its configured URL, if there is one. */
+    readonly url: string | null
+    /** How to reach it. */
+    readonly endpoint: () => Promise<AdminEndpoint>
+  }
   readonly signal: AbortSignal
 }
 
