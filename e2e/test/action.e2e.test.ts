@@ -70,6 +70,7 @@ describe('the action', () => {
         answer: '',
         result: '',
         previous: '',
+        rollback: '',
         'exit-code': '0',
         report: '',
       },
@@ -160,6 +161,7 @@ describe('the action', () => {
       answer: '',
       result: '',
       previous: '',
+      rollback: '',
       'exit-code': '2',
       report: '',
     })
