@@ -67,7 +67,7 @@ describe('a recorded week in which metadata grew', () => {
 
   it('has a trend of each node', async () => {
     const text = await shown('trend', 'restarts')
-    expect(text.match(/^n\d (?=\(N\d\)  now )/gmu)?.toSorted()).toEqual(['n1 ', 'n2 ', 'n3 '])
+    expect(text.match(/^n\d (?=\(N\d\)  0 in this time$)/gmu)?.toSorted()).toEqual(['n1 ', 'n2 ', 'n3 '])
     expect(await shown('trend', 'restarts', '--node', 'n2')).not.toContain('n1')
   })
 
