@@ -25,7 +25,7 @@ const costlyChecks = [
   'health/storage-not-stalled',
 ]
 
-/** What the further reads of the counters may cost: four RPCs for each node, and its metrics. */
+/** The bytes of the further reads of the counters. With them, an audit misses its limit of 1.2 MB. */
 const costOfCounters = (snapshotFile: string) => {
   const { facts } = JSON.parse(readFileSync(snapshotFile, 'utf8')) as {
     facts: {
@@ -35,7 +35,7 @@ const costOfCounters = (snapshotFile: string) => {
   }
   const reads = facts['run.member-reads'].cluster.value.length - 1
   const bytes = Object.values(facts['node.metrics']).reduce((sum, { value }) => sum + (value?.bytes ?? 0), 0)
-  return { rpcs: reads * 3 * 4, bytes: reads * bytes }
+  return reads * bytes
 }
 
 /** The steps build on each other. Each leaves the cluster as the next one expects it. */
@@ -81,8 +81,8 @@ describe('a cluster of three nodes and 24 partitions', () => {
     console.log(`an audit ${what}: ${rpcs} RPCs, ${Math.round(bytesReceived / 1_000)} kB`)
     const counters = costOfCounters(report.snapshotFile)
     // A read and its re-check each probe 24 partitions through 3 ingresses, and the nodes count these probes in their metrics.
-    expect(rpcs - counters.rpcs).toBeLessThanOrEqual(170 + 2 * 72)
-    expect(bytesReceived - counters.bytes).toBeLessThanOrEqual(1_200_000)
+    expect(rpcs).toBeLessThanOrEqual(170 + 2 * 72)
+    expect(bytesReceived - counters).toBeLessThanOrEqual(1_200_000)
     return report
   }
 
@@ -125,17 +125,13 @@ describe('a cluster of three nodes and 24 partitions', () => {
     for (const node of hanging) await node.resume()
   })
 
-  it('is audited with at most 170 RPCs besides the probes and counters, all of them reads', async () => {
+  it('is audited with at most 170 RPCs besides the probes, all of them reads', async () => {
     const report = affordable(
       'of a healthy cluster',
       await cluster.whileNothingMoves(audit, { settled: false }),
     )
     const { run, verdict, checks } = report
-    // In 2 s, idle nodes may or may not measure something.
-    const notRun = checks
-      .filter(({ id, outcome }) => id !== 'health/members-sound' || outcome !== 'skipped')
-      .filter(({ outcome }) => !['pass', 'finding'].includes(outcome))
-      .map(({ id }) => id)
+    const notRun = checks.filter(({ outcome }) => !['pass', 'finding'].includes(outcome)).map(({ id }) => id)
     // This cluster uses neither TLS nor Kubernetes, has no memory limit, no history, no restarts and no subscriptions, and is younger than an hour. The machine may be slow.
     expect({ verdict, found: problems(report), notRun }).toEqual({
       verdict: 'ok',
