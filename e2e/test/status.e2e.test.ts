@@ -38,6 +38,8 @@ const costOfCounters = (snapshotFile: string) => {
   return reads * bytes
 }
 
+const bytesOfAudits: number[] = []
+
 /** The steps build on each other. Each leaves the cluster as the next one expects it. */
 describe('a cluster of three nodes and 24 partitions', () => {
   stopAfterFailure()
@@ -79,6 +81,7 @@ describe('a cluster of three nodes and 24 partitions', () => {
   const affordable = (what: string, report: Awaited<ReturnType<typeof audit>>): Report => {
     const { rpcs, bytesReceived } = report.run
     console.log(`an audit ${what}: ${rpcs} RPCs, ${Math.round(bytesReceived / 1_000)} kB`)
+    bytesOfAudits.push(bytesReceived)
     const counters = costOfCounters(report.snapshotFile)
     // A read and its re-check each probe 24 partitions through 3 ingresses, and the nodes count these probes in their metrics.
     expect(rpcs).toBeLessThanOrEqual(170 + 2 * 72)
@@ -246,4 +249,9 @@ it('a node with a wrong metadata address gets no command to provision it', async
   expect(provisioning?.lines.find(({ topic }) => topic === 'metadata addresses')?.status).toBe('warning')
   expect(provisioning?.plan).toBeNull()
   expect(stepsText(lifecycle.nextSteps)).not.toContain('restatectl provision')
+})
+
+it.fails('an audit downloads at most 1.2 MB in all (missed: it reads the metrics twice)', ({ skip }) => {
+  skip(bytesOfAudits.length === 0, 'no audit has run')
+  expect(Math.max(...bytesOfAudits)).toBeLessThanOrEqual(1_200_000)
 })
