@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { simulate } from '@restate-preflight/testkit/simulation'
 import { expect, it, onTestFinished } from 'vitest'
 import { preflight } from '../src/preflight.ts'
 
@@ -51,3 +52,16 @@ it.for([
     )
   },
 )
+
+it.for([
+  ['9.0.0', 3, 3],
+  ['1.8.1', 1, 5],
+] as const)('calls an unreadable value damaged only on a known version: %s', async ([version, ...codes]) => {
+  await using cluster = await simulate({ version: version as '1.8.1' })
+  await cluster.corrupt({ kind: 'undecodable', key: 'bifrost_config' })
+  const run = (line: string) => preflight([...line.split(' '), '-s', cluster.addresses.join()])
+  const [checked, asked] = [await run('check --settle 0s'), await run('can-i stop n1')]
+  const shown = `${checked.stdout} ${asked.stdout}`.replaceAll(/\s+/g, ' ')
+  expect([checked.exitCode, asked.exitCode], shown).toEqual(codes)
+  expect(shown.includes('Upgrade restate-preflight. The cluster runs'), shown).toBe(version === '9.0.0')
+})

@@ -1,6 +1,14 @@
-import { type Fact, facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import {
+  type Fact,
+  factOf,
+  facts,
+  type MetadataDigest,
+  type Snapshot,
+  valueOf,
+} from '@restate-preflight/core'
 import { isBefore, releases } from '@restate-preflight/core/helpers'
 import { actionsFor, withFacts } from '@restate-preflight/core/host'
+import { undecodable } from './assemble/fact-of-reply.ts'
 
 /** The errors that a changed table or format causes: a query that fails or is refused, and a value or reply that cannot be decoded. */
 const codes = new Set(['RP4021', 'RP2422', 'RP5001', 'RP5002'])
@@ -28,9 +36,29 @@ export const withAdviceForNewerServer = (snapshot: Snapshot): Snapshot => {
   }
   return withFacts(
     snapshot,
-    mapValues(snapshot.facts, (bySubject) => mapValues(bySubject, advised)),
+    mapValues(snapshot.facts, (bySubject, id) =>
+      mapValues(bySubject, (fact, key) =>
+        advised(
+          id === facts.stored.id ? unknownIfUndecodable(factOf(snapshot, facts.stored, key), key) : fact,
+        ),
+      ),
+    ),
   )
 }
 
-const mapValues = <T>(all: Readonly<Record<string, T>>, change: (value: T) => T): Record<string, T> =>
-  Object.fromEntries(Object.entries(all).map(([key, value]) => [key, change(value)]))
+/** A stored value that cannot be decoded may have a new format, so it does not count as damaged. */
+const unknownIfUndecodable = (fact: Fact<MetadataDigest | null>, key: string): Fact<unknown> =>
+  fact.status === 'unavailable' || fact.value?.failure == null
+    ? fact
+    : {
+        status: 'unavailable',
+        error: undecodable(key, fact.value.failure),
+        askedAt: fact.readAt,
+        gaveUpAt: fact.readAt,
+      }
+
+const mapValues = <T>(
+  all: Readonly<Record<string, T>>,
+  change: (value: T, key: string) => T,
+): Record<string, T> =>
+  Object.fromEntries(Object.entries(all).map(([key, value]) => [key, change(value, key)]))
