@@ -192,6 +192,14 @@ it('answers "not now" during a freeze, unless it is accepted', async () => {
   expect(await run(frozen, ...plan)).toMatch(/^exit 4: .*frozen until.*1 of 3 custom checks ran/)
 })
 
+it('needs its plugins to remove a deployment only if custom checks are enforced', async () => {
+  const [config, question] = [{ plugins: ['not-installed'] }, ['can-i', 'remove', 'deployment', '--unused']]
+  expect(await run(config, ...question)).toMatch(
+    /^exit 0: .*No custom check ran.*not-installed.*`enforceCustomChecks: true`/,
+  )
+  expect(await run({ ...config, enforceCustomChecks: true }, ...question)).toMatch(/^exit 2: .*RP1101/)
+})
+
 it('lets a collector query the Admin API of the run', async () => {
   const fill = async (context: ObjectContext) => context.set('blob', 'x'.repeat(300_000))
   expect(await run(shared, 'check', 'acme/state-is-small')).toMatch(/^exit 0: /)

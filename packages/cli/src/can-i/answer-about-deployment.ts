@@ -41,7 +41,7 @@ export const answerAboutDeployment = async (
   const copy = replayOn === undefined ? undefined : copyAt(replayOn, flags['extra-header'])
   const outputs = parseOutputs(flags.output ?? [], ciFormatNames)
   const waitMs = durationOf('wait', flags.wait, '5m') ?? 0
-  const custom = await customChecksOf(loaded, settings)
+  const custom = await customChecksOf(loaded, settings, question.step !== 'register')
   using run = startRun(flags, settings, { prepared: custom, timeoutMs: settings.timeoutMs + waitMs })
   await using cluster = await run.open()
   await using gateway = await gatewayOf(settings)

@@ -1,4 +1,5 @@
 import type { LoadedConfig, Settings } from '@restate-preflight/config'
+import { PreflightError } from '@restate-preflight/core'
 import type { PlannedCollector, Waiver } from '@restate-preflight/engine'
 import { trackCustomChecks, type TrackedChecks } from '../plugins/custom-notes.ts'
 import { customChecksIn, isBuiltin } from '../plugins/custom-plugins.ts'
@@ -16,8 +17,29 @@ export interface PreparedCustomChecks extends TrackedChecks {
 export const customChecksOf = async (
   loaded: LoadedConfig,
   settings: Settings,
+  isRemoval: boolean,
 ): Promise<PreparedCustomChecks | null> => {
   if (settings.plugins.every(isBuiltin)) return null
+  try {
+    return await load(loaded, settings, isRemoval)
+  } catch (error) {
+    // Jobs that only remove deployments can share a configuration without installing its plugins.
+    if (!isRemoval || loaded.config.enforceCustomChecks === true || !PreflightError.is(error)) throw error
+    const note = `No custom check ran (${error.code}: ${error.message}). To require them, set \`enforceCustomChecks: true\`.`
+    return {
+      checks: [],
+      collectors: [],
+      waivers: [],
+      noted: (answer) => ({ ...answer, notes: [note, ...answer.notes] }),
+    }
+  }
+}
+
+const load = async (
+  loaded: LoadedConfig,
+  settings: Settings,
+  isRemoval: boolean,
+): Promise<PreparedCustomChecks> => {
   const prepared = await prepare(
     loaded,
     { ...settings, select: [], skip: [], advisory: [] },
@@ -30,6 +52,7 @@ export const customChecksOf = async (
     checks: checks.filter(({ check }) => custom.has(check)),
     noted,
     collectors,
-    waivers: (await waiversOf(loaded, settings, plugins))?.waivers ?? [],
+    // A removal only runs checks of the step, which cannot be waived.
+    waivers: isRemoval ? [] : ((await waiversOf(loaded, settings, plugins))?.waivers ?? []),
   }
 }
