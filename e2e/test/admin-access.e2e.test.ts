@@ -143,6 +143,31 @@ describe('--proxy', () => {
     expect(untrusted.text).not.toContain('pa55')
   })
 
+  it('is also the way of a collector, with the certificate and the token of the run', async () => {
+    const authority = createAuthority()
+    await writeFile(join(folder, 'own-ca.pem'), authority.cert)
+    await writeFile(join(folder, 'own.yaml'), 'plugins: [./own.mjs]')
+    await writeFile(
+      join(folder, 'own.mjs'),
+      `import { defineCheck, defineFact, definePlugin } from 'restate-preflight'
+      export default definePlugin('own', [defineCheck({ id: 'own/rule', should: 'it holds', severity: 'high', settleMs: 0,
+        facts: { read: defineFact('own.read', ({ http }) => http.json('/services')) },
+        run: ({ facts, report }) => report('Saw ' + facts.read.services[0].name) })])`,
+    )
+    // Nothing listens at this address: only the proxy leads to the server.
+    const target = await serve(
+      createTlsServer(authority.issue({ name: 'admin', hosts: ['127.0.0.2'] }), admin),
+    )
+    const url = `https://${target.replace('127.0.0.1', '127.0.0.2')}`
+    const { host, seen } = await startProxy()
+    expect(
+      await run(
+        `check own --config ${folder}/own.yaml --admin-url ${url} --proxy ${host} --tls-ca ${folder}/own-ca.pem`,
+      ),
+    ).toEqual(ending(1, `Saw ${service().name}`))
+    expect(JSON.stringify(seen)).not.toContain(token)
+  })
+
   it('follows the variables only with env, and names the flag otherwise', async () => {
     const { host, seen } = await startProxy()
     const [line, env] = [`check --admin-url ${await serveNothing()}`, { HTTP_PROXY: host }]

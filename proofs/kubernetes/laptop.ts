@@ -8,6 +8,12 @@ import { type Fault, startVpn } from './vpn.ts'
 
 const root = join(import.meta.dirname, '../..')
 
+/** Its collector needs the port-forward to the Admin API. */
+const ownPlugin = `import { defineCheck, defineFact, definePlugin } from 'restate-preflight'
+export default definePlugin('own', [defineCheck({ id: 'own/rule', should: 'it holds', severity: 'high', settleMs: 0,
+  facts: { rows: defineFact('own.rows', ({ http }) => http.sql("SELECT name FROM sys_service WHERE name = 'Counter'")) },
+  run: ({ facts, report }) => report('Saw ' + facts.rows[0].name) })])`
+
 /** Follows "Check a cluster in Kubernetes" as a user with the permissions on that page, and breaks its port-forwards. */
 export const proveLaptop = async (kubernetes: Kubernetes): Promise<void> => {
   const page = await readFile(join(root, 'docs/how-to/check-a-cluster-in-kubernetes.md'), 'utf8')
@@ -29,6 +35,14 @@ export const proveLaptop = async (kubernetes: Kubernetes): Promise<void> => {
   const shared = report.findings.find(({ check }) => check === 'health/pods-spread')
   assert.equal(shared?.key, kubernetes.nodeName)
   assert.match(await succeeds(shell(shared.actions.at(-1)?.command ?? 'false')), /restate-2 /)
+
+  await succeeds(shell({ input: ownPlugin })("cat > own.mjs && echo 'plugins: [./own.mjs]' > own.yaml"))
+  const own = await check('--select own --config own.yaml')
+  assert.deepEqual(
+    own.findings.map(({ summary }) => summary),
+    ['Saw Counter'],
+    JSON.stringify(own.checks),
+  )
 
   const registration = await shell('restate-preflight can-i register http://localhost:9 -n restate')
   assert.match(registration.stdout, /No: Restate cannot reach the endpoint/)
