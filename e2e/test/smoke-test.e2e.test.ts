@@ -91,6 +91,10 @@ it.each([
   expect([exitCode, stderr.replaceAll(/\s+/g, ' ')]).toEqual([2, having(text)])
 })
 
+it('waits for a service after the dashes that is not registered yet', async () => {
+  expect(await verify('--wait', '1s', '--', 'Later')).toMatchObject({ exitCode: 3, because: having('Later') })
+})
+
 it('runs a smoke test from its input, and refuses a shell without one', async () => {
   const args = ['verify', '--admin-url', node.adminUrl, '--', 'sh']
   expect(await preflight(args, { input: 'exit 7' })).toMatchObject({
