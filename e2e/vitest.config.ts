@@ -39,6 +39,7 @@ const commands = files(
 const proofs = files(
   'advice',
   'blind-spots',
+  'buffering-proxy',
   'call-advice',
   'causes',
   'cloud-flags',
