@@ -57,6 +57,7 @@ const proofs = files(
   'procedures',
   'serve-services',
   'single-node',
+  'slow-store',
   'sound-store',
   'starved-nodes',
   'unusual-nodes',

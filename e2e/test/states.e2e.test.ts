@@ -16,6 +16,7 @@ import {
 import { operatorOf } from '../src/operator.ts'
 import { check, findingOf, isRecording, preflight, problems, stateOf, stepsText } from '../src/preflight.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
+import { metadataLeader } from '../src/metadata-leader.ts'
 
 /** One cluster of processes, broken in several ways. Each step leaves it as the next one expects it. */
 describe('the states of a cluster of processes', () => {
@@ -300,13 +301,4 @@ const tellForward = async (
     tell(`${what}, ${node.name} asked alone`, observation, [node])
     expect(nodeStatesIn(observation, node.address)).toSatisfy(isForward)
   }
-}
-
-const metadataLeader = async (cluster: LocalCluster): Promise<LocalNode> => {
-  const { stdout } = await cluster.restatectl(['metadata-server', 'list-servers'])
-  // NODE STATUS VERSION LEADER …
-  const id = /^\s*N\d+\s+Member\s+v\d+\s+(N\d+)\b/m.exec(stdout)?.[1]
-  const name = [...(await cluster.nodeIds())].find(([, each]) => each === id)?.[0]
-  if (name === undefined) throw new Error(`no leader in\n${stdout}`)
-  return cluster.node(name)
 }

@@ -5,18 +5,16 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
       'The fault is provoked and found on real servers, and its advice has no command that changes anything',
     findings: [
       'health/leaders-stay repeated-elections',
+      'health/members-sound all-disks-slow',
       'health/members-sound slow-disk',
+      'health/members-sound slow-network',
       'health/members-sound stuck',
       'health/roles-ready role-missing',
     ],
   },
   {
     reason: 'The finding is only tested with made-up counters, and its advice is where to look',
-    findings: [
-      'health/members-sound all-disks-slow',
-      'health/members-sound all-requests-slow',
-      'health/members-sound slow-network',
-    ],
+    findings: ['health/members-sound all-requests-slow'],
   },
   {
     reason: 'No action is needed, or the advice is only what to avoid',
