@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { whileAtRest } from '../src/at-rest.ts'
 import { eventually } from '../src/eventually.ts'
 import { check, preflight, problems, stateOf, stepsText, type Report } from '../src/preflight.ts'
 import {
@@ -77,7 +78,7 @@ describe('a cluster of three nodes and 24 partitions', () => {
 
   const audit = (...args: readonly string[]) => check(address, { args: ['audit', '--settle', '0', ...args] })
 
-  /** Despite re-checks, an audit stays within these limits, unless the cluster changes and it starts over. */
+  /** An audit with one re-check stays within these limits. It reads more often while the cluster changes. */
   const affordable = (what: string, report: Awaited<ReturnType<typeof audit>>): Report => {
     const { rpcs, bytesReceived } = report.run
     console.log(`an audit ${what}: ${rpcs} RPCs, ${Math.round(bytesReceived / 1_000)} kB`)
@@ -129,10 +130,7 @@ describe('a cluster of three nodes and 24 partitions', () => {
   })
 
   it('is audited with at most 170 RPCs besides the probes, all of them reads', async () => {
-    const report = affordable(
-      'of a healthy cluster',
-      await cluster.whileNothingMoves(audit, { settled: false }),
-    )
+    const report = affordable('of a healthy cluster', await whileAtRest(cluster, audit))
     const { run, verdict, checks } = report
     const notRun = checks.filter(({ outcome }) => !['pass', 'finding'].includes(outcome)).map(({ id }) => id)
     // This cluster uses neither TLS nor Kubernetes, has no memory limit, no history, no restarts and no subscriptions, and is younger than an hour. The machine may be slow.

@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { rename, rm } from 'node:fs/promises'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { eventually } from '../src/eventually.ts'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { whileAtRest } from '../src/at-rest.ts'
 import { binary, check, findingOf, fixture, preflight, problems } from '../src/preflight.ts'
 import { solve } from '../src/solve.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
@@ -31,20 +31,6 @@ const wait = async (
   expect(outcome.exitCode).toBe(report.exitCode)
   return { ...report, stderr: outcome.stderr }
 }
-
-/**
- * Waits until all log servers know that the last records are committed, which takes about 15 s. Before that, a server that has missed a
- * record looks like one that is cut off, and `wait` needs a second snapshot.
- */
-const untilLogsAreAtRest = (cluster: LocalCluster): Promise<void> =>
-  vi.waitFor(async () => {
-    const busyLogs = await cluster.sql(
-      `select w.log_id from loglet_workers w
-       join logs_tail_segments t on w.log_id = t.log_id and w.segment_index = t.segment_index
-       group by w.log_id having min(w.known_global_tail) < max(w.staging_local_tail)`,
-    )
-    if (busyLogs.length > 0) throw new Error(`logs are not at rest: ${JSON.stringify(busyLogs)}`)
-  }, eventually)
 
 /** One cluster during its lifecycle. The steps build on each other. */
 describe('waiting for a real cluster', () => {
@@ -88,12 +74,8 @@ describe('waiting for a real cluster', () => {
     await cluster.waitUntilServing({ settled: false })
     const provisioned = await wait(address, ['--for', 'provisioned'])
     expect(provisioned).toMatchObject({ met: true, polls: 1, cluster: { state: 'provisioned' } })
-    const both = await cluster.whileNothingMoves(
-      async () => {
-        await untilLogsAreAtRest(cluster)
-        return wait(address, ['--for', 'serving', '--for', 'health/log-writable'])
-      },
-      { settled: false },
+    const both = await whileAtRest(cluster, () =>
+      wait(address, ['--for', 'serving', '--for', 'health/log-writable']),
     )
     expect(both, JSON.stringify(both.timeline)).toMatchObject({ met: true, polls: 1 })
     expect(provisioned.rpcs).toBeLessThan(both.rpcs)
