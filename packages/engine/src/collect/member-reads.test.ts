@@ -3,6 +3,7 @@ import { instantOf, membersIn } from '@restate-preflight/core/host'
 import { clusterBuilder, memberReads, type MembersShape } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { askCluster } from '../can-i/nodes/ask.ts'
+import { runChecks } from '../run/run.ts'
 import { withMemberReads } from './member-reads.ts'
 
 const signal = new AbortController().signal
@@ -45,6 +46,23 @@ it.each<[string, MembersShape, string, number]>([
   const { source, clock } = running(shape)
   const snapshot = await withMemberReads(source, clock).collect(request)
   expect([membersIn(snapshot).members[2]?.state, clock.now()]).toEqual([state, ms])
+})
+
+it('counts the pauses in the duration of a run', async () => {
+  const { source, clock } = running({ fsyncMs: { N3: 700 } })
+  const { report } = await runChecks({
+    source,
+    clock,
+    signal,
+    plan: { planned: [], left: [] },
+    also: [facts.memberReads],
+    policy: { failOn: 'high', failOnUnknown: 'required' },
+    confirm: 'findings',
+    tool: { name: 'restate-preflight', version: '0.1.3', plugins: [] },
+    profile: 'audit',
+    runId: 'r',
+  })
+  expect(report.run).toMatchObject({ durationMs: 4_000, endedAt: instantOf(clock.now()) })
 })
 
 it('does not wait in a run that does not ask for the figures', async () => {

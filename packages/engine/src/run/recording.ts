@@ -1,4 +1,4 @@
-import type { Snapshot } from '@restate-preflight/core'
+import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import type { Recording } from '@restate-preflight/core/host'
 import type { PlannedCheck } from '../select/plan.ts'
 
@@ -17,11 +17,12 @@ export const recordingOf = (
   }
 }
 
-/** The checked snapshot with the times and the cost of all reads of the run. */
+/** The checked snapshot with the times and the cost of all reads of the run, including the later reads of the counters. */
 export const wholeRun = (first: Snapshot, all: readonly Snapshot[]): Snapshot => {
   const endedAt =
     all
-      .map((snapshot) => snapshot.endedAt)
+      .flatMap((snapshot) => [snapshot, ...(valueOf(snapshot, facts.memberReads) ?? [])])
+      .map((read) => read.endedAt)
       .toSorted()
       .at(-1) ?? first.endedAt
   const takenAt = all.map((snapshot) => snapshot.takenAt).toSorted()[0] ?? first.takenAt
