@@ -40,6 +40,31 @@ export const refusalCases: readonly Case[] = [
     expected,
   ],
   [
+    'such refusals, of which one arrived a moment before the release',
+    [
+      old(100, some(1, 20, invalid)),
+      calls(1, [-0.02, 0], { ...slowly, deployment: 'dp_2' }),
+      fresh(60, some(1, 2, slowly)),
+    ],
+    'many are slow',
+    'does-worse',
+    expected,
+  ],
+  [
+    'such refusals, of which one was slow in the past',
+    [old(200, some(1, 2, invalid)), old(1, slowly), fresh(60, some(1, 2, slowly))],
+    'many are slow',
+    'does-worse',
+    expected,
+  ],
+  [
+    'expected refusals of which a few were always slow',
+    [calls(1_320, [-600, 60], (index) => (index % 40 === 0 ? slowly : some(1, 2, invalid)(index)))],
+    '',
+    'no-worse',
+    expected,
+  ],
+  [
     'refusals that were always slow',
     [calls(1_500, [-600, 0], some(1, 4, slowly)), fresh(150, some(1, 4, slowly))],
     '',

@@ -60,15 +60,20 @@ export const learnExpectations = (
     released.length > 0 &&
     quantileSeconds(released, 1 - thresholds.slowedShare) >= lateAfter(median)
   const usualSeconds = usualDuration(groups.filter(({ state }) => state !== 'failed'))
-  // A long poll is open until its timeout. An expected code may be one too, unless it was quick before the release.
-  const timeouts = [...endedWith([timeoutCode], all), ...endedWith(limits.codes, groups)]
+  // Calls that arrive a moment before a release can run on its code.
+  const past = groups.filter((group) => !isNewRelease || changedAgo(group).newest > releaseSeconds)
+  // A long poll is open until its timeout. An expected code may be one too, unless it was usually quick before the release.
+  const timeouts = [
+    ...endedWith(timeoutCode, all).map(({ seconds }) => seconds),
+    ...limits.codes.map((code) => quantileSeconds(endedWith(code, past), thresholds.usualQuantile)),
+  ].filter(Number.isFinite)
   const lateSeconds =
     limits.durationSeconds ??
     Math.max(
       lateAfter(Math.min(usualSeconds, hasSlowed ? median : Infinity)),
       // A longer time for outages declares that shorter delays are normal.
       limits.seconds > thresholds.outageSeconds ? limits.seconds : 0,
-      ...timeouts.map(({ seconds }) => thresholds.timeoutFactor * seconds),
+      ...timeouts.map((seconds) => thresholds.timeoutFactor * seconds),
     )
   const exceeds = (seconds: number): boolean =>
     usualSeconds > watchSeconds && lateSeconds > lateAfter(seconds)
@@ -100,8 +105,8 @@ const areMostUnanswered = (all: readonly CallGroup[], limits: CallLimits): boole
 const lateAfter = (usualSeconds: number): number =>
   Math.max(lateFactor * usualSeconds, usualSeconds + freshSeconds)
 
-const endedWith = (codes: readonly number[], groups: readonly CallGroup[]): readonly CallGroup[] =>
-  groups.filter(({ state, error }) => state === 'failed' && codes.includes(error?.status ?? 0))
+const endedWith = (code: number, groups: readonly CallGroup[]): readonly CallGroup[] =>
+  groups.filter(({ state, error }) => state === 'failed' && error?.status === code)
 
 /** For how long calls may poll; 0 unless, outside of incidents, successes regularly come after retries. */
 const learnPolling = (successes: readonly CallGroup[]): number => {

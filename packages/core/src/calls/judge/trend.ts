@@ -1,4 +1,5 @@
 import type { CallGroup } from '../../model/index.ts'
+import { changedAgo } from './ages.ts'
 import { chooseBaseline } from './baseline.ts'
 import {
   type CountedSlice,
@@ -73,7 +74,7 @@ export const trendOf = (
   // Calls that arrive a moment before a release can run on its code.
   const wasInFlight = ({ slices }: Period): boolean =>
     slices.every(({ ageSeconds }) => ageSeconds <= releaseSeconds + thresholds.freshSeconds) &&
-    badIn(slices).some(isOpen)
+    badIn(slices).some((group) => isOpen(group) || changedAgo(group).newest <= releaseSeconds)
   const last = before.findLast((period) => !wasInFlight(period)) ?? before.at(-1) ?? periodOf([])
   const lulls = after.slice(0, -1).filter((period) => !hasRisen(last, period, thresholds.blameChance))
   const hasStayedWorse =
