@@ -45,6 +45,18 @@ const noLeaders = (builder: ClusterBuilder): ClusterBuilder =>
     builder,
   )
 
+/** A new cluster whose partitions got their replica sets this long ago. */
+const placed = (...ages: readonly number[]): ClusterBuilder =>
+  ages.reduce(
+    (all, seconds, id) =>
+      all.change(
+        facts.epoch,
+        (epoch) => epoch && { ...epoch, current: { ...epoch.current, modifiedAt: secondsAgo(seconds) } },
+        String(id),
+      ),
+    young(clusterBuilder({ partitions: ages.length })),
+  )
+
 /** Changes how one admin, or each, sees the replicas of the partitions on one node, or on each. */
 const seenReplicas = (
   change: Partial<ReplicaView>,
@@ -159,6 +171,14 @@ describe('the state of a cluster', () => {
       'a node that is down while a new cluster has no leaders yet',
       young(noLeaders(clusterBuilder())).down('N3'),
     ],
+    [
+      'bootstrapping',
+      'an ingress that has not found the first leaders yet',
+      placed(5, 4).unanswered('N2', [1]),
+    ],
+    ['serving', 'first leaders that answer', placed(5, 4)],
+    ['degraded', 'an ingress that still does not reach them', placed(11, 11).unanswered('N2', [1])],
+    ['degraded', 'an unreached partition that was just moved', placed(600, 4).unanswered('N2', [1])],
     ['degraded', 'admins that have just started, and have not looked for leaders yet', notLookedYet()],
     ['degraded', 'admins that do not report leaders', silentAdmins('RP3001')],
     ['degraded', 'admins that did not answer before the end of the run', silentAdmins('RP6001')],

@@ -1,16 +1,19 @@
+import { unansweredProbes } from '../../outages/ingress.ts'
 import { counted } from '../../words/words.ts'
-import type { ClusterView } from '../cluster-view.ts'
+import { secondsSince, type ClusterView } from '../cluster-view.ts'
 import type { ClusterStateDefinition, NodeStates } from '../definition.ts'
 import { wasNotAsked } from '../node-states.ts'
 import { isYoung, leaderlessPartitions, missingParts, wasNeverRestarted, type Lack } from './bootstrap.ts'
+
+/** Probes that are sent up to 2 s after the first replica sets can go unanswered (seen on 1.8.1). A read ends some seconds later. */
+const routingSeconds = 10
 
 /** In this state, restatectl suggests provisioning the cluster again. */
 export const bootstrapping: ClusterStateDefinition = {
   state: 'bootstrapping',
   meaning:
-    'The cluster is provisioned and its nodes have joined, but some partitions have no log, replica set or leader yet.',
-  holds:
-    'nodes_config changed less than 60 s ago, and logs or replica sets are missing, or partitions have no leader while all nodes are serving and no node was ever restarted',
+    'The cluster is provisioned and its nodes have joined, but some partitions have no log, replica set or leader yet, or do not answer yet.',
+  holds: `nodes_config changed less than 60 s ago, and logs or replica sets are missing, or, while all nodes are serving and no node was ever restarted, partitions have no leader or do not answer within ${routingSeconds} s of the first replica set`,
   usualSeconds: [6, 16],
   ends: 'by-itself',
   stage: 2,
@@ -35,7 +38,8 @@ const pendingParts = (view: ClusterView, nodes: NodeStates): readonly Lack[] => 
   const complete = view.nodes.every(
     (node) => !node.registered || wasNotAsked(view, node) || nodes.get(node.key)?.state === 'serving',
   )
-  if (leaderless === 0 || !complete || !wasNeverRestarted(view)) return []
+  if (!complete || !wasNeverRestarted(view)) return []
+  if (leaderless === 0) return unreachedLeaders(view)
   const all = view.partitionTable?.partitions.length ?? 0
   return [
     {
@@ -43,4 +47,13 @@ const pendingParts = (view: ClusterView, nodes: NodeStates): readonly Lack[] => 
       waitsFor: `a leader for ${counted(leaderless, 'partition')}`,
     },
   ]
+}
+
+/** An ingress reaches the first leaders a moment after they were chosen. */
+const unreachedLeaders = (view: ClusterView): readonly Lack[] => {
+  const ages = [...view.epochs.values()].map((epoch) => secondsSince(view, epoch?.current.modifiedAt))
+  if (ages.length === 0 || ages.some((seconds) => seconds >= routingSeconds)) return []
+  return unansweredProbes(view.snapshot)
+    .slice(0, 1)
+    .map(({ problem }) => ({ because: `${problem} yet`, waitsFor: 'calls to get through' }))
 }
