@@ -71,7 +71,9 @@ it('does not use a known address at which another cluster answers now', { timeou
   })
 })
 
-it('takes the next known node if one stops right after it was verified', { timeout: 60_000 }, async () => {
+const moments = ['before the first read', 'between two reads']
+
+it.for(moments)('takes the next known node if one stops %s', { timeout: 60_000 }, async (moment) => {
   await using folder = await temporaryFolder()
   await using cluster = await simulate({})
   const address = [cluster.node('n1').address]
@@ -79,6 +81,7 @@ it('takes the next known node if one stops right after it was verified', { timeo
   await cluster.kill('n1')
   const settings = resolveSettings({ flags: { address }, env: {}, config })
   await using given = await openOrExplain(settings, [])
+  let chosen: string | undefined
   await using source = throughKnownNodes(given, {
     settings,
     recordedOf: async () => ({
@@ -90,14 +93,17 @@ it('takes the next known node if one stops right after it was verified', { timeo
       lastRunAt: 0,
     }),
     open: async (widened) => {
-      const chosen = cluster.nodes.find((node) => node.address === widened.addresses.at(-1))
-      if (widened.addresses.length === 2) await cluster.kill(chosen?.name ?? '')
+      chosen = cluster.nodes.find((node) => node.address === widened.addresses.at(-1))?.name
+      if (widened.addresses.length === 2 && moment === 'before the first read')
+        await cluster.kill(chosen ?? '')
       return openOrExplain(widened, [])
     },
   })
-  const snapshot = await source.collect({
-    needs: new Set([facts.nodesConfiguration.id]),
-    signal: AbortSignal.timeout(50_000),
-  })
+  const request = { needs: new Set([facts.nodesConfiguration.id]), signal: AbortSignal.timeout(50_000) }
+  if (moment === 'between two reads') {
+    await source.collect(request)
+    await cluster.kill(chosen ?? '')
+  }
+  const snapshot = await source.collect(request)
   expect(valueOf(snapshot, facts.nodesConfiguration)?.clusterFingerprint).toBe(fingerprint)
 })

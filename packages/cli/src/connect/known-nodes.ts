@@ -21,16 +21,15 @@ export const throughKnownNodes = (
   { settings, recordedOf, open }: KnownNodesInput,
 ): OpenSource => {
   let widened: OpenSource | undefined
+  // The history finds a cluster without a name by its first address.
+  let { addresses } = settings
   return {
     live: given.live,
     collect: async (request) => {
-      if (widened !== undefined) return widened.collect(request)
-      let snapshot = await given.collect(request)
+      let snapshot = await (widened ?? given).collect(request)
       if (!given.live || settings.singleAddress || showsCluster(snapshot)) return snapshot
       const { addresses: known = [], fingerprint = null } = (await recordedOf(snapshot)) ?? {}
       const tried = new Set(snapshot.addresses)
-      // The history finds a cluster without a name by its first address.
-      let { addresses } = settings
       // A node can stop between its verification and the read.
       do {
         const others = known.filter((address) => !tried.has(address))
