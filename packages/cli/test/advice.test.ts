@@ -63,10 +63,16 @@ describe('the texts of checks', async () => {
     .flatMap(({ checks }) => checks)
     .flatMap(({ id, messages }) =>
       Object.values<Message>(messages)
-        .flatMap(({ fix = [], keepNodesRunning: _, unsettles: __, ...parts }) => [
-          ...Object.entries(parts),
-          ...fix.map((step) => ['fix', step] as const),
-        ])
+        .flatMap(
+          ({
+            fix = [],
+            keepNodesRunning: _,
+            unsettles: __,
+            warnsEarly: _early,
+            canExpire: _expires,
+            ...parts
+          }) => [...Object.entries(parts), ...fix.map((step) => ['fix', step] as const)],
+        )
         .map(([part, text]) => ({ id, part, ...toAction(text) })),
     )
 

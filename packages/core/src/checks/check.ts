@@ -284,6 +284,8 @@ const partsOfMessage: readonly string[] = [
   'fix',
   'keepNodesRunning',
   'unsettles',
+  'warnsEarly',
+  'canExpire',
 ]
 
 /**

@@ -95,6 +95,10 @@ export interface Finding {
   readonly causedBy: string | null
   /** Set if the profile shows the findings of this check without counting them. */
   readonly advisory?: true
+  /** Set if it announces a failure. From medium severity, `serve` alerts about it even if the gate passes. */
+  readonly warnsEarly?: true
+  /** Set if it also ends when Restate deletes the calls that show it. */
+  readonly canExpire?: true
   /** Set if the finding has the higher severity of its consequences, and names them. */
   readonly note: string | null
   /** When recorded runs showed the finding. Missing unless the run was recorded with `--record`. */

@@ -32,6 +32,10 @@ export interface Message {
    * its nodes that can be transient.
    */
   readonly unsettles?: true
+  /** Whether it announces a failure. From medium severity, `serve` then alerts about it even if the gate passes. */
+  readonly warnsEarly?: true
+  /** Whether it rests on calls that Restate deletes after some time, so that its end does not show a repair. */
+  readonly canExpire?: true
 }
 
 /** The texts of a finding, with all values. */

@@ -181,6 +181,7 @@ const checkReport = (
     id: check.id,
     plugin: pluginOf(check.id),
     summary: check.should,
+    tags: check.tags,
     outcome: outcomeOf(judged),
     severity: worstSeverity(own.map(({ severity }) => severity)),
     required: judged.required,

@@ -147,6 +147,8 @@ const merged = (check: Check, first: OwnEntry, drafts: readonly FindingDraft[], 
     waiver: null,
     causedBy: null,
     note: null,
+    ...(draft.texts.warnsEarly && { warnsEarly: true }),
+    ...(draft.texts.canExpire && { canExpire: true }),
   }
 }
 

@@ -201,6 +201,8 @@ export interface CheckReport {
   readonly id: string
   readonly plugin: string
   readonly summary: string
+  /** Missing in reports of earlier versions. */
+  readonly tags?: readonly string[]
   readonly outcome: CheckOutcome
   /** The highest severity of its findings; null if there are none. */
   readonly severity: Severity | null
