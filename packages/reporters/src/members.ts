@@ -34,6 +34,7 @@ export const memberColumns: readonly Column<Member>[] = [
   { title: 'State', rank: 0, text: ({ state }) => state },
   figure('Behind', 1, ({ behind }) => behind),
   figure('Fsync', 0, ({ fsyncMs }) => fsyncMs, meanText),
+  figure('Longest', 1, ({ longestWriteMs }) => longestWriteMs ?? null, meanText),
   figure('Reads', 0, ({ readMs }) => readMs, meanText),
   figure('Writes', 4, ({ writeMs }) => writeMs, meanText),
   figure('Failed writes', 2, ({ failedWrites }) => failedWrites),

@@ -74,6 +74,7 @@ export const nodeMetrics = (ids: readonly number[]): NodeMetrics => ({
   raft: { leader: ids[0] ?? null, applied: 100, committed: 100, firstIndex: 1, lastIndex: 100 },
   failureDetector: { nodes: { alive: ids.length, dead: 0, failing_over: 0, suspect: 0 }, lonely: false },
   blockedPartitions: [],
+  recentWrites: { medianMs: 4, longestMs: 12 },
   memoryPools: [
     { name: 'fabric-default', usedBytes: 0, capacityBytes: 67_108_864 },
     { name: 'log-server-data', usedBytes: 1_048_576, capacityBytes: 114_085_072 },

@@ -1,5 +1,5 @@
 import { nodeKey } from '@restate-preflight/core'
-import type { MemberCounters, MemberRead, Timing } from '@restate-preflight/core/model'
+import type { MemberCounters, MemberRead, RecentWrites, Timing } from '@restate-preflight/core/model'
 
 /** Mean times by node key: one for all intervals between the reads, or one for each. Null stands for no samples. */
 export type MeanTimes = { readonly [node: string]: number | null | readonly (number | null)[] }
@@ -14,6 +14,8 @@ export interface MembersShape {
   readonly fsyncMs?: MeanTimes
   /** Default 3. */
   readonly readMs?: MeanTimes
+  /** The recent writes by node key. Default: no node has any. */
+  readonly recentWrites?: { readonly [node: string]: RecentWrites }
   /** The keys of the nodes that stay one entry behind. */
   readonly behind?: readonly string[]
 }
@@ -24,6 +26,7 @@ export const memberReads = ({
   reads = 5,
   fsyncMs = {},
   readMs = {},
+  recentWrites = {},
   behind = [],
 }: MembersShape = {}): readonly MemberRead[] =>
   Array.from({ length: reads }, (_, read) => {
@@ -42,6 +45,7 @@ export const memberReads = ({
       committed: behind.includes(node) ? 99 : 100,
       storeBytes: 12_000_000,
       storesAllLogs: true,
+      ...(recentWrites[node] && { recentWrites: recentWrites[node] }),
     })
     return {
       takenAt: at,

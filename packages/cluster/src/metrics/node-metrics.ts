@@ -64,9 +64,13 @@ const timed = {
   writes: [names.putDuration],
 } as const
 
+/** Unlike those of RocksDB, the quantiles of this summary forget old values. */
+const operationTimes = 'restate_rocksdb_perf_total_duration_seconds'
+
 const wanted: ReadonlySet<string> = new Set([
   ...Object.values(names),
   ...Object.values(olderNames),
+  operationTimes,
   ...Object.values(timed)
     .flat()
     .flatMap((name) => [`${name}_sum`, `${name}_count`]),
@@ -110,6 +114,7 @@ export const toNodeMetrics = (text: string): NodeMetrics | null => {
     ),
     metadataWrites: writesIn(all),
     timings: timingsIn(all),
+    ...recentWritesIn(all),
     absent: Object.values(names)
       .filter((name) => !onlySometimes.has(name) && !byName.has(name))
       .toSorted(compareText),
@@ -222,6 +227,23 @@ const timingsIn = (all: Samples): NodeTimings => {
   }
   return { fsync: timingOf(timed.fsync), reads: timingOf(timed.reads), writes: timingOf(timed.writes) }
 }
+
+/** Quantiles are 0 without a sample. With a single sample, they differ only by their error of 0.01%. */
+const recentWritesIn = (all: Samples): Pick<NodeMetrics, 'recentWrites'> => {
+  const writes = all(operationTimes).filter(({ labels }) => labels.get('name') === 'loglet-write-batch')
+  const [median, longest] = ['0.5', '1'].map((quantile) =>
+    greatest(writes.filter(({ labels }) => labels.get('quantile') === quantile)),
+  )
+  if (!median || !longest) return {}
+  return {
+    recentWrites: {
+      medianMs: longest - median <= longest / 10_000 ? null : toMs(median),
+      longestMs: toMs(longest),
+    },
+  }
+}
+
+const toMs = (seconds: number): number => Math.round(seconds * 100_000) / 100
 
 const memoryPoolsIn = (all: Samples): readonly MemoryPoolMetrics[] | null => {
   const capacities = new Map(

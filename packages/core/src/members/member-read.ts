@@ -11,11 +11,12 @@ export const memberReadOf = (snapshot: Snapshot): MemberRead => {
   const voters = raftMembers(servers, configuration)
   const leader = viewWithRaftLeader(servers)?.leader
   const loglets = valueOf(snapshot, facts.logs)?.logs.map(({ chain }) => chain.at(-1)?.loglet)
-  const nodes = (configuration?.nodes ?? []).map(({ id }): MemberCounters => {
+  const nodes = (configuration?.nodes ?? []).map(({ id, roles }): MemberCounters => {
     const node = nodeKey(id)
     const ident = valueOf(snapshot, facts.ident, node)
     const metrics = valueOf(snapshot, facts.metrics, node)
     const votes = voters.includes(id)
+    const stores = votes || roles.includes('log-server')
     const raft = votes ? (servers.get(node)?.raft ?? null) : null
     const store = metrics?.databases?.find(({ name }) => votes && name === 'replicated-metadata-server')
     return {
@@ -28,8 +29,10 @@ export const memberReadOf = (snapshot: Snapshot): MemberRead => {
       failedWrites: metrics?.metadataWrites?.failed ?? null,
       applied: raft && Number(raft.applied),
       committed: raft && Number(raft.committed),
-      storeBytes: store?.fileBytes || Number(servers.get(node)?.snapshot?.bytes) || null,
+      storeBytes: store?.fileBytes || null,
       storesAllLogs: loglets?.every((one) => one?.kind === 'replicated' && one.nodeset.includes(id)) ?? false,
+      ...(metrics?.recentWrites && { recentWrites: metrics.recentWrites }),
+      ...(stores && metrics?.timings?.fsync?.count === 0 && { lacksStatistics: true }),
     }
   })
   return { takenAt: snapshot.takenAt, endedAt: snapshot.endedAt, nodes }

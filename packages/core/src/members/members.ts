@@ -5,8 +5,9 @@
 
 import { derived } from '../facts/derived.ts'
 import { settlingSeconds } from '../lifecycle/cluster-view.ts'
-import type { Member, MemberCounters, MemberRead, Slowness } from '../model/index.ts'
-import { type Interval, intervalsIn, meanMs, samplesIn, type Series, seriesOf } from './intervals.ts'
+import type { Member, MemberRead, Slowness } from '../model/index.ts'
+import { intervalsIn, meanMs, samplesIn, seriesOf } from './intervals.ts'
+import { isMeasured, judgeDisks, judgeMeans, type Pace, type ReadNode, standsOut } from './paces.ts'
 import { memberThresholds as limits } from './thresholds.ts'
 
 /** What the reads of `facts.memberReads` show. */
@@ -18,12 +19,14 @@ export interface Members {
   readonly needsRead: boolean
 }
 
-/** Judges each node by the differences between its own counters, and compares it with its peers in the same seconds. */
+/** Judges each node by its own counters and its recent writes, and compares it with its peers in the same seconds. */
 export const membersOf: (reads: readonly MemberRead[]) => Members = derived(
   (reads: readonly MemberRead[]): Members => {
     const nodes = (reads.at(-1)?.nodes ?? []).map((now) => ({ now, series: seriesOf(reads, now) }))
-    const [disks, links] = [pacesOf(nodes, 'disk'), pacesOf(nodes, 'network')]
-    const members = nodes.map((node, index) => memberOf(node, [disks[index], links[index]], reads))
+    const [disks, links] = [judgeDisks(nodes, reads.at(-1)?.takenAt ?? ''), judgeMeans(nodes, 'network')]
+    const members = nodes.map((node, index) =>
+      memberOf(node, { disk: disks[index], network: links[index] }, reads),
+    )
     // An object store is slower than a member may be, and its clients cannot change that.
     const isOwnStore = nodes.some(({ now }) => now.role !== 'client')
     return {
@@ -32,23 +35,24 @@ export const membersOf: (reads: readonly MemberRead[]) => Members = derived(
       needsRead:
         (reads.length === 1 && nodes.some(({ now }) => (now.fsync ?? now.reads) !== null)) ||
         [...disks, ...links].includes('suspect') ||
-        nodes.some((node) => progressOf(node, reads) === 'suspect' || mayHang(node, nodes)),
+        nodes.some(
+          (node, index) =>
+            progressOf(node, reads) === 'suspect' || (!standsOut(disks[index]) && mayHang(node, nodes)),
+        ),
     }
   },
 )
 
-interface ReadNode {
-  readonly now: MemberCounters
-  readonly series: Series
-}
+type Paces = Readonly<Record<Slowness['cause'], Pace>>
 
-/** `suspect`: slow only in the last interval, as after any pause, or without a peer to compare with. */
-type Pace = Slowness | 'suspect' | 'quick' | undefined
-
-const memberOf = (node: ReadNode, paces: readonly Pace[], reads: readonly MemberRead[]): Member => {
+const memberOf = (node: ReadNode, byCause: Paces, reads: readonly MemberRead[]): Member => {
   const { now, series } = node
   const progress = progressOf(node, reads)
-  const slowness = paces.filter((pace) => typeof pace === 'object').find(standsOut) ?? null
+  const paces = [byCause.disk, byCause.network]
+  const remembered =
+    now.weakBefore?.cause === 'network' && !isMeasured(byCause.network) && !now.isDown ? now.weakBefore : null
+  const slowness = paces.filter((pace) => typeof pace === 'object').find(standsOut) ?? remembered
+  const withoutSamples = now.lacksStatistics ? 'no-statistics' : 'no-samples'
   const failed = (now.failedWrites ?? NaN) - (series.at(-2)?.failedWrites ?? NaN)
   const states = [
     ['down', now.isDown],
@@ -61,6 +65,8 @@ const memberOf = (node: ReadNode, paces: readonly Pace[], reads: readonly Member
     role: now.role,
     state: states.find(([, applies]) => applies)?.[0] ?? 'sound',
     slowness,
+    ...(!isMeasured(byCause.disk) && { unmeasuredDisk: byCause.disk ?? withoutSamples }),
+    ...(now.recentWrites && { longestWriteMs: now.recentWrites.longestMs }),
     behind: now.applied === null ? null : Math.max(0, committedIn(reads.at(-1)) - now.applied),
     advances: progress === undefined || progress === 'suspect' ? null : progress === 'advances',
     fsyncMs: meanMs(intervalsIn(series, 'fsync').slice(-1)),
@@ -70,27 +76,6 @@ const memberOf = (node: ReadNode, paces: readonly Pace[], reads: readonly Member
     storeBytes: now.storeBytes,
   }
 }
-
-/** Writes are not judged, because they wait for the disks of other nodes. */
-const pacesOf = (nodes: readonly ReadNode[], cause: Slowness['cause']): readonly Pace[] => {
-  const all = nodes.map(({ series }) => intervalsIn(series, cause === 'disk' ? 'fsync' : 'reads'))
-  const isSlow = (interval: Interval): boolean =>
-    (meanMs([interval]) ?? 0) >= (cause === 'disk' ? limits.fsyncMs : limits.readMs)
-  return all.map((own) => {
-    const [before, last] = [own.at(-2), own.at(-1)]
-    if (last === undefined) return undefined
-    if (!isSlow(last)) return 'quick'
-    if (before === undefined || !isSlow(before)) return 'suspect'
-    const others = all
-      .filter((other) => other !== own)
-      .flatMap((other) => meanMs(other.filter(({ from }) => from >= before.from && from <= last.from)) ?? [])
-    if (others.length === 0 && nodes.length > 1) return 'suspect'
-    return { cause, ms: meanMs([last]) ?? 0, othersMs: others.length === 0 ? null : Math.min(...others) }
-  })
-}
-
-const standsOut = ({ ms, othersMs }: Slowness): boolean =>
-  othersMs !== null && ms >= limits.peerFactor * othersMs
 
 const sharedSlowness = (paces: readonly Pace[]): Slowness | null => {
   const known = paces.filter((pace) => pace !== undefined)

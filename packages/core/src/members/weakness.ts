@@ -35,11 +35,13 @@ export const weaknessIn = (snapshot: Snapshot): string | null => {
 }
 
 const weaknessOf = ({ slowness }: Member, name: string): string =>
-  slowness === null ? `the metadata server of ${name} is stuck` : `the ${slowness.cause} of ${name} is slow`
+  slowness === null
+    ? `the metadata server of ${name} is stuck`
+    : `the ${slowness.cause} of ${name} ${slowness.stalls === undefined ? 'is slow' : 'has stalled'}`
 
 /** A mean time: `0.8 ms`, `710 ms`. */
 export const meanText = (ms: number): string => `${ms < 10 ? Number(ms.toPrecision(2)) : Math.round(ms)} ms`
 
 /** `710 ms (others: 5 ms)`. */
-export const slownessText = ({ ms, othersMs }: Slowness): string =>
-  othersMs === null ? meanText(ms) : `${meanText(ms)} (others: ${meanText(othersMs)})`
+export const slownessText = ({ ms, othersMs, stalls }: Slowness): string =>
+  `${stalls === undefined ? '' : 'up to '}${meanText(ms)}${othersMs === null ? '' : ` (others: ${meanText(othersMs)})`}`

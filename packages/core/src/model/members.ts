@@ -15,11 +15,20 @@ export interface NodeTimings {
   readonly writes: Timing | null
 }
 
+/** How long the writes of a log server took in the last 40 to 60 s, with their fsync. Restate 1.7 and later time about every third write. */
+export interface RecentWrites {
+  /** Null if all figures can be those of a single write. */
+  readonly medianMs: number | null
+  readonly longestMs: number
+}
+
 /** One read of the counters of all registered nodes. Only the difference between two reads describes the present. */
 export interface MemberRead {
   readonly takenAt: Instant
   readonly endedAt: Instant
   readonly nodes: readonly MemberCounters[]
+  /** Set if the next run continues the series, as the frequent checks of `serve` do. */
+  readonly isFrequent?: true
 }
 
 /** The counters of one node. Null stands for what was not read. */
@@ -38,6 +47,12 @@ export interface MemberCounters extends NodeTimings {
   readonly storeBytes: number | null
   /** Whether it is known to get the records of every log, so that it has to sync whenever its peers do. */
   readonly storesAllLogs: boolean
+  /** Missing without such writes. */
+  readonly recentWrites?: RecentWrites | undefined
+  /** Set if the node stores logs or metadata, and RocksDB does not time its fsyncs. */
+  readonly lacksStatistics?: true | undefined
+  /** Why the node was weak before this read. It stays weak until it is measured as quick. */
+  readonly weakBefore?: Slowness | undefined
 }
 
 /** The part of a node in the metadata store. A `client` has no vote, like all nodes that use etcd or an object store. */
@@ -52,6 +67,10 @@ export interface Member {
   readonly state: 'sound' | 'weak' | 'stuck' | 'down' | 'unknown'
   /** Why it is weak. */
   readonly slowness: Slowness | null
+  /** Set if the reads do not show whether its disk is quick. `suspect`: it was slow once. */
+  readonly unmeasuredDisk?: 'no-samples' | 'no-statistics' | 'suspect'
+  /** The longest write of its log server in the last minute. Missing without such writes. */
+  readonly longestWriteMs?: number
   /** The number of committed entries that it has not applied. */
   readonly behind: number | null
   /** Whether it keeps up with the Raft log, or catches up. Null for a client, and until the reads show it. */
@@ -62,17 +81,21 @@ export interface Member {
   readonly writeMs: number | null
   /** Between the last two reads. Includes writes that lost a race against another node. */
   readonly failedWrites: number | null
-  /** The data files of its metadata server, or its Raft snapshot until RocksDB has written any. */
+  /** The data files of its metadata server; null until RocksDB has written any. */
   readonly storeBytes: number | null
 }
 
-/** A time that was too long twice in a row. */
+/** A time that was too long more than once, or a stall. */
 export interface Slowness {
   /** `disk`: the time of an fsync. `network`: the time of a read of the store. */
   readonly cause: 'disk' | 'network'
   readonly ms: number
   /** The time of the fastest other node in the same seconds; null if there is none. */
   readonly othersMs: number | null
+  /** Set if the times are those of the longest write. `repeatedly`: in separate minutes. */
+  readonly stalls?: 'once' | 'repeatedly' | undefined
+  /** The first and the last read that showed a stall; missing without a recent stall. */
+  readonly stalled?: { readonly firstAt: Instant; readonly lastAt: Instant } | undefined
 }
 
 /** The Raft term at one time, and the sum of the generations of the members, which rises with each restart. */

@@ -1,5 +1,5 @@
 import type { WriteCounts } from './metadata-writes.ts'
-import type { NodeTimings } from './members.ts'
+import type { NodeTimings, RecentWrites } from './members.ts'
 
 /**
  * The metrics that are read from a node. They depend on the version of Restate, and some exist only after a certain event. Null means
@@ -27,6 +27,8 @@ export interface NodeMetrics {
   readonly metadataWrites?: WriteCounts | null
   /** Missing in snapshots of older versions of this tool. */
   readonly timings?: NodeTimings
+  /** Missing if the log server has written nothing in the last minute. */
+  readonly recentWrites?: RecentWrites
   /** Names of wanted metrics that this node does not export. */
   readonly absent: readonly string[]
 }

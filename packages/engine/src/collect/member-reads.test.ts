@@ -79,9 +79,9 @@ it('has no figures of a node that has restarted between the reads', async () => 
 
 it('compares a frequent run with the previous one, without waiting', async () => {
   const { source, clock, state } = running({ fsyncMs: { N3: 700 } })
-  state.previous = (await withMemberReads(source, clock, true).collect(request)).facts
+  state.previous = (await withMemberReads(source, clock, { continues: true }).collect(request)).facts
   await clock.sleep(60_000 - clock.now())
-  const snapshot = await withMemberReads(source, clock, true).collect(request)
+  const snapshot = await withMemberReads(source, clock, { continues: true }).collect(request)
   expect([membersIn(snapshot).members[2]?.state, clock.now()]).toEqual(['weak', 60_000])
 })
 

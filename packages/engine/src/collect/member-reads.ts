@@ -1,7 +1,7 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { membersOf } from '@restate-preflight/core/helpers'
 import { collectedAt, lifecycleOf, memberReadOf, ofCluster, withFacts } from '@restate-preflight/core/host'
-import type { MemberRead } from '@restate-preflight/core/model'
+import type { Member, MemberRead } from '@restate-preflight/core/model'
 import type { Clock } from '../clock.ts'
 import { silentNodes } from '../run/sightings.ts'
 import type { CollectRequest, SnapshotSource } from '../source.ts'
@@ -15,19 +15,40 @@ const minIntervalMs = 1_000
 const maxReads = 8
 const maxAgeMs = 5 * 60_000
 
+/** What an earlier question has found out about a member. */
+export type KnownMember = Pick<Member, 'node' | 'slowness'>
+
+interface Memory {
+  /** Whether the series begins with that of the previous run. */
+  readonly continues?: boolean | undefined
+  readonly weakMembers?: readonly KnownMember[] | undefined
+}
+
 /**
  * A source whose snapshots have `facts.memberReads` if it is asked for, or if calls are late, which a weak node can explain. All reads of
- * the source add to one series, so only the first one has to wait. With `continues`, the series begins with that of the previous run.
+ * the source add to one series, so only the first one has to wait.
  */
-export const withMemberReads = (source: SnapshotSource, clock: Clock, continues = false): SnapshotSource => {
+export const withMemberReads = (
+  source: SnapshotSource,
+  clock: Clock,
+  { continues, weakMembers = [] }: Memory = {},
+): SnapshotSource => {
   if (!source.live) return source
   let reads: readonly MemberRead[] = []
   let pauses = 0
 
+  const addRead = (snapshot: Snapshot): void => {
+    reads = continued(
+      reads,
+      { ...memberReadOf(snapshot), ...(continues && { isFrequent: true }) },
+      weakMembers,
+    )
+  }
+
   const readCounters = async (snapshot: Snapshot, { signal }: CollectRequest): Promise<Snapshot> => {
     const silent = silentNodes(snapshot)
     const further = await source.collect({ needs: new Set(counters), calls: 'none', silent, signal })
-    if (!signal.aborted) reads = continued(reads, memberReadOf(further))
+    if (!signal.aborted) addRead(further)
     return withFacts(snapshot, {}, { ...further.cost, endedAt: snapshot.endedAt })
   }
 
@@ -40,7 +61,7 @@ export const withMemberReads = (source: SnapshotSource, clock: Clock, continues 
     if (!isAsked && !hasLateCalls(snapshot)) return snapshot
     if (isFirst && continues)
       reads = valueOf({ ...snapshot, facts: snapshot.previous ?? {} }, facts.memberReads) ?? []
-    if (isAsked) reads = continued(reads, memberReadOf(snapshot))
+    if (isAsked) addRead(snapshot)
     else snapshot = await readCounters(snapshot, request)
     while (
       pauses < maxPauses &&
@@ -60,10 +81,20 @@ export const withMemberReads = (source: SnapshotSource, clock: Clock, continues 
 }
 
 /** Earlier reads can be from another machine, whose clock is ahead. */
-const continued = (reads: readonly MemberRead[], read: MemberRead): readonly MemberRead[] => {
+const continued = (
+  reads: readonly MemberRead[],
+  read: MemberRead,
+  known: readonly KnownMember[],
+): readonly MemberRead[] => {
   const agoMs = ({ endedAt }: MemberRead): number => Date.parse(read.takenAt) - Date.parse(endedAt)
   const recent = reads.filter((one) => agoMs(one) >= 0 && agoMs(one) <= maxAgeMs)
-  return recent.some((one) => agoMs(one) < minIntervalMs) ? recent : [...recent, read].slice(-maxReads)
+  if (recent.some((one) => agoMs(one) < minIntervalMs)) return recent
+  const before = reads.length === 0 ? known : membersOf(reads).members
+  const nodes = read.nodes.map((own) => {
+    const weakBefore = before.find(({ node }) => node === own.node)?.slowness
+    return weakBefore == null ? own : { ...own, weakBefore }
+  })
+  return [...recent, { ...read, nodes }].slice(-maxReads)
 }
 
 /** Without the store, each further read would wait for its timeout. */

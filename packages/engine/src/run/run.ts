@@ -22,7 +22,7 @@ export const runChecks = async (input: RunInput): Promise<RunResult> => {
       ? decideReport(input)
       : untilPassed(() => decideReport(input), input.untilPassed.attemptMs)
   const result = await drive<RunResult, RunProgress | NotPassed>(decide, {
-    source: withMemberReads(source, clock, input.isFrequent),
+    source: withMemberReads(source, clock, { continues: input.isFrequent }),
     clock,
     signal,
     onProgress: (progress) => show(progress, input),

@@ -8,7 +8,7 @@ import type { Guard, GuardSettings } from './guard.ts'
 import { judge, judgeAlone } from './judge.ts'
 import { readObjects } from './objects.ts'
 import { type PodEntry, type State, withApproval } from './state.ts'
-import { changeState } from './state-store.ts'
+import { changeState, rememberWeakMembers } from './state-store.ts'
 import { isOperated } from './stateful-set.ts'
 import { deniedByError, type GuardVerdict, withOverrides } from './verdict.ts'
 
@@ -90,7 +90,13 @@ const judgeInTurn = async (
 ): Promise<GuardVerdict> => {
   const pod = podToRemember(change, attempt)
   for (;;) {
-    const { objects, ...verdict } = await judge(guard, change, () => readObjects(guard, signal), signal)
+    const { objects, weakMembers, ...verdict } = await judge(
+      guard,
+      change,
+      () => readObjects(guard, signal),
+      signal,
+    )
+    if (!attempt.isDryRun) await rememberWeakMembers(guard, objects?.state, weakMembers, signal)
     if (verdict.outcome !== 'safe' || pod === null) return verdict
     const approve = (state: State) =>
       state.sequence === objects?.state.sequence ? withApproval(state, entryFor(guard, pod)) : null

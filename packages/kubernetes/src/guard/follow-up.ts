@@ -6,7 +6,7 @@ import { judge } from './judge.ts'
 import { type Objects, readObjects } from './objects.ts'
 import { fabricAddressesOf } from './pod-nodes.ts'
 import { type PodEntry, type State, type Updates, withUpdates, withWaiting } from './state.ts'
-import { changeState, readState } from './state-store.ts'
+import { changeState, rememberWeakMembers, readState } from './state-store.ts'
 import { wantsToDelete } from './stateful-set.ts'
 
 /** What a follow-up has done. */
@@ -60,12 +60,13 @@ const retryIfAllowed = async (
   const pod = pods.find((one) => one.uid === uid && !one.terminating)
   if (pod === undefined || statefulSet === null || !wantsToDelete(statefulSet, pod.object))
     return 'not-wanted'
-  const { outcome } = await judge(
+  const { outcome, weakMembers } = await judge(
     guard,
     { operation: 'deletion', user: '', pod },
     async () => objects,
     signal,
   )
+  await rememberWeakMembers(guard, objects.state, weakMembers, signal)
   if (outcome === 'denied' && guard.settings.mode === 'enforce') return 'denied'
   // Only the replica that removes the entry annotates. Each change of the pod makes the API server repeat an admission that is under way.
   const claim = (state: State) =>

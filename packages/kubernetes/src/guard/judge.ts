@@ -1,4 +1,5 @@
 import { PreflightError } from '@restate-preflight/core'
+import { membersIn } from '@restate-preflight/core/host'
 import { canI, readMembership, type SnapshotSource } from '@restate-preflight/engine'
 import type { RestatePod } from '../restate-pods.ts'
 import { isJustApproved } from './approvals.ts'
@@ -18,12 +19,16 @@ import {
   type WithObjects,
 } from './rules.ts'
 import { silentNodesIn } from './silent-nodes.ts'
+import type { State } from './state.ts'
 import { isOperated } from './stateful-set.ts'
 import { allowed, type GuardVerdict, withOverrides } from './verdict.ts'
 import { whyNotWorking } from './voluntary.ts'
 
+/** A verdict, with the weak members if it has measured the nodes. */
+type MeasuredVerdict = GuardVerdict & Pick<State, 'weakMembers'>
+
 /** A verdict, and the objects that it rests on; null if it needed none. */
-export interface VerdictWithObjects extends GuardVerdict {
+export interface VerdictWithObjects extends MeasuredVerdict {
   readonly objects: Objects | null
 }
 
@@ -74,7 +79,7 @@ const askRestate = async (
   guard: Omit<Guard, 'api'>,
   known: WithObjects,
   signal: AbortSignal,
-): Promise<GuardVerdict> => {
+): Promise<MeasuredVerdict> => {
   await using source = await guard.openCluster(fabricAddressesOf(known.pods))
   const seen = { ...known, membership: await readMembership({ source, clock: guard.clock, signal }) }
   const silent = silentNodesIn(seen.membership)
@@ -91,12 +96,12 @@ const askCanI = async (
   source: SnapshotSource,
   seen: WithNodes,
   signal: AbortSignal,
-): Promise<GuardVerdict> => {
+): Promise<MeasuredVerdict> => {
   const question = questionFor(seen)
   const { step, nodes: names, alreadyDown } = question
   const downtimeMs = step === 'restart' ? settings.approvalTimeoutMs : undefined
   const to = upgradeBegunBy(seen)
-  const { report, snapshot } = await canI({
+  const { report, snapshot, caveats } = await canI({
     tool,
     source,
     checks,
@@ -108,14 +113,16 @@ const askCanI = async (
     alreadyDown,
     downtimeMs,
     accepted: acceptedIn(seen),
+    weakMembers: seen.state.weakMembers,
   })
   const unjudged = to === undefined ? [] : unjudgedIn(snapshot, to)
-  return (
-    firstVerdict(answerRules, { ...seen, question, report }) ?? {
-      ...allowed('safe', report.because, ...unjudged),
-      rule: 'can-i',
-    }
-  )
+  const verdict = firstVerdict(answerRules, { ...seen, question, report }) ?? {
+    ...allowed('safe', report.because, ...unjudged, ...caveats),
+    rule: 'can-i',
+  }
+  const { members } = membersIn(snapshot)
+  const weakMembers = members.flatMap(({ node, slowness }) => (slowness === null ? [] : { node, slowness }))
+  return members.length === 0 ? verdict : { ...verdict, weakMembers }
 }
 
 const firstVerdict = <Seen>(rules: readonly GuardRule<Seen>[], seen: Seen): GuardVerdict | null => {

@@ -41,6 +41,27 @@ export const changeState = async (
   }
 }
 
+/**
+ * Stores the weak members that a decision has seen, unless only their figures differ from the state that it has read.
+ * @throws PreflightError like `changeState`.
+ */
+export const rememberWeakMembers = async (
+  guard: Guard,
+  read: State | undefined,
+  seen: State['weakMembers'],
+  signal: AbortSignal,
+): Promise<void> => {
+  const [before, now] = [read?.weakMembers, seen].map((all = []) =>
+    all.map(({ node, slowness }) => [node, slowness.stalls, slowness.stalled?.lastAt]).join(),
+  )
+  if (seen === undefined || before === now) return
+  await changeState(
+    guard,
+    (state) => ({ ...state, weakMembers: seen.length === 0 ? undefined : seen }),
+    signal,
+  )
+}
+
 /** The ConfigMap of the state; null if it does not exist. */
 export const readConfigMap = ({ api, settings }: Guard, signal: AbortSignal): Promise<V1ConfigMap | null> =>
   getObject(api, { resource: 'configmaps', namespace: settings.namespace, name: settings.state, signal })

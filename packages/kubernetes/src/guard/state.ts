@@ -9,11 +9,23 @@ const entrySchema = z.object({
   servesAt: z.optional(z.iso.datetime()),
 })
 
+const weakMemberSchema = z.object({
+  node: z.string(),
+  slowness: z.object({
+    cause: z.enum(['disk', 'network']),
+    ms: z.number(),
+    othersMs: z.nullable(z.number()),
+    stalls: z.optional(z.enum(['once', 'repeatedly'])),
+    stalled: z.optional(z.object({ firstAt: z.string(), lastAt: z.string() })),
+  }),
+})
+
 const stateSchema = z.object({
   version: z.literal(1),
   sequence: z.int(),
   approvals: z.array(entrySchema),
   waiting: z.array(entrySchema),
+  weakMembers: z.optional(z.array(weakMemberSchema)),
 })
 
 /** A pod, and when the guard decided about it. The UID distinguishes it from its successor with the same name. */
@@ -28,6 +40,8 @@ export interface State {
   readonly approvals: readonly PodEntry[]
   /** Pods whose deletion was denied. */
   readonly waiting: readonly PodEntry[]
+  /** Nodes that were slow when they were last measured. Missing if there are none. */
+  readonly weakMembers?: readonly z.infer<typeof weakMemberSchema>[] | undefined
 }
 
 export const emptyState: State = { version: 1, sequence: 0, approvals: [], waiting: [] }

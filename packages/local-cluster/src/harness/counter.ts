@@ -9,7 +9,7 @@ export interface Counter extends AsyncDisposable {
   /** Calls the object once for each key, through one node. Rejects if a call is not answered in time. */
   callAll(through: LocalNode, timeoutMs: number): Promise<void>
   /** Calls it all the time, through any node that runs, whatever becomes of the calls; returns how many were answered. */
-  callUntil(stop: AbortSignal, input?: string): Promise<number>
+  callUntil(stop: AbortSignal, input?: string, pauseMs?: number): Promise<number>
 }
 
 /** Serves a counter on 127.0.0.1 and registers it in the cluster. */
@@ -23,7 +23,7 @@ export const counterIn = async (cluster: LocalCluster): Promise<Counter> => {
     callAll: async (through, timeoutMs) => {
       await Promise.all(keys.map((key) => call(through, key, timeoutMs)))
     },
-    callUntil: async (stop, input) => {
+    callUntil: async (stop, input, pauseMs = 250) => {
       let answered = 0
       for (let turn = 0; !stop.aborted; turn++) {
         const running = cluster.nodes.filter((node) => node.running)
@@ -35,7 +35,7 @@ export const counterIn = async (cluster: LocalCluster): Promise<Counter> => {
             () => undefined,
           )
         }
-        await delay(250)
+        await delay(pauseMs)
       }
       return answered
     },

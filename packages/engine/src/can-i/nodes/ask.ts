@@ -17,7 +17,7 @@ import { applyRules, type Ruling } from './rules.ts'
 import { type NodeSituation, situationOf } from './situation.ts'
 import { withStoredCalls } from './upgrade/with-stored-calls.ts'
 import { derivedFacts } from '../../run/confirm/derived-facts.ts'
-import { withMemberReads } from '../../collect/member-reads.ts'
+import { type KnownMember, withMemberReads } from '../../collect/member-reads.ts'
 
 export interface AskInput extends Pick<DriveInput, 'source' | 'signal' | 'clock'>, Pick<Question, 'to'> {
   /** The step that is asked about, if it is known before the first read. Default: an upgrade if `to` is set. */
@@ -28,6 +28,8 @@ export interface AskInput extends Pick<DriveInput, 'source' | 'signal' | 'clock'
   readonly questionFor: (snapshot: Snapshot) => Question
   /** How long to wait until the answer is yes, in milliseconds. */
   readonly waitMs: number
+  /** Members that were weak at an earlier question. They stay weak until they are measured as quick. */
+  readonly weakMembers?: readonly KnownMember[] | undefined
   /** Called before findings that forbid stopping any node are checked again. */
   readonly onWait?: ((pending: number, ms: number) => void) | undefined
   /** Called after each answer that is not yes, with the milliseconds that are left to wait. */
@@ -56,7 +58,7 @@ export const askCluster = (input: AskInput): Promise<Asked> => {
     untilMs,
     progressOf: (judged, { leftMs }) => ({ judged, leftMs }),
   })
-  const source = withMemberReads(input.source, input.clock)
+  const source = withMemberReads(input.source, input.clock, input)
   return drive(untilYes, {
     ...input,
     source:

@@ -6,10 +6,11 @@ import { buildCanIReport } from './build-can-i-report.ts'
 import type { CanIReport } from './can-i-report.ts'
 import { nodesMatching, nodesNamed, type NodeWords } from './nodes-named.ts'
 import type { Question } from './question.ts'
+import { noteUnmeasuredDisks } from './weak-members.ts'
 
 export interface CanIInput
   extends
-    Pick<AskInput, 'source' | 'checks' | 'signal' | 'clock' | 'onWait' | 'onAnswer'>,
+    Pick<AskInput, 'source' | 'checks' | 'signal' | 'clock' | 'onWait' | 'onAnswer' | 'weakMembers'>,
     Pick<Question, 'step' | 'to' | 'downtimeMs' | 'accepted' | 'withLargest'> {
   readonly tool: CanIReport['tool']
   readonly nodes: NodeWords
@@ -22,13 +23,18 @@ export interface CanIInput
   readonly waitMs?: number | undefined
 }
 
+interface CanIResult {
+  readonly report: CanIReport
+  readonly snapshot: Snapshot
+  /** The notes about what a yes relies on without having measured it. */
+  readonly caveats: readonly string[]
+}
+
 /**
  * Whether nodes can be stopped, restarted, removed or upgraded, and the snapshot that the answer rests on.
  * @throws PreflightError RP1007 if one of the `nodes` is not in the cluster.
  */
-export const canI = async (
-  input: CanIInput,
-): Promise<{ readonly report: CanIReport; readonly snapshot: Snapshot }> => {
+export const canI = async (input: CanIInput): Promise<CanIResult> => {
   const { tool, signal, waitMs = 0 } = input
   const { source, notes } = withAdvisoryNotes(input.source, input.checks)
   const asked = await askCluster({
@@ -41,6 +47,7 @@ export const canI = async (
   return {
     report: { ...report, notes: [...report.notes, ...notes()] },
     snapshot: asked.situation.snapshot,
+    caveats: 'unread' in asked.situation ? [] : noteUnmeasuredDisks(asked.situation),
   }
 }
 

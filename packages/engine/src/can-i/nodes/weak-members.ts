@@ -5,6 +5,7 @@
 
 import {
   type Action,
+  agree,
   assuming,
   type ClusterParts,
   type Component,
@@ -15,7 +16,7 @@ import {
   writeQuorum,
 } from '@restate-preflight/core'
 import { slownessText } from '@restate-preflight/core/helpers'
-import { toAction } from '@restate-preflight/core/host'
+import { listNodes, toAction } from '@restate-preflight/core/host'
 import type { Slowness } from '@restate-preflight/core/model'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
@@ -59,12 +60,34 @@ export const memberSlow = ({ parts, components, question }: Modelled): Judged | 
   }
 }
 
+/** For a yes: the disks that writes will wait for, and that are not known to be quick. */
+export const noteUnmeasuredDisks = ({ parts, components, question }: Modelled): readonly string[] =>
+  Object.entries(whyUnmeasured).flatMap(([kind, why]) => {
+    const keys = new Set(
+      parts.members?.flatMap((one) => (one.unmeasuredDisk === kind && one.state !== 'down' ? one.node : [])),
+    )
+    const ids = parts.configuration.nodes.flatMap(({ id }) =>
+      keys.has(nodeKey(id)) && !question.nodes.has(id) ? id : [],
+    )
+    const { dependsOn } = without(quorumsWithoutSlow(parts, components, new Set(ids)), question.nodes)
+    const needed = ids.filter((id) => dependsOn.some(({ node }) => node === nodeKey(id)))
+    if (needed.length === 0) return []
+    const [disks, were] = [agree(needed.length, 'disk', 'disks'), agree(needed.length, 'was', 'were')]
+    return `Writes will need the ${disks} of ${listNodes(needed, parts.nameOf)}, which ${were} ${why}.`
+  })
+
+const whyUnmeasured = {
+  suspect: 'slow in one measurement',
+  'no-samples': 'not measured: no recent write was seen',
+  'no-statistics': 'not measured: the statistics of RocksDB are off',
+} as const
+
 /** The quorums that writes wait for, in which slow nodes are not ready. None if no node is slow. */
 export const quorumsWithoutSlow = (
   parts: ClusterParts,
   components: readonly Component[],
+  slow: ReadonlySet<number> = new Set(slowNodes(parts).keys()),
 ): readonly Component[] => {
-  const slow = new Set(slowNodes(parts).keys())
   if (slow.size === 0) return []
   const quorums = components.flatMap((component): Component | [] => {
     if (component.subsystem !== 'logs') return component.subsystem === 'metadata' ? component : []

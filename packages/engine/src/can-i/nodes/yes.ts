@@ -16,6 +16,7 @@ import { isInOutage } from './steadiness.ts'
 import { alreadyBrokenIn, recheckForReplicas } from './stopping.ts'
 import { slowMigration } from './upgrade/migration.ts'
 import { isUnjudged } from './upgrade/notes.ts'
+import { noteUnmeasuredDisks } from './weak-members.ts'
 import { externalStoreNote } from './writes.ts'
 
 /** Yes, with what the step means for callers and for the next step. */
@@ -70,6 +71,7 @@ const consequences = (situation: Modelled): readonly string[] => {
     startedElsewhere(situation),
     situation.areDown || nodes.size === 0 ? null : callsNotTried(situation),
     externalStoreNote(situation),
+    ...noteUnmeasuredDisks(situation),
     after.survives > 0 || nodes.size === 0
       ? null
       : `Until ${away} ${agree(nodes.size, 'is', 'are')} back, no other node can stop safely.`,

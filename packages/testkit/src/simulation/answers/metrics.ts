@@ -25,6 +25,14 @@ export const simulatedMetricsOf = (model: ClusterModel, node: NodeModel): string
     ...['db', 'log-server', 'replicated-metadata-server'].flatMap((db) =>
       databaseMetrics(node).map((name) => [name, `,db="${db}"`, 0] as const),
     ),
+    ...Object.entries({ 0.5: 0.004, 1: 0.012 }).map(
+      ([quantile, seconds]) =>
+        [
+          'rocksdb_perf_total_duration_seconds',
+          `,name="loglet-write-batch",quantile="${quantile}"`,
+          seconds,
+        ] as const,
+    ),
     // Exist since 1.7.
     ...(node.version === '1.6.2'
       ? []

@@ -44,6 +44,7 @@ export const leadersStay = defineCheck({
       ],
     },
     'repeated-elections': {
+      warnsEarly: true,
       summary: 'The metadata store keeps electing a leader',
       details: 'There were {count} elections in {time} that no restart explains.',
       impact:

@@ -21,6 +21,7 @@ export const limitsAreDistant = defineCheck({
   },
   messages: {
     metadata: {
+      warnsEarly: true,
       summary: 'The largest metadata value will soon reach the size limit',
       details: 'Expected {when}.',
       impact:
@@ -31,6 +32,7 @@ export const limitsAreDistant = defineCheck({
       ],
     },
     memory: {
+      warnsEarly: true,
       summary: '{node|A memory pool|Memory pools} of {node} will soon be full',
       details: 'Expected for {when}.',
       impact: 'Requests and log writes on {node} then wait for memory, or are refused.',
@@ -40,6 +42,7 @@ export const limitsAreDistant = defineCheck({
       ],
     },
     disk: {
+      warnsEarly: true,
       summary: '{node|The disk|The disks} of {node} will soon be full',
       details: 'Expected for {when}. The logs that grow fastest: {logs}.',
       impact: '{node} then {node|stops|stop}, and cannot start again before there is free space.',

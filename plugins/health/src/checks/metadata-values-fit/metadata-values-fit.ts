@@ -22,6 +22,7 @@ export const metadataValuesFit = defineCheck({
   },
   messages: {
     large: {
+      warnsEarly: true,
       summary: 'The metadata {key|value|values} {key} {key|is|are} close to the size limit',
       details: '{sizes}.',
       impact:
