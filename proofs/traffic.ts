@@ -34,7 +34,17 @@ const error: Behavior = { error: '[500] error' }
 const hang: Behavior = { takes: Infinity }
 const [releases, faults] = options.short ? [10, 2] : [40, 8]
 
-const columns = ['alarms', 'releases', 'failed', 'unclear', 'faults', 'found', 'hanging', 'passed'] as const
+const columns = [
+  'alarms',
+  'medium',
+  'releases',
+  'failed',
+  'unclear',
+  'faults',
+  'found',
+  'hanging',
+  'passed',
+] as const
 type Counts = Record<(typeof columns)[number] | 'missed' | 'days', number>
 
 const hourOf = (time: number): number => (time - firstCallSeconds) / 3_600
@@ -45,8 +55,9 @@ const detail = (time: number, text: string): void => {
 
 const measure = async ({ name, calls }: Workload): Promise<Counts> => {
   const random = randomOf(Number(options.seed) + calls.length)
-  const alarms = alarmsIn(calls, options.short ? 600 : 60)
+  const { outages: alarms, doubts } = alarmsIn(calls, options.short ? 600 : 60)
   for (const { at, problem } of alarms) detail(at, `alarm, ${problem}`)
+  for (const { at, problem } of doubts) detail(at, `medium finding, ${problem}`)
   const moments = busyMoments(calls, 600, 25, random)
   const exitCodes = async (count: number, hanging: number): Promise<readonly number[]> => {
     const codes = []
@@ -68,6 +79,7 @@ const measure = async ({ name, calls }: Workload): Promise<Counts> => {
   return {
     days: ((calls.at(-1)?.at ?? 0) - (calls[0]?.at ?? 0)) / 86_400,
     alarms: alarms.length,
+    medium: doubts.length,
     releases: unchanged.length,
     failed: unchanged.filter((code) => code === 1).length,
     unclear: unchanged.filter((code) => code === 3).length,
@@ -118,6 +130,6 @@ const goals: readonly (readonly [isMet: boolean, result: string, goal: string])[
   ],
   [sum('passed') === 0, `${sum('passed')} of ${sum('hanging')} releases with 50% hangs passed`, 'none'],
 ]
-console.log()
+console.log(`\n  ${sum('medium')} medium findings`)
 for (const [isMet, result, goal] of goals) console.log(`${isMet ? '✓' : '✗'} ${result} (goal: ${goal})`)
 process.exitCode = Number(goals.some(([isMet]) => !isMet))

@@ -1,4 +1,5 @@
-import { handlerOutages } from '@restate-preflight/core/host'
+import type { Snapshot } from '@restate-preflight/core'
+import { handlerDoubts, handlerOutages } from '@restate-preflight/core/host'
 import { verify, type VerifyReport } from '@restate-preflight/engine'
 import { at, type Behavior, readAt, type Workload } from '@restate-preflight/testkit/traffic'
 import { type Random, shuffled } from '../truth/random.ts'
@@ -10,20 +11,34 @@ export interface Alarm {
   readonly problem: string
 }
 
-/** The beginnings of outages if the calls are read at this interval. While no call begins or ends, only every fifth read is made. */
-export const alarmsIn = (calls: Calls, everySeconds: number): readonly Alarm[] => {
+/** The beginnings of outages and of medium findings if the calls are read at this interval. While no call begins or ends, only every fifth read is made. */
+export const alarmsIn = (
+  calls: Calls,
+  everySeconds: number,
+): Record<'outages' | 'doubts', readonly Alarm[]> => {
   const [from, to] = [calls[0]?.at ?? 0, calls.at(-1)?.at ?? 0]
   const readAfter = (time: number): number => Math.ceil((time - from) / everySeconds)
   const busy = new Set(calls.flatMap((call) => [readAfter(call.at), readAfter(call.at + call.takes)]))
   const reads = Array.from({ length: Math.floor((to - from) / everySeconds) }, (_, index) => index + 1)
     .filter((read) => busy.has(read) || read % 5 === 0)
-    .map((read) => outageAt(calls, from + read * everySeconds))
-  return reads.flatMap((outage, index) => (reads[index - 1] === undefined ? (outage ?? []) : []))
+    .map((read) => {
+      const now = from + read * everySeconds
+      const snapshot = readAt(calls, now)
+      const [doubt] = handlerDoubts(snapshot)
+      return { outage: outageAt(calls, now, snapshot), doubt: doubt && { at: now, problem: doubt.because } }
+    })
+  const beginnings = (kind: 'outage' | 'doubt'): readonly Alarm[] =>
+    reads.flatMap((read, index) => (reads[index - 1]?.[kind] === undefined ? (read[kind] ?? []) : []))
+  return { outages: beginnings('outage'), doubts: beginnings('doubt') }
 }
 
 /** Like `check`, this reads a young outage again after 10 s. */
-export const outageAt = (calls: Calls, now: number): Alarm | undefined => {
-  const [first] = handlerOutages(readAt(calls, now))
+export const outageAt = (
+  calls: Calls,
+  now: number,
+  snapshot: Snapshot = readAt(calls, now),
+): Alarm | undefined => {
+  const [first] = handlerOutages(snapshot)
   const outage = first?.hasLasted === false ? handlerOutages(readAt(calls, now + 10))[0] : first
   if (outage?.hasLasted !== true) return undefined
   const { share, seconds, seen } = outage
