@@ -74,8 +74,8 @@ export const countsQuery = (scope: CallScope): string => `-- restate-preflight: 
  * Since Restate 1.8, a call that waits for its next attempt is `ready` and has no `last_failure`, and paused calls never have one. The
  * events of the journal show the errors in all versions. An error stands until the journal grows, also after a pause or a move, which
  * renew `changed`. A call that runs again after one error may succeed, so it needs two, except in the first second of the attempt:
- * Restate 1.8 starts attempts on whole seconds, so all failing calls can run at once. A connection is refused at once, so an attempt that
- * lasts has got past that error.
+ * Restate 1.8 starts attempts on whole seconds, so all failing calls can run at once. An attempt that lasts has got past an error
+ * of connecting.
  *
  * A queue moves when a call at its head starts, and when a call ends that has waited in it. While the key passes to the next call,
  * no running call holds it. So calls also wait behind a call if their queue has just moved, or if only the scheduler shows the lock.
@@ -101,7 +101,7 @@ export const openStates = (scope: CallScope): string => `
       SELECT *, CASE WHEN status = 'paused' THEN 'paused'
         WHEN status = 'backing-off' OR (errors > 0 AND (status = 'ready' OR (status = 'running'
           AND (attempted > now() - INTERVAL '1 second'
-            OR ((new_errors > 1 OR (new_errors > 0 AND retry_count > 2)) AND event !~ 'unable to reach.*Connection refused'))))) THEN 'retrying'
+            OR ((new_errors > 1 OR (new_errors > 0 AND retry_count > 2)) AND NOT (${hasConnected})))))) THEN 'retrying'
         WHEN status = 'running' THEN 'running' WHEN status = 'ready' OR key IS NULL THEN 'unstarted'
         WHEN head_works OR greatest(head_since, last_end) > ${nowMs} - 1000 THEN 'behind-call'
         WHEN head_since IS NOT NULL THEN 'behind-failure' WHEN blocked_on = 'lock' THEN 'behind-call' ELSE 'unstarted' END AS state,
@@ -129,6 +129,10 @@ export const openQuery = (scope: CallScope): string => `-- restate-preflight: op
     FROM states
     GROUP BY ${columns(10)}, ${binOf(`${nowMs} - since`, 2)}, ${binOf(`${nowMs} - started + 1`, 4)}, ${eraOf(scope, 'since')}, least(journal_size, 8)
     LIMIT ${maxRows + 1}`
+
+/** A connection is refused at once. A vague error can also stand for one that timed out, which takes 10 s by default. */
+const hasConnected = `event ~ '(unable to reach|h2 pool connection error).*Connection refused'
+  OR (event ~ '${vagueError.source}' AND deployment IS NOT NULL AND attempted < now() - INTERVAL '11 seconds')`
 
 /** The name of the step in which the error of the column `event` was thrown, as the beginning of a JSON string. */
 export const failedStep = `left(regexp_match(event, '"related_command_name":"((?:[^"\\\\]|\\\\.)+)","related_command_type":"Run"')[1], 100)`
