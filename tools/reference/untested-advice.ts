@@ -76,8 +76,8 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
     ],
   },
   {
-    reason: 'The advice is followed on a real server in `lasting-faults.e2e.test.ts`, which records no times',
-    findings: ['services/calls-succeed loop-stopped'],
+    reason: 'The advice is followed on a real server, in a test that records no times',
+    findings: ['services/calls-succeed hanging', 'services/calls-succeed loop-stopped'],
   },
   {
     reason: 'The advice is followed on a real server in `waiting-calls.e2e.test.ts`, which records no times',

@@ -1,4 +1,6 @@
-import { type ClusterBuilder, clusterBuilder } from '@restate-preflight/testkit'
+import { facts } from '@restate-preflight/core'
+import type { Handler } from '@restate-preflight/core/model'
+import { type ClusterBuilder, clusterBuilder, handler } from '@restate-preflight/testkit'
 import { at, type Call, released } from '@restate-preflight/testkit/traffic'
 import { testClock } from './runs.ts'
 import { calls } from './traffic.ts'
@@ -12,6 +14,10 @@ type How = Parameters<typeof calls>[2]
 export const old = (count: number, how?: How) => calls(count, [-600, 0], how)
 export const fresh = (count: number, how?: How) => calls(count, [0, 60], how)
 export const busyView = [...old(900, { handler: 'view' }), ...calls(100, [0, 0.5], { handler: 'view' })]
+
+/** Changes the kind of Cart/add, which is exclusive by default. */
+export const ofKind = (kind: Handler['kind']) => (cluster: ClusterBuilder) =>
+  cluster.change(facts.services, (all) => all.map((one) => ({ ...one, handlers: [handler({ kind })] })))
 
 /** The first cluster is read twice, and the last one until the end. */
 export const verified = (clusters: readonly ClusterBuilder[], input: Partial<VerifyInput> = {}) => {

@@ -79,6 +79,8 @@ interface CallRow extends Keyed {
   readonly pending?: readonly string[]
   readonly last_entry?: string
   readonly last_step?: string
+  /** The entries of the latest steps. */
+  readonly steps?: readonly string[]
   readonly now_ms: number
 }
 
@@ -136,8 +138,18 @@ const positionInJournal = (row: CallRow): CallPosition => {
   const [signal, name = 'null'] =
     /"SignalIndex":\d{2,}|"SignalName":("(?:[^"\\]|\\.)*")/.exec(future ?? '') ?? []
   if (GetPromise ?? signal) return named('signal', GetPromise?.key ?? (JSON.parse(name) as string | null))
-  if (Sleep) return { kind: 'timer', dueSeconds: Math.round((Sleep.wake_up_time - row.now_ms) / 1_000) || 0 }
+  if (Sleep)
+    return {
+      ...named('timer', repeatedStep(row)),
+      dueSeconds: Math.round((Sleep.wake_up_time - row.now_ms) / 1_000) || 0,
+    }
   return status === 'suspended' ? { kind: 'signal' } : inCode
+}
+
+/** The last step, if the call has taken it at least three times. */
+const repeatedStep = ({ steps = [] }: CallRow): string | undefined => {
+  const names = steps.map((entry) => commandsIn([entry]).Run?.name)
+  return names.filter((name) => name === names[0]).length >= 3 ? names[0] : undefined
 }
 
 /** The first command of each kind. */
@@ -160,11 +172,12 @@ const positionsQuery = (ids: readonly string[], hasScheduler: boolean): string =
     ), journals AS (
       SELECT id AS owner, last_value(entry ORDER BY index) AS last_entry,
         regexp_match(last_value(entry ORDER BY index) FILTER (WHERE entry_type = 'Command: Run'), '"name":"([^"\\\\]*)')[1] AS last_step,
+        array_slice(array_agg(entry ORDER BY index DESC) FILTER (WHERE entry_type = 'Command: Run'), 1, 10) AS steps,
         array_slice(array_agg(entry ORDER BY index DESC) FILTER (WHERE is_alone AND entry ~ '^."Command":."(Run|Sleep|Call|GetPromise|AttachInvocation)"'), 1, 10) AS pending
       FROM entries GROUP BY 1
     )
     SELECT c.id, c.status, in_flight, target_service_name AS service, left(target_service_key, 100) AS key,
-      CAST(c.partition_key AS VARCHAR) AS partition_key, last_entry, last_step, pending, CAST(now() AS BIGINT) / 1000000 AS now_ms
+      CAST(c.partition_key AS VARCHAR) AS partition_key, last_entry, last_step, steps, pending, CAST(now() AS BIGINT) / 1000000 AS now_ms
       ${hasScheduler ? ', coalesce(suspended_waiting_future_json, last_awaiting_on_future_json) AS future, blocked_on, blocked_on_json' : ''}
     FROM (SELECT * FROM sys_invocation_status WHERE ${wanted} AND status <> 'completed') c
     LEFT JOIN sys_invocation_state s ON s.id = c.id LEFT JOIN journals ON owner = c.id

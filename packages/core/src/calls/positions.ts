@@ -34,7 +34,7 @@ export const positionText = (position: CallPosition, service: string, count = 2)
     code: name
       ? `${are} in the handler's own code, after ${named('step')}`
       : `${have} reached the service, but it sends neither a step nor a result`,
-    timer: `${wait} for a timer${dueSeconds === undefined ? '' : ` that ${dueText(dueSeconds)}`}`,
+    timer: `${name ? `${have} repeated ${named('step')}, and ` : ''}${wait} for a timer${dueSeconds === undefined ? '' : ` that ${dueText(dueSeconds)}`}`,
     signal: `${wait} for ${name ? named('promise or signal') : 'an awakeable or a signal'}`,
     call: `${wait} for ${name ? `a call to ${name}` : 'another call'}`,
     key: `${wait} for ${named('key')} of ${service}${aboutKey && ` (${aboutKey})`}`,

@@ -8,7 +8,7 @@ export interface CallPosition {
    * - `retry`, `pause`: it is retried, or paused.
    */
   readonly kind: 'step' | 'code' | 'timer' | 'signal' | 'call' | 'key' | 'limit' | 'queue' | 'retry' | 'pause'
-  /** The step, the promise or signal, the called handler, the key, or the rule of the limit. For `code`, the last step, and for `retry` and `pause`, the failing one. It can contain payload. */
+  /** The step, the promise or signal, the called handler, the key, or the rule of the limit. For `code`, the last step, for `timer`, a step that repeats, and for `retry` and `pause`, the failing one. It can contain payload. */
   readonly name?: string | undefined
   /** For `retry` and `pause`, where the error was thrown: a few lines of its stack trace, the innermost first. Only `calls` reads them. */
   readonly thrownAt?: readonly string[] | undefined

@@ -1,6 +1,8 @@
 import { handlerKey } from '../calls/handler-key.ts'
+import { mostlyHang } from '../calls/judge/delays.ts'
 import { describeCalls, awaitedBy, mainPosition } from '../calls/judge/describe.ts'
 import { type HandlerVerdict, handlerVerdicts } from '../calls/judge/handler-verdicts.ts'
+import { idleLimit, nameHangs } from '../calls/judge/hangs.ts'
 import { defaultOutageLimit } from '../calls/judge/limits.ts'
 import { countOf, isOpen, quantileSeconds } from '../calls/judge/series.ts'
 import { thresholds } from '../calls/judge/thresholds.ts'
@@ -9,7 +11,7 @@ import { roundedSeconds } from '../calls/rounded-seconds.ts'
 import { leadersOf } from '../cluster/leaders.ts'
 import { derived } from '../facts/derived.ts'
 import { facts } from '../facts/facts.ts'
-import type { CallGroup, FailingCalls } from '../model/index.ts'
+import type { CallGroup, FailingCalls, Instant } from '../model/index.ts'
 import { nodeKey, type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
 import type { HandlerDoubt, HandlerOutage } from './outage.ts'
 
@@ -33,7 +35,7 @@ export const handlerOutages = (snapshot: Snapshot): readonly HandlerOutage[] =>
 /** The handlers without an outage that are not known to work, and what earlier faults have left behind. */
 export const handlerDoubts = (snapshot: Snapshot): readonly HandlerDoubt[] =>
   verdictsIn(snapshot).flatMap((verdict): readonly HandlerDoubt[] => {
-    const { service, handler, trouble, doubt, leftHanging } = verdict
+    const { service, handler, trouble, doubt } = verdict
     const about = (because: HandlerDoubt['because'], groups: readonly CallGroup[]): HandlerDoubt => ({
       service,
       handler,
@@ -46,12 +48,37 @@ export const handlerDoubts = (snapshot: Snapshot): readonly HandlerDoubt[] =>
       state: groups[0]?.state ?? 'failed',
     })
     const loops = stoppedLoopsOf(verdict, snapshot)
-    const lasting = [...(leftHanging.length > 0 ? [about('left-hanging', leftHanging)] : []), ...loops]
+    const hanging = unreportedHangs(verdict)
+    const hangs =
+      hanging.length === 0
+        ? []
+        : [{ ...about(nameHangs(hanging, verdict), hanging), ...hangingSince(hanging, verdict, snapshot) }]
+    const lasting = [...hangs, ...loops]
     if (trouble !== undefined || doubt === undefined || doubt.because === 'unsettled') return lasting
     const { because, groups } = doubt
     const isOfLoops = !groups.some(isOpen) && loops.some(({ calls }) => calls >= countOf(groups))
     return isCurrent(groups) && !isOfLoops ? [...lasting, about(because, groups)] : lasting
   })
+
+/** An outage or another doubt about open calls also speaks for the hanging calls, except for those of earlier releases. */
+const unreportedHangs = (verdict: HandlerVerdict): readonly CallGroup[] => {
+  const { hanging, trouble, doubt } = verdict
+  const reported = (trouble ?? (doubt?.because === 'unsettled' ? undefined : doubt))?.groups ?? []
+  return reported.some(isOpen)
+    ? hanging.filter((group) => nameHangs([group], verdict) === 'left-hanging')
+    : hanging
+}
+
+const hangingSince = (
+  hanging: readonly CallGroup[],
+  verdict: HandlerVerdict,
+  snapshot: Snapshot,
+): { readonly hangingSince?: Instant } => {
+  const [seconds, now] = [idleLimit(hanging, verdict), valueOf(snapshot, facts.outcomes)?.now]
+  return seconds === undefined || now == null
+    ? {}
+    : { hangingSince: new Date(Date.parse(now) - seconds * 1_000).toISOString() }
+}
 
 /** A loop was ended on purpose if its code is expected, or if its handler was removed. */
 const stoppedLoopsOf = (
@@ -122,7 +149,7 @@ const outageOf = (verdict: HandlerVerdict, trouble: Trouble, snapshot: Snapshot)
     { retried, failed: 'failed', refused: 'failed', stuck: 'unmoved', late: 'unmoved' } as const
   )[result]
   const awaited = [...new Set(awaitedBy(groups, snapshot).map((group) => group.service))]
-  const how = { because, share: { calls, failed }, isSlow: result === 'late' && !groups.every(isOpen) }
+  const how = { because, share: { calls, failed }, isSlow: result === 'late' && !mostlyHang(groups) }
   return {
     kind: 'handler',
     ...how,
@@ -160,6 +187,7 @@ const outageOf = (verdict: HandlerVerdict, trouble: Trouble, snapshot: Snapshot)
     position: mainPosition(groups),
     ...(because === 'unmoved' &&
       Number.isFinite(verdict.lateSeconds) && { lateSeconds: roundedSeconds(verdict.lateSeconds * 1_000) }),
+    ...(because === 'unmoved' && hangingSince(verdict.hanging, verdict, snapshot)),
     hasLasted: trouble.hasLasted,
     release:
       trouble.beganWithRelease && registered !== undefined

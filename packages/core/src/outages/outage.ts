@@ -54,8 +54,10 @@ export interface HandlerOutage extends OutageParts {
   readonly share?: { readonly calls: number; readonly failed: number }
   /** The result of the bad calls, their share, and their median duration if they are slow. */
   readonly level?: { readonly result: string; readonly share: number; readonly slowMs?: number }
-  /** For `unmoved`: whether late calls still end. */
+  /** For `unmoved`: whether most late calls still end. */
   readonly isSlow?: boolean
+  /** Set if all started calls of the handler that have made no progress since this time hang. */
+  readonly hangingSince?: string
   /** For calls that are stuck or slow: the duration from which a call is late, if earlier calls show it. */
   readonly lateSeconds?: number
   /** For `unmoved`: the services whose calls these calls wait for. */
@@ -87,14 +89,14 @@ export interface HandlerOutage extends OutageParts {
 /** A handler that has no outage, but is not known to work. */
 export interface HandlerDoubt extends Pick<
   HandlerOutage,
-  'service' | 'handler' | 'calls' | 'example' | 'seen' | 'position' | 'seconds'
+  'service' | 'handler' | 'calls' | 'example' | 'seen' | 'position' | 'seconds' | 'hangingSince'
 > {
   /**
    * - `new-error`, `returned-error`: it has a server error that it never had, or only had in an incident.
    * - `few-errors`: a known error has become more frequent, but in few calls.
    * - `new-delay`: it has new late calls.
    * - `few-succeed`, `few-end`: few or none of its calls succeed, or end at all.
-   * - `left-hanging`: calls of an earlier release still hang.
+   * - `hanging`, `left-hanging`: some of its calls hang, or those of an earlier release still do.
    * - `loop-stopped`: a loop of delayed calls has ended with an error.
    */
   readonly because:
@@ -104,6 +106,7 @@ export interface HandlerDoubt extends Pick<
     | 'new-delay'
     | 'few-succeed'
     | 'few-end'
+    | 'hanging'
     | 'left-hanging'
     | 'loop-stopped'
   /** For `loop-stopped`: the key of `example`, which can contain payload. */

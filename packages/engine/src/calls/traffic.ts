@@ -120,6 +120,7 @@ const problemsIn = (snapshot: Snapshot): ReadonlyMap<string, Judged> =>
         'new-error': `calls to ${key} have a new error`,
         'returned-error': `calls to ${key} have an error of an earlier incident`,
         'few-errors': `a few more calls to ${key} fail than usual`,
+        hanging: `some calls to ${key} hang`,
         'left-hanging': `calls to ${key} from an earlier release still hang`,
         'loop-stopped': `a loop of ${key} has stopped`,
         'new-delay': `some calls to ${key} are late`,

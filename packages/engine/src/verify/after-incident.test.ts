@@ -36,14 +36,15 @@ describe.for(pairs)('a handler that usually has %o, after an incident with %o', 
       expect(await resultOf(some(2, 5, habit))).toBe('failed')
     })
 
-    it('has no outage or doubt once it has recovered without a release', () => {
+    it('has only the calls that still hang once it has recovered without a release', () => {
       const all = [
         later(600, [0, 600], usual),
         later(count, [600, 900], incident),
         later(300, [900, 1_000], usual),
       ]
       const { outages, doubts = [] } = lifecycleOf(released({ calls: all, ageSeconds: 8_200 }).build())
-      expect([...outages, ...doubts]).toEqual([])
+      const left = incident === hang || incident === queued ? [{ because: 'hanging', calls: count }] : []
+      expect([...outages, ...doubts]).toMatchObject(left)
     })
   })
 })

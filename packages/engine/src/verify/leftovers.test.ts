@@ -42,9 +42,7 @@ describe('calls that hang since before a rollback', () => {
     [20, Infinity],
   ] as const)('are quiet if %i of 20 workflows usually wait for a person, for %d s', ([share, takes]) => {
     const how = some(share, 20, { ...wait, takes })
-    expect(findings([calls(3_000, [-300_000, 0], how), since(how)], times).join()).not.toContain(
-      'left-hanging',
-    )
+    expect(findings([calls(3_000, [-300_000, 0], how), since(how)], times).join()).not.toContain('hanging')
   })
 })
 

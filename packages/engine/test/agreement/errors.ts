@@ -172,13 +172,7 @@ export const errorCases: readonly Case[] = [
     '',
     'no-worse',
   ],
-  [
-    'a long poll while nothing is published',
-    [old(100, some(1, 20, timeout)), fresh(40, timeout)],
-    '',
-    'no-worse',
-  ],
-  ['timeouts that are new', [old(100), fresh(40, timeout)], 'few-succeed', 'undecided'],
+  ['timeouts that lock a key', [old(100), fresh(40, timeout)], 'all fail', 'does-worse'],
   [
     'a first revision that limits every call',
     [fresh(40, { error: '[429] slow down' })],

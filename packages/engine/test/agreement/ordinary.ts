@@ -71,7 +71,7 @@ export const ordinaryCases: readonly Case[] = [
   [
     'an import whose semaphore is no longer released',
     [later(40, [-600, 0]), later(150, [60, 61], (index) => (index < 20 ? inTurn(index) : wait))],
-    'all are slow',
+    'all are stuck',
     'does-not-work',
     hoursOld,
   ],

@@ -34,6 +34,7 @@ export const classify = (
       return unlessLate('ok')
     case 'failed':
       if (expectedCodes.has(status)) return unlessLate('ok')
+      if (status === timeoutCode && expected.isTimeoutAnError) return 'failed'
       if (tryLaterCodes.includes(status)) return 'deferred'
       return isClientError(status) ? 'refused' : 'failed'
     case 'paused':

@@ -3,7 +3,7 @@ import { changedAgo, startedAgo } from './ages.ts'
 import { withoutBurst } from './baseline.ts'
 import type { Evidence } from './evidence.ts'
 import { hasRecovered } from './recovery.ts'
-import { countOf, countOlder, hasSucceeded, isOpen } from './series.ts'
+import { countOf, countOlder, hasSucceeded, isOpen, quantileSeconds } from './series.ts'
 import { type Share, totalOf } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 
@@ -56,6 +56,15 @@ export const isMerelySlow = ({ groups, limits, trends }: Evidence): boolean => {
     countOlder(groups, 'started', onsetSeconds + thresholds.surgeFactor * length)
   const hasPast = startedAgo(...groups).oldest > onsetSeconds + thresholds.surgeFactor * length
   return unanswered.every(isAtWork) && hasPast && sinceFirst.failed > before
+}
+
+/** Whether most of these late calls are still open, and have outlasted those that ended. */
+export const mostlyHang = (late: readonly CallGroup[]): boolean => {
+  const ended = late.filter((group) => !isOpen(group))
+  if (ended.length === 0) return true
+  const seconds = Math.min(quantileSeconds(ended, 0.5), thresholds.firstCallSeconds)
+  const hanging = late.filter((group) => isOpen(group) && !isInMovingQueue(group) && group.seconds > seconds)
+  return 2 * countOf(hanging) > countOf(late)
 }
 
 /** Whether these calls are in a queue that has moved since they arrived. Its head counts as failing for the moment before it starts. */

@@ -5,6 +5,7 @@ import { elapsed } from '../../words/quantities.ts'
 import { handlerKey } from '../handler-key.ts'
 import { freshSeconds } from './thresholds.ts'
 import { positionOf, positionText } from '../positions.ts'
+import { mostlyHang } from './delays.ts'
 import type { CallVerdict } from './judge.ts'
 import { countOf, isOpen } from './series.ts'
 
@@ -18,7 +19,7 @@ export const describeCalls = (
   const { error } = groups.findLast((group) => group.error !== undefined && (isOpen(group) || !isDelay)) ?? {}
   if (error !== undefined) return errorWords(error)
   const [open, awaited] = [typical(groups.filter(isOpen)), typical(awaitedBy(groups, snapshot))]
-  const slow = groups.findLast((group) => !isOpen(group))
+  const slow = mostlyHang(groups) ? undefined : groups.findLast((group) => !isOpen(group))
   const isNamed = open?.lock !== undefined || open?.limit !== undefined || open?.position?.kind === 'step'
   return [
     slow &&

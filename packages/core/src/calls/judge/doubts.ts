@@ -45,7 +45,6 @@ export const findDoubt = (evidence: Evidence): CallDoubt | undefined => {
   const hasNoLimit = limits.failingShare === undefined
   const hasSuccess = since('ok', 'late').some((group) => !isOpen(group) || group.state === 'waiting')
   const isNearlyHalf = exceeds(failed, nearlyHalf) && failed.now.failed > nearlyHalf * failed.now.calls
-  const delayed = beforeShortRecovery(late, evidence)
   const rules: readonly (readonly [
     CallDoubt['rule'],
     CallDoubt['because'],
@@ -66,7 +65,6 @@ export const findDoubt = (evidence: Evidence): CallDoubt | undefined => {
     ],
     ['new-delay', 'new-delay', exceeds(late, largeRise) && isNewDelay(evidence), late.bad],
     ['still-retried', 'few-succeed', true, beforeShortRecovery(retried, evidence)],
-    ['still-hanging', 'new-delay', late.usual.calls >= minBaselineCalls && delayed.some(isRunning), delayed],
     ['mostly-hanging', 'few-end', late.usual.calls === 0 && exceeds(late, 0.5), hanging],
     ['young-failures', 'unsettled', !hasSuccess, since('retried', 'stuck', 'late')],
     ['young-retries', 'unsettled', retried.now.failed >= largeRise * retried.now.calls, retried.bad],

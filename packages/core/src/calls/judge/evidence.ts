@@ -1,4 +1,4 @@
-import type { CallGroup } from '../../model/index.ts'
+import type { CallGroup, Handler } from '../../model/index.ts'
 import { startedAgo } from './ages.ts'
 import { type CallResult, takesTooLong } from './classify.ts'
 import type { Expectations } from './expectations.ts'
@@ -10,6 +10,8 @@ import { type Trend, trendOf } from './trend.ts'
 /** The calls of one handler, with what the judge has to know about its service. */
 export interface HandlerCalls {
   readonly groups: readonly CallGroup[]
+  /** Missing if the handler is not known. */
+  readonly kind?: Handler['kind'] | undefined
   readonly limits: CallLimits
   /** The age of the code under test; infinite if it is not known. */
   readonly releaseSeconds: number

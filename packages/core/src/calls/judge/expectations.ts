@@ -1,4 +1,4 @@
-import type { CallGroup } from '../../model/index.ts'
+import type { CallGroup, Handler } from '../../model/index.ts'
 import { changedAgo, startedAgo } from './ages.ts'
 import { ordinaryPeriods, usualDuration } from './baseline.ts'
 import type { CallLimits } from './limits.ts'
@@ -12,7 +12,7 @@ import {
   quantileSeconds,
   seriesOf,
 } from './series.ts'
-import { totalOf } from './shares.ts'
+import { hasRisen, type Share, totalOf } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 
 /** What a single call of a handler may do. */
@@ -28,8 +28,16 @@ export interface Expectations {
   /** For how long calls may poll by retries. */
   readonly pollSeconds: number
   readonly expectedCodes: ReadonlySet<number>
+  /** Whether a timeout is an error. A handler that locks its key, or runs a workflow, is not a long poll. */
+  readonly isTimeoutAnError: boolean
   /** Whether the release is held to the calls before it: its own calls are not usual, and small rises count. */
   readonly isNewRelease: boolean
+}
+
+interface Circumstances {
+  readonly kind?: Handler['kind'] | undefined
+  /** Only set while a release is verified. */
+  readonly watchSeconds?: number | undefined
 }
 
 /** The code with which a long poll ends. */
@@ -42,19 +50,28 @@ export const learnExpectations = (
   all: readonly CallGroup[],
   limits: CallLimits,
   releaseSeconds: number,
-  watchSeconds = 0,
+  { kind = 'shared', watchSeconds }: Circumstances = {},
 ): Expectations => {
   const isEarlier = (group: CallGroup): boolean => startedAgo(group).oldest > releaseSeconds
   const before = all.filter(isEarlier)
   const isNewRelease = releaseSeconds < thresholds.newReleaseSeconds && before.some(hasSucceeded)
   const groups = isNewRelease ? before : all
   const successes = groups.filter(hasSucceeded)
+  const isTimeoutAnError = kind !== 'shared' && !limits.codes.includes(timeoutCode)
+  const own = all.filter((group) => !isEarlier(group))
+  // An idle long poll looks like one that has lost its signals, so a release is not passed with more timeouts.
+  const timesOutMore =
+    watchSeconds !== undefined &&
+    isNewRelease &&
+    hasRisen(timeoutShare(before), timeoutShare(own), thresholds.doubtfulChance)
   const isLongPoll =
+    !isTimeoutAnError &&
+    !timesOutMore &&
     changedAgo(...groups.filter(({ error }) => error?.status === timeoutCode)).oldest >
-    changedAgo(...successes).newest
+      changedAgo(...successes).newest
   // A slow minority must not hide that a release has made most calls several times slower.
   const median = quantileSeconds(successes, 0.5)
-  const released = all.filter((group) => hasSucceeded(group) && !isEarlier(group))
+  const released = own.filter(hasSucceeded)
   const hasSlowed =
     isNewRelease &&
     released.length > 0 &&
@@ -64,7 +81,7 @@ export const learnExpectations = (
   const past = groups.filter((group) => !isNewRelease || changedAgo(group).newest > releaseSeconds)
   // A long poll is open until its timeout. An expected code may be one too, unless it was usually quick before the release.
   const timeouts = [
-    ...endedWith(timeoutCode, all).map(({ seconds }) => seconds),
+    ...endedWith(timeoutCode, isTimeoutAnError ? [] : all).map(({ seconds }) => seconds),
     ...limits.codes.map((code) => quantileSeconds(endedWith(code, past), thresholds.usualQuantile)),
   ].filter(Number.isFinite)
   const lateSeconds =
@@ -76,7 +93,7 @@ export const learnExpectations = (
       ...timeouts.map((seconds) => thresholds.timeoutFactor * seconds),
     )
   const exceeds = (seconds: number): boolean =>
-    usualSeconds > watchSeconds && lateSeconds > lateAfter(seconds)
+    usualSeconds > (watchSeconds ?? 0) && lateSeconds > lateAfter(seconds)
   return {
     usualSeconds,
     lateSeconds,
@@ -89,6 +106,7 @@ export const learnExpectations = (
         : 'unusual',
     pollSeconds: limits.durationSeconds ?? learnPolling(successes),
     expectedCodes: new Set([...limits.codes, ...(isLongPoll ? [timeoutCode] : [])]),
+    isTimeoutAnError,
     isNewRelease,
   }
 }
@@ -107,6 +125,11 @@ const lateAfter = (usualSeconds: number): number =>
 
 const endedWith = (code: number, groups: readonly CallGroup[]): readonly CallGroup[] =>
   groups.filter(({ state, error }) => state === 'failed' && error?.status === code)
+
+const timeoutShare = (groups: readonly CallGroup[]): Share => ({
+  calls: countOf(groups.filter((group) => !isOpen(group))),
+  failed: countOf(endedWith(timeoutCode, groups)),
+})
 
 /** For how long calls may poll; 0 unless, outside of incidents, successes regularly come after retries. */
 const learnPolling = (successes: readonly CallGroup[]): number => {

@@ -21,7 +21,8 @@ const isRecent = (group: CallGroup): boolean =>
 export const lateGroups = (groups: readonly CallGroup[], releaseSeconds: number): readonly CallGroup[] => {
   const slow = groups.filter((group) => group.seconds >= thresholds.freshSeconds && isRecent(group))
   if (slow.length === 0) return []
-  const expected = learnExpectations(groups, limits, releaseSeconds)
+  // The kind of the handler is not known here, and this one has the lower limit.
+  const expected = learnExpectations(groups, limits, releaseSeconds, { kind: 'exclusive' })
   return slow.filter((group) => takesTooLong(group, expected))
 }
 

@@ -5,8 +5,9 @@ import { changedAgo, startedAgo } from './ages.ts'
 import { type CodeUnderTest, type Release, releasesIn } from './code-under-test.ts'
 import { groupsOfSums } from './earlier-groups.ts'
 import type { HandlerCalls } from './evidence.ts'
+import { findHangs, nameHangs } from './hangs.ts'
 import { type CallVerdict, judgeCalls } from './judge.ts'
-import { leftHangingIn, withoutHealed, withoutOldErrors, worksOffQueue } from './leftovers.ts'
+import { withoutHealed, withoutOldErrors, worksOffQueue } from './leftovers.ts'
 import { limitsFor } from './limits.ts'
 import { pollingCalls } from './polling.ts'
 import { countOf, hasSucceeded, isOpen } from './series.ts'
@@ -18,8 +19,8 @@ export interface HandlerVerdict extends CallVerdict, HandlerCalls {
   readonly handler: string
   /** The calls that had failed before the release, and have not recovered. They do not count against it. */
   readonly inherited: readonly CallGroup[]
-  /** The calls of earlier releases that still hang, unless they are part of the trouble. */
-  readonly leftHanging: readonly CallGroup[]
+  /** The open calls that are not going to end, also those of earlier releases. */
+  readonly hanging: readonly CallGroup[]
 }
 
 /** Judges each handler with calls. With `tested`, the verdicts are about that code, and otherwise about what callers experience. */
@@ -72,6 +73,7 @@ export const handlerVerdicts = (
       )
       const seen: HandlerCalls = {
         groups: withoutHealed(own, releaseOf(service)),
+        kind: byName.get(service)?.handlers.find(({ name }) => name === handler)?.kind,
         limits,
         releaseSeconds,
         watchSeconds: tested?.get(service)?.watchSeconds,
@@ -113,12 +115,12 @@ export const handlerVerdicts = (
       const { trouble, ...whole } = judgeWithoutRelease(handler)
       if (trouble?.hasLasted !== true || !(isQueued || trouble.groups.some(isLeftOpen))) return verdict
       const rule = 'not-recovered'
-      return { ...verdict, ...whole, releaseSeconds, rule, trouble: { ...trouble, rule }, leftHanging: [] }
+      return { ...verdict, ...whole, releaseSeconds, rule, trouble: { ...trouble, rule }, hanging: [] }
     })
   })
 }
 
-/** Excuses the delay behind an inherited queue, and adds the calls that earlier releases have left hanging. */
+/** Excuses the delay behind an inherited queue, and adds the calls that hang. */
 const withLeftovers = (
   verdict: HandlerCalls & CallVerdict,
   all: readonly CallGroup[],
@@ -126,13 +128,14 @@ const withLeftovers = (
 ): Omit<HandlerVerdict, 'service' | 'handler' | 'inherited'> => {
   const { trouble, doubt } = verdict
   if (!worksOffQueue(all, verdict)) {
-    const leftHanging = leftHangingIn(verdict)
-    const decides = !isTested && leftHanging.length > 0 && (trouble ?? doubt) === undefined
-    return { ...verdict, leftHanging, ...(decides && { rule: 'left-hanging' }) }
+    const hanging = findHangs(verdict)
+    const isCalm = trouble === undefined && (doubt?.because ?? 'unsettled') === 'unsettled'
+    const decides = !isTested && hanging.length > 0 && isCalm
+    return { ...verdict, hanging, ...(decides && { rule: nameHangs(hanging, verdict) }) }
   }
-  if (trouble?.result !== 'late') return { ...verdict, leftHanging: [] }
+  if (trouble?.result !== 'late') return { ...verdict, hanging: [] }
   const queued = { rule: 'inherited-queue', because: 'unsettled', groups: trouble.groups } as const
-  return { ...verdict, leftHanging: [], rule: queued.rule, trouble: undefined, doubt: queued }
+  return { ...verdict, hanging: [], rule: queued.rule, trouble: undefined, doubt: queued }
 }
 
 /** Whether Restate retains the ended calls of a service, or of one of its handlers. */

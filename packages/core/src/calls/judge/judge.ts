@@ -71,8 +71,8 @@ export const judgeCalls = (calls: HandlerCalls): CallVerdict => {
 }
 
 const classifyAll = (calls: HandlerCalls): ClassifiedCalls => {
-  const { groups, limits, releaseSeconds, watchSeconds, stuckStates } = calls
-  const expected = learnExpectations(groups, limits, releaseSeconds, watchSeconds)
+  const { groups, limits, releaseSeconds, stuckStates } = calls
+  const expected = learnExpectations(groups, limits, releaseSeconds, calls)
   const results = new Map(groups.map((group) => [group, classify(group, expected, stuckStates)]))
   for (const group of usualLongCalls(calls, results, expected.usualSeconds)) results.set(group, 'ok')
   const having = (...wanted: readonly CallResult[]) =>

@@ -1,5 +1,5 @@
 /**
- * What earlier code has left to a release: calls that hang, a queue, its last errors, and the calls that a rollback has healed.
+ * What earlier code has left to a release: a queue, its last errors, and the calls that a rollback has healed.
  * @packageDocumentation
  */
 
@@ -9,47 +9,9 @@ import type { Release } from './code-under-test.ts'
 import type { HandlerCalls } from './evidence.ts'
 import { type CallVerdict, judgeCalls } from './judge.ts'
 import { countOf, countOlder, hasSucceeded, isOpen } from './series.ts'
-import { hasRisen, type Share } from './shares.ts'
 import { thresholds } from './thresholds.ts'
 
 type Judged = HandlerCalls & CallVerdict
-
-/** The late calls of earlier releases that are still open, if far more calls hung at their time than at any other. */
-export const leftHangingIn = ({ groups, results, releaseSeconds, limits }: Judged): readonly CallGroup[] => {
-  const late = groups.filter((group) => results.get(group) === 'late' && group.erredSeconds === undefined)
-  // Some calls wait for a person if long waits have ended, or if the latest code has them too.
-  const waits = late.filter((group) =>
-    hasSucceeded(group)
-      ? group.seconds >= thresholds.longWaitSeconds
-      : group.state === 'waiting' && startedAgo(group).oldest <= releaseSeconds,
-  )
-  const states = ['running', 'in-step', ...(countOf(waits) < thresholds.outageCalls ? ['waiting'] : [])]
-  const hanging = groups.filter(
-    (group) =>
-      results.get(group) === 'late' &&
-      states.includes(group.state) &&
-      group.position?.kind !== 'timer' &&
-      changedAgo(group).oldest >= limits.seconds,
-  )
-  const shareBetween = (oldest: number, newest: number): Share => {
-    const count = (own: readonly CallGroup[]): number =>
-      countOlder(own, 'started', newest) - countOlder(own, 'started', oldest + 0.001)
-    return { calls: count(groups), failed: count(hanging) }
-  }
-  const earlier = hanging.filter((group) => !limits.isOff && startedAgo(group).newest > releaseSeconds)
-  return [...Map.groupBy(earlier, ({ deployment }) => deployment).values()].flatMap((own) => {
-    const { oldest, newest } = startedAgo(...own)
-    // Before the oldest retained result, only the open calls are left.
-    const retained = startedAgo(...groups.filter(hasSucceeded)).oldest
-    const [all, then] = [
-      shareBetween(oldest, newest),
-      shareBetween(newest < retained ? Math.min(oldest, retained) : oldest, newest),
-    ]
-    const other = { calls: countOf(groups) - all.calls, failed: countOf(hanging) - all.failed }
-    const isIncident = hasRisen(other, then, thresholds.incidentChance, thresholds.largeRise)
-    return isIncident && countOf(own) >= limits.calls ? own : []
-  })
-}
 
 /** Whether a queue from before the release is being worked off. `all` has the calls of the handler on all deployments, with their real times. */
 export const worksOffQueue = (

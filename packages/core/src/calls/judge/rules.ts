@@ -26,11 +26,12 @@ export const doubtRules = {
   unanswered: 'The service has sent nothing for any call, and no call shows how long that may take.',
   'new-delay': 'The share of late calls has doubled, but that is not a clear outage.',
   'still-retried': 'A few calls have succeeded again, while earlier calls are still retried.',
-  'still-hanging': 'A few calls have succeeded again, while earlier calls still hang.',
   'mostly-hanging': 'Most calls hang, and there is no earlier period to compare with.',
   'young-failures': 'Calls have just begun to fail or hang, and none has succeeded since the release.',
   'young-retries': 'A tenth of the calls are retried, but they are too few or too young for an outage.',
   'may-rise': 'A share of bad calls may have risen. More calls will show whether that is chance.',
+  hanging:
+    'Calls have stood for a minute, and for three times as long as both the limit for late calls and the longest successes.',
   'left-hanging': 'Calls of an earlier release still hang. `verify` does not hold them against this one.',
 } as const
 

@@ -118,6 +118,10 @@ export const thresholdTable = {
     10,
     'Slow successes are also a batch if they arrive this many times as fast as the calls just before them.',
   ],
+  loneHangFactor: [
+    10,
+    'One or two calls must stand this many times as long as three, before they count as hanging.',
+  ],
   recentSeconds: [
     900,
     'For this time, an error or a delay is new, and ended calls describe a handler without further traffic.',

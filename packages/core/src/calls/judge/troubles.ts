@@ -1,7 +1,7 @@
 import type { CallGroup } from '../../model/index.ts'
 import { changedAgo, startedAgo } from './ages.ts'
 import { chooseBaseline } from './baseline.ts'
-import { beforeDelay, isInMovingQueue, isMerelySlow } from './delays.ts'
+import { beforeDelay, isInMovingQueue, isMerelySlow, mostlyHang } from './delays.ts'
 import type { Evidence } from './evidence.ts'
 import { recognizeErrors } from './known-errors.ts'
 import { hasRecovered } from './recovery.ts'
@@ -179,9 +179,9 @@ const roseWithRelease = ({ before, now, isSinceRelease, hasStayedWorse }: Trend)
   before.calls > 0 &&
   (before.failed === 0 || hasRisen(before, now, thresholds.blameChance))
 
-/** A release may be slower on purpose, so its durations become usual. Its errors do not. */
+/** A release may be slower on purpose, so its durations become usual. Its errors and hangs do not. */
 const isBlamed = (trend: Trend, { isNewRelease, trends }: Evidence): boolean =>
-  (isNewRelease || trend !== trends.late) && roseWithRelease(trend)
+  (isNewRelease || trend !== trends.late || mostlyHang(trend.bad)) && roseWithRelease(trend)
 
 /** The age of the first bad call. If the release has changed nothing, that call came before it. */
 const beginningOf = (trend: Trend): number => {

@@ -133,6 +133,7 @@ checkTester(callsSucceed, {
             (all) => ({ ...all, now }),
           ),
         ],
+        ['hanging', 'medium', withGroups([900, 'succeeded', [900, 1]], [4, 'waiting', [400, 100]])],
         ['loop-stopped', 'medium', withStoppedLoop()],
         ['new-delay', 'medium', withGroups(working, [3, 'running', [40, 5]])],
         ['few-succeed', 'medium', withGroups([2, 'failed', [60, 1]])],

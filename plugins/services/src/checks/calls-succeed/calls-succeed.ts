@@ -24,7 +24,7 @@ import {
 import { asOptional, noteOnPins, stepsForMismatch, stepsForServerBug, versionOf } from '../../steps.ts'
 import { earlierPins, stepsForOldHangs } from './earlier-calls.ts'
 import { messages } from './messages.ts'
-import { remedyAt, stepForFirstPolls } from './remedies.ts'
+import { remedyAt, stepForFirstPolls, stepsToCancel } from './remedies.ts'
 import { stepsToRollBack } from './rollback.ts'
 import { pausedCalls, retriedCalls, stepToResume, waitingCalls } from './single-calls.ts'
 
@@ -106,6 +106,7 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
     ...(isReleased
       ? [...stepsToRollBack(shows, facts, versionOf(look('api'))), ...asOptional(resume)]
       : [...noteOnPins(failing), ...resume]),
+    ...stepsToCancel(shows),
   ]
   report(
     message,
@@ -173,10 +174,13 @@ const reportDoubts = ({ lifecycle: { doubts = [] }, options, report }: Context):
         key: first.service,
         magnitude: count,
         severity: 'medium',
-        fix: withRemedy(
-          messages[first.because].fix,
-          first.because === 'left-hanging' ? undefined : first.position,
-        ),
+        fix: [
+          ...withRemedy(
+            messages[first.because].fix,
+            first.because === 'left-hanging' ? undefined : first.position,
+          ),
+          ...stepsToCancel(all),
+        ],
       },
     )
 }

@@ -68,7 +68,15 @@ export const messages = {
   'new-error': { ...doubt, summary: 'Calls to {handlers} have a new error' },
   'returned-error': { ...doubt, summary: 'Calls to {handlers} have an error of an earlier incident' },
   'few-errors': { ...doubt, summary: 'A few more calls to {handlers} fail than usual' },
+  hanging: {
+    canExpire: true,
+    summary: 'Some calls to {handlers} hang',
+    details: '{seen}. They have stood for far longer than successful calls need.',
+    impact: waiting,
+    fix: forWaits,
+  },
   'left-hanging': {
+    canExpire: true,
     summary: 'Calls to {handlers} from an earlier release still hang',
     details: '{seen}.',
     impact: waiting,
@@ -82,6 +90,7 @@ export const messages = {
     ],
   },
   'loop-stopped': {
+    canExpire: true,
     summary: 'The loop {loop} has stopped',
     details: 'Its last call failed before it scheduled the next one. {others}Error: {seen}.',
     impact: 'It has not run for {age}, and does not start again by itself.',

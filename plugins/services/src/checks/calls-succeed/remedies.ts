@@ -1,5 +1,5 @@
 import type { ActionText, Fact } from '@restate-preflight/core'
-import { restate } from '@restate-preflight/core/helpers'
+import { changeCalls, type HandlerOutage, restate } from '@restate-preflight/core/helpers'
 import type { CallOutcomes, CallPosition, FailingCalls } from '@restate-preflight/core/model'
 import { handlerKey } from '../../calls.ts'
 
@@ -21,7 +21,11 @@ export const remedyAt = (position: CallPosition | undefined): readonly ActionTex
         'Look for code outside of steps that waits without a timeout. To repeat the calls that hang, restart the service.',
       ]
     case 'timer':
-      return ['Check the duration of the sleep in the code. The calls continue when their timers fire.']
+      return [
+        name === undefined
+          ? 'Check the duration of the sleep in the code. If it is part of a loop, check why the loop does not end.'
+          : 'Check why the step that repeats never gets the result that ends its loop, and limit the number of rounds.',
+      ]
     case 'signal':
       return [
         `Check that the code that resolves it runs, and uses the same ${name === undefined ? 'ID or name' : 'name'}.`,
@@ -47,6 +51,24 @@ const limits: Readonly<Record<string, string>> = {
   'invoker-concurrency': '`worker.invoker.concurrent-invocations-limit`',
   'limit-key-concurrency': 'the concurrency of this rule',
 }
+
+/** The last resort for calls that hang. The calls in a queue behind them are left alone, and start afterwards. */
+export const stepsToCancel = (
+  handlers: readonly Pick<HandlerOutage, 'service' | 'handler' | 'hangingSince'>[],
+): readonly ActionText[] =>
+  handlers.flatMap(({ service, handler, hangingSince: idleSince }) =>
+    idleSince === undefined
+      ? []
+      : {
+          text: 'If the calls that hang can never end, cancel them. Their callers get an error, and their steps are not undone:',
+          command: changeCalls('cancel', {
+            places: [{ service, handler }],
+            statuses: ['running', 'suspended'],
+            idleSince,
+          }),
+          optional: true,
+        },
+  )
 
 /** Until a call has succeeded, nothing shows whether a handler throws its errors on purpose. */
 export const stepForFirstPolls = (

@@ -1,0 +1,55 @@
+import { type Context, object, type ObjectContext, service } from '@restatedev/restate-sdk'
+import { expect, it } from 'vitest'
+import { followAdvice } from '../src/advice.ts'
+import { startOwnServer } from '../src/own-server.ts'
+
+const signal = (context: Context, isSent: boolean) => {
+  const { id, promise } = context.awakeable()
+  if (isSent) context.resolveAwakeable(id, 'yes')
+  return promise
+}
+
+it('reports waits that time out or never end, and cancels only the calls that hang', async () => {
+  const { deploy, developer, repeat, until, judged } = await startOwnServer()
+  let works = true
+  const pay = async (context: ObjectContext) => void (await signal(context, works).orTimeout(5_000))
+  const poll = async (context: Context) => void (await signal(context, works).orTimeout(5_000))
+  const claim = async (context: Context, isLost?: boolean) => void (await signal(context, isLost !== true))
+  const remind = async (context: Context) => void (works || (await context.sleep(86_400_000)))
+  const render = async (context: Context) => {
+    while (!(await context.run('is-ready', () => works))) await context.sleep(6_000)
+  }
+  await deploy(
+    object({ name: 'Payment', handlers: { pay } }),
+    service({ name: 'Desk', handlers: { claim, poll, remind } }),
+    service({ name: 'Video', handlers: { render } }),
+  )
+  const targets = (key: number) => [`Payment/${key}/pay`, 'Desk/poll', 'Desk/remind', 'Video/render']
+  await Promise.all([...targets(0), 'Desk/claim'].map((target) => repeat(30, 'call', target)))
+  works = false
+  const lost = []
+  for (let round = 0; round < 3; round++) {
+    lost.push(await developer.send('Desk/claim', { input: true }))
+    await repeat(20, 'call', 'Desk/claim')
+  }
+  for (let key = 0; key < 12; key++) for (const target of targets(key)) await developer.send(target)
+  await until(
+    3,
+    "target = 'Desk/claim' AND status <> 'completed' AND modified_at < now() - INTERVAL '62 seconds'",
+  )
+
+  const findings = (await judged()).findings.filter(({ check }) => check === 'services/calls-succeed')
+  expect(findings.map(({ severity, summary }) => `${severity}: ${summary}`).sort()).toEqual([
+    'high: All calls to Payment/pay end with an error',
+    'high: All calls to Video/render are stuck',
+    'medium: Some calls to Desk/claim hang',
+  ])
+  expect(findings.find(({ key }) => key === 'Video')?.details).toContain('the step "is-ready"')
+
+  await developer.send('Desk/claim', { input: true })
+  await followAdvice(findings.find(({ key }) => key === 'Desk')!)
+  const isCancelled = "completion_failure LIKE '[409]%'"
+  await until(3, isCancelled)
+  const cancelled = await developer.sql<{ id: string }>(`SELECT id FROM sys_invocation WHERE ${isCancelled}`)
+  expect(cancelled.map(({ id }) => id).sort()).toEqual(lost.sort())
+})

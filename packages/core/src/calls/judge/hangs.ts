@@ -1,0 +1,103 @@
+/**
+ * Open calls that are not going to end. Unlike late calls, they count whatever their share is.
+ * @packageDocumentation
+ */
+
+import type { CallGroup } from '../../model/index.ts'
+import { changedAgo, startedAgo } from './ages.ts'
+import type { HandlerCalls } from './evidence.ts'
+import type { CallVerdict } from './judge.ts'
+import { countOf, countOlder, hasSucceeded, isOpen } from './series.ts'
+import { hasRisen, type Share } from './shares.ts'
+import { thresholds } from './thresholds.ts'
+
+type Judged = HandlerCalls & CallVerdict
+
+const { lateFactor, longWaitSeconds, outageCalls, quickestCalls } = thresholds
+
+/** The calls that have stood for far longer than their handler needs, and those of an incident that a release has ended. */
+export const findHangs = (judged: Judged): readonly CallGroup[] => {
+  const { groups, results, limits, releaseSeconds, kind } = judged
+  const late = groups.filter((group) => !limits.isOff && results.get(group) === 'late')
+  // Some calls wait for a person if long waits have ended.
+  const hasLongWaits = countOf(late.filter(isUndisturbed).filter(isLong)) >= outageCalls
+  const standing = late.filter(
+    (group) => isOpen(group) && stoodSeconds(group) >= limits.seconds && !(hasLongWaits && isWaiting(group)),
+  )
+  if (standing.length === 0) return []
+  const waits = standing.filter(isWaiting)
+  const successes = groups.filter(hasSucceeded)
+  const areWaitsNew = countOlder(successes, 'started', startedAgo(...waits).oldest) >= quickestCalls
+  const limit = countOf(successes) < quickestCalls ? Infinity : hangSeconds(judged)
+  const overdue = standing.filter(
+    (group) => stoodSeconds(group) >= limit && (areWaitsNew || !isWaiting(group)),
+  )
+  const isClearAlone = (group: CallGroup): boolean =>
+    stoodSeconds(group) >= thresholds.loneHangFactor * limit && !(kind === 'workflow' && isWaiting(group))
+  if (countOf(overdue) >= limits.calls || overdue.some(isClearAlone)) return overdue
+  const waitsGoOn = countOf(waits) - countOlder(waits, 'started', releaseSeconds) >= outageCalls
+  return leftByIncidents(
+    standing.filter((group) => !isQueued(group) && !(waitsGoOn && isWaiting(group))),
+    judged,
+  )
+}
+
+/** The rule and the message for these hanging calls. */
+export const nameHangs = (
+  hanging: readonly CallGroup[],
+  { releaseSeconds }: Judged,
+): 'hanging' | 'left-hanging' => (startedAgo(...hanging).newest > releaseSeconds ? 'left-hanging' : 'hanging')
+
+/** The time without progress that selects these hanging calls; undefined if it would also select others that have started. */
+export const idleLimit = (hanging: readonly CallGroup[], judged: Judged): number | undefined => {
+  const limit = hangSeconds(judged)
+  const idle = judged.groups.filter(
+    (group) => isOpen(group) && !isQueued(group) && changedAgo(group).oldest >= limit,
+  )
+  return idle.length > 0 && idle.every((group) => hanging.includes(group)) ? limit : undefined
+}
+
+/** One or two long successes may be hanging calls that a person has rescued. */
+const hangSeconds = ({ groups, lateSeconds }: Judged): number => {
+  let left: number = outageCalls
+  const longest = groups
+    .filter(isUndisturbed)
+    .sort((a, b) => b.seconds - a.seconds)
+    .find(({ count }) => (left -= count) <= 0)
+  return Math.max(longWaitSeconds, lateFactor * Math.max(lateSeconds, longest?.seconds ?? 0))
+}
+
+const stoodSeconds = (group: CallGroup): number =>
+  group.position?.kind === 'timer' || group.state === 'retrying'
+    ? 0
+    : changedAgo(group).oldest - (group.timerSeconds ?? 0)
+
+const isUndisturbed = (group: CallGroup): boolean => hasSucceeded(group) && group.erredSeconds === undefined
+const isLong = ({ seconds }: CallGroup): boolean => seconds >= longWaitSeconds
+const isWaiting = ({ state }: CallGroup): boolean => state === 'waiting'
+const isQueued = ({ state }: CallGroup): boolean => state.startsWith('behind') || state === 'unstarted'
+
+/** The calls of earlier releases, if far more calls hung at their time than at any other. This needs no successes from before them. */
+const leftByIncidents = (
+  hanging: readonly CallGroup[],
+  { groups, releaseSeconds, limits }: Judged,
+): readonly CallGroup[] => {
+  const shareBetween = (oldest: number, newest: number): Share => {
+    const count = (own: readonly CallGroup[]): number =>
+      countOlder(own, 'started', newest) - countOlder(own, 'started', oldest + 0.001)
+    return { calls: count(groups), failed: count(hanging) }
+  }
+  const earlier = hanging.filter((group) => startedAgo(group).newest > releaseSeconds)
+  return [...Map.groupBy(earlier, ({ deployment }) => deployment).values()].flatMap((own) => {
+    const { oldest, newest } = startedAgo(...own)
+    // Before the oldest retained result, only the open calls are left.
+    const retained = startedAgo(...groups.filter(hasSucceeded)).oldest
+    const [all, then] = [
+      shareBetween(oldest, newest),
+      shareBetween(newest < retained ? Math.min(oldest, retained) : oldest, newest),
+    ]
+    const other = { calls: countOf(groups) - all.calls, failed: countOf(hanging) - all.failed }
+    const isIncident = hasRisen(other, then, thresholds.incidentChance, thresholds.largeRise)
+    return isIncident && countOf(own) >= limits.calls ? own : []
+  })
+}
