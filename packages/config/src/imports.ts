@@ -14,25 +14,38 @@ export interface FileSettings {
 /** The files that each value comes from, by its path, such as `checks["acme/rule"].severity`. A joined list has several. */
 export type FilesByPath = Readonly<Record<string, readonly string[]>>
 
+/** Where a value is written. In a joined list, its path in that file has another index. */
+export interface Place {
+  readonly file: string
+  readonly path: Path
+}
+
 /** Later files override earlier ones. Objects are merged, and lists are joined, unless the later value is `{ $replace: VALUE }`. */
 export const mergeFiles = (
   all: readonly FileSettings[],
   directory: string,
-): { readonly value: unknown; readonly files: FilesByPath } => {
+): { readonly value: unknown; readonly files: FilesByPath; readonly places: ReadonlyMap<string, Place> } => {
+  const places = new Map<string, Place>()
   const files = new Map<string, readonly string[]>()
   const merge = (given: readonly Written[], path: Path): unknown => {
     const parts = inForce(
       given.map((one) => ({ ...one, value: given.length > 1 ? longForm(one.value, path) : one.value })),
     )
     const last = parts.at(-1)?.value
+    for (const { file } of parts) places.set(formatPath(path), { file, path })
     if (!isTable(last)) {
       files.set(formatPath(path), [...new Set(parts.map(({ file }) => file))])
       if (!Array.isArray(last)) return last
-      return parts.flatMap(({ file, value }) =>
-        (value as readonly unknown[]).map((item) =>
-          path.join() === 'plugins' ? located(item, file, directory) : item,
+      const items = parts.flatMap(({ file, value }) =>
+        (value as readonly unknown[]).flatMap((written, index) =>
+          (path.join() === 'plugins' ? located(written, file, directory) : [written]).map((item) => ({
+            item,
+            place: { file, path: [...path, index] },
+          })),
         ),
       )
+      for (const [index, { place }] of items.entries()) places.set(formatPath([...path, index]), place)
+      return items.map(({ item }) => item)
     }
     const entries = parts.flatMap(({ file, value: table }) =>
       Object.entries(table as object).map(([key, value]: [string, unknown]) => ({ key, file, value })),
@@ -45,7 +58,7 @@ export const mergeFiles = (
     all.map(({ file, settings }) => ({ file, value: settings })),
     [],
   )
-  return { value, files: Object.fromEntries(files) }
+  return { value, files: Object.fromEntries(files), places }
 }
 
 interface Written {
@@ -72,8 +85,10 @@ const longForm = (value: unknown, path: Path): unknown =>
     ? { severity: value }
     : value
 
-/** The path of a plugin is relative to the main configuration if it exists there, and otherwise to the file that names it. */
-const located = (plugin: unknown, file: string, directory: string): unknown => {
-  const isPath = typeof plugin === 'string' && /^\.\.?[\\/]/.test(plugin) && !plugin.includes('${')
-  return isPath && !existsSync(resolve(directory, plugin)) ? resolve(dirname(file), plugin) : plugin
+/** The path of a plugin is relative to the file that names it, and also to the main configuration. If both exist, both are plugins. */
+const located = (plugin: unknown, file: string, directory: string): readonly unknown[] => {
+  if (typeof plugin !== 'string' || !/^\.\.?[\\/]/.test(plugin) || plugin.includes('${')) return [plugin]
+  const [local, shared] = [resolve(directory, plugin), resolve(dirname(file), plugin)]
+  if (!existsSync(local)) return [shared]
+  return local !== shared && existsSync(shared) ? [plugin, shared] : [plugin]
 }

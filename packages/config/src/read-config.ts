@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { basename, extname, dirname, resolve } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
 import { isRecord, unloadableOnThisNode } from '@restate-preflight/core/host'
@@ -32,6 +32,7 @@ const maxImports = 100
 export const readConfig = async (file: string, cwd: string, limitMs: number): Promise<ParsedConfig> => {
   if (!isSmallFile(file)) return parseFile(file, cwd, limitMs)
   const sources: ConfigSource[] = []
+  let hasImports = false as boolean
   const loader = async (path: string): Promise<unknown> => {
     const { value, source } = await parseFile(path, cwd, limitMs)
     sources.push(source)
@@ -41,18 +42,17 @@ export const readConfig = async (file: string, cwd: string, limitMs: number): Pr
       await parseFile(imported, cwd, limitMs)
       throw new Error(`${shortPath(imported, cwd)} cannot be imported, because it is not a regular file`)
     }
-    return sources.length > 1 || importsOf(path, value).length > 0 ? keptApart(path, value) : value
+    hasImports ||= importsOf(path, value).length > 0
+    return hasImports ? keptApart(path, value) : value
   }
   try {
     const { loadWithImports } = await import('./cosmiconfig.ts')
     const value = await loadWithImports(file, loader)
-    const [source = { file, label: shortPath(file, cwd), text: '', root: [] }, ...imported] = sources
-    if (imported.length === 0) return { value, source }
+    const [source = { file, label: shortPath(file, cwd), text: '', root: [] }] = sources
+    if (!hasImports) return { value, source }
     const { all } = value as { readonly all: readonly FileSettings[] }
-    return {
-      ...mergeFiles(all, dirname(file)),
-      source: { ...source, label: `${source.label} (or a file that it imports)` },
-    }
+    const { places, ...merged } = mergeFiles(all, dirname(file))
+    return { ...merged, source: { ...source, imports: { sources, places } } }
   } catch (cause) {
     throw PreflightError.is(cause) ? cause : unreadable(file, cwd, loadFailure(file, cause), cause)
   }
@@ -78,7 +78,10 @@ const keptApart = (file: string, value: unknown): unknown => {
   const config = configIn(file, value) ?? {}
   if (!isRecord(config)) throw new Error(`${basename(file)} must contain an object with settings`)
   const { $import = [], ...settings } = config
-  const apart = { $import, all: [{ file, settings }] }
+  // cosmiconfig does not pass a blank file to our loader, and then fails to merge it.
+  const isBlank = (path: unknown) =>
+    typeof path === 'string' && readFileSync(resolve(dirname(file), path), 'utf8').trim() === ''
+  const apart = { $import: [$import].flat().filter((path) => !isBlank(path)), all: [{ file, settings }] }
   return isManifest(file) ? { [moduleName]: apart } : apart
 }
 

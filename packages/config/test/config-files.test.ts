@@ -95,9 +95,7 @@ describe('a configuration with $import', () => {
 
   it('does not blame the importing file for the errors of another', async () => {
     await expect(loadWith('{ "failOn": }')).rejects.toThrow(/^b\.json/)
-    await expect(loadWith('{ "concurrency": 0 }')).rejects.toThrow(
-      /^a\.yaml \(or a file that it imports\): concurrency/,
-    )
+    await expect(loadWith('{ "concurrency": 0 }')).rejects.toThrow(/^b\.json:1:18: concurrency/)
   })
 })
 

@@ -45,3 +45,16 @@ it('knows the files of each value, through several imports', async () => {
     'checks["acme/rule"].options.allowed': [shared],
   })
 })
+
+it.each(['', ' \n', '# none yet'])('accepts the import of a file with %j', async (text) => {
+  expect((await load('failOn: low', { 'platform/base.yaml': text })).config).toEqual({ failOn: 'low' })
+})
+
+it.each([
+  ['', '\n\nfailOn: sometimes', /^platform\/base\.yaml:3: failOn/],
+  ['failOn: sometimes', 'failOn: low', /^a\.yaml:2: failOn/],
+  ['plugins: [x]', 'plugins: [y, 7]', /^platform\/base\.yaml:1: plugins\[1\]/],
+  ['plugins: [7]', 'plugins: [x, y]', /^a\.yaml:2: plugins\[0\]/],
+])('names the file with the wrong value, for %j over %j', async (own, imported, expected) => {
+  await expect(load(own, { 'platform/base.yaml': imported })).rejects.toThrow(expected)
+})

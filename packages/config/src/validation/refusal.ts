@@ -1,5 +1,6 @@
 import { relative } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
+import type { Place } from '../imports.ts'
 import type { Position } from '../position/positions.ts'
 import type { Mistake, Path } from './mistake.ts'
 
@@ -12,6 +13,11 @@ export interface ConfigSource {
   readonly text: string | null
   /** The path of the configuration in the file: its key in a package.json. */
   readonly root: Path
+  /** If it imports files: all files, and the place of each value by its path. */
+  readonly imports?: {
+    readonly sources: readonly ConfigSource[]
+    readonly places: ReadonlyMap<string, Place>
+  }
 }
 
 /** Further errors are counted, not listed. */
@@ -22,16 +28,39 @@ export const refusalOf = async (
   mistakes: readonly Mistake[],
   source: ConfigSource | null,
 ): Promise<PreflightError> => {
-  const file = source?.label ?? 'the configuration'
+  const byFile = Map.groupBy(
+    mistakes.map(({ path, reason }) => ({ ...placeOf(path, source), reason })),
+    (mistake) => mistake.source,
+  )
+  const listed = await Promise.all([...byFile].map(([file, own]) => linesOf(own, file)))
+  return new PreflightError('RP1004', firstLines(listed.flat()), { target: source?.file ?? null })
+}
+
+/** The file that has a value, or else its nearest parent, and the path in that file. */
+const placeOf = (
+  path: Path,
+  main: ConfigSource | null,
+): { readonly path: Path; readonly source: ConfigSource | null } => {
+  for (let length = path.length; length > 0; length--) {
+    const place = main?.imports?.places.get(formatPath(path.slice(0, length)))
+    const source = main?.imports?.sources.find(({ file }) => file === place?.file)
+    if (place && source) return { source, path: [...place.path, ...path.slice(length)] }
+  }
+  return { path, source: main }
+}
+
+const linesOf = async (
+  mistakes: readonly Mistake[],
+  source: ConfigSource | null,
+): Promise<readonly string[]> => {
   const positionOf = await finderFor(source)
-  const lines = mistakes
+  return mistakes
     .map((mistake) => ({ ...mistake, position: positionOf(mistake.path) }))
     .toSorted(byPlace)
-  const listed = lines.map(({ path, reason, position }) => {
-    const subject = path.length === 0 ? '' : `${formatPath(path)}: `
-    return `${file}${formatPosition(position)}: ${subject}${reason}`
-  })
-  return new PreflightError('RP1004', firstLines(listed), { target: source?.file ?? null })
+    .map(({ path, reason, position }) => {
+      const subject = path.length === 0 ? '' : `${formatPath(path)}: `
+      return `${source?.label ?? 'the configuration'}${formatPosition(position)}: ${subject}${reason}`
+    })
 }
 
 /** The first errors, one per line, and the number of the others. */
