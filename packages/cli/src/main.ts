@@ -7,6 +7,7 @@ import { withRestateFlags } from './flags/restate-flags.ts'
 import { exitOnUncaughtErrors, reportEarlyExit } from './running/unexpected-end.ts'
 import { describeError, exitCodeFor } from './running/errors.ts'
 import { provideApi } from './plugins/provide-api.ts'
+import { supportTypeScriptFiles } from './plugins/typescript-files.ts'
 import { keepStreamErrors, outputFailure } from './output/standard-streams.ts'
 import { standardStreams } from './output/streams.ts'
 
@@ -16,6 +17,7 @@ export const main = async (typed: readonly string[]): Promise<void> => {
   // With NODE_ENV=test, which is common in CI, oclif would search for TypeScript sources and show a warning.
   settings.enableAutoTranspile = false
   provideApi()
+  supportTypeScriptFiles()
   keepStreamErrors()
   exitOnUncaughtErrors(argv)
   const hasEnded = reportEarlyExit(argv)
