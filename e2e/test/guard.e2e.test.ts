@@ -118,6 +118,24 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
     expect(await entries('approvals')).toEqual([])
   })
 
+  it('outlive an unhandled error of a plugin, and deny because of it', async () => {
+    await writeFile(join(folder, 'config.yaml'), 'plugins: [./rules.mjs]')
+    await writeFile(
+      join(folder, 'rules.mjs'),
+      `import { defineCheck, definePlugin, facts } from 'restate-preflight'
+      export default definePlugin('acme', [defineCheck({ id: 'acme/no-freeze', should: 'there is no freeze', facts: { step: facts.step },
+        run() { Promise.reject(new Error('no calendar')) } })])`,
+    )
+    const guard = await restart(0, '--config', join(folder, 'config.yaml'))
+    for (const ordinal of [1, 2])
+      await expect(dryRun(ordinal)).rejects.toThrow(
+        /Unknown: acme\/no-freeze .*plugin.*accept=check:acme\/no-freeze/,
+      )
+    expect(guard.log()).toContain('no calendar')
+    expect(await guard.get('/metrics')).toMatch(/errors_total\{code="RP7010"\} [1-9]/)
+    await restart(0)
+  })
+
   it('do nothing for another caller, and follow a new path at once', async () => {
     const before = restate.asked()
     expect(await askDirectly(ports[0] ?? 0, authority.cert, namespace, 'restate-1')).toMatch(

@@ -16,7 +16,7 @@ import { handlers, object, type ObjectContext, service } from '@restatedev/resta
 import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished, vi } from 'vitest'
 import { repository } from '../src/action-runner.ts'
 import { eventually } from '../src/eventually.ts'
-import { apartFromPace, preflight } from '../src/preflight.ts'
+import { apartFromPace, binary, preflight } from '../src/preflight.ts'
 import { githubPipeline, gitlabPipeline, shell } from '../src/printed-pipelines.ts'
 import { tokenProxy } from '../src/token-proxy.ts'
 
@@ -124,7 +124,7 @@ describe('a service that breaks a rule', () => {
     const enforced = { ...shared, enforceCustomChecks: true }
     const gate = ['gate', 'pre-deploy', ...nodes(), ...apartFromPace]
     expect(await run(enforced, ...gate)).toMatch(
-      /^exit 0: .*2 of 3 custom checks ran.*required: true.*only advisory: Cron\/tick pauses/,
+      /^exit 0: .*\. 3 custom checks ran.*required: true.*only advisory: Cron\/tick pauses/,
     )
     expect(
       await run({ ...enforced, checks: { 'acme/cron-never-pauses': { required: true } } }, ...gate),
@@ -190,6 +190,41 @@ it('answers "not now" during a freeze, unless it is accepted', async () => {
     ...nodes(),
   ]
   expect(await run(frozen, ...plan)).toMatch(/^exit 4: .*frozen until.*1 of 3 custom checks ran/)
+})
+
+it('stops the gate and a release during a freeze, but not a rollback', async () => {
+  const frozen = { ...withFreeze('2999-01-01'), enforceCustomChecks: true }
+  expect(await run(frozen, 'gate', 'pre-deploy')).toMatch(/^exit 1: .*frozen until.*--skip acme\/no-freeze/)
+  expect(await run(frozen, 'gate', 'pre-deploy', '--skip', 'acme/no-freeze')).toMatch(/^exit 0: /)
+  const [earlier, later] = [await cron('kill'), await cron('kill')]
+  const goBack = ['can-i', 'register', earlier.uri, '--force', '--accept', 'rollback']
+  expect(await run(frozen, ...goBack)).toMatch(/^exit 4: .*frozen until/)
+  for (const endpoint of [earlier, later]) await developer.register(endpoint)
+  expect(await run(frozen, ...goBack)).toMatch(/^exit 0: /)
+})
+
+it('gives the one reason why a rule did not run for a manifest', async () => {
+  const config = await withCheck('facts: { deployments: facts.deployments }, run() {}')
+  const answer = await run(config, 'can-i', 'register', '--manifest', (await cron('kill')).uri)
+  expect(answer.match(/own\/rule [^.]*/g)).toEqual([
+    'own/rule did not run: it reads deployments, and a manifest has no address',
+  ])
+})
+
+it('refuses a release with the rule of the README, in a new npm package', async () => {
+  const readme = await readFile(join(repository, 'README.md'), 'utf8')
+  const [, text = '', code = ''] = /Enforce your own rules(.*?)```ts\n(.*?)```/s.exec(readme) ?? []
+  const [file = '', setting = '', config = '', command = ''] = Array.from(
+    text.matchAll(/`(.+?)`/g),
+    ([, word]) => word,
+  )
+  await write({ [`new/${file}`]: code, [`new/${config}`]: setting })
+  const { uri } = await serve(service({ name: 'Open', handlers: { get: async () => 1 } }))
+  const commands = `npm init -y; PATH="${dirname(binary())}:$PATH" ${command.replace('URL', uri)}`
+  expect(await shell(commands, { cwd: join(folder, 'new'), env })).toEqual({
+    exitCode: 5,
+    log: expect.stringContaining('Open is public'),
+  })
 })
 
 it('needs its plugins to remove a deployment only if custom checks are enforced', async () => {

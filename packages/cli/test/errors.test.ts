@@ -120,6 +120,21 @@ describe('invalid usage', () => {
         '→ Show the help: `restate-preflight help`',
       ],
     ],
+    [
+      'the command for the task audit',
+      ['audit'],
+      'command audit not found',
+      ['Unknown command "audit". Did you mean "check audit"?', '→ Show the help: `restate-preflight help`'],
+    ],
+    [
+      'the command for the task rollback',
+      ['rollback'],
+      'command rollback not found',
+      [
+        'Unknown command "rollback". Did you mean "verify -o sh=rollback.sh"?',
+        '→ Show the help: `restate-preflight help`',
+      ],
+    ],
   ])('names %s', (_, argv, message, lines) => {
     const text = describeError(new CLIError(message), argv, plain)
     expect(text.split('\n').map((line) => line.trim())).toEqual([

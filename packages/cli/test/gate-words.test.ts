@@ -30,9 +30,10 @@ const repair: Omit<Waiver, 'expiresAt'> = {
 const endedMs = (report: Report): number => Date.parse(report.run.endedAt)
 
 describe('the output of the gate', () => {
-  it('has three lines if the gate fails', () => {
+  it('shows the findings that decided if the gate fails', () => {
     expect(refusalLines(killed, ['./deploy.sh', '--password=hunter2'])).toEqual([
       '✗ shop: n3 (N3) does not answer',
+      expect.stringMatching(/^ {2}HIGH .*n3 \(N3\).* \(health\/node-alive\)$/),
       '  Failed: 1 high finding · grade D · exit 1',
       '  Not run: ./deploy.sh. To see what to do, run: restate-preflight check',
     ])
@@ -53,6 +54,14 @@ describe('the output of the gate', () => {
     expect(passLines(healthy)).toEqual([
       '✓ gate passed: shop: the nodes are healthy',
       '  Not checked: ingress, because no ingress was tried; services, because the Admin API was not read.',
+    ])
+  })
+
+  it('stays short if it passes with many remarks', () => {
+    const reasons = ['a', 'b', 'c', 'd', 'e'].map((text) => ({ rule: 'advisory', checks: [], text }))
+    expect(passLines({ ...healthy, gate: { ...healthy.gate, reasons } }).slice(2)).toEqual([
+      '  a',
+      '  and 4 more findings that do not count (use -o pretty to list them)',
     ])
   })
 

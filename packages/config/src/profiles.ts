@@ -49,6 +49,12 @@ export const layersOf = (name: string, config: Config): readonly ProfileConfig[]
   return [configured, ...(base === name ? [builtinProfile(base, config)] : layersOf(base, config))]
 }
 
+/** The built-in gate that a profile is, replaces or extends. */
+export const gateOfProfile = (name: string, config: Config): 'pre-deploy' | 'maintenance' | null =>
+  [name, ...layersOf(name, config).map((layer) => layer.extends)].find(
+    (one) => one === 'pre-deploy' || one === 'maintenance',
+  ) ?? null
+
 const builtinProfile = (name: string, config: Config): ProfileConfig => {
   const profile = ownEntry<ProfileConfig>(builtinProfiles, name)
   if (profile !== undefined) return profile

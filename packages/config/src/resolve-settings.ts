@@ -1,6 +1,6 @@
 import { dirname } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
-import { isRecord } from '@restate-preflight/core/host'
+import { builtinNamespaces, isRecord } from '@restate-preflight/core/host'
 import { servicesCollector } from './admin-settings.ts'
 import { countedChecks } from './counted-checks.ts'
 import {
@@ -16,10 +16,9 @@ import {
 import type { LoadedConfig } from './load-config.ts'
 import { outageLimitsOf } from './outage-limits.ts'
 import { asText } from './parse-text.ts'
-import { profileOf } from './profiles.ts'
+import { gateOfProfile, profileOf } from './profiles.ts'
 import { type ConfigKey, type SettingRow, settingTable } from './setting-table.ts'
 import {
-  builtinPluginNames,
   type SettingFlags,
   settingRows,
   type Settings,
@@ -62,7 +61,7 @@ export const resolveSettings = (input: SettingsInput): Settings => {
       // A configuration may name a plugin that is built in.
       value: [
         ...new Set([
-          ...(config.builtinPlugins === false ? [] : builtinPluginNames),
+          ...(config.builtinPlugins === false ? [] : Object.keys(builtinNamespaces)),
           ...(config.plugins ?? []),
         ]),
       ],
@@ -81,9 +80,13 @@ export const resolveSettings = (input: SettingsInput): Settings => {
 
   refuseMisuse(reader.misuses)
   const settings = Object.entries(decided)
+  const listedBy = (name: 'select' | 'skip') =>
+    givenLayers(settingTable[name], flags, reader).some((layer) => layer !== undefined) ? 'caller' : 'profile'
   return {
     ...Object.fromEntries(settings.map(([name, { value }]) => [name, value])),
     usesKubernetes,
+    gate: gateOfProfile(profileName.value, config),
+    listedBy: { select: listedBy('select'), skip: listedBy('skip') },
     counted: countedChecks(
       profileName.value,
       config,

@@ -17,6 +17,10 @@ export interface Settings extends RowValues {
   readonly pluginDirectory: string
   /** The folders of the files that name plugins, if the configuration has imports. */
   readonly importDirectories?: readonly string[] | undefined
+  /** The built-in gate that the profile is or extends; null for other profiles. */
+  readonly gate: 'pre-deploy' | 'maintenance' | null
+  /** Whether a list comes from the profile, or from a flag or variable that replaces it. */
+  readonly listedBy: Readonly<Record<'select' | 'skip', 'profile' | 'caller'>>
   /** The names of all clusters in the configuration. */
   readonly clusterNames: readonly string[]
   /** Why the selected cluster cannot be read: environment variables in its configuration are not set. */
@@ -61,11 +65,3 @@ export const settingRows = Object.entries<SettingRow>(settingTable) as readonly 
   RowName,
   SettingRow,
 ])[]
-
-/** The built-in plugins. */
-export const builtinPluginNames = [
-  '@restate-preflight/plugin-provisioning',
-  '@restate-preflight/plugin-health',
-  '@restate-preflight/plugin-consistency',
-  '@restate-preflight/plugin-services',
-] as const

@@ -43,6 +43,8 @@ describe('resolveSettings', () => {
     expect(settings).toEqual({
       cluster: null,
       environment: null,
+      gate: null,
+      listedBy: { select: 'profile', skip: 'profile' },
       proxy: null,
       profile: 'default',
       addresses: ['http://localhost:5122'],

@@ -32,6 +32,7 @@ export { fixedShare, pValueOf } from './calls/judge/shares.ts'
 export { roundedSeconds } from './calls/rounded-seconds.ts'
 export { positionOf, positionText } from './calls/positions.ts'
 export { type CallPlace, type CallReader, sqlText } from './calls/selection.ts'
+export { builtinNamespaces, isBuiltin, isCustomCheck } from './checks/builtin.ts'
 export { neededFacts, pluginOf } from './checks/check.ts'
 export { type Collector, collectorOf, type PluginFact } from './checks/collector.ts'
 export { deepFreeze } from './checks/deep-freeze.ts'
@@ -74,6 +75,7 @@ export {
   isAboutStep,
   isWithoutNodes,
   noFabricAddress,
+  onlyForSteps,
   whyServicesAreLeftOut,
 } from './evaluate/scope.ts'
 export { checkCostText, costOf, requestsOf, typicalSize } from './facts/cost.ts'

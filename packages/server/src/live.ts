@@ -10,6 +10,8 @@ export interface LiveCluster {
   readonly report: Report | null
   /** The last reports of its less frequent schedules. */
   readonly others: readonly Report[]
+  /** When those schedules last ended without a report, by profile, in milliseconds since the epoch. */
+  readonly failedAt?: ReadonlyMap<string, number>
 }
 
 /** The latest results for all clusters, in memory. */
@@ -61,9 +63,14 @@ export const liveClusters = (names: readonly string[]): LiveClusters => {
       clusters = new Map(
         kept.map(({ name, others }) => {
           const cluster = clusters.get(name) ?? unchecked(name)
+          const failedAt = new Map([...(cluster.failedAt ?? [])].filter(([one]) => others.includes(one)))
           return [
             name,
-            { ...cluster, others: cluster.others.filter(({ run }) => others.includes(run.profile)) },
+            {
+              ...cluster,
+              failedAt,
+              others: cluster.others.filter(({ run }) => others.includes(run.profile)),
+            },
           ]
         }),
       )

@@ -26,6 +26,7 @@ const counters = {
   check_failures: { help: 'Checks that ended without a report.', label: 'cluster' },
   history_failures: { help: 'Runs that could not be recorded.', label: null },
   heartbeat_failures: { help: 'Heartbeats that were not accepted.', label: null },
+  plugin_errors: { help: 'Errors that nothing has handled, probably in a plugin.', label: null },
   reload_failures: { help: 'Configurations that were refused when they were loaded again.', label: null },
 } as const
 type CounterName = keyof typeof counters

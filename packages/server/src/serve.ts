@@ -44,6 +44,8 @@ export interface ServeInput {
   readonly assets: string
   /** The file in which earlier releases kept the state of alerts. */
   readonly earlierAlertsFile: string
+  /** Returns the number of unhandled errors of plugins since it was last called. */
+  readonly takePluginErrors?: () => number
   /** Ends the server. */
   readonly signal: AbortSignal
   /** Prints a line for the operator. */
@@ -109,7 +111,7 @@ export const serve = async (input: ServeInput): Promise<void> => {
     workers: () => workersOf(members),
     assets,
     explain: (check) => setup.explain(check),
-    metrics: await metricsOf(live, self),
+    metrics: await metricsOf(live, self, input.takePluginErrors),
     notices: () => noticesOf({ self, receivers, outbox, memory, patience }),
     canWork: () => isConnected,
     isShared,

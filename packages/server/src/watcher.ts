@@ -67,6 +67,8 @@ export const checkOnce = async (
     self.count('check_failures', cluster.name)
     log(`${cluster.name}: the check failed: ${messageOf(error)}`)
     if (turn.signal.aborted) return
+    const failedAt = new Map(live.get(cluster.name)?.failedAt).set(schedule.profile, watching.clock.now())
+    if (schedule.profile !== cluster.schedules[0].profile) live.update(cluster.name, { failedAt })
     return change(watching, cluster.key, (state, outlines) => {
       const watched = watchedOf(watching, cluster, schedule.profile, profilesIn(outlines, cluster.key))
       return watched.profiles.includes(schedule.profile)

@@ -1,8 +1,9 @@
 import type { LoadedConfig, Settings } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
+import { isBuiltin } from '@restate-preflight/core/host'
 import type { PlannedCollector, Waiver } from '@restate-preflight/engine'
 import { trackCustomChecks, type TrackedChecks } from '../plugins/custom-notes.ts'
-import { customChecksIn, isBuiltin } from '../plugins/custom-plugins.ts'
+import { customChecksIn } from '../plugins/custom-plugins.ts'
 import { prepare, waiversOf } from '../check/prepare.ts'
 
 export interface PreparedCustomChecks extends TrackedChecks {

@@ -1,12 +1,11 @@
 import { type FactDefinition, type Plugin, PreflightError } from '@restate-preflight/core'
 import { collectorsOf } from '@restate-preflight/core/host'
 import {
-  loadPlugins,
   type Plan,
   planChecks,
   planCollectors,
+  type PlannedCheck,
   type PlannedCollector,
-  type PluginHost,
   type WaiverSet,
 } from '@restate-preflight/engine'
 import {
@@ -18,10 +17,10 @@ import {
   type Settings,
 } from '@restate-preflight/config'
 import { checkIds } from '../help/check-page.ts'
-import { builtinPlugins } from '../plugins/builtin-plugins.ts'
-import { enforcing } from '../plugins/custom-plugins.ts'
+import { loadConfiguredPlugins } from '../plugins/configured-plugins.ts'
+import { strayErrors } from '../plugins/stray-errors.ts'
+import { customChecksIn, enforcing } from '../plugins/custom-plugins.ts'
 import { withBaseline } from '../compat/files.ts'
-import { translatePlugin } from '../compat/plugins.ts'
 import { readSourceText } from '../connect/source.ts'
 
 /** The loaded plugins, and the checks to run. */
@@ -50,7 +49,7 @@ export const prepare = async (
   } = {},
 ): Promise<Prepared> => {
   const { skip, counted, checks, costly } = settings
-  const plugins = await loadPlugins(settings.plugins, pluginHost(settings))
+  const plugins = await loadConfiguredPlugins(settings)
   await validateChecks(
     loaded,
     plugins.flatMap((plugin) => plugin.checks),
@@ -71,7 +70,11 @@ export const prepare = async (
       forStep,
       read,
     })
-    return { plugins, collectors, plan }
+    const custom = new Set(customChecksIn(plugins))
+    const planned = plan.planned.map((one): PlannedCheck =>
+      custom.has(one.check) ? { ...one, doubt: strayErrors.doubt } : one,
+    )
+    return { plugins, collectors, plan: { ...plan, planned } }
   } catch (error) {
     const unmatched = PreflightError.is(error) && error.code === 'RP1002' ? error.target : null
     throw unmatched === null ? error : unknownSelector(unmatched, plugins, loaded)
@@ -90,13 +93,24 @@ export const prepareForRestart = (loaded: LoadedConfig, settings: Settings): Pro
     { forStep: true },
   )
 
-/** Where plugins are loaded from: the CLI itself, or the project of the configuration. */
-export const pluginHost = ({ pluginDirectory, importDirectories = [] }: Settings): PluginHost => ({
-  baseDir: pluginDirectory,
-  otherDirs: [...importDirectories, import.meta.dirname],
-  builtin: builtinPlugins,
-  translate: translatePlugin,
-})
+/**
+ * The same for `gate`. With `enforceCustomChecks`, `pre-deploy` also asks the checks with `facts.step`, whatever is selected.
+ * @throws PreflightError RP1002 to RP1004, RP1101 to RP1108.
+ */
+export const prepareForGate = async (loaded: LoadedConfig, settings: Settings): Promise<Prepared> => {
+  const prepared = await prepare(loaded, settings)
+  if (loaded.config.enforceCustomChecks !== true || settings.gate !== 'pre-deploy') return prepared
+  const { planned } = planChecks(prepared.plugins, {
+    select: [],
+    skip: [],
+    settings: settings.checks,
+    forStep: true,
+  })
+  const ofDeployment = planned.filter(({ check }) =>
+    prepared.plan.left.some((one) => one.check === check && one.reason === 'needs-step'),
+  )
+  return { ...prepared, plan: { ...prepared.plan, ofDeployment } }
+}
 
 /**
  * IDs of the checks that a saved report must include to be used instead of a new run. Checks that depend on the input of a run are

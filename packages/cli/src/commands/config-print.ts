@@ -30,6 +30,8 @@ export default class ConfigPrint extends PreflightCommand {
       origins,
       pluginDirectory: _directory,
       importDirectories: _imports,
+      gate: _gate,
+      listedBy: _listedBy,
       clusterNames: _names,
       clusterError: _error,
       ...values

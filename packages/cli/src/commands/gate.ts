@@ -32,7 +32,7 @@ import { splitAtDashes } from '../flags/dashes.ts'
 import type { RunOptions } from '../gate/run-command.ts'
 import { withCustomNotes } from '../plugins/custom-notes.ts'
 import { parseOutputs } from '../output/outputs.ts'
-import { prepare, waiversOf, wantedOf, type Prepared } from '../check/prepare.ts'
+import { prepareForGate, waiversOf, wantedOf, type Prepared } from '../check/prepare.ts'
 import { onSameCluster } from '../advice/same-cluster.ts'
 import { readReport } from '../connect/source.ts'
 import { outputFailure } from '../output/standard-streams.ts'
@@ -46,7 +46,7 @@ export default class Gate extends PreflightCommand {
     '<%= config.bin %> gate pre-deploy -s http://10.0.0.1:5122 -- ./deploy.sh',
     {
       description: 'Wait up to 5 min for the gate to pass',
-      command: '<%= config.bin %> gate --wait 5m -- ./deploy.sh',
+      command: '<%= config.bin %> gate pre-deploy --wait 5m -- ./deploy.sh',
     },
     {
       description: 'Use the report of an earlier job',
@@ -108,17 +108,25 @@ export default class Gate extends PreflightCommand {
     const policy: GatePolicy = { ...settings, waiversInForce: true }
     const outputs =
       settings.output.length === 0 ? [] : parseOutputs(settings.output, formatsFor(settings.output))
-    const prepared = await prepare(loaded, settings)
+    const prepared = await prepareForGate(loaded, settings)
     const waitMs = durationOf('wait', flags.wait, '5m') ?? null
     const streams = standardStreams(flags['no-color'])
     const saved = flags.report === undefined ? null : await readReport(flags.report)
     const report =
       saved === null
         ? await this.check(loaded, settings, { flags, prepared, policy, waitMs })
-        : gateAgain(withCustomNotes(saved, prepared, settings), policy, {
-            nowMs: systemClock.now(),
-            wanted: expectedIn(saved, wantedOf(prepared), { named: settings.select, config: loaded.config }),
-          })
+        : withCustomNotes(
+            gateAgain(saved, policy, {
+              ofDeployment: prepared.plan.ofDeployment,
+              nowMs: systemClock.now(),
+              wanted: expectedIn(saved, wantedOf(prepared), {
+                named: settings.select,
+                config: loaded.config,
+              }),
+            }),
+            prepared,
+            settings,
+          )
     process.exitCode = report.gate.exitCode
     if (outputs.length > 0) {
       const { sayUnwritten, writeFormats } = await import('../output/write-formats.ts')

@@ -8,6 +8,7 @@ import { configFlags, connectionFlags } from '../flags/flags.ts'
 import { durationOf, listenOf } from '../flags/flag-values.ts'
 import { kubernetesOf } from '../connect/gateway.ts'
 import { interruptible } from '../running/interruption.ts'
+import { strayErrors } from '../plugins/stray-errors.ts'
 import { prepareForRestart } from '../check/prepare.ts'
 
 // The webhook sets the time for a decision.
@@ -84,6 +85,7 @@ The guard runs in the Kubernetes cluster, and connects to the pods directly. Ctr
   override async run(): Promise<void> {
     const { flags } = await this.parse(Guard)
     const { statefulset: statefulSet = 'restate', mode = 'enforce' } = flags
+    const takePluginErrors = strayErrors.survive()
     const loaded = await this.readConfig(flags)
     const settings = this.settingsFrom(loaded, flags)
     if (!settings.usesKubernetes)
@@ -133,6 +135,7 @@ The guard runs in the Kubernetes cluster, and connects to the pods directly. Ctr
       webhook,
       status,
       shutdownDelayMs,
+      takePluginErrors,
       signal: interruption.signal,
       log: (line) => void process.stderr.write(`${new Date().toISOString()} ${printable(line)}\n`),
     })

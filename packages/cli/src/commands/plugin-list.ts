@@ -4,7 +4,7 @@ import { actionsFor, actionText, collectorsOf, toErrorRecord } from '@restate-pr
 import { PreflightCommand } from '../running/base-command.ts'
 import { configFlags, outputFlags } from '../flags/flags.ts'
 import { parseOutputs, writeReport } from '../output/outputs.ts'
-import { pluginHost } from '../check/prepare.ts'
+import { pluginHost } from '../plugins/configured-plugins.ts'
 import { standardStreams } from '../output/streams.ts'
 
 /** A plugin in the list: its properties, or the reason why it cannot be loaded. */

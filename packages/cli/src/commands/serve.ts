@@ -10,6 +10,7 @@ import { PreflightCommand } from '../running/base-command.ts'
 import { acceptanceFlags, configFlags, connectionFlags, judgementFlags, recordFlags } from '../flags/flags.ts'
 import { warnAboutDamage } from '../history/damage.ts'
 import { historyFileOf } from '../history/history-file.ts'
+import { strayErrors } from '../plugins/stray-errors.ts'
 import { interruptible } from '../running/interruption.ts'
 import { saveMemory } from '../serve/save-memory.ts'
 import { sourceAfter } from '../serve/source.ts'
@@ -62,6 +63,7 @@ export default class Serve extends PreflightCommand {
     const { setupOf } = await import('../serve/setup.ts')
     const { serve, serveClock, sharedScheduler } = await import('@restate-preflight/server')
     const locationIn = (loaded: LoadedConfig) => historyFileOf(this.settingsFrom(loaded, flags), process.env)
+    const takePluginErrors = strayErrors.survive()
     const configured = await this.readConfig(flags)
     const location = locationIn(configured)
     const clock = serveClock()
@@ -107,6 +109,7 @@ export default class Serve extends PreflightCommand {
       // The build creates it next to the bundle.
       assets: join(import.meta.dirname, 'dashboard'),
       earlierAlertsFile: `${file}.alerts.json`,
+      takePluginErrors,
       signal: interruption.signal,
       log: (line) => void process.stderr.write(`${new Date().toISOString()} ${printable(line)}\n`),
     }).finally(() => history[Symbol.asyncDispose]())

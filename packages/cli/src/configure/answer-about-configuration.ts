@@ -11,7 +11,7 @@ import {
 import { canIConfigureForCi, canIConfigurePretty } from '@restate-preflight/reporters'
 import { type CommandRun, type RunFlags, startRun } from '../running/command-run.ts'
 import { ciFormatNames, finishForCi } from '../output/ci-outputs.ts'
-import { isBuiltin } from '../plugins/custom-plugins.ts'
+import { isBuiltin } from '@restate-preflight/core/host'
 import { parseOutputs } from '../output/outputs.ts'
 import { examineConfiguration } from './examine.ts'
 import { type Configuration, readConfigurations } from './read-configuration.ts'

@@ -12,7 +12,7 @@ export const firstTasks = [
 /** The examples at the top of `--help`: a check, a gate in a pipeline, and an audit. */
 export const firstExamples = [
   'check --address n1:5122',
-  'gate -- ./deploy.sh',
+  'gate pre-deploy -- ./deploy.sh',
   'check audit -o html=audit.html',
 ] as const
 

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import type { Plugin } from '@restate-preflight/core'
+import type { builtinNamespaces } from '@restate-preflight/core/host'
 
 type Loaders = { readonly [name: string]: () => Promise<Plugin> }
 
@@ -14,7 +15,7 @@ export const builtinPlugins: Loaders = {
     withPages((await import('@restate-preflight/plugin-consistency')).default),
   '@restate-preflight/plugin-services': async () =>
     withPages((await import('@restate-preflight/plugin-services')).default),
-}
+} satisfies Record<keyof typeof builtinNamespaces, unknown>
 
 /** The build copies the pages of all checks next to the bundle. Without a build, they are next to the checks. */
 const copies = new URL('./checks/', import.meta.url)

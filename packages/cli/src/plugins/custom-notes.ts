@@ -1,12 +1,6 @@
 import type { Settings } from '@restate-preflight/config'
 import { agree, type Check, counted, list } from '@restate-preflight/core'
-import {
-  compareSeverity,
-  isAboutStep,
-  isCounted,
-  type Judgement,
-  pluginOf,
-} from '@restate-preflight/core/host'
+import { compareSeverity, isCounted, type Judgement, pluginOf } from '@restate-preflight/core/host'
 import type { PlannedCheck, Report } from '@restate-preflight/engine'
 import type { Prepared } from '../check/prepare.ts'
 import { customChecksIn, isGateProfile } from './custom-plugins.ts'
@@ -19,7 +13,10 @@ export const withCustomNotes = (report: Report, prepared: Prepared, settings: Se
     ({ id, targets }) => targets.judged > 0 && all.some((one) => one.id === id),
   ).length
   const notes = notesAbout(all, ran, (check) => {
-    const planned = prepared.plan.planned.find((one) => one.check === check)
+    const { planned: ofCluster, ofDeployment = [] } = prepared.plan
+    const asked = ofDeployment.find((one) => one.check === check)
+    if (asked !== undefined) return whyNotCounted(asked, report, { ...settings, failOn: 'never' })
+    const planned = ofCluster.find((one) => one.check === check)
     return planned === undefined
       ? whyNotPlanned(check, prepared, settings)
       : whyNotCounted(planned, report, settings)
@@ -36,10 +33,12 @@ export interface TrackedChecks {
 export const trackCustomChecks = ({ plugins, plan }: Prepared): TrackedChecks => {
   const all = customChecksIn(plugins)
   const results = new Map<Check, readonly Judgement[]>()
+  const leftOut = new Map<Check, string>()
   const hasRun = (check: Check): boolean =>
     results.get(check)?.some(({ outcome }) => outcome.kind === 'pass' || outcome.kind === 'finding') === true
   const gapOf = (check: Check): Gap | null => {
     if (plan.left.some((one) => one.check === check)) return disabled(check)
+    if (leftOut.has(check)) return { what: `did not run: ${leftOut.get(check)}` }
     const outcome = results.get(check)?.[0]?.outcome
     if (outcome === undefined)
       return {
@@ -52,7 +51,11 @@ export const trackCustomChecks = ({ plugins, plan }: Prepared): TrackedChecks =>
   return {
     checks: plan.planned.map((planned) =>
       all.includes(planned.check)
-        ? { ...planned, onJudged: (judgements) => void results.set(planned.check, judgements) }
+        ? {
+            ...planned,
+            onJudged: (judgements) => void results.set(planned.check, judgements),
+            onLeftOut: (reason) => void leftOut.set(planned.check, reason),
+          }
         : planned,
     ),
     noted: (answer) =>
@@ -97,16 +100,19 @@ const notesAbout = (
 
 const whyNotPlanned = (check: Check, { plan }: Prepared, settings: Settings): Gap => {
   if (settings.checks[check.id]?.enabled === false) return disabled(check)
-  if (isAboutStep(check)) return { what: 'can only run in can-i, plan and the guard' }
   const where = (key: 'select' | 'skip'): string =>
-    /^(?:flag|env)/.test(settings.origins[key]) ? `\`--${key}\`` : `\`profiles.${settings.profile}.${key}\``
+    settings.listedBy[key] === 'caller' ? `\`--${key}\`` : `\`profiles.${settings.profile}.${key}\``
   const reason = plan.left.find((one) => one.check === check)?.reason
   if (reason === undefined)
     return {
       what: 'can only run on request',
       advice: (them) => `To run ${them}, name ${them} in ${where('select')}.`,
     }
-  if (reason !== 'not selected') return { what: `did not run because of ${where('skip')}` }
+  if (reason === 'needs-step')
+    return {
+      what: 'can only run in can-i, plan, the guard, and `gate pre-deploy` with `enforceCustomChecks`',
+    }
+  if (reason === 'skipped') return { what: `did not run because of ${where('skip')}` }
   return {
     what: 'did not run',
     advice: (them) =>

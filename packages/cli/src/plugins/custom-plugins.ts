@@ -1,18 +1,13 @@
 import type { Settings } from '@restate-preflight/config'
 import type { Check, Plugin } from '@restate-preflight/core'
-import { collectorsOf } from '@restate-preflight/core/host'
-import { builtinPlugins } from './builtin-plugins.ts'
-
-/** Whether an entry of `plugins`, or the name of a loaded plugin, is that of a built-in one. */
-export const isBuiltin = (name: unknown): boolean =>
-  typeof name === 'string' && Object.hasOwn(builtinPlugins, name)
+import { collectorsOf, isBuiltin } from '@restate-preflight/core/host'
 
 export const customChecksIn = (plugins: readonly Plugin[]): readonly Check[] =>
   plugins.filter(({ name }) => !isBuiltin(name)).flatMap(({ checks }) => checks)
 
-/** Whether the profile selects the checks, and is one that lets the fix of a service through. */
-export const isGateProfile = ({ advisory, origins }: Settings): boolean =>
-  advisory.includes('services') && /^(?:profile|default)/.test(origins.select)
+/** Whether the profile selects the checks, and extends a gate or lets the fix of a service through as a gate does. */
+export const isGateProfile = ({ gate, advisory, listedBy }: Settings): boolean =>
+  (gate !== null || advisory.includes('services')) && listedBy.select === 'profile'
 
 /** The selection with `enforceCustomChecks`. */
 export const enforcing = (
@@ -27,7 +22,7 @@ export const enforcing = (
     advisory: [
       ...advisory,
       ...customChecksIn(custom)
-        .filter(readsServices)
+        .filter((check) => advisory.includes('services') && readsServices(check))
         .map(({ id }) => id),
     ],
   }

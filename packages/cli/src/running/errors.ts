@@ -43,7 +43,7 @@ export const describeError = (error: unknown, argv: readonly string[], { color }
     ...(isErrorCode(record.code) ? [`  ${paint(2, `more: restate-preflight explain ${record.code}`)}`] : []),
   ]
   const stack =
-    record.code === 'RP9001' && error instanceof Error && error.stack
+    ['RP9001', 'RP7010'].includes(record.code) && error instanceof Error && error.stack
       ? printable(error.stack.split('\n')).map((line) => paint(2, line))
       : []
   return `${[...lines, ...stack].join('\n')}\n`
@@ -74,9 +74,16 @@ const usageRecord = (error: Error): ErrorRecord => {
     return toErrorRecord(
       new PreflightError('RP1007', `Unexpected argument: ${words.slice(command.length + 1)}`),
     )
-  const hint = nearest === null ? '' : ` Did you mean "${nearest}"?`
+  const meant = commandsFor.get(words.split(' ')[0] ?? '') ?? nearest
+  const hint = meant === null ? '' : ` Did you mean "${meant}"?`
   return toErrorRecord(new PreflightError('RP1007', `Unknown command "${typed}".${hint}`))
 }
+
+/** Tasks that have no command of their own. */
+const commandsFor: ReadonlyMap<string, string> = new Map([
+  ['audit', 'check audit'],
+  ['rollback', 'verify -o sh=rollback.sh'],
+])
 
 /** Whether every typed word is the beginning of a word in the name: `plan restart` means `plan rolling-restart`. */
 const hasWords = (name: string, typed: string): boolean =>

@@ -1,22 +1,34 @@
 import { writeSync } from 'node:fs'
+import { inspect } from 'node:util'
 import { PreflightError } from '@restate-preflight/core'
 import { exitCodes } from '@restate-preflight/engine'
 import { describeError } from './errors.ts'
 import { isCommandRunning } from '../gate/run-command.ts'
+import { strayErrors } from '../plugins/stray-errors.ts'
 import { standardStreams } from '../output/streams.ts'
 
 /**
  * Ends the process with the exit code for internal errors after an uncaught exception. The default of Node.js, 1, would mean that the
  * checks failed. If the verdict is already known, its exit code is kept. If the gate has started a command, the process waits for it.
+ * With custom plugins, `guard` and `serve` keep running.
  */
 export const exitOnUncaughtErrors = (argv: readonly string[]): void => {
   const end = (error: unknown): void => {
-    const cause = error instanceof Error ? error : new Error(String(error))
-    process.stderr.write(describeError(cause, argv, standardStreams().stderr))
-    if (!isCommandRunning()) process.exit(process.exitCode || exitCodes.internal)
+    const kind = strayErrors.add()
+    if (kind !== 'repeated')
+      process.stderr.write(describeError(explained(error), argv, standardStreams().stderr))
+    if (kind === 'fatal' && !isCommandRunning()) process.exit(process.exitCode || exitCodes.internal)
   }
   process.on('uncaughtException', end)
   process.on('unhandledRejection', end)
+}
+
+/** The errors of checks already name the check. */
+const explained = (thrown: unknown): Error => {
+  const cause = thrown instanceof Error ? thrown : new Error(inspect(thrown))
+  if (!strayErrors.arePluginsSuspected() || (PreflightError.is(cause) && cause.code === 'RP7003'))
+    return cause
+  return Object.assign(new PreflightError('RP7010', cause.message, { cause }), { stack: cause.stack ?? '' })
 }
 
 /**

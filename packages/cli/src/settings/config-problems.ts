@@ -11,9 +11,9 @@ import {
 } from '@restate-preflight/config'
 import { type Config, PreflightError, type Plugin } from '@restate-preflight/core'
 import { collectorsOf } from '@restate-preflight/core/host'
-import { loadPlugins, planChecks } from '@restate-preflight/engine'
+import { planChecks } from '@restate-preflight/engine'
 import { formatsFor } from '../compat/formats.ts'
-import { pluginHost } from '../check/prepare.ts'
+import { loadConfiguredPlugins } from '../plugins/configured-plugins.ts'
 
 /**
  * The configuration, if it is valid. This includes what other commands only check when they use it: addresses, TLS files, and the checks that
@@ -45,7 +45,7 @@ const pluginsOf = async (loaded: LoadedConfig): Promise<readonly Plugin[] | Pref
   const config = { ...(plugins && { plugins }), ...(builtinPlugins === undefined ? {} : { builtinPlugins }) }
   const settings = resolveSettings({ flags: {}, env: {}, config: { ...loaded, config } })
   try {
-    return await loadPlugins(settings.plugins, pluginHost(settings))
+    return await loadConfiguredPlugins(settings)
   } catch (error) {
     if (PreflightError.is(error)) return error
     throw error

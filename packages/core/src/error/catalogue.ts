@@ -149,6 +149,14 @@ export const errorCatalogue = define({
     meaning: 'The check is asynchronous, returned a value, or reported too many findings.',
     fix: ['Fix the check, or report the error to its author. Until then, skip the check with --skip.'],
   },
+  RP7010: {
+    title: 'unhandled error, probably in a plugin',
+    meaning:
+      'An error was thrown outside of any check or collector, so custom checks may have missed a finding.',
+    fix: [
+      'Look for a missing `await` in your plugins, or for a callback that throws. The log has the error.',
+    ],
+  },
   RP9001: {
     title: 'internal error',
     meaning: 'restate-preflight failed because of a bug.',

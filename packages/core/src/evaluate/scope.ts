@@ -7,7 +7,10 @@ import { factOf, type Snapshot, valueOf } from '../snapshot/snapshot.ts'
 export const isAboutServices = (check: Check): boolean =>
   Object.values(check.facts).some(({ scope }) => scope === 'services')
 
-/** Whether a check judges the question of `can-i`, `plan` or the guard. */
+/** Why a check with `facts.step` is skipped in other runs. */
+export const onlyForSteps = 'it only runs in can-i, plan, the guard and gate pre-deploy'
+
+/** Whether a check judges an operation, such as a restart or a deployment. */
 export const isAboutStep = (check: Check): boolean =>
   Object.values(check.facts).some(({ id }) => id === facts.step.id)
 
@@ -21,8 +24,7 @@ export const noFabricAddress = 'no fabric address was given'
 /** Why a check is skipped: it is about a part of the cluster that the snapshot does not cover. Null if the check can run. */
 export const outOfScope = (check: Check, snapshot: Snapshot): string | null => {
   // A skipped check would allow the step. Without a fact that it reads, it is unknown instead.
-  if (isAboutStep(check))
-    return valueOf(snapshot, facts.step) === undefined ? 'it only runs in can-i, plan and the guard' : null
+  if (isAboutStep(check)) return valueOf(snapshot, facts.step) === undefined ? onlyForSteps : null
   if (isWithoutNodes(snapshot)) return needsNodes(check) ? noFabricAddress : null
   return isAboutServices(check) ? whyServicesAreLeftOut(snapshot) : null
 }

@@ -5,14 +5,18 @@
 
 import type { Instant } from './scalar.ts'
 
-/** What `can-i`, `plan` or the guard is asked to allow. */
+/** What `can-i`, `plan`, the guard or `gate pre-deploy` is asked to allow. */
 export interface PlannedStep {
   /** The guard cannot know whether a pod returns, so it asks to `stop` during a rollout too. */
   readonly kind: 'stop' | 'restart' | 'upgrade' | 'remove' | 'register' | 'remove-deployment'
   /** With IDs such as `N2`. Empty for a deployment. */
   readonly nodes: readonly { readonly id: string; readonly name: string | null }[]
-  /** The names of the services of the deployment. Empty for nodes. */
+  /** The names of the services of the deployment. Empty for nodes, and in `gate`. */
   readonly services: readonly string[]
+  /** For `can-i register`, the URL or ARN without secrets. Missing for a manifest alone. */
+  readonly address?: string
+  /** For `can-i register`, true with `--force` and false with `--no-force`. Missing if the question has neither. */
+  readonly force?: boolean
   /** The version of Restate after an upgrade; null if it is not known. */
   readonly version: string | null
   /** When the question is answered. */

@@ -36,7 +36,7 @@ export interface ConfigFile {
   readonly plugins?: readonly string[]
   /** Whether to load the built-in plugins. Default true. */
   readonly builtinPlugins?: boolean
-  /** Whether `pre-deploy`, `maintenance` and the profiles that extend them run all custom checks. Those about services are advisory there, so that a fix can be deployed: `can-i register` refuses new violations. Default false. */
+  /** Whether `pre-deploy`, `maintenance` and the profiles that extend them run all custom checks. Those about services are advisory if `services` is, so that a fix can be deployed. Checks with `facts.step` only run in `gate pre-deploy`. Default false. */
   readonly enforceCustomChecks?: boolean
   /** Profiles by name. A profile with the name of a built-in profile replaces it. */
   readonly profiles?: { readonly [name: string]: ProfileConfig }

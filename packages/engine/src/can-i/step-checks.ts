@@ -17,7 +17,7 @@ import {
   withFacts,
 } from '@restate-preflight/core/host'
 import type { PlannedStep } from '@restate-preflight/core/model'
-import { draftsIn, judgeSnapshot } from '../judge/judge.ts'
+import { draftsIn, type JudgedPlan, judgeSnapshot } from '../judge/judge.ts'
 import { severityOf } from '../report/judged-check.ts'
 import type { PlannedCheck } from '../select/plan.ts'
 
@@ -38,6 +38,9 @@ interface StepRefusal {
   readonly error?: ErrorRecord
 }
 
+/** The lowest severity of a finding that refuses a step. */
+export const refusesFrom = 'medium'
+
 export const checksOfStep = (checks: readonly PlannedCheck[] = []): readonly PlannedCheck[] =>
   checks.filter(({ check }) => isAboutStep(check))
 
@@ -49,9 +52,7 @@ export const judgeStep = (
 ): StepResults => {
   const checks = checksOfStep(all)
   if (checks.length === 0) return { refusals: [], notes: [] }
-  const at = snapshot.endedAt
-  const asked = withFacts(snapshot, ofCluster(facts.step, collectedAt({ ...step, at }, at)))
-  const judged = judgeSnapshot(checks, asked, lifecycleOf(snapshot))
+  const judged = askAbout({ ...step, at: snapshot.endedAt }, checks, snapshot)
   const found = draftsIn(judged).map(({ planned, draft }) => {
     const { summary, details, impact, actions } = renderMessage(
       draft.texts,
@@ -64,7 +65,7 @@ export const judgeStep = (
       reason: `${summary.replace(/\.$/, '')} (${planned.check.id})`,
       details: [details, impact].filter((text) => text !== ''),
       steps: actions,
-      counts: compareSeverity(severityOf(planned, draft), 'medium') >= 0,
+      counts: compareSeverity(severityOf(planned, draft), refusesFrom) >= 0,
     } as const
   })
   const unknown = judged.flatMap(({ planned: { check, required }, judgements }): StepRefusal | [] => {
@@ -87,3 +88,15 @@ export const judgeStep = (
       .map(({ reason }) => `${reason}. This does not change the answer.`),
   }
 }
+
+/** The outcomes of checks that are given this step as `facts.step`. */
+export const askAbout = (
+  step: PlannedStep,
+  checks: readonly PlannedCheck[],
+  snapshot: Snapshot,
+): readonly JudgedPlan[] =>
+  judgeSnapshot(
+    checks,
+    withFacts(snapshot, ofCluster(facts.step, collectedAt(step, step.at))),
+    lifecycleOf(snapshot),
+  )

@@ -8,6 +8,7 @@ import {
 } from '@restate-preflight/core'
 import { evaluateCheck, type Judgement, messageOf } from '@restate-preflight/core/host'
 import { outsideFor } from './applies.ts'
+import { withDoubt } from './doubt.ts'
 import type { PlannedCheck } from '../select/plan.ts'
 import { TimeLimitReached, withTimeLimit } from './time-limit.ts'
 
@@ -48,7 +49,7 @@ export const judgeSnapshot = (
     const started = performance.now()
     const { check, options, onRead } = planned
     const outside = outsideFor(check, snapshot)
-    const judgements = evaluate(check, { snapshot, lifecycle, options, outside, onRead })
+    const judgements = withDoubt(planned, evaluate(check, { snapshot, lifecycle, options, outside, onRead }))
     planned.onJudged?.(judgements)
     return { planned, judgements, durationMs: Math.round((performance.now() - started) * 10) / 10 }
   }

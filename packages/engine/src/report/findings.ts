@@ -15,6 +15,7 @@ import {
   type Confirmation,
   type FindingText,
   isCounted,
+  isCustomCheck,
   podsIn,
   renderMessage,
   withoutDanger,
@@ -200,8 +201,5 @@ const asGraveAsItsConsequences = (
 /** Sorts findings by severity, highest first, and failures of the cluster before house rules. Equal inputs give equal reports. */
 export const compareFindings = (a: Finding, b: Finding): number =>
   compareSeverity(b.severity, a.severity) ||
-  Number(isCustom(a)) - Number(isCustom(b)) ||
+  Number(isCustomCheck(a.check)) - Number(isCustomCheck(b.check)) ||
   compareText(a.fingerprint, b.fingerprint)
-
-const isCustom = ({ check }: Finding): boolean =>
-  !/^(?:provisioning|health|consistency|services)\//.test(check)

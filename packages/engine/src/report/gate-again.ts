@@ -1,4 +1,6 @@
 import type { AbortCause } from '@restate-preflight/core/host'
+import type { PlannedCheck } from '../select/plan.ts'
+import { withDeploymentChecks } from './deployment-checks.ts'
 import { gradeOf } from './grade.ts'
 import type { GatePolicy } from './verdict.ts'
 import { gateOf } from './gate.ts'
@@ -10,13 +12,15 @@ interface GateAgainOptions {
   readonly nowMs: number
   /** IDs of the checks that the run must have included. */
   readonly wanted?: readonly string[]
+  /** The checks with `facts.step`, which are asked now. */
+  readonly ofDeployment?: readonly PlannedCheck[] | undefined
 }
 
 /** Applies the current policy to a saved report. The cluster is not read again. */
 export const gateAgain = (
   report: Report,
   policy: GatePolicy,
-  { nowMs, wanted }: GateAgainOptions,
+  { nowMs, wanted, ofDeployment = [] }: GateAgainOptions,
 ): Report => {
   const { verdict, gate } = gateOf(
     {
@@ -33,7 +37,7 @@ export const gateAgain = (
   const { letter, score, wouldBe } = report.grade
   const mark = wouldBe ?? (letter === null || score === null ? null : { letter, score })
   const grade = mark === null ? report.grade : gradeOf(mark, verdict === 'inconclusive')
-  return { ...report, verdict, grade, gate }
+  return withDeploymentChecks({ ...report, verdict, grade, gate }, ofDeployment, nowMs)
 }
 
 /** The signal interrupted the run that wrote the report, not this process. It only means that the report is incomplete. */

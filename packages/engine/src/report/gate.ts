@@ -10,7 +10,13 @@ import {
 } from '@restate-preflight/core/host'
 import { exitCodeOf, fails, matters, verdictOf, type GatePolicy, type Verdict } from './verdict.ts'
 import { firstNames } from './first-names.ts'
-import { brokenReasons, checksInReport, policyRules, waiversInForce } from './policy-rules.ts'
+import {
+  brokenReasons,
+  checksInReport,
+  type PolicyRule,
+  policyRules,
+  waiversInForce,
+} from './policy-rules.ts'
 import type { CheckReport, GateReason, GateReport, GateRule, Report } from './report.ts'
 
 /** The input for the result of the gate. */
@@ -68,6 +74,19 @@ export const gateOf = (
       rules: [...ownRules(evidence, gated, policy), ...byPolicy.map(published)],
     },
   }
+}
+
+/** A report whose gate has one more rule, about these checks. */
+export const withRule = (report: Report, rule: PolicyRule, checks: readonly string[]): Report => {
+  const { gate, run } = report
+  const rules = [...gate.rules, published(rule)]
+  if (rule.held) return { ...report, gate: { ...gate, rules } }
+  const verdict = worstVerdict(report.verdict, [rule.breaks], null)
+  const reason = { rule: rule.name, checks, text: rule.reason }
+  const reasons = verdict === report.verdict ? [...gate.reasons, reason] : [reason, ...gate.reasons]
+  const isInterrupted = run.aborted && gate.exitCode !== exitCodeOf(report.verdict)
+  const exitCode = isInterrupted ? gate.exitCode : exitCodeOf(verdict)
+  return { ...report, verdict, gate: { passed: false, exitCode, reasons, rules } }
 }
 
 const published = ({ name, limit, actual, held }: GateRule): GateRule => ({ name, limit, actual, held })

@@ -1,10 +1,12 @@
-import { setImmediate } from 'node:timers/promises'
 import { neededFacts } from '@restate-preflight/core/host'
 import { facts } from '@restate-preflight/core'
 import { systemClock } from '../clock.ts'
 import { decideRun, type RunProgress } from './decide/decide-run.ts'
 import { type Decide, done } from '../drive/decide.ts'
 import { drive } from '../drive/drive.ts'
+import { againIfInDoubt } from '../judge/doubt.ts'
+import { withDeploymentChecks } from '../report/deployment-checks.ts'
+import { leftOutTexts } from '../select/plan.ts'
 import { notingPrevious, recordingOf, wholeRun } from './recording.ts'
 import { buildReport } from '../report/build-report.ts'
 import { skipped } from '../report/judged-check.ts'
@@ -15,30 +17,35 @@ import { mayBeWaivedBy } from '../waive/waiver.ts'
 import { withMemberReads } from '../collect/member-reads.ts'
 
 /** Checks a cluster once, or until the gate passes. */
-export const runChecks = async (input: RunInput): Promise<RunResult> => {
+export const runChecks = (input: RunInput): Promise<RunResult> =>
+  againIfInDoubt(input.plan.planned, () => run(input))
+
+const run = (input: RunInput): Promise<RunResult> => {
   const { source, signal, clock = systemClock } = input
   const decide =
     input.untilPassed === undefined
       ? decideReport(input)
       : untilPassed(() => decideReport(input), input.untilPassed.attemptMs)
-  const result = await drive<RunResult, RunProgress | NotPassed>(decide, {
+  return drive<RunResult, RunProgress | NotPassed>(decide, {
     source: withMemberReads(source, clock, { continues: input.isFrequent }),
     clock,
     signal,
     onProgress: (progress) => show(progress, input),
   })
-  // Node.js reports unhandled rejections after all microtasks. A check that reports a finding too late must not pass before that.
-  await setImmediate()
-  return result
 }
 
 /** One run: timeline → decide → waive → report. */
 const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
   const { plan, policy, waivers, tool, also = [], settleMs = 0 } = input
   const compared = new Set<string>()
-  const needs = [...everyRunReads, ...neededFacts(plan.planned.map(({ check }) => check)), ...also]
+  const { planned, ofDeployment = [] } = plan
+  const needs = [
+    ...everyRunReads,
+    ...neededFacts([...planned, ...ofDeployment].map(({ check }) => check)),
+    ...also,
+  ]
   const decide = decideRun({
-    checks: plan.planned.map((each) => notingPrevious(each, compared)),
+    checks: planned.map((each) => notingPrevious(each, compared)),
     explaining: plan.explaining,
     needs,
     settleMs,
@@ -64,9 +71,12 @@ const decideReport = (input: RunInput): Decide<RunResult, RunProgress> => {
         timeline.reads.map((read) => read.snapshot),
       ),
       reads: [first, ...rereads],
-      checks: [...checks, ...plan.left.map(({ check, reason }) => skipped(check, reason))],
+      checks: [...checks, ...plan.left.map(({ check, reason }) => skipped(check, leftOutTexts[reason]))],
     })
-    return done({ report, recording: recordingOf(first, rereads, compared) })
+    return done({
+      report: withDeploymentChecks(report, ofDeployment, now.nowMs, snapshot),
+      recording: recordingOf(first, rereads, compared),
+    })
   }
 }
 

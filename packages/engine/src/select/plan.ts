@@ -1,5 +1,6 @@
 import {
   type Check,
+  type ErrorRecord,
   type FactDefinition,
   facts,
   type Plugin,
@@ -15,6 +16,7 @@ import {
   isAboutStep,
   type Judgement,
   neededFacts,
+  onlyForSteps,
   pluginOf,
 } from '@restate-preflight/core/host'
 import { matchesPattern } from './matches-pattern.ts'
@@ -59,6 +61,10 @@ export interface PlannedCheck {
   readonly options: { readonly [name: string]: unknown }
   /** Called after each evaluation of the check. */
   readonly onJudged?: (judgements: readonly Judgement[]) => void
+  /** Called instead if `can-i register` leaves the check out, with the reason. */
+  readonly onLeftOut?: (reason: string) => void
+  /** Returns an error if a pass of the check cannot be trusted at the moment. */
+  readonly doubt?: () => ErrorRecord | null
   /** Called for each fact that the check asks for. */
   readonly onRead?: EvaluationInput['onRead']
 }
@@ -68,13 +74,23 @@ export interface Plan {
   readonly left: readonly LeftOut[]
   /** The checks that are only left out for their cost, and can find the cause of an outage. Default: none. */
   readonly explaining?: readonly PlannedCheck[]
+  /** The checks with `facts.step` that are asked about a deployment at the end of the run. Default: none. */
+  readonly ofDeployment?: readonly PlannedCheck[]
 }
 
 /** A check that the selection or the configuration excludes. */
 export interface LeftOut {
   readonly check: Check
-  readonly reason: string
+  readonly reason: keyof typeof leftOutTexts
 }
+
+/** Why a check is left out, as reports show it. */
+export const leftOutTexts = {
+  skipped: 'skipped by --skip or the profile',
+  disabled: 'disabled in the configuration',
+  'needs-step': onlyForSteps,
+  'not-selected': 'not selected',
+} as const
 
 /**
  * The checks that will run.
@@ -88,7 +104,7 @@ export const planChecks = (plugins: readonly Plugin[], selection: Selection): Pl
     if (!advisory.includes(selector)) refuseUnmatched(selector, checks)
   const planned: PlannedCheck[] = []
   const explaining: PlannedCheck[] = []
-  const left: { check: Check; reason: string }[] = []
+  const left: LeftOut[] = []
   for (const check of checks) {
     const setting = selection.settings[check.id]
     const reason = reasonToLeave(check, selection, setting)
@@ -135,12 +151,12 @@ const reasonToLeave = (
   check: Check,
   { select, skip, forStep }: Selection,
   setting: CheckSetting | undefined,
-): string | null => {
-  if (matchesAny(skip, check)) return 'skipped by --skip or the profile'
+): LeftOut['reason'] | null => {
+  if (matchesAny(skip, check)) return 'skipped'
   const named = select.includes(check.id)
-  if (setting?.enabled === false && !named) return 'disabled in the configuration'
-  if (forStep !== true && isAboutStep(check)) return 'it only runs in can-i, plan and the guard'
-  if (select.length > 0 && !matchesAny(select, check)) return 'not selected'
+  if (setting?.enabled === false && !named) return 'disabled'
+  if (forStep !== true && isAboutStep(check)) return 'needs-step'
+  if (select.length > 0 && !matchesAny(select, check)) return 'not-selected'
   return null
 }
 

@@ -7,7 +7,8 @@ const check = defineCheck({
   id: 'acme/no-freeze',
   should: 'nothing changes during a freeze',
   facts: { step: facts.step },
-  run: ({ facts: { step }, report }) => report(`${step.nodes[0]?.name} is frozen`, { notNow: true }),
+  run: ({ facts: { step }, report }) =>
+    report(`${step.nodes[0]?.name} is frozen`, { notNow: true, fix: 'Ask the release manager.' }),
 })
 const checks = [{ check, required: true, options: {} }]
 const annotations = { 'restate-preflight/accept': 'other, check:acme/no-freeze' }
@@ -16,7 +17,7 @@ it('denies a stop in the words of a custom check, with the way out', async () =>
   expect(await verdictIn({ checks })).toMatchObject({
     outcome: 'denied',
     message:
-      'Not now: restate-0 is frozen (acme/no-freeze). To go ahead anyway, annotate the pod or the StatefulSet with restate-preflight/accept=check:acme/no-freeze.',
+      'Not now: restate-0 is frozen (acme/no-freeze). Ask the release manager. To go ahead anyway, annotate the pod or the StatefulSet with restate-preflight/accept=check:acme/no-freeze.',
   })
 })
 

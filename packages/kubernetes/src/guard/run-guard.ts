@@ -25,6 +25,8 @@ export interface GuardProcess extends Guard {
   readonly status: Endpoint
   /** How long to keep answering after SIGTERM, in milliseconds. The API server learns only later that the pod is going. */
   readonly shutdownDelayMs: number
+  /** Returns the number of unhandled errors of plugins since it was last called. */
+  readonly takePluginErrors?: () => number
   /** Ends the guard. */
   readonly signal: AbortSignal
   readonly log: (line: string) => void
@@ -48,6 +50,7 @@ export const runGuard = async (guard: GuardProcess): Promise<void> => {
   }
   const scrape = async (): Promise<string> => {
     await countPods().catch((error: unknown) => observers.onError(toErrorRecord(error)))
+    metrics.errors.inc({ code: 'RP7010' }, guard.takePluginErrors?.() ?? 0)
     return metrics.registry.metrics()
   }
   const pods = counted(await countPods(), 'pod')

@@ -1,4 +1,5 @@
 import { type Answer, type ErrorRecord, list } from '@restate-preflight/core'
+import { actionText } from '@restate-preflight/core/host'
 import type { CanIReport } from '@restate-preflight/engine'
 import { annotations, type GuardSettings } from './guard.ts'
 import type { GuardQuestion } from './question.ts'
@@ -44,7 +45,7 @@ export const denied = (answer: Refusal, because: string, ...more: readonly strin
 
 /** The denial for an answer of `can-i`. */
 export const deniedBy = (
-  { answer, rule, because, waitFor, notes }: CanIReport & { readonly answer: Refusal },
+  { answer, rule, because, waitFor, notes, nextSteps }: CanIReport & { readonly answer: Refusal },
   { step, nodes, alreadyDown }: GuardQuestion,
   { namespace }: GuardSettings,
 ): RuleResult => {
@@ -52,6 +53,8 @@ export const deniedBy = (
     const details = `For the next steps, run \`restate-preflight can-i remove ${nodes.join(' ')} -n ${namespace}\`.`
     return denied(answer, because, details)
   }
+  // The last step names `--accept`, for which the guard has an annotation.
+  if (rule === 'custom-check') return denied(answer, because, ...nextSteps.slice(0, -1).map(actionText))
   const lacksOthers = rule === 'component-stops'
   // `can-i` cannot know that these nodes are about to come back.
   if (lacksOthers && alreadyDown.length > 0)

@@ -1,13 +1,44 @@
 import { allClustersReport } from '@restate-preflight/engine'
 import { allClustersFormats } from '@restate-preflight/reporters/formats'
-import type { LiveClusters } from '../live.ts'
+import { Gauge, Registry } from 'prom-client'
+import type { LiveCluster, LiveClusters } from '../live.ts'
 import type { SelfReport } from '../self-report.ts'
 
 /** The metrics of `check -o prometheus` for all clusters, and those of this process. */
-export const metricsOf = async (live: LiveClusters, self: SelfReport): Promise<() => Promise<string>> => {
+export const metricsOf = async (
+  live: LiveClusters,
+  self: SelfReport,
+  takePluginErrors = () => 0,
+): Promise<() => Promise<string>> => {
   const prometheus = await allClustersFormats.prometheus()
   return async () => {
     const reports = live.all().flatMap(({ report }) => report ?? [])
-    return prometheus(allClustersReport(reports), {}) + (await self.metrics())
+    self.count('plugin_errors', undefined, takePluginErrors())
+    return (
+      prometheus(allClustersReport(reports), {}) + (await auditMetrics(live.all())) + (await self.metrics())
+    )
   }
+}
+
+/** One gauge for the less frequent schedules. With their whole reports, the rules for outages would page for medium findings. */
+const auditMetrics = (clusters: readonly LiveCluster[]): Promise<string> => {
+  const registry = new Registry()
+  const passed = new Gauge({
+    name: 'restate_preflight_audit_passed',
+    help: 'Whether the last run of a less frequent schedule has passed.',
+    labelNames: ['cluster', 'profile'],
+    registers: [registry],
+  })
+  for (const { name: cluster, others, failedAt } of clusters) {
+    for (const profile of failedAt?.keys() ?? []) passed.set({ cluster, profile }, 0)
+    for (const {
+      run: { profile, endedAt },
+      gate,
+    } of others)
+      passed.set(
+        { cluster, profile },
+        Number(gate.passed && Date.parse(endedAt) >= (failedAt?.get(profile) ?? 0)),
+      )
+  }
+  return registry.metrics()
 }

@@ -100,10 +100,33 @@ it('shows a check the registry as Restate would', () => {
     ],
     deployments: [{ id: 'dp_1' }, { id: 'dp_new', address: 'http://mail/', services: ['Cart'] }],
   })
-  expect(judge(check, mail, { address: null }).notes).toContain(
-    'acme/spy did not run: it reads deployments, and a manifest has no address.',
-  )
+  const reasons: string[] = []
+  const onLeftOut = (reason: string) => void reasons.push(reason)
+  judge(check, mail, { address: null, checks: [{ check, required: true, options: {}, onLeftOut }] })
+  expect(reasons).toEqual(['it reads deployments, and a manifest has no address'])
 })
+
+const noForce = defineCheck({
+  id: 'acme/no-force',
+  should: 'no deployment is overwritten',
+  facts: { step: facts.step },
+  run({ facts: { step }, report }) {
+    if (step.force === true) report(`${step.address} is forced`)
+  },
+})
+
+it('shows a check the address and --force', () => {
+  expect(judge(noForce, mail, { force: true }).because).toBe('http://mail is forced (acme/no-force)')
+  expect(judge(noForce, mail).answer).toBe('yes')
+})
+
+it.each([noForce, servicesPrivate()])(
+  'does not let --accept rollback override $id at a new address',
+  (check) => {
+    expect(judge(check, mail, { force: true, accept: ['rollback'] }).rule).toBe('custom-check')
+    expect(judge(check, mail, { force: true, accept: ['rollback', `check:${check.id}`] }).answer).toBe('yes')
+  },
+)
 
 it('is unknown if a check throws', () => {
   const check = { ...servicesPrivate(), run: () => JSON.parse('') as unknown }

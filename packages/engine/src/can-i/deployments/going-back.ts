@@ -51,11 +51,14 @@ export const forRollback = (
           objections: (situation) =>
             rule
               .objections(situation)
-              .map((one) =>
-                one.consequence?.startsWith('public:') === true ? one : { ...one, consequence: rollback },
-              ),
+              .map((one) => (staysOpen(one, situation) ? one : { ...one, consequence: rollback })),
         },
   )
+
+/** At a new address, nothing shows that the code is earlier code, so the team's rules apply as for any release. */
+const staysOpen = ({ consequence }: Objection, { known, question }: RegisterSituation): boolean =>
+  consequence?.startsWith('public:') === true ||
+  (consequence?.startsWith('check:') === true && (known === undefined || question.force !== true))
 
 const stopsRollback: ReadonlySet<string> = new Set([
   'registry-unread',

@@ -130,6 +130,8 @@ export const registerSituation = (snapshot: Snapshot, question: RegisterQuestion
       kind: 'register',
       nodes: [],
       services: names,
+      ...(question.address !== null && { address: question.address }),
+      ...(question.force !== undefined && { force: question.force }),
       version: null,
     }),
     checks: runCustomChecks(question, snapshot, after, new Set(services.map(({ name }) => name))),

@@ -1,5 +1,6 @@
 import { PreflightError, type Snapshot } from '@restate-preflight/core'
 import { abortCause } from '../../abort-cause.ts'
+import { againIfInDoubt } from '../../judge/doubt.ts'
 import { withAdvisoryNotes } from './advisory-notes.ts'
 import { askCluster, type AskInput } from './ask.ts'
 import { buildCanIReport } from './build-can-i-report.ts'
@@ -37,12 +38,14 @@ interface CanIResult {
 export const canI = async (input: CanIInput): Promise<CanIResult> => {
   const { tool, signal, waitMs = 0 } = input
   const { source, notes } = withAdvisoryNotes(input.source, input.checks)
-  const asked = await askCluster({
-    ...input,
-    source,
-    waitMs,
-    questionFor: (snapshot) => questionIn(snapshot, input),
-  })
+  const asked = await againIfInDoubt(input.checks, () =>
+    askCluster({
+      ...input,
+      source,
+      waitMs,
+      questionFor: (snapshot) => questionIn(snapshot, input),
+    }),
+  )
   const report = buildCanIReport(asked, { tool, abortedBy: abortCause(signal) })
   return {
     report: { ...report, notes: [...report.notes, ...notes()] },

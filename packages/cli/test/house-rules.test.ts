@@ -1,0 +1,161 @@
+import { resolveSettings, type SettingFlags } from '@restate-preflight/config'
+import { type Check, type Config, defineCheck, definePlugin, facts } from '@restate-preflight/core'
+import { gateAgain, recordedSource, type Waiver } from '@restate-preflight/engine'
+import { clusterBuilder, service } from '@restate-preflight/testkit'
+import { describe, expect, it } from 'vitest'
+import { checkCluster } from '../src/check/check-cluster.ts'
+import { prepare, prepareForGate } from '../src/check/prepare.ts'
+import { refusalLines } from '../src/gate/gate-words.ts'
+import { trackStrayErrors } from '../src/plugins/stray-errors.ts'
+
+const rule = { id: 'acme/rule', should: 'it holds', settleMs: 0 } as const
+const freeze = defineCheck({
+  ...rule,
+  facts: { step: facts.step },
+  run: ({ facts: { step }, report }) =>
+    report(`No ${step.kind} of ${step.services.length} services`, {
+      notNow: true,
+      fix: 'Ask the release manager.',
+    }),
+})
+const noFreeze = defineCheck({ ...rule, facts: { step: facts.step }, run: () => undefined })
+const ofNodes = defineCheck({
+  ...rule,
+  severity: 'high',
+  facts: { nodes: facts.nodesConfiguration },
+  run: ({ report }) => report('Too few nodes'),
+})
+const ofServices = defineCheck({
+  ...rule,
+  severity: 'high',
+  facts: { services: facts.services },
+  run: ({ report }) => report('Cart is public'),
+})
+const throwing = { ...freeze, run: () => JSON.parse('') as unknown }
+
+interface Use {
+  readonly profile?: string
+  readonly flags?: SettingFlags
+  readonly config?: Config
+  readonly waivers?: readonly Waiver[]
+  readonly how?: typeof prepareForGate
+}
+
+const gate = async (check: Check, use: Use = {}) => {
+  const { profile = 'pre-deploy', flags = {}, waivers = [], how = prepareForGate } = use
+  const config = {
+    config: { enforceCustomChecks: true, ...use.config },
+    file: null,
+    directory: '/etc/acme',
+    origin: 'none',
+    source: null,
+  } as const
+  const given = resolveSettings({ flags, env: {}, config, profile })
+  const settings = { ...given, plugins: [...given.plugins, definePlugin('acme', [check])] }
+  const prepared = await how(config, settings)
+  const source = recordedSource(clusterBuilder().set(facts.services, [service()]).build())
+  const { report } = await checkCluster({
+    settings,
+    prepared,
+    waivers: { file: 'waivers.yaml', waivers },
+    tool: { name: 'restate-preflight', version: '0.0.0' },
+    open: async () => ({ ...source, [Symbol.asyncDispose]: async () => {} }),
+    signal: new AbortController().signal,
+  })
+  return { report, settings, plan: prepared.plan }
+}
+
+const strict = { config: { profiles: { 'pre-deploy': { extends: 'pre-deploy', advisory: [] } } } }
+const heir = {
+  profile: 'b',
+  config: { profiles: { a: { extends: 'pre-deploy' }, b: { extends: 'a', advisory: [] } } },
+}
+const waiver = {
+  id: 'w1',
+  check: rule.id,
+  message: null,
+  key: null,
+  targets: null,
+  reason: 'urgent',
+  owner: null,
+  ticket: null,
+  createdAt: null,
+  maxMagnitude: null,
+  severity: null,
+  cluster: null,
+  expiresAt: '2999-01-01T00:00:00Z',
+}
+
+it.each<[string, number, Check, Use]>([
+  ['a rule about nodes', 1, ofNodes, {}],
+  ['a rule about nodes in maintenance', 1, ofNodes, { profile: 'maintenance' }],
+  ['a rule about nodes in a stricter profile', 1, ofNodes, strict],
+  ['a waived rule about nodes', 0, ofNodes, { waivers: [waiver] }],
+  ['a rule about services', 0, ofServices, {}],
+  ['a rule about services in a stricter profile', 1, ofServices, heir],
+  ['no freeze', 0, noFreeze, {}],
+  ['a freeze', 1, freeze, {}],
+  ['a freeze in an extended profile', 1, freeze, heir],
+  ['a freeze and other selected checks', 1, freeze, { flags: { select: ['health'] } }],
+  ['a freeze and --fail-on never', 1, freeze, { flags: { 'fail-on': 'never' } }],
+  ['a waived freeze', 1, freeze, { waivers: [waiver] }],
+  ['a skipped freeze', 0, freeze, { flags: { skip: [rule.id] } }],
+  ['a disabled freeze', 0, freeze, { config: { checks: { [rule.id]: 'off' } } }],
+  ['a freeze of low severity', 0, freeze, { config: { checks: { [rule.id]: 'low' } } }],
+  ['a freeze that is not enforced', 0, freeze, { config: { enforceCustomChecks: false } }],
+  ['a freeze in maintenance', 0, freeze, { profile: 'maintenance' }],
+  ['a freeze that throws', 3, throwing, {}],
+])('with %s, the gate exits with %i', async (_, exitCode, check, use) => {
+  expect((await gate(check, use)).report.gate).toMatchObject({ exitCode, passed: exitCode === 0 })
+})
+
+it('asks about a freeze when it uses the report of an earlier check', async () => {
+  const { report: saved, settings } = await gate(freeze, { how: prepare })
+  const ofCluster = defineCheck({
+    ...rule,
+    facts: { step: facts.step, nodes: facts.nodesConfiguration },
+    run: ({ facts: { nodes }, report }) => report(nodes.clusterName),
+  })
+  const again = async (check: Check) =>
+    gateAgain(saved, settings, { nowMs: Date.now(), ofDeployment: (await gate(check)).plan.ofDeployment })
+      .gate.exitCode
+  expect([saved.gate.exitCode, await again(freeze), await again(noFreeze), await again(ofCluster)]).toEqual([
+    0, 1, 0, 3,
+  ])
+})
+
+describe('a refusal', () => {
+  it('has the words of a freeze, and the way out', async () => {
+    expect(refusalLines((await gate(freeze)).report, ['./deploy'])).toEqual([
+      expect.stringMatching(/^✗ \S+: a custom check stops the gate$/),
+      '  MEDIUM No register of 0 services (acme/rule)',
+      '  → Ask the release manager.',
+      '  Failed: refused by acme/rule · grade A · exit 1',
+      '  1 custom check ran.',
+      '  Not run: ./deploy. To deploy anyway, add --skip acme/rule',
+    ])
+  })
+
+  it('does not blame an outage that does not count', async () => {
+    const { report } = await gate(ofNodes)
+    const impact = { ...report.cluster.impact, problem: 'all calls to Cart/add fail' }
+    expect(refusalLines({ ...report, cluster: { ...report.cluster, impact } }, []).slice(0, 2)).toEqual([
+      expect.stringContaining('a custom check stops the gate'),
+      '  HIGH Too few nodes (acme/rule)',
+    ])
+  })
+})
+
+it('trusts custom checks again a minute after they have run without an unhandled error', () => {
+  let nowMs = 0
+  const errors = trackStrayErrors(() => nowMs)
+  const take = errors.survive()
+  const doubtAfter = (ms: number) => {
+    nowMs += ms
+    return errors.doubt()?.code
+  }
+  expect([errors.add(), errors.doubt()]).toEqual(['fatal', null])
+  errors.suspectPlugins()
+  expect([errors.add(), errors.add(), take(), take()]).toEqual(['new', 'repeated', 2, 0])
+  expect([3_600_000, 59_000, 1_000].map(doubtAfter)).toEqual(['RP7010', 'RP7010', undefined])
+})
