@@ -59,11 +59,12 @@ it('alerts at the first failure of a nightly audit in serve', async () => {
 
 // Skipped only without Helm, and never with CI=true.
 it.skipIf(noHelm)('alerts about an audit and an outage with the values for the chart', async () => {
-  const objects = await render(parse(await recipe('values.yaml')) as object)
+  const objects = await render(parse(await blockOf('run-in-kubernetes', '# values.yaml')) as object)
   const { data } =
     objects.find(({ kind, metadata }) => kind === 'ConfigMap' && metadata.name === 'restate-preflight') ?? {}
   const config = data?.['restate-preflight.config.yaml'] ?? ''
   expect(objects.map(({ kind }) => kind)).toContain('PersistentVolumeClaim')
+  expect(config).toContain('url: http://127.0.0.1:9122')
   expect(config).toContain('namespace: restate')
   await expectAlerts((address) => config.replace('namespace: restate', `addresses: ['${address}']`))
 })

@@ -168,7 +168,12 @@ describe.skipIf(noHelm !== undefined)('the Helm chart', () => {
       expect(find(objects, 'ServiceMonitor', 'serve')).toMatchObject({
         metadata: { labels: enabled.labels },
         spec: {
-          endpoints: [{ authorization: { credentials: { name: 'restate-preflight-token', key: 'token' } } }],
+          endpoints: [
+            {
+              honorLabels: true,
+              authorization: { credentials: { name: 'restate-preflight-token', key: 'token' } },
+            },
+          ],
         },
       })
       const groups = objects
@@ -178,12 +183,15 @@ describe.skipIf(noHelm !== undefined)('the Helm chart', () => {
       const cwd = await mkdtemp(join(tmpdir(), 'preflight-rules-'))
       await writeFile(join(cwd, 'rules.json'), rules)
       await cp(join(repository, 'e2e/fixtures/chart-alerts.test.yaml'), join(cwd, 'test.yaml'))
+      await cp(join(repository, 'e2e/fixtures/serve-alerts.test.yaml'), join(cwd, 'serve.yaml'))
       await execa('promtool', ['check', 'rules', 'rules.json'], { cwd, timeout: 60_000 })
-      await execa('promtool', ['test', 'rules', 'test.yaml'], { cwd, timeout: 60_000 })
+      await execa('promtool', ['test', 'rules', 'test.yaml', 'serve.yaml'], { cwd, timeout: 60_000 })
 
       const recipe = await readFile(join(repository, 'docs/examples/recipes/prometheus-rules.yaml'), 'utf8')
       for (const name of recipe.match(/(?<=alert: )\w+|restate_preflight_\w+/g) ?? [])
         expect(rules).toContain(name)
+      await writeFile(join(cwd, 'rules.json'), recipe)
+      await execa('promtool', ['test', 'rules', 'serve.yaml'], { cwd, timeout: 60_000 })
     },
   )
 })

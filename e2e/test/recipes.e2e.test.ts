@@ -123,10 +123,13 @@ describe('the recipe', () => {
         .split('\n')
         .some((line) => line.startsWith(`${name}{`) && labels.every((label) => line.includes(`${label}="`)))
     })
+    // Each new pod of `serve` would otherwise add a line with the same name.
+    for (const { expr } of panels.flatMap(({ targets }) => targets)) expect(expr).toMatch(/^max by \(cluster/)
     expect(selectors.length).toBeGreaterThan(5)
     // Only `serve` has these, and its test looks for them.
     // The recording has no calls. The tests of the dashboard and of a weak store look for their metrics.
     expect(missing.map(([selector]) => selector).filter((one) => !/_handler_|_store_/.test(one))).toEqual([
+      'restate_preflight_audit_passed',
       'restate_preflight_serve_up',
       'restate_preflight_alert_failures_total',
     ])

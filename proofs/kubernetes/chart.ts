@@ -66,6 +66,14 @@ export const configure = async (stage: Stage): Promise<void> => {
   assert.ok((await dashboard.read(`/api/clusters/${namespace}/runs/${run}`)).includes(run))
 }
 
+/** The latest report of `serve`, as JSON. The guide's command must find it in the history. */
+export const lastReport = async (stage: Stage): Promise<string> => {
+  const run = await lastRun(stage)
+  assert.match(await follow(stage, 'Read the history'), / default$/m)
+  await using dashboard = await forwardDashboard(stage)
+  return await dashboard.read(`/api/clusters/${namespace}/runs/${run}`)
+}
+
 export const gateDeployment = async (stage: Stage): Promise<void> => {
   const [start, decide = ''] = await blocks('Gate a deployment')
   const { all: report } = await stage.shell(start)

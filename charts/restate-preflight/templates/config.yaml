@@ -13,6 +13,11 @@
 {{- if not $config.clusters }}
 {{- $_ := set $config "clusters" (dict .Release.Namespace (dict "namespace" .Release.Namespace)) }}
 {{- end }}
+{{- $serve := $config.serve | default dict }}
+{{- if and $serve.alerts (not $serve.url) }}
+{{- /* The address of the port-forward. Without it, alerts would link to the name of the pod. */}}
+{{- $_ := set $serve "url" "http://127.0.0.1:9122" }}
+{{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:

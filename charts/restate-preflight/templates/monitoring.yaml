@@ -14,6 +14,8 @@ spec:
   endpoints:
     - port: http
       {{- if eq $name "serve" }}
+      # The label `service` of a handler must not become the name of the Kubernetes Service.
+      honorLabels: true
       authorization:
         credentials: { name: {{ include "preflight.tokenSecret" $ | quote }}, key: token }
       {{- end }}

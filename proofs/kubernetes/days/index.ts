@@ -1,5 +1,6 @@
 import { crashingConfiguration } from './crashing-configuration.ts'
 import type { Day } from './day.ts'
+import { houseRules } from './house-rules.ts'
 import { hungNodes } from './hung-nodes.ts'
 import { lostMachineOfAll, lostMachineOfOne, lostMachineOfThree } from './lost-machine.ts'
 import { operatorObjects } from './operator.ts'
@@ -8,6 +9,7 @@ import { appliedTemplate, renewedCertificate } from './renewed-certificate.ts'
 
 /** The days on which the guard must not become the outage, by their names for `--scenario`. Each has a new cluster. */
 export const days: ReadonlyMap<string, Day> = new Map([
+  ['house-rules', houseRules],
   ['lost-machine-of-one', lostMachineOfOne],
   ['lost-machine-of-three', lostMachineOfThree],
   ['lost-machine-of-all', lostMachineOfAll],
