@@ -119,10 +119,16 @@ export const valuesOf = <Definition extends FactDefinition<unknown>>(
   return values
 }
 
+/** The snapshot of a re-check. */
+interface Reread extends Snapshot {
+  /** When it was due, in milliseconds after the first snapshot. Only set if the run has left out an earlier re-check. */
+  readonly dueAfterMs?: number
+}
+
 /** A snapshot with the later snapshots of its re-checks. Checking it again gives the same report. */
 export interface Recording extends Snapshot {
   /** In the order in which they were taken; missing if there was no re-check. */
-  readonly rereads?: readonly Snapshot[]
+  readonly rereads?: readonly Reread[]
   /** How it was captured; missing in files of `check --save-snapshot`. */
   readonly capture?: CaptureNote
 }

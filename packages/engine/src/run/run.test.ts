@@ -22,6 +22,20 @@ describe('runChecks', () => {
     expect(report).toMatchObject({ verdict: 'degraded', findings: [{ confirmation: 'confirmed' }] })
   })
 
+  it('makes one re-check for all that are overdue, also when its recording is checked', async () => {
+    const old = aged(9_000).build()
+    const endedAt = new Date(Date.parse(old.endedAt) - 7_000).toISOString()
+    const { source } = sourceOf({ ...aged(9_000), build: () => ({ ...old, endedAt }) }, aged(9_000), aged(10))
+    const checks = [young('test/young', 6_000, 'medium'), young('test/later', 30_000, 'medium')]
+    const { report, recording, waits } = await run(source, checks, 'all')
+    expect(waits).toEqual([0, 23_000])
+    expect(
+      Object.fromEntries(report.findings.map(({ check, confirmation }) => [check, confirmation])),
+    ).toEqual({ 'test/young': 'confirmed', 'test/later': 'transient' })
+    const saved = parseRecording(JSON.stringify(recording), 'saved')
+    expect((await run(recordedSource(saved), checks, 'all')).report.findings).toEqual(report.findings)
+  })
+
   it('marks a finding that disappeared as transient, and does not count it', async () => {
     const { source } = sourceOf(aged(9_000), aged(10))
     const { report } = await run(source, [young('test/young', 6_000, 'critical')])

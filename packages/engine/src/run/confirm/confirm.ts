@@ -1,6 +1,6 @@
 import type { Snapshot } from '@restate-preflight/core'
 import { recheckRequest } from '../decide/requests.ts'
-import { type Decide, done, type NextRead } from '../../drive/decide.ts'
+import { type Decide, done, type Moment, type NextRead } from '../../drive/decide.ts'
 import { ageMs } from '../sightings.ts'
 import type { JudgedPlan } from '../../judge/judge.ts'
 import type { JudgedCheck } from '../../report/judged-check.ts'
@@ -28,7 +28,7 @@ export interface RecheckProgress {
 /** Confirms findings without settling or starting over. `judged` is from the first read of the timeline, and the re-checks follow it. */
 export const confirming =
   (input: ConfirmPolicy & { readonly judged: readonly JudgedPlan[] }): Decide<Confirmed, RecheckProgress> =>
-  ({ reads: [first, ...later] }, { nowMs, isAborted }) => {
+  ({ reads: [first, ...later] }, now) => {
     if (first === undefined) throw new RangeError('the timeline lacks the read of the findings')
     let state = startConfirming(first.snapshot, input.judged, (found) =>
       ageMs(found, first.snapshot, new Map()),
@@ -38,20 +38,22 @@ export const confirming =
       state = afterRecheck(state, { snapshot, afterMs: request.recheckAfterMs })
     }
     const afterMs = recheckRules.map((rule) => rule.afterMs(state, input)).find((ms) => ms !== null)
-    const isOver = afterMs === undefined || isAborted || state.rechecks.length < later.length
+    const isOver = afterMs === undefined || now.isAborted || state.rechecks.length < later.length
     return isOver
       ? done({ checks: confirmedChecks(state), rereads: state.rechecks.map(({ snapshot }) => snapshot) })
-      : recheckRead(state, afterMs, nowMs)
+      : recheckRead(state, afterMs, now)
   }
 
-/** The read of the re-check that is due this long after the snapshot. */
+/** The read of the re-check that is due this long after the snapshot. If later ones are overdue too, it is the last of those. */
 export const recheckRead = (
   state: Confirming,
-  afterMs: number,
-  nowMs: number,
+  wantedMs: number,
+  { nowMs, isLive }: Moment,
 ): Pick<NextRead<never>, 'kind' | 'request' | 'atMs'> & { readonly progress: RecheckProgress } => {
+  const endedMs = Date.parse(state.snapshot.endedAt)
+  const afterMs = Math.max(wantedMs, ...state.schedule.filter((ms) => isLive && endedMs + ms <= nowMs))
   const due = dueAt(state, afterMs)
-  const atMs = Date.parse(state.snapshot.endedAt) + afterMs
+  const atMs = endedMs + afterMs
   return {
     kind: 'read',
     request: recheckRequest(state.snapshot, due, afterMs),

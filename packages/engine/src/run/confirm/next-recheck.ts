@@ -11,6 +11,7 @@ import {
   earlyMs,
   pendingIn,
   standingIn,
+  timesLeft,
   type TrackedFinding,
 } from './rechecks.ts'
 
@@ -68,6 +69,3 @@ export const recheckRules = [
   // Drops momentary findings from a report that fails for another reason.
   { name: 'quick-recheck', afterMs: quickRecheck },
 ] as const
-
-const timesLeft = ({ schedule, rechecks }: Confirming): readonly number[] =>
-  schedule.filter((afterMs) => rechecks.every((recheck) => recheck.afterMs < afterMs))

@@ -6,7 +6,7 @@ import {
   type Snapshot,
   type Target,
 } from '@restate-preflight/core'
-import { lifecycleOf, neededFacts, type Outcome } from '@restate-preflight/core/host'
+import { lifecycleOf, neededFacts, type Outcome, type Recording } from '@restate-preflight/core/host'
 import { withoutExplained } from '../../judge/explained.ts'
 import { draftsIn, type FoundDraft, judgeSnapshot, type JudgedPlan } from '../../judge/judge.ts'
 import { type JudgedCheck, severityOf } from '../../report/judged-check.ts'
@@ -33,7 +33,7 @@ export interface TrackedFinding extends FoundDraft {
 }
 
 export interface Recheck {
-  readonly snapshot: Snapshot
+  readonly snapshot: NonNullable<Recording['rereads']>[number]
   /** When it was due, in milliseconds after the first snapshot. A recording is judged by this time, not by its timestamps. */
   readonly afterMs: number
 }
@@ -58,7 +58,9 @@ export const startConfirming = (
 
 /** A finding that a re-check shows to be over is transient. One that is still there after its time is confirmed. */
 export const afterRecheck = (before: Confirming, recheck: Recheck): Confirming => {
-  const { snapshot, afterMs } = recheck
+  const afterMs = Math.max(recheck.afterMs, recheck.snapshot.dueAfterMs ?? 0)
+  const hasSkipped = timesLeft(before).some((ms) => ms < afterMs)
+  const snapshot = hasSkipped ? { ...recheck.snapshot, dueAfterMs: afterMs } : recheck.snapshot
   const due = new Set(dueAt(before, afterMs))
   const plan = [...new Set([...due].map(({ planned }) => planned))]
   const outcomes = outcomesOf(plan, snapshot)
@@ -75,7 +77,7 @@ export const afterRecheck = (before: Confirming, recheck: Recheck): Confirming =
       ? { ...finding, state: 'confirmed' }
       : finding
   })
-  const after = { ...before, findings, rechecks: [...before.rechecks, recheck] }
+  const after = { ...before, findings, rechecks: [...before.rechecks, { snapshot, afterMs }] }
   return doubtsIn(after) === 0 ? after : withDoubtsResolved(after, afterMs)
 }
 
@@ -91,8 +93,13 @@ export const pendingIn = (confirming: Pick<Confirming, 'findings'>): readonly Tr
 export const dueAt = (confirming: Confirming, afterMs: number): readonly TrackedFinding[] =>
   pendingIn(confirming).filter(
     ({ planned: { check } }) =>
-      check.settleMs === afterMs || !neededFacts([check]).some(({ costly }) => costly === true),
+      (check.settleMs <= afterMs && timesLeft(confirming).includes(check.settleMs)) ||
+      !neededFacts([check]).some(({ costly }) => costly === true),
   )
+
+/** The times of the re-checks that are still to come. */
+export const timesLeft = ({ schedule, rechecks }: Confirming): readonly number[] =>
+  schedule.filter((afterMs) => rechecks.every((recheck) => recheck.afterMs < afterMs))
 
 /** The number of outcomes that are unknown until a later read shows whether a leader or a log server is stuck or busy. */
 export const doubtsIn = ({ judged }: Pick<Confirming, 'judged'>): number =>

@@ -59,7 +59,7 @@ const carryOut = (step: RunStep, input: RuleInput): Next<RunFindings, RunProgres
         request: fullRequest(plan.needs, step.asksSilentNodes ? undefined : silentNodes(snapshot)),
       }
     case 'recheck': {
-      const read = recheckRead(situation, step.afterMs, nowMs)
+      const read = recheckRead(situation, step.afterMs, input)
       return { ...read, progress: { ...read.progress, kind: 'confirming', snapshot } }
     }
     case 'read-causes':
