@@ -3,7 +3,7 @@ import { vi } from 'vitest'
 import { eventually } from './eventually.ts'
 
 /**
- * For tests that count the reads of a command. After a start or a fault, a log server that has missed a record looks like one that is cut
+ * For tests that limit what a command downloads. After a start or a fault, a log server that has missed a record looks like one that is cut
  * off, and a command needs further reads to tell them apart.
  */
 export const whileAtRest = <T>(cluster: LocalCluster, see: () => Promise<T>): Promise<T> =>

@@ -116,16 +116,14 @@ describe('a cluster with one replica of each partition, whose nodes differ', () 
   })
 
   it('needs the only node that has the snapshots of trimmed logs', async () => {
-    await expect.poll(() => ask(cluster, 'stop', 'n1'), eventually).toMatchObject({ answer: 'yes' })
-    // This fails for the partitions of n2 and n3.
+    await expect(ask(cluster, 'stop', 'n1', '--wait', '2m')).resolves.toMatchObject({ answer: 'yes' })
+    // This fails for the partitions of n2 and n3. It returns when the other logs are trimmed.
     await cluster.restatectl(['snapshots', 'create', '--trim-log'])
-    await expect
-      .poll(() => ask(cluster, 'stop', 'n1'), eventually)
-      .toMatchObject({
-        answer: 'no',
-        blockers: [{ subsystem: 'partitions' }],
-        nextSteps: expect.arrayContaining([{ text: expect.stringContaining('`destination`') }]),
-      })
+    await expect(ask(cluster, 'stop', 'n1')).resolves.toMatchObject({
+      answer: 'no',
+      blockers: [{ subsystem: 'partitions' }],
+      nextSteps: expect.arrayContaining([{ text: expect.stringContaining('`destination`') }]),
+    })
   })
 
   it('needs the last node with the role worker', async () => {
@@ -134,13 +132,12 @@ describe('a cluster with one replica of each partition, whose nodes differ', () 
       const env = { RESTATE_ROLES: '["admin","log-server","metadata-server","http-ingress"]' }
       await cluster.node(name).start({ env })
     }
+    await cluster.waitUntilServing()
     // The partitions that came from n2 and n3 have complete logs, so only the missing role stops them.
-    await expect
-      .poll(() => ask(cluster, 'stop', 'n1'), eventually)
-      .toMatchObject({
-        answer: 'no',
-        blockers: [{ subsystem: 'partitions', count: partitions }],
-      })
+    await expect(ask(cluster, 'stop', 'n1')).resolves.toMatchObject({
+      answer: 'no',
+      blockers: [{ subsystem: 'partitions', count: partitions }],
+    })
   })
 })
 

@@ -21,7 +21,8 @@ it('reports waits that time out or never end, and cancels only the calls that ha
   }
   await deploy(
     object({ name: 'Payment', handlers: { pay } }),
-    service({ name: 'Desk', handlers: { claim, poll, remind } }),
+    // Restate counts a suspension as a change of the call.
+    service({ name: 'Desk', handlers: { claim, poll, remind }, options: { inactivityTimeout: 1_000 } }),
     service({ name: 'Video', handlers: { render } }),
   )
   const targets = (key: number) => [`Payment/${key}/pay`, 'Desk/poll', 'Desk/remind', 'Video/render']

@@ -56,14 +56,14 @@ const stepsWith = (kind: string, startStore: typeof startEtcd | typeof startMini
 
   it('names the store if it does not answer, until it does', async () => {
     store.pause()
+    expect(await shown('can-i', 'stop', 'n2')).toMatch(
+      /✗ No: n2 \(N\d\) cannot stop; the metadata store outside of the cluster does not answer\./,
+    )
     const brief = ['--rpc-timeout', '4s']
     // On a busy machine, a node may not answer in time either.
     await vi.waitFor(async () => {
       expect(await shown('status', ...brief)).toContain(
         '✗ metadata stored outside of the cluster · no answer',
-      )
-      expect(await shown('can-i', 'stop', 'n2', ...brief)).toMatch(
-        /✗ No: n2 \(N\d\) cannot stop; the metadata store outside of the cluster does not answer\./,
       )
     }, eventually)
     await solve(cluster, {

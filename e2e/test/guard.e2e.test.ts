@@ -260,12 +260,15 @@ describe.skipIf(noKubernetes !== undefined)('two guards behind the API server of
   })
 
   it('deny before a short timeout of the webhook ends', async () => {
-    await restate.hang('restate-2')
     await changeWebhook('timeoutSeconds', 4)
-    await vi.waitFor(
-      () => expect(pods.evict(1)).rejects.toThrow(/Unknown: .*\(RP1272\)\. To stop it anyway/),
-      soon,
-    )
+    // The API server has the new timeout once it counts requests under the new name.
+    await changeWebhook('name', 'brief.restate-preflight.internal')
+    await vi.waitFor(async () => {
+      await dryRun(1).catch(() => undefined)
+      await pods.kubectl('get --raw /metrics | grep -c brief.restate-preflight.internal')
+    }, soon)
+    await restate.hang('restate-2')
+    await expect(pods.evict(1)).rejects.toThrow(/Unknown: .*\(RP1272\)\. To stop it anyway/)
     await changeWebhook('timeoutSeconds', 30)
     await restate.run([{ do: 'resume', node: 'restate-2' }, { do: 'settle' }])
   })

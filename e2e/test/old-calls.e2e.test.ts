@@ -67,11 +67,9 @@ it(
       const question = ['can-i', 'upgrade', 'n1', '--to', '1.8.1', '--downtime', '2m', '-s', node.address]
       return JSON.parse((await preflight([...question, '-o', 'json', ...flags])).stdout) as Answer
     }
-    const refusal = await vi.waitFor(async () => {
-      const answer = await ask()
-      expect(answer).toMatchObject({ answer: 'no', because: expect.stringContaining(id) })
-      return answer
-    }, eventually)
+    await cluster.waitUntilServing()
+    const refusal = await ask()
+    expect(refusal).toMatchObject({ answer: 'no', because: expect.stringContaining(id) })
     const planned = await preflight(['plan', 'upgrade', '--to', '1.8.1', '-s', node.address, '-o', 'json'])
     expect(JSON.parse(planned.stdout)).toMatchObject({ exitCode: 5, nextSteps: refusal.nextSteps })
     // Otherwise, Restate's CLI would use its default address.

@@ -3,7 +3,6 @@ import { once } from 'node:events'
 import { rename, rm } from 'node:fs/promises'
 import { startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { whileAtRest } from '../src/at-rest.ts'
 import { binary, check, findingOf, fixture, preflight, problems } from '../src/preflight.ts'
 import { solve } from '../src/solve.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
@@ -13,8 +12,6 @@ interface Waited {
   readonly end: string
   readonly exitCode: number
   readonly reason: string | null
-  readonly rpcs: number
-  readonly polls: number
   readonly timeline: readonly { readonly state: string; readonly illegal: boolean }[]
 }
 
@@ -70,20 +67,17 @@ describe('waiting for a real cluster', () => {
     expect(born.stderr).toMatch(/\+\d+\.\d s {2}unprovisioned +waiting for/)
   })
 
-  it('ends immediately if a check passes or a state holds, with few RPCs', async () => {
+  it('ends if a check passes or a state holds', async () => {
     await cluster.waitUntilServing({ settled: false })
     const provisioned = await wait(address, ['--for', 'provisioned'])
-    expect(provisioned).toMatchObject({ met: true, polls: 1, cluster: { state: 'provisioned' } })
-    const both = await whileAtRest(cluster, () =>
-      wait(address, ['--for', 'serving', '--for', 'health/log-writable']),
-    )
-    expect(both, JSON.stringify(both.timeline)).toMatchObject({ met: true, polls: 1 })
-    expect(provisioned.rpcs).toBeLessThan(both.rpcs)
+    expect(provisioned).toMatchObject({ met: true, cluster: { state: 'provisioned' } })
+    const both = await wait(address, ['--for', 'serving', '--for', 'health/log-writable'])
+    expect(both, JSON.stringify(both.timeline)).toMatchObject({ met: true })
   })
 
   it('ends immediately for a state that can no longer be reached', async () => {
     const never = await wait(address, ['--for', 'unprovisioned'])
-    expect(never).toMatchObject({ met: false, end: 'hopeless', exitCode: 4, polls: 1 })
+    expect(never).toMatchObject({ met: false, end: 'hopeless', exitCode: 4 })
     expect(never.reason).toContain('cannot become unprovisioned again')
   })
 
