@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { defaultExclude, defineConfig, type ViteUserConfig } from 'vitest/config'
 import type { Reporter } from 'vitest/node'
@@ -12,7 +12,7 @@ if (process.env['FORCE_COLOR'] !== undefined) delete process.env['NO_COLOR']
  */
 const conditions = ['@restate-preflight/source', 'node', 'default']
 
-/** Stores the result of each test file, for the totals of `tools/run-tests.ts`. */
+/** Stores the result of each test file, for the totals of `tools/run-tests.ts`. Only a failed file keeps its evidence. */
 const results: Reporter = {
   onTestModuleEnd: (module) => {
     const file = relative(import.meta.dirname, module.moduleId)
@@ -27,8 +27,17 @@ const results: Reporter = {
         suite.errors().map(({ message }) => message.slice(0, 300)),
       ),
     )
+    if (module.ok())
+      rmSync(join(import.meta.dirname, '.vitest/evidence', file), { recursive: true, force: true })
+    const { root } = module.project.config
+    const command = [
+      ...['PREFLIGHT_DRIVER', 'PREFLIGHT_REPEAT'].flatMap((name) =>
+        name in process.env ? `${name}=${process.env[name]}` : [],
+      ),
+      `npm run test:file -- ${relative(import.meta.dirname, root)} ${relative(root, module.moduleId)}`,
+    ].join(' ')
     mkdirSync(dirname(path), { recursive: true })
-    writeFileSync(path, JSON.stringify({ file, ms: collectDuration + duration, states, failures }))
+    writeFileSync(path, JSON.stringify({ file, command, ms: collectDuration + duration, states, failures }))
   },
 }
 
@@ -43,13 +52,16 @@ const base = defineConfig({
     passWithNoTests: false,
     reporters: ['default', results],
     restoreMocks: true,
-    setupFiles: [join(import.meta.dirname, 'tools/seed-properties.ts')],
+    setupFiles: ['seed-properties', 'keep-evidence'].map((name) =>
+      join(import.meta.dirname, `tools/${name}.ts`),
+    ),
     // The environments of Restate's CLI on this machine must not select a cluster or a token.
     env: { RESTATE_CLI_CONFIG_HOME: '/dev/null' },
     // Most of our code consists of pure functions, and loading it again for each file would take most of the time.
     isolate: false,
     // Other tests use the processor at the same time.
     testTimeout: 60_000,
+    hookTimeout: 60_000,
   },
 })
 

@@ -8,15 +8,37 @@ export PREFLIGHT_DRIVER=${PREFLIGHT_DRIVER:-containers}
 traces=${TRACES:-../shared/traces}
 [ -d "$traces" ] || traces=
 
+failed=0
 summary=
 trap '[ -z "$summary" ] || printf "\n%s%5d s  in total\n" "$summary" "$SECONDS"' EXIT
 
-# Runs a command, and prints its time and result, now and again at the end.
+# Sets `chosen` to the named steps, or to all of STEPS.
+choose_steps() {
+  if [ "$*" = --list ]; then
+    printf '%s\n' "${STEPS[@]}"
+    exit
+  fi
+  [ $# -gt 0 ] || set -- "${STEPS[@]}"
+  for name; do
+    [[ " ${STEPS[*]} " == *" $name "* ]] && continue
+    echo "Unknown step \"$name\". Use one of: ${STEPS[*]}" >&2
+    exit 64
+  done
+  chosen=("$@")
+}
+
+# The CPU time of the whole machine, because servers and containers are not children of a step.
+cpu_seconds() {
+  awk '/^cpu / { print int(($2 + $3 + $4 + $7 + $8) / 100) }' /proc/stat 2> /dev/null || echo 0
+}
+
+# Runs a command, and prints its times and result, now and again at the end.
 step() {
-  local began=$SECONDS code=0 result=passed line
+  local began=$SECONDS code=0 result=passed line cpu
+  cpu=$(cpu_seconds)
   "$@" || code=$?
   [ "$code" -eq 0 ] || result="FAILED with exit code $code"
-  printf -v line '%5d s  %s: %s\n' "$((SECONDS - began))" "$*" "$result"
+  printf -v line '%5d s  %5d s of CPU  %s: %s\n' "$((SECONDS - began))" "$(($(cpu_seconds) - cpu))" "$*" "$result"
   printf '%s' "$line"
   summary+=$line
   return "$code"

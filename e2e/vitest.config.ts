@@ -7,7 +7,7 @@ const files = (...names: readonly string[]) => names.map((name) => `test/${name}
 /** `npm test` runs these files. */
 const quick = files('every-command', 'release-files', 'release-surface')
 
-/** Files without a real cluster. `npm run test:long` runs them, and then all files that no list names. */
+/** Files without a real cluster. `npm run test:long` runs this list and the next two. */
 const commands = files(
   'action',
   'admin-access',
@@ -30,44 +30,50 @@ const commands = files(
   'release-history',
   'simulation-example',
   'start',
+  'team-plugins',
   'trends',
   'tutorial',
   'usage',
 )
 
-/** `npm run proof -- advice` runs these files, as a step of `.ci/weekly`. */
-const proofs = files(
-  'advice',
-  'blind-spots',
-  'buffering-proxy',
-  'call-advice',
-  'causes',
-  'cloud-flags',
-  'configure-keys',
-  'disputed-node',
-  'faulty-disk',
-  'faulty-network',
-  'full-metadata-store',
-  'growth',
-  'impossible-replication',
-  'install-from-git',
-  'more-outages',
-  'old-calls',
-  'outdated-server',
-  'procedures',
-  'serve-services',
-  'single-node',
-  'slow-store',
-  'sound-store',
-  'starved-nodes',
-  'unusual-nodes',
-  'weak-store',
-  'whole-deployment',
+/** Files whose clusters have one real node at most. The longest are first, so that none of them runs alone at the end. */
+const oneNode = files(
+  'verify',
+  'services',
+  'rollback',
+  'waiting-calls',
+  'deployment-recipes',
+  'outages',
+  'lasting-faults',
+  'usual-errors',
+  'ordinary-calls',
+  'endless-waits',
+  'smoke-test',
+  'deploy',
+  'replay',
+  'register',
+  'house-rules',
+  'ordinary-releases',
+  'ordinary-changes',
+  'show-calls',
+  'dashboard',
+  'release-results',
+  'release-c7e92b09',
+  'faults',
+  'fleet',
+  'rollout',
+  'node-versions',
+  'install',
+  'first-look',
+  'large-registry',
+  'newer-server',
+  'all-clusters',
+  'configure-start',
+  'configure-secrets',
 )
 
-/** They start first, so that none of them runs alone at the end. See the durations that `npm run test:long` prints. */
-const longest = files(
-  'verify',
+/** Files with several real nodes, or with Kubernetes. The longest are first. */
+const clusters = files(
   'states',
   'upgrade',
   'guard',
@@ -78,12 +84,33 @@ const longest = files(
   'metadata',
   'can-i',
   'calls',
-  'services',
   'tls',
   'durability',
   'locations',
   'external-metadata',
+  'serve',
+  'truth',
+  'simulated',
+  'slow-disk',
+  'life',
+  'wait',
+  'pipeline',
+  'history',
+  'kubernetes',
+  'chart-pods',
+  'addresses',
+  'misconfigured',
+  'placement',
+  'proxy',
+  'remove-node',
+  'roles',
+  'settings',
 )
+
+/** It needs the built site, as in `.ci/weekly short`. */
+const site = files('docs-site')
+
+const longest = [...oneNode, ...clusters]
 
 class LongestFirst extends BaseSequencer {
   override async sort(specifications: TestSpecification[]): Promise<TestSpecification[]> {
@@ -113,14 +140,17 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          name: 'clusters',
+          // All other files, and so each new one. `npm run proof -- advice` runs them, as a step of `.ci/weekly`.
+          name: 'proofs',
           include: ['test/**/*.e2e.test.ts'],
-          exclude: [...quick, ...commands, ...proofs],
+          exclude: [...quick, ...commands, ...oneNode, ...clusters, ...site],
         },
       },
       { extends: true, test: { name: 'commands', include: commands } },
       { extends: true, test: { name: 'quick', include: quick } },
-      { extends: true, test: { name: 'proofs', include: proofs } },
+      { extends: true, test: { name: 'one-node', include: oneNode } },
+      { extends: true, test: { name: 'clusters', include: clusters } },
+      { extends: true, test: { name: 'site', include: site } },
     ],
   },
 })

@@ -10,6 +10,7 @@ export const longTests = {
     'test/less-knowledge.test.ts',
     'test/simulated-clocks.test.ts',
     'test/simulated-clusters.test.ts',
+    'test/simulated-costs.test.ts',
     'test/simulated-properties.test.ts',
     'test/simulated-scale.test.ts',
     'test/simulated-scenarios.test.ts',
@@ -26,6 +27,7 @@ export const longTests = {
     'test/query-sizes.test.ts',
     'test/readme.test.ts',
     'test/real-cluster.test.ts',
+    'test/restarted-service.test.ts',
     'test/sample.test.ts',
     'test/services.test.ts',
     'test/waits.test.ts',
@@ -49,4 +51,20 @@ export const longTests = {
     'test/oracle.test.ts',
     'test/reflection.contract.test.ts',
   ],
+}
+
+/** What `.ci/weekly short` runs with PREFLIGHT_REPEAT=1, which selects other versions of Restate and Node.js, and five times as many cases. */
+export const repeatedTests = {
+  e2e: [
+    'calls',
+    'configure-start',
+    'docs-site',
+    'install',
+    'node-versions',
+    'show-calls',
+    'simulated',
+    'verify',
+  ].map((name) => `test/${name}.e2e.test.ts`),
+  'packages/cli': ['test/simulated-properties.test.ts', 'test/snapshots.fuzz.test.ts'],
+  'packages/testkit': ['test/lifecycle-properties.test.ts', 'test/what-if.test.ts'],
 }

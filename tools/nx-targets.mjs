@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { longTests } from './long-tests.mjs'
+import { longTests, repeatedTests } from './long-tests.mjs'
 
 /**
  * Gives each project its targets by the files that it has, so that no package repeats them:
@@ -27,6 +27,11 @@ const vitest = (...args) => ({
   options: { cwd: '{projectRoot}' },
 })
 
+const repeating = (root) => ({
+  ...vitest(...repeatedTests[root]),
+  options: { cwd: '{projectRoot}', env: { PREFLIGHT_REPEAT: '1' } },
+})
+
 const testsOf = (root) => {
   const long = longTests[root] ?? []
   return {
@@ -39,12 +44,13 @@ const testsOf = (root) => {
       outputs: ['{workspaceRoot}/.vitest/results/{projectRoot}'],
     },
     ...(long.length > 0 && { 'test-long': vitest(...long) }),
+    ...(root in repeatedTests && { 'test-repeats': repeating(root) }),
   }
 }
 
 /** Never cached, because they test servers and the packed command. */
-const endToEnd = (project) => ({
-  ...vitest('--project', project),
+const endToEnd = (target) => ({
+  ...target,
   dependsOn: [
     // By its name, nx would take the root package, which has the same name.
     { projects: ['tag:room:cli'], target: 'build' },
@@ -54,9 +60,12 @@ const endToEnd = (project) => ({
 })
 
 const endToEndTests = {
-  test: endToEnd('quick'),
-  'test-long': endToEnd('commands'),
-  'test-clusters': endToEnd('clusters'),
+  test: endToEnd(vitest('--project quick')),
+  'test-long': endToEnd(vitest('--project commands')),
+  // A single node needs little CPU time, and has no peers that could take it for dead.
+  'test-one-node': endToEnd(vitest('--project one-node --maxWorkers 5')),
+  'test-clusters': endToEnd(vitest('--project clusters')),
+  'test-repeats': endToEnd(repeating('e2e')),
 }
 
 const compile = {

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process'
-import { globSync, readFileSync } from 'node:fs'
+import { appendFileSync, cpSync, globSync, mkdtempDisposableSync, readFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join, parse } from 'node:path'
 import { expect, it } from 'vitest'
 
@@ -39,7 +40,7 @@ it('runs every proof and the long tests each week', () => {
   const proofs = stdout.match(/(?<=^ {2})\S+/gm) ?? []
   const scripts = globSync('*.{ts,sh}', { cwd: join(root, 'proofs') }).map((file) => parse(file).name)
   expect(proofs).toEqual(expect.arrayContaining(scripts))
-  expect(weekly('--list').stdout.trim().split('\n')).toEqual(['test:long', ...proofs])
+  expect(weekly('--list').stdout.trim().split('\n')).toEqual(['short', 'test:long', ...proofs])
   const workflow = readFileSync(join(root, '.github/workflows/weekly.yml'), 'utf8')
   expect(workflow).toMatch(/\.ci\/weekly --list.*\.ci\/weekly \$\{\{ matrix\.step/s)
 })
@@ -52,6 +53,38 @@ it('refuses an unknown weekly step before it runs any', () => {
   })
 })
 
+it.for([
+  ['only the named steps', 'clusters test', 'none', ['run test:long -- clusters', 'test'], 0],
+  ['nothing after a failed linter', '', 'style', ['run test:long -- style'], 1],
+  ['no long test after a failed quick one', '', 'test', ['run test:long -- style', 'test'], 1],
+  [
+    'the other long tests after a failed one',
+    'long clusters',
+    'long',
+    ['run test:long -- long', 'run test:long -- clusters'],
+    1,
+  ],
+] as const)('runs %s', ([, steps, failing, expected, exitCode]) => {
+  using clone = mkdtempDisposableSync(join(tmpdir(), 'preflight-ci-'))
+  cpSync(join(root, '.ci'), join(clone.path, '.ci'), { recursive: true })
+  appendFileSync(
+    join(clone.path, '.ci/steps.sh'),
+    `install_programs() { :; }\nnpm() { echo "ran $*"; [ "\${!#}" != ${failing} ]; }\n`,
+  )
+  const { status, stdout } = spawnSync('bash', ['-c', `.ci/run ${steps}`], {
+    cwd: clone.path,
+    encoding: 'utf8',
+    timeout: 60_000,
+  })
+  expect([stdout.match(/(?<=^ran ).*/gm), status]).toEqual([expected, exitCode])
+})
+
+it('publishes only after the steps that a release needs', () => {
+  expect(readFileSync(join(root, '.github/workflows/release.yml'), 'utf8')).toMatch(
+    /\.ci\/run\n.*\.ci\/weekly short\n.*needs: build/s,
+  )
+})
+
 it('prints the time of each step, also of the one that ends the pipeline', () => {
   const script = 'set -e; source .ci/steps.sh; step true; step sh -c "exit 3"; step echo later'
   const { status, stdout } = spawnSync('bash', ['-c', script], {
@@ -60,5 +93,7 @@ it('prints the time of each step, also of the one that ends the pipeline', () =>
     timeout: 60_000,
   })
   expect(status).toBe(3)
-  expect(stdout).toMatch(/\n\n +\d+ s +true: passed\n +\d+ s .*FAILED with exit code 3\n +\d+ s +in total\n$/)
+  expect(stdout).toMatch(
+    /\n\n +\d+ s +\d+ s of CPU +true: passed\n +\d+ s .*FAILED with exit code 3\n +\d+ s +in total\n$/,
+  )
 })

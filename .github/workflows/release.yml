@@ -9,7 +9,7 @@ permissions:
 jobs:
   build:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 150
     steps:
       - uses: actions/checkout@v5
         with:
@@ -25,6 +25,10 @@ jobs:
       - run: npm run release -- "$GITHUB_REF_NAME"
       # No test is skipped. Some need root.
       - run: sudo --preserve-env env "PATH=$PATH" .ci/run
+      - uses: actions/setup-python@v6
+        with:
+          python-version: '3.11'
+      - run: sudo --preserve-env env "PATH=$PATH" .ci/weekly short
       - uses: actions/upload-artifact@v7
         with:
           name: package

@@ -42,7 +42,7 @@ jobs:
         uses: actions/setup-go@v6
         with:
           go-version-file: e2e/sdks/go/go.mod
-      - if: matrix.step == 'sdks' || matrix.step == 'recipes'
+      - if: matrix.step == 'sdks' || matrix.step == 'recipes' || matrix.step == 'short'
         uses: actions/setup-python@v6
         with:
           python-version: '3.11'

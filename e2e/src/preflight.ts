@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto'
-import { copyFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { copyFile, readFile } from 'node:fs/promises'
+import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { keepEvidence } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
 import { inject } from 'vitest'
 import { expectDescribed } from './schemas.ts'
@@ -173,6 +174,7 @@ export const check = async (
     ],
     within === undefined ? {} : { within },
   )
+  await keepEvidence(`${Date.now()}-${basename(file)}`, () => readFile(file, 'utf8'))
   const report = parse(outcome)
   if (report.gate.exitCode !== outcome.exitCode) {
     throw new Error(`the report says exit code ${report.gate.exitCode}, the process ${outcome.exitCode}`)

@@ -1,12 +1,13 @@
 import { writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
-import { availableVersions, startCluster, type NodeOptions } from '@restate-preflight/local-cluster'
+import { startCluster, type NodeOptions } from '@restate-preflight/local-cluster'
 import { listen, skippedFor, whyNoCuts } from '@restate-preflight/local-cluster/harness'
 import { describe, expect, it, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
 import { runInOwnNetwork } from '../src/own-network.ts'
 import { binary, check, findingOf, fixture, type Outcome, type Report } from '../src/preflight.ts'
 import { tokenProxy } from '../src/token-proxy.ts'
+import { versionsOfRun } from '../src/versions-of-run.ts'
 
 const cutLink = new URL('../src/cut-link.ts', import.meta.url)
 const cutLogLinks = new URL('../src/cut-log-links.ts', import.meta.url)
@@ -116,7 +117,7 @@ it('probes as the configuration says: through a URL with a token, or not at all'
   })
 })
 
-it.each(availableVersions())(
+it.each(versionsOfRun())(
   'gets an answer from each partition of Restate %s, and appends to no log',
   async (version) => {
     await using cluster = await startCluster({ version, nodes: 1 })

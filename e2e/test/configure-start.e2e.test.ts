@@ -1,16 +1,12 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import {
-  availableVersions,
-  createAuthority,
-  serverBinary,
-  skippedFor,
-} from '@restate-preflight/local-cluster'
+import { createAuthority, serverBinary, skippedFor } from '@restate-preflight/local-cluster'
 import { unshare, whyNoOwnNetwork } from '@restate-preflight/local-cluster/harness'
 import { execa } from 'execa'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { preflight } from '../src/preflight.ts'
+import { versionsOfRun } from '../src/versions-of-run.ts'
 
 const s3 =
   'aws-region = "local"\naws-access-key-id = "a"\naws-secret-access-key = "b"\naws-endpoint-url = "http://127.0.0.1:1"\n'
@@ -58,76 +54,73 @@ metadata-server.raft-election-tick = 3\n${snapshots}aws-allow-http = true\nsnaps
 ]
 
 // In their own network, the servers can use the default ports and reach no other host.
-describe.skipIf(skippedFor(whyNoOwnNetwork())).each(availableVersions())(
-  'the start of Restate %s',
-  (version) => {
-    const server = serverBinary(version)
-    const applies = (toml: string) => !toml.includes('[tls]') || !/^1\.[67]\./.test(version)
+describe.skipIf(skippedFor(whyNoOwnNetwork())).each(versionsOfRun())('the start of Restate %s', (version) => {
+  const server = serverBinary(version)
+  const applies = (toml: string) => !toml.includes('[tls]') || !/^1\.[67]\./.test(version)
 
-    /** Asks the command, and then runs the server until it exits or has joined its cluster. */
-    const tried = async (toml: string) => {
-      const cwd = await mkdtemp(join(tmpdir(), 'start-'))
-      onTestFinished(() => rm(cwd, { recursive: true }))
-      const authority = createAuthority()
-      const { cert, key } = authority.issue({ name: 'n1', hosts: ['127.0.0.1'] })
-      const settings = `node-name = "n1"\nadvertised-host = "127.0.0.1"\ndisable-telemetry = true\ndefault-num-partitions = 1\n${toml}`
-      for (const [name, text] of Object.entries({
-        'r.toml': settings,
-        'ca.pem': authority.cert,
-        'cert.pem': cert,
-        'key.pem': key,
-      }))
-        await writeFile(join(cwd, name), text)
-      const { stdout } = await preflight(['can-i', 'configure', 'r.toml', '--server', server, '-o', 'json'], {
-        cwd,
-      })
-      const running = execa('env', [...unshare, server, '-c', 'r.toml'], {
-        cwd,
-        env: {
-          PATH: `${process.env['PATH']}:/usr/sbin:/sbin`,
-          TMPDIR: cwd,
-          AWS_EC2_METADATA_DISABLED: 'true',
-        },
-        extendEnv: false,
-        all: true,
-        reject: false,
-        timeout: 45_000,
-        killSignal: 'SIGKILL',
-      })
-      let log = ''
-      running.all.on('data', (piece: Buffer) => {
-        log += piece.toString()
-        if (log.includes('My Node ID is')) running.kill('SIGKILL')
-      })
-      const { signal } = await running
-      return {
-        blockers: (JSON.parse(stdout) as { blockers: unknown }).blockers,
-        hasExited: signal !== 'SIGKILL',
-        log,
-      }
-    }
-
-    it.each(broken.filter(([, toml]) => applies(toml)))(
-      'fails because of %s (%#)',
-      async (key, toml, reason) => {
-        const { blockers, hasExited, log } = await tried(toml)
-        expect(blockers).toMatchObject([{ rule: 'value-refused', key }])
-        expect(log).not.toContain('My Node ID is')
-        // The server can lose its last log lines when it exits, and 1.6 can hang after it has reported the reason.
-        expect(
-          reason.test(log) ||
-            (hasExited && !/ERROR|panicked|Failed/.test(log) && log.includes('Starting Restate')),
-          log,
-        ).toBe(true)
-      },
-    )
-
-    it.each(working.filter(applies))('succeeds with similar settings (%#)', async (toml) => {
-      expect(await tried(toml)).toEqual({
-        blockers: [],
-        hasExited: false,
-        log: expect.stringContaining('My Node ID is') as unknown,
-      })
+  /** Asks the command, and then runs the server until it exits or has joined its cluster. */
+  const tried = async (toml: string) => {
+    const cwd = await mkdtemp(join(tmpdir(), 'start-'))
+    onTestFinished(() => rm(cwd, { recursive: true }))
+    const authority = createAuthority()
+    const { cert, key } = authority.issue({ name: 'n1', hosts: ['127.0.0.1'] })
+    const settings = `node-name = "n1"\nadvertised-host = "127.0.0.1"\ndisable-telemetry = true\ndefault-num-partitions = 1\n${toml}`
+    for (const [name, text] of Object.entries({
+      'r.toml': settings,
+      'ca.pem': authority.cert,
+      'cert.pem': cert,
+      'key.pem': key,
+    }))
+      await writeFile(join(cwd, name), text)
+    const { stdout } = await preflight(['can-i', 'configure', 'r.toml', '--server', server, '-o', 'json'], {
+      cwd,
     })
-  },
-)
+    const running = execa('env', [...unshare, server, '-c', 'r.toml'], {
+      cwd,
+      env: {
+        PATH: `${process.env['PATH']}:/usr/sbin:/sbin`,
+        TMPDIR: cwd,
+        AWS_EC2_METADATA_DISABLED: 'true',
+      },
+      extendEnv: false,
+      all: true,
+      reject: false,
+      timeout: 45_000,
+      killSignal: 'SIGKILL',
+    })
+    let log = ''
+    running.all.on('data', (piece: Buffer) => {
+      log += piece.toString()
+      if (log.includes('My Node ID is')) running.kill('SIGKILL')
+    })
+    const { signal } = await running
+    return {
+      blockers: (JSON.parse(stdout) as { blockers: unknown }).blockers,
+      hasExited: signal !== 'SIGKILL',
+      log,
+    }
+  }
+
+  it.each(broken.filter(([, toml]) => applies(toml)))(
+    'fails because of %s (%#)',
+    async (key, toml, reason) => {
+      const { blockers, hasExited, log } = await tried(toml)
+      expect(blockers).toMatchObject([{ rule: 'value-refused', key }])
+      expect(log).not.toContain('My Node ID is')
+      // The server can lose its last log lines when it exits, and 1.6 can hang after it has reported the reason.
+      expect(
+        reason.test(log) ||
+          (hasExited && !/ERROR|panicked|Failed/.test(log) && log.includes('Starting Restate')),
+        log,
+      ).toBe(true)
+    },
+  )
+
+  it.each(working.filter(applies))('succeeds with similar settings (%#)', async (toml) => {
+    expect(await tried(toml)).toEqual({
+      blockers: [],
+      hasExited: false,
+      log: expect.stringContaining('My Node ID is') as unknown,
+    })
+  })
+})

@@ -9,6 +9,7 @@ import { readAction, repository, runAction } from '../src/action-runner.ts'
 import { eventually } from '../src/eventually.ts'
 import { copyRepository, installNode, installTimeoutMs, nodeVersions, runIn } from '../src/installation.ts'
 import { findingOf, fixture, type Report } from '../src/preflight.ts'
+import { isRepeat } from '../src/versions-of-run.ts'
 
 let folder = ''
 let source = ''
@@ -99,50 +100,53 @@ describe('the package file, installed globally', () => {
   })
 })
 
-describe('the Git repository, installed in a project with the oldest Node.js', () => {
-  let cwd = ''
+// A build from source takes minutes.
+if (isRepeat)
+  describe('the Git repository, installed in a project with the oldest Node.js', () => {
+    let cwd = ''
 
-  beforeAll(async () => {
-    cwd = await project('from-git')
-    await writeFile(join(cwd, 'package.json'), '{ "type": "module" }')
-    await runIn(
-      { cwd, env: await installNode(folder, nodeVersions[0]) },
-      'npm',
-      'install',
-      `git+file://${source}`,
-    )
-  }, installTimeoutMs)
+    beforeAll(async () => {
+      cwd = await project('from-git')
+      await writeFile(join(cwd, 'package.json'), '{ "type": "module" }')
+      await runIn(
+        { cwd, env: await installNode(folder, nodeVersions[0]) },
+        'npm',
+        'install',
+        `git+file://${source}`,
+      )
+    }, installTimeoutMs)
 
-  it('checks a cluster with a custom check', async () => {
-    await expectToCheck(cwd, 'npx', '--offline', 'restate-preflight')
-  })
-
-  it('has every entry point of the package file, with its types', async () => {
-    const manifest = await readFile(join(repository, 'packages/cli/package.json'), 'utf8')
-    const names = Object.keys((JSON.parse(manifest) as { readonly exports: object }).exports).map((path) =>
-      join('restate-preflight', path.replace('*', 'config-v1')),
-    )
-    const print = 'for (const name of process.argv.slice(1)) console.log(require.resolve(name))'
-    const files = (await run(cwd, 'node', '--input-type=commonjs', '-e', print, ...names)).split('\n')
-    expect(files).toHaveLength(names.length)
-    expect(files.filter((file) => !existsSync(file.replace(/\.js$/, '.d.ts')))).toEqual([])
-  })
-
-  it('has the schema that `config init` refers to', async () => {
-    expect(await readdir(join(cwd, 'node_modules/restate-preflight/dist/schema'))).toContain(
-      'config-v1.schema.json',
-    )
-  })
-})
-
-describe('the GitHub action, built from its own repository', () => {
-  it('checks a cluster with a custom check', { timeout: installTimeoutMs }, async () => {
-    const config = join(await project('for-action'), 'restate-preflight.config.yaml')
-    const inputs = { addresses: cluster.addresses.join(','), config }
-    const { exitCode, outputs, logs } = await runAction(await readAction(), inputs, folder, {
-      actionPath: source,
+    it('checks a cluster with a custom check', async () => {
+      await expectToCheck(cwd, 'npx', '--offline', 'restate-preflight')
     })
-    expect(exitCode, logs['install']).toBe(1)
-    expectCustomFinding(JSON.parse(await readFile(outputs['report'] ?? '', 'utf8')) as Report)
+
+    it('has every entry point of the package file, with its types', async () => {
+      const manifest = await readFile(join(repository, 'packages/cli/package.json'), 'utf8')
+      const names = Object.keys((JSON.parse(manifest) as { readonly exports: object }).exports).map((path) =>
+        join('restate-preflight', path.replace('*', 'config-v1')),
+      )
+      const print = 'for (const name of process.argv.slice(1)) console.log(require.resolve(name))'
+      const files = (await run(cwd, 'node', '--input-type=commonjs', '-e', print, ...names)).split('\n')
+      expect(files).toHaveLength(names.length)
+      expect(files.filter((file) => !existsSync(file.replace(/\.js$/, '.d.ts')))).toEqual([])
+    })
+
+    it('has the schema that `config init` refers to', async () => {
+      expect(await readdir(join(cwd, 'node_modules/restate-preflight/dist/schema'))).toContain(
+        'config-v1.schema.json',
+      )
+    })
   })
-})
+
+if (isRepeat)
+  describe('the GitHub action, built from its own repository', () => {
+    it('checks a cluster with a custom check', { timeout: installTimeoutMs }, async () => {
+      const config = join(await project('for-action'), 'restate-preflight.config.yaml')
+      const inputs = { addresses: cluster.addresses.join(','), config }
+      const { exitCode, outputs, logs } = await runAction(await readAction(), inputs, folder, {
+        actionPath: source,
+      })
+      expect(exitCode, logs['install']).toBe(1)
+      expectCustomFinding(JSON.parse(await readFile(outputs['report'] ?? '', 'utf8')) as Report)
+    })
+  })

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
-import { availableVersions, defaultVersion } from '@restate-preflight/local-cluster'
+import { defaultVersion } from '@restate-preflight/local-cluster'
 import {
   type Context,
   object,
@@ -17,6 +17,7 @@ import { eventually } from '../src/eventually.ts'
 import { job, retries } from '../src/jobs.ts'
 import { startOwnServer } from '../src/own-server.ts'
 import { fixture, preflight } from '../src/preflight.ts'
+import { versionsOfRun } from '../src/versions-of-run.ts'
 
 interface Shown {
   readonly traffic: { readonly handlers: readonly Readonly<Record<string, unknown>>[] }
@@ -26,7 +27,7 @@ interface Shown {
 const never = (): Promise<void> => new Promise(() => undefined)
 const linesOf = (text: string): readonly string[] => text.split('\n').filter(Boolean).sort()
 
-it.each(availableVersions())(
+it.each(versionsOfRun())(
   'shows what the callers saw, and where calls are, on Restate %s',
   async (version) => {
     const { developer, deploy, ask, until, ingressUrl } = await startOwnServer({}, version)

@@ -1,16 +1,12 @@
 import { readFile } from 'node:fs/promises'
-import {
-  lacksServer,
-  startCluster,
-  type LocalCluster,
-  type ServerVersion,
-} from '@restate-preflight/local-cluster'
+import { startCluster, type LocalCluster, type ServerVersion } from '@restate-preflight/local-cluster'
 import { comparable, simulate, type SimulatedCluster, type Step } from '@restate-preflight/testkit/simulation'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { eventually } from '../src/eventually.ts'
 import { playStep } from '../src/play-step.ts'
 import { check, type Report } from '../src/preflight.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
+import { versionsOfRun } from '../src/versions-of-run.ts'
 
 const partitions = 2
 
@@ -150,8 +146,4 @@ const compare = (version: keyof typeof stagesOf): void => {
 }
 
 const title = 'the same script on a real and on a simulated cluster of %s'
-// Two at a time, because they mostly wait. A third would slow the nodes down enough to cause alarms.
-describe.concurrent.each((['1.8.1', '1.6.2'] as const).filter((version) => !lacksServer(version)))(
-  title,
-  compare,
-)
+describe.concurrent.each(versionsOfRun().filter((version) => version !== '1.7.12'))(title, compare)

@@ -14,6 +14,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { followAdvice } from '../src/advice.ts'
 import { eventually } from '../src/eventually.ts'
 import { fixture, preflight } from '../src/preflight.ts'
+import { versionsOfRun } from '../src/versions-of-run.ts'
 
 type Handler = (context: Context, number: number) => Promise<void>
 
@@ -48,6 +49,8 @@ interface Verified {
 }
 
 describe.each(availableVersions())('verify on Restate %s', (version) => {
+  // One case that moves calls runs on every version.
+  const hasAllCases = versionsOfRun().includes(version)
   const resources = new AsyncDisposableStack()
   let node: LocalNode
   let developer: Developer
@@ -121,38 +124,40 @@ describe.each(availableVersions())('verify on Restate %s', (version) => {
       { timeout: 60_000, interval: 1_000 },
     )
 
-  it('passes a handler that refuses a fifth as before, and fails one that refuses all', async () => {
-    using _ = callers('Cart')
-    expect(await release('Cart', refusesAFifth)).toMatchObject({
-      exitCode: 0,
-      because: 'Cart, revision 1, works',
-    })
-    await developer.register(await serve('Cart', refusesAFifth))
-    expect(await verify('--min-calls', '60', '-s', node.address)).toMatchObject({
-      exitCode: 0,
-      rule: 'no-worse',
-    })
+  if (hasAllCases)
+    it('passes a handler that refuses a fifth as before, and fails one that refuses all', async () => {
+      using _ = callers('Cart')
+      expect(await release('Cart', refusesAFifth)).toMatchObject({
+        exitCode: 0,
+        because: 'Cart, revision 1, works',
+      })
+      await developer.register(await serve('Cart', refusesAFifth))
+      expect(await verify('--min-calls', '60', '-s', node.address)).toMatchObject({
+        exitCode: 0,
+        rule: 'no-worse',
+      })
 
-    const id = await developer.register(await serve('Cart', rejects))
-    const junit = fixture(`verify-${version}.xml`)
-    expect(await verify(id.slice(0, -3), '-o', `junit=${junit}`)).toMatchObject({
-      exitCode: 1,
-      because: 'Cart, revision 3, does worse than revision 2',
-      handlers: [
-        { handler: 'add', result: 'worse', error: '[500] no price' },
-        { handler: 'view', result: 'no-worse' },
-      ],
+      const id = await developer.register(await serve('Cart', rejects))
+      const junit = fixture(`verify-${version}.xml`)
+      expect(await verify(id.slice(0, -3), '-o', `junit=${junit}`)).toMatchObject({
+        exitCode: 1,
+        because: 'Cart, revision 3, does worse than revision 2',
+        handlers: [
+          { handler: 'add', result: 'worse', error: '[500] no price' },
+          { handler: 'view', result: 'no-worse' },
+        ],
+      })
+      expect(await readFile(junit, 'utf8')).toMatch(/name="Cart\/add".*<failure .*no price/)
     })
-    expect(await readFile(junit, 'utf8')).toMatch(/name="Cart\/add".*<failure .*no price/)
-  })
 
   const pauseSoon = { retryPolicy: { maxAttempts: 2, initialInterval: 50, onMaxAttempts: 'pause' } } as const
-  it.each([
+  const faults = [
     ['Retried', throwsAfterStep, {}, 'cart is undefined'],
     ['Paused', throwsAfterStep, pauseSoon, 'cart is undefined'],
     ['Unpinned', throws, pauseSoon, 'cart is undefined'],
     ['Hanging', hangs, { inactivityTimeout: 1_000 }, 'own code, after the step "step"'],
-  ] as const)(
+  ] as const
+  it.each(hasAllCases ? faults : faults.slice(0, 1))(
     'fails the release of %s, and its steps heal each call where the CLI can move it',
     async (name, add, options, error) => {
       {
@@ -179,6 +184,8 @@ describe.each(availableVersions())('verify on Restate %s', (version) => {
       await noneOpen(name)
     },
   )
+
+  if (!hasAllCases) return
 
   // Earlier versions do not show whether a call waits.
   if (version === defaultVersion)

@@ -10,6 +10,9 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { checkSimulated } from './simulated.ts'
 
+/** `.ci/weekly short` searches five times as far. */
+const depth = process.env['PREFLIGHT_REPEAT'] === '1' ? 5 : 1
+
 const startsAt = new Date('2026-01-01T12:00:00Z')
 /** One seed for all runs, so that a failing history can be reproduced. */
 const fixedSeed = 20_261_130
@@ -64,7 +67,7 @@ describe('for any history of a simulated cluster', () => {
           [],
         )
       }),
-      fixed(20),
+      fixed(4 * depth),
     )
   })
 
@@ -109,7 +112,7 @@ describe('for any history of a simulated cluster', () => {
           .filter(({ check }) => check !== 'health/trimmed-logs-have-snapshots')
         expect(found.map(({ check, message }) => `${check} ${message}`)).toEqual([])
       }),
-      fixed(20),
+      fixed(4 * depth),
     )
   })
 
@@ -139,7 +142,7 @@ describe('for any history of a simulated cluster', () => {
         })
         expect(report.verdict).not.toBe('ok')
       }),
-      fixed(6),
+      fixed(2 * depth),
     )
   })
 
@@ -176,7 +179,7 @@ describe('for any history of a simulated cluster', () => {
           const { report } = await checkSimulated(cluster, { confirm: 'off', patienceMs: 1_000 })
           expect(report.verdict).not.toBe('ok')
         }),
-        fixed(12),
+        fixed(3 * depth),
       )
     },
   )
@@ -216,7 +219,7 @@ describe('for any history of a simulated cluster', () => {
           states.every((state, at) => canFollow(clusterStateTable, states[at - 1] ?? state, state)),
         ).toBe(true)
       }),
-      fixed(8),
+      fixed(2 * depth),
     )
   })
 })

@@ -6,6 +6,9 @@ import { expect, it } from 'vitest'
 import { blamedOnSavedFiles, suspect } from '../src/saved/suspects.ts'
 import { judge } from './judge.ts'
 
+/** `.ci/weekly short` searches five times as far. */
+const depth = process.env['PREFLIGHT_REPEAT'] === '1' ? 5 : 1
+
 /** `npm run proof -- fuzz` sets another seed and more runs. */
 const fuzz = JSON.parse(process.env['FUZZ'] ?? '{ "seed": 1 }') as fc.Parameters<unknown>
 
@@ -56,7 +59,7 @@ it('any text gives a snapshot or a coded error', () => {
         expect(['RP1202', 'RP1203', 'RP1204']).toContain(error.code)
       }
     }),
-    { numRuns: 500, ...fuzz },
+    { numRuns: 100 * depth, ...fuzz },
   )
 })
 
@@ -66,7 +69,7 @@ it('any value in the structure of a snapshot gives a verdict or a coded error', 
     fc.asyncProperty(outsideOfFacts, replacement, async (path, value) => {
       expect(await outcomeOf(withValue(path, value))).toMatch(verdictOrCode)
     }),
-    { numRuns: 100, ...fuzz },
+    { numRuns: 20 * depth, ...fuzz },
   )
 })
 
@@ -82,6 +85,6 @@ it('any value in a fact gives a verdict, or an error that names the file', async
     fc.asyncProperty(fc.constantFrom(...paths), replacement, async (path, value) => {
       expect(await outcomeOf(withValue(path, value), blamedOnSavedFiles)).toMatch(verdictOrCode)
     }),
-    { numRuns: 60, ...fuzz },
+    { numRuns: 12 * depth, ...fuzz },
   )
 })

@@ -1,4 +1,5 @@
 import { completeLogs } from './complete-logs.ts'
+import { keepEvidence } from './evidence.ts'
 import type { Fleet } from './driver.ts'
 import { failed, runRestatectl } from './restatectl.ts'
 import { provision } from './provision.ts'
@@ -137,6 +138,11 @@ export class RunningCluster implements LocalCluster {
 
   async #stop(): Promise<void> {
     this.#parts.stopping.abort(new Error('the cluster is being stopped'))
+    await Promise.allSettled(
+      this.nodes.map((node) =>
+        keepEvidence(`${this.#parts.workspace.id}-${node.name}.log`, () => node.logs()),
+      ),
+    )
     try {
       await this.#parts.fleet.dispose()
     } finally {

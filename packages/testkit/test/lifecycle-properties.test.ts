@@ -11,6 +11,9 @@ import {
   type ClusterBuilder,
 } from '../src/index.ts'
 
+/** `.ci/weekly short` searches five times as far. */
+const depth = process.env['PREFLIGHT_REPEAT'] === '1' ? 5 : 1
+
 /** An event in a cluster, or a change in what is known about it. `keys` are those of its first three nodes. */
 type Event = (builder: ClusterBuilder, keys: readonly string[]) => ClusterBuilder
 
@@ -154,7 +157,7 @@ const snapshots: fc.Arbitrary<Snapshot> = fc
     happened.reduce((builder, event) => event(builder, keys), start()).build(),
   )
 
-const runs = { numRuns: 1_000, seed: -309_844_678 }
+const runs = { numRuns: 200 * depth, seed: -309_844_678 }
 
 describe('every snapshot', () => {
   it('has one state for the cluster and one for each node, all of them declared', () => {

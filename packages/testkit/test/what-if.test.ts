@@ -6,6 +6,9 @@ import { describe, expect, it } from 'vitest'
 import { clusterBuilder, type ClusterBuilder } from '../src/index.ts'
 import { componentsIn, seeReplicas } from './what-if-clusters.ts'
 
+/** `.ci/weekly short` searches five times as far. */
+const depth = process.env['PREFLIGHT_REPEAT'] === '1' ? 5 : 1
+
 /** One partition, with its log and its replicas on any nodes. */
 interface Cluster {
   readonly size: number
@@ -198,7 +201,7 @@ describe('without', () => {
         const { answer, works } = compare({ ...cluster, replication: { node: copies } }, seed)
         expect(answer).toBe(works ? 'yes' : 'no')
       }),
-      { numRuns: 300 },
+      { numRuns: 60 * depth },
     )
   })
 
@@ -208,7 +211,7 @@ describe('without', () => {
         const { answer, works } = compare(cluster, seed)
         expect(answer === 'yes' && !works).toBe(false)
       }),
-      { numRuns: 300 },
+      { numRuns: 60 * depth },
     )
   })
 
@@ -243,7 +246,7 @@ describe('without', () => {
         )
         expect(after).toBeGreaterThanOrEqual(before ?? 0)
       }),
-      { numRuns: 300 },
+      { numRuns: 60 * depth },
     )
   })
 
@@ -363,7 +366,7 @@ describe('largestSets', () => {
         for (const set of largestSets(components).sets)
           expect(without(components, new Set(set.map((key) => Number(key.slice(1))))).answer).toBe('yes')
       }),
-      { numRuns: 300 },
+      { numRuns: 60 * depth },
     )
   })
 
