@@ -1,28 +1,31 @@
 /**
  * Measures the cost of `serve` for 50 simulated clusters with three nodes each, at one check a minute, while it answers health probes as
- * fast as they come. A share of a core depends on the processor, so regressions are judged by the CPU time of a check against that of a start
- * of Node.js in the same minutes. `npm run bench -- serve`; exit code 1 after a regression. With `--real`, the 50 names all stand for one real
- * cluster, whose metrics are far larger, and nothing is judged.
+ * fast as they come. `npm run bench -- serve [--against FILE] [--real]`. It runs this package file in the same minutes, and exits with 1 if a
+ * figure is over 15% worse. With `--real`, the 50 names all stand for one real cluster, whose metrics are far larger.
  */
 import { once } from 'node:events'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { cliPath } from '@restate-preflight/local-cluster/harness'
+import { parseArgs } from 'node:util'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { execa } from 'execa'
 import { startCluster } from '@restate-preflight/local-cluster'
+import { buildsToCompare, compared, medians } from './goals/earlier-package.ts'
 import { printFigures } from './goals/goals.ts'
 
 const clusterCount = 50
-const goalPercent = 5
+const { values: options } = parseArgs({
+  options: { against: { type: 'string' }, real: { type: 'boolean', default: false } },
+})
 const minutes = Number(process.env['BENCH_MINUTES'] ?? 3)
 /** Linux counts CPU time in ticks of 10 ms. */
 const ticksPerSecond = 100
 
 const folder = await mkdtemp(join(tmpdir(), 'bench-serve-'))
-await using real = process.argv.includes('--real') ? await startCluster({ nodes: 3 }) : undefined
+const builds = await buildsToCompare(options.against, folder)
+await using real = options.real ? await startCluster({ nodes: 3 }) : undefined
 await real?.provision({ partitions: 24 })
 await real?.waitUntilServing()
 const clusters = await Promise.all(
@@ -34,74 +37,69 @@ await writeFile(
   config,
   JSON.stringify({
     clusters: Object.fromEntries(watched.map(({ addresses }, index) => [`c${index}`, { addresses }])),
-    history: { file: join(folder, 'history.db') },
   }),
 )
-const serving = execa(process.execPath, [cliPath, 'serve', '--config', config, '--listen', '127.0.0.1:0'], {
-  reject: false,
+const servers = await Array.fromAsync(builds, async (build, index) => {
+  const args = [
+    'serve',
+    '--config',
+    config,
+    '--history',
+    join(folder, `${index}.db`),
+    '--listen',
+    '127.0.0.1:0',
+  ]
+  const serving = execa(process.execPath, [build, ...args], { reject: false })
+  const [first] = (await once(serving.stderr, 'data')) as [Buffer]
+  return { serving, url: /serving (http:\S+)/u.exec(first.toString())?.[1] ?? '' }
 })
 
-/** The sum of a user time in a `stat` file and the system time after it. */
-const secondsIn = async (file: string, field: number): Promise<number> => {
-  const fields = (await readFile(file, 'utf8')).split(') ')[1]?.split(' ') ?? []
-  return (Number(fields[field]) + Number(fields[field + 1])) / ticksPerSecond
+const readEach = (file: string, parse: (text: string) => number): Promise<readonly number[]> =>
+  Array.fromAsync(servers, async ({ serving }) =>
+    parse(await readFile(`/proc/${serving.pid}/${file}`, 'utf8')),
+  )
+/** The sum of the user time and the system time. */
+const cpuSeconds = (stat: string): number => {
+  const fields = stat.split(') ')[1]?.split(' ') ?? []
+  return (Number(fields[11]) + Number(fields[12])) / ticksPerSecond
 }
-const cpuSeconds = (): Promise<number> => secondsIn(`/proc/${serving.pid}/stat`, 11)
-const secondsOfEndedChildren = (): Promise<number> => secondsIn('/proc/self/stat', 13)
-const megabytes = async (): Promise<number> =>
-  Number(/VmRSS:\s+(\d+)/u.exec(await readFile(`/proc/${serving.pid}/status`, 'utf8'))?.[1]) / 1_000
+const megabytes = (status: string): number => Number(/VmRSS:\s+(\d+)/u.exec(status)?.[1]) / 1_000
 const asked = (): number =>
   clusters.flatMap((cluster) => [...cluster.asked().values()]).reduce((sum, count) => sum + count, 0)
 
-const [first] = (await once(serving.stderr, 'data')) as [Buffer]
-const url = /serving (http:\S+)/u.exec(first.toString())?.[1] ?? ''
-while ((await fetch(`${url}/readyz`)).status !== 200) await setTimeout(1_000)
+for (const { url } of servers) while ((await fetch(`${url}/readyz`)).status !== 200) await setTimeout(1_000)
 // V8 compiles what runs often only after a while.
 await setTimeout(60_000)
 
-const [before, childrenBefore] = [await cpuSeconds(), await secondsOfEndedChildren()]
-const starts = 12 * minutes
-let highest = 0
-for (let start = 0; start < starts; start++) {
-  await Promise.all([
-    setTimeout(5_000),
-    execa(process.execPath, ['--eval', '0'], { env: {}, extendEnv: false }),
-  ])
-  highest = Math.max(highest, await megabytes())
+const before = await readEach('stat', cpuSeconds)
+let highest: readonly number[] = []
+for (let sample = 0; sample < 12 * minutes; sample++) {
+  await setTimeout(5_000)
+  highest = (await readEach('status', megabytes)).map((now, index) => Math.max(now, highest[index] ?? 0))
 }
-const percent = (100 * ((await cpuSeconds()) - before)) / (60 * minutes)
-const startSeconds = ((await secondsOfEndedChildren()) - childrenBefore) / starts
-const ratioAt = (percentOfCore: number): number =>
-  Number(((60 * percentOfCore) / 100 / clusterCount / startSeconds).toFixed(2))
+const percent = (await readEach('stat', cpuSeconds)).map(
+  (seconds, index) => (100 * (seconds - (before[index] ?? NaN))) / (60 * minutes),
+)
 
+const timeProbes = async ({ url }: { readonly url: string }): Promise<number> => {
+  const started = performance.now()
+  const probe = async (): Promise<void> => {
+    for (let count = 0; count < clusterCount; count++) await (await fetch(`${url}/health/c${count}`)).text()
+  }
+  await Promise.all(Array.from({ length: 1_000 / clusterCount }, probe))
+  return (performance.now() - started) / 1_000
+}
 const askedBefore = asked()
-const started = performance.now()
-const probes = 5_000
-const probe = async () => {
-  for (let count = 0; count < probes / 20; count++)
-    await (await fetch(`${url}/health/c${count % clusterCount}`)).text()
-}
-await Promise.all(Array.from({ length: 20 }, probe))
-const perSecond = (1_000 * probes) / (performance.now() - started)
+const probeSeconds = await medians(15, () => Array.fromAsync(servers, timeProbes))
 
-console.log(
-  `${clusterCount} clusters, one check a minute, ${minutes} min: ${percent.toFixed(1)}% of a core (goal: at most ${goalPercent}%)`,
+console.log(`${clusterCount} clusters, one check a minute, ${minutes} min`)
+if (real === undefined) console.log(`${asked() - askedBefore} RPCs of checks during the probes`)
+printFigures(
+  { figure: 'MB of memory', ...compared(highest), goal: 150 },
+  { figure: 'percent of a core', ...compared(percent), goal: 5 },
+  { figure: 'seconds for 1,000 probes', ...compared(probeSeconds), goal: 1 },
 )
-console.log(
-  real ? `${highest.toFixed(0)} MB of memory` : `${asked() - askedBefore} RPCs of checks during the probes`,
-)
-if (real === undefined)
-  printFigures(
-    { figure: 'MB of memory', value: highest, goal: 150 },
-    {
-      figure: 'CPU time of a check ÷ a start of Node.js',
-      value: ratioAt(percent),
-      goal: ratioAt(goalPercent),
-      recorded: 1.63,
-    },
-    { figure: 'seconds for 1,000 probes', value: 1_000 / perSecond, goal: 1 },
-  )
-serving.kill()
-await serving
+for (const { serving } of servers) serving.kill()
+await Promise.all(servers.map(({ serving }) => serving))
 await Promise.all(clusters.map((cluster) => cluster.stop()))
 await rm(folder, { recursive: true })

@@ -5,17 +5,22 @@ export interface Figure {
   readonly goal: number
   /** The ratio of an earlier run. Lower it after an improvement. */
   readonly recorded?: number
+  /** The value of an earlier package in the same run, which alone decides about a regression; null if there was none. */
+  readonly earlier?: number | null
 }
 
 /** Ratios of times vary by less than this between runs on an idle machine. */
 const noise = 1.25
+const noiseWithinRun = 1.15
 
 /** Prints each figure with its goal, and sets exit code 1 after a regression. */
 export const printFigures = (...figures: readonly Figure[]): void => {
   for (const one of figures) {
-    const { figure, value, goal, recorded } = one
-    const verdict = isRegression(one) ? 'REGRESSION' : value <= goal ? 'goal met' : 'goal missed'
-    const record = recorded === undefined ? '' : `, recorded: ${recorded}`
+    const { figure, value, goal, recorded, earlier } = one
+    const verdict = `${isRegression(one) ? 'REGRESSION, ' : ''}${value <= goal ? 'goal met' : 'goal missed'}`
+    const record =
+      (recorded === undefined ? '' : `, recorded: ${recorded}`) +
+      (earlier == null ? '' : `, earlier package: ${Number(earlier.toFixed(2))}`)
     console.log(
       `${verdict.padEnd(11)}  ${figure}: ${Number(value.toFixed(2))} (goal: at most ${goal}${record})`,
     )
@@ -23,6 +28,8 @@ export const printFigures = (...figures: readonly Figure[]): void => {
   if (figures.some(isRegression)) process.exitCode = 1
 }
 
-/** Whether a figure is clearly above its record, or misses a goal that its record meets. */
-export const isRegression = ({ value, goal, recorded = goal }: Figure): boolean =>
-  !(value <= recorded * noise) || (recorded <= goal && value > goal)
+/** Whether a figure is clearly above that of the earlier package or its record, or misses a goal that its record meets. */
+export const isRegression = ({ value, goal, recorded = goal, earlier }: Figure): boolean =>
+  earlier === undefined
+    ? !(value <= recorded * noise) || (recorded <= goal && value > goal)
+    : !(value <= (earlier ?? value) * noiseWithinRun)

@@ -1,0 +1,37 @@
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { cliPath } from '@restate-preflight/local-cluster/harness'
+import { execa } from 'execa'
+
+/** The bin script of this checkout, and then that of the package file after `--against`, which is unpacked into the folder. */
+export const buildsToCompare = async (
+  file: string | undefined,
+  folder: string,
+): Promise<readonly string[]> => {
+  if (file === undefined) {
+    console.log('To look for regressions, add --against with the package file of an earlier release.')
+    return [cliPath]
+  }
+  const path = resolve(process.env['INIT_CWD'] ?? '.', file)
+  if (!existsSync(path)) throw new Error(`There is no package file at ${path}.`)
+  await execa('tar', ['-xzf', path, '-C', folder], { timeout: 60_000 })
+  return [cliPath, join(folder, 'package/bin/restate-preflight.js')]
+}
+
+/** The median of each column of these rounds. */
+export const medians = async (
+  rounds: number,
+  measure: () => Promise<readonly number[]>,
+): Promise<readonly number[]> => {
+  const rows: (readonly number[])[] = []
+  while (rows.length < rounds) rows.push(await measure())
+  return (rows[0] ?? []).map(
+    (_, column) => rows.map((row) => row[column] ?? NaN).sort((a, b) => a - b)[Math.floor(rounds / 2)] ?? NaN,
+  )
+}
+
+/** The fields of a figure from one value for each build. */
+export const compared = ([value = NaN, earlier]: readonly number[]): {
+  readonly value: number
+  readonly earlier: number | null
+} => ({ value, earlier: earlier ?? null })
