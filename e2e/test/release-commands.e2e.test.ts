@@ -21,6 +21,7 @@ describe.each([
   ['44f0dd9b', 21, '--config own.yaml --from snapshot-handler-fails.json'],
   ['d66bca4f', 24, '--config own.yaml --from snapshot-half-fails.json'],
   ['8040610f', 22, '--config plugin.yaml --from snapshot-failing.json'],
+  ['18532c08', 12, '--config plugin.yaml --from snapshot-healthy.json'],
 ])('the command lines of %s', (commit, count, failing) => {
   const files = release(commit)
   // Under their own names, each run would find them.

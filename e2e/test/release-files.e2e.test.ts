@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { readdirSync, readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it } from 'vitest'
 import { fixture, preflight, problems, type Report } from '../src/preflight.ts'
@@ -21,9 +21,10 @@ it.each([
   ['44f0dd9b', 'e2cb9876cd87506d'],
   ['d66bca4f', '9a0f7a8b327ac444'],
   ['8040610f', '26a6197a5cc59ada'],
+  ['18532c08', '9d2625426fffa820'],
 ])('the files of %s are unchanged', (commit, digest) => {
   const hash = createHash('sha256')
-  for (const name of readdirSync(fixture(`releases/${commit}`)).toSorted())
+  for (const name of globSync('**/*.*', { cwd: fixture(`releases/${commit}`) }).toSorted())
     hash.update(readFileSync(fixture(`releases/${commit}/${name}`)))
   expect(hash.digest('hex').slice(0, 16)).toBe(digest)
 })

@@ -46,10 +46,10 @@ describe('a frozen history', () => {
 })
 
 // Skipped only if PostgreSQL is not installed, which the output shows, and never with CI=true.
-it.skipIf(whyNoPostgres())(
-  'the histories of 8040610f take a further run, and keep the earlier ones',
-  async () => {
-    const files = release('8040610f')
+it.skipIf(whyNoPostgres()).each(['8040610f', '18532c08'])(
+  'the histories of %s take a further run, and keep the earlier ones',
+  async (commit) => {
+    const files = release(commit)
     await using cluster = await simulate({})
     await using postgres = await startPostgres()
     const url = await postgres.createDatabase()

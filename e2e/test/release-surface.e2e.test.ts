@@ -37,7 +37,14 @@ const merged = (a: Lists, b: Lists): Lists =>
 
 describe('the installed package keeps what earlier releases offered:', () => {
   const files = release('c7e92b09')
-  const surface = [release('937a8ccf'), files, release('44f0dd9b'), release('d66bca4f'), release('8040610f')]
+  const surface = [
+    release('937a8ccf'),
+    files,
+    release('44f0dd9b'),
+    release('d66bca4f'),
+    release('8040610f'),
+    release('18532c08'),
+  ]
     .map((one) => one.json<Surface>('surface.json'))
     .reduce((a, b) => ({
       commands: merged(a.commands, b.commands),
