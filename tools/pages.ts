@@ -9,6 +9,7 @@ import { errorIndex, errorPageProblems } from './error-pages.ts'
 import { lifecyclePage } from './lifecycle-page.ts'
 import { referencePages } from './reference/reference.ts'
 import { pagesWithScreens } from './screens.ts'
+import { filesWithVersion } from './version-files.ts'
 
 /**
  * Generates the parts of the documentation that are derived from code:
@@ -17,6 +18,7 @@ import { pagesWithScreens } from './screens.ts'
  *
  * - the generated pages of `docs/reference`: the lists of checks, errors and states, and everything in `reference/`.
  * - the screens in README and guides (`screens.ts`), and the tested versions in the README.
+ * - our own version, in the manual, the packages and the chart (`version-files.ts`).
  *
  * All of these are committed. With `--check`, nothing is written, and the command fails if a file is out of date.
  *
@@ -49,7 +51,7 @@ const main = async (words: readonly string[]): Promise<number> => {
   )
   const screens = pagesWithScreens(root)
   const folder = join(root, 'docs', 'reference')
-  const files = new Map([
+  const pages = new Map([
     reference(all),
     [join(folder, 'lifecycle.md'), lifecyclePage()],
     [join(folder, 'errors.md'), errorIndex()],
@@ -57,6 +59,7 @@ const main = async (words: readonly string[]): Promise<number> => {
     ...screens,
     readme(screens),
   ])
+  const files = new Map([...pages, ...filesWithVersion(root, pages)])
   const stale = [...files].flatMap(([path, text]) => (contentOf(path) === text ? [] : [path]))
   if (words.includes('--check')) {
     return complain([
@@ -65,7 +68,7 @@ const main = async (words: readonly string[]): Promise<number> => {
     ])
   }
   for (const path of stale) console.log(`wrote ${shown(path)}`)
-  write(files)
+  write(new Map([...files].filter(([path]) => stale.includes(path))))
   return complain(problems)
 }
 

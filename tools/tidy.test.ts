@@ -60,12 +60,11 @@ describe('files', () => {
 
   it('contain no local paths', () => {
     // Built from parts, so that this file does not match itself.
-    const places = new RegExp(
-      `(?:^|[^\\w.])/(?:${['work', 'farm', 'root', 'home/\\w+', 'Users/\\w+'].join('|')})/`,
-      'u',
-    )
+    const places = new RegExp(`(?:^|[^\\w.])/(?:${['root', 'home/\\w+', 'Users/\\w+'].join('|')})/`, 'u')
     const files = tracked.filter((file) => isText(file) && file !== 'package-lock.json')
-    expect(linesThat(files, (line) => places.test(line))).toEqual([])
+    // A checkout in a top-level folder, such as /src, has the name of ordinary paths.
+    const isOwn = (line: string): boolean => dirname(root) !== '/' && line.includes(root)
+    expect(linesThat(files, (line) => places.test(line) || isOwn(line))).toEqual([])
   })
 
   it('only link to files in git', () => {
