@@ -1,3 +1,4 @@
+import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net'
 import { join } from 'node:path'
 import { settings } from '@oclif/core/settings'
 import manifest from '../package.json' with { type: 'json' }
@@ -16,6 +17,8 @@ export const main = async (typed: readonly string[]): Promise<void> => {
   const argv = withRestateFlags(typed)
   // With NODE_ENV=test, which is common in CI, oclif would search for TypeScript sources and show a warning.
   settings.enableAutoTranspile = false
+  // By default, Node.js gives up on the first address of a host after 250 ms, which is too short for a distant host or a lost packet.
+  setDefaultAutoSelectFamilyAttemptTimeout(1_200)
   provideApi()
   supportTypeScriptFiles()
   keepStreamErrors()

@@ -65,3 +65,10 @@ export interface CollectOptions {
   /** Ends the collection immediately. The snapshot then contains the data that was read so far. */
   readonly signal?: AbortSignal
 }
+
+/**
+ * How long to wait for a connection to another port of a node, which a firewall often drops. TCP repeats a lost packet after a second. The node
+ * has answered within the connection timeout, which takes two round trips, so half of it is enough for a distant host.
+ */
+export const closedAfterMs = ({ connectTimeoutMs = 0 }: ClusterOptions): number =>
+  Math.max(1_500, Math.ceil(connectTimeoutMs / 2))

@@ -19,7 +19,7 @@ import {
 } from '@restate-preflight/core/host'
 import type { AdminApi } from '@restate-preflight/core/model'
 import { listenerAddress, openListener } from '../listener-address.ts'
-import type { ClusterOptions, CollectOptions } from '../options.ts'
+import { closedAfterMs, type ClusterOptions, type CollectOptions } from '../options.ts'
 import { isBlocked } from '../passage.ts'
 import { currentTls } from '../tls.ts'
 import { openAdminClient, type AdminClient } from './admin-client.ts'
@@ -44,8 +44,6 @@ interface Opened {
   readonly api: AdminApi
 }
 
-/** A firewall often drops packets to the admin port. The node has just answered on the same host, so a short wait is enough. */
-const discoveryTimeoutMs = 1_000
 const maxCandidates = 3
 
 /** Reads services from the Admin API in the options, or else from that of a node. The token is only sent to the first. */
@@ -76,7 +74,7 @@ export const servicesReader = (options: ClusterOptions, now: () => Date): WithSe
         socketPath,
         passage: listener.way,
         tls,
-        connectTimeoutMs: Math.min(connectTimeoutMs ?? Infinity, discoveryTimeoutMs),
+        connectTimeoutMs: Math.min(connectTimeoutMs ?? Infinity, closedAfterMs(options)),
         timeoutMs,
       }
     })

@@ -16,7 +16,7 @@ import { lifecycleOf, ofCluster, stoppedPartitions, withFacts } from '@restate-p
 import type { CallProbes, IngressProbes, ProbedPartition } from '@restate-preflight/core/model'
 import { unavailable } from '../assemble/fact-of-reply.ts'
 import { openListener } from '../listener-address.ts'
-import type { ClusterOptions } from '../options.ts'
+import { closedAfterMs, type ClusterOptions } from '../options.ts'
 import { isBlocked, type Way } from '../passage.ts'
 import { currentTls } from '../tls.ts'
 import { createMeter, type Meter } from '../transport/meter.ts'
@@ -35,10 +35,10 @@ import {
 /** Adds `facts.probes` to a snapshot, which shows the ingresses and the leaders. Never rejects. */
 export type Prober = (snapshot: Snapshot, signal: AbortSignal) => Promise<Snapshot>
 
-const connectMs = 1_000
 const answerMs = 3_000
 /** How long an address that has wasted time is not tried again, so that it delays a run only once. */
 const avoidMs = 60_000
+const wastedMs = 500
 
 export const createProber = (options: ClusterOptions, now: () => Date): Prober => {
   const avoided = new Map<string, { readonly untilMs: number; readonly results: Results }>()
@@ -47,7 +47,7 @@ export const createProber = (options: ClusterOptions, now: () => Date): Prober =
     const startedMs = performance.now()
     if (known !== undefined && startedMs < known.untilMs) return known.results
     const results = await greet(ingress)
-    if (results?.error?.code === 'RP2401' && performance.now() - startedMs > connectMs / 2)
+    if (results?.error?.code === 'RP2401' && performance.now() - startedMs > wastedMs)
       avoided.set(ingress.address.url, { untilMs: startedMs + avoidMs, results })
     return results
   }
@@ -61,7 +61,7 @@ export const createProber = (options: ClusterOptions, now: () => Date): Prober =
     if (table.status === 'unavailable') return table
     const { timeoutMs } = options.ingress ?? {}
     const limits = {
-      connectMs: timeoutMs ?? connectMs,
+      connectMs: timeoutMs ?? closedAfterMs(options),
       answerMs: timeoutMs ?? Math.min(answerMs, options.rpcTimeoutMs ?? answerMs),
       signal,
     }
