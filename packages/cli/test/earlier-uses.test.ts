@@ -6,7 +6,7 @@ import { describe, expect, it, vi } from 'vitest'
 import { addedAfter } from '../src/compat/added-checks.ts'
 import { expectedIn, parseAnyReport } from '../src/compat/files.ts'
 import { prepare, prepareForRestart, wantedOf } from '../src/check/prepare.ts'
-import { withTargetFor } from '../src/connect/with-nodes.ts'
+import { withNodes, withTargetFor } from '../src/connect/with-nodes.ts'
 
 interface Use {
   readonly profile?: string
@@ -66,6 +66,11 @@ describe('a check that the profile lists under advisory', () => {
   it('does not decide whether a node may stop', async () => {
     expect(await plannedFor(own({ select: [id] }), prepareForRestart)).toMatchObject({ advisory: true })
   })
+})
+
+it('keeps addresses that the guard has found, although the user has named none', async () => {
+  const { settings } = await prepared({})
+  expect(withNodes({ ...settings, addresses: ['http://pod:5122'] }).addresses).toEqual(['http://pod:5122'])
 })
 
 describe("with the variable of Restate's CLI", () => {

@@ -79,11 +79,7 @@ export const onSameCluster = <Report extends object>(
     serving === undefined ? (run?.addresses ?? settings.addresses) : [settings.addressMap[serving] ?? serving]
   let variables: readonly string[] | undefined
   return completed(report, {
-    // Commands that are not about deployments would use the local node.
-    flags:
-      settings.origins?.adminUrl === ofRestateCli
-        ? { ...flags, 'admin-url': settings.adminUrl ?? '' }
-        : flags,
+    flags: flagsToReach(flags, settings),
     tokenVariables: () => (variables ??= tokenVariables(tokenSourceOf(settings, ownShell()))),
     restatectl: { address, 'tls-ca': ca, 'tls-cert': cert, 'tls-key': key },
     adminUrl: run?.adminUrl ?? (snapshot && valueOf(snapshot, facts.adminApi)?.address),
@@ -94,6 +90,10 @@ export const onSameCluster = <Report extends object>(
     versions: (report as Clustered).cluster?.versions ?? [],
   }) as Report
 }
+
+/** The user's flags, with the cluster of Restate's CLI if that was read. Other commands could prefer a local node. */
+export const flagsToReach = (flags: ClusterFlags, { origins, adminUrl }: ClusterSettings): ClusterFlags =>
+  origins?.adminUrl === ofRestateCli ? { ...flags, 'admin-url': adminUrl ?? '' } : flags
 
 /** The reports of several clusters of the configuration. */
 export const onSameClusters = <All extends { readonly reports: readonly StatusReport[] }>(

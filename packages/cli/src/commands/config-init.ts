@@ -9,13 +9,12 @@ const template = `# yaml-language-server: $schema=./node_modules/restate-preflig
 # Settings for restate-preflight. Everything is optional; "restate-preflight config print" shows the result.
 
 # Clusters for --cluster. Any node of a cluster is enough. \${NAME} reads an environment variable.
-clusters:
-  local:
-    addresses: [http://localhost:5122]
-  # production:
-  #   addresses: [https://n1.example.com:5122]
-  #   tls: { ca: ./ca.pem }
-defaultCluster: local
+# Without them, commands read the local node or the cluster of Restate's CLI.
+# clusters:
+#   production:
+#     addresses: [https://n1.example.com:5122]
+#     tls: { ca: ./ca.pem }
+# defaultCluster: production
 
 # Custom checks: npm packages or paths.
 # plugins: [./my-checks.ts]
@@ -36,6 +35,6 @@ export default class ConfigInit extends PreflightCommand {
         fix: 'Edit it, or remove it first.',
       })
     writeOutput(template, fileName)
-    this.log(`Created ${fileName}. Enter the address of a node, then run: restate-preflight check`)
+    this.log(`Created ${fileName}. Add your clusters or plugins, then run: restate-preflight check`)
   }
 }

@@ -33,11 +33,11 @@ import type { RunOptions } from '../gate/run-command.ts'
 import { withCustomNotes } from '../plugins/custom-notes.ts'
 import { parseOutputs } from '../output/outputs.ts'
 import { prepareForGate, waiversOf, wantedOf, type Prepared } from '../check/prepare.ts'
-import { onSameCluster } from '../advice/same-cluster.ts'
+import { flagsToReach, onSameCluster } from '../advice/same-cluster.ts'
 import { readReport } from '../connect/source.ts'
 import { outputFailure } from '../output/standard-streams.ts'
 import { standardStreams, type Streams } from '../output/streams.ts'
-import { withTargetFor } from '../connect/with-nodes.ts'
+import { type ChosenSettings, withTargetFor } from '../connect/with-nodes.ts'
 
 export default class Gate extends PreflightCommand {
   static override summary = 'Run a command only if the cluster passes the gate.'
@@ -112,26 +112,29 @@ export default class Gate extends PreflightCommand {
     const waitMs = durationOf('wait', flags.wait, '5m') ?? null
     const streams = standardStreams(flags['no-color'])
     const saved = flags.report === undefined ? null : await readReport(flags.report)
-    const report =
+    const { report, settings: used } =
       saved === null
-        ? await this.check(loaded, settings, { flags, prepared, policy, waitMs })
-        : withCustomNotes(
-            gateAgain(saved, policy, {
-              ofDeployment: prepared.plan.ofDeployment,
-              nowMs: systemClock.now(),
-              wanted: expectedIn(saved, wantedOf(prepared), {
-                named: settings.select,
-                config: loaded.config,
-              }),
-            }),
-            prepared,
+        ? await this.checkTargets(loaded, settings, { flags, prepared, policy, waitMs })
+        : {
             settings,
-          )
+            report: withCustomNotes(
+              gateAgain(saved, policy, {
+                ofDeployment: prepared.plan.ofDeployment,
+                nowMs: systemClock.now(),
+                wanted: expectedIn(saved, wantedOf(prepared), {
+                  named: settings.select,
+                  config: loaded.config,
+                }),
+              }),
+              prepared,
+              settings,
+            ),
+          }
     process.exitCode = report.gate.exitCode
     if (outputs.length > 0) {
       const { sayUnwritten, writeFormats } = await import('../output/write-formats.ts')
       const context = { flags, stdout: streams.stdout, plugins: prepared.plugins, env: process.env }
-      const failures = await writeFormats(outputs, onSameCluster(report, flags, settings), context)
+      const failures = await writeFormats(outputs, onSameCluster(report, flags, used), context)
       sayUnwritten(failures, streams.stderr)
       // If the evidence could not be written, the command does not run. Errors of the output are reported at the end, as in every
       // command.
@@ -146,7 +149,7 @@ export default class Gate extends PreflightCommand {
       if (command.length > 0) process.exitCode = await run(command, streams)
       return
     }
-    say(refusalLines(report, command, flags))
+    say(refusalLines(report, command, flagsToReach(flags, used)))
     const interrupted = [exitCodes.interrupted, exitCodes.terminated].some(
       (code) => code === report.gate.exitCode,
     )
@@ -160,13 +163,35 @@ export default class Gate extends PreflightCommand {
       })
   }
 
+  /** The command probably deploys to the cluster of Restate's CLI, so that must pass too. Returns the result that decides. */
+  private async checkTargets(
+    loaded: LoadedConfig,
+    given: Settings,
+    options: CheckOptions,
+  ): Promise<{ readonly report: Report; readonly settings: Settings }> {
+    const { flags, prepared, policy, waitMs } = options
+    const startedMs = performance.now()
+    const { elsewhere, ...settings }: ChosenSettings =
+      flags.from === undefined ? await withTargetFor(prepared.plan, given) : given
+    const report = await this.check(loaded, settings, options)
+    if (elsewhere === undefined || !report.gate.passed) return { report, settings }
+    const leftMs = Math.round((waitMs ?? 0) - (performance.now() - startedMs))
+    const other = await this.check(loaded, elsewhere, {
+      prepared,
+      flags: { ...flags, record: false },
+      // The Admin API alone cannot give results for the checks of nodes.
+      policy: { ...policy, policy: { ...policy.policy, requiredChecks: [] } },
+      waitMs: leftMs > 0 ? leftMs : null,
+    })
+    return other.gate.passed ? { report, settings } : { report: other, settings: elsewhere }
+  }
+
   /** Checks the cluster or a snapshot. With `--wait`, repeats this until the gate passes. */
   private async check(
     loaded: LoadedConfig,
-    given: Settings,
+    settings: Settings,
     { flags, prepared, policy, waitMs }: CheckOptions,
   ): Promise<Report> {
-    const settings = flags.from === undefined ? await withTargetFor(prepared.plan, given) : given
     const waivers = await waiversOf(loaded, settings, prepared.plugins)
     using checking = startRun(flags, settings, { prepared, timeoutMs: waitMs ?? settings.timeoutMs })
     const { streams, signal, progress } = checking

@@ -1,5 +1,6 @@
 import { exitCodes } from '@restate-preflight/engine'
 import { PreflightCommand } from '../running/base-command.ts'
+import { withDefaultNode } from '../connect/with-nodes.ts'
 import { startRun } from '../running/command-run.ts'
 import { endOfWatch, fromFlag, interruptedOr, intervalOf, metadataFlags } from '../metadata/metadata-flags.ts'
 import { parseOutputs, watchesAsJson } from '../output/outputs.ts'
@@ -20,7 +21,8 @@ Exit codes: 0 all keys were read and decoded, 1 a key cannot be decoded, 3 a key
 
   override async run(): Promise<void> {
     const { flags } = await this.parse(MetadataList)
-    const settings = this.settingsFrom(await this.readConfig(flags), flags)
+    const given = this.settingsFrom(await this.readConfig(flags), flags)
+    const settings = flags.from === undefined ? withDefaultNode(given) : given
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
     const intervalMs = intervalOf(flags.interval)
     using run = startRun(flags, settings, { prepared: null })

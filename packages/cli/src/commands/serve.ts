@@ -10,6 +10,7 @@ import { PreflightCommand } from '../running/base-command.ts'
 import { acceptanceFlags, configFlags, connectionFlags, judgementFlags, recordFlags } from '../flags/flags.ts'
 import { warnAboutDamage } from '../history/damage.ts'
 import { historyFileOf } from '../history/history-file.ts'
+import { lastingChoice } from '../connect/with-nodes.ts'
 import { strayErrors } from '../plugins/stray-errors.ts'
 import { interruptible } from '../running/interruption.ts'
 import { saveMemory } from '../serve/save-memory.ts'
@@ -76,6 +77,7 @@ export default class Serve extends PreflightCommand {
         .filter(([name]) => judging.includes(name))
         .toSorted(),
     ]
+    const onChosenCluster = await lastingChoice(this.settingsOfWords(configured, flags, argv))
     const interpret = async (loaded: LoadedConfig) => ({
       loaded,
       history: locationIn(loaded),
@@ -84,7 +86,9 @@ export default class Serve extends PreflightCommand {
         flags,
         hasSelection: argv.length > 0 || flags.select !== undefined,
         settingsOf: (cluster, profile) =>
-          this.settingsOfWords(loaded, { ...flags, cluster }, profile === undefined ? argv : [profile]),
+          onChosenCluster(
+            this.settingsOfWords(loaded, { ...flags, cluster }, profile === undefined ? argv : [profile]),
+          ),
         selection,
         history,
         now: clock.now,

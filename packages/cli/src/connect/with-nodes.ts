@@ -2,39 +2,96 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import { type Settings, settingTable } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
-import { collectorsOf, isAboutServices } from '@restate-preflight/core/host'
+import { collectorsOf, isAboutServices, shellWord, withoutCredentials } from '@restate-preflight/core/host'
 import type { Plan } from '@restate-preflight/engine'
+import { printable } from '@restate-preflight/reporters/formats'
+import { ownShell } from './admin-token.ts'
+import { forDeployments, ofRestateCli, unlessNamed } from './for-deployments.ts'
 
-/**
- * The settings for a command that needs the nodes. The variable of Restate's CLI is not meant for such a command, so it is ignored.
- * @throws PreflightError RP1047 if only the Admin API was given.
- */
-export const withNodes = (settings: Settings): Settings => {
-  if (!hasOnlyAdminApi(settings)) return settings
-  if (isFromShell(settings)) return { ...settings, addresses: settingTable.addresses.default, adminUrl: null }
-  throw new PreflightError('RP1047', 'This command needs the nodes, but only the Admin API was given.')
+/** The settings for the cluster that a command reads. */
+export interface ChosenSettings extends Settings {
+  /** The cluster of Restate's CLI, if the local node is read instead. It may be the same cluster behind a load balancer. */
+  readonly elsewhere?: Settings
 }
 
 /**
- * The settings for a run of these checks. Only the nodes can show whether one of them may stop. The variable of Restate's CLI is also
- * ignored if all checks need the nodes.
+ * The settings for a command that needs the nodes.
+ * @throws PreflightError RP1047 if only the Admin API was given.
+ */
+export const withNodes = (settings: Settings): Settings => {
+  const chosen = withDefaultNode(settings)
+  if (!hasOnlyAdminApi(chosen)) return chosen
+  throw new PreflightError('RP1047', 'This command needs the nodes, but only the Admin API was given.')
+}
+
+/** The settings with the local node, unless they name a cluster. Restate's CLI only knows an Admin API. */
+export const withDefaultNode = (settings: Settings): Settings => {
+  const ofCli = clusterOfCli(settings)
+  if (ofCli === null) return settings
+  if (!isLocal(ofCli))
+    notify(
+      `Reading ${localNode}, but Restate's CLI uses ${urlOf(ofCli)}. For that cluster, pass a node with -s.`,
+    )
+  return { ...settings, addresses: [localNode], adminUrl: null }
+}
+
+/**
+ * The settings for a run of these checks. Only the nodes can show whether one of them may stop.
  * @throws PreflightError RP1047
  */
-export const withTargetFor = async ({ planned }: Plan, settings: Settings): Promise<Settings> => {
+export const withTargetFor = async ({ planned }: Plan, settings: Settings): Promise<ChosenSettings> => {
   const checks = planned.map(({ check }) => check)
   const isAboutNodes = !checks.some(isAboutServices) && collectorsOf(checks).length === 0
-  const isMaintenance = settings.select.includes('tag:maintenance')
-  return isMaintenance || (isAboutNodes && isFromShell(settings))
+  return isForMaintenance(settings) || (isAboutNodes && clusterOfCli(settings) !== null)
     ? withNodes(settings)
     : withLocalNode(settings)
 }
 
-/** If the variable of Restate's CLI names the Admin API of the local node, that node is read too. A forwarded admin port has no such node. */
-export const withLocalNode = async (settings: Settings): Promise<Settings> => {
-  const isLocal = /^(?:http:\/\/)?(?:localhost|127\.0\.0\.1|\[::1\]):9070\/?$/i.test(settings.adminUrl ?? '')
-  return isLocal && hasOnlyAdminApi(settings) && isFromShell(settings) && (await hasLocalNode(settings))
-    ? { ...settings, addresses: settingTable.addresses.default }
-    : settings
+/**
+ * The settings for a command that can read the nodes or the Admin API. If they name no cluster, it reads the local node if there is one, and
+ * otherwise the cluster of Restate's CLI. Only `RESTATE_ADMIN_URL` has priority over the local node.
+ */
+export const withLocalNode = async (settings: Settings): Promise<ChosenSettings> => {
+  const ofCli = clusterOfCli(settings)
+  if (ofCli === null || (isFromShell(settings) && !isLocal(ofCli))) return settings
+  const local = { ...settings, addresses: [localNode] }
+  const hasNode = await isListening(localPorts.fabric, settings)
+  // A forwarded admin port has no node. If both ports are closed, the node may be about to start.
+  if (isLocal(ofCli))
+    return !hasNode && (isFromShell(settings) || (await isListening(localPorts.admin, settings)))
+      ? ofCli
+      : local
+  notify(
+    hasNode
+      ? `Reading ${localNode}, but Restate's CLI uses ${urlOf(ofCli)}. For that cluster, add --admin-url ${shellWord(urlOf(ofCli))}`
+      : `Reading ${urlOf(ofCli)}, as Restate's CLI does. For a node on this machine, add -s localhost`,
+  )
+  return hasNode ? { ...local, elsewhere: ofCli } : ofCli
+}
+
+/** Chooses once for `serve`, so that it does not turn to another cluster if its configuration is loaded again while the node is down. */
+export const lastingChoice = async (first: Settings): Promise<(settings: Settings) => Settings> => {
+  const { adminUrl, origins } = isForMaintenance(first) ? first : await withLocalNode(first)
+  return (settings) =>
+    origins.adminUrl === ofRestateCli && adminUrl !== null ? unlessNamed(settings, () => adminUrl) : settings
+}
+
+const isForMaintenance = ({ select }: Settings): boolean => select.includes('tag:maintenance')
+
+const [localNode] = settingTable.addresses.default
+const localPorts = { fabric: 5122, admin: 9070 } as const
+
+/** Null if the settings name a cluster, or if `restate` would find none either. */
+const clusterOfCli = (settings: Settings): Settings | null => {
+  if (isFromShell(settings)) return hasOnlyAdminApi(settings) ? settings : null
+  try {
+    const ofCli = forDeployments(settings, ownShell())
+    return ofCli === settings ? null : ofCli
+  } catch (error) {
+    if (!PreflightError.is(error)) throw error
+    notify(`Reading ${localNode}. ${error.message}`)
+    return null
+  }
 }
 
 const hasOnlyAdminApi = ({ addresses, usesKubernetes, adminUrl }: Settings): boolean =>
@@ -42,11 +99,23 @@ const hasOnlyAdminApi = ({ addresses, usesKubernetes, adminUrl }: Settings): boo
 
 const isFromShell = ({ origins }: Settings): boolean => origins.adminUrl === 'env RESTATE_ADMIN_URL'
 
+const isLocal = ({ adminUrl }: Settings): boolean =>
+  /^(?:http:\/\/)?(?:localhost|127\.0\.0\.1|\[::1\]):9070\/?$/i.test(adminUrl ?? '')
+
+const urlOf = ({ adminUrl }: Settings): string => withoutCredentials(adminUrl ?? '')
+
+const notified = new Set<string>()
+
+/** A command can connect several times. */
+const notify = (text: string): void => {
+  if (!notified.has(text)) process.stderr.write(`▲ ${printable(text)}\n`)
+  notified.add(text)
+}
+
 /** A port that does not answer in time belongs to a node that hangs. */
-const hasLocalNode = async ({ connectTimeoutMs }: Settings): Promise<boolean> => {
-  const { hostname, port } = new URL(settingTable.addresses.default[0])
+const isListening = async (port: number, { connectTimeoutMs }: Settings): Promise<boolean> => {
   const signal = AbortSignal.timeout(connectTimeoutMs)
-  const socket = connect(Number(port), hostname)
+  const socket = connect(port, 'localhost')
   try {
     await once(socket, 'connect', { signal })
     return true

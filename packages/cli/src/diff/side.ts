@@ -14,6 +14,7 @@ import { parseAnyReport } from '../compat/files.ts'
 import type { Judging } from '../check/judging.ts'
 import type { Progress } from '../output/progress.ts'
 import { openSource, readSourceText, recordingIn, withSettings } from '../connect/source.ts'
+import { withLocalNode } from '../connect/with-nodes.ts'
 
 export interface SideContext {
   /** The settings for these addresses, or for the cluster that the user selected. */
@@ -53,7 +54,7 @@ export const readSide = async (word: string, context: SideContext): Promise<Comp
 
 const liveSide = async (given: string, context: SideContext): Promise<ComparedRun> => {
   const { settingsOf, progress, collectors } = context
-  const chosen = settingsOf(given === '' ? undefined : given.split(','))
+  const chosen = await withLocalNode(settingsOf(given === '' ? undefined : given.split(',')))
   await using source = await openSource(chosen, undefined, progress, collectors)
   const side = await judged(source, context)
   const addresses = chosen.addresses.length > 0 ? chosen.addresses : side.report.run.addresses

@@ -51,7 +51,9 @@ export const adminErrors = {
   RP4020: {
     title: 'Admin API denied access',
     meaning: 'The Admin API, or a proxy in front of it, requires a token or does not accept this one.',
-    fix: ['Set RESTATE_AUTH_TOKEN to a valid token, or pass a file with --admin-token-file.'],
+    fix: [
+      'Set RESTATE_AUTH_TOKEN to a valid token, or pass a file with --admin-token-file. A key of Restate Cloud needs the role "Manage the environment".',
+    ],
   },
   RP4021: {
     title: 'Admin API returned an error',
