@@ -1,6 +1,7 @@
 /**
  * Forecasts simulated series whose growth is known, and counts how often the 80 % interval contains the time at which the limit is
- * reached. `npm run bench -- forecasts`; exit code 1 if this is not the case for 75 to 85 % of the forecasts.
+ * reached. `npm run bench -- forecasts`; exit code 1 if this is not the case for 75 to 85 % of the forecasts, or for 70 % of those
+ * from one run a day, or if a flat series would get a finding.
  */
 import { forecast, type Sample } from '@restate-preflight/history'
 import { uniformFloat64 } from 'pure-rand/distribution/uniformFloat64'
@@ -53,10 +54,13 @@ interface Series {
   readonly reachedAt: number
 }
 
+const normalFrom = (random: () => number): number =>
+  Math.sqrt(-2 * Math.log(1 - random())) * Math.cos(2 * Math.PI * random())
+
 /** One to three weeks in which the growth is 1 to 100 times the noise. The limit is 0.2 to 1.2 times this period away. */
-const simulate = (disturbance: Disturbance, random: () => number): Series => {
+const simulate = (disturbance: Disturbance, random: () => number, isDaily: boolean): Series => {
   const { daily = 0, steps = 0, peaks = 0, outliers = 0, irregular = 0, jumps = 0 } = disturbance
-  const normal = () => Math.sqrt(-2 * Math.log(1 - random())) * Math.cos(2 * Math.PI * random())
+  const normal = () => normalFrom(random)
   const days = 7 + 14 * random()
   const intervalMs = random() < 0.5 ? hourMs / 4 : hourMs
   const intervalDays = intervalMs / dayMs
@@ -97,7 +101,12 @@ const simulate = (disturbance: Disturbance, random: () => number): Series => {
     level += growth()
     at += intervalMs
   }
-  return { samples, limit: limit + changesAt(Number.MAX_VALUE), reachedAt: level < limit ? Infinity : at }
+  const kept = samples.filter((sample) => !isDaily || ((samples.at(-1)?.at ?? 0) - sample.at) % dayMs === 0)
+  return {
+    samples: kept,
+    limit: limit + changesAt(Number.MAX_VALUE),
+    reachedAt: level < limit ? Infinity : at,
+  }
 }
 
 /** Whether the interval contains the truth; null if there is not enough data for a forecast. */
@@ -110,10 +119,10 @@ const isCovered = ({ samples, limit, reachedAt }: Series): boolean | null => {
 }
 
 /** Prints the coverage, and returns it in percent. */
-const measure = (name: string, disturbance: Disturbance): number => {
+const measure = (name: string, disturbance: Disturbance, isDaily = false): number => {
   const generator = xoroshiro128plus(1)
   const random = () => uniformFloat64(generator)
-  const results = Array.from({ length: rounds }, () => isCovered(simulate(disturbance, random)))
+  const results = Array.from({ length: rounds }, () => isCovered(simulate(disturbance, random, isDaily)))
   const forecasts = results.filter((result) => result !== null)
   const percent = (100 * forecasts.filter(Boolean).length) / forecasts.length
   console.log(
@@ -122,10 +131,27 @@ const measure = (name: string, disturbance: Disturbance): number => {
   return percent
 }
 
+/** Flat series of 6 to 14 daily runs, 20 to 100 times their noise below the limit, that `health/limits-are-distant` would report. */
+const countFalseFindings = (): number => {
+  const generator = xoroshiro128plus(1)
+  const random = () => uniformFloat64(generator)
+  return Array.from({ length: rounds }, (_, round) => 6 + (round % 9)).filter((length) => {
+    const samples = Array.from({ length }, (_, day) => ({ at: day * dayMs, value: normalFrom(random) }))
+    const reached = forecast(samples, 20 + 80 * random())?.limitReached
+    return reached?.latest != null && reached.at < (length + 14) * dayMs
+  }).length
+}
+
 console.log('Goal: 75 to 85 %')
 for (const [name, disturbance] of Object.entries(predictable)) {
   const percent = measure(name, disturbance)
   if (percent < 75 || percent > 85) process.exitCode = 1
 }
+console.log('\nOne run a day. Goal: at least 70 %, and no finding for a flat series')
+for (const [name, disturbance] of Object.entries(predictable))
+  if (!(measure(name, disturbance, true) >= 70)) process.exitCode = 1
+const falseFindings = countFalseFindings()
+console.log(`${'flat'.padEnd(30)} ${falseFindings} findings in ${rounds} series`)
+if (falseFindings > 0) process.exitCode = 1
 console.log('\nNot predictable:')
 for (const [name, disturbance] of Object.entries(unpredictable)) measure(name, disturbance)

@@ -28,6 +28,15 @@ export const changePoints = (samples: readonly Sample[], windowMs: number): read
   return changes.length === 0 ? [] : sudden(changes, windowMs)
 }
 
+/** The same for levels that are a day or more apart: the times of the first levels after such changes. */
+export const changePointsOfDays = (levels: readonly Sample[]): readonly number[] => {
+  const changes = levels.flatMap(({ at, value }, index) => {
+    const before = levels[index - 1]
+    return before === undefined ? [] : { at, by: (value - before.value) / (at - before.at) }
+  })
+  return changes.length === 0 ? [] : sudden(changes, 0)
+}
+
 interface TimedEvent {
   readonly at: number
   readonly by: number

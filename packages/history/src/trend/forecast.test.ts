@@ -104,3 +104,25 @@ describe('forecast', () => {
     ).toEqual([7, 7, 7])
   })
 })
+
+describe('one run a day, at slightly different times', () => {
+  it.each<[string, number, (day: number) => number, object | null]>([
+    ['is enough after six runs', 6, (day) => 10 + 2 * day, { perDay: 2, reached: [15, 15, 15] }],
+    ['is not enough after five', 5, (day) => 10 + 2 * day, null],
+    ['reaches no limit without growth', 7, () => 39, { perDay: 0, reached: null }],
+    [
+      'starts again after a cleanup',
+      13,
+      (day) => (day < 4.5 ? 20 : 0) + 2 * day,
+      { perDay: 2, reached: [20, 20, 20] },
+    ],
+  ])('%s', (_, length, valueOn, expected) => {
+    const days = Array.from({ length }, (_, day) => day - (day % 2) / 50)
+    expect(
+      inDays(
+        days.map((day) => ({ at: day * dayMs, value: valueOn(day) })),
+        40,
+      ),
+    ).toEqual(expected)
+  })
+})

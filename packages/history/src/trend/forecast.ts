@@ -1,9 +1,9 @@
 import { dayMs, hourMs } from '@restate-preflight/core/host'
 import type { Sample } from '../store/history.ts'
 import { daysUntil } from './arrivals.ts'
-import { changePoints } from './change-points.ts'
-import { growthOf } from './growth.ts'
-import { levelsOf } from './levels.ts'
+import { changePoints, changePointsOfDays } from './change-points.ts'
+import { fitDailyGrowth, type Growth, growthOf } from './growth.ts'
+import { dailyLevels, levelsOf } from './levels.ts'
 
 /** The growth of a number, and when it reaches a limit. */
 export interface Forecast {
@@ -28,6 +28,8 @@ const minDays = 5
 const toleratedDays = 0.5
 /** Levels that a forecast needs, if there were not always runs. */
 const minLevels = 20
+/** With more samples than three a day, the levels of whole days would only hide a sudden change. */
+const maxRareSamples = 42
 /** Later times are not worth a date. */
 const maxDays = 36_500
 
@@ -36,10 +38,10 @@ const maxDays = 36_500
  * enough data. docs/explanation/forecasts.md describes the method and its limits.
  */
 export const forecast = (samples: readonly Sample[], limit: number | null): Forecast | null => {
-  const levels = levelsOf(comparableDays(samples))
-  if (levels.length < minLevels || daysIn(levels) < minDays - toleratedDays) return null
-  const growth = growthOf(levels)
   const now = samples.at(-1)?.at ?? 0
+  const recent = samples.filter(({ at }) => at > now - forecastMs)
+  const growth = fitFrequentRuns(recent) ?? (recent.length > maxRareSamples ? null : fitDailyRuns(recent))
+  if (growth === null) return null
   const arrivals = limit === null ? [] : daysUntil(limit, growth)
   const reachedAt = (share: number): number | null => {
     const days = arrivals[Math.floor(share * arrivals.length)] ?? Infinity
@@ -52,14 +54,25 @@ export const forecast = (samples: readonly Sample[], limit: number | null): Fore
   }
 }
 
+const fitFrequentRuns = (recent: readonly Sample[]): Growth | null => {
+  const levels = levelsOf(comparableDays(recent))
+  return levels.length < minLevels || daysIn(levels) < minDays - toleratedDays ? null : growthOf(levels)
+}
+
+const fitDailyRuns = (recent: readonly Sample[]): Growth | null => {
+  const all = dailyLevels(recent)
+  const start = changePointsOfDays(all).at(-1) ?? -Infinity
+  const levels = all.filter(({ at }) => at >= start)
+  return levels.length <= minDays ? null : fitDailyGrowth(levels)
+}
+
 /** The days between the first and the last level. A single old run, followed by a gap, does not count. */
 const daysIn = (levels: readonly Sample[]): number =>
   ((levels.at(-1)?.at ?? 0) - (levels[0]?.at ?? 0)) / dayMs
 
 /** The whole days since the last sudden change; none if there are too few. A whole day contains all parts of a daily pattern. */
-const comparableDays = (samples: readonly Sample[]): readonly Sample[] => {
-  const end = samples.at(-1)?.at ?? 0
-  const recent = samples.filter(({ at }) => at > end - forecastMs)
+const comparableDays = (recent: readonly Sample[]): readonly Sample[] => {
+  const end = recent.at(-1)?.at ?? 0
   const start = changePoints(recent, dayMs).at(-1) ?? recent[0]?.at ?? end
   // The first sample of a day can be up to an hour late.
   const days = Math.floor((end - start + hourMs) / dayMs)

@@ -41,6 +41,15 @@ export const growthOf = (levels: readonly Sample[]): Growth => {
   return { ...irregular.growth, freedom: days - 2 }
 }
 
+/**
+ * One level a day is too little to tell noise from irregular growth, so the latter is assumed, which gives the wider interval. Outliers
+ * cannot be removed either, and few degrees of freedom allow for them.
+ */
+export const fitDailyGrowth = (levels: readonly Sample[]): Growth => ({
+  ...fit(levels, Math.max(...ratios), 1).growth,
+  freedom: 3,
+})
+
 /** Before the first level, nothing is known. */
 const unknown: Uncertainty = { level: 1e6, perDay: 1e6, covariance: 0 }
 
@@ -48,6 +57,7 @@ const unknown: Uncertainty = { level: 1e6, perDay: 1e6, covariance: 0 }
 const fit = (
   levels: readonly Sample[],
   ratio: number,
+  periods = periodsPerDay,
 ): { readonly growth: Growth; readonly logLikelihood: number } => {
   const [first, last] = [levels[0], levels.at(-1)]
   if (first === undefined || last === undefined) throw new RangeError('There is no growth without levels.')
@@ -77,7 +87,7 @@ const fit = (
   }
   const freedom = levels.length - 2
   // The daily pattern was estimated as well.
-  const variance = squares / (freedom - periodsPerDay + 1)
+  const variance = squares / (freedom - periods + 1)
   return {
     growth: { at, level, perDay, irregularity, variance, freedom, uncertainty },
     // Without any deviation, the logarithm would be infinite.

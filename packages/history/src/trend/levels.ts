@@ -25,6 +25,14 @@ export const levelsOf = (samples: readonly Sample[]): readonly Sample[] => {
   })
 }
 
+/** One sample of each day, the oldest first. It is the nearest to the time of day of the last sample, so a daily pattern has no effect. */
+export const dailyLevels = (samples: readonly Sample[]): readonly Sample[] => {
+  const daysAgo = ({ at }: Sample): number => ((samples.at(-1)?.at ?? 0) - at) / dayMs
+  return [...Map.groupBy(samples, (one) => Math.round(daysAgo(one)))].map(([day, own]) =>
+    own.reduce((best, one) => (Math.abs(daysAgo(one) - day) < Math.abs(daysAgo(best) - day) ? one : best)),
+  )
+}
+
 /** How far the periods of a day are from its mean, apart from steady growth. Periods are counted backwards. */
 const dailyPattern = (levels: ReadonlyMap<number, Sample>): readonly number[] => {
   const changes = Array.from({ length: periodsPerDay }, (_, period) => {
