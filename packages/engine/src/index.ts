@@ -50,7 +50,13 @@ export type { MetadataServerReport, MetadataServiceReport } from './report/overv
 export type { MetadataAccessReport } from './report/overview/metadata-store.ts'
 export type { PartitionsReport } from './report/overview/partitions.ts'
 export type { RegistrationReport, ServiceReport } from './report/overview/services.ts'
-export { isAvailable, isServiceOutage, outageKey, outagesInReport } from './report/outages-in-report.ts'
+export {
+  hasReadCalls,
+  isAvailable,
+  isServiceOutage,
+  outageKey,
+  outagesInReport,
+} from './report/outages-in-report.ts'
 export { parseReport } from './report/parse-report.ts'
 export {
   type CheckOutcome,

@@ -17,6 +17,10 @@ export const outagesInReport = ({
   return [{ kind: lacksIngress ? 'ingress' : earlierKindOf(cluster), problem, effect, nodes, since: null }]
 }
 
+/** Whether a run could have seen an outage of a service. A report of an earlier version has no scope. */
+export const hasReadCalls = ({ scope }: Pick<StatusReport, 'scope'>): boolean =>
+  scope === undefined || (scope.services.status === 'examined' && scope.services.isInDoubt !== true)
+
 /** What identifies an outage from run to run, while its words change: `partitions`, `handler Cart/add`. */
 export const outageKey = ({ kind, service, handler }: OutageReport): string =>
   service === undefined ? kind : `${kind} ${service}${handler === undefined ? '' : `/${handler}`}`

@@ -5,6 +5,7 @@
  */
 
 import {
+  hasReadCalls,
   isServiceOutage,
   outageKey,
   type OutageReport,
@@ -27,19 +28,18 @@ export const callObservationsOf = (report: Report): readonly SubjectState[] => [
   ...(report.cluster.services?.registrations ?? []).map((one) =>
     observation('deployment', `${one.deployment} ${one.registeredAt}`, JSON.stringify(one)),
   ),
-  ...(report.scope?.services.status === 'examined' ? [observation('services', report.run.profile, '')] : []),
+  ...(report.scope && hasReadCalls(report) ? [observation('services', report.run.profile, '')] : []),
 ]
 
 /** Of a handler, either many calls fail or all. */
-const magnitudeOf = ({ kind, problem }: OutageReport, { cluster }: Report): number =>
-  kind === 'partitions' ? cluster.impact.stoppedPartitions : Number(problem.startsWith('all '))
+const magnitudeOf = ({ kind, affectsAll }: OutageReport, { cluster }: Report): number =>
+  kind === 'partitions' ? cluster.impact.stoppedPartitions : Number(affectsAll === true)
 
 /** Whether a run has examined the part of the cluster in which the outage with this key was seen. Only then can it end the outage. */
 export const wouldShowOutage = (key: string, { scope }: Report): boolean => {
-  if (scope === undefined) return true
+  if (scope === undefined || isServiceOutage(key)) return hasReadCalls({ scope })
   // A query of the Admin API needs all partitions, so it also shows that they work.
-  const parts = isServiceOutage(key) ? [scope.services] : [scope.nodes, scope.services]
-  return parts.some(({ status }) => status === 'examined')
+  return [scope.nodes, scope.services].some(({ status }) => status === 'examined')
 }
 
 /** The registration in the label of a period of the kind `deployment`. */

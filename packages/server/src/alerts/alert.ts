@@ -13,7 +13,7 @@ export interface Alert {
   readonly cluster: string
   /** The profile that has opened the incident. */
   readonly profile: string
-  /** `resolved` if the gate passes again. */
+  /** `resolved` if the gate passes again, or the early warnings have ended. */
   readonly status: 'firing' | 'resolved'
   readonly change: AlertChange
   /** If the status is `resolved`, the last severity of the incident. */
@@ -53,6 +53,8 @@ export interface AlertFinding {
   readonly check: string
   readonly severity: Severity
   readonly summary: string
+  /** What was found, such as the error of a call, in at most 300 characters. Missing in alerts of earlier releases. */
+  readonly details?: string
   /** The first step of its advice. Missing in alerts of earlier releases, as is `isNew`. */
   readonly fix?: string | null
   /** Whether this alert is the first to report it. */

@@ -1,6 +1,12 @@
 import type { Finding, Severity } from '@restate-preflight/core'
 import { compareSeverity, isCounted, isHiddenByWaiver, worstSeverity } from '@restate-preflight/core/host'
-import { isServiceOutage, outageKey, outagesInReport, type Report } from '@restate-preflight/engine'
+import {
+  hasReadCalls,
+  isServiceOutage,
+  outageKey,
+  outagesInReport,
+  type Report,
+} from '@restate-preflight/engine'
 
 /** What is wrong with a cluster, reduced to what alerts compare. Texts are left out, because they contain times and counters. */
 export interface AlertCondition {
@@ -11,6 +17,8 @@ export interface AlertCondition {
   readonly stoppedPartitions: number
   /** The keys of the outages: see `outageKey`. Missing in conditions that earlier versions have stored. */
   readonly outages?: readonly string[]
+  /** The handlers among them. Missing in conditions that earlier versions have stored. */
+  readonly handlers?: readonly { readonly key: string; readonly service: string; readonly handler: string }[]
   /** The findings that fail the gate, sorted: see `problemsIn`. */
   readonly problems: readonly string[]
   /** The titles of those that end in the same way after a repair and after the retention of their calls. Missing if there are none. */
@@ -22,6 +30,7 @@ export const alertConditionOf = (report: Report): AlertCondition | null => {
   if (report.gate.passed) return null
   const { impact, lifecycle } = report.cluster
   const failing = failingFindings(report)
+  const expiring = failing.filter(({ canExpire }) => canExpire).map(({ summary }) => summary)
   const isBlind = lifecycle.state === 'no-contact' && impact.problem !== null
   return {
     severity:
@@ -32,14 +41,16 @@ export const alertConditionOf = (report: Report): AlertCondition | null => {
     affectsCalls: impact.problem !== null && !isBlind,
     stoppedPartitions: impact.stoppedPartitions,
     outages: [...new Set(outagesInReport(report).map(outageKey))],
+    handlers: outagesInReport(report).flatMap((outage) => {
+      const { service, handler } = outage
+      return service === undefined || handler === undefined
+        ? []
+        : { key: outageKey(outage), service, handler }
+    }),
     problems: problemsIn(failing),
-    ...(failing.some(canExpire) && { expiring: failing.filter(canExpire).map(({ summary }) => summary) }),
+    ...(expiring.length > 0 && { expiring }),
   }
 }
-
-/** Whether a finding rests on calls that Restate deletes after some time. */
-export const canExpire = ({ check, message }: Finding): boolean =>
-  check === 'services/calls-succeed' && ['loop-stopped', 'left-hanging'].includes(message)
 
 /** The findings that fail the gate. Rules such as `max-findings-low` do not name their checks. */
 export const failingFindings = ({ gate, findings, verdict }: Report): readonly Finding[] => {
@@ -107,12 +118,22 @@ const outagesBefore = ({ outages, affectsCalls }: AlertCondition, now: AlertCond
   return same.length > 0 ? same : ['cluster']
 }
 
-/** Whether a run could not have seen an outage of the condition, because it has not examined the services. */
-export const overlooks = ({ scope }: Report, { outages = [] }: AlertCondition): boolean =>
-  scope?.services.status === 'not-examined' && outages.some(isServiceOutage)
+/**
+ * Why a run could not have seen all of a condition about services; null if it could. `unread`: the query of the calls has failed.
+ * `unexamined`: services may no longer be checked at all.
+ */
+export const whyOverlooked = (
+  report: Report,
+  { outages = [], problems }: AlertCondition,
+): 'unread' | 'unexamined' | null => {
+  if (hasReadCalls(report)) return null
+  if (report.scope?.services.status === 'not-examined')
+    return outages.some(isServiceOutage) ? 'unexamined' : null
+  return [...outages, ...problems].every((key) => wasChecked(key, report)) ? null : 'unread'
+}
 
 const wasChecked = (problem: string, { checks, scope }: Report): boolean => {
-  if (isServiceOutage(problem)) return scope?.services.status !== 'not-examined'
+  if (isServiceOutage(problem)) return hasReadCalls({ scope })
   const [id = ''] = problem.split(' ')
   const outcomes = checks.filter((check) => check.id === id).map(({ outcome }) => outcome)
   // Only the IDs of checks have a slash. The profile may no longer have the check.

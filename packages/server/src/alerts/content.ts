@@ -1,22 +1,21 @@
 import { counted, type Finding } from '@restate-preflight/core'
 import { actionText, isCounted, isHiddenByWaiver } from '@restate-preflight/core/host'
-import { outageKey, outagesInReport, type Report } from '@restate-preflight/engine'
-import { namedHeadline } from '../summary.ts'
+import { outagesInReport, type Report } from '@restate-preflight/engine'
+import { answerIn, namedHeadline } from '../summary.ts'
 import { waiverText } from '../waivers.ts'
 import type { AlertContent, AlertWaiver } from './alert.ts'
 import { failingFindings, problemsIn } from './condition.ts'
-import { withoutOutages } from './share.ts'
+import { outageKeysIn, withoutOutages } from './share.ts'
 
 const maxListed = 5
 /** Chats refuse long messages. */
 const maxNew = 50
+const maxDetails = 300
 
 /** What the receivers know before an alert. */
 export interface Known {
   /** The keys of problems and outages. */
   readonly keys: readonly string[]
-  /** The answer in the last alert of the incident. */
-  readonly answer?: string | undefined
   readonly stoppedPartitions?: number | undefined
 }
 
@@ -49,10 +48,11 @@ export const alertContentOf = (
         : effect,
     findings: findings
       .slice(0, Math.min(Math.max(added.length, maxListed), maxNew))
-      .map(({ check, severity, summary, actions: [first] }, index) => ({
+      .map(({ check, severity, summary, details, actions: [first] }, index) => ({
         check,
         severity,
         summary,
+        details: details.length > maxDetails ? `${details.slice(0, maxDetails).toWellFormed()}…` : details,
         fix: first === undefined ? null : actionText(first),
         isNew: index < added.length,
       })),
@@ -68,19 +68,18 @@ export const alertContentOf = (
 const answerAbout = (added: readonly Finding[], cluster: string, report: Report, known: Known): string => {
   const { answer } = namedHeadline(cluster, report)
   const { impact } = report.cluster
-  const [, problem = ''] = /^.*?: (.*)$/.exec(answer) ?? []
-  const outages = outagesInReport(report)
-    .filter(({ kind }, _, [first]) => kind === first?.kind)
-    .map(outageKey)
+  const outages = outageKeysIn(
+    report,
+    outagesInReport(report).filter(({ kind }, _, [first]) => kind === first?.kind),
+  )
   const isKnown =
     impact.problem === null
       ? added[0] !== report.findings.find(isCounted)
-      : known.answer?.endsWith(problem) === true ||
-        (outages.length > 0 &&
-          outages.every((key) => known.keys.includes(key)) &&
-          impact.stoppedPartitions <= (known.stoppedPartitions ?? 0))
+      : outages.length > 0 &&
+        outages.every((key) => known.keys.includes(key)) &&
+        impact.stoppedPartitions <= (known.stoppedPartitions ?? 0)
   if (added.length === 0 || !isKnown) return answer
-  return `${namedHeadline(cluster, { ...withoutOutages(report), findings: added }).answer}; as before, ${problem}`
+  return `${namedHeadline(cluster, { ...withoutOutages(report), findings: added }).answer}; as before, ${answerIn(report)}`
 }
 
 /** What an alert reports if no run is its cause. */

@@ -9,11 +9,12 @@ import {
   type AlertCondition,
   alertConditionOf,
   failsByChange,
-  overlooks,
   problemsIn,
   waivedProblems,
+  whyOverlooked,
 } from './condition.ts'
 import { alertContentOf, contentWithoutRun } from './content.ts'
+import { earlyWarnings, gateOnWarnings } from './early-warnings.ts'
 import { isLull, type RecentOutage, trackOutages } from './relapses.ts'
 import { keysOf, shareOf, withHiddenProblems } from './share.ts'
 import { withUnrecovered } from './unrecovered.ts'
@@ -76,10 +77,17 @@ export const alertStateIn = (stored: unknown): AlertState | null => {
 /** Decides what a check changes. The same input gives the same alerts with the same IDs. */
 export const afterRun = (before: AlertState, watched: Watched, report: Report): Transition => {
   if (watched.profile !== watched.profiles[0]) return judged(before, watched, report)
-  const next = judged(takenOver(before, watched, report), watched, report)
+  const profiles = [...watched.profiles, earlyWarnings]
+  const next = judged(takenOver(before, { ...watched, profiles }, report), watched, report)
   // Only now is it known that this schedule does not continue the incidents of removed ones.
-  const closed = onlyProfiles(next.state, watched.profiles, report.run.endedAt)
-  return { state: closed.state, alerts: [...closed.alerts, ...next.alerts] }
+  const closed = onlyProfiles(next.state, profiles, report.run.endedAt)
+  const warnings = gateOnWarnings(report)
+  const warned =
+    warnings && judged(closed.state, { ...watched, profile: earlyWarnings }, warnings, report.verdict)
+  return {
+    state: (warned ?? closed).state,
+    alerts: [...closed.alerts, ...next.alerts, ...(warned?.alerts ?? [])],
+  }
 }
 
 /**
@@ -105,7 +113,12 @@ const takenOver = (
   return { ...state, incidents }
 }
 
-const judged = (before: AlertState, watched: Watched, report: Report): Transition => {
+const judged = (
+  before: AlertState,
+  watched: Watched,
+  report: Report,
+  verdict = report.verdict,
+): Transition => {
   const { profile } = watched
   const isFirst = profile === watched.profiles[0]
   const incident = incidentOf(before, profile)
@@ -131,25 +144,22 @@ const judged = (before: AlertState, watched: Watched, report: Report): Transitio
     state: { ...state, suspicions: [...state.suspicions, { profile, since, condition: kept }] },
     alerts: [],
   })
-  const checksAgainSoon = isFirst && watched.failsSoon !== null
+  const checksAgainSoon = (isFirst || profile === earlyWarnings) && watched.failsSoon !== null
   if (
     checksAgainSoon &&
     condition !== null &&
     needsSecondCheck({ change, condition, incident, suspicion, report })
   )
     return suspected(condition)
-  // One failed read of the Admin API does not end an outage. A second one does, because services may no longer be checked at all.
-  if (change === 'resolved' && suspicion === undefined && open !== null && overlooks(report, open))
-    return suspected(open)
+  if (open !== null && staysOpen(open, { change, condition, suspicion, report })) return suspected(open)
   const told = open === null ? others : [open, ...others]
   const news = alertContentOf(watched.cluster, share.report, waived, {
     keys: share.condition === null ? problemsIn(report.findings) : told.flatMap(keysOf),
-    answer: incident?.last.answer,
     stoppedPartitions: Math.max(0, ...told.map(({ stoppedPartitions }) => stoppedPartitions)),
   })
   const content = withUnrecovered(news, report, { ...watched, reported: open, recent: before.recent ?? [] })
   const fix = condition === null ? null : content.fix
-  return reported(state, watched, { change, condition, waived, content: { ...content, fix }, since })
+  return reported(state, watched, { change, condition, waived, content: { ...content, fix, verdict }, since })
 }
 
 /** Reports that a check has ended with an error instead of a report. For a frequent schedule, `whenOutdated` does that. */
@@ -220,7 +230,7 @@ export const onlyProfiles = (state: AlertState, profiles: readonly string[], now
     alerts: (closed ?? []).map((incident) => {
       const { last, peak } = incident
       const text = {
-        answer: `${last.cluster} is no longer checked with the profile ${scheduleOf(incident)}`,
+        answer: `${last.cluster} is no longer checked with the profile ${scheduleOf(incident) === earlyWarnings ? last.profile : scheduleOf(incident)}`,
         effect: 'It is unknown whether the problem has ended.',
         fix: null,
       }
@@ -291,6 +301,22 @@ const needsSecondCheck = ({ change, condition, incident, suspicion, report }: Si
   return before === null ? !condition.affectsCalls : compareImpact(condition, before) === 0
 }
 
+/** A run without calls ends no outage, unless it is the second that does not examine services at all. New problems are still sent. */
+const staysOpen = (
+  open: AlertCondition,
+  {
+    change,
+    condition,
+    suspicion,
+    report,
+  }: Pick<Sighting, 'change' | 'suspicion' | 'report'> & Pick<Incident, 'condition'>,
+): boolean => {
+  const why = whyOverlooked(report, open)
+  if (why === null || change === 'worse') return false
+  const hasNews = condition !== null && keysOf(condition).some((key) => !keysOf(open).includes(key))
+  return !hasNews && (why === 'unread' || suspicion === undefined)
+}
+
 interface News extends Pick<Incident, 'condition' | 'waived'> {
   readonly change: AlertChange
   readonly content: AlertContent
@@ -304,6 +330,7 @@ const reported = (state: AlertState, watched: Watched, news: News): Transition =
   const severity = condition?.severity ?? incident?.last.severity ?? 'medium'
   const peak = worstSeverity([severity, incident?.peak ?? severity]) ?? severity
   const isWorst = severity === peak && (change === 'worse' || change === 'changed')
+  const [profile = ''] = watched.profile === earlyWarnings ? watched.profiles : [watched.profile]
   const last = alertAfter(
     incident?.last ?? {
       incident: stableId(watched.cluster, watched.profile, content.run ?? since),
@@ -312,7 +339,7 @@ const reported = (state: AlertState, watched: Watched, news: News): Transition =
       severity: null,
     },
     // The profile is a label in Alertmanager, so it never changes.
-    { ...watched, profile: incident?.last.profile ?? watched.profile },
+    { ...watched, profile: incident?.last.profile ?? profile },
     {
       status: condition === null ? 'resolved' : 'firing',
       change,

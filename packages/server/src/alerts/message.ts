@@ -43,10 +43,16 @@ const stateOf = (alert: Alert): readonly string[] => [
   alert.effect,
 ]
 
+/** Chats refuse long messages. */
+const maxDetailed = 5
+
 const details = ({ findings, waivers, fix: first }: Alert): readonly string[] => [
-  ...findings.map(({ summary, fix, isNew }) =>
-    isNew && fix && fix !== first ? `${summary}. Fix: ${fix}` : summary,
-  ),
+  ...findings.map(({ summary, details: found, fix, isNew }, index) => {
+    const more = isNew
+      ? [index < maxDetailed && found, fix && fix !== first && `Fix: ${fix}`].filter(Boolean)
+      : []
+    return more.length === 0 ? summary : `${summary}. ${more.join(' ')}`
+  }),
   ...waivers.map((waiver) => `${waiverText(waiver.finding, waiver)}: ${waiver.reason}`),
 ]
 

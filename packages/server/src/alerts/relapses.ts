@@ -1,4 +1,5 @@
 import {
+  hasReadCalls,
   isServiceOutage,
   outageKey,
   type OutageReport,
@@ -27,7 +28,7 @@ export const trackOutages = (
   report: Report,
 ): readonly RecentOutage[] => {
   const now = report.run.endedAt
-  const wasSeen = report.scope?.services.status !== 'not-examined'
+  const wasSeen = hasReadCalls(report)
   const recent = before.filter(({ seenAt }) => Math.abs(Date.parse(now) - Date.parse(seenAt)) < quietMs)
   const current = condition?.outages?.filter(isServiceOutage) ?? []
   return [

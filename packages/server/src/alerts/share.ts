@@ -29,14 +29,14 @@ export const shareOf = (report: Report, { own, others, failsSoon }: Reported): S
   const isKnown = (key: string): boolean => known.includes(key)
   const taken = new Set(others.flatMap(keysOf).filter((key) => !isKnown(key)))
   const isFree = (key: string): boolean => !taken.has(key)
-  const { impact, nodes, lifecycle } = report.cluster
+  const { impact, nodes } = report.cluster
   const hasOutage = impact.problem !== null
   const leaves = failsSoon !== null && (hasOutage || nodes.some(({ state }) => state !== 'serving'))
   const failing = failingFindings(report)
   const foreign = failing.filter(
     (finding) => !problemsIn([finding]).some(leaves && failsSoon(finding) ? isKnown : isFree),
   )
-  const outages = lifecycle.state === 'no-contact' ? [blindKey] : outagesInReport(report).map(outageKey)
+  const outages = outageKeysIn(report)
   const ownsOutage = outages.some(leaves ? isKnown : isFree)
   if (!ownsOutage && foreign.length === failing.length && (failing.length > 0 || hasOutage || leaves))
     return { condition: null, report }
@@ -89,5 +89,9 @@ export const keysOf = ({ problems, outages = [], isBlind }: AlertCondition): rea
   ...outages,
   ...(isBlind ? [blindKey] : []),
 ]
+
+/** The keys of what does not work. */
+export const outageKeysIn = (report: Report, outages = outagesInReport(report)): readonly string[] =>
+  report.cluster.lifecycle.state === 'no-contact' ? [blindKey] : outages.map(outageKey)
 
 const blindKey = 'no-contact'

@@ -42,8 +42,7 @@ it.each([
 it('does not say that a service works when the last call of its stopped loop is gone', async () => {
   const [healthy, { gate, verdict, findings }] = [await reportOf('shop'), await reportOf('shop', failing())]
   const loop = {
-    check: 'services/calls-succeed',
-    message: 'loop-stopped',
+    canExpire: true as const,
     summary: 'The loop Cycle/tick has stopped',
   }
   const stopped = {
@@ -56,4 +55,22 @@ it('does not say that a service works when the last call of its stopped loop is 
   expect(alerts.map(({ last }) => last.answer)).toEqual([
     'shop: "The loop Cycle/tick has stopped" is no longer reported',
   ])
+})
+
+it('sends nothing while the calls cannot be read, and counts no relapse', async () => {
+  const all = [...calls(-1, 0, 1), ...calls(0, 1, 8), ...calls(1, 30, 1)]
+  const [broken, repaired] = [await reportAt(all, 0.5), await reportAt(all, 30)]
+  const unread: Report = {
+    ...repaired,
+    verdict: 'inconclusive',
+    gate: broken.gate,
+    scope: broken.scope && { ...broken.scope, services: { status: 'examined', isInDoubt: true } },
+  }
+  let state = noIncidents
+  const changes = [broken, unread, broken, unread, unread, unread, repaired].map((report) => {
+    const next = afterRun(state, { ...watched, failsSoon: () => true }, { ...report, run: broken.run })
+    state = next.state
+    return next.alerts.map(({ last }) => last.change).join() || '-'
+  })
+  expect(changes.join(' ')).toBe('opened - - - - - resolved')
 })

@@ -1,6 +1,6 @@
 import { howOutageEnded, outageKey, outagesInReport, type Report } from '@restate-preflight/engine'
 import type { AlertContent } from './alert.ts'
-import { type AlertCondition, canExpire } from './condition.ts'
+import type { AlertCondition } from './condition.ts'
 import type { RecentOutage } from './relapses.ts'
 
 /** Replaces "works" in an alert if a reported outage of a handler is gone, but no calls show a recovery. */
@@ -11,7 +11,8 @@ export const withUnrecovered = (
 ): AlertContent => {
   const current = outagesInReport(report).map(outageKey)
   const ended = (reported?.outages ?? []).flatMap((key) => {
-    const [, service, handler] = /^handler ([^/]+)\/(.+)/.exec(key) ?? []
+    const { service, handler } =
+      (reported?.handlers ?? earlierHandlers(key)).find((one) => one.key === key) ?? {}
     if (service === undefined || handler === undefined || current.includes(key)) return []
     const level = recent.find((one) => one.key === key)?.level
     const ending = howOutageEnded({ service, handler, ...(level && { level }) }, report)
@@ -27,9 +28,15 @@ export const withUnrecovered = (
   return { ...content, unrecovered, answer: `${cluster}: the ${news}`, effect }
 }
 
+/** Releases up to 0.1.3 have stored only the key. */
+const earlierHandlers = (key: string) => {
+  const [, service, handler] = /^handler ([^/]+)\/(.+)/.exec(key) ?? []
+  return [{ key, service, handler }]
+}
+
 const withExpired = (content: AlertContent, report: Report, { cluster, reported }: Before): AlertContent => {
   const [title] = reported?.expiring ?? []
-  if (title === undefined || report.findings.some(canExpire)) return content
+  if (title === undefined || report.findings.some(({ canExpire }) => canExpire)) return content
   const news = `"${title}" is no longer reported`
   const effect = 'Either it was repaired, or Restate no longer retains the calls that showed it.'
   return report.gate.passed

@@ -16,6 +16,8 @@ export interface OutageReport {
   readonly service?: string
   readonly handler?: string
   readonly deployment?: string | null
+  /** Set if all calls of the handler are affected. */
+  readonly affectsAll?: true
   /** Missing in reports of earlier versions. */
   readonly level?: OutageLevel | undefined
 }

@@ -33,6 +33,7 @@ export const serviceOutages = (observations: Observations): readonly OutageRepor
       service: outage.service,
       handler: outage.handler,
       deployment: outage.deployment,
+      ...(outage.share?.failed === outage.share?.calls && { affectsAll: true as const }),
       level: outage.level,
     })),
   ]

@@ -39,7 +39,11 @@ export const examineServices = (observations: Observations): ExaminedPart => {
     ...(unknown > 0 ? [`${counted(unknown, 'check')} of services could not run.`] : []),
   ]
   return {
-    scope: { status: 'examined', ...(gaps.length > 0 && { leftOut: gaps.join(' ') }) },
+    scope: {
+      status: 'examined',
+      ...(gaps.length > 0 && { leftOut: gaps.join(' ') }),
+      ...(unread && { isInDoubt: true }),
+    },
     summary: summaryOf(found, observations, gaps.length === 0),
   }
 }
