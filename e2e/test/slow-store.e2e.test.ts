@@ -13,12 +13,9 @@ import { eventually } from '../src/eventually.ts'
 import { metadataLeader } from '../src/metadata-leader.ts'
 import { check, preflight } from '../src/preflight.ts'
 import { program } from '../src/program.ts'
-import { slowDisk, strace } from '../src/slow-disk.ts'
+import { quantileMs, slowDisk, untilWritesTake, whyNoSlowDisk } from '../src/slow-disk.ts'
 
-const skip =
-  program('ss', 'ss').skip ??
-  strace.skip ??
-  (process.getuid?.() === 0 ? undefined : 'only root can slow down a disk')
+const skip = program('ss', 'ss').skip ?? whyNoSlowDisk
 
 // Skipped only without a program or root, which the title shows.
 describe.skipIf(skip)(`the cause of a slow store${skip === undefined ? '' : ` (skipped: ${skip})`}`, () => {
@@ -77,21 +74,23 @@ describe.skipIf(skip)(`the cause of a slow store${skip === undefined ? '' : ` (s
     onTestFinished(() => stopping.abort())
     await using slowed = new AsyncDisposableStack()
     for (const node of cluster.nodes) slowed.use(await slowDisk(node, 300))
-    await expect.poll(findings, eventually).toEqual(['The disks of all nodes are slow'])
-    await expect.poll(() => canStop('n2'), eventually).toMatchObject({ answer: 'yes' })
+    for (const node of cluster.nodes) await untilWritesTake(node, 300)
+    expect(await findings()).toEqual(['The disks of all nodes are slow'])
+    expect(await canStop('n2')).toMatchObject({ answer: 'yes' })
   })
 
   it('is the network of a distant follower, which the others cannot rely on', async () => {
     const leader = await metadataLeader(cluster)
-    distant = cluster.nodes.find((node) => node !== leader)
-    await expect
-      .poll(findings, eventually)
-      .toEqual([expect.stringContaining(`Requests from ${distant?.name} `)])
-    await expect
-      .poll(() => canStop(leader.name), eventually)
-      .toMatchObject({
-        answer: 'not-now',
-        because: expect.stringContaining(`the network of ${distant?.name} `),
-      })
+    const follower = cluster.nodes.find((node) => node !== leader) ?? expect.unreachable()
+    for (const node of cluster.nodes)
+      await expect.poll(() => quantileMs(node, 1), eventually).toBeLessThan(300)
+    distant = follower
+    const reads = /^restate_metadata_client_get_duration_seconds\{/
+    await expect.poll(() => quantileMs(follower, 1, reads), eventually).toBeGreaterThan(240)
+    expect(await canStop(leader.name)).toMatchObject({
+      answer: 'not-now',
+      because: expect.stringContaining(`the network of ${follower.name} `),
+    })
+    expect(await findings()).toEqual([expect.stringContaining(`Requests from ${follower.name} `)])
   })
 })

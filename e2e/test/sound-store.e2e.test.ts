@@ -28,7 +28,8 @@ describe('a sound metadata store with a member that is 15 ms away', () => {
     ]
     return problems(await check(cluster.node('n1').address, { args }))
   }
-  const refusals = async () => {
+  /** For each node, `yes` or the rule that refuses its stop. */
+  const answers = async () => {
     const rules = []
     for (const { name } of cluster.nodes) {
       const { stdout } = await preflight([
@@ -40,9 +41,10 @@ describe('a sound metadata store with a member that is 15 ms away', () => {
         '-o',
         'json',
       ])
-      rules.push((JSON.parse(stdout) as { rule: string }).rule)
+      const { answer, rule } = JSON.parse(stdout) as { answer: string; rule: string }
+      rules.push(answer === 'yes' ? answer : rule)
     }
-    return rules.filter((rule) => rule.startsWith('member-'))
+    return rules
   }
 
   beforeAll(async () => {
@@ -66,7 +68,8 @@ describe('a sound metadata store with a member that is 15 ms away', () => {
   afterAll(() => running.disposeAsync())
 
   it('has no finding and no refusal while it is idle', async () => {
-    expect([...(await findings()), ...(await refusals())]).toEqual([])
+    expect(await findings()).toEqual([])
+    expect(await answers()).toEqual(['yes', 'yes', 'yes'])
   })
 
   it('has none during a rolling restart with calls', async () => {
@@ -76,15 +79,18 @@ describe('a sound metadata store with a member that is 15 ms away', () => {
     for (const node of cluster.nodes) {
       await node.stopGracefully()
       await node.start()
-      expect([...(await findings()), ...(await refusals())]).toEqual([])
+      expect(await findings()).toEqual([])
+      // Other rules rightly refuse while the node catches up.
+      expect((await answers()).filter((rule) => rule.startsWith('member-'))).toEqual([])
       await cluster.waitUntilServing({ settled: false })
     }
   })
 
   it('has no refusal while all processors are busy', async () => {
+    await cluster.waitUntilServing()
     await using load = new AsyncDisposableStack()
     for (let count = 0; count < availableParallelism(); count++)
       load.use(new Worker('for (;;);', { eval: true }))
-    expect(await refusals()).toEqual([])
+    expect(await answers()).toEqual(['yes', 'yes', 'yes'])
   })
 })

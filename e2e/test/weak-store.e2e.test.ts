@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { readFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import {
   findFreePorts,
@@ -7,7 +7,7 @@ import {
   type LocalNode,
   startCluster,
 } from '@restate-preflight/local-cluster'
-import { counterIn } from '@restate-preflight/local-cluster/harness'
+import { counterIn, startReceiver } from '@restate-preflight/local-cluster/harness'
 import axe from 'axe-core'
 import { chromium, type Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
@@ -15,11 +15,10 @@ import { browser } from '../src/browser.ts'
 import { eventually } from '../src/eventually.ts'
 import { operatorOf } from '../src/operator.ts'
 import { check, findingOf, fixture, preflight } from '../src/preflight.ts'
-import { slowDisk, strace } from '../src/slow-disk.ts'
+import { slowDisk, untilWritesTake, whyNoSlowDisk } from '../src/slow-disk.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
 
-const skip =
-  browser.skip ?? strace.skip ?? (process.getuid?.() === 0 ? undefined : 'only root can slow down a disk')
+const skip = browser.skip ?? whyNoSlowDisk
 
 const limited = (size: string) => ({ env: { RESTATE_NETWORKING__MESSAGE_SIZE_LIMIT: size } })
 
@@ -40,6 +39,7 @@ describe.skipIf(skip)(
     const pageErrors: string[] = []
     let cluster: LocalCluster
     let page: Page
+    let alerts: readonly { change: string; severity: string; problem: string }[]
     let served: string
     const { ctl, idOf, restart } = operatorOf(() => cluster)
 
@@ -48,7 +48,11 @@ describe.skipIf(skip)(
       const { stdout, exitCode } = await preflight([...args, '-s', cluster.addresses.join()])
       return `${stdout.replaceAll(/\s+/g, ' ')} exit ${exitCode}`
     }
-    const shows = (args: string[], text: RegExp) => expect.poll(() => run(...args), eventually).toMatch(text)
+    const shows = async (args: string[], text: RegExp) => expect(await run(...args)).toMatch(text)
+    const alertsAbout = (text: string) =>
+      alerts
+        .filter(({ problem }) => problem.includes(text))
+        .map(({ change, severity }) => `${change} ${severity}`)
     const metrics = async () => (await fetch(`${served}/metrics`)).text()
     const raft = async () => {
       const [, leader, term] =
@@ -82,8 +86,13 @@ describe.skipIf(skip)(
       const counter = running.use(await counterIn(cluster))
       const stopping = new AbortController()
       const listen = `127.0.0.1:${(await findFreePorts(1))[0]}`
+      const receiver = running.use(await startReceiver<(typeof alerts)[number]>())
+      alerts = receiver.alerts
+      await writeFile(fixture('weak-store.yaml'), `serve: { alerts: [{ url: '${receiver.alertsUrl}' }] }`)
       const args = [
         'serve',
+        '--config',
+        fixture('weak-store.yaml'),
         '-s',
         cluster.addresses.join(),
         '--listen',
@@ -131,37 +140,49 @@ describe.skipIf(skip)(
         body: JSON.stringify({ idempotency_retention: '3d' }),
       })
       await cluster.configure({ partitionReplication: 3 })
-      await shows(['history', '--metadata', ...history()], /partition replication \{node: 2\} → \{node: 3\}/)
+      await expect
+        .poll(() => run('history', '--metadata', ...history()), eventually)
+        .toMatch(/partition replication \{node: 2\} → \{node: 3\}/)
       await page.getByText('Counter: idempotency retention 1d → 3d').waitFor()
     })
 
     it('names a slow disk, and lets only that node stop', async () => {
       await using _ = await slowDisk(cluster.node('n1'), 700)
+      await untilWritesTake(cluster.node('n1'), 700)
+      await shows(['can-i', 'stop', 'n2'], /Not now.*wait for the disk of n1.* exit 4$/)
       await expectPage(/the disk of n1 .* is slow/)
       await shows(['check', 'audit'], /MEDIUM The disk of n1 \S+ is slow.*An fsync takes \d{3,} ms.* exit 1$/)
       await shows(['status', '--metadata'], /the disk of n1 \S+ is slow/)
-      await shows(['can-i', 'stop', 'n2'], /Not now.*wait for the disk of n1.* exit 4$/)
-      await shows(['can-i', 'stop', 'n2', '--accept', 'weak-members'], /Accepted.* exit 0$/)
+      await shows(['can-i', 'stop', 'n2', '--accept', 'weak-members', '--wait', '2m'], /Accepted.* exit 0$/)
       await shows(['plan', 'rolling-restart'], / 1\. n1 /)
-      await shows(['can-i', 'stop', 'n1'], / exit 0$/)
+      await shows(['can-i', 'stop', 'n1', '--wait', '2m'], / exit 0$/)
       await expect.poll(metrics, eventually).toMatch(/store_member_weak\{.*node="n1".*\} 1\n/)
+      expect((await fetch(`${served}/health`)).status).toBe(200)
+    })
+
+    it('sends one alert about that disk, and one when it has recovered', async () => {
+      await expect
+        .poll(() => alertsAbout('disk of n1'), eventually)
+        .toEqual(['opened medium', 'resolved medium'])
     })
 
     it('does not count on a follower that cannot receive an entry, until the advice is followed', async () => {
       while ((await vi.waitFor(raft, eventually)).leader.name === 'n3') await interrupt(cluster.node('n3'))
       await cluster.putMetadata('large', { version: 1, bytes: randomBytes(5_000_000) })
-      const look = () => check(cluster.addresses.join(), { args: ['health/members-sound'] })
-      await vi.waitFor(async () => {
-        const report = await look()
-        expect(findingOf(report, 'health/members-sound')).toMatchObject({
-          message: 'stuck',
-          targets: [{ id: await idOf('n3') }],
-        })
-        expect(report.cluster).toMatchObject({ tolerance: { survives: 0 } })
-      }, eventually)
+      const id = await idOf('n3')
+      const entriesBehind = async () => {
+        const rows = [
+          ...(await ctl('metadata-server', 'list-servers')).matchAll(/(N\d+) +Member .*?\] +(\d+)/g),
+        ]
+        return Math.max(...rows.map((row) => Number(row[2]))) - Number(rows.find((row) => row[1] === id)?.[2])
+      }
+      await expect.poll(entriesBehind, eventually).toBeGreaterThan(0)
       await shows(['can-i', 'stop', 'n2'], /member n3 \S+ is stuck.* exit 4$/)
+      const report = await check(cluster.addresses.join(), { args: ['health/members-sound'] })
+      expect(findingOf(report, 'health/members-sound')).toMatchObject({ message: 'stuck', targets: [{ id }] })
+      expect(report.cluster).toMatchObject({ tolerance: { survives: 0 } })
       await restart('n3', limited('32MiB'))
-      await shows(['can-i', 'stop', 'n2'], / exit 0$/)
+      await shows(['can-i', 'stop', 'n2', '--wait', '2m'], / exit 0$/)
     })
 
     it('counts elections that no restart explains', async () => {
@@ -184,6 +205,9 @@ describe.skipIf(skip)(
       expect(await page.locator('#findings').innerText()).toContain('keeps electing a leader')
       expect(await metrics()).toMatch(/store_repeated_elections\{/)
       expect(await run('trend', 'elections', ...history())).toMatch(/ (?:[4-9]|\d\d) in this time/)
+      await expect
+        .poll(() => alertsAbout('keeps electing'), eventually)
+        .toEqual([expect.stringMatching(/ medium$/)])
     })
   },
 )
