@@ -12,6 +12,8 @@ export interface EtcdServer extends RunningProgram {
   fill(): Promise<void>
   /** Removes this data, and lets etcd accept writes again. */
   free(): Promise<void>
+  /** Returns a function that takes the registry back to its present value, like the restore of a backup. */
+  backUp(): Promise<() => Promise<void>>
 }
 
 /** Starts a server of etcd on 127.0.0.1. */
@@ -58,6 +60,13 @@ export const startEtcd = async (): Promise<EtcdServer> => {
         memberID: header.member_id,
       })
     },
+    backUp: async () => {
+      const { kvs = [] } = await demand('kv/range', { key: btoa('\0'), range_end: btoa('\0') })
+      return async () => {
+        for (const { key, value } of kvs.filter((one) => atob(one.key).includes('schema_registry')))
+          await demand('kv/put', { key, value })
+      }
+    },
     env: {
       RESTATE_METADATA_CLIENT__TYPE: 'etcd',
       RESTATE_METADATA_CLIENT__ADDRESSES: JSON.stringify([address]),
@@ -70,5 +79,6 @@ const fillerBytes = 1 << 20
 const filler = btoa('filler')
 
 interface Answer {
+  readonly kvs?: readonly { readonly key: string; readonly value: string }[]
   readonly header: { readonly revision: string; readonly member_id: string }
 }

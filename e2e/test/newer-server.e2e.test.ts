@@ -56,6 +56,7 @@ it.for([
 it.for([
   ['9.0.0', 3, 3],
   ['1.8.1', 1, 5],
+  ['1.8.99', 1, 5],
 ] as const)('calls an unreadable value damaged only on a known version: %s', async ([version, ...codes]) => {
   await using cluster = await simulate({ version: version as '1.8.1' })
   await cluster.corrupt({ kind: 'undecodable', key: 'bifrost_config' })

@@ -8,13 +8,21 @@ export const untestedAdvice: readonly { readonly reason: string; readonly findin
       'health/members-sound all-disks-slow',
       'health/members-sound slow-disk',
       'health/members-sound slow-network',
+      'health/members-sound stalling-disk',
       'health/members-sound stuck',
       'health/roles-ready role-missing',
     ],
   },
   {
+    reason: 'The advice is followed on real servers in `store-faults.e2e.test.ts`, which records no snapshot',
+    findings: [
+      'consistency/members-match-nodes-config role-missing',
+      'provisioning/provisioning-complete no-partitions',
+    ],
+  },
+  {
     reason: 'The finding is only tested with made-up counters, and its advice is where to look',
-    findings: ['health/members-sound all-requests-slow'],
+    findings: ['health/members-sound all-requests-slow', 'health/members-sound disk-not-measured'],
   },
   {
     reason: 'No action is needed, or the advice is only what to avoid',

@@ -6,20 +6,20 @@ import {
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
-import { isBefore, releases } from '@restate-preflight/core/helpers'
+import { isBefore, minorOf, releases } from '@restate-preflight/core/helpers'
 import { actionsFor, withFacts } from '@restate-preflight/core/host'
 import { undecodable } from './assemble/fact-of-reply.ts'
 
 /** The errors that a changed table or format causes: a query that fails or is refused, and a value or reply that cannot be decoded. */
 const codes = new Set(['RP4021', 'RP2422', 'RP5001', 'RP5002'])
 
-/** If Restate is newer than all known versions, the errors that this can explain advise an upgrade first. */
+/** Patch releases keep their formats. If Restate has a newer minor version, the errors that this can explain advise an upgrade first. */
 export const withAdviceForNewerServer = (snapshot: Snapshot): Snapshot => {
   const known = releases.at(-1)?.version ?? ''
   const version = [
     valueOf(snapshot, facts.adminApi)?.version,
     ...(valueOf(snapshot, facts.nodesConfiguration)?.nodes.map(({ binaryVersion }) => binaryVersion) ?? []),
-  ].find((one) => one != null && isBefore(known, one))
+  ].find((one) => one != null && isBefore(known, one) && minorOf(one) !== minorOf(known))
   if (version === undefined) return snapshot
   const upgrade = {
     text: `Upgrade restate-preflight. The cluster runs Restate ${version}, and this release only knows versions up to ${known}.`,

@@ -148,6 +148,10 @@ export const settingTable = {
   history: row(types.database, { keys: ['history'], flag: 'history', default: null }),
   /** Capacity of the disk that contains the data of a node; null if unknown. */
   diskCapacityBytes: row(types.byteSize, { keys: ['cluster.diskCapacity', 'diskCapacity'], default: null }),
+  etcdMaxRequestBytes: row(types.byteSize, {
+    keys: ['cluster.etcdMaxRequestBytes', 'etcdMaxRequestBytes'],
+    default: null,
+  }),
   /** `FORMAT` or `FORMAT=FILE`; empty means the default of the command. */
   output: row(types.texts, { keys: ['output'], flag: 'output', default: [], isFlagVerbatim: true }),
   /** Plugins in loading order, built-in plugins first. */

@@ -76,6 +76,7 @@ describe('resolveSettings', () => {
       waivers: null,
       history: null,
       diskCapacityBytes: null,
+      etcdMaxRequestBytes: null,
       policy: {},
       output: [],
       plugins: [

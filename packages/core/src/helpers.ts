@@ -43,7 +43,12 @@ export { isSilent } from './lifecycle/states-in.ts'
 export { repeatedElections, type TermReading } from './members/elections.ts'
 export { type Members, membersOf } from './members/members.ts'
 export { meanText, slownessText } from './members/weakness.ts'
-export { metadataSizeLimit } from './metadata/metadata-size-limit.ts'
+export {
+  findValueLimit,
+  metadataSizeLimit,
+  type ValueLimit,
+  valueLimitIn,
+} from './metadata/metadata-size-limit.ts'
 export { cachedKeys, cachedVersion, isCachedKey } from './metadata/places.ts'
 export { defaultOutageLimit } from './calls/judge/limits.ts'
 export { handlerHistory, isUsualPolling } from './outages/history.ts'

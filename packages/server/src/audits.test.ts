@@ -17,6 +17,15 @@ it('lists a new finding, and what has changed in the cluster', async () => {
   expect(changesBetween(broken, await reportOf('shop', failing()))).toEqual([])
 })
 
+it('lists the changes of the metadata', async () => {
+  const report = await reportOf('shop')
+  const text = 'Cart: idempotency retention 1d → 3d'
+  const store = { nodes: [], changes: { listed: [{ at: report.run.endedAt, text }], omitted: 0 } }
+  expect(changesBetween(report, { ...report, cluster: { ...report.cluster, store } })).toEqual([
+    { kind: 'changed', text },
+  ])
+})
+
 it.each([
   ['resolved', clusterBuilder(), {}],
   ['waived', failing(), { waivers: { file: 'waivers.yaml', waivers: [waiverOf('N3')] } }],

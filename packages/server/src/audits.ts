@@ -1,5 +1,5 @@
 import type { Rhythm } from '@restate-preflight/config'
-import type { Finding } from '@restate-preflight/core'
+import { counted, type Finding } from '@restate-preflight/core'
 import { isCounted, isHiddenByWaiver } from '@restate-preflight/core/host'
 import { compare, differenceText, type Report } from '@restate-preflight/engine'
 import type { History, RecordedRun } from '@restate-preflight/history'
@@ -77,8 +77,16 @@ export const changesBetween = (before: Report, after: Report): readonly AuditCha
       return isHiddenByWaiver(later) ? { kind: 'waived', text: later.summary } : []
     return { kind: wasChecked(finding, after) ? 'resolved' : 'not checked', text: finding.summary }
   }),
-  ...clusterChanges(before, after),
+  ...new Map(
+    [...clusterChanges(before, after), ...metadataChanges(after)].map((one) => [one.text, one]),
+  ).values(),
 ]
+
+const metadataChanges = ({ cluster }: Report): readonly AuditChange[] => {
+  const { listed = [], omitted = 0 } = cluster.store?.changes ?? {}
+  const more = omitted === 0 ? [] : [{ text: `${counted(omitted, 'earlier change')} of the metadata` }]
+  return [...listed, ...more].map(({ text }) => ({ kind: 'changed', text }))
+}
 
 /** The fingerprint also has the targets, but a finding is not resolved by affecting one more node. */
 const sameIn = ({ findings }: Report, { fingerprint, check, message, key }: Finding): Finding | undefined =>

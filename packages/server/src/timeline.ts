@@ -83,7 +83,6 @@ interface Span {
 const titles: Partial<Record<MetricId, string>> = {
   'calls-waiting': 'Waiting calls',
   'records-applied': 'Records applied',
-  'metadata-read-time': 'Metadata read time',
   'log-segments': 'Log segments',
   findings: 'Findings',
   'service-calls-waiting': 'Waiting calls of',

@@ -94,6 +94,7 @@ export const healthyFacts = ({
     earlierSnapshot: [],
     history: [],
     outageLimits: [],
+    etcdLimit: [],
     step: [],
     stuckLeaders: [],
     restarts: [],

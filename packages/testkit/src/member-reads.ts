@@ -54,11 +54,11 @@ export const memberReads = ({
     }
   })
 
-/** An interval has ten samples. */
+/** An interval has ten samples, and there was one before the first read. */
 const timingAt = (read: number, given: MeanTimes[string] | undefined, usualMs: number): Timing => {
   const times = [given === undefined ? usualMs : given].flat()
   const past = Array.from({ length: read }, (_, index) => times[index % times.length]).filter(
     (ms) => ms != null,
   )
-  return { count: 10 * past.length, seconds: past.reduce((sum, ms) => sum + ms / 100, 0) }
+  return { count: 1 + 10 * past.length, seconds: past.reduce((sum, ms) => sum + ms / 100, 0) }
 }

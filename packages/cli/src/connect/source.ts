@@ -37,16 +37,21 @@ export const openSource = async (
     settings,
   )
 
-/** A source whose snapshots follow the settings `outages` and `callErrors`. */
+/** A source whose snapshots follow the settings `outages`, `callErrors` and `etcdMaxRequestBytes`. */
 export const withSettings = <Source extends SnapshotSource>(source: Source, settings: Settings): Source => {
-  const { outageLimits, callErrors } = settings
+  const { outageLimits, callErrors, etcdMaxRequestBytes } = settings
   return {
     ...source,
     collect: async (request) => {
       const read = await source.collect(request)
       const snapshot = callErrors === 'code' ? withOnlyErrorCodes(read) : read
-      if (outageLimits.length === 0) return snapshot
-      return withFacts(snapshot, ofCluster(facts.outageLimits, collectedAt(outageLimits, snapshot.endedAt)))
+      if (outageLimits.length === 0 && etcdMaxRequestBytes === null) return snapshot
+      return withFacts(snapshot, {
+        ...(outageLimits.length > 0 &&
+          ofCluster(facts.outageLimits, collectedAt(outageLimits, snapshot.endedAt))),
+        ...(etcdMaxRequestBytes !== null &&
+          ofCluster(facts.etcdLimit, collectedAt(etcdMaxRequestBytes, snapshot.endedAt))),
+      })
     },
   }
 }

@@ -98,3 +98,16 @@ restate_metadata_server_replicated_applied_lsn NaN
     expect(reply).toMatchObject({ ok: false, error: { code: 'RP5002', target: 'http://a:5122' } })
   })
 })
+
+it.each([
+  ['several writes', 0.7023664, 0.7040692, { medianMs: 702.37, longestMs: 704.07 }],
+  ['one write', 0.7040541, 0.7040692, { medianMs: null, longestMs: 704.07 }],
+  ['no write', 0, 0, undefined],
+])('reads the quantiles of %s', (_, median, longest, expected) => {
+  const text = [
+    `{name="loglet-write-batch",quantile="0.5"} ${median}`,
+    `{name="loglet-write-batch",quantile="1"} ${longest}`,
+    '{name="open-db",quantile="1"} 9',
+  ].map((line) => `restate_rocksdb_perf_total_duration_seconds${line}\n`)
+  expect(toNodeMetrics(text.join(''))?.recentWrites).toEqual(expected)
+})

@@ -94,6 +94,7 @@ const cluster = settings<ClusterConfig>({
   tls: settings({ ...tlsFiles, anyHost: z.boolean() }),
   ingress,
   diskCapacity: byteSize,
+  etcdMaxRequestBytes: byteSize,
   schedules: tableSchema(schedule),
   label: acceptedText(labelWords, isLabel),
 }).check(
@@ -242,6 +243,7 @@ const config = settings<Config>({
   waivers: text,
   history,
   diskCapacity: byteSize,
+  etcdMaxRequestBytes: byteSize,
   serve,
   output: z.array(text),
 })

@@ -3,6 +3,8 @@
  * stop covering its problem after an upgrade.
  */
 const splits: Readonly<Record<string, readonly string[]>> = {
+  'consistency/members-match-nodes-config:not-in-nodes-config': ['role-missing'],
+  'health/members-sound:slow-disk': ['stalling-disk'],
   'health/calls-answered:ingress-silent': ['port-silent'],
   'services/calls-succeed:new-error': ['returned-error', 'loop-stopped'],
   'services/calls-succeed:returned-error': ['loop-stopped'],

@@ -14,6 +14,13 @@ export const givenFacts = {
     summary: 'when the calls of a handler are an outage, if the configuration sets it (outages)',
     reads: [],
   }),
+  etcdLimit: builtInFact<number, 'cluster'>({
+    id: 'run.etcd-limit',
+    per: 'cluster',
+    summary:
+      'the size in bytes from which etcd refuses a request, if the configuration states it (etcdMaxRequestBytes)',
+    reads: [],
+  }),
   step: builtInFact<PlannedStep, 'cluster'>({
     id: 'run.step',
     per: 'cluster',

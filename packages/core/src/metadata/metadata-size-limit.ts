@@ -1,6 +1,50 @@
 import { derived } from '../facts/derived.ts'
+import { facts } from '../facts/facts.ts'
 import { parseByteSize } from '../input/byte-size.ts'
 import type { NodeSettings } from '../model/index.ts'
+import { type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
+
+/** The size from which a metadata value is refused. */
+export interface ValueLimit {
+  readonly bytes: number
+  /** `assumed`: the default of etcd, which does not report its limit. */
+  readonly source: 'restate' | 'etcd' | 'assumed'
+  /** What is known about the limit of etcd, in sentences; empty if it does not matter. */
+  readonly note: string
+}
+
+/** The lower of the limits of Restate and etcd; null if neither is known. `statedBytes` is the value of `facts.etcdLimit`. */
+export const findValueLimit = (
+  settings: ReadonlyMap<string, NodeSettings>,
+  stored: ReadonlyMap<string, { readonly bytes: number } | null>,
+  statedBytes: number | undefined,
+): ValueLimit | null => {
+  const own = metadataSizeLimit(settings.values())
+  const ofRestate = own === null ? null : ({ bytes: own, source: 'restate', note: '' } as const)
+  // Before 1.7.1, nodes report no settings.
+  const usesEtcd =
+    settings.size === 0
+      ? statedBytes !== undefined
+      : settings.values().some((one) => one['metadata-client.type'] === 'etcd')
+  const bytes = statedBytes ?? etcdDefaultBytes
+  if (!usesEtcd || bytes >= (own ?? Infinity)) return ofRestate
+  if (statedBytes !== undefined)
+    return { bytes, source: 'etcd', note: 'This is the limit of etcd, as stated in `etcdMaxRequestBytes`.' }
+  const state = 'State its `--max-request-bytes` as `etcdMaxRequestBytes` in the configuration.'
+  return stored.values().some((value) => (value?.bytes ?? 0) > bytes)
+    ? ofRestate && { ...ofRestate, note: `The limit of etcd is unknown, and can be lower. ${state}` }
+    : { bytes, source: 'assumed', note: `This assumes the default limit of etcd. ${state}` }
+}
+
+/** `findValueLimit` for a snapshot. */
+export const valueLimitIn = (snapshot: Snapshot): ValueLimit | null =>
+  findValueLimit(
+    valuesOf(snapshot, facts.settings),
+    valuesOf(snapshot, facts.stored),
+    valueOf(snapshot, facts.etcdLimit),
+  )
+
+const etcdDefaultBytes = 1.5 * 2 ** 20
 
 /**
  * The size in bytes from which nodes reject a metadata value. Any node can write the next value, so the lowest limit counts. Null if no node

@@ -70,6 +70,8 @@ export interface ConfigFile {
   readonly history?: HistoryConfig
   /** Capacity of the disk that contains the data of a node, for forecasts. Clusters can have their own. */
   readonly diskCapacity?: ByteSize
+  /** If the metadata is in etcd: its `--max-request-bytes`. Without it, 1.5MiB is assumed. Clusters can have their own. */
+  readonly etcdMaxRequestBytes?: ByteSize
   /** The settings of `serve`. */
   readonly serve?: ServeConfig
   /** Output formats of `check`: `FORMAT` or `FORMAT=FILE`. */
@@ -122,6 +124,8 @@ export interface ClusterConfig {
   }
   /** Capacity of the disk that contains the data of a node. Default: the value for all clusters. */
   readonly diskCapacity?: ByteSize
+  /** The `--max-request-bytes` of its etcd. Default: the value for all clusters. */
+  readonly etcdMaxRequestBytes?: ByteSize
   /** If several `serve` processes share a database, only those with this `--label` check this cluster. Default: any of them. */
   readonly label?: string
   /** The profiles with which `serve` checks this cluster, and when. Default: `serve.schedules`. */
@@ -187,7 +191,7 @@ export interface ProfileConfig {
   readonly skip?: readonly string[]
   /** Checks whose findings are shown but do not count, and that are not required: IDs, globs, plugins or `tag:NAME`. A check still counts if it is selected on the command line, or if a profile that inherits this list selects or requires it. */
   readonly advisory?: readonly string[]
-  /** Whether to run checks that read a lot of data from every node, such as its metrics (150 to 250 kB). Default false. */
+  /** Whether to run checks that read a lot of data from every node, such as its metrics. Default false. */
   readonly costly?: boolean
   /** Lowest severity that fails the gate. */
   readonly failOn?: FailOn

@@ -17,9 +17,17 @@ const running = (shape: MembersShape, restartsAtMs = Infinity) => {
   const collect = async (): Promise<Snapshot> => {
     const cluster = clusterBuilder({ nodes: shape.nodes ?? 3 })
     for (const own of memberReads({ ...shape, reads: Math.floor(nowMs / 2_000) + 1 }).at(-1)?.nodes ?? []) {
-      const { node, fsync, reads, writes } = own
+      const { node, fsync, reads, writes, recentWrites } = own
       const indexes = { applied: String(own.applied), committed: String(own.committed) }
-      cluster.change(facts.metrics, (all) => ({ ...all, timings: { fsync, reads, writes } }), node)
+      cluster.change(
+        facts.metrics,
+        ({ recentWrites: _, ...all }) => ({
+          ...all,
+          timings: { fsync, reads, writes },
+          ...(recentWrites && { recentWrites }),
+        }),
+        node,
+      )
       cluster.change(
         facts.metadataServer,
         (all) => ({ ...all, raft: all.raft && { ...all.raft, ...indexes } }),
@@ -34,12 +42,18 @@ const running = (shape: MembersShape, restartsAtMs = Infinity) => {
 }
 
 const idle = { N1: null, N2: null, N3: null }
+const quick = { medianMs: 3, longestMs: 40 }
+const writing = (medianMs: number, longestMs: number): MembersShape => ({
+  fsyncMs: idle,
+  recentWrites: { N1: quick, N2: quick, N3: { medianMs, longestMs } },
+})
 
 it.each<[string, MembersShape, string, number]>([
   ['a sound member', {}, 'sound', 2_000],
   ['an idle cluster', { fsyncMs: idle, readMs: idle }, 'unknown', 2_000],
   ['one hiccup', { fsyncMs: { N3: [900, 4] } }, 'sound', 4_000],
   ['a slow disk', { fsyncMs: { N3: 700 } }, 'weak', 4_000],
+  ['a slow disk with recent writes', { ...writing(700, 710), fsyncMs: { N3: 700 } }, 'weak', 2_000],
   ['an fsync that outlasts a pause', { fsyncMs: { N3: [null, 3_900] } }, 'weak', 8_000],
   ['a follower that stays behind', { behind: ['N3'] }, 'stuck', 8_000],
 ])('reads no longer than it takes to judge %s', async (_, shape, state, ms) => {
@@ -85,10 +99,63 @@ it('compares a frequent run with the previous one, without waiting', async () =>
   expect([membersIn(snapshot).members[2]?.state, clock.now()]).toEqual(['weak', 60_000])
 })
 
+const disks = {
+  quick: writing(3, 40),
+  slow: writing(700, 710),
+  stall: writing(3, 2_900),
+  idle: { fsyncMs: idle, recentWrites: {} },
+}
+
+it.each([
+  ['slow idle idle idle idle idle idle quick', 'slow slow slow slow slow slow slow -'],
+  ['stall stall idle idle', 'once once once -'],
+  ['stall quick stall quick quick quick quick quick quick', `once once ${'repeatedly '.repeat(6)}-`],
+])('follows a disk through the minutes %s', async (minutes, expected) => {
+  const shape = {}
+  const { source, clock, state } = running(shape)
+  const seen = []
+  for (const disk of minutes.split(' ') as (keyof typeof disks)[]) {
+    Object.assign(shape, disks[disk])
+    const snapshot = await withMemberReads(source, clock, { continues: true }).collect(request)
+    const slowness = membersIn(snapshot).members[2]?.slowness
+    seen.push(slowness ? (slowness.stalls ?? 'slow') : '-')
+    state.previous = snapshot.facts
+    await clock.sleep(60_000)
+  }
+  expect(seen.join(' ')).toBe(expected)
+})
+
 describe('can-i stop', () => {
+  const ask = (shape: MembersShape, id: number) =>
+    askCluster({
+      ...running(shape),
+      checks: [],
+      questionFor: () => ({ step: 'stop', nodes: new Set([id]) }),
+      waitMs: 0,
+      signal,
+    })
+
+  it('lets a slow node stop although writes then need another slow node', async () => {
+    const shape = { nodes: 4, fsyncMs: { N1: 700, N2: 700 } }
+    expect([await ask(shape, 1), await ask(shape, 3)]).toMatchObject([
+      { answer: 'yes' },
+      { rule: 'member-slow' },
+    ])
+  })
+
+  it.each([
+    [1, ['Writes will need the disk of n3 (N3), which was not measured: no recent write was seen.']],
+    [3, []],
+  ])('notes an unmeasured disk only if the stop of N%i relies on it', async (id, expected) => {
+    const { answer, notes } = await ask({ fsyncMs: idle, recentWrites: { N1: quick, N2: quick } }, id)
+    expect([answer, notes.filter((note) => note.includes('disk'))]).toEqual(['yes', expected])
+  })
+
   it.each<[string, MembersShape, readonly string[], string]>([
     ['a slow disk', { fsyncMs: { N1: 700 } }, [], 'yes member-slow member-slow'],
     ['a slow disk that is accepted', { fsyncMs: { N1: 700 } }, ['weak-members'], 'yes yes yes'],
+    ['a slow disk and few calls', disks.slow, [], 'member-slow member-slow yes'],
+    ['a disk that stalls', disks.stall, [], 'member-slow member-slow yes'],
     ['a slow link', { readMs: { N3: 400 } }, [], 'member-slow member-slow yes'],
     ['two slow disks', { fsyncMs: { N1: 700, N2: 700 } }, [], 'yes yes member-slow'],
     ['equally slow disks', { fsyncMs: { N1: 700, N2: 500, N3: 900 } }, [], 'yes yes yes'],

@@ -11,7 +11,14 @@ import {
   working,
 } from '@restate-preflight/core'
 import { failingPods, loopingNodes } from '@restate-preflight/core/helpers'
-import { capitalized, isWithoutNodes, partsOf, podsIn, type Tolerance } from '@restate-preflight/core/host'
+import {
+  capitalized,
+  isWithoutNodes,
+  membersIn,
+  partsOf,
+  podsIn,
+  type Tolerance,
+} from '@restate-preflight/core/host'
 import { firstHandlersWording } from './outages/services.ts'
 import { allOf, partitionsOut } from './outages/stalled.ts'
 import type { OutageReport } from './outages/outage-report.ts'
@@ -70,24 +77,25 @@ const workingText = (
   [
     calls.summary ?? leadersText(partitions),
     ...(services.summary === undefined ? [] : [services.summary]),
-    ...(tolerance === null || nodes.length === 1
-      ? []
-      : [nextFailure(tolerance, fatalMachines(observations))]),
+    ...(tolerance === null || nodes.length === 1 ? [] : [nextFailure(tolerance, observations)]),
   ].join(' ')
 
 /** Without probes, it is known at most that the partitions have leaders. */
-const leadersText = (partitions: ClusterOverview['partitions']): string =>
-  partitions?.led == null
+const leadersText = (partitions: ClusterOverview['partitions']): string => {
+  if (partitions?.count === 0) return 'Without partitions, no call can run.'
+  return partitions?.led == null
     ? 'It is unknown whether all partitions have a leader.'
     : `${capitalized(allOf(partitions.count))} ${agree(partitions.count, 'has', 'have')} a leader.`
+}
 
 /** What the next failure means for callers. */
-const nextFailure = ({ survives, subsystems }: Tolerance, machines: readonly string[]): string => {
+const nextFailure = ({ survives, subsystems }: Tolerance, observations: Observations): string => {
   if (survives === 0) {
     const weakest = subsystems.filter((each) => each.survives === 0).map(({ subsystem }) => subsystem)
     const what = weakest.includes('metadata') ? 'the metadata store' : 'a part of the cluster'
     return `The next failure can stop ${what}.`
   }
+  const machines = fatalMachines(observations)
   if (machines.length > 0) {
     const machine =
       machines.length === 1
@@ -95,7 +103,16 @@ const nextFailure = ({ survives, subsystems }: Tolerance, machines: readonly str
         : `one of ${machines.length} Kubernetes nodes`
     return `Survives the loss of one pod, but stops if ${machine} fails.`
   }
-  return agree(survives, 'Survives the loss of any one node.', `Survives the loss of any ${survives} nodes.`)
+  const { snapshot } = observations
+  const slow = membersIn(snapshot).members.filter(
+    ({ slowness, role }) => slowness !== null && (role !== 'client' || slowness.cause === 'disk'),
+  )
+  const names = list(slow.map(({ node }) => nodeNames(snapshot.nodes)(node)))
+  const caveat =
+    slow.length === 0
+      ? ''
+      : `, but writes ${snapshot.nodes.length > 2 * survives + 1 ? 'could' : 'would'} then wait for ${names}`
+  return `Survives the loss of ${agree(survives, 'any one node', `any ${survives} nodes`)}${caveat}.`
 }
 
 /** The Kubernetes nodes that run so many pods that calls stop without them. */

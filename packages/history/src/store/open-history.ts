@@ -4,6 +4,8 @@ import type { Report } from '@restate-preflight/engine'
 import { numbersOf } from '../metrics/metrics.ts'
 import { weekMs, withFindingHistory } from '../rules/finding-history.ts'
 import { identityOf } from '../rules/identity.ts'
+import type { Period } from '../rules/period.ts'
+import { changeIn } from '../timeline/events.ts'
 import { samplesOf } from '../trend/samples-of.ts'
 import { type Access, accessTo, damageOf, type HistoryOptions } from './access.ts'
 import { watchIn, watchRun } from './alerts.ts'
@@ -84,11 +86,23 @@ const historyIn = (access: Access, { now = Date.now }: HistoryOptions): History 
   }
 }
 
-const record = async (session: StoreContext, { report, recording, watched }: NewRun): Promise<Report> => {
+const record = async (
+  session: StoreContext,
+  { report: given, recording, watched }: NewRun,
+): Promise<Report> => {
   const { db } = session
+  const at = Date.parse(given.run.endedAt)
+  const cluster = await saveCluster(session, identityOf(given), addressesIn(given))
+  // A damaged snapshot is about to be replaced.
+  const quiet = { ...session, damaged: () => undefined }
+  const metadata =
+    recording && !given.run.aborted
+      ? followMetadata(await latestOf(quiet, cluster), firstSnapshot(recording), at)
+      : null
+  const report = metadata ? await withMetadataChanges(db, cluster, given, metadata.periods) : given
   const run = {
     id: report.run.id,
-    at: Date.parse(report.run.endedAt),
+    at,
     profile: report.run.profile,
     verdict: report.verdict,
     state: report.cluster.lifecycle.state,
@@ -96,7 +110,6 @@ const record = async (session: StoreContext, { report, recording, watched }: New
     numbers: numbersOf(report, recording),
     report,
   }
-  const cluster = await saveCluster(session, identityOf(report), addressesIn(report))
   if (!(await insertRun(db, cluster, run))) return withHistory(db, cluster, report)
   const isFirstOfHour = await addToHour(db, cluster, run)
   // Deleting more often would only cost time.
@@ -106,17 +119,42 @@ const record = async (session: StoreContext, { report, recording, watched }: New
     await followRun(db, cluster, report)
     // The runs of `serve` count in the order in which they are recorded.
     const save = watched === undefined ? saveLatest : replaceLatest
-    if (recording !== undefined) {
-      // A damaged snapshot is about to be replaced.
-      const latest = await latestOf({ ...session, damaged: () => undefined }, cluster)
-      const { periods, next } = followMetadata(latest, firstSnapshot(recording), run.at)
-      await savePeriods(db, cluster, periods)
-      await save(db, cluster, run.at, next)
+    if (metadata !== null) {
+      await savePeriods(db, cluster, metadata.periods)
+      await save(db, cluster, run.at, metadata.next)
     }
   }
   const recorded = await withHistory(db, cluster, report)
   if (watched !== undefined) await watchRun(session, watched, recorded)
   return recorded
+}
+
+const maxChanges = 50
+
+/** Runs of other profiles have recorded most changes. `own` are those that this run is the first to see. */
+const withMetadataChanges = async (
+  db: Queries,
+  cluster: number,
+  report: Report,
+  own: readonly Period[],
+): Promise<Report> => {
+  const { store } = report.cluster
+  if (store == null) return report
+  const at = Date.parse(report.run.endedAt)
+  const [previous] = await listRuns(
+    db,
+    cluster,
+    { from: 0, before: at, reportsOf: report.run.profile, limit: 1 },
+    at,
+  )
+  if (previous === undefined) return report
+  const recorded = await periodsOf(db, cluster, { from: previous.at, kinds: ['metadata'] }, at)
+  const events = [...recorded, ...own]
+    .filter(({ kind, since }) => kind === 'metadata' && since > previous.at)
+    .flatMap(changeIn)
+  const listed = events.slice(-maxChanges).map(({ since, value }) => ({ at: since, text: value }))
+  const changes = { listed, omitted: events.length - listed.length }
+  return { ...report, cluster: { ...report.cluster, store: { ...store, changes } } }
 }
 
 const withHistory = async (db: Queries, cluster: number, report: Report): Promise<Report> => {

@@ -68,7 +68,8 @@ export const registrationsIn = (periods: readonly Period[], from: number): reado
       return [{ ...event, registration, runAt: period.since }]
     })
 
-const changeIn = (period: Period): readonly TimedEvent[] => {
+/** The event of a period of the kind `metadata`; none if it is damaged. */
+export const changeIn = (period: Period): readonly TimedEvent[] => {
   const change = parsed<MetadataEvent>(period.label)
   if (change === null) return []
   const title = namedPropertyText(change.subject, [change.what, change.before, change.after])

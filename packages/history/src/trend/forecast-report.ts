@@ -1,5 +1,5 @@
-import { facts, type Snapshot, valueOf, valuesOf } from '@restate-preflight/core'
-import { metadataSizeLimit } from '@restate-preflight/core/helpers'
+import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
+import { valueLimitIn } from '@restate-preflight/core/helpers'
 import { hourMs, instantOf } from '@restate-preflight/core/host'
 import { type ForecastReport, type LimitForecast, reportSchemaVersion } from '@restate-preflight/engine'
 import { type MetricId, metrics, subjectsIn } from '../metrics/metrics.ts'
@@ -10,7 +10,7 @@ import { samplesOf } from './samples-of.ts'
 
 /** The limits of numbers, from the last snapshot. Null if the limit is not known. */
 const limits: Readonly<Partial<Record<MetricId, (snapshot: Snapshot) => number | null>>> = {
-  'metadata-size': (snapshot) => metadataSizeLimit(valuesOf(snapshot, facts.settings).values()),
+  'metadata-size': (snapshot) => valueLimitIn(snapshot)?.bytes ?? null,
   'memory-pool-usage': () => 100,
   'certificate-lifetime': () => 0,
 }

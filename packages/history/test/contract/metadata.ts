@@ -76,6 +76,34 @@ export const describeMetadata = (backend: TestBackend) =>
       expect(changes).toEqual(['Cart: idempotency retention 1d → 3d'])
     })
 
+    it('lists the changes since the previous audit in its report, also those that other runs saw first', async () => {
+      await using history = await openHistory(await backend.newLocation())
+      const audit = async (minute: number, cluster: ClusterBuilder) => {
+        const { report, recording } = await runAt(minute, { cluster })
+        const run = { ...report.run, profile: 'audit' }
+        await history.record({
+          recording,
+          report: { ...report, run, cluster: { ...report.cluster, store: { nodes: [] } } },
+        })
+        return (await history.report(run.id))?.cluster.store?.changes?.listed.map(({ text }) => text)
+      }
+      expect(await audit(0, shop())).toBeUndefined()
+      await history.record(await runAt(1, { cluster: retained() }))
+      expect(await audit(2, shop())).toEqual([
+        'Cart: idempotency retention 1d → 3d',
+        'Cart: idempotency retention 3d → 1d',
+      ])
+      expect(await audit(3, shop())).toEqual([])
+    })
+
+    it('lists no setting that only one of two releases of this tool has kept', async () => {
+      const { retryPolicy: _policy, enableLazyState: _lazy, ...earlier } = service({ name: 'Cart' })
+      const later = { ...earlier, retryPolicy: { maxAttempts: 70 }, enableLazyState: false }
+      const runs = [earlier, later, earlier, later, { ...later, retryPolicy: {} }]
+      const { changes } = await after(...runs.map((own) => shop().set(facts.services, [own])))
+      expect(changes).toEqual(['Cart: max attempts removed: 70'])
+    })
+
     it('counts a new epoch, and does not list it', async () => {
       const moved = shop().change(facts.epoch, (own) => own && { ...own, epoch: '99' }, '0')
       expect(await after(shop(), moved)).toMatchObject({ changes: [], routineChanges: 1 })

@@ -1,23 +1,66 @@
 import { counted } from '@restate-preflight/core'
-import type { MetadataServiceReport, NodeReport, Report } from '@restate-preflight/engine'
+import { secondOf } from '@restate-preflight/core/host'
+import type { Member } from '@restate-preflight/core/model'
+import type {
+  MetadataServiceReport,
+  MetadataStoreReport,
+  NodeReport,
+  Report,
+} from '@restate-preflight/engine'
+import { memberColumns, memberMarks } from '../members.ts'
 import { namesOf } from '../node-names.ts'
 import { listed } from '../pretty/layout.ts'
+import { severityMarks } from '../pretty/marks.ts'
 import { isUnseen, quorumTexts } from '../quorum.ts'
-import { glyph, html, section, wideTable, type Markup } from './markup.ts'
+import { findStoreFindings, markStore } from '../store-findings.ts'
+import { glyph, html, prose, section, wideTable, type Markup } from './markup.ts'
 
 const maxRows = 200
 
-/** The metadata versions in the cache of each node, and the state of the Raft group. */
-export const metadataSection = ({ cluster }: Report): Markup | null => {
+/** The findings about the store, its Raft group and members, its changes, and the versions in the cache of each node. */
+export const metadataSection = (report: Report): Markup | null => {
+  const { cluster } = report
   const cached = cluster.nodes.filter(({ cachedVersions }) => cachedVersions !== null)
   if (cached.length === 0 && cluster.metadata === null) return null
   return section(
     'metadata',
     'Metadata',
-    cluster.metadata === null ? null : raft(cluster.metadata),
+    findStoreFindings(report)
+      .slice(0, maxRows)
+      .map(({ severity, summary }) => {
+        const mark = severityMarks[severity]
+        return html`<p><span class="${mark.tone}">${glyph(mark.glyph)}</span> ${prose(summary)}</p>`
+      }),
+    cluster.metadata === null ? null : raft(cluster.metadata, report),
+    memberTable(cluster.store?.members ?? []),
+    cluster.store?.changes === undefined ? null : changeList(cluster.store.changes),
     cached.length === 0 ? null : versionMatrix(cluster.nodes),
   )
 }
+
+/** The figures of each member; null if they were not read. */
+export const memberTable = (members: readonly Member[]): Markup | null => {
+  const rows = members.map((member) => {
+    const mark = memberMarks[member.state]
+    return html`<tr>
+      <th scope="row"><span class="${mark.tone}">${glyph(mark.glyph)}</span> ${member.node}</th>
+      ${memberColumns.slice(1).map(({ text }) => html`<td>${text(member)}</td>`)}
+    </tr>`
+  })
+  const head = memberColumns.map(({ title }) => title)
+  return rows.length === 0 ? null : wideTable('Measured by each node. A dash means unknown.', head, rows)
+}
+
+const changeList = ({ listed: changes, omitted }: NonNullable<MetadataStoreReport['changes']>): Markup =>
+  changes.length === 0
+    ? html`<p class="faint">No change was recorded since the previous run of this profile.</p>`
+    : html`<p class="faint">
+          Changes since the previous run of this
+          profile${omitted === 0 ? '' : `, without the first ${omitted}`}:
+        </p>
+        <ul>
+          ${changes.map(({ at, text }) => html`<li>${text} <span class="faint">${secondOf(at)}</span></li>`)}
+        </ul>`
 
 const parts = {
   nodesConfiguration: 'Nodes',
@@ -55,18 +98,17 @@ const versionCell = (version: number, newest: number): Markup =>
     ? html`<td class="newest">${version}</td>`
     : html`<td class="behind">${version} <span>(${newest - version} behind)</span></td>`
 
-const raft = (service: MetadataServiceReport): Markup => {
+const raft = (service: MetadataServiceReport, report: Report): Markup => {
   const { missing, servers } = service
   const { reached } = service.quorum
-  const whole = reached && missing.length === 0
+  const ofQuorum = missing.length === 0 ? memberMarks.sound : memberMarks.weak
+  const mark = markStore(reached ? ofQuorum : memberMarks.down, report)
   const text = [
     ...quorumTexts(service),
     ...(missing.length === 0 ? [] : [`missing ${listed(missing)}`]),
   ].join('; ')
   return html`<p>
-      <span class="${whole ? 'good' : reached ? 'warning' : 'bad'}"
-        >${glyph(whole ? '✓' : reached ? '▲' : '✗')}</span
-      >
+      <span class="${mark.tone}">${glyph(mark.glyph)}</span>
       ${text}
     </p>
     ${wideTable(

@@ -61,6 +61,7 @@ td.behind { background: var(--warning-tint); color: var(--warning); font-weight:
 .finding h3 { display: flex; flex-wrap: wrap; gap: .3rem .6rem; align-items: baseline; font-size: 1rem }
 .finding .id { margin-left: auto; color: var(--faint); font-size: .8rem; font-weight: 400 }
 .finding > p, .finding details { margin-top: .3rem } .finding summary .faint { float: right }
+.finding summary::after { content: ""; display: block; clear: both }
 .facts dt, .finding dt { color: var(--faint) } .facts dd, .finding dd { margin: 0 }
 .facts { display: grid; grid-template-columns: 11rem 1fr; gap: .25rem 1rem }
 .finding dl { display: grid; grid-template-columns: 6rem 1fr; gap: .25rem 1rem; margin-top: .6rem }

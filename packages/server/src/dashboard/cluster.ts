@@ -14,6 +14,8 @@ import {
   registeredSection,
   section,
   serviceTable,
+  findStoreFindings,
+  markStore,
   subsystemsOf,
   sizeOf,
 } from '@restate-preflight/reporters/page'
@@ -108,8 +110,18 @@ const headlineIn = ({ summary, report, status }: Results): Headline => {
 }
 
 /** Services have a section of their own. */
-const subsystemsSection = (report: StatusReport): Markup | null => {
-  const subsystems = subsystemsOf(report).filter(({ name }) => name !== 'services')
+const subsystemsSection = (report: StatusReport | Report): Markup | null => {
+  const found = 'findings' in report ? report : {}
+  const worst = findStoreFindings(found)
+    .slice(0, 1)
+    .map(({ summary }) => summary)
+  const subsystems = subsystemsOf(report)
+    .filter(({ name }) => name !== 'services')
+    .map((line) =>
+      line.name === 'metadata'
+        ? { ...line, mark: markStore(line.mark, found), parts: [...line.parts, ...worst] }
+        : line,
+    )
   const nodes = nodeTable(report)
   if (subsystems.length === 0 && nodes === null) return null
   const lines = subsystems.map(

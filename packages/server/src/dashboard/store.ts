@@ -1,16 +1,16 @@
 import { counted, hasExternalMetadataStore, list } from '@restate-preflight/core'
-import { bytesText, capitalized, isCounted, percent } from '@restate-preflight/core/host'
+import { bytesText, capitalized, percent } from '@restate-preflight/core/host'
 import type { Member } from '@restate-preflight/core/model'
 import type { HistoryReport, MetadataStoreReport, Report } from '@restate-preflight/engine'
 import {
   findingCard,
+  findStoreFindings,
   forecastText,
-  glyph,
   hero,
   html,
   type Markup,
-  memberColumns,
-  memberMarks,
+  markStore,
+  memberTable,
   printable,
   section,
   unlistedText,
@@ -57,9 +57,9 @@ export const storePage = (input: StorePage): DashboardPage => {
         <a href="/">All clusters</a> / <a href="${clusterPath(summary.name)}">${summary.title}</a>
       </nav>
       ${hero({ tone, glyph: glyphs[tone] }, { answer: capitalized(answer), effect }, facts)}
-      ${membersSection(store?.members ?? [], isExternal)} ${report && findingsSection(report)}
-      ${plotsSection(past, periodMs)} ${store && keysSection(store, past)}
-      ${past && changesSection(past.changes)}`,
+      ${report && findingsSection(report)} ${membersSection(store?.members ?? [], isExternal)}
+      ${past && changesSection(past.changes)} ${store && keysSection(store, past)}
+      ${plotsSection(past, periodMs)}`,
   }
 }
 
@@ -69,45 +69,29 @@ const verdictOn = (report: Report | null): readonly [StatusTone, string] => {
   const { store, metadata, outages = [] } = report?.cluster ?? {}
   const outage = outages.find(({ kind }) => kind === 'metadata' || kind === 'cluster')
   if (outage !== undefined) return ['bad', outage.problem]
+  const [worst] = findStoreFindings(report ?? {})
+  const { tone } = markStore({ tone: 'good', glyph: '✓' }, report ?? {})
+  if (worst !== undefined && tone === 'bad') return [tone, `metadata store: ${worst.summary}`]
   if (store?.nodes.some(({ read }) => read.version !== null) !== true)
     return ['notice', 'the state of the metadata store is not known']
   if (store.weakness != null) return ['warning', `the metadata store works, but ${store.weakness}`]
   if (metadata?.missing.length)
     return ['warning', `the metadata store works, but without ${list(metadata.missing)}`]
-  return findingsOf(report).length > 0
+  return worst !== undefined
     ? ['warning', 'the metadata store answers, with findings']
     : ['good', `the metadata store ${metadata == null ? 'answers' : 'works'}`]
 }
 
-/** A report does not have the tags of its checks. */
-const findingsOf = (report: Report | null): Report['findings'] =>
-  (report?.findings ?? []).filter(
-    (finding) =>
-      isCounted(finding) &&
-      /^(?:health|consistency)\/.*(?:metadata|members|leaders-stay)/.test(finding.check),
-  )
-
 const findingsSection = (report: Report): Markup | null => {
-  const cards = findingsOf(report).map((finding) => findingCard(finding, report, checkPath(finding.check)))
+  const cards = findStoreFindings(report).map((finding) =>
+    findingCard(finding, report, checkPath(finding.check)),
+  )
   return cards.length === 0 ? null : section('findings', 'Findings', cards)
 }
 
 const membersSection = (members: readonly Member[], isExternal: boolean): Markup | null => {
-  const rows = members.map((member) => {
-    const mark = memberMarks[member.state]
-    return html`<tr>
-      <th scope="row"><span class="${mark.tone}">${glyph(mark.glyph)}</span> ${member.node}</th>
-      ${memberColumns.slice(1).map(({ text }) => html`<td>${text(member)}</td>`)}
-    </tr>`
-  })
-  const head = memberColumns.map(({ title }) => title)
-  return rows.length === 0
-    ? null
-    : section(
-        'members',
-        isExternal ? 'Clients' : 'Members',
-        wideTable('Measured by each node. A dash means unknown.', head, rows),
-      )
+  const table = memberTable(members)
+  return table && section('members', isExternal ? 'Clients' : 'Members', table)
 }
 
 const plotsSection = (past: StorePast | null, periodMs: number): Markup =>
@@ -126,7 +110,7 @@ const plotsSection = (past: StorePast | null, periodMs: number): Markup =>
   )
 
 const keysSection = (
-  { keys = [], limitBytes = null }: MetadataStoreReport,
+  { keys = [], limitBytes = null, limitNote = '' }: MetadataStoreReport,
   past: StorePast | null,
 ): Markup | null => {
   const shareOf = (bytes: number): Markup | string =>
@@ -146,7 +130,7 @@ const keysSection = (
   const limit =
     limitBytes === null
       ? 'The nodes do not report their limit.'
-      : `The limit of a value is ${bytesText(limitBytes)}.`
+      : `The limit of a value is ${bytesText(limitBytes)}. ${limitNote}`
   return rows.length === 0
     ? null
     : section(

@@ -88,6 +88,7 @@ const requestFor = (question: DeploymentQuestion) =>
       ? [
           facts.outcomes,
           facts.settings,
+          facts.storedAfter,
           ...neededFacts(checksOfRegistry(question.checks).map(({ check }) => check)),
         ]
       : []),

@@ -15,6 +15,7 @@ import { killedCalls } from './retries.ts'
 import { type DeploymentRule, type Objection, unreadObjection } from './ruling.ts'
 import { lostSettings } from './settings.ts'
 import { callerName, callersText, together } from './uses.ts'
+import { registryLost } from './registry-lost.ts'
 import { registryFull } from './registry-size.ts'
 
 type Objections = DeploymentRule<RegisterSituation>['objections']
@@ -206,6 +207,7 @@ export const registerRules: readonly DeploymentRule<RegisterSituation>[] = [
   { name: 'option-unsupported', answer: 'no', objections: idTokenIgnored },
   { name: 'endpoint-unreachable', answer: 'no', objections: endpointUnreachable },
   { name: 'restate-refuses', answer: 'no', objections: restateRefuses },
+  { name: 'registry-lost', answer: 'no', objections: registryLost },
   { name: 'registry-full', answer: 'no', objections: registryFull },
   { name: 'rollback-has-no-effect', answer: 'no', objections: rollbackHasNoEffect },
   { name: 'undoes-several-releases', answer: 'no', objections: undoesSeveralReleases },

@@ -1,5 +1,5 @@
-import { facts, preflight, valueOf, valuesOf } from '@restate-preflight/core'
-import { bytesText, metadataSizeLimit } from '@restate-preflight/core/helpers'
+import { facts, preflight, valueOf } from '@restate-preflight/core'
+import { bytesText, valueLimitIn } from '@restate-preflight/core/helpers'
 import type { RegisterSituation } from './register-situation.ts'
 import type { Objection } from './ruling.ts'
 
@@ -11,15 +11,17 @@ const overheadBytes = 1_000
 /** A dry run stores nothing, so it succeeds with a full registry. Only the nodes report the size and the limit. */
 export const registryFull = ({ snapshot, manifest, known }: RegisterSituation): readonly Objection[] => {
   const bytes = valueOf(snapshot, facts.stored, 'schema_registry')?.bytes
-  const limit = metadataSizeLimit(valuesOf(snapshot, facts.settings).values())
+  const limit = valueLimitIn(snapshot)
   if (bytes === undefined || limit === null || manifest === undefined || known !== undefined) return []
-  const [added, usable] = [JSON.stringify(manifest).length + overheadBytes, Math.floor(usableShare * limit)]
+  const added = JSON.stringify(manifest).length + overheadBytes
+  const [store, usable] =
+    limit.source === 'restate' ? ['Restate', Math.floor(usableShare * limit.bytes)] : ['etcd', limit.bytes]
   if (bytes + added < usable) return []
   return [
     {
       reason: 'the registry has no room for this deployment',
       details: [
-        `It has ${bytesText(bytes)}, this version adds about ${bytesText(added)}, and Restate stores at most ${bytesText(usable)}.`,
+        `It has ${bytesText(bytes)}, this version adds about ${bytesText(added)}, and ${store} stores at most ${bytesText(usable)}. ${limit.note}`.trim(),
       ],
       consequence: 'size:registry',
       steps: [

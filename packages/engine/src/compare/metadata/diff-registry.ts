@@ -31,7 +31,7 @@ const diffService = ([before, after]: Pair<Service>): readonly RegistryChange[] 
   const name = (after ?? before)?.name ?? ''
   if (before === null || after === null) return [[name, ['service', before && '', after && '']]]
   const handlers = sideBySide(before.handlers, after.handlers, (handler) => handler.name)
-  return [
+  const changes = [
     ...diffSettings(name, before, after),
     ...handlers.flatMap(([old, now]): readonly RegistryChange[] => {
       const subject = `${name}/${(now ?? old)?.name}`
@@ -40,6 +40,13 @@ const diffService = ([before, after]: Pair<Service>): readonly RegistryChange[] 
         : diffSettings(subject, old, now)
     }),
   ]
+  // A service has all of its settings, so a field that one side lacks was not kept by that release of this tool.
+  const [old, now] = [before, after].map(
+    (one) => Object.keys(one).filter((field) => compared.test(field)).length,
+  )
+  return old === now
+    ? changes
+    : changes.filter(([, [what, from, to]]) => what === 'handler' || (from !== null && to !== null))
 }
 
 const diffSettings = (subject: string, before: object, after: object): readonly RegistryChange[] =>

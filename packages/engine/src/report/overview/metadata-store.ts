@@ -6,8 +6,14 @@ import {
   type Snapshot,
   valuesOf,
 } from '@restate-preflight/core'
-import type { DatabaseMetrics, Member, NodeMetrics, RepeatedElections } from '@restate-preflight/core/model'
-import { metadataSizeLimit, repeatedElections } from '@restate-preflight/core/helpers'
+import type {
+  DatabaseMetrics,
+  Instant,
+  Member,
+  NodeMetrics,
+  RepeatedElections,
+} from '@restate-preflight/core/model'
+import { repeatedElections, type ValueLimit, valueLimitIn } from '@restate-preflight/core/helpers'
 import { membersIn, termReadingOf, weaknessIn } from '@restate-preflight/core/host'
 
 /** The metadata store as seen by each node, and its storage (`status --metadata`, audits and `serve`). Reports before 0.1.3 have only `nodes`. */
@@ -22,8 +28,16 @@ export interface MetadataStoreReport {
   readonly repeatedElections?: RepeatedElections | null
   /** The ten largest values. */
   readonly keys?: readonly { readonly key: string; readonly version: number | null; readonly bytes: number }[]
-  /** The size from which the nodes refuse a value; null if they do not report it. */
+  /** The size from which the nodes or etcd refuse a value; null if it is unknown. */
   readonly limitBytes?: number | null
+  /** With etcd: whether its limit is stated, assumed or unknown, in sentences. */
+  readonly limitNote?: string
+  /** What has changed in the metadata since the previous recorded run of this profile. Missing without such a run. */
+  readonly changes?: {
+    /** The last 50 changes, the earliest first, each with the time of the first run that showed it. */
+    readonly listed: readonly { readonly at: Instant; readonly text: string }[]
+    readonly omitted: number
+  }
 }
 
 /** How the metadata store is read through one node. */
@@ -71,10 +85,15 @@ export const metadataStoreOf = (snapshot: Snapshot, advise: Advise): MetadataSto
     .flatMap(([key, value]) => (value === null ? [] : { key, version: value.version, bytes: value.bytes }))
     .toSorted((a, b) => b.bytes - a.bytes || compareText(a.key, b.key))
     .slice(0, maxKeys),
-  limitBytes: metadataSizeLimit(valuesOf(snapshot, facts.settings).values()),
+  ...describeLimit(valueLimitIn(snapshot)),
 })
 
 const maxKeys = 10
+
+const describeLimit = (limit: ValueLimit | null) => ({
+  limitBytes: limit?.bytes ?? null,
+  ...(limit?.note && { limitNote: limit.note }),
+})
 
 type Advise = (error: ErrorRecord) => ErrorRecord
 

@@ -106,3 +106,11 @@ it('confirms a cache that is ahead for each key separately', () => {
   const values = findingsIn(cacheNotAhead, snapshot).map((draft) => comparedValues(cacheNotAhead, draft))
   expect(values).toEqual([{ unchanged: ['nodes_config'] }, { unchanged: ['partition_table'] }])
 })
+
+it('advises a restart only if the store has lost nothing but the registry', () => {
+  const advice = (cluster: ReturnType<typeof storeAt>) =>
+    JSON.stringify(findingsIn(cacheNotAhead, deployed(cluster, storedAt(3), { N1: 9 }).build()))
+  expect(advice(clusterBuilder({ nodes: 2 }))).toContain('restart all nodes')
+  expect(advice(storeAt(null))).not.toContain('restart all nodes')
+  expect(advice(clusterBuilder().down('N3'))).not.toContain('restart all nodes')
+})

@@ -1,7 +1,30 @@
-import { defineCheck, facts, restatectl } from '@restate-preflight/core'
-import { cachedKeys, cachedVersion } from '@restate-preflight/core/helpers'
+import { defineCheck, facts, hasExternalMetadataStore, restatectl } from '@restate-preflight/core'
+import { cachedKeys, cachedVersion, restate } from '@restate-preflight/core/helpers'
 import { envelopeIsWrong } from '../../causes.ts'
 import { isRegistered, notRegistered } from '../../registered.ts'
+
+const keepRunning = {
+  text: 'Do not restart any node, and do not provision anything.',
+  dangerous: true,
+} as const
+const showValue = {
+  text: 'To show the stored value:',
+  command: restatectl('metadata', 'get', '--key', '{key}'),
+} as const
+const findCause = 'Find out whether the metadata store was restored from a backup, overwritten or replaced.'
+
+/** Unlike logs and partitions, deployments can be created again. */
+const registerAgain = [
+  {
+    text: 'Only the registry has lost changes. Before any node restarts, note the deployments, and the settings and subscriptions that were changed recently:',
+    command: restate('deployments', 'list', '--extra'),
+  },
+  'Let the open calls of recent deployments end. A lost deployment gets a new ID, so its calls cannot continue on their own.',
+  {
+    text: 'Then restart all nodes, and register the missing deployments again, the oldest first. `can-i` and the guard refuse this restart, so override the guard.',
+    dangerous: true,
+  },
+] as const
 
 export const cacheNotAhead = defineCheck({
   id: 'consistency/cache-not-ahead',
@@ -9,8 +32,13 @@ export const cacheNotAhead = defineCheck({
   tags: ['metadata', 'gate'],
   severity: 'critical',
   per: 'node',
-  facts: { ident: facts.ident, after: facts.storedAfter, stored: facts.stored },
-  absence: { handled: ['stored'] },
+  facts: {
+    ident: facts.ident,
+    after: facts.storedAfter,
+    stored: facts.stored,
+    register: facts.nodesConfiguration,
+  },
+  absence: { handled: ['stored'], spared: ['register'] },
   messages: {
     'cache-ahead': {
       keepNodesRunning: true,
@@ -19,12 +47,9 @@ export const cacheNotAhead = defineCheck({
       impact:
         'The metadata store has lost changes, or the nodes use a different store than before. The lost changes exist only in the memory of the nodes. Nodes ignore the store until its versions are higher than theirs.',
       fix: [
-        { text: 'Do not restart any node, and do not provision anything.', dangerous: true },
-        {
-          text: 'Find out whether the metadata store was restored from a backup, overwritten or replaced. To show its members:',
-          command: restatectl('metadata-server', 'list-servers'),
-        },
-        { text: 'To show the stored value:', command: restatectl('metadata', 'get', '--key', '{key}') },
+        keepRunning,
+        { text: `${findCause} To show its members:`, command: restatectl('metadata-server', 'list-servers') },
+        showValue,
       ],
     },
   },
@@ -38,6 +63,16 @@ export const cacheNotAhead = defineCheck({
       if (stored === undefined || cached <= (stored ?? 0)) return []
       return [{ key, cached, stored }]
     })
+    if (ahead.length === 0) return
+    const idents = available('ident')
+    const isOnlyRegistry =
+      nodes.every(({ key }) => idents.has(key)) &&
+      cachedKeys.every(
+        (key) =>
+          key === 'schema_registry' ||
+          idents.values().every((one) => cachedVersion(one, key) <= (after[key] ?? 0)),
+      )
+    const isExternal = available('register').values().some(hasExternalMetadataStore)
     for (const { key, cached, stored } of ahead) {
       // If the stored value is as new as the cache, only the version of its entry is wrong.
       const held = available('stored').get(key)
@@ -50,6 +85,8 @@ export const cacheNotAhead = defineCheck({
           targets: [target, { kind: 'metadata-key', id: key }],
           magnitude: cached - (stored ?? 0),
           follows: isEntryWrong ? [envelopeIsWrong(key)] : [],
+          ...(isExternal && { fix: [keepRunning, findCause, showValue] }),
+          ...(isOnlyRegistry && !isEntryWrong && { fix: [findCause, ...registerAgain] }),
         },
       )
     }

@@ -38,6 +38,15 @@ testCheck({ describe, it }, membersMatchNodesConfig, {
   ],
   finds: [
     {
+      name: 'a voter that has restarted without its role',
+      snapshot: clusterBuilder().change(facts.nodesConfiguration, (own) => ({
+        ...own,
+        nodes: own.nodes.map((node) => (node.id === 3 ? { ...node, roles: ['worker'] } : node)),
+      })),
+      findings: [{ message: 'role-missing', targets: ['N3'], severity: 'high' }],
+    },
+
+    {
       name: 'members in nodes_config that are missing from the raft group',
       snapshot: raftOf(4, [1], 'N1'),
       findings: [

@@ -31,6 +31,21 @@ export const membersMatchNodesConfig = defineCheck({
         },
       ],
     },
+    'role-missing': {
+      summary:
+        '{nodes} {nodes|is a member|are members} of the metadata store, but {nodes|runs|run} without the role metadata-server',
+      details: 'Members of the metadata store: {members}.',
+      impact:
+        '{nodes} {nodes|counts|count} toward the quorum without voting, so the store tolerates fewer failures.',
+      fix: [
+        {
+          text: 'Add `metadata-server` to `roles` in the configuration of {nodes}, and restart {nodes|it|them}.',
+          tasks: ['configure'],
+          on: '{nodes}',
+        },
+        'To take a node out of the store, remove it with `restatectl metadata-server remove-node` before you remove its role.',
+      ],
+    },
     'not-in-nodes-config': {
       summary: '{nodes} {nodes|is a member|are members} of the metadata store, but not in nodes_config',
       details:
@@ -58,15 +73,23 @@ export const membersMatchNodesConfig = defineCheck({
       return unknown(whyNotAsked(missing('servers'), 'no member of the metadata store could be read'))
     const inRaft = Object.keys(newest.members).map(Number)
     const registered = register.nodes.filter(isMetadataMember).map(({ id }) => id)
+    const withoutRole = register.nodes
+      .filter(({ roles }) => !roles.includes('metadata-server'))
+      .map(({ id }) => id)
     const reports = [
+      ['role-missing', inRaft.filter((id) => withoutRole.includes(id))],
       ['not-in-raft', registered.filter((id) => !inRaft.includes(id))],
-      ['not-in-nodes-config', inRaft.filter((id) => !registered.includes(id))],
+      ['not-in-nodes-config', inRaft.filter((id) => !registered.includes(id) && !withoutRole.includes(id))],
     ] as const
     const members = inRaft.map(nodeKey)
     for (const [message, ids] of reports) {
       if (ids.length === 0) continue
       const targets = ids.map((id): Target => ({ kind: 'node', id: nodeKey(id) }))
-      report(message, { nodes: ids.map(nodeKey), members }, { targets, magnitude: ids.length })
+      report(
+        message,
+        { nodes: ids.map(nodeKey), members },
+        { targets, magnitude: ids.length, ...(message === 'role-missing' && { severity: 'high' }) },
+      )
     }
   },
 })

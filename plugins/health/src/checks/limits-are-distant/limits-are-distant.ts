@@ -5,7 +5,7 @@ import { recordedIn } from '../../recorded.ts'
 export const limitsAreDistant = defineCheck({
   id: 'health/limits-are-distant',
   should: 'at the current growth rate, no limit is reached soon',
-  tags: ['growth', 'history'],
+  tags: ['growth', 'history', 'metadata'],
   facts: { history: facts.history },
   absence: { handled: ['history'] },
   settleMs: 0,
@@ -28,6 +28,7 @@ export const limitsAreDistant = defineCheck({
         'Restate rejects larger values. A new deployment, or a change of logs or partitions, then fails.',
       fix: [
         'Remove deployments that are no longer used, or increase `networking.message-size-limit` on all nodes, and `metadata-client.message-size-limit` if it is set.',
+        'With etcd, the limit is its `--max-request-bytes`. That is assumed to be 1.5 MiB unless the configuration has `etcdMaxRequestBytes`.',
         { text: 'To show the growth:', command: preflight('trend', 'metadata-size') },
       ],
     },

@@ -1,13 +1,42 @@
 import { facts } from '@restate-preflight/core'
+import type { MemberRead } from '@restate-preflight/core/model'
 import { clusterBuilder, memberReads, type MembersShape, testCheck } from '@restate-preflight/testkit'
 import { describe, it } from 'vitest'
 import { membersSound } from './members-sound.ts'
 
 const measured = (shape: MembersShape) => clusterBuilder().set(facts.memberReads, memberReads(shape)).build()
 const idle = { N1: null, N2: null, N3: null }
+const quick = { medianMs: 3, longestMs: 40 }
+const writing = (medianMs: number | null, longestMs: number, peers = quick): MembersShape => ({
+  fsyncMs: idle,
+  recentWrites: { N1: peers, N2: peers, N3: { medianMs, longestMs } },
+})
+const withReads = (shape: MembersShape, change: (read: MemberRead) => MemberRead) =>
+  clusterBuilder().set(facts.memberReads, memberReads(shape).map(change)).build()
+const withoutStatistics = (shape: MembersShape) =>
+  withReads(shape, (read) => ({
+    ...read,
+    nodes: read.nodes.map((own) => (own.node === 'N3' ? { ...own, lacksStatistics: true } : own)),
+  }))
 
 testCheck({ describe, it }, membersSound, {
   passes: [
+    { name: 'the longest write on a crowded machine', snapshot: measured(writing(7, 230)) },
+    { name: 'the same as the only write', snapshot: measured(writing(null, 230)) },
+    {
+      name: 'a pause of all disks',
+      snapshot: measured(writing(3, 2_900, { medianMs: 3, longestMs: 2_000 })),
+    },
+    {
+      name: 'the first median that shows a common fault',
+      snapshot: measured(writing(300, 310, { medianMs: 3, longestMs: 305 })),
+    },
+    {
+      name: 'a slow median, and quick fsyncs since then',
+      snapshot: measured({ ...writing(700, 710), fsyncMs: {} }),
+    },
+    { name: 'quick writes without statistics', snapshot: withoutStatistics(writing(3, 9)) },
+
     { name: 'a member that is 15 ms away', snapshot: measured({ readMs: { N3: 33 } }) },
     { name: 'a slower type of disk', snapshot: measured({ fsyncMs: { N3: 64 } }) },
     { name: 'one hiccup', snapshot: measured({ fsyncMs: { N3: [4, 4, 4, 900] } }) },
@@ -23,6 +52,32 @@ testCheck({ describe, it }, membersSound, {
     },
   ],
   finds: [
+    {
+      name: 'a slow disk of a quiet cluster',
+      snapshot: measured(writing(701, 710)),
+      findings: [{ message: 'slow-disk', targets: ['N3'], data: { time: '701 ms (others: 3 ms)' } }],
+    },
+    {
+      name: 'a slow disk without statistics',
+      snapshot: withoutStatistics(writing(501, 510)),
+      findings: [{ message: 'slow-disk', targets: ['N3'] }],
+    },
+    {
+      name: 'an idle disk without statistics',
+      snapshot: withoutStatistics({ fsyncMs: idle }),
+      findings: [{ message: 'disk-not-measured', targets: ['N3'], severity: 'info' }],
+    },
+    {
+      name: 'a stall between quick fsyncs',
+      snapshot: measured({ ...writing(3, 2_900), fsyncMs: {} }),
+      findings: [{ message: 'stalling-disk', targets: ['N3'], severity: 'medium' }],
+    },
+    {
+      name: 'the first stall that frequent checks see',
+      snapshot: withReads(writing(3, 2_900), (read) => ({ ...read, isFrequent: true })),
+      findings: [{ message: 'stalling-disk', targets: ['N3'], severity: 'low' }],
+    },
+
     {
       name: 'a slow disk',
       snapshot: measured({ fsyncMs: { N1: 710 } }),

@@ -45,6 +45,7 @@ export const metadataPath = defineCheck({
       impact: 'Partitions get no new leader, logs cannot move, and nothing can be deployed.',
       fix: [
         'Check whether etcd or the object store is running, and whether the nodes can reach it. `metadata-client` in their configuration contains its address.',
+        'If the error has the status 401 or 403, the store refuses the credentials of the nodes. Restore their key or their permissions.',
         doNotProvision,
       ],
     },

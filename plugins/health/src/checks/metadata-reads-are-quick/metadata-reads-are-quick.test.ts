@@ -1,5 +1,5 @@
 import { facts } from '@restate-preflight/core'
-import { clusterBuilder, testCheck } from '@restate-preflight/testkit'
+import { clusterBuilder, memberReads, testCheck } from '@restate-preflight/testkit'
 import { describe, it } from 'vitest'
 import { withoutReads, withStranger } from '../../../test/broken-clusters.ts'
 import { metadataReadsAreQuick } from './metadata-reads-are-quick.ts'
@@ -9,6 +9,11 @@ const taking = (tookMs: number) =>
 
 testCheck({ describe, it }, metadataReadsAreQuick, {
   passes: [
+    {
+      name: 'a quick node that is far from this machine',
+      snapshot: taking(2_120).set(facts.memberReads, memberReads()),
+    },
+
     { name: 'reads of some milliseconds', snapshot: clusterBuilder() },
     { name: 'a read just below the limit', snapshot: taking(499.9) },
     { name: 'the other nodes if a read fails', snapshot: withoutReads(clusterBuilder(), ['N3']) },
@@ -20,6 +25,14 @@ testCheck({ describe, it }, metadataReadsAreQuick, {
     },
   ],
   finds: [
+    {
+      name: 'reads that the node has measured as slow',
+      snapshot: taking(4).set(facts.memberReads, memberReads({ readMs: { N2: 900 } })),
+      findings: [
+        { message: 'slow', targets: ['N2'], severity: 'info', data: { tookMs: 900, source: 'the node' } },
+      ],
+    },
+
     {
       name: 'a read that is slightly slow',
       snapshot: taking(700.4),

@@ -1,4 +1,5 @@
 import { defineCheck, facts, isSilence, preflight } from '@restate-preflight/core'
+import { membersOf } from '@restate-preflight/core/helpers'
 import { registrationOf } from '../../registration.ts'
 
 export const metadataReadsAreQuick = defineCheck({
@@ -7,8 +8,12 @@ export const metadataReadsAreQuick = defineCheck({
   tags: ['metadata'],
   severity: 'low',
   per: 'node',
-  facts: { read: facts.linearizableRead, configuration: facts.nodesConfiguration },
-  absence: { reported: ['read'] },
+  facts: {
+    read: facts.linearizableRead,
+    configuration: facts.nodesConfiguration,
+    counters: facts.memberReads,
+  },
+  absence: { reported: ['read'], spared: ['counters'] },
   required: false,
   options: {
     noticeMs: {
@@ -29,7 +34,7 @@ export const metadataReadsAreQuick = defineCheck({
   messages: {
     slow: {
       summary: '{node} {node|needs|need} {tookMs} ms to read metadata',
-      details: 'One read of nodes_config through {node} took {tookMs} ms. The limit is {limit} ms.',
+      details: 'Reads through {node} took {tookMs} ms, measured by {source}. The limit is {limit} ms.',
       impact: 'Leader elections, new log segments and deployments wait for such reads.',
       fix: [
         { text: 'Compare the nodes:', command: preflight('status', '--metadata') },
@@ -47,10 +52,18 @@ export const metadataReadsAreQuick = defineCheck({
         ? notApplicable('the read failed: see health/metadata-path')
         : unknown(own.error)
     }
-    const { tookMs } = own.value
+    const counters = look('counters')
+    const reads = counters.status === 'collected' ? counters.value : []
+    // Our own time includes the way to the node, and the load of this machine.
+    const measuresItself = reads.at(-1)?.nodes.some((one) => one.node === node && one.reads !== null) === true
+    const tookMs = measuresItself
+      ? membersOf(reads).members.find((one) => one.node === node)?.readMs
+      : own.value.tookMs
+    if (tookMs == null) return notApplicable('the node has measured no read during the check')
+    const source = measuresItself ? 'the node' : 'this machine'
     const limit = [options.slowMs, options.noticeMs].find((each) => tookMs >= each)
     if (limit === undefined) return
     const severity = tookMs >= options.slowMs ? 'low' : 'info'
-    report('slow', { node, tookMs: Math.round(tookMs), limit }, { severity })
+    report('slow', { node, tookMs: Math.round(tookMs), limit, source }, { severity })
   },
 })

@@ -7,12 +7,40 @@ import { metadataValuesFit } from './metadata-values-fit.ts'
 const withBytes = (key: string, bytes: number): ClusterBuilder =>
   clusterBuilder().set(facts.stored, metadataDigestOf(key, bytes), key)
 
+const inEtcd = (bytes: number): ClusterBuilder =>
+  withBytes('schema_registry', bytes).change(
+    facts.settings,
+    (own) => ({ ...own, 'metadata-client.type': 'etcd' }),
+    'N1',
+  )
+
 testCheck({ describe, it }, metadataValuesFit, {
   passes: [
+    { name: 'a value that proves a higher limit of etcd', snapshot: inEtcd(2_000_000) },
+    {
+      name: 'a higher limit of etcd that is stated',
+      snapshot: inEtcd(1_500_000).set(facts.etcdLimit, 8_000_000),
+    },
+    {
+      name: 'a limit of etcd for a cluster that does not use it',
+      snapshot: withBytes('schema_registry', 1_500_000).set(facts.etcdLimit, 1_572_864),
+    },
+
     { name: 'small values, and keys that do not exist', snapshot: clusterBuilder() },
     { name: 'a value below the warning of Restate', snapshot: withBytes('schema_registry', 26_000_000) },
   ],
   finds: [
+    {
+      name: 'a value near the assumed limit of etcd',
+      snapshot: inEtcd(1_500_000),
+      findings: [{ message: 'large', targets: ['schema_registry'], severity: 'medium' }],
+    },
+    {
+      name: 'a value near the stated limit of etcd',
+      snapshot: inEtcd(1_500_000).set(facts.etcdLimit, 1_572_864),
+      findings: [{ message: 'large', targets: ['schema_registry'], severity: 'high' }],
+    },
+
     {
       name: 'a schema registry that still accepts deployments',
       snapshot: withBytes('schema_registry', 28_000_000),

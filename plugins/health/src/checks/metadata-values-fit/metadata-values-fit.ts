@@ -1,13 +1,13 @@
 import { defineCheck, facts } from '@restate-preflight/core'
-import { bytesText, metadataSizeLimit } from '@restate-preflight/core/helpers'
+import { bytesText, findValueLimit } from '@restate-preflight/core/helpers'
 
 export const metadataValuesFit = defineCheck({
   id: 'health/metadata-values-fit',
   should: 'every metadata value is well below the size that Restate accepts',
   tags: ['metadata', 'growth'],
   per: 'metadata-key',
-  facts: { stored: facts.stored, settings: facts.settings },
-  absence: { spared: ['settings'] },
+  facts: { stored: facts.stored, settings: facts.settings, etcdLimit: facts.etcdLimit },
+  absence: { spared: ['settings', 'etcdLimit'] },
   settleMs: 0,
   required: false,
   options: {
@@ -25,8 +25,7 @@ export const metadataValuesFit = defineCheck({
       warnsEarly: true,
       summary: 'The metadata {key|value|values} {key} {key|is|are} close to the size limit',
       details: '{sizes}.',
-      impact:
-        'Restate rejects larger values. A new deployment, or a change of logs or partitions, then fails.',
+      impact: 'Larger values are rejected. A new deployment, or a change of logs or partitions, then fails.',
       fix: [
         {
           text: 'Increase `networking.message-size-limit` on all nodes, and `metadata-client.message-size-limit` if it is set. Then restart them one at a time.',
@@ -37,12 +36,22 @@ export const metadataValuesFit = defineCheck({
   },
   run({ target, facts, options, available, report }) {
     const bytes = facts.stored?.bytes ?? 0
-    const limitBytes = metadataSizeLimit(available('settings').values()) ?? options.limitBytes
+    const [settings, stated] = [available('settings'), available('etcdLimit').get('cluster')]
+    // Other values can only show that the limit is higher, so they are not read for each small one.
+    if (bytes < warnedShare * (findValueLimit(settings, new Map(), stated)?.bytes ?? options.limitBytes))
+      return
+    const limit = findValueLimit(settings, available('stored'), stated)
+    const { bytes: limitBytes = options.limitBytes, source = 'restate', note = '' } = limit ?? {}
     const share = bytes / limitBytes
     if (share < warnedShare) return
-    const sizes = `${target.id} has ${bytesText(bytes)} of ${bytesText(limitBytes)}`
-    const fix = target.id === 'schema_registry' ? { fix: removeDeployments } : {}
-    report('large', { key: target.id, sizes }, { severity: share < nearlyFull ? 'medium' : 'high', ...fix })
+    const sizes = `${target.id} has ${bytesText(bytes)} of ${bytesText(limitBytes)}${source === 'restate' ? '' : ` (the ${source === 'etcd' ? 'stated' : source} limit of etcd)`}`
+    const fix = [
+      ...(source === 'assumed' ? [note] : []),
+      ...(target.id === 'schema_registry' ? removeDeployments : []),
+      ...(source === 'restate' ? [] : [raiseEtcdLimit]),
+    ]
+    const severity = share < nearlyFull || source === 'assumed' ? 'medium' : 'high'
+    report('large', { key: target.id, sizes }, { severity, ...(fix.length > 0 && { fix }) })
   },
 })
 
@@ -50,6 +59,9 @@ export const metadataValuesFit = defineCheck({
 const warnedShare = 0.8
 /** The next change may already be too large. */
 const nearlyFull = 0.9
+
+const raiseEtcdLimit =
+  'To make more room, raise `--max-request-bytes` on all members of etcd, and set `etcdMaxRequestBytes` to the same value.'
 
 const removeDeployments = [
   {

@@ -81,6 +81,10 @@ export const nodeAlive = defineCheck({
           tasks: ['inspect'],
           on: '{node}',
         },
+        {
+          text: 'If the original data is lost, keep {node} stopped, and add an empty node with a new name and `auto-provision = false`. For the steps that then remove {node}:',
+          command: preflight('can-i', 'remove', '{node}'),
+        },
         'Otherwise, another cluster uses {node|this address|these addresses} now. Remove {address} from `metadata-client.addresses` (RESTATE_METADATA_CLIENT__ADDRESSES) of all nodes.',
         {
           text: 'Set `advertised-address` (RESTATE_ADVERTISED_ADDRESS) of {node} to an address that no other node has, and start {node|it|them}.',

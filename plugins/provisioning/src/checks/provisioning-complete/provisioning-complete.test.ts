@@ -20,11 +20,14 @@ const halfProvisioned = () =>
   )
 
 testCheck({ describe, it }, provisioningComplete, {
-  passes: [
-    { name: 'a store with all three keys', snapshot: clusterBuilder() },
-    { name: 'a cluster provisioned with zero partitions', snapshot: clusterBuilder({ partitions: 0 }) },
-  ],
+  passes: [{ name: 'a store with all three keys', snapshot: clusterBuilder() }],
   finds: [
+    {
+      name: 'a cluster without partitions',
+      snapshot: clusterBuilder({ partitions: 0 }),
+      findings: [{ message: 'no-partitions', targets: ['cluster'] }],
+    },
+
     {
       name: 'provisioning that stopped after nodes_config',
       snapshot: halfProvisioned()

@@ -7,8 +7,14 @@ export const provisioningComplete = defineCheck({
   should: 'the metadata store holds nodes_config, bifrost_config and partition_table',
   tags: ['lifecycle', 'metadata'],
   severity: 'critical',
-  facts: { stored: facts.stored, register: facts.nodesConfiguration, idents: facts.ident, logs: facts.logs },
-  absence: { spared: ['register', 'idents', 'logs'] },
+  facts: {
+    stored: facts.stored,
+    register: facts.nodesConfiguration,
+    idents: facts.ident,
+    logs: facts.logs,
+    table: facts.partitionTable,
+  },
+  absence: { spared: ['register', 'idents', 'logs', 'table'] },
   settleMs: 30_000,
   transitional: true,
   messages: {
@@ -21,6 +27,17 @@ export const provisioningComplete = defineCheck({
         {
           text: 'Provision again with the same flags, on the node where you provisioned first and on no other. This writes what is missing, and then reports that the cluster exists:',
           command: restatectl('provision', '--address', '{address}'),
+        },
+      ],
+    },
+    'no-partitions': {
+      summary: 'The cluster has no partitions',
+      details: 'It was provisioned with 0 partitions, for example because of `default-num-partitions = 0`.',
+      impact: 'All calls wait.',
+      fix: [
+        {
+          text: 'Set the number of partitions. It cannot be changed afterwards, and the default is 24:',
+          command: restatectl('config', 'set', '--num-partitions', '24'),
         },
       ],
     },
@@ -66,6 +83,6 @@ export const provisioningComplete = defineCheck({
     } else if (keys.length > 0) {
       const first = register.status === 'collected' ? register.value.nodes[0]?.address : undefined
       report('keys-missing', { keys, address: first ?? '<ADDRESS>' }, { targets, magnitude: keys.length })
-    }
+    } else if (available('table').get('cluster')?.partitions.length === 0) report('no-partitions', {})
   },
 })

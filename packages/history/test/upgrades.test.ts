@@ -1,0 +1,43 @@
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdtempDisposable } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { gunzipSync } from 'node:zlib'
+import { facts, valueOf } from '@restate-preflight/core'
+import { collectedAt, instantOf, ofCluster, withFacts } from '@restate-preflight/core/host'
+import { expect, it } from 'vitest'
+import { historyReport, openHistory } from '../src/index.ts'
+import { runAt } from './runs.ts'
+
+const releases = new URL('../../../e2e/fixtures/releases/', import.meta.url)
+const frozen = (release: string) => new URL(`${release}/history.db.gz`, releases)
+
+/** The settings of a service that 0.1.3 began to keep. */
+const laterSettings = { enableLazyState: false, retryPolicy: { maxAttempts: 70 } }
+
+it.each(readdirSync(releases).filter((name) => existsSync(frozen(name))))(
+  'adds no change to the history of %s if the cluster is the same',
+  async (release) => {
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'preflight-upgrade-'))
+    const file = join(folder.path, 'history.db')
+    writeFileSync(file, gunzipSync(readFileSync(frozen(release))))
+    await using history = await openHistory(file, { now: () => Date.UTC(2100) })
+    expect.hasAssertions()
+    for (const cluster of await history.clusters()) {
+      const latest = await history.latest(cluster.id)
+      if (latest === null) continue
+      const endedAt = instantOf(cluster.lastRunAt + 60_000)
+      const services = valueOf(latest, facts.services)?.map((own) => ({ ...laterSettings, ...own }))
+      const recording = withFacts(
+        latest,
+        services ? ofCluster(facts.services, collectedAt(services, endedAt)) : {},
+      )
+      const { report } = await runAt(0, { name: cluster.name, cluster: { build: () => recording } })
+      await history.record({ recording, report: { ...report, run: { ...report.run, endedAt } } })
+      const { events, runs } = await historyReport(history, cluster, cluster.lastRunAt + 1, {
+        onlyMetadata: true,
+      })
+      expect([events, runs.map(({ id }) => id)]).toEqual([[], [report.run.id]])
+    }
+  },
+)
