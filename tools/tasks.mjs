@@ -72,6 +72,11 @@ const proofs = {
     needs: ['cli', 'binaries'],
     command: `${source} proofs/replay.ts`,
   },
+  rollback: {
+    about: 'rolls back 200 changed handlers, and compares the effects and the result of each call',
+    needs: ['cli', 'binaries'],
+    command: `${source} proofs/rollback.ts`,
+  },
   rolling: {
     about: 'calls a service while `plan` restarts five nodes and upgrades three',
     needs: ['cli', 'binaries'],
@@ -129,7 +134,7 @@ const benchmarks = {
     command: `${source} bench/outcomes.ts`,
   },
   queries: {
-    about: 'sends each query to a server while it grows to 200,000 calls',
+    about: 'sends each query to a server while it grows to 420,000 calls',
     needs: ['binaries'],
     command: 'vitest run --root packages/cluster --mode full query-sizes',
   },

@@ -107,7 +107,8 @@ const notRestartable: readonly Instruction['kind'][] = ['awakeable', 'signal', '
 /** Restate 1.7 gives a restarted call a new seed, so these steps would no longer fit on any code. */
 const seeded: readonly Instruction['kind'][] = ['random', 'send']
 
-const dealer = <T>(cards: readonly T[], random: Random): (() => T) => {
+/** Deals each card before it deals any again. */
+export const dealer = <T>(cards: readonly T[], random: Random): (() => T) => {
   const left: T[] = []
   return () => {
     if (left.length === 0) left.push(...shuffled(random, cards))

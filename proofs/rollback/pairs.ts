@@ -1,0 +1,60 @@
+import { dealer } from '../replay/programs.ts'
+import { between, type Random } from '../truth/random.ts'
+
+const stateless = ['run', 'run', 'run', 'named-run', 'sleep', 'call', 'send'] as const
+const reads = ['get', 'get', 'get', 'keys'] as const
+
+/** The keys of the state that each object has at first. */
+export const stateKeys = ['a', 'b', 'c'] as const
+
+export interface Step {
+  readonly kind: (typeof stateless)[number] | (typeof reads)[number] | 'set'
+  /** What the journal shows of it. */
+  readonly name: string
+  /** What it does. It selects the key of a read or a write. */
+  readonly effect: number
+}
+
+/** `flickers` also throws before earlier steps in some attempts, so its call can take a step during the rollback. */
+const faults = ['throws', 'throws', 'step-throws', 'flickers', 'hangs', 'step-hangs'] as const
+
+/** Two versions of a handler. */
+export interface Pair {
+  readonly service: 'Plain' | 'Eager' | 'Lazy'
+  readonly change: string
+  readonly old: readonly Step[]
+  readonly release: readonly Step[]
+  /** How the release fails, and after how many steps. A step can only fail if it is a run, so the fault otherwise comes before it. */
+  readonly fault: (typeof faults)[number]
+  readonly at: number
+}
+
+/** Each service, change and fault comes in turn. */
+export const pairsOf = (count: number, random: Random): readonly Pair[] => {
+  const nextService = dealer(['Plain', 'Eager', 'Lazy'] as const, random)
+  const [nextChange, nextFault] = [dealer(Object.entries(changes), random), dealer(faults, random)]
+  const [nextStateless, nextRead] = [dealer(stateless, random), dealer(reads, random)]
+  const nextKind = dealer([...stateless, ...reads, 'set', 'set'] as const, random)
+  let effects = 0
+  const step = (kind: Step['kind']): Step => ({ kind, name: `s${++effects}`, effect: effects })
+  return Array.from({ length: count }, () => {
+    const [service, [change, apply], fault] = [nextService(), nextChange(), nextFault()]
+    const next = service === 'Plain' ? nextStateless : nextKind
+    const old = [
+      ...Array.from({ length: service === 'Plain' ? 0 : between(random, 0, 2) }, nextRead),
+      ...Array.from({ length: between(random, 2, 3) }, next),
+    ].map(step)
+    const release = apply(old, between(random, 0, old.length - 2), step(next()))
+    return { service, change, old, release, fault, at: Math.floor(random() * (release.length + 1)) }
+  })
+}
+
+const changes: Readonly<Record<string, (old: readonly Step[], at: number, other: Step) => readonly Step[]>> =
+  {
+    none: (old) => old,
+    added: (old, at, other) => old.toSpliced(at, 0, other),
+    removed: (old, at) => old.toSpliced(at, 1),
+    swapped: (old, at) => old.toSpliced(at, 2, ...old.slice(at, at + 2).reverse()),
+    changed: (old, at) =>
+      old.map((one, index) => (index === at ? { ...one, effect: one.effect + 1_000 } : one)),
+  }
