@@ -34,6 +34,7 @@ export { decodeMetadataValue } from './metadata/decode-metadata-value.ts'
 export { codecName } from './metadata/envelope.ts'
 export { toCachedValue, toMetadataValue } from './metadata/metadata-value.ts'
 export type { VersionedValue } from './gen/restate/metadata.ts'
+export { mask, maskText } from './metadata/secret-text.ts'
 export { redactSchemaRegistry } from './metadata/secrets.ts'
 export { envelopeFields } from './metadata/inspect.ts'
 

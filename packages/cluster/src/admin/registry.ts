@@ -1,6 +1,7 @@
 import { compareText } from '@restate-preflight/core'
 import { instantOf, isRecord } from '@restate-preflight/core/host'
 import type { Deployment, Handler, Service, Subscription } from '@restate-preflight/core/model'
+import { mask, maskText } from '@restate-preflight/wire'
 import type { RawConnection } from '../deployments/known-address.ts'
 import { base62Digits } from '../probes/invocation-id.ts'
 import { codeOptionsOf, onlySet, type RawOptions } from './code-options.ts'
@@ -66,7 +67,7 @@ const optionsOf = (raw: RawDeployment): Pick<Deployment, 'flags' | 'headerNames'
     ...(raw.http_version === 'HTTP/1.1' ? ['--use-http1.1'] : []),
     ...(token === undefined ? [] : ['--gcp-id-token']),
     ...Object.entries(valued).flatMap(([name, value]) => (value == null ? [] : `--${name}=${value}`)),
-    ...Object.entries(metadataOf(raw).metadata ?? {}).map(([name, value]) => `--metadata=${name}=${value}`),
+    ...Object.entries(metadataOf(raw).metadata ?? {}).map(metadataFlag),
   ]
   const headerNames = Object.keys(raw.additional_headers ?? {}).sort(compareText)
   return {
@@ -74,6 +75,12 @@ const optionsOf = (raw: RawDeployment): Pick<Deployment, 'flags' | 'headerNames'
     ...(headerNames.length > 0 && { headerNames }),
     ...(/:\/\/[^/]*@|\?/.test(raw.uri ?? '') && { isAddressPartial: true }),
   }
+}
+
+/** A value with credentials is hidden completely, because a part of it must not be registered again. */
+const metadataFlag = ([name, value]: readonly [string, string]): string => {
+  const pair = `${name}=${value}`
+  return `--metadata=${maskText(pair) === pair ? pair : `${name}=${mask}`}`
 }
 
 /** The services in the body of `GET /services`, by name. Throws a TypeError for another body. */

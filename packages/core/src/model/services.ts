@@ -23,7 +23,7 @@ export interface Deployment {
   readonly services: readonly string[]
   /** The revision of each of these services. Missing in snapshots of older versions. */
   readonly revisions?: readonly number[]
-  /** The flags of `restate deployments register` that repeat its options, such as `--metadata=team=shop`. Missing if it has none. */
+  /** The flags of `restate deployments register` that repeat its options, such as `--metadata=team=shop`. A secret value is `***`. Missing if it has none. */
   readonly flags?: readonly string[]
   /** The names of its additional headers. Missing if it has none. */
   readonly headerNames?: readonly string[]
