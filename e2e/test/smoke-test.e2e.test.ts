@@ -83,7 +83,6 @@ it('exits with 2 if the command cannot start', async () => {
 
 it.each([
   [['--', 'smoke.sh'], '-- ./smoke.sh'],
-  [['--wait', '10m', '--', 'not-installed'], 'neither a program'],
   [['--', 'npm run smoke'], 'Remove the quotes'],
   [['Idle', '--', 'not-installed'], 'command not found'],
 ])('exits with 2 for %j, and says how to write the command', async (args, text) => {
@@ -92,7 +91,11 @@ it.each([
 })
 
 it('waits for a service after the dashes that is not registered yet', async () => {
-  expect(await verify('--wait', '1s', '--', 'Later')).toMatchObject({ exitCode: 3, because: having('Later') })
+  expect(await verify('--wait', '1s', '--', 'greeter')).toMatchObject({
+    exitCode: 3,
+    because: having('greeter'),
+    stderr: having('If that is your smoke test'),
+  })
 })
 
 it('runs a smoke test from its input, and refuses a shell without one', async () => {
@@ -101,10 +104,11 @@ it('runs a smoke test from its input, and refuses a shell without one', async ()
     exitCode: 1,
     stdout: having('sh exited with 7'),
   })
-  expect(await preflight(args, { within: ['sh', '-c', '"$0" "$@" < /dev/null'] })).toMatchObject({
-    exitCode: 2,
-    stderr: having('it has no script'),
-  })
+  for (const line of ['"$0" "$@" -e < /dev/null', 'true | "$0" "$@"'])
+    expect(await preflight(args, { within: ['sh', '-c', line] })).toMatchObject({
+      exitCode: 2,
+      stderr: having('it has no script'),
+    })
 })
 
 // A surviving `sleep` would keep stderr open, and the test would time out.
@@ -115,13 +119,16 @@ it('stops a command that outlasts --for, with its children', async () => {
   })
 })
 
-it('stops the command when it is terminated, and does not take that for a failure', async () => {
-  expect(await verify('--', 'sh', '-c', 'kill $PPID; sleep 900; true')).toMatchObject({
-    exitCode: 143,
-    result: 'inconclusive',
-    smokeTest: { status: 'stopped' },
-  })
-})
+it.each(['TERM', 'HUP'])(
+  'stops the command at SIG%s, and does not take that for a failure',
+  async (signal) => {
+    expect(await verify('--', 'sh', '-c', `kill -${signal} $PPID; sleep 900; true`)).toMatchObject({
+      exitCode: 143,
+      result: 'inconclusive',
+      smokeTest: { status: 'stopped' },
+    })
+  },
+)
 
 it('warns of too little traffic without a command', async () => {
   expect((await verify('--for', '10s')).stderr).toMatch(/^No calls from before .* -- \.\/smoke-test\n/)

@@ -18,6 +18,8 @@ export interface RunOptions {
    * signal fires, it is ended with the processes that it has started.
    */
   readonly until?: AbortSignal
+  /** With `until`: the input of this process, if it has already been read. */
+  readonly input?: Uint8Array | undefined
 }
 
 interface Killable {
@@ -38,7 +40,7 @@ export const isCommandRunning = (): boolean => running
  */
 export const runCommand = async (
   [file = '', ...args]: readonly string[],
-  { shell = false, env = {}, until }: RunOptions = {},
+  { shell = false, env = {}, until, input }: RunOptions = {},
 ): Promise<number | NotStarted> => {
   const { execa } = await import('execa')
   // A signal can arrive before the command has started. From here on, signals do not end this process, so that the command is not
@@ -53,7 +55,7 @@ export const runCommand = async (
     // A command may need more than 5 s to clean up after SIGTERM.
     forceKillAfterDelay: false,
     ...(until !== undefined && {
-      stdio: [isatty(0) ? 'ignore' : 'inherit', 2, 2],
+      stdio: [input ?? (isatty(0) ? 'ignore' : 'inherit'), 2, 2],
       cancelSignal: until,
       killDescendants: true,
       cleanup: true,

@@ -1,14 +1,20 @@
-import { existsSync, fstatSync } from 'node:fs'
-import { basename, delimiter, resolve } from 'node:path'
+import { existsSync } from 'node:fs'
+import { basename } from 'node:path'
+import { addAbortSignal } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import { isatty } from 'node:tty'
 import { PreflightError } from '@restate-preflight/core'
 import type { VerifyInput } from '@restate-preflight/engine'
 import { runCommand } from '../gate/run-command.ts'
 import type { Progress } from '../output/progress.ts'
+import { findProgram, isPath } from './find-program.ts'
 
 /** The deployment that the command line names, and the words after `--`. */
 export interface Operands {
   readonly name: string | undefined
   readonly command: readonly string[]
+  /** What to print at once about a word with two readings. */
+  readonly note?: string
 }
 
 /**
@@ -32,7 +38,11 @@ export const resolveOperands = async (
   const named = { name: word, command: [] }
   if (word.includes(':') || (await isRegistered(word))) return named
   if (isProgram(word)) return given
-  if (waits && /^[A-Z]\w*$/.test(word) && !existsSync(word)) return named
+  if (waits && !existsSync(word))
+    return {
+      ...named,
+      note: `Waiting for a service named "${word}". If that is your smoke test, install it, or give its path.`,
+    }
   throw new PreflightError(
     'RP1052',
     `"${word}" is neither a program on the PATH nor a registered deployment or service.`,
@@ -45,7 +55,7 @@ export const resolveOperands = async (
 
 /** The command as a smoke test, which throws RP1018 if it cannot start. */
 export const smokeTestOf = (command: readonly string[], progress: Progress): VerifyInput['smokeTest'] => {
-  const [program, ...args] = command
+  const [program] = command
   if (program === undefined) return undefined
   return {
     program,
@@ -53,15 +63,36 @@ export const smokeTestOf = (command: readonly string[], progress: Progress): Ver
       progress.done()
       // On Windows, cmd.exe would report a missing program with the exit code of a failed test.
       if (!isProgram(program)) throw notStarted(program, 'command not found')
-      // A terminal is not passed on, and a shell without input succeeds.
-      if (args.length === 0 && /^(?:ba|da|z)?sh$/.test(basename(program)) && fstatSync(0).isCharacterDevice())
+      const input = readsScript(command) ? await readInput(until) : undefined
+      // A shell without a script succeeds.
+      if (input?.toString().trim() === '')
         throw notStarted(program, 'it has no script', 'Name a script, or pipe it into verify.')
-      const ended = await runCommand(command, { until })
+      // The command also ends if its terminal closes, which says nothing about the release.
+      const onHangUp = () => process.emit('SIGTERM')
+      process.once('SIGHUP', onHangUp)
+      const ended = await runCommand(command, { until, input })
+      process.off('SIGHUP', onHangUp)
       if (typeof ended === 'number') return ended
       throw notStarted(program, ended.reason)
     },
   }
 }
+
+/** Whether the command is a shell that has neither `-c` nor a file. */
+export const readsScript = ([program = '', ...args]: readonly string[]): boolean => {
+  if (!/^(?:a|ba|da|k|z)?sh$/.test(basename(program))) return false
+  const operand = args.findIndex(
+    (word, index) => !/^[-+]/.test(word) && !/^[-+]\w*o$/i.test(args[index - 1] ?? ''),
+  )
+  const letters = (operand < 0 ? args : args.slice(0, operand)).filter((word) => /^-\w/.test(word)).join('')
+  return !letters.includes('c') && (operand < 0 || letters.includes('s'))
+}
+
+/** A terminal is not passed on. Returns nothing if the run ends first, which also stops the command. */
+const readInput = async (until: AbortSignal): Promise<Buffer | undefined> =>
+  isatty(0)
+    ? Buffer.of()
+    : buffer(addAbortSignal(until, process.stdin)).catch(() => (until.aborted ? undefined : Buffer.of()))
 
 const notStarted = (
   program: string,
@@ -76,13 +107,4 @@ const notStarted = (
 /** Arguments and the values of variables can be secrets. */
 const programOf = (line: string): string => line.trim().replace(/[\s=].*/s, '')
 
-const isPath = (word: string): boolean => /^[^:]*\/|\\/.test(word)
-
-/** Windows also searches the working directory, and adds extensions. */
-const isProgram = (word: string): boolean => {
-  const { PATH = '/usr/bin:/bin', PATHEXT = '.COM;.EXE;.BAT;.CMD' } = process.env
-  const isWindows = process.platform === 'win32'
-  const folders = isPath(word) ? ['.'] : [...(isWindows ? ['.'] : []), ...PATH.split(delimiter)]
-  const names = ['', ...(isWindows ? PATHEXT.split(';') : [])].map((extension) => word + extension)
-  return folders.some((folder) => names.some((name) => existsSync(resolve(folder, name))))
-}
+const isProgram = (word: string): boolean => findProgram(word) !== undefined

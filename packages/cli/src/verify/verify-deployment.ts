@@ -19,7 +19,7 @@ export const verifyDeployment = async (
   const named = deploymentIn(operands.name)
   await using source = await run.open()
   const common = { tool: input.tool, source, signal: run.signal, clock: systemClock }
-  const { name, command } = await resolveOperands(
+  const { name, command, note } = await resolveOperands(
     operands,
     (word) =>
       verify({ ...common, deployment: word, forMs: 0, minCalls: 1 }).then(
@@ -28,6 +28,10 @@ export const verifyDeployment = async (
       ),
     input.waitMs !== undefined,
   )
+  if (note !== undefined) {
+    run.progress.done()
+    process.stderr.write(`${printable(note)}\n`)
+  }
   return await verify({
     ...input,
     ...common,
