@@ -159,7 +159,7 @@ outputs:
     description: With verify, the ID of the deployment that was replaced. Empty if there is none, or more than one.
     value: ${{ steps.check.outputs.previous }}
   rollback:
-    description: With verify, the path of a shell script that undoes the release. After a pass or an error, the script does nothing.
+    description: With verify, the path of a shell script that undoes the release. Run it if exit-code is 1. After a pass or an error, the script does nothing.
     value: ${{ steps.check.outputs.rollback }}
   exit-code:
     description: 0 passed or yes, 1 failed, 2 invalid usage, 3 inconclusive or unknown, 4 not now, 5 no, 130 or 143 interrupted.

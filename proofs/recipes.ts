@@ -94,7 +94,7 @@ const rollbacks = results.flatMap(({ wayBack }) => wayBack ?? [])
 const times = rollbacks.flatMap(({ recoverySeconds }) => recoverySeconds ?? []).sort((a, b) => a - b)
 const median = ((times[(times.length - 1) >> 1] ?? NaN) + (times[times.length >> 1] ?? NaN)) / 2
 console.log(
-  `\n${rollbacks.filter(isComplete).length} of ${rollbacks.length} rollbacks were complete and harmless.`,
+  `\n${rollbacks.filter(isComplete).length} of ${rollbacks.length} rollbacks were complete and harmless. ${rollbacks.filter(({ hasMovedAll }) => hasMovedAll).length} needed --move-all.`,
 )
 if (times.length > 0)
   console.log(`First good call at a new address: median ${median} s (${times.join(', ')}).`)

@@ -151,10 +151,7 @@ const releases = async (cluster: LocalCluster): Promise<void> => {
   await using broken = await serveCart({ add, expire: works })
   deployments.push(await developer.register(broken))
   await callCart()
-  expectExit(
-    1,
-    await preflight('verify', '--admin-url', node.adminUrl, '-o', 'pretty', '-o', 'sh=rollback.sh'),
-  )
+  expectExit(1, await preflight('verify', '--admin-url', node.adminUrl, '-o', 'sh=rollback.sh'))
 
   showStep('`calls` shows what was counted, for all handlers or for one.')
   expectExit(0, await preflight('calls', '--admin-url', node.adminUrl))

@@ -30,7 +30,7 @@ export const pipelinesFor = (adminUrl: () => string, token: string): Pipelines =
     const recipe = await readFile(join(repository, 'docs/examples/recipes/gitlab-ci-service.yml'), 'utf8')
     const jobs = parse(recipe) as Readonly<Record<string, { readonly script: readonly [string] }>>
     const script = (jobs[name]?.script[0] ?? 'false').replaceAll(
-      /npx --yes (--package \S+\.tgz |@restatedev\/)/g,
+      /npx --yes (--package \S+\.tgz |--package @restatedev\/restate -- |@restatedev\/)/g,
       '',
     )
     const PATH = `${dirname(binary())}:${dirname(restateBinary())}:${process.env['PATH']}`

@@ -16,6 +16,7 @@ interface Ended {
 }
 
 interface GithubStep {
+  readonly if?: string
   readonly uses?: string
   readonly run?: string
   readonly with?: Readonly<Record<string, string>>
@@ -27,7 +28,9 @@ export const githubPipeline: PrintedPipeline = async (commit, env) => {
     readonly steps: readonly GithubStep[]
   }
   const job = { cwd: await mkdtemp(`${commit}-job-`), env }
-  return untilFailure(steps, async (step) => {
+  // The only step with a condition runs after a failure.
+  const usual = steps.filter((step) => step.if === undefined)
+  return untilFailure(usual, async (step) => {
     if (step.run !== undefined) return shell(step.run, job)
     if (step.uses?.startsWith('actions/checkout@')) return shell(`cp -R '${commit}/.' .`, job)
     const inputs = Object.entries(step.with ?? {}).map(

@@ -85,9 +85,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     const healthy = await asleep('Release')
     const pinned = await bench.send('Release', 'step-and-fail', 6)
     const { actions } = await bench.found('calls-succeed all-fail')
-    expect(actions.at(-1)?.text).toMatch(
-      /^If the fix gets a new address, calls that have started stay pinned/,
-    )
+    expect(actions.at(-1)?.text).toMatch(/wrong results.* If it gets a new address, these calls stay pinned/)
     await pause(...pinned.slice(4))
 
     const latest = await bench.deploy(job('Release', fixed))
@@ -228,7 +226,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
   it.each([
     ['pause', /pause the 6 calls/, "status = 'paused'"],
     ['kill', /kill the 6 calls/, killed],
-    ['move', /replay the 6 calls, move them|^Pause them/, "status = 'paused'"],
+    ['move', /steps of the 6 calls, move them|^Pause them/, "status = 'paused'"],
   ])('frees slots with %s, and leaves calls that sleep or make progress', async (verb, step, result) => {
     const name = `Slots_${verb}`
     const definitions = [job(name, broken)]

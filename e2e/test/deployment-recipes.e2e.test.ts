@@ -77,18 +77,18 @@ const ways = [
     title: 'A new address for each version',
     platform: atNewAddresses,
     first: 'http://cart-v1:9080',
-    advice: 'No open call still fails',
+    advice: 'No open call was found',
   },
   {
     title: 'A fixed address',
     platform: atFixedAddress,
     first: 'http://cart:9080',
-    advice: 'deploy the previous code at http://cart:9080',
+    advice: 'deploy it at http://cart:9080',
   },
   {
     title: 'A service that registers itself',
     platform: (node: LocalNode) => atFixedAddress(node, node.adminUrl),
-    advice: 'deploy the previous code at http://cart:9080',
+    advice: 'deploy it at http://cart:9080',
   },
   { title: 'A RestateDeployment', platform: likeTheOperator, advice: 'revert the RestateDeployment cart' },
 ]

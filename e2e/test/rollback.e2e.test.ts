@@ -1,6 +1,6 @@
 /** Runs the script of `verify -o sh` as a pipeline would: without a terminal, `CI`, or the URL of the cluster in its environment. */
 import { existsSync } from 'node:fs'
-import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import { mkdir, readFile, realpath, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import {
   developerAt,
@@ -10,11 +10,19 @@ import {
   startCluster,
 } from '@restate-preflight/local-cluster'
 import { until } from '@restate-preflight/local-cluster/harness'
-import { type Context, object, service } from '@restatedev/restate-sdk'
+import {
+  type Context,
+  object,
+  type ObjectContext,
+  service,
+  TerminalError,
+  workflow,
+} from '@restatedev/restate-sdk'
 import * as olderSdk from 'restate-sdk-1-14'
 import { execa } from 'execa'
 import { afterAll, describe, expect, it } from 'vitest'
-import { fixture, preflight } from '../src/preflight.ts'
+import { followAdvice } from '../src/advice.ts'
+import { binary, fixture, preflight } from '../src/preflight.ts'
 import { program } from '../src/program.ts'
 
 const shellcheck = program('ShellCheck', 'shellcheck')
@@ -70,7 +78,7 @@ const run = async (command: string, ...args: readonly string[]) => {
 }
 
 const verify = async (name: string, ...args: readonly string[]) => {
-  const result = await run('verify', name, '-o', 'pretty', '-o', `sh=${name}.sh`, ...args)
+  const result = await run('verify', name, '-o', `sh=${name}.sh`, ...args)
   if (shellcheck.skip === undefined) await execa(shellcheck.path, [fixture(`${name}.sh`)])
   return result
 }
@@ -117,7 +125,7 @@ describe.concurrent('the rollback', () => {
     expect(await readFile(fixture('Cart.sh'), 'utf8')).not.toContain('s3cret')
     expect(await rollBack('Cart')).toEqual(result(2, '--extra-header x-key=VALUE'))
     expect(await latestOf('Cart')).toMatchObject({ deployment_id: id })
-    const header = ['--extra-header', 'x-key=s3cret']
+    const header = ['--extra-header', 'x-key=s3cret', '--move-all', '--yes', '--force']
     expect(await rollBack('Cart', header)).toEqual(
       result(0, /1 scheduled call needs the handler Cart\/expire.*idempotency retention of Cart/),
     )
@@ -133,16 +141,77 @@ describe.concurrent('the rollback', () => {
     expect(await rollBack('Cart')).toEqual(result(0, 'Nothing was rolled back'))
   })
 
-  it('shows the error of the call that holds a key, and moves it', async () => {
+  it('leaves a call that has taken a step, names its error and its key, and moves it on request', async () => {
     const counter = (add: Handler) => object({ name: 'Counter', handlers: { add } })
     await release(counter(works))
     await callOften('Counter/one/add')
     await release(counter(throws))
     const calls = await send('Counter/one/add', 12)
     expect(await verify('Counter')).toEqual(result(1, 'no price list'))
-    expect(await rollBack('Counter')).toEqual(result(0))
+    expect(await rollBack('Counter')).toEqual(
+      result(
+        1,
+        /read the new state.*add: 1 call 1 with RT0007, no price list 1 holds its key.*"one".*wrong results.*--move-all/,
+      ),
+    )
+    await allAre(calls, "status <> 'completed'")
+    await writeFile(fixture('no-texts.json'), '{ "callErrors": "code" }')
+    expect(await run('calls', 'Counter', '--failing', '--summary', '--config', 'no-texts.json')).toEqual(
+      result(0, /RT0007, text hidden .*: "\*{3}" $/),
+    )
+    const later = await send('Counter/one/add', 12)
+    expect(await run('verify', 'Counter', '-o', 'sh=again.sh', '-v')).toEqual(
+      result(1, /wait for keys .* move them there/),
+    )
+    expect(await rollBack('again')).toEqual(result(0, 'Nothing was rolled back'))
+    expect(await rollBack('Counter', ['--move-all'])).toEqual(result(0))
+    await allAre([...calls, ...later], succeeded)
+  })
+
+  it('heals calls that have only read state, and only notes a call that was failing before', async () => {
+    const reader = (isBroken: boolean) => {
+      const add = async (context: ObjectContext, item: number) => {
+        await context.get('items')
+        if (isBroken || item === 0) throw new TypeError(`no item ${item}`)
+      }
+      return object({ name: 'Reader', handlers: { add } })
+    }
+    await release(reader(false))
+    await callOften('Reader/one/add')
+    await allAre(await send('Reader/old/add', 1, 0), 'id IN (SELECT id FROM sys_journal_events)')
+    await release(reader(true))
+    const calls = await send('Reader/one/add', 12)
+    expect(await verify('Reader')).toEqual(result(1))
+    expect(await rollBack('Reader')).toEqual(result(0, /already failing .* 1 with RT0007, no item 0/))
     await allAre(calls, succeeded)
   })
+
+  it.for(['before', 'after'])(
+    'is not needed for a fix that ends retried calls %s its registration',
+    async (when) => {
+      const name = `Task_${when}`
+      let Failure: new (text: string) => Error = Error
+      const task = after(async (_, item) => {
+        if (item === 0) throw new Failure('this task is not a job')
+      })
+      const endpoint = await serve(workflow({ name, handlers: { run: task } }))
+      await developer.register(endpoint)
+      let keys = 0
+      const start = (length: number, input: number) =>
+        Promise.all(Array.from({ length }, () => developer.send(`${name}/${++keys}/run`, { input })))
+      await until('the service answers', () => start(1, 1).then(Boolean, () => false))
+      await allAre(await start(25, 1), succeeded)
+      const retried = await start(2, 0)
+      await allAre(retried, 'id IN (SELECT id FROM sys_journal_events)')
+      const since = new Date().toISOString()
+      if (when === 'after') await developer.register(endpoint, { force: true })
+      Failure = TerminalError
+      await allAre(retried, "status = 'completed'")
+      if (when === 'before') await developer.register(endpoint, { force: true })
+      await allAre(await start(25, 1), succeeded)
+      expect(await verify(name, '--since', since, '--for', '20s')).toEqual(result(0))
+    },
+  )
 
   it('moves hanging calls, also if it was killed after their pause', async () => {
     await release(cart('Hangs', works))
@@ -159,8 +228,8 @@ describe.concurrent('the rollback', () => {
     // The script has its own process group.
     const dying = `#!/bin/sh\n'${restateBinary()}' "$@" || exit\n[ "$3" != pause ] || kill -9 0\n`
     await writeFile(fixture('dying/restate'), dying, { mode: 0o755 })
-    expect((await rollBack('Hangs', [], fixture('dying'))).exitCode).toBeUndefined()
-    expect(await rollBack('Hangs')).toEqual(result(0))
+    expect((await rollBack('Hangs', ['--move-all'], fixture('dying'))).exitCode).toBeUndefined()
+    expect(await rollBack('Hangs', ['--move-all'])).toEqual(result(0))
     await allAre(calls, succeeded)
   })
 
@@ -175,7 +244,7 @@ describe.concurrent('the rollback', () => {
     )
     const calls = await send('Waits/add')
     expect(await verify('Waits')).toEqual(result(1))
-    expect(await rollBack('Waits')).toEqual(result(1, `${calls.toSorted().join(' ')} Calls that wait`))
+    expect(await rollBack('Waits')).toEqual(result(1, 'Waits/add: 6 calls Calls that wait'))
     await allAre(calls, `pinned_deployment_id = '${id}' AND status IN ('running', 'suspended')`)
   })
 
@@ -190,7 +259,7 @@ describe.concurrent('the rollback', () => {
     const id = await release(cart('Older', throws))
     const calls = await send('Older/add')
     expect(await verify('Older')).toEqual(result(1, 'whose SDK is older'))
-    expect(await rollBack('Older')).toEqual(result(1, calls.toSorted().join(' ')))
+    expect(await rollBack('Older', ['--move-all'])).toEqual(result(1, 'Older/add: 6 calls'))
     expect(await developer.call('Older/add')).toBe(1)
     await allAre(calls, `pinned_deployment_id = '${id}' AND status <> 'paused'`)
   })
@@ -225,9 +294,41 @@ describe.concurrent('the rollback', () => {
     await allAre(before, "id IN (SELECT id FROM sys_journal_events WHERE event_json LIKE '%RT0016%')")
     expect(await verify('Fixed')).toEqual(result(1, 'at a new address'))
     expect(await rollBack('Fixed', [first.uri])).toEqual(result(2, 'Keep the new code'))
-    expect(await rollBack('Fixed', [(await serve(cart('Fixed', works))).uri])).toEqual(result(0))
+    expect(await rollBack('Fixed', [(await serve(cart('Fixed', works))).uri, '--move-all'])).toEqual(
+      result(0),
+    )
     await allAre(before, succeeded)
     await allAre(healthy, `pinned_deployment_id = '${id}' AND status IN ('running', 'suspended')`)
+  })
+
+  it('finds a command that a package manager has started through a script', async () => {
+    await release(cart('Shim', works))
+    await release(cart('Shim', throws))
+    const args = ['verify', 'Shim', '--admin-url', adminUrl, '-o', 'sh=Shim.sh', '--', 'false']
+    await execa(process.execPath, [await realpath(binary()), ...args], {
+      cwd: fixture(''),
+      env: { PATH: `${dirname(binary())}:/usr/bin:/bin` },
+      stdin: 'ignore',
+      reject: false,
+    })
+    expect(await rollBack('Shim')).toEqual(result(0, 'New calls now go'))
+    expect(await developer.call('Shim/add', 1)).toBe(1)
+  })
+
+  it('lets a retired service be removed as advised', async () => {
+    const id = await release(cart('Retired', works))
+    const { stdout } = await preflight([
+      'can-i',
+      'remove',
+      'deployment',
+      id,
+      '--admin-url',
+      adminUrl,
+      '-o',
+      'json',
+    ])
+    await followAdvice({ actions: (JSON.parse(stdout) as { nextSteps: { text: string }[] }).nextSteps })
+    await expect(latestOf('Retired')).rejects.toThrow('404')
   })
 
   it('changes nothing if the old endpoint is down or has other code, after another release, and after an error', async () => {

@@ -113,7 +113,7 @@ it('the GitLab recipe and the action cover the whole way', async () => {
   await developer.register({ uri: bad })
   await calls()
   const failed = await runWith({ verify: bad, for: '1m', 'min-calls': '5' })
-  expect(failed).toMatchObject({ exitCode: 1, outputs: { result: 'failed' } })
+  expect(failed).toMatchObject({ exitCode: 1, outputs: { result: 'failed', 'exit-code': '1' } })
   expect(failed.logs['check']).toMatch(/^::error title=Price\/get::Revision 3: .*no price$/m)
   expect(failed.summary).toContain('To roll back to revision 2')
   const env = {
@@ -124,4 +124,11 @@ it('the GitLab recipe and the action cover the whole way', async () => {
   await execa('sh', [failed.outputs['rollback'] ?? ''], { env })
   await expect(developer.call('Price/get')).resolves.toBeUndefined()
   expect(await runWith({ verify: bad, register: bad })).toMatchObject({ exitCode: 2 })
+
+  await calls().then(calls)
+  const worse = await price(() => Promise.reject(new TerminalError('wrong currency')))
+  await developer.register({ uri: worse })
+  await calls()
+  expect(await gitlabJob('verify', worse)).toBe(1)
+  await expect(developer.call('Price/get')).resolves.toBeUndefined()
 })

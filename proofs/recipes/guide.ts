@@ -44,7 +44,7 @@ export interface ShellResult {
 /** Runs a recipe in a shell as the guide prints it, except for the addresses. Each recipe writes its rollback. */
 export const followRecipe = (pipeline: Pipeline): Promise<ShellResult> => {
   const { address, uri, copyUri } = pipeline
-  const outputs = '-o pretty -o sh=rollback.sh'
+  const outputs = '-o sh=rollback.sh'
   const recipe = `${scriptUnder(titles[address])}${address === 'fixed' ? ` ${outputs}` : ''}`
     .replaceAll(/http:\/\/cart(?:-\$VERSION)?:9080/g, uri)
     .replaceAll('http://localhost:9081', copyUri)

@@ -108,12 +108,13 @@ export async function* releasesOf(lane: Lane, command: Command, node: LocalNode)
         : await pastHarmIn(developer, service, since)
     const restore = async (): Promise<string> => {
       if (address === 'new') return ''
-      return result.output.includes('rollback.sh <URL>')
-        ? (await start('second')).uri
-        : rollOut('second').then(() => running.uri)
+      return result.output.includes(`rollback.sh ${running.uri}`)
+        ? rollOut('second').then(() => running.uri)
+        : (await start('second')).uri
     }
     const mayHang = (id: string): boolean => bug === 'hangs' && (inputs.get(id) ?? 0) % 2 === 0
-    yield { ...released, harmedCalls, wayBack: await goBack(pipeline, { restore, mayHang }) }
+    const failsAfterStep = ['throws', 'hangs', 'reorders'].includes(bug)
+    yield { ...released, harmedCalls, wayBack: await goBack(pipeline, { restore, failsAfterStep, mayHang }) }
   }
 }
 

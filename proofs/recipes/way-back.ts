@@ -4,7 +4,9 @@ import { type Pipeline, runShell, smokeTestOf } from './guide.ts'
 
 /** What the server shows after a rollback. */
 export interface WayBack {
-  /** The exit codes of the script, and of `verify` for the previous code. */
+  /** Whether the script has left calls, and was then run with `--move-all`. */
+  readonly hasMovedAll: boolean
+  /** The last exit codes of the script, and of `verify` for the previous code. */
   readonly scriptCode: number | undefined
   readonly verifyCode: number | undefined
   /** The calls that have not succeeded, except for those that the bug has ended. */
@@ -20,17 +22,24 @@ export interface WayBack {
 export interface Broken {
   /** Deploys the previous code as advised, and returns its address; empty if it still runs. */
   readonly restore: () => Promise<string>
+  /** Whether calls get stuck after a step. The previous code has the same steps as their journals. */
+  readonly failsAfterStep: boolean
   /** Whether a call without an error may have met the bug. */
   readonly mayHang: (id: string) => boolean
 }
 
 /** Runs the script, for the second time if the recipe has run it, and verifies the previous code. */
-export const goBack = async (pipeline: Pipeline, { restore, mayHang }: Broken): Promise<WayBack> => {
+export const goBack = async (
+  pipeline: Pipeline,
+  { restore, failsAfterStep, mayHang }: Broken,
+): Promise<WayBack> => {
   const { service, uri, node } = pipeline
   const developer = developerAt(node)
   const since = new Date().toISOString()
   const address = await restore()
-  const script = await runShell(`sh rollback.sh ${address}`, pipeline)
+  const first = await runShell(`sh rollback.sh ${address} --yes --force`, pipeline)
+  const hasMovedAll = failsAfterStep && first.exitCode === 1
+  const script = hasMovedAll ? await runShell(`sh rollback.sh ${address} --move-all`, pipeline) : first
   const flags = address === uri ? ` --since ${since} --overlap 10s` : ''
   const verify = await runShell(
     `restate-preflight verify ${service}${flags}${smokeTestOf(pipeline)}`,
@@ -52,6 +61,7 @@ export const goBack = async (pipeline: Pipeline, { restore, mayHang }: Broken): 
       AND endpoint = '${uri}/' AND c.created_at > d.created_at + INTERVAL '1 second' AND pinned_deployment_id <> d.id AND completion_result = 'success'`,
   )
   return {
+    hasMovedAll,
     scriptCode: script.exitCode,
     verifyCode: verify.exitCode,
     lostCalls: (await lost()).length,

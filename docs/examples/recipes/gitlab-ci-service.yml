@@ -29,15 +29,21 @@ register:
   script:
     - npx --yes @restatedev/restate deployments register --yes "$SERVICE_URL"
 
-# If it fails, its log has the steps to roll back, and the old deployment stays.
+# Exit code 1 rolls back. After any other failure, the release is still live. The old deployment stays in both cases.
 verify:
   stage: verify
   image: node:24
+  before_script: *install-plugins
   script:
-    - npx --yes --package ./restate-preflight-0.1.3.tgz restate-preflight verify "$SERVICE_URL" -o pretty -o json=verify.json -o junit=verify.xml
+    - |
+      npx --yes --package ./restate-preflight-0.1.3.tgz restate-preflight verify "$SERVICE_URL" -o pretty -o json=verify.json -o junit=verify.xml -o sh=rollback.sh || {
+        code=$?
+        [ "$code" -ne 1 ] || npx --yes --package @restatedev/restate -- sh rollback.sh || :
+        exit "$code"
+      }
   artifacts:
     when: always
-    paths: [verify.json]
+    paths: [verify.json, rollback.sh]
     reports:
       junit: verify.xml
 

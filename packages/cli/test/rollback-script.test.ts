@@ -1,7 +1,10 @@
 import { spawnSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { planRollback } from '@restate-preflight/core/helpers'
 import { first, second } from '@restate-preflight/testkit/traffic'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { completeCommand } from '../src/advice/same-cluster.ts'
 import { rollbackScript } from '../src/verify/rollback-script.ts'
 
@@ -39,7 +42,7 @@ it('is as in the golden file', async () => {
 
 it.each([
   ['http://cart-7d9f8b6c5.shop.svc.cluster.local:9080/', 'revert the RestateDeployment cart'],
-  ["http://cart/it's/$(exit)/`exit`/<A>", "deploy the previous code at http://cart/it's/$(exit)/`exit`/<A>"],
+  ["http://cart/it's/$(exit)/`exit`/<A>", "deploy it at http://cart/it's/$(exit)/`exit`/<A>"],
 ])('says what to do at %s, and changes nothing', (address, advice) => {
   const deployment = { ...second, address }
   const { status, stderr } = run(scriptFor({ deployment, deployments: [deployment], isFixed: true }))
@@ -60,4 +63,99 @@ it('needs no terminal in Kubernetes', () => {
   )
   expect(script).toMatch(/\| kubectl exec -i -n shop .* xargs /)
   expect(script).not.toContain(' -it ')
+})
+
+/** Lines of `case` that replace the usual answers of the two programs. Without an entry for restate-preflight, it is not installed. */
+const runWith = (answers: { restate?: string; preflight?: string }, ...args: readonly string[]) => {
+  const folder = mkdtempSync(join(tmpdir(), 'preflight-script-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const { restate = '', preflight } = answers
+  const programs = {
+    'rollback.sh': scriptFor({}),
+    sleep: '',
+    date: 'echo >> clock; echo $(($(wc -l < clock) * 10))',
+    restate: `case $* in *sql*) ;; *) echo "$*" >> changes ;; esac
+      case $* in ${restate} *sql*) echo '{"state":"live"}' ;; esac`,
+    ...(preflight !== undefined && { 'restate-preflight': `case $* in ${preflight} esac` }),
+  }
+  for (const [name, text] of Object.entries(programs))
+    writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 })
+  const options = {
+    cwd: folder,
+    env: { PATH: `${folder}:/usr/bin:/bin` },
+    encoding: 'utf8',
+  } as const
+  const { status, stderr } = spawnSync('sh', ['rollback.sh', ...args], options)
+  return {
+    status,
+    stderr,
+    changes: readFileSync(join(folder, 'changes'), { encoding: 'utf8', flag: 'a+' }),
+  }
+}
+
+const registration = 'deployments register --yes --force http://cart:9080/\n'
+const failsWith = (state: string) =>
+  `*register*) exit 1 ;; *sql*) if [ -s changes ]; then ${state}; else echo '{"state":"live"}'; fi ;;`
+
+it.each([
+  ['restate-preflight is missing', {}, 2, 'is not on the PATH', ''],
+  ['the answer stays unknown', { preflight: 'can-i*) exit 3 ;;' }, 2, 'not known to be safe', ''],
+  [
+    'one connection is lost',
+    { preflight: 'can-i*) [ -f asked ] || { : > asked; exit 3; } ;;' },
+    0,
+    'verify Cart',
+    registration,
+  ],
+  [
+    'Restate refuses the address',
+    { preflight: '', restate: '*register*) exit 1 ;;' },
+    2,
+    'registration failed',
+    registration,
+  ],
+  [
+    'only the response is lost',
+    { preflight: '', restate: failsWith(`echo '{"state":"http://cart:9080"}'`) },
+    0,
+    'New calls now go',
+    registration,
+  ],
+  [
+    'the registration has no known result',
+    { preflight: '', restate: failsWith('exit 1') },
+    1,
+    'not known whether',
+    registration,
+  ],
+  [
+    'the journals cannot be read',
+    { preflight: '*--without-steps*) exit 3 ;; *dp_2*) echo inv_1 ;;' },
+    1,
+    'could not be read',
+    registration,
+  ],
+  [
+    'its file cannot be written',
+    { preflight: '*dp_2*) mkdir -p rollback.sh.dp_2.ids; echo inv_1 ;;' },
+    1,
+    'dp_2.ids',
+    registration,
+  ],
+])('has the right exit code, and moves no call, if %s', (_, answers, status, text, changes) => {
+  expect(runWith(answers)).toEqual({ status, stderr: expect.stringContaining(text), changes })
+})
+
+it('does not repeat the flags that it has itself', () => {
+  const flags = ['-y', 'http://cart:9080/', '--move-all', '--yes', '--force']
+  expect(runWith({ preflight: '' }, ...flags)).toMatchObject({ status: 0, changes: registration })
+})
+
+it('resumes a call where it was if it has taken a step before its pause', () => {
+  const preflight = `*paused*--without-steps*) ;;
+    *paused*) grep -q resume changes || echo inv_1 ;;
+    *--failing*--without-steps*) grep -q pause changes || echo inv_1 ;;`
+  expect(runWith({ preflight }).changes).toBe(
+    `${registration}-y invocations pause inv_1\n-y invocations resume inv_1\n`,
+  )
 })

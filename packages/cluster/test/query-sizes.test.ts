@@ -1,6 +1,6 @@
 /**
  * Sends each query to a server with the default query memory while its calls grow. A query can fail at one size and pass at smaller and
- * larger ones, so it tries several. `npm run bench -- queries` goes up to 200,000 calls.
+ * larger ones, so it tries several. `npm run bench -- queries` goes up to 420,000 calls.
  */
 import { globSync, readFileSync } from 'node:fs'
 import { developerAt, serveEndpoint, startCluster } from '@restate-preflight/local-cluster'
@@ -8,6 +8,7 @@ import { clusterBuilder } from '@restate-preflight/testkit'
 import { type Context, createEndpointHandler, object, service } from '@restatedev/restate-sdk'
 import { expect, it, vi } from 'vitest'
 import { type AdminClient, openAdminClient } from '../src/admin/admin-client.ts'
+import { callsWithoutSteps, describedCalls } from '../src/admin/call-lookups.ts'
 import { originsOf } from '../src/admin/error-origins.ts'
 import { listingQuery } from '../src/admin/listing-query.ts'
 import { loopsQuery } from '../src/admin/loops.ts'
@@ -37,6 +38,7 @@ const steps: readonly Step[] = [
         ...times(2, { calls: 50_000, keys: 20_000, services: 1, open: 900 }),
         { calls: 40_000, keys: 1_000_000, services: 3, open: 3_000 },
         { calls: 40_000, keys: 1_000_000, services: 200, open: 6_000 },
+        ...times(2, { calls: 110_000, keys: 1_000_000, services: 3, open: 900 }),
       ]
     : []),
 ]
@@ -139,6 +141,9 @@ const sendAll = async (client: AdminClient, services: number): Promise<void> => 
     .slice(0, 200)
     .map(({ id }) => id)
   await originsOf(ids, query)
+  const open = await query<{ id: string }>(listingQuery({ places: [{ service: 'Open' }] }, true))
+  const largestBatch = open.slice(0, 500).map(({ id }) => id)
+  for (const lookUp of [callsWithoutSteps, describedCalls]) await lookUp(largestBatch, query)
   for (const sql of [
     ...[sample, undefined].flatMap((own) => [
       queries.stalled(true, own),

@@ -12,6 +12,7 @@ export {
   whyNotReady,
 } from './advice/operator.ts'
 export { failingPods, stepsForFailingPods } from './advice/pod-steps.ts'
+export { noteOnChangedSteps } from './advice/other-code.ts'
 export { type BrokenRelease, stepToReplaceCode } from './advice/replace-code.ts'
 export { planRollback, type Rollback } from './advice/rollback.ts'
 export { stepsToGoBack, stepsToRepair } from './advice/rollback-steps.ts'
@@ -21,6 +22,7 @@ export {
   noteOnPause,
   noteOnProtocol,
   stepsToMove,
+  stepsToMoveSafely,
 } from './calls/call-commands.ts'
 export { type CallQuery, type CallSelection, invokedStatuses, selectionOf } from './calls/selection.ts'
 export { brokenPaths, ingressNodes, wasExamined } from './cluster/broken-paths.ts'
@@ -69,3 +71,4 @@ export {
 } from './words/quantities.ts'
 export { isRecord } from './words/unknown-values.ts'
 export { firstOf, instantOf } from './words/words.ts'
+export { isReplayed } from './versions/sdks.ts'

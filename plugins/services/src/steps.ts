@@ -5,10 +5,12 @@ import {
   changeCalls,
   invokedStatuses,
   isBefore,
+  isReplayed,
+  noteOnChangedSteps,
   noteOnProtocol,
   releasesOfMinor,
   selectionOf,
-  stepsToMove,
+  stepsToMoveSafely,
 } from '@restate-preflight/core/helpers'
 import type {
   AdminApi,
@@ -28,12 +30,15 @@ export interface Chosen {
   readonly them: 'it' | 'them'
 }
 
+/** Chosen calls with their conditions, also if the selection is an ID. */
+type Queried = Chosen & { readonly query: CallQuery }
+
 /** The calls of these groups, which `query` must describe. */
-export const chosen = (groups: readonly Calls[], query: CallQuery): Chosen => {
+export const chosen = (groups: readonly Calls[], query: CallQuery): Queried => {
   const [count, selection] = [countOf(groups), selectionOf(groups, query)]
   return count === 1
-    ? { selection, named: 'the call', them: 'it' }
-    : { selection, named: `the ${counted(count, 'call')}`, them: 'them' }
+    ? { selection, query, named: 'the call', them: 'it' }
+    : { selection, query, named: `the ${counted(count, 'call')}`, them: 'them' }
 }
 
 interface FailingFacts {
@@ -42,7 +47,7 @@ interface FailingFacts {
 }
 
 /** The calls of some entries of `facts.failingCalls`. */
-export const chosenFailing = (groups: readonly FailingCalls[], facts: FailingFacts): Chosen =>
+export const chosenFailing = (groups: readonly FailingCalls[], facts: FailingFacts): Queried =>
   chosen(groups, failingQuery(groups, facts))
 
 /** The query for these entries. Other entries can have the same handler and deployment, but another error code. */
@@ -71,7 +76,7 @@ export const failingQuery = (groups: readonly FailingCalls[], facts: FailingFact
 /** The steps for calls that are pinned to a deployment that is no longer the latest. */
 export const stepsToLatest = (
   groups: readonly Calls[],
-  { selection, named, them }: Chosen,
+  { query, selection = query, named }: Pick<Queried, 'query' | 'named'> & Partial<Chosen>,
   { deployments, services }: FailureFacts,
   api: Fact<AdminApi>,
 ): readonly ActionText[] => {
@@ -80,13 +85,9 @@ export const stepsToLatest = (
   const [note] = groups.flatMap(({ service, deployment }) =>
     noteOnProtocol(byId(deployment), byId(serviceNamed(services, service)?.deployment), version),
   )
-  const move = (calls: CallSelection) =>
-    stepsToMove(`If the latest deployment can replay ${named}, move ${them} there`, calls, 'latest', version)
-  if (note === undefined) return move(selection)
-  return [
-    note,
-    ...('places' in selection ? move({ ...selection, movable: true }) : asOptional(move(selection))),
-  ]
+  return note === undefined
+    ? stepsToMoveSafely(named, query, version, selection)
+    : [note, ...stepsToMoveSafely(named, { ...query, movable: true }, version)]
 }
 
 /** The version of the server, if it was read. */
@@ -94,12 +95,21 @@ export const versionOf = (api: Fact<AdminApi>): string | undefined =>
   api.status === 'collected' ? api.value.version : undefined
 
 /** For calls whose journals do not fit their code (RT0016); nothing for other errors. */
-export const stepsForMismatch = (groups: readonly FailingCalls[]): readonly ActionText[] =>
+export const stepsForMismatch = (
+  groups: readonly FailingCalls[],
+  { deployments }: Pick<FailureFacts, 'deployments'>,
+): readonly ActionText[] =>
   [...new Set(groups.flatMap(({ code, deployment }) => (code === 'RT0016' ? (deployment ?? []) : [])))].map(
-    (deployment) => ({
-      text: 'The code no longer fits the journals. Start a copy of the earlier code or of a fix at <URL>, and see which calls can continue on it:',
-      command: preflight('replay', '<URL>', '--deployment', deployment),
-    }),
+    (deployment) => {
+      const need =
+        'The code no longer fits the journals. The calls need the code that they began on, or a fix that keeps its steps.'
+      return isReplayed(deployments.find(({ id }) => id === deployment)?.sdk ?? null)
+        ? {
+            text: `${need} Start a copy of it at <URL>, and see which calls fit:`,
+            command: preflight('replay', '<URL>', '--deployment', deployment),
+          }
+        : `${need} Register it at a new address.`
+    },
   )
 
 /** For a journal mismatch on a server that is known to cause one by itself; nothing otherwise. */
@@ -131,6 +141,6 @@ export const asOptional = (steps: readonly ActionText[]): readonly ActionDraft[]
 export const noteOnPins = (groups: readonly Calls[]): readonly ActionText[] =>
   groups.some(({ deployment }) => deployment !== null)
     ? [
-        'If the fix gets a new address, calls that have started stay pinned. Run this check again then, for the commands that move them.',
+        `The fix must keep the steps of calls that have started. ${noteOnChangedSteps} If it gets a new address, these calls stay pinned. Run this check again then, for the commands that move them.`,
       ]
     : []

@@ -11,6 +11,12 @@ export const readerOpener =
     if (callErrors !== 'code') return reader
     return {
       ...reader,
+      describe: async (ids) =>
+        (await reader.describe(ids)).map(({ key, reason, ...rest }) => ({
+          ...rest,
+          key: key && '***',
+          reason: reason && 'text hidden',
+        })),
       origins: () => Promise.resolve(new Map()),
       positions: async (ids) =>
         new Map([...(await reader.positions(ids))].map(([id, position]) => [id, withoutPayload(position)])),

@@ -58,6 +58,11 @@ export const selectionFlags = {
     description: 'only calls whose handler and service protocol the latest deployment has',
     helpGroup,
   }),
+  'without-steps': Flags.boolean({
+    description:
+      'only calls that have done nothing but read state, so that other code cannot misread their journals',
+    helpGroup,
+  }),
   'max-protocol': Flags.string({
     description: 'only calls that are pinned to this service protocol, or to an older one',
     helpValue: 'N',
@@ -78,13 +83,21 @@ export const selectionFlags = {
     helpValue: 'TIME|DURATION',
     helpGroup,
   }),
+  after: Flags.string({
+    description: 'only calls that arrived after this time, or with --failing, began to fail',
+    helpValue: 'TIME|DURATION',
+    helpGroup,
+  }),
 }
 
 type SelectionFlags = Partial<
   Readonly<
-    Record<'failing' | 'or-paused' | 'hanging' | 'not-waiting' | 'deadlocked' | 'movable', boolean> &
+    Record<
+      'failing' | 'or-paused' | 'hanging' | 'not-waiting' | 'deadlocked' | 'movable' | 'without-steps',
+      boolean
+    > &
       Record<'code' | 'deployment' | 'status', readonly string[] | undefined> &
-      Record<'max-protocol' | 'idle' | 'idle-since' | 'before', string | undefined>
+      Record<'max-protocol' | 'idle' | 'idle-since' | 'before' | 'after', string | undefined>
   >
 >
 
@@ -93,7 +106,7 @@ type SelectionFlags = Partial<
  * @throws PreflightError RP1007
  */
 export const selectionIn = (names: readonly string[], flags: SelectionFlags): CallQuery => {
-  const { failing = false, hanging = false, before, 'idle-since': idleSince } = flags
+  const { failing = false, hanging = false, before, after, 'idle-since': idleSince } = flags
   if (!failing && (flags.code !== undefined || flags['or-paused'] === true))
     throw invalid(`--${flags.code === undefined ? 'or-paused' : 'code'} needs --failing.`)
   const pins = valuesIn('deployment', flags.deployment)?.map(orNone)
@@ -116,11 +129,13 @@ export const selectionIn = (names: readonly string[], flags: SelectionFlags): Ca
     }),
     ...(flags.deadlocked === true && { deadlocked: true }),
     ...(flags.movable === true && { movable: true }),
+    ...(flags['without-steps'] === true && { withoutSteps: true }),
     ...(maxProtocol !== undefined && { maxProtocol }),
     ...(idleMs !== undefined && { idleSeconds: idleMs / 1_000 }),
     // Advice has times of the server, whose clock may be ahead.
     ...(idleSince !== undefined && { idleSince: parseSince(idleSince, Date.now(), 'idle-since', Infinity) }),
     ...(before !== undefined && { asOf: parseSince(before, Date.now(), 'before', Infinity) }),
+    ...(after !== undefined && { after: parseSince(after, Date.now(), 'after', Infinity) }),
   }
 }
 

@@ -2,6 +2,7 @@ import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
 import { listCallIds, showCalls } from '@restate-preflight/engine'
+import { printable } from '@restate-preflight/reporters/formats'
 import { selectionFlags, selectionIn } from '../calls/selection-flags.ts'
 import { ownShell } from '../connect/admin-token.ts'
 import { forDeployments } from '../connect/for-deployments.ts'
@@ -37,6 +38,12 @@ Exit codes: 0 the calls were read, 2 unknown service or handler, 3 they could no
       description: 'print the IDs of all selected open calls, one on each line',
       helpGroup: 'SELECTION',
     }),
+    summary: Flags.boolean({
+      description:
+        'instead of the IDs, print the number of these calls, their errors and the keys that they hold',
+      exclusive: ['ids'],
+      helpGroup: 'SELECTION',
+    }),
     ...selectionFlags,
     output: formatFlag(formats),
     verbose: Flags.boolean({
@@ -50,17 +57,16 @@ Exit codes: 0 the calls were read, 2 unknown service or handler, 3 they could no
   override async run(): Promise<void> {
     const { flags, argv } = await this.parse(Calls)
     const selection = selectionIn(argv as string[], flags)
-    const misplaced = (flags.ids ? ['from', 'output'] : Object.keys(selectionFlags)).find(
-      (name) => name in flags,
-    )
+    const lists = flags.ids || flags.summary
+    const misplaced = (lists ? ['from', 'output'] : Object.keys(selectionFlags)).find((name) => name in flags)
     if (misplaced !== undefined)
       throw new PreflightError(
         'RP1007',
-        flags.ids
-          ? `--ids prints plain lines from a live cluster. Remove --${misplaced}.`
+        lists
+          ? `--${flags.ids ? 'ids' : 'summary'} prints plain lines from a live cluster. Remove --${misplaced}.`
           : `--${misplaced} needs --ids.`,
       )
-    if (!flags.ids && selection.places.some((place) => 'deployment' in place))
+    if (!lists && selection.places.some((place) => 'deployment' in place))
       throw new PreflightError('RP1007', 'A deployment after a name needs --ids.')
     const given = this.settingsFrom(await this.readConfig(flags), flags)
     const settings = flags.from === undefined ? forDeployments(given, ownShell()) : given
@@ -74,10 +80,18 @@ Exit codes: 0 the calls were read, 2 unknown service or handler, 3 they could no
     await using gateway = source.live ? await gatewayOf(settings) : undefined
     const openReader = readerOpener(settings, adminOptionsOf(settings, gateway), run.signal)
     const input = { tool: this.tool, source, openReader, signal: run.signal }
-    const result = await (flags.ids ? listCallIds(selection, input) : showCalls(selection.places, input))
+    const result = await (lists
+      ? listCallIds(selection, input, flags.summary)
+      : showCalls(selection.places, input))
     run.progress.done()
-    if ('ids' in result) return writeOutput(result.ids.map((id) => `${id}\n`).join(''), null)
-    if (!flags.ids) return run.finish(result, { outputs, exitCode: result.exitCode, pretty: callsPretty })
+    if ('ids' in result)
+      return writeOutput(
+        printable(result.summary ?? result.ids)
+          .map((line) => `${line}\n`)
+          .join(''),
+        null,
+      )
+    if (!lists) return run.finish(result, { outputs, exitCode: result.exitCode, pretty: callsPretty })
     // The next command takes every line of the standard output for an ID.
     process.stderr.write(callsPretty(run.completed(result), run.streams.stderr))
     process.exitCode = result.exitCode

@@ -22,13 +22,13 @@ export default class Verify extends PreflightCommand {
 
 For a service with little traffic, put a smoke test after --. It runs after the overlap and prints to stderr. The release passes if the test succeeds, at least one call reaches the new code, and these calls do well.
 
-With -o sh=FILE, it writes the rollback as a shell script. After a pass or an error, that script does nothing.
+With -o sh=FILE, it writes the rollback as a shell script, to be run after exit code 1. After a pass or an error, that script does nothing.
 
 Exit codes: 0 it does no worse, 1 it does worse, does not work or fails the smoke test, 2 invalid usage or the smoke test cannot start, 3 too few calls, they could not be read, or the smoke test outlasts --for.`
   static override examples = [
     '<%= config.bin %> verify',
     '<%= config.bin %> verify http://cart-v8:9080 --admin-url http://localhost:9070',
-    '<%= config.bin %> verify http://cart-v8:9080 -o pretty -o sh=rollback.sh -- ./smoke-test',
+    '<%= config.bin %> verify http://cart-v8:9080 -o sh=rollback.sh -- ./smoke-test',
     '<%= config.bin %> verify http://cart:9080 --since 2m --overlap 30s',
     '<%= config.bin %> verify Cart --since 2026-01-31T14:30:00Z --wait 10m',
     '<%= config.bin %> verify dp_17cW --for 10m --min-calls 500 -o pretty -o junit=verify.xml',
@@ -84,7 +84,10 @@ Exit codes: 0 it does no worse, 1 it does worse, does not work or fails the smok
         'The command after -- is empty. Name a smoke test, for example: -- ./smoke-test',
       )
     const settings = forDeployments(this.settingsFrom(await this.readConfig(flags), flags), ownShell())
-    const outputs = parseOutputs(flags.output ?? [], formats)
+    const given = flags.output ?? []
+    // A script in a file is not a report, so it does not replace the screen.
+    const lacksReport = given.every((output) => /^sh=(?!\/dev\/)/.test(output))
+    const outputs = parseOutputs(lacksReport ? ['pretty', ...given] : given, formats)
     const forMs = durationOf('for', flags.for, '5m') ?? defaultForMs
     const minCalls = countInFlag('min-calls', flags['min-calls'])
     const since = flags.since === undefined ? undefined : parseSince(flags.since, Date.now())

@@ -2,11 +2,12 @@
 import { basename, dirname } from 'node:path'
 import type { Settings } from '@restate-preflight/config'
 import type { Command } from '@restate-preflight/core'
-import { commandText, toAction } from '@restate-preflight/core/host'
+import { commandText, noteOnState, toAction, whenToStayAt } from '@restate-preflight/core/host'
 import type { VerifyReport } from '@restate-preflight/engine'
 import { onSameCluster } from '../advice/same-cluster.ts'
 import type { ClusterFlags } from '../flags/cluster-flags.ts'
 import { writeOutput } from '../output/outputs.ts'
+import { findProgram } from './find-program.ts'
 import { idleScript, rollbackScript } from './rollback-script.ts'
 
 /**
@@ -31,7 +32,9 @@ export const scriptOf = (report: VerifyReport, given: ClusterFlags, settings: Se
     onSameCluster({ run, cluster, actions: [toAction({ text: '', command })] }, flags, settings).actions[0]
       ?.command ?? 'false'
   const [, program = ''] = process.argv
-  const binFolder = basename(program) === 'restate-preflight' ? dirname(program) : undefined
+  // pnpm starts the command through a script of its own.
+  const command = basename(program) === 'restate-preflight' ? program : findProgram('restate-preflight')
+  const binFolder = command && dirname(command)
   return rollbackScript(rollback, { print, version: cluster.versions[0], binFolder })
 }
 
@@ -39,21 +42,27 @@ export const scriptOf = (report: VerifyReport, given: ClusterFlags, settings: Se
 export const withScriptStep = (report: VerifyReport, file: string): VerifyReport => {
   const { rollback, nextSteps } = report
   if (rollback === undefined || rollback.way === 'operator' || isInterrupted(report)) return report
-  const { from, to, way, hasWorked, notes, actions } = rollback
-  const isSame = way === 'same-address'
-  const text =
-    to === null
-      ? `Run ${hasWorked ? 'the previous code' : 'a fix'} at ${isSame ? from.address : 'a new address'}. To register it and repair the failing calls, add your usual flags to:`
-      : `To go back to ${to.address} and move the failing calls there:`
-  const args =
-    to === null
-      ? [isSame ? from.address : '<URL>']
-      : (to.headerNames ?? []).map((name) => `--extra-header=${name}=<VALUE>`)
-  const step = {
-    text: `The release is live. ${text}`,
+  const { from, to, way, hasWorked, stateful, notes, actions } = rollback
+  const step = (text: string, ...args: readonly string[]) => ({
+    text,
     command: commandText({ program: 'sh', args: [file, ...args] }),
-  }
-  return { ...report, nextSteps: [...nextSteps.slice(0, -actions.length), step, ...notes.map(toAction)] }
+  })
+  const live = ['The release is live.', ...noteOnState(stateful)].join(' ')
+  const steps = [
+    to === null
+      ? step(
+          `${live} Run ${hasWorked ? 'the previous code' : 'a fix'} at a new address. To register it, add your usual flags to:`,
+          '<URL>',
+        )
+      : step(
+          `${live} To send new calls to ${to.address} again:`,
+          ...(to.headerNames ?? []).map((name) => `--extra-header=${name}=<VALUE>`),
+        ),
+    ...(way === 'same-address'
+      ? [step(`${whenToStayAt(from.address, hasWorked)} Then run:`, from.address)]
+      : []),
+  ]
+  return { ...report, nextSteps: [...nextSteps.slice(0, -actions.length), ...steps, ...notes.map(toAction)] }
 }
 
 const isInterrupted = ({ exitCode }: VerifyReport): boolean => exitCode > 128

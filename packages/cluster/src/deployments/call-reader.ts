@@ -1,8 +1,9 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { hasAbility } from '@restate-preflight/core/helpers'
 import type { CallReader } from '@restate-preflight/core/host'
-import type { AdminApi, CallPosition } from '@restate-preflight/core/model'
+import type { AdminApi } from '@restate-preflight/core/model'
 import { openAdminClient } from '../admin/admin-client.ts'
+import { callsWithoutSteps, describedCalls } from '../admin/call-lookups.ts'
 import { readDeadlocks } from '../admin/deadlocks.ts'
 import { originsOf } from '../admin/error-origins.ts'
 import { listingQuery } from '../admin/listing-query.ts'
@@ -23,26 +24,34 @@ export const openCallReader = async (
 ): Promise<CallReader> => {
   const client = await openAdminClient(await adminEndpointIn(snapshot, address, options, signal))
   const query: Query = (sql) => rowsOf(client, sql, signal, Infinity)
-  const positions: CallReader['positions'] = async (ids) => {
-    const found: (readonly [string, CallPosition])[] = []
+  const inBatches = async <T>(
+    ids: readonly string[],
+    read: (batch: readonly string[], query: Query, version: string) => Promise<Iterable<T>>,
+  ): Promise<readonly T[]> => {
+    const found: T[] = []
     for (let from = 0; from < ids.length; from += batchSize)
-      found.push(...(await positionsOf(ids.slice(from, from + batchSize), query, version)))
-    return new Map(found)
+      found.push(...(await read(ids.slice(from, from + batchSize), query, version)))
+    return found
   }
+  const positions: CallReader['positions'] = async (ids) => new Map(await inBatches(ids, positionsOf))
   const deadlockedIds = async (): Promise<ReadonlySet<string>> => {
     const found = await readDeadlocks(query, valueOf(snapshot, facts.services) ?? [], { isComplete: true })
     return new Set(found.flatMap(({ ids = [] }) => ids))
   }
   return {
     positions,
+    describe: (ids) => inBatches(ids, describedCalls),
     origins: (ids) => originsOf(ids, query),
     list: async (selection) => {
       const rows = await query<{ readonly id: string; readonly age_ms: number }>(
         listingQuery(selection, hasAbility(version, 'scheduler')),
       )
       const deadlocked = selection.deadlocked === true ? await deadlockedIds() : undefined
+      const ids = rows.map(({ id }) => id)
+      const safe =
+        selection.withoutSteps === true ? new Set(await inBatches(ids, callsWithoutSteps)) : undefined
       const calls = rows
-        .filter(({ id }) => deadlocked?.has(id) ?? true)
+        .filter(({ id }) => (deadlocked?.has(id) ?? true) && (safe?.has(id) ?? true))
         .toSorted((a, b) => b.age_ms - a.age_ms)
         .map(({ id, age_ms: ms }) => ({ id, ageSeconds: Math.max(ms, 0) / 1_000 }))
       if (selection.withoutWaiting !== true || selection.withEndedWaits !== true) return calls

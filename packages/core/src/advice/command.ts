@@ -53,9 +53,15 @@ export const redirectionText = ({
   (inputFile === undefined ? '' : ` < ${shellWord(inputFile)}`) +
   (outputFile === undefined ? '' : ` > ${shellWord(outputFile)}`)
 
+/** Whether an argument is text from a registration, in which nothing is a placeholder. */
+export const isLiteral = (argument: string): boolean => argument.startsWith('--metadata=')
+
 /** Placeholders are not quoted, and neither is `=`. Double quotes keep SQL readable. */
 const argumentText = (argument: string): string => {
-  const rest = argument.replaceAll(/<[A-Z][A-Z0-9_-]*>|\{[A-Za-z][A-Za-z0-9]*\}|=/g, 'x')
+  const rest = argument.replaceAll(
+    isLiteral(argument) ? '=' : /<[A-Z][A-Z0-9_-]*>|\{[A-Za-z][A-Za-z0-9]*\}|=/g,
+    'x',
+  )
   if (shellWord(rest) === rest) return argument
   return argument.includes("'") && !/["$`\\!]/.test(argument) ? `"${argument}"` : shellWord(argument)
 }

@@ -6,6 +6,7 @@
 import type { ActionText } from './action.ts'
 import { type Command, restate } from './command.ts'
 import { operatorResourceOf } from './operator.ts'
+import { noteOnChangedSteps } from './other-code.ts'
 
 /** What is known about a release that does not work. */
 export interface BrokenRelease {
@@ -31,15 +32,19 @@ export const stepToReplaceCode = ({ address, hasWorked, isFixed, previous }: Bro
   const code = hasWorked ? 'the previous code' : 'the fix'
   if (isFixed === true)
     return {
-      text: `${begin} deploy ${code} at ${address}. Unless it registers itself, register it with your usual flags:`,
+      text: `${whenToStayAt(address, hasWorked)} Unless it registers itself, register it, and add any other flags that it needs:`,
       command: registerAgain(address),
     }
   const named = hasWorked && previous !== undefined ? `the code of ${previous}` : code
   const elsewhere = `${begin} run ${named} at a new address, and register it`
   return isFixed === false
     ? { text: `${elsewhere}:`, command: restate('deployments', 'register', '--yes', '<URL>') }
-    : `${elsewhere}. At a fixed address, deploy ${code} there.`
+    : `${elsewhere}. ${whenToStayAt('its fixed address', hasWorked)}`
 }
+
+/** The condition for replacing the code at an address, on which its open calls then continue. */
+export const whenToStayAt = (address: string, hasWorked: boolean): string =>
+  `${noteOnChangedSteps} If ${hasWorked ? 'the previous code' : 'the fix'} has the same steps, you can deploy it at ${address}.`
 
 /** The command that makes an address the latest deployment of its services, also if Restate knows it. Its ID and its open calls stay. */
 export const registerAgain = (...args: readonly string[]): Command =>

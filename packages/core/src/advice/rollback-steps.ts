@@ -3,11 +3,12 @@
  * @packageDocumentation
  */
 
-import { changeCalls, listCalls, stepsToMove } from '../calls/call-commands.ts'
+import { changeCalls, listCalls, stepsToMoveSafely } from '../calls/call-commands.ts'
 import type { CallQuery } from '../calls/selection.ts'
 import type { FailingCalls } from '../model/index.ts'
 import { type ActionDraft, draftOf } from './action.ts'
 import { type Command, preflight } from './command.ts'
+import { mustReadState, noteOnState } from './other-code.ts'
 import { registerAgain, stepToReplaceCode } from './replace-code.ts'
 import type { RepairedHandler, Rollback } from './rollback.ts'
 
@@ -19,23 +20,28 @@ export const stepsToGoBack = ({
   services,
   hasWorked,
   notes,
+  stateful = [],
 }: Rollback): readonly ActionDraft[] => {
   const [only, ...others] = services
   const previous =
     only !== undefined && others.length === 0 ? `revision ${only.revision - 1}` : 'the previous deployment'
   if (to === null) {
-    const step = stepToReplaceCode({
-      address: from.address,
-      hasWorked,
-      ...(way !== 'any-address' && { isFixed: way === 'same-address' }),
-    })
-    return [step, ...notes].map(draftOf)
+    const release = { address: from.address, hasWorked }
+    const first = draftOf(stepToReplaceCode({ ...release, ...(way !== 'any-address' && { isFixed: false }) }))
+    return [
+      { ...first, text: [...noteOnState(stateful), first.text].join(' ') },
+      ...(way === 'same-address' ? [stepToReplaceCode({ ...release, isFixed: true })] : []),
+      ...notes,
+    ].map(draftOf)
   }
   const { address, flags = [], headerNames = [] } = to
   const args = [address, ...flags, ...headerNames.map((name) => `--extra-header=${name}=<VALUE>`)]
   return [
     {
-      text: `To roll back to ${previous}, see what that undoes:`,
+      text:
+        stateful.length === 0
+          ? `To roll back to ${previous}, see what that undoes:`
+          : `To roll back, ${previous} ${mustReadState}. Ask first:`,
       command: askToRollBack(...args),
     },
     { text: 'Register it again. This resets what was set on the server:', command: registerAgain(...args) },
@@ -63,7 +69,12 @@ export const stepsToRepair = (
     return [
       ...(seen.length === 0
         ? []
-        : [{ text: 'Then retry the failing calls:', command: changeCalls('resume', failing) }]),
+        : [
+            {
+              text: 'At the same address, then retry the failing calls:',
+              command: changeCalls('resume', failing),
+            },
+          ]),
       ...listing,
     ]
   const early = seen.filter(({ deployment }) => deployment === null)
@@ -74,9 +85,9 @@ export const stepsToRepair = (
     optional: hasPinned && early.every(({ status }) => status !== 'paused'),
   }
   return [
-    ...(hasPinned ? stepsToMove('Then move the failing calls there', pinned, 'latest', version) : []),
-    ...(hanging === undefined ? [] : stepsToMove('Then move the hanging calls there', hanging)),
     ...(early.length === 0 ? [] : [retry]),
+    ...(hasPinned ? stepsToMoveSafely('the failing calls', pinned, version) : []),
+    ...(hanging === undefined ? [] : stepsToMoveSafely('the hanging calls', hanging, version)),
     ...listing,
   ]
 }

@@ -4,7 +4,7 @@
  */
 
 import { noteOnProtocol } from '../calls/call-commands.ts'
-import type { Deployment } from '../model/index.ts'
+import type { Deployment, Instant, Service } from '../model/index.ts'
 import { agree, list } from '../words/words.ts'
 import { operatorResourceOf } from './operator.ts'
 
@@ -24,11 +24,15 @@ export interface Rollback {
   readonly to: Pick<Deployment, 'id' | 'address' | 'flags' | 'headerNames'> | null
   /** False if there is no previous code, or it has failed too. The way then leads to a fix. */
   readonly hasWorked: boolean
+  /** The virtual objects and workflows that go back. The previous code must be able to read their new state. */
+  readonly stateful?: readonly string[]
+  /** When the release began, if that is known. Calls that were already failing do not fail the rollback. */
+  readonly since?: Instant
   /** Why the shorter way is not safe, and what the rollback leaves undone. */
   readonly notes: readonly string[]
   /** The services or handlers whose failing calls are repaired. */
   readonly failing: readonly RepairedHandler[]
-  /** The handlers whose calls hang in their code, and are moved. */
+  /** The handlers whose calls hang in their code. */
   readonly hanging: LateHandlers | null
   /** The handlers whose calls wait for far longer than usual. A move would not end these waits, so the calls are only listed. */
   readonly waiting: LateHandlers | null
@@ -51,6 +55,8 @@ export interface RollbackQuestion extends Pick<Rollback, 'hasWorked' | 'failing'
   readonly deployment: Deployment
   /** All registered deployments, the oldest first. */
   readonly deployments: readonly Deployment[]
+  /** All registered services. A service that is missing counts as one with state. */
+  readonly services?: readonly Service[] | undefined
   readonly version: string | undefined
   /** Whether the address has also served earlier code; undefined if this is not known. */
   readonly isFixed?: boolean
@@ -73,17 +79,25 @@ export const planRollback = (question: RollbackQuestion): Rollback => {
   )
   const { to, way, notes = [] } = wayOf(question, question.isUnregistered === true ? undefined : previous)
   const added = to === undefined ? [] : own.filter((one) => !replaced.includes(one)).map(({ name }) => name)
+  const services = hasWorked && replaced.length > 0 ? replaced : own
+  const kinds = new Map(question.services?.map(({ name, kind }) => [name, kind]))
+  const { flags = [], hidden = [] } = Object.groupBy(to?.flags ?? [], (flag) =>
+    flag.endsWith('=***') ? 'hidden' : 'flags',
+  )
   return {
     from: { id: deployment.id, address: deployment.address },
-    services: hasWorked && replaced.length > 0 ? replaced : own,
+    services,
     way,
     to:
-      to === undefined
-        ? null
-        : { id: to.id, address: to.address, flags: to.flags ?? [], headerNames: to.headerNames ?? [] },
+      to === undefined ? null : { id: to.id, address: to.address, flags, headerNames: to.headerNames ?? [] },
     hasWorked,
+    stateful: services.map(({ name }) => name).filter((name) => hasWorked && kinds.get(name) !== 'service'),
     notes: [
       ...notes,
+      ...hidden.map(
+        (flag) =>
+          `Metadata that may be a secret is only kept if you add it to the registration: ${flag.replace(/\*{3}$/, 'VALUE')}`,
+      ),
       ...(added.length === 0
         ? []
         : [

@@ -44,7 +44,10 @@ describe('changeCalls', () => {
 describe('stepsToMove', () => {
   it('moves a suspended call without a pause', () => {
     expect(stepsToMove('Move it', { ids: ['inv_1'], statuses: ['suspended'] }).map(toAction)).toEqual([
-      { text: 'Move it:', command: 'restate -y invocations resume --deployment latest inv_1' },
+      {
+        text: expect.stringMatching(/wrong results.* Move it:$/),
+        command: 'restate -y invocations resume --deployment latest inv_1',
+      },
     ])
   })
 

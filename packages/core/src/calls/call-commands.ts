@@ -5,6 +5,7 @@
 
 import type { ActionDraft } from '../advice/action.ts'
 import { type Command, preflight, restate } from '../advice/command.ts'
+import { noteOnChangedSteps } from '../advice/other-code.ts'
 import type { Deployment } from '../model/index.ts'
 import { isBefore } from '../versions/lookup.ts'
 import { acceptedProtocols } from '../versions/service-protocol.ts'
@@ -28,7 +29,7 @@ export const changeCalls = (change: CallChange, calls: CallSelection | ListedCal
 /**
  * The steps that move pinned calls to another deployment. `purpose` is the sentence of the first step without its end, such as `Move the 31
  * calls to the latest deployment`. Restate moves calls that are paused or suspended, so the others are paused first. Since 1.8, it also
- * moves calls that wait for a retry, so pass the `version` of the server for fewer steps.
+ * moves calls that wait for a retry, so pass the `version` of the server for fewer steps. The first step warns of wrong results.
  */
 export const stepsToMove = (
   purpose: string,
@@ -36,17 +37,18 @@ export const stepsToMove = (
   to = 'latest',
   version?: string,
 ): readonly ActionDraft[] => {
-  if (!('places' in calls) || calls.failing !== true) return stepsWithPause(purpose, calls, to)
+  const warned = `${noteOnChangedSteps} ${purpose}`
+  if (!('places' in calls) || calls.failing !== true) return stepsWithPause(warned, calls, to)
   // A moved call can fail again on its new deployment.
   const places = calls.places.map(({ deployment: _, ...named }) => named)
   const left = {
     text: noteOnRefusals,
     command: listCalls({ places, failing: true, withError: true }),
   }
-  if (version === undefined || isBefore(version, '1.8.0') || calls.statuses?.includes('running') === false)
-    return [...stepsWithPause(purpose, calls, to), left]
+  if (!movesRetried(version) || calls.statuses?.includes('running') === false)
+    return [...stepsWithPause(warned, calls, to), left]
   return [
-    { text: `${purpose}:`, command: changeCalls({ resumeOn: to }, calls) },
+    { text: `${warned}:`, command: changeCalls({ resumeOn: to }, calls) },
     left,
     ...stepsWithPause('Calls with long attempts only move after a pause', calls, to).map((step) => ({
       ...step,
@@ -54,6 +56,51 @@ export const stepsToMove = (
     })),
   ]
 }
+
+/**
+ * Like `stepsToMove`, for a latest deployment that may be a revert. It first moves the calls that cannot get a wrong result there, and the move
+ * of the others is optional. `named` is, for example, `the 31 calls`. `selection` can name the same calls by their IDs.
+ */
+export const stepsToMoveSafely = (
+  named: string,
+  calls: CallQuery,
+  version?: string,
+  selection: CallSelection = calls,
+): readonly ActionDraft[] => {
+  const them = 'ids' in selection && selection.ids.length === 1 ? 'it' : 'them'
+  const purpose = `If the latest deployment keeps the steps of ${named}, move ${them} there`
+  return [
+    ...stepsForCallsWithoutSteps(calls, version),
+    {
+      text: `Calls that have taken steps need a fix that keeps these steps. ${noteOnChangedSteps} To move them, see the optional commands.`,
+    },
+    ...stepsToMove(purpose, selection, 'latest', version).map((step) => ({ ...step, optional: true })),
+  ]
+}
+
+/** The way with a pause does not fit on a screen, so it is optional. */
+const stepsForCallsWithoutSteps = (calls: CallQuery, version?: string): readonly ActionDraft[] => {
+  const safe = { ...calls, withoutSteps: true }
+  const text = 'Calls that have taken no step can safely move to the latest deployment'
+  const isResting = calls.statuses?.every((status) => !invokedStatuses.includes(status)) === true
+  if (isResting || (calls.failing === true && movesRetried(version)))
+    return [{ text: `${text}:`, command: changeCalls({ resumeOn: 'latest' }, safe) }]
+  return [
+    {
+      text: `${text}. Pause them. Ignore errors about paused calls:`,
+      command: changeCalls('pause', safe),
+      optional: true,
+    },
+    {
+      text: `Then move those that still have no step${afterLatePause}:`,
+      command: changeCalls({ resumeOn: 'latest' }, { ...safe, afterPause: true }),
+      optional: true,
+    },
+  ]
+}
+
+const movesRetried = (version: string | undefined): boolean =>
+  version !== undefined && !isBefore(version, '1.8.0')
 
 const noteOnRefusals = 'A refused move also prints OK. List the calls that still fail:'
 
@@ -130,10 +177,14 @@ const changeSaved = (change: CallChange): Command => ({ ...changeEach(change), i
  * from other advice, so it only narrows the selection.
  */
 const listAfterPause = (calls: CallQuery): Command => {
-  const { places, statuses, failing, idleSince, idleSeconds, withoutWaiting } = calls
+  const { places, statuses, failing, idleSince, idleSeconds, withoutWaiting, withoutSteps = false } = calls
   const resting = ['paused', 'suspended'] as const
   return [statuses, failing, idleSince, idleSeconds, withoutWaiting].some(Boolean)
-    ? { program: 'grep', args: ['-Fxf', idFile], input: listCalls({ places, statuses: resting }) }
+    ? {
+        program: 'grep',
+        args: ['-Fxf', idFile],
+        input: listCalls({ places, statuses: resting, withoutSteps }),
+      }
     : listCalls({ ...calls, statuses: resting })
 }
 

@@ -16,11 +16,13 @@ export const selectionArguments = (query: CallQuery): readonly string[] => {
     ...flag('--status', statuses.join() === implied ? [] : statuses),
     ...(withoutWaiting ? [isHanging ? '--hanging' : '--not-waiting'] : []),
     ...(query.movable === true ? ['--movable'] : []),
+    ...(query.withoutSteps === true ? ['--without-steps'] : []),
     ...(deadlocked ? ['--deadlocked'] : []),
     ...flag('--max-protocol', maxProtocol === undefined ? [] : [String(maxProtocol)]),
     ...flag('--idle', idleSeconds ? [`${Math.ceil(idleSeconds)}s`] : []),
     ...flag('--idle-since', idleSince === undefined ? [] : [idleSince]),
     ...flag('--before', asOf == null ? [] : [asOf]),
+    ...flag('--after', query.after === undefined ? [] : [query.after]),
   ]
 }
 

@@ -33,6 +33,8 @@ export interface CallQuery {
   readonly codes?: readonly (string | null)[]
   /** The time of the server when the calls were counted. Calls that were created or began to fail later are left out. */
   readonly asOf?: Instant | null | undefined
+  /** Only calls that were created or began to fail after this time. */
+  readonly after?: Instant | undefined
   /** Only calls that have made no progress since this time. */
   readonly idleSince?: Instant | undefined
   /** Only calls that have made no progress for this long when the query runs. */
@@ -47,6 +49,8 @@ export interface CallQuery {
   readonly maxProtocol?: number
   /** Only calls whose handler and service protocol the latest deployment of their service has when the query runs. */
   readonly movable?: boolean
+  /** Only calls whose journals have nothing but their input and reads of state, which other code cannot misread. */
+  readonly withoutSteps?: boolean
   /** Only calls that lock a key, and wait for a call that needs it. */
   readonly deadlocked?: boolean
   /** Has no effect, and is accepted for earlier plugins. */
@@ -71,10 +75,23 @@ export interface CallReader extends Disposable {
   ) => Promise<readonly { readonly id: string; readonly ageSeconds: number }[]>
   /** Where these calls are, unless they have ended. */
   readonly positions: (ids: readonly string[]) => Promise<ReadonlyMap<string, CallPosition>>
+  /** The handlers, keys and last errors of these calls, unless they have ended. */
+  readonly describe: (ids: readonly string[]) => Promise<readonly DescribedCall[]>
   /** Where the last errors of these calls were thrown, as far as Restate has recorded it. */
   readonly origins: (
     ids: readonly string[],
   ) => Promise<ReadonlyMap<string, Pick<CallPosition, 'name' | 'thrownAt'>>>
+}
+
+/** An open call, as a summary shows it. */
+export interface DescribedCall {
+  readonly service: string
+  readonly handler: string
+  /** Its key, unless it still waits for its turn. */
+  readonly key?: string | undefined
+  /** Restate's code and the text of the last error since its last progress. */
+  readonly code?: string | undefined
+  readonly reason?: string | undefined
 }
 
 /** The statuses of calls that Restate is executing or retrying. They can be paused, and must be before they can move. */

@@ -1,5 +1,5 @@
 import { commandOf, draftOf, toAction, type Action, type ActionDraft } from '../advice/action.ts'
-import type { Command } from '../advice/command.ts'
+import { type Command, isLiteral } from '../advice/command.ts'
 import { compareText } from './finding.ts'
 import {
   placeholder,
@@ -160,6 +160,7 @@ const wordsFor = (name: string, values: readonly string[], flag: string | undefi
 const fillArguments = ({ args, ...rest }: Command, valuesOf: Values): Command => ({
   ...rest,
   args: args.flatMap((argument, index) => {
+    if (isLiteral(argument)) return argument
     const flag = [argument.split('=')[0], args[index - 1]].find((word) => word?.startsWith('--'))
     const words = (found: string, name: string): readonly string[] => {
       const values = valuesOf(name)

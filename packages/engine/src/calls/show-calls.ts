@@ -26,6 +26,7 @@ import { sampleText } from '../report/scope/services.ts'
 import { exitCodes, signalExitCode } from '../report/verdict.ts'
 import { fullRequest } from '../run/decide/requests.ts'
 import { everyRunReads, type SnapshotSource } from '../source.ts'
+import { summarizeCalls } from './call-summary.ts'
 import type { CallsReport } from './calls-report.ts'
 import { isAt, registeredHandlers, unknownName, unusedLimitNotes } from './names.ts'
 import { readOpenCalls, savedOpenCalls } from './open-calls.ts'
@@ -74,13 +75,14 @@ export const showCalls = async (places: readonly CallPlace[], input: CallsInput)
 }
 
 /**
- * The IDs of all selected calls, the oldest first, or else a report of why they could not be read.
+ * The IDs of all selected calls, the oldest first, and on request their summary. Otherwise, a report of why they could not be read.
  * @throws PreflightError RP1052 or RP1056 for a name that is not registered, unless open calls still have it.
  */
 export const listCallIds = async (
   selection: CallQuery,
   input: CallsInput,
-): Promise<{ readonly ids: readonly string[] } | CallsReport> => {
+  withSummary = false,
+): Promise<{ readonly ids: readonly string[]; readonly summary?: readonly string[] } | CallsReport> => {
   const { source, signal } = input
   const snapshot = await source.collect({
     ...fullRequest([...everyRunReads, ...registry]),
@@ -97,11 +99,14 @@ export const listCallIds = async (
     const lists = await Promise.all(
       (query.movable === true ? movableOf(query, snapshot) : [query]).map(reader.list),
     )
+    const ids = lists
+      .flat()
+      .sort((a, b) => b.ageSeconds - a.ageSeconds)
+      .map(({ id }) => id)
+    if (!withSummary) return { ids }
     return {
-      ids: lists
-        .flat()
-        .sort((a, b) => b.ageSeconds - a.ageSeconds)
-        .map(({ id }) => id),
+      ids,
+      summary: summarizeCalls(await reader.describe(ids), valueOf(snapshot, facts.services) ?? []),
     }
   } catch (cause) {
     if (!PreflightError.is(cause) || cause.code === 'RP1052' || cause.code === 'RP1056') throw cause

@@ -91,6 +91,7 @@ describe('a sample', () => {
       calls: { open: 7, fit: 2, doNotFit: 1, unknown: 0, leftOut: 4 },
       notes: [
         'Code outside of steps has run in the copy, with the payloads of real calls.',
+        expect.stringMatching(/cannot tell steps apart .* wrong results/),
         'The call that cannot continue is pinned to dp_1, and safe as long as the original code runs there.',
         'The copy lacks Mail of the same deployment, whose calls were not replayed. Use --deployment to include them.',
         'The sample has every distinct sequence of steps. Use --limit to replay more calls.',

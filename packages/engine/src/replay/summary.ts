@@ -7,7 +7,7 @@ import {
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
-import { actionsFor, handlerKey, isReplayed, toAction } from '@restate-preflight/core/host'
+import { actionsFor, handlerKey, isReplayed, noteOnAlikeSteps, toAction } from '@restate-preflight/core/host'
 import { shortList } from '../can-i/deployments/calls-text.ts'
 import { moveSteps } from './move-steps.ts'
 import { leftReplay, type Replayed } from './outcome.ts'
@@ -57,6 +57,7 @@ export const summarize = (results: ReplayResults, asked: ReplayScope): Summary =
     error,
     notes: [
       ...(replayed.some(wasSent) ? [otherCodeRan] : []),
+      ...(calls.fit > 0 ? [noteOnAlikeSteps] : []),
       ...pinnedNotes(having('does-not-fit')),
       ...(lacking.length === 0
         ? []

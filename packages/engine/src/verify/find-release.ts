@@ -32,12 +32,13 @@ interface Search {
   readonly first: Snapshot
   /** The first read that shows the deployments, or else the last one. */
   readonly initial: Snapshot
+  readonly last: Snapshot
   /** The release, or the result of a run that ends without one. */
   readonly found: ServiceRelease | ReleaseResult
 }
 
 const request = {
-  ...fullRequest([...everyRunReads, facts.adminApi, facts.deployments]),
+  ...fullRequest([...everyRunReads, facts.adminApi, facts.deployments, facts.services]),
   calls: 'none',
 } as const
 
@@ -55,7 +56,7 @@ export const findingRelease = (
         const { snapshot } = read
         const { first = snapshot, initial: earlier = snapshot } = previous?.result ?? {}
         const initial = valueOf(earlier, facts.deployments) === undefined ? snapshot : earlier
-        return done({ first, initial, found: releaseIn(snapshot, initial, question) })
+        return done({ first, initial, last: snapshot, found: releaseIn(snapshot, initial, question) })
       },
     isDone: ({ found }) => 'deployment' in found,
     untilMs: startedMs + (question.waitMs ?? 0),
@@ -65,7 +66,10 @@ export const findingRelease = (
 const releaseIn = (snapshot: Snapshot, initial: Snapshot, question: ReleaseQuestion): Search['found'] => {
   const { deployment: word, since, waitMs } = question
   const registry = factOf(snapshot, facts.deployments)
-  if (registry.status === 'unavailable') return unreadResult('the deployments', registry.error)
+  if (registry.status === 'unavailable') {
+    const unread = unreadResult('the deployments', registry.error)
+    return { ...unread, notes: [...unread.notes, 'If it was registered, the release is live.'] }
+  }
   const all = registry.value
   const deployment = deploymentNamed(all, word)
   if (waitMs === undefined) {

@@ -23,6 +23,7 @@ import {
 } from './call-rules.ts'
 import { calledServiceFails, stepFails } from './effect-rules.ts'
 import { evidenceOf, type ReleaseEvidence, type ReleaseRule, type Ruling, type Watch } from './evidence.ts'
+import { keysAreHeld } from './held-keys.ts'
 import { inheritanceIn } from './inheritance.ts'
 import { passed } from './pass.ts'
 import { rateWarnings } from './rate-changes.ts'
@@ -75,6 +76,7 @@ export const verifyFacts: readonly FactDefinition<unknown, 'cluster'>[] = [
 /** The first rule that applies gives the result. If none does, the release has passed. */
 const rules: readonly ReleaseRule[] = [
   deploymentIsDown,
+  keysAreHeld,
   handlerIsBroken,
   smokeTestFailed,
   stepFails,
@@ -95,8 +97,13 @@ const rules: readonly ReleaseRule[] = [
   callsAreTooFew,
 ]
 
-/** The result if the run ended now. */
-export const judgeRelease = (snapshot: Snapshot, release: ServiceRelease, watch: Watch): ReleaseResult => {
+/** The result if the run ended now. `readable` is the last earlier read that has shown the calls, or else the deployments. */
+export const judgeRelease = (
+  snapshot: Snapshot,
+  release: ServiceRelease,
+  watch: Watch,
+  readable = snapshot,
+): ReleaseResult => {
   const { id } = release.deployment
   const registered = valueOf(snapshot, facts.deployments)
   if (registered?.some((one) => one.id === id) === false)
@@ -105,8 +112,8 @@ export const judgeRelease = (snapshot: Snapshot, release: ServiceRelease, watch:
     const read = factOf(snapshot, fact)
     return read.status === 'unavailable' ? read.error : []
   })
+  if (error !== undefined) return withoutCalls(evidenceOf(readable, release, watch), error)
   const evidence = evidenceOf(snapshot, release, watch)
-  if (error !== undefined) return withoutCalls(evidence, error)
   const ruling = rules.reduce<Ruling | undefined>((found, rule) => found ?? rule(evidence), undefined)
   return resultOf(ruling ?? passed(evidence), evidence)
 }
@@ -149,11 +156,16 @@ const nothingSeen = {
   waitsFor: null,
 } as const
 
-/** Only a failed smoke test gives a result without the calls. */
+/** Only a failed smoke test gives a result without the calls. The rollback rests on what was read before. */
 const withoutCalls = (evidence: ReleaseEvidence, error: ErrorRecord): ReleaseResult => {
-  const unread = unreadResult('the calls', error)
+  const unread = {
+    ...unreadResult('the calls', error),
+    calls: evidence.settledCalls,
+    handlers: evidence.handlers,
+  }
   const ruling = smokeTestFailed(evidence)
-  if (ruling === undefined) return { ...unread, waitsFor: unread.because }
+  if (ruling === undefined)
+    return { ...unread, ...withRollback(actionsFor(error), unread, evidence), waitsFor: unread.because }
   const { steps, notes = [], blame: _, ...rest } = ruling
   return { ...unread, ...rest, notes: [...notes, ...unread.notes], ...withRollback(steps, ruling, evidence) }
 }

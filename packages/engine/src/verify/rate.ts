@@ -14,7 +14,9 @@ const recentSeconds = 900
 
 /** The value of `--for` that brings enough calls at the earlier rate, if a pipeline can wait that long. */
 export const minutesForCalls = (evidence: ReleaseEvidence): number | undefined => {
-  const minutes = Math.ceil((margin * evidence.minCalls) / earlierPerSecond(evidence) / 60)
+  // The calls can come more slowly than before, and a shorter time than that of this run would not help.
+  const seconds = Math.max(evidence.minCalls / earlierPerSecond(evidence), evidence.forSeconds)
+  const minutes = Math.ceil((margin * seconds) / 60)
   return minutes <= maxMinutes ? minutes : undefined
 }
 

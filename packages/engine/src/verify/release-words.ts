@@ -4,6 +4,7 @@ import { callsThat, shortList } from '../can-i/deployments/calls-text.ts'
 import { sampleText } from '../report/scope/services.ts'
 import type { ReleaseEvidence } from './evidence.ts'
 import type { ServiceRelease } from './release.ts'
+import { hasFailedBefore } from './verified-handler.ts'
 import type { VerifiedHandler } from './verify-report.ts'
 
 type Place = Pick<VerifiedHandler, 'service' | 'handler'>
@@ -24,9 +25,8 @@ export const doesWorse = (worse: readonly VerifiedHandler[], { since }: ServiceR
 
 export const doesNotWork = (failing: readonly VerifiedHandler[]): string => {
   const isAll = failing.every(({ after }) => after.failed === after.calls)
-  const hasFailedBefore = failing.every(({ before }) => (before?.failed ?? 0) > 0)
   const verb = failing.some(({ after }) => after.errors !== 0) ? 'fail' : 'are late'
-  return `${isAll ? 'all' : 'many'} calls to ${targetsOf(failing)} ${verb}${hasFailedBefore ? ', and the previous revision failed too' : ''}`
+  return `${isAll ? 'all' : 'many'} calls to ${targetsOf(failing)} ${verb}${failing.every(hasFailedBefore) ? ', and the previous revision failed too' : ''}`
 }
 
 /** The release and its baseline, as a sentence names them. */

@@ -13,6 +13,7 @@ import type { CallGroup, FailingCalls } from '@restate-preflight/core/model'
 import type { ReleaseEvidence, Ruling } from './evidence.ts'
 import { hasFixedAddress, isUnregistered } from './release.ts'
 import { serverTimeOf } from './rollout.ts'
+import { hasFailedBefore } from './verified-handler.ts'
 import type { VerifyReport } from './verify-report.ts'
 
 /** The steps of a result, followed by those of its rollback, if it has one. */
@@ -22,24 +23,38 @@ export const withRollback = (
   evidence: ReleaseEvidence,
 ): Pick<VerifyReport, 'nextSteps' | 'rollback'> => {
   const { snapshot, release, verdicts, isSuperseded } = evidence
-  if (result === 'passed' || (result === 'inconclusive' && (isSuperseded || !isRecent(evidence))))
+  // A failure without blame has its cause outside of the release.
+  if (result === 'passed' || (result === 'failed' ? blame === undefined : isSuperseded))
     return { nextSteps: steps.map(toAction) }
+  if (result === 'inconclusive' && !isRecent(evidence)) return { nextSteps: [...steps, live].map(toAction) }
   const broken = blame?.broken ?? verdicts.filter((verdict) => groupsOf(verdict).length > 0)
   const deployments = valueOf(snapshot, facts.deployments) ?? []
   const version = valueOf(snapshot, facts.adminApi)?.version
   const { failing, seen } = failuresOf(evidence, broken)
+  const isFixed = hasFixedAddress(release, verdicts)
+  // At a fixed address, the new code runs before it is registered.
+  const since = release.since ?? (isFixed ? undefined : release.deployment.createdAt)
   const rollback = planRollback({
     deployment: deployments.find(({ id }) => id === release.deployment.id) ?? release.deployment,
     deployments,
+    services: valueOf(snapshot, facts.services),
     version,
     hasWorked: blame?.hasWorked === true || mayHaveWorked(evidence),
-    isFixed: hasFixedAddress(release, verdicts),
+    isFixed,
     isUnregistered: isUnregistered(release),
     hasMismatch: seen.some(({ code }) => code === 'RT0016'),
     failing,
     hanging: lateHandlers(broken, hangs),
     waiting: lateHandlers(broken, waits),
   })
+  // Calls that hang before their first step have no pin, so only the script reports them.
+  const pinned = {
+    ...rollback,
+    hanging: lateHandlers(
+      broken,
+      (calls) => hangs(calls) && (calls.deployment !== null || calls.state === 'behind-call'),
+    ),
+  }
   const isLive = release.services.some(
     ({ name, later }) =>
       later === undefined && (broken.length === 0 || broken.some(({ service }) => service === name)),
@@ -49,7 +64,7 @@ export const withRollback = (
       text: 'A newer deployment gets the new calls. Verify that one:',
       command: preflight('verify'),
     }
-    const repair = stepsToRepair({ ...rollback, way: 'new-address', services: [] }, seen, version)
+    const repair = stepsToRepair({ ...pinned, way: 'new-address', services: [] }, seen, version)
     return { nextSteps: [...steps, newer, ...repair].map(toAction) }
   }
   if (result === 'inconclusive' && !rollback.hasWorked)
@@ -58,12 +73,15 @@ export const withRollback = (
         toAction,
       ),
     }
-  const actions = [...stepsToGoBack(rollback), ...stepsToRepair(rollback, seen, version)]
+  const actions = [...stepsToGoBack(rollback), ...stepsToRepair(pinned, seen, version)]
     .map((step, index) =>
       index === 0 && result === 'inconclusive' ? { ...step, text: `${live} ${step.text}` } : step,
     )
     .map(toAction)
-  return { nextSteps: [...steps.map(toAction), ...actions], rollback: { ...rollback, actions } }
+  return {
+    nextSteps: [...steps.map(toAction), ...actions],
+    rollback: { ...rollback, ...(since && { since }), actions },
+  }
 }
 
 const live = 'The release is live.'
@@ -80,13 +98,16 @@ const isRecent = ({
 /** Whether there is earlier code, and its calls do not show that it was broken. Otherwise, a rollback could undo a fix. */
 const mayHaveWorked = ({ release, handlers, verdicts }: ReleaseEvidence): boolean =>
   release.services.some(({ earlierRevision }) => earlierRevision > 0) &&
-  verdicts.every(({ inherited, limits }) => countOf(inherited) < limits.calls) &&
-  handlers.every(
-    ({ before }) =>
-      before === null ||
-      (2 * before.failed <= before.calls &&
-        before.failed - (before.refused ?? 0) <= thresholds.largeRise * before.calls),
-  )
+  verdicts.every(({ service, inherited, limits }) => {
+    const { earlier } = release.services.find(({ name }) => name === service) ?? {}
+    // Calls that are stuck on even older code say nothing about the previous revision.
+    const pins = [null, earlier?.id, release.deployment.id]
+    return (
+      countOf(inherited.filter(({ deployment }) => earlier === undefined || pins.includes(deployment))) <
+      limits.calls
+    )
+  }) &&
+  !handlers.some(hasFailedBefore)
 
 interface Failures extends Pick<Rollback, 'failing'> {
   readonly seen: readonly Pick<FailingCalls, 'deployment' | 'status' | 'code'>[]
@@ -154,5 +175,4 @@ const waits = (calls: CallGroup): boolean =>
 
 /** A queue stands for the call that holds its key. */
 const hangs = (calls: CallGroup): boolean =>
-  calls.state === 'behind-call' ||
-  (calls.deployment !== null && ['running', 'in-step'].includes(calls.state) && !waits(calls))
+  calls.state === 'behind-call' || (['running', 'in-step'].includes(calls.state) && !waits(calls))

@@ -36,7 +36,10 @@ describe.each([
       exitCode: 1,
       because: having('Cart does worse than before 2026-01-02'),
       handlers: [{ before: { calls: 900, failed: 0 }, after: { calls: 90, failed: 30 } }],
-      nextSteps: [{ text: having('deploy the previous code at http://cart:9080/') }],
+      nextSteps: [
+        { command: 'restate deployments register --yes <URL>' },
+        { text: expect.stringMatching(/wrong results.* deploy it at http:..cart:9080/) as unknown },
+      ],
     })
   })
 

@@ -21,7 +21,10 @@ export const verifiedHandler = (
   snapshot: Snapshot,
 ): VerifiedHandler => {
   const { service, handler, groups, releaseSeconds, trouble, doubt } = verdict
-  const earlier = ofLastDeployment(groups.filter(({ changed }) => changed[0] > releaseSeconds))
+  const earlier = withoutLaterWaits(
+    ofLastDeployment(groups.filter(({ changed }) => changed[0] > releaseSeconds)),
+    verdict,
+  )
   const recent = earlier.filter(({ changed }) => changed[1] <= releaseSeconds + recentSeconds)
   const before = callsOf(countOf(recent) >= minRecentCalls ? recent : earlier, verdict, releaseSeconds)
   const after = callsOf(
@@ -43,6 +46,26 @@ export const verifiedHandler = (
       doubt?.because === 'new-error' && shown?.some((group) => doubt.groups.includes(group)) === true,
   }
 }
+
+/** Whether so many calls of the previous revision have failed that it does not count as working. */
+export const hasFailedBefore = ({ before }: VerifiedHandler): boolean =>
+  before !== null &&
+  (2 * before.failed > before.calls ||
+    before.failed - (before.refused ?? 0) > thresholds.largeRise * before.calls)
+
+/** Open calls get their signals from the latest code. If a wait was not late at the release, the previous code has not failed in it. */
+const withoutLaterWaits = (
+  groups: readonly CallGroup[],
+  { results, releaseSeconds, lateSeconds }: HandlerVerdict,
+): readonly CallGroup[] =>
+  groups.some(({ state }) => state === 'succeeded')
+    ? groups.filter(
+        (group) =>
+          group.state !== 'waiting' ||
+          results.get(group) !== 'late' ||
+          group.started[1] > releaseSeconds + lateSeconds,
+      )
+    : groups
 
 /** The calls of this time stand for the previous revision, unless they are too few. */
 const [recentSeconds, minRecentCalls] = [900, 100]

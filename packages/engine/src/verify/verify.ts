@@ -27,7 +27,7 @@ export interface VerifyInput extends DriveInput<VerifyProgress>, ReleaseQuestion
 export const verify = async (input: VerifyInput): Promise<VerifyReport> => {
   const { tool, signal, clock, forMs, minCalls, since, overlapMs, smokeTest } = input
   const startedMs = clock.now()
-  const { first, initial, found } = await drive(findingRelease(input, startedMs), input)
+  const { first, initial, last, found } = await drive(findingRelease(input, startedMs), input)
   const finish = (result: SmokeResult, release?: ServiceRelease): VerifyReport => {
     const { waitsFor: _, hint: _hint, smokeCalls = 0, smokeRun, ...judgement } = result
     const api = valueOf(initial, facts.adminApi)
@@ -62,7 +62,7 @@ export const verify = async (input: VerifyInput): Promise<VerifyReport> => {
   if (!('deployment' in found)) return finish(found)
   const fromMs = clock.now() + (overlapMs ?? 0)
   const overlapEndMs = overlapMs === undefined ? -Infinity : fromMs
-  const kept = { release: found, minCalls, overlapEndMs, forMs, untilMs: fromMs + forMs }
+  const kept = { release: found, readable: last, minCalls, overlapEndMs, forMs, untilMs: fromMs + forMs }
   const watch = { ...input, source: withMemberReads(input.source, clock) }
   if (smokeTest === undefined) return finish((await drive(watching(kept), watch)).last, found)
   return finish(await watchSmokeTest(smokeTest, kept, watch), found)

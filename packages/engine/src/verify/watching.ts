@@ -17,6 +17,8 @@ export interface Kept {
   readonly forMs: number
   readonly untilMs: number
   readonly smoke?: SmokeState | undefined
+  /** The last read that has shown the calls, or else the one that has found the release. */
+  readonly readable: Snapshot
   readonly last?: ReleaseResult
 }
 
@@ -43,14 +45,16 @@ export const watching =
     if (kept.last !== undefined && read.isCutShort) return done({ ...kept, last: kept.last })
     const leftMs = kept.untilMs - now.nowMs
     const smoke = smokeAt(read, kept)
-    const last = judgeRelease(read.snapshot, asOf(read.snapshot, kept.release), {
+    const watch = {
       minCalls: kept.minCalls,
       aloneSeconds: aloneSecondsAt(read, kept),
       forSeconds: kept.forMs / 1_000,
       leftSeconds: leftMs / 1_000,
       smoke,
-    })
-    const next = { ...kept, smoke, last }
+    }
+    const judged = judgeRelease(read.snapshot, asOf(read.snapshot, kept.release), watch, kept.readable)
+    const last = judged.rule === 'unread' && kept.last?.result === 'failed' ? kept.last : judged
+    const next = { ...kept, smoke, last, readable: judged.error === null ? read.snapshot : kept.readable }
     const canStart = smoke?.startedAt !== kept.smoke?.startedAt
     const because =
       last.waitsFor ?? (mayLackCalls(last, kept) ? 'calls of the smoke test may have just ended' : null)

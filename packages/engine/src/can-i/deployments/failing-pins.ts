@@ -1,5 +1,5 @@
 /** Calls that already fail at an address must not keep the fix or the rollback from being registered there. */
-import { invokedStatuses } from '@restate-preflight/core/helpers'
+import { invokedStatuses, noteOnChangedSteps } from '@restate-preflight/core/helpers'
 import { changedAgo, countOf, handlerKey, verdictsIn } from '@restate-preflight/core/host'
 import type { CallGroup, OpenCalls } from '@restate-preflight/core/model'
 import { callsThat, handlerNames } from './calls-text.ts'
@@ -49,6 +49,6 @@ export const failingNotes = (situation: RegisterSituation): readonly string[] =>
   return failing.length === 0
     ? []
     : [
-        `${callsThat(countOf(failing), 'are')} already failing at this address, which is not held against the new code: ${handlerNames(failing)}.`,
+        `${callsThat(countOf(failing), 'are')} already failing at this address, which is not held against the new code: ${handlerNames(failing)}. ${noteOnChangedSteps}`,
       ]
 }

@@ -118,14 +118,24 @@ const removeSteps = (unused: readonly Deployment[], text: string, id: string): r
 
 /** The deployments with an ID or an address. Restate ignores the scheme when it compares addresses, and adds a slash to a URL without a path. */
 export const deploymentsMatching = (all: readonly Deployment[], word: string): readonly Deployment[] => {
-  const plain = (address: string) => address.replace(/^https?:\/\//i, '').replace(/\/$/, '')
+  const plain = (address: string) =>
+    address
+      .replace(/(?<=^http:\/\/[^/]+):80\b|(?<=^https:\/\/[^/]+):443\b/, '')
+      .replace(/^https?:\/\//i, '')
+      .replace(/\/$/, '')
   const exact = all.filter(({ id, address }) => id === word || address === word)
   return exact.length > 0
     ? exact
     : all.filter(({ id, address }) =>
-        word.startsWith('dp_') ? id.startsWith(word) : plain(address) === plain(word),
+        word.startsWith('dp_')
+          ? id.startsWith(word)
+          : [address, behindTunnel(address)].map(plain).includes(plain(word)),
       )
 }
+
+/** The URL that was registered with `--tunnel-name`, from `PROXY/ENVIRONMENT/TUNNEL/SCHEME/HOST/PORT/PATH`. */
+const behindTunnel = (address: string): string =>
+  address.replace(/^https?:\/\/(?:[^/]+\/){3}(https?)\/([^/]+)\/(\d+)/, '$1://$2:$3')
 
 /**
  * The only deployment with an ID or an address.
@@ -181,7 +191,17 @@ const isLatest: Objections = ({ use }) =>
         {
           reason: `${use.id} is the latest deployment of ${shortList(use.latestOf)}`,
           details: ['New, queued and scheduled calls start on it.'],
-          steps: ['Register a newer deployment first.'],
+          steps: [
+            'To keep its services, register a newer deployment first.',
+            {
+              text: 'To retire them, stop their callers and subscriptions, and wait until this lists no call:',
+              command: preflight('calls', ...use.latestOf, '--summary'),
+            },
+            {
+              text: 'Then remove their older deployments, and this one last:',
+              command: restate('deployments', 'remove', '--force', use.id),
+            },
+          ],
         },
       ]
 
@@ -240,7 +260,7 @@ const moveSteps = (deployment: string, pinned: readonly OpenCalls[]): readonly A
     `the ${counted(countOf(pinned), 'call')}, move them`,
   )
   return stepsToMove(
-    `Waiting does not end a call that loops or keeps failing. If the latest deployment can replay ${calls} there`,
+    `Waiting does not end a call that loops or keeps failing. If the latest deployment keeps the steps of ${calls} there`,
     selectionOf(pinned, {
       places: [{ deployment }],
       ...(isResting && { statuses: ['paused', 'suspended'] }),

@@ -11,14 +11,16 @@ export const rollbackHasNoEffect = ({ known, question }: RegisterSituation): rea
   const stays = known.superseded.map(({ name, deployment }) => `${name} stays on ${deployment}`)
   return [
     {
-      reason: `this address is already registered as ${known.id}, and registering it again would not roll back`,
+      reason: `this address is already registered as ${known.id}, and registering it again would not make it the latest`,
       details: [`Restate would report success, but ${shortList(stays)}.`],
       consequence: `no-effect:${known.id}`,
-      steps: [
+      steps:
         operatorResourceOf({ address }) === undefined
-          ? 'To roll back, ask with --force --accept rollback, and register with --force.'
-          : stepToReplaceCode({ address, hasWorked: true }),
-      ],
+          ? [
+              'To release this code again, for example after a rollback, ask and register with --force, or give it a new address.',
+              'To undo a bad release, also ask with --accept rollback, which overrides your custom checks.',
+            ]
+          : [stepToReplaceCode({ address, hasWorked: true })],
     },
   ]
 }

@@ -1,5 +1,6 @@
 import { agree, counted, facts, list, valueOf } from '@restate-preflight/core'
-import { countOf, isReplayed } from '@restate-preflight/core/host'
+import { noteOnChangedSteps } from '@restate-preflight/core/helpers'
+import { countOf, isReplayed, noteOnAlikeSteps } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
 import type { ReplayReport } from '../../replay/replay-report.ts'
 import { otherCodeRan } from '../../replay/summary.ts'
@@ -33,7 +34,8 @@ export const codeChanged: Objections = (situation) => {
       reason: `the code at this address ${situation.question.isManifestGiven === true ? 'would change' : 'has changed'}, and ${callsThat(countOf(pinned), 'are')} pinned to it`,
       details: [
         `Since it was registered as ${id}, ${shortList(signsOfOtherCode)}.`,
-        `Calls of ${handlerNames(pinned)} replay their journals on the new code, and can fail with RT0016. The oldest started ${oldestOf(pinned)} ago.`,
+        `Calls of ${handlerNames(pinned)} replay their journals on the new code. The oldest started ${oldestOf(pinned)} ago.`,
+        noteOnChangedSteps,
       ],
       consequence: `changed-code:${id}`,
       steps: [stepAround(situation), ...(replay === undefined ? replaySteps(situation) : [])],
@@ -60,7 +62,8 @@ export const codeUnknown: Objections = (situation) => {
     {
       reason: `${callsThat(countOf(pinned), 'are')} pinned to this address, and a manifest does not show whether its code has changed`,
       details: [
-        `It is already registered as ${id}. If the steps of ${handlerNames(pinned)} have changed, the calls fail with RT0016.`,
+        `It is already registered as ${id}, with open calls of ${handlerNames(pinned)}.`,
+        noteOnChangedSteps,
       ],
       consequence,
       steps: [...(isReplayed(situation.sdkHeader) ? [] : [waitForCalls]), ...replaySteps(situation)],
@@ -116,8 +119,8 @@ const exceptShortCalls = (
   return [
     ...(long === undefined ? [] : objectTo(long)),
     {
-      reason: 'short calls that are open during the rollout fail if their steps have changed',
-      details: [usually],
+      reason: 'short calls that are open during the rollout continue on the new code',
+      details: [usually, noteOnChangedSteps],
       consequence: shortCalls,
     },
   ]
@@ -170,6 +173,6 @@ const fromReplay = (situation: RegisterSituation, verdict: ReplayReport['verdict
 }
 
 const limitsOf = ({ noStepExecuted, notes }: ReplayReport): readonly string[] => [
-  ...notes.filter((note) => note === otherCodeRan),
+  ...notes.filter((note) => note === otherCodeRan || note === noteOnAlikeSteps),
   ...(noStepExecuted === true ? [] : ['The SDK of the copy is not tested, and may have executed steps.']),
 ]

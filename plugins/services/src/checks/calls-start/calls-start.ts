@@ -80,7 +80,7 @@ export const callsStart = defineCheck({
         : [
             ...(hanging.every((one) => isOnEarlierDeployment(one, { services }))
               ? stepsToMove(
-                  `If the latest deployment can replay ${calls.named}, move ${calls.them} there`,
+                  `If the latest deployment keeps the steps of ${calls.named}, move ${calls.them} there`,
                   calls.selection,
                 )
               : [

@@ -161,6 +161,7 @@ checkTester(callsSucceed, {
           severity: 'medium',
           commands: [
             describe,
+            changing(toLatest, { ...retried, places: [pinned], withoutSteps: true }),
             changing(toLatest, { ...retried, places: [pinned] }),
             'restate-preflight calls Cart/add --failing --ids',
             `restate-preflight calls Cart/add --deployment dp_0 --failing --status invoked --before ${now} --ids > calls.txt`,
@@ -182,6 +183,13 @@ checkTester(callsSucceed, {
           commands: [
             describe,
             'restate-preflight replay <URL> --deployment dp_0',
+            changing(toLatest, {
+              ...retried,
+              places: [pinned],
+              statuses: ['paused'],
+              withError: true,
+              withoutSteps: true,
+            }),
             'restate -y invocations resume --deployment latest inv_1',
             'restate -y invocations resume inv_1',
             'restate -y invocations kill inv_1',

@@ -102,7 +102,7 @@ const reportOutages = (shows: readonly HandlerOutage[], { facts, look, report }:
         ? [...usual.slice(0, 1), ...asOptional(usual.slice(1))]
         : usual),
     ...stepForFirstPolls(failing, look('outcomes')),
-    ...stepsForMismatch(failing),
+    ...stepsForMismatch(failing, facts),
     ...(isReleased
       ? [...stepsToRollBack(shows, facts, versionOf(look('api'))), ...asOptional(resume)]
       : [...noteOnPins(failing), ...resume]),

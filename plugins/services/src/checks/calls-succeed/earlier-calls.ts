@@ -30,9 +30,8 @@ export const stepsForOldHangs = (
   return stepsToLatest(
     places,
     {
-      selection: { places, statuses: ['running'], withoutWaiting: true, withEndedWaits: true, idleSeconds },
+      query: { places, statuses: ['running'], withoutWaiting: true, withEndedWaits: true, idleSeconds },
       named: 'the calls that hang',
-      them: 'them',
     },
     facts,
     api,

@@ -13,7 +13,7 @@ import { asOptional } from '../../steps.ts'
 /** The rollback for outages of one service that began with its latest deployment. */
 export const stepsToRollBack = (
   outages: readonly HandlerOutage[],
-  { deployments, failing }: FailureFacts,
+  { deployments, services, failing }: FailureFacts,
   version: string | undefined,
 ): readonly ActionText[] => {
   const deployment = deployments.find(({ id }) => id === outages[0]?.deployment)
@@ -40,6 +40,7 @@ export const stepsToRollBack = (
   const rollback = planRollback({
     deployment,
     deployments,
+    services,
     version,
     hasWorked: true,
     hasMismatch: seen.some(({ code }) => code === 'RT0016'),

@@ -41,7 +41,7 @@ export const pausedCalls = (
             ...inspect,
             text: 'An operator has paused the calls. Make sure that the reason for the pause is over:',
           },
-      ...stepsForMismatch(all),
+      ...stepsForMismatch(all, facts),
       ...noteOnPins(current),
       ...stepToResume('Then resume', current, facts),
       ...(earlier.length === 0 ? [] : stepsToLatest(earlier, chosenFailing(earlier, facts), facts, api)),
@@ -72,7 +72,7 @@ export const retriedCalls = (
     isUpperBound: young > 0 && current.some((calls) => youngOf(calls) === calls.newestSeconds.length),
     fix: [
       { ...inspect, optional: earlier.length > 0 },
-      ...stepsForMismatch(all),
+      ...stepsForMismatch(all, facts),
       ...(current.length === 0 ? [] : [...noteOnPins(current), stepToKill(hopeless, lasting)]),
       ...(earlier.length === 0
         ? []

@@ -50,6 +50,7 @@ checkTester(deploymentsAnswer, {
           severity: 'medium',
           commands: [
             'restate-preflight calls {target}',
+            'restate-preflight calls Cart/add --deployment dp_0 --failing --status invoked --without-steps --before 2026-01-01T00:00:20.000Z --ids | xargs -rn1 -P4 restate -y invocations resume --deployment latest',
             'restate -y invocations pause inv_1',
             'restate -y invocations resume --deployment latest inv_1',
             'restate -y invocations resume inv_1',

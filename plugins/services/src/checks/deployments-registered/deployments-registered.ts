@@ -59,7 +59,7 @@ export const deploymentsRegistered = defineCheck({
       const toKeep = isGone(first.service)
         ? [register]
         : stepsToMove(
-            `If the latest code can replay ${calls.named}, move ${calls.them} there`,
+            `If the latest code keeps the steps of ${calls.named}, move ${calls.them} there`,
             calls.selection,
           )
       report(
