@@ -176,8 +176,8 @@ export const tasks = {
   record: { needs: ['build'], command: 'env PREFLIGHT_RECORD=1 vitest run --root e2e' },
   release: { command: 'node tools/release.ts' },
   test: { needs: ['server'], command: 'node tools/run-tests.ts quick' },
-  // Real clusters need the processor when they ask for it, so they run after the rest.
-  'test:long': { needs: ['binaries', 'docs'], command: 'node tools/run-tests.ts long clusters' },
+  'test:long': { needs: ['binaries'], command: 'node tools/run-tests.ts' },
+  'test:file': { needs: ['build'], command: 'vitest run --root' },
   proof: { group: proofs },
   bench: { group: benchmarks },
 }

@@ -76,8 +76,6 @@ await cp(
 // The hand-written text of the pages. `explain` adds the headers.
 for await (const page of glob(['*.md', 'errors/*.md'], { cwd: '../../docs/reference' }))
   await cp(`../../docs/reference/${page}`, `dist/reference/${page}`)
-// For `explain verify`.
-await cp('../../docs/explanation/outages.md', 'dist/reference/verify.md')
 for (const plugin of ['provisioning', 'health', 'consistency', 'services'])
   await cp(`../../plugins/${plugin}/src/checks`, 'dist/checks', {
     recursive: true,

@@ -11,9 +11,9 @@ import { code, referencePage } from './page.ts'
 export const judgePage = (): Promise<string> =>
   referencePage(
     { title: 'The judge of calls', from: 'packages/core/src/calls/judge' },
-    '[Outages and releases](../explanation/outages.md#how-calls-are-judged) explains the judge with examples. `restate-preflight calls SERVICE/HANDLER` shows the rule that has decided about a handler, and its baseline.',
+    '[Outages](../explanation/outages.md#how-calls-are-judged) explains the judge with examples. `restate-preflight calls SERVICE/HANDLER` shows the rule that has decided about a handler, and its baseline.',
     '## Rules',
-    'The first rule that applies decides. An outage fails `check`. A doubt is at most a medium finding, and keeps `verify` from passing.',
+    'The first rule that applies decides. An outage fails `check`. A doubt is at most a medium finding, and keeps `verify` from passing, except for `hanging` and `left-hanging`.',
     markdownTable(
       ['rule', 'result', 'applies if'],
       Object.entries(judgeRules).map(([name, text]) => [
@@ -22,6 +22,10 @@ export const judgePage = (): Promise<string> =>
         text,
       ]),
     ),
+    '## What the rules can miss',
+    Object.entries(limits)
+      .flatMap(([name, texts]) => texts.map((text) => `- ${code(name)}: ${text}`))
+      .join('\n'),
     '## Thresholds',
     "The setting [`outages`](../how-to/check-your-services.md#set-the-limits-of-a-handler) replaces some of these for a handler. Shares run from 0 to 1, and significance levels are those of Fisher's exact test.",
     markdownTable(
@@ -29,3 +33,33 @@ export const judgePage = (): Promise<string> =>
       Object.entries(thresholdTable).map(([name, [value, reason]]) => [code(name), String(value), reason]),
     ),
   )
+
+const limits = {
+  'more-errors': [
+    'Partial failures and delays can pass if their share rises by less than ten percentage points, or if they have always affected a minority of the retained calls.',
+    'If a handler has only a few dozen retained calls, a short incident can hide a later fault of the same kind until more calls arrive.',
+    'Errors in a minority of the calls become usual once Restate has deleted the calls from before the fault. A rise of less than ten points, or of 4xx codes, also becomes usual with the next registration.',
+  ],
+  'more-refusals': [
+    '`check` reports quick refusals with 425 or 429 only for a handler that has not succeeded since its release. The same holds for timeouts of shared handlers and plain services.',
+  ],
+  'many-retried': [
+    'Retries that look like polling pass at first: for 10 minutes with a 4xx code, or for three times as long as the handler usually polls.',
+  ],
+  'more-late': [
+    'A call that can be a long poll is not late until it takes twice as long as the slowest timeout. For expected codes, the limit is twice their 90th percentile, and in the first hour of a release, that of the earlier calls.',
+    'If a handler usually takes more than a minute, `check` notices neither a signal that never arrives nor slow calls that have succeeded.',
+    'A slowdown by less than a factor of ten becomes usual once it affects a tenth of the retained calls, except in the first hour of a release.',
+    'A call that sleeps is not late, however long its timer is, unless the handler has a `duration`. To find timers, only one journal is read for each group of similar calls.',
+  ],
+  'new-error': [
+    'A rare new error can pass if it looks usual: errors are grouped by their code and the first letter of their message. It can also pass if the handler usually has more than ten kinds of errors.',
+  ],
+  hanging: [
+    'Hanging calls need 20 retained successes to compare with. A wait only counts if these came before it, or if a release has ended the fault. It never counts if three waits of over a minute have ended, so the first approvals of a workflow can be reported until then.',
+  ],
+  'may-rise': ['A release whose first calls still hang can pass once they make up 2% of its calls or less.'],
+  'as-usual': [
+    '`check` can take a short streak of successes for a recovery if all affected calls have ended.',
+  ],
+} satisfies Partial<Record<keyof typeof judgeRules, readonly string[]>>

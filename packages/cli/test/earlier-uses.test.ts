@@ -111,7 +111,7 @@ describe('a gate with the report of an earlier release', () => {
     }).filter((wanted) => checks.every((check) => check.id !== wanted))
   }
 
-  it.each(['937a8ccf', 'c7e92b09', '44f0dd9b', 'd66bca4f', '8040610f'])(
+  it.each(['937a8ccf', 'c7e92b09', '44f0dd9b', 'd66bca4f', '8040610f', '18532c08'])(
     'does not require checks that %s did not have',
     async (release) => {
       expect(await missing(release, {})).toEqual([])
