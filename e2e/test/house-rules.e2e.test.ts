@@ -124,7 +124,7 @@ describe('a service that breaks a rule', () => {
     const enforced = { ...shared, enforceCustomChecks: true }
     const gate = ['gate', 'pre-deploy', ...nodes(), ...apartFromPace]
     expect(await run(enforced, ...gate)).toMatch(
-      /^exit 0: .*\. 3 custom checks ran.*required: true.*only advisory: Cron\/tick pauses/,
+      /^exit 0: .*(?<!of) 3 custom checks ran.*required: true.*only advisory: Cron\/tick pauses/,
     )
     expect(
       await run({ ...enforced, checks: { 'acme/cron-never-pauses': { required: true } } }, ...gate),
@@ -201,6 +201,16 @@ it('stops the gate and a release during a freeze, but not a rollback', async () 
   expect(await run(frozen, ...goBack)).toMatch(/^exit 4: .*frozen until/)
   for (const endpoint of [earlier, later]) await developer.register(endpoint)
   expect(await run(frozen, ...goBack)).toMatch(/^exit 0: /)
+})
+
+it('does not pass a gate because of a rule, if the cluster cannot be read', async () => {
+  const config = await withCheck(
+    `facts: { day: defineFact('own.day', () => 1) }, run({ facts }) { facts.day }`,
+  )
+  const enforced = { ...config, enforceCustomChecks: true }
+  expect(await run(enforced, 'gate', 'pre-deploy')).toMatch(/^exit 0: /)
+  await write({ 'wrong.token': 'key_wrong' })
+  expect(await run(enforced, 'gate', 'pre-deploy', '--admin-token-file', 'wrong.token')).toMatch(/^exit 3: /)
 })
 
 it('gives the one reason why a rule did not run for a manifest', async () => {

@@ -4,6 +4,7 @@ import {
   compareSeverity,
   type FailOnUnknown,
   isCounted,
+  isCustomCheck,
   isHiddenByWaiver,
   minuteOf,
   worstSeverity,
@@ -109,9 +110,16 @@ const checkEvidence = (check: CheckReport, { findings, checks }: GateEvidence) =
 
 /** Without the Admin API, what Kubernetes shows about services is not enough to pass a run that has asked for their calls. */
 const supportsPass = (check: CheckReport, all: readonly CheckReport[]): boolean => {
+  if (isCustomCheck(check.id) && isUnread(all)) return false
   const isOfServices = ({ id }: CheckReport): boolean => id.startsWith('services/')
   const needed = isOfServices(check) ? all.filter((other) => isOfServices(other) && other.required) : []
   return saysSomething(check) && (needed.length === 0 || needed.some(saysSomething))
+}
+
+/** Whether the built-in checks have tried to read the cluster in vain. A custom check of a calendar can then still pass. */
+const isUnread = (all: readonly CheckReport[]): boolean => {
+  const builtin = all.filter(({ id }) => !isCustomCheck(id))
+  return builtin.some(isIncomplete) && !builtin.some(saysSomething)
 }
 
 const saysSomething = ({ targets }: CheckReport): boolean => targets.judged > 0
