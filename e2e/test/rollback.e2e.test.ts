@@ -21,7 +21,6 @@ import {
 import * as olderSdk from 'restate-sdk-1-14'
 import { execa } from 'execa'
 import { afterAll, describe, expect, it } from 'vitest'
-import { followAdvice } from '../src/advice.ts'
 import { binary, fixture, preflight } from '../src/preflight.ts'
 import { program } from '../src/program.ts'
 
@@ -327,7 +326,12 @@ describe.concurrent('the rollback', () => {
       '-o',
       'json',
     ])
-    await followAdvice({ actions: (JSON.parse(stdout) as { nextSteps: { text: string }[] }).nextSteps })
+    const { nextSteps } = JSON.parse(stdout) as { nextSteps: { command?: string }[] }
+    const env = {
+      PATH: `${dirname(binary())}:${dirname(restateBinary())}:${process.env['PATH']}`,
+      CI: 'true',
+    }
+    for (const { command = ':' } of nextSteps) await execa('sh', ['-c', command], { env })
     await expect(latestOf('Retired')).rejects.toThrow('404')
   })
 

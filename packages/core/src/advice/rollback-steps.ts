@@ -134,7 +134,8 @@ export const callsOfRollback = ({ from, services, failing, hanging, waiting }: R
         : {
             places: on(from.id, waiting.handlers),
             statuses: ['running', 'suspended'],
-            idleSeconds: waiting.idleSeconds,
+            // A suspension counts as progress, although the call still waits.
+            ageSeconds: waiting.idleSeconds,
           },
   }
 }

@@ -8,6 +8,7 @@ export const selectionArguments = (query: CallQuery): readonly string[] => {
   const isHanging = withoutWaiting && withEndedWaits
   const statuses = statusWords(query.statuses ?? (isHanging ? everyStatus : []))
   const implied = isHanging ? 'running' : failing ? 'invoked,paused' : ''
+  const age = query.ageSeconds === undefined ? [] : [`${Math.ceil(query.ageSeconds)}s`]
   return [
     ...placeArguments(places),
     ...(failing ? ['--failing'] : []),
@@ -21,7 +22,7 @@ export const selectionArguments = (query: CallQuery): readonly string[] => {
     ...flag('--max-protocol', maxProtocol === undefined ? [] : [String(maxProtocol)]),
     ...flag('--idle', idleSeconds ? [`${Math.ceil(idleSeconds)}s`] : []),
     ...flag('--idle-since', idleSince === undefined ? [] : [idleSince]),
-    ...flag('--before', asOf == null ? [] : [asOf]),
+    ...flag('--before', asOf == null ? age : [asOf]),
     ...flag('--after', query.after === undefined ? [] : [query.after]),
   ]
 }

@@ -33,6 +33,8 @@ export interface CallQuery {
   readonly codes?: readonly (string | null)[]
   /** The time of the server when the calls were counted. Calls that were created or began to fail later are left out. */
   readonly asOf?: Instant | null | undefined
+  /** In a command, and without `asOf`: only calls that are this old when it runs. */
+  readonly ageSeconds?: number
   /** Only calls that were created or began to fail after this time. */
   readonly after?: Instant | undefined
   /** Only calls that have made no progress since this time. */

@@ -181,3 +181,8 @@ it.each([
   const cluster = broken().set(facts.deployments, [first, { ...second, address }])
   expect((await verified([cluster], { deployment: url })).deployment?.id).toBe('dp_2')
 })
+
+it('lists waiting calls by their age, which a suspension does not renew', async () => {
+  const { nextSteps } = await watched([old(300), fresh(60, wait)])
+  expect(nextSteps.at(-1)?.command).toMatch(/--status running,suspended --before \d+s --ids$/)
+})
