@@ -41,14 +41,9 @@ export const growthOf = (levels: readonly Sample[]): Growth => {
   return { ...irregular.growth, freedom: days - 2 }
 }
 
-/**
- * One level a day is too little to tell noise from irregular growth, so the latter is assumed, which gives the wider interval. Outliers
- * cannot be removed either, and few degrees of freedom allow for them.
- */
-export const fitDailyGrowth = (levels: readonly Sample[]): Growth => ({
-  ...fit(levels, Math.max(...ratios), 1).growth,
-  freedom: 3,
-})
+/** One level a day is too little to tell noise from irregular growth. The latter is assumed, because it gives the wider interval. */
+export const fitDailyGrowth = (levels: readonly Sample[]): Growth =>
+  fit(levels, Math.max(...ratios), 1).growth
 
 /** Before the first level, nothing is known. */
 const unknown: Uncertainty = { level: 1e6, perDay: 1e6, covariance: 0 }
