@@ -34,11 +34,12 @@ export const cacheNotAhead = defineCheck({
   per: 'node',
   facts: {
     ident: facts.ident,
+    idents: facts.ident,
     after: facts.storedAfter,
     stored: facts.stored,
     register: facts.nodesConfiguration,
   },
-  absence: { handled: ['stored'], spared: ['register'] },
+  absence: { handled: ['stored'], spared: ['idents', 'register'] },
   messages: {
     'cache-ahead': {
       keepNodesRunning: true,
@@ -64,7 +65,7 @@ export const cacheNotAhead = defineCheck({
       return [{ key, cached, stored }]
     })
     if (ahead.length === 0) return
-    const idents = available('ident')
+    const idents = available('idents')
     const isOnlyRegistry =
       nodes.every(({ key }) => idents.has(key)) &&
       cachedKeys.every(

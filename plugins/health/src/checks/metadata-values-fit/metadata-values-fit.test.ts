@@ -31,6 +31,11 @@ testCheck({ describe, it }, metadataValuesFit, {
   ],
   finds: [
     {
+      name: 'a large value while another value cannot be read',
+      snapshot: inEtcd(1_500_000).lose(facts.stored, 'pp_epoch_0'),
+      findings: [{ message: 'large', targets: ['schema_registry'] }],
+    },
+    {
       name: 'a value near the assumed limit of etcd',
       snapshot: inEtcd(1_500_000),
       findings: [{ message: 'large', targets: ['schema_registry'], severity: 'medium' }],

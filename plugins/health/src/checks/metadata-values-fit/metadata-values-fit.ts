@@ -6,8 +6,8 @@ export const metadataValuesFit = defineCheck({
   should: 'every metadata value is well below the size that Restate accepts',
   tags: ['metadata', 'growth'],
   per: 'metadata-key',
-  facts: { stored: facts.stored, settings: facts.settings, etcdLimit: facts.etcdLimit },
-  absence: { spared: ['settings', 'etcdLimit'] },
+  facts: { stored: facts.stored, others: facts.stored, settings: facts.settings, etcdLimit: facts.etcdLimit },
+  absence: { spared: ['others', 'settings', 'etcdLimit'] },
   settleMs: 0,
   required: false,
   options: {
@@ -40,7 +40,7 @@ export const metadataValuesFit = defineCheck({
     // Other values can only show that the limit is higher, so they are not read for each small one.
     if (bytes < warnedShare * (findValueLimit(settings, new Map(), stated)?.bytes ?? options.limitBytes))
       return
-    const limit = findValueLimit(settings, available('stored'), stated)
+    const limit = findValueLimit(settings, available('others'), stated)
     const { bytes: limitBytes = options.limitBytes, source = 'restate', note = '' } = limit ?? {}
     const share = bytes / limitBytes
     if (share < warnedShare) return
