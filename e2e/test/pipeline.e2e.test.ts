@@ -126,8 +126,9 @@ describe('a real cluster in a pipeline', () => {
       'echo told $RESTATE_PREFLIGHT_VERDICT',
     )
     expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: 'told failing' })
-    expect(stderr.trim().split('\n')).toHaveLength(3)
-    expect(stderr).toMatch(/^✗ .*\n {2}Failed: \d+ (?:high|critical) findings?\b/)
+    expect(stderr).toMatch(
+      /^✗ .*\n(?: {2}(?:HIGH|CRITICAL) .*\n){1,5} {2}Failed: \d+ (?:high|critical) findings?\b.*\n.*$/,
+    )
     expect(stderr).toContain('Not run: sh.')
   })
 

@@ -96,7 +96,7 @@ const serve = async (files: Readonly<Record<string, string>>) => {
   const serving = execa(binary(), args, { cwd, reject: false })
   const stop = async () => {
     serving.kill()
-    return await serving
+    return serving
   }
   onTestFinished(() => stop().then(() => cluster[Symbol.asyncDispose]()))
   return { cwd, stop, metrics: async () => (await fetch(`http://127.0.0.1:${port}/metrics`)).text() }

@@ -39,7 +39,7 @@ export interface IngressOptions {
   readonly token?: string | undefined
   /** Whether to send probes. Default: true. */
   readonly probes?: boolean | undefined
-  /** Timeout for the connection of a probe, and for its answer. Default: 1000 and 3000. */
+  /** Timeout for the connection of a probe, and for its answer. Default: at least 1500, and 3000. */
   readonly timeoutMs?: number | undefined
 }
 

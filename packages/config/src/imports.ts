@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path'
 import { severities } from '@restate-preflight/core'
 import { isRecord } from '@restate-preflight/core/host'
 import type { Path } from './validation/mistake.ts'
-import { formatPath } from './validation/refusal.ts'
+import { formatPath, type Place } from './validation/refusal.ts'
 
 /** The settings of one file, without those that it imports. */
 export interface FileSettings {
@@ -13,12 +13,6 @@ export interface FileSettings {
 
 /** The files that each value comes from, by its path, such as `checks["acme/rule"].severity`. A joined list has several. */
 export type FilesByPath = Readonly<Record<string, readonly string[]>>
-
-/** Where a value is written. In a joined list, its path in that file has another index. */
-export interface Place {
-  readonly file: string
-  readonly path: Path
-}
 
 /** Later files override earlier ones. Objects are merged, and lists are joined, unless the later value is `{ $replace: VALUE }`. */
 export const mergeFiles = (

@@ -1,6 +1,5 @@
 import { relative } from 'node:path'
 import { PreflightError } from '@restate-preflight/core'
-import type { Place } from '../imports.ts'
 import type { Position } from '../position/positions.ts'
 import type { Mistake, Path } from './mistake.ts'
 
@@ -18,6 +17,12 @@ export interface ConfigSource {
     readonly sources: readonly ConfigSource[]
     readonly places: ReadonlyMap<string, Place>
   }
+}
+
+/** Where a value is written. In a joined list, its path in that file has another index. */
+export interface Place {
+  readonly file: string
+  readonly path: Path
 }
 
 /** Further errors are counted, not listed. */

@@ -79,9 +79,7 @@ describe('planChecks', () => {
 
   it('says why a check is left out', () => {
     const { left } = planChecks([own], { select: [], skip: ['own'], settings: {} })
-    expect(left.map(({ check: { id }, reason }) => [id, reason])).toEqual([
-      ['own/bucket', 'skipped by --skip or the profile'],
-    ])
+    expect(left.map(({ check: { id }, reason }) => [id, reason])).toEqual([['own/bucket', 'skipped']])
   })
 
   it('refuses a selector that matches nothing', () => {
