@@ -79,12 +79,9 @@ describe('resolveSettings', () => {
       etcdMaxRequestBytes: null,
       policy: {},
       output: [],
-      plugins: [
-        '@restate-preflight/plugin-provisioning',
-        '@restate-preflight/plugin-health',
-        '@restate-preflight/plugin-consistency',
-        '@restate-preflight/plugin-services',
-      ],
+      plugins: ['provisioning', 'health', 'consistency', 'services'].map(
+        (name) => `@restate-preflight/plugin-${name}`,
+      ),
       pluginDirectory: '/etc/acme',
       clusterNames: [],
       clusterError: null,

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { until } from '@restate-preflight/local-cluster/harness'
 import { preflightImage } from '@restate-preflight/local-cluster/kubernetes'
 import { lastReport } from '../chart.ts'
-import { startRestate, untilSettled } from '../restate.ts'
+import { startRestate } from '../restate.ts'
 import { blocksOf, root, type Stage } from '../stage.ts'
 import { type Day, denialOf, installChartWith } from './day.ts'
 
@@ -31,7 +31,6 @@ export const houseRules: Day = async (stage, service) => {
     async () => (await images()).split(' ').every((one) => one === image),
     { everyMs: 1_000 },
   )
-  await untilSettled(stage)
 
   const denial = await denialOf(stage, 'delete', 'pod', 'restate-1', '--dry-run=server')
   assert.match(denial ?? 'allowed', /frozen until 2999-01-01.*ask the release manager/)
