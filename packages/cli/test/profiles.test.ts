@@ -67,3 +67,17 @@ it('can-i includes checks that read expensive facts, but no built-in check makes
   expect(guards.length).toBeGreaterThan(5)
   expect(costlyIn(guards)).toEqual([])
 })
+
+const pace = 'health/metadata-reads-are-quick'
+
+it.each([
+  [{}, false],
+  [{ checks: { [pace]: 'high' } }, true],
+  [{ checks: { [pace]: { required: true } } }, true],
+  [{ profiles: { default: { policy: { requiredChecks: [pace] } } } }, true],
+  [{ profiles: { default: { policy: { requiredChecks: ['health/*'] } } } }, false],
+] as const)('a plain check with the configuration %j judges the time of reads: %s', async (own, expected) => {
+  const config = { ...(await loadConfig({ cwd: import.meta.dirname, env: {} })), config: own }
+  const { plan } = await prepare(config, resolveSettings({ flags: {}, env: {}, config }))
+  expect(plan.planned.some(({ check }) => check.id === pace)).toBe(expected)
+})

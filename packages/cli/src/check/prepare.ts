@@ -18,6 +18,7 @@ import {
 } from '@restate-preflight/config'
 import { checkIds } from '../help/check-page.ts'
 import { loadConfiguredPlugins } from '../plugins/configured-plugins.ts'
+import { keepOnceCheap } from '../compat/once-cheap.ts'
 import { strayErrors } from '../plugins/stray-errors.ts'
 import { customChecksIn, enforcing } from '../plugins/custom-plugins.ts'
 import { withBaseline } from '../compat/files.ts'
@@ -66,6 +67,7 @@ export const prepare = async (
       counted,
       settings: checks,
       costly: costly || all,
+      affordable: keepOnceCheap(settings, plugins),
       onRequest: all,
       forStep,
       read,

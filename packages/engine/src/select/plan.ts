@@ -45,6 +45,8 @@ export interface Selection {
   readonly costly?: boolean
   /** Expensive facts that the run reads in any case, so that their checks cost nothing more. Default: none. */
   readonly read?: readonly FactDefinition<unknown>[]
+  /** IDs of checks that are not left out for their cost. Default: none. */
+  readonly affordable?: readonly string[]
   /** Whether to include checks that run only on request, for example in a list of all checks. Default false. */
   readonly onRequest?: boolean
   /** Whether to include the checks that declare `facts.step`. Default false. */
@@ -126,9 +128,14 @@ export const checksFor = (planned: readonly PlannedCheck[], snapshot: Snapshot):
 }
 
 /** Checks that run only on request are not mentioned in other runs. */
-const waitsForRequest = (check: Check, { costly, onRequest, select, read = [] }: Selection): boolean =>
+const waitsForRequest = (
+  check: Check,
+  { costly, onRequest, select, read = [], affordable = [] }: Selection,
+): boolean =>
   ((check.onRequest === true && onRequest !== true) ||
-    (costly !== true && neededFacts([check]).some((fact) => fact.costly === true && !read.includes(fact)))) &&
+    (costly !== true &&
+      !affordable.includes(check.id) &&
+      neededFacts([check]).some((fact) => fact.costly === true && !read.includes(fact)))) &&
   !select.some((selector) => !isWholePlugin(selector) && matches(selector, check))
 
 /** The findings of a transitional check are symptoms of an outage. */

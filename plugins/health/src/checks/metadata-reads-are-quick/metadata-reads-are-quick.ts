@@ -55,12 +55,8 @@ export const metadataReadsAreQuick = defineCheck({
     const counters = look('counters')
     const reads = counters.status === 'collected' ? counters.value : []
     // Our own time includes the way to the node, and the load of this machine.
-    const measuresItself = reads.at(-1)?.nodes.some((one) => one.node === node && one.reads !== null) === true
-    const tookMs = measuresItself
-      ? membersOf(reads).members.find((one) => one.node === node)?.readMs
-      : own.value.tookMs
-    if (tookMs == null) return notApplicable('the node has measured no read during the check')
-    const source = measuresItself ? 'the node' : 'this machine'
+    const readMs = membersOf(reads).members.find((one) => one.node === node)?.readMs
+    const [tookMs, source] = readMs == null ? [own.value.tookMs, 'this machine'] : [readMs, 'the node']
     const limit = [options.slowMs, options.noticeMs].find((each) => tookMs >= each)
     if (limit === undefined) return
     const severity = tookMs >= options.slowMs ? 'low' : 'info'
