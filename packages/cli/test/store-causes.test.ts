@@ -1,8 +1,9 @@
 import { fileURLToPath } from 'node:url'
-import { facts } from '@restate-preflight/core'
-import { isCounted } from '@restate-preflight/core/host'
+import { errorRecord, facts } from '@restate-preflight/core'
+import { isCounted, memberReadOf } from '@restate-preflight/core/host'
+import { hasReadCalls } from '@restate-preflight/engine'
 import { headlineOf, pretty } from '@restate-preflight/reporters'
-import { memberReads, type MembersShape } from '@restate-preflight/testkit'
+import { clusterBuilder, memberReads, type MembersShape } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { readRecording } from '../src/connect/source.ts'
 import { group, scene } from './call-scenes.ts'
@@ -55,4 +56,40 @@ it('shows a slow disk as in the README', async () => {
   await expect(`${'── check audit '.padEnd(80, '─')}\n${screen}`).toMatchFileSnapshot(
     './screens/slow-disk.txt',
   )
+})
+
+it('names the credentials if an external store cannot be read', async () => {
+  const cluster = clusterBuilder({ nodes: 1 })
+    .change(facts.nodesConfiguration, (own) => ({
+      ...own,
+      nodes: own.nodes.map((node) => ({ ...node, roles: ['worker'] })),
+    }))
+    .lose(facts.linearizableRead, 'N1', 'RP3001')
+  const { findings } = await judge(cluster.build(), { select: ['health/metadata-path'] })
+  expect(JSON.stringify(findings[0]?.actions)).toContain('credentials')
+})
+
+it('shows how to replace a node that has lost its volume, and has provisioned itself', async () => {
+  const cluster = clusterBuilder().lose(facts.ident, 'N3', errorRecord('RP4009'))
+  const { findings } = await judge(cluster.build(), { select: ['health/node-alive'] })
+  expect(JSON.stringify(findings[0]?.actions)).toContain('can-i remove N3')
+})
+
+it('does not take an old Raft snapshot for the size of a member', () => {
+  const cluster = clusterBuilder().change(
+    facts.metadataServer,
+    (own) => ({ ...own, snapshot: { index: '1', bytes: '1800' } }),
+    'N1',
+  )
+  expect(memberReadOf(cluster.build()).nodes[0]?.storeBytes).toBeNull()
+})
+
+it('has fields for an outage of all calls, and for calls that were not read', async () => {
+  const failing = () => scene(group(400, 'succeeded', [800, 70]), group(60, 'failed', [58, 1]))
+  const [read, unread] = [
+    await judge(failing().build()),
+    await judge(failing().lose(facts.outcomes, 'cluster', 'RP2423').build()),
+  ]
+  expect(read.cluster.outages).toMatchObject([{ affectsAll: true }])
+  expect([hasReadCalls(read), hasReadCalls(unread)]).toEqual([true, false])
 })

@@ -1,4 +1,5 @@
 import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { facts } from '@restate-preflight/core'
@@ -168,4 +169,22 @@ describe('reports about recorded numbers', () => {
     expect(await limitsAfter(7)).toEqual(['memory-pool-usage', 'metadata-size'])
     expect(await limitsAfter(40)).toEqual([])
   })
+})
+
+it('lets the seventh daily audit see the limit of etcd coming, and says that it is assumed', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'preflight-daily-'))
+  const now = minute(6 * dayMinutes)
+  await using daily = await openHistory(join(folder.path, 'history.db'), { now: () => now })
+  for (let day = 0; day < 6; day++) {
+    const growing = cluster(0, 0.5 + day / 10, 0, 100).set(
+      facts.settings,
+      { 'metadata-client.type': 'etcd' },
+      'N1',
+    )
+    await daily.record(await runAt(day * dayMinutes, { cluster: growing }))
+  }
+  const [shop = expect.unreachable()] = await daily.clusters()
+  const { limits } = await historyReader()(daily, shop, { now, diskCapacityBytes: null })
+  expect(limits['metadata-size']?.[0]?.latest).toMatch(/^2026-01-15/)
+  expect((await forecastReport(daily, shop, null)).forecasts[0]?.limitNote).toContain('assumed')
 })

@@ -29,11 +29,11 @@ export const findValueLimit = (
   const bytes = statedBytes ?? etcdDefaultBytes
   if (!usesEtcd || bytes >= (own ?? Infinity)) return ofRestate
   if (statedBytes !== undefined)
-    return { bytes, source: 'etcd', note: 'This is the limit of etcd, as stated in `etcdMaxRequestBytes`.' }
+    return { bytes, source: 'etcd', note: 'The limit of etcd is stated in `etcdMaxRequestBytes`.' }
   const state = 'State its `--max-request-bytes` as `etcdMaxRequestBytes` in the configuration.'
   return stored.values().some((value) => (value?.bytes ?? 0) > bytes)
     ? ofRestate && { ...ofRestate, note: `The limit of etcd is unknown, and can be lower. ${state}` }
-    : { bytes, source: 'assumed', note: `This assumes the default limit of etcd. ${state}` }
+    : { bytes, source: 'assumed', note: `The limit of etcd is assumed to be its default. ${state}` }
 }
 
 /** `findValueLimit` for a snapshot. */

@@ -72,6 +72,8 @@ export interface LimitForecast {
   /** The ID of the log; null for the cluster and for nodes. */
   readonly log: string | null
   readonly latest: number
+  /** With etcd: whether its limit is stated, assumed or unknown, in sentences. */
+  readonly limitNote?: string
   /** Null for logs, and for the size of the databases if the configuration has no `diskCapacity`. */
   readonly limit: number | null
   /** Null if there is not enough data yet. */

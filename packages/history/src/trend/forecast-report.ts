@@ -45,6 +45,7 @@ export const forecastReport = async (
   const forecasts = metrics.flatMap(({ id, title, unit, per }): readonly LimitForecast[] => {
     const limit = id === 'disk-usage' ? diskCapacityBytes : ((snapshot && limits[id]?.(snapshot)) ?? null)
     if (limit === null && !withoutLimit.includes(id)) return []
+    const limitNote = id === 'metadata-size' && snapshot !== null ? valueLimitIn(snapshot)?.note : undefined
     const subjects =
       per === 'cluster'
         ? [null]
@@ -58,7 +59,7 @@ export const forecastReport = async (
       return [
         {
           ...{ metric: { id, title, unit }, node, name: names.nodes.get(node ?? '') ?? null, log },
-          ...{ latest: latest.value, limit },
+          ...{ latest: latest.value, limit, ...(limitNote && { limitNote }) },
           ...{ growthPerDay: found?.perDay ?? null, limitReached: found && arrivalOf(found) },
         },
       ]

@@ -22,6 +22,7 @@ export const forecastPretty = (original: ForecastReport, options: ReporterOption
     forecasts.some(({ metric, limit }) => metric.id === 'disk-usage' && limit === null)
       ? wrap(capacityHint, textWidth(page))
       : [],
+    forecasts.flatMap(({ limitNote }) => (limitNote === undefined ? [] : wrap(limitNote, textWidth(page)))),
   ])
 }
 
