@@ -11,7 +11,7 @@ import { shellWord } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
 import { restatectlBinary, startCluster, type LocalCluster } from '@restate-preflight/local-cluster'
 import { execa } from 'execa'
-import { buildsToCompare, compared, medians } from './goals/earlier-package.ts'
+import { buildsToCompare, compared, inTurn, medians } from './goals/earlier-package.ts'
 import { type Figure, printFigures } from './goals/goals.ts'
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 15)
@@ -100,7 +100,7 @@ const healthy = async (address: string): Promise<readonly Figure[]> => {
     { ...ratio, goal: 3 },
     {
       figure: `requests of a check of 3 nodes and ${partitions} partitions`,
-      ...compared(await medians(5, () => Array.fromAsync(builds, countRequests))),
+      ...compared(await medians(5, () => inTurn(builds, countRequests))),
       // For each node, 12 RPCs and a probe of each partition. For each partition, its epoch.
       goal: 3 * (12 + partitions) + partitions + 10,
     },

@@ -12,7 +12,7 @@ import { parseArgs } from 'node:util'
 import { simulate } from '@restate-preflight/testkit/simulation'
 import { execa } from 'execa'
 import { startCluster } from '@restate-preflight/local-cluster'
-import { buildsToCompare, compared, medians } from './goals/earlier-package.ts'
+import { buildsToCompare, compared, inTurn, medians } from './goals/earlier-package.ts'
 import { printFigures } from './goals/goals.ts'
 
 const clusterCount = 50
@@ -39,25 +39,25 @@ await writeFile(
     clusters: Object.fromEntries(watched.map(({ addresses }, index) => [`c${index}`, { addresses }])),
   }),
 )
-const servers = await Array.fromAsync(builds, async (build, index) => {
-  const args = [
-    'serve',
-    '--config',
-    config,
-    '--history',
-    join(folder, `${index}.db`),
-    '--listen',
-    '127.0.0.1:0',
-  ]
-  const serving = execa(process.execPath, [build, ...args], { reject: false })
-  const [first] = (await once(serving.stderr, 'data')) as [Buffer]
-  return { serving, url: /serving (http:\S+)/u.exec(first.toString())?.[1] ?? '' }
-})
+const servers = await Promise.all(
+  builds.map(async (build, index) => {
+    const args = [
+      'serve',
+      '--config',
+      config,
+      '--history',
+      join(folder, `${index}.db`),
+      '--listen',
+      '127.0.0.1:0',
+    ]
+    const serving = execa(process.execPath, [build, ...args], { reject: false })
+    const [first] = (await once(serving.stderr, 'data')) as [Buffer]
+    return { serving, url: /serving (http:\S+)/u.exec(first.toString())?.[1] ?? '' }
+  }),
+)
 
 const readEach = (file: string, parse: (text: string) => number): Promise<readonly number[]> =>
-  Array.fromAsync(servers, async ({ serving }) =>
-    parse(await readFile(`/proc/${serving.pid}/${file}`, 'utf8')),
-  )
+  inTurn(servers, async ({ serving }) => parse(await readFile(`/proc/${serving.pid}/${file}`, 'utf8')))
 /** The sum of the user time and the system time. */
 const cpuSeconds = (stat: string): number => {
   const fields = stat.split(') ')[1]?.split(' ') ?? []
@@ -90,7 +90,7 @@ const timeProbes = async ({ url }: { readonly url: string }): Promise<number> =>
   return (performance.now() - started) / 1_000
 }
 const askedBefore = asked()
-const probeSeconds = await medians(15, () => Array.fromAsync(servers, timeProbes))
+const probeSeconds = await medians(15, () => inTurn(servers, timeProbes))
 
 console.log(`${clusterCount} clusters, one check a minute, ${minutes} min`)
 if (real === undefined) console.log(`${asked() - askedBefore} RPCs of checks during the probes`)

@@ -64,6 +64,7 @@ const oneNode = files(
   'rollout',
   'node-versions',
   'install',
+  'default-cluster',
   'first-look',
   'large-registry',
   'newer-server',

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process'
-import { appendFileSync, cpSync, globSync, mkdtempDisposableSync, readFileSync } from 'node:fs'
+import { appendFileSync, cpSync, globSync, readFileSync } from 'node:fs'
+import { mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, parse } from 'node:path'
 import { expect, it } from 'vitest'
@@ -64,8 +65,8 @@ it.for([
     ['run test:long -- long', 'run test:long -- clusters'],
     1,
   ],
-] as const)('runs %s', ([, steps, failing, expected, exitCode]) => {
-  using clone = mkdtempDisposableSync(join(tmpdir(), 'preflight-ci-'))
+] as const)('runs %s', async ([, steps, failing, expected, exitCode]) => {
+  await using clone = await mkdtempDisposable(join(tmpdir(), 'preflight-ci-'))
   cpSync(join(root, '.ci'), join(clone.path, '.ci'), { recursive: true })
   appendFileSync(
     join(clone.path, '.ci/steps.sh'),

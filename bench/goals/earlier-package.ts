@@ -35,3 +35,13 @@ export const compared = ([value = NaN, earlier]: readonly number[]): {
   readonly value: number
   readonly earlier: number | null
 } => ({ value, earlier: earlier ?? null })
+
+/** Measures one build after the other. */
+export const inTurn = async <T>(
+  all: readonly T[],
+  measure: (one: T) => Promise<number>,
+): Promise<readonly number[]> => {
+  const values: number[] = []
+  for (const one of all) values.push(await measure(one))
+  return values
+}

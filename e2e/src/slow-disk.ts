@@ -4,7 +4,7 @@ import { expect } from 'vitest'
 import { eventually } from './eventually.ts'
 import { program, type RunningProgram, startProgram } from './program.ts'
 
-export const strace = program('strace', 'strace')
+const strace = program('strace', 'strace')
 
 /** Why no disk can be slowed down on this machine; undefined if it can. */
 export const whyNoSlowDisk =
