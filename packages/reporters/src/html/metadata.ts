@@ -53,14 +53,16 @@ export const memberTable = (members: readonly Member[]): Markup | null => {
 
 const changeList = ({ listed: changes, omitted }: NonNullable<MetadataStoreReport['changes']>): Markup =>
   changes.length === 0
-    ? html`<p class="faint">No change was recorded since the previous run of this profile.</p>`
-    : html`<p class="faint">
+    ? html`<p class="note">No change was recorded since the previous run of this profile.</p>`
+    : html`<div class="note">
+        <p class="faint">
           Changes since the previous run of this
           profile${omitted === 0 ? '' : `, without the first ${omitted}`}:
         </p>
         <ul>
           ${changes.map(({ at, text }) => html`<li>${text} <span class="faint">${secondOf(at)}</span></li>`)}
-        </ul>`
+        </ul>
+      </div>`
 
 const parts = {
   nodesConfiguration: 'Nodes',

@@ -91,7 +91,8 @@ const metadataLine = (cluster: ClusterReport, outages: readonly OutageReport[]):
   const nameOf = (id: string) => nodeName(nodes.find((node) => node.id === id) ?? { id, name: null })
   return {
     name: 'metadata',
-    mark: isOut || !quorum.reached ? bad : missing.length > 0 ? warning : good,
+    mark:
+      isOut || !quorum.reached ? bad : missing.length > 0 || cluster.store?.weakness != null ? warning : good,
     parts: [
       `${agreeing} of ${counted(members.length, 'server')}${quorum.reached ? '' : `, ${quorum.needs} needed`}`,
       leader === null || missing.includes(leader) ? 'no leader' : `leader ${nameOf(leader)}`,
