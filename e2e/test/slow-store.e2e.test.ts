@@ -76,7 +76,7 @@ describe.skipIf(skip)(`the cause of a slow store${skip === undefined ? '' : ` (s
     for (const node of cluster.nodes) slowed.use(await slowDisk(node, 300))
     for (const node of cluster.nodes) await untilWritesTake(node, 300)
     expect(await findings()).toEqual(['The disks of all nodes are slow'])
-    expect(await canStop('n2')).toMatchObject({ answer: 'yes' })
+    expect(await canStop('n2')).toMatchObject({ answer: 'yes', rule: 'others-take-over' })
   })
 
   it('is the network of a distant follower, which the others cannot rely on', async () => {
@@ -86,7 +86,7 @@ describe.skipIf(skip)(`the cause of a slow store${skip === undefined ? '' : ` (s
       await expect.poll(() => quantileMs(node, 1), eventually).toBeLessThan(300)
     distant = follower
     const reads = /^restate_metadata_client_get_duration_seconds\{/
-    await expect.poll(() => quantileMs(follower, 1, reads), eventually).toBeGreaterThan(240)
+    await expect.poll(() => quantileMs(follower, 0.5, reads), eventually).toBeGreaterThan(240)
     expect(await canStop(leader.name)).toMatchObject({
       answer: 'not-now',
       because: expect.stringContaining(`the network of ${follower.name} `),

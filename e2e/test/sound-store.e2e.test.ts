@@ -12,7 +12,8 @@ const delayed = (from: Socket, to: Socket) =>
     .setNoDelay()
     .on('data', (chunk) => setTimeout(() => to.write(chunk), 15))
     .on('error', () => to.destroy())
-    .on('close', () => to.destroy())
+    // The end must not overtake the data, or the metrics are cut off.
+    .on('close', () => setTimeout(() => to.end(), 15))
 
 describe('a sound metadata store with a member that is 15 ms away', () => {
   const running = new AsyncDisposableStack()

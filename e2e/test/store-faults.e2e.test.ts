@@ -84,7 +84,8 @@ it('fails a voter without its role, which votes again after the advice', async (
   const { ctl, restart } = operatorOf(() => cluster)
   const countVoters = async () => (await ctl('metadata-server', 'list-servers')).match(/ Member /g)?.length
   await expect.poll(countVoters, eventually).toBe(3)
-  await restart('n3', { env: withRoles() })
+  const servers = { RESTATE_METADATA_CLIENT__ADDRESSES: JSON.stringify(cluster.addresses.slice(0, 2)) }
+  await restart('n3', { env: { ...withRoles(), ...servers } })
   await expect.poll(() => ctl('nodes', 'list'), eventually).toMatch(/ n3 (?!.*metadata-server)/)
   const report = await check(cluster.addresses.join())
   expect(report.gate.exitCode).toBe(1)

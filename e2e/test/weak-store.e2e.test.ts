@@ -157,7 +157,7 @@ describe.skipIf(skip)(
       await shows(['plan', 'rolling-restart'], / 1\. n1 /)
       await shows(['can-i', 'stop', 'n1', '--wait', '2m'], / exit 0$/)
       await expect.poll(metrics, eventually).toMatch(/store_member_weak\{.*node="n1".*\} 1\n/)
-      expect((await fetch(`${served}/health`)).status).toBe(200)
+      expect((await fetch(`${served}/health/default`)).status).toBe(200)
     })
 
     it('sends one alert about that disk, and one when it has recovered', async () => {
