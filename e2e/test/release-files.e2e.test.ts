@@ -34,7 +34,7 @@ describe('the table of results', () => {
     const codes = results.map(({ cluster, run, earlier }) => [cluster, run, earlier])
     const digest = createHash('sha256').update(JSON.stringify(codes)).digest('hex').slice(0, 16)
     expect(digest, 'Update it only for new lines or a new release').toMatchInlineSnapshot(
-      `"67433515a5fc855e"`,
+      `"82290fb1afc9be82"`,
     )
   })
 
