@@ -37,15 +37,21 @@ export const pairsOf = (count: number, random: Random): readonly Pair[] => {
   const nextKind = dealer([...stateless, ...reads, 'set', 'set'] as const, random)
   let effects = 0
   const step = (kind: Step['kind']): Step => ({ kind, name: `s${++effects}`, effect: effects })
-  return Array.from({ length: count }, () => {
+  return Array.from({ length: count }, (_, index) => {
     const [service, [change, apply], fault] = [nextService(), nextChange(), nextFault()]
-    const next = service === 'Plain' ? nextStateless : nextKind
+    // Restate notices most changes. So every third pair has only runs without names, and fails after its change.
+    const isAlike = index % 3 === 0
+    const next = isAlike ? () => 'run' as const : service === 'Plain' ? nextStateless : nextKind
     const old = [
       ...Array.from({ length: service === 'Plain' ? 0 : between(random, 0, 2) }, nextRead),
       ...Array.from({ length: between(random, 2, 3) }, next),
     ].map(step)
-    const release = apply(old, between(random, 0, old.length - 2), step(next()))
-    return { service, change, old, release, fault, at: Math.floor(random() * (release.length + 1)) }
+    const place = between(random, 0, old.length - 2)
+    const release = apply(old, place, step(next()))
+    const at = isAlike
+      ? between(random, place + 1, release.length)
+      : Math.floor(random() * (release.length + 1))
+    return { service, change, old, release, fault, at }
   })
 }
 
