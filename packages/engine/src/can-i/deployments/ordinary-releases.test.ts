@@ -56,7 +56,10 @@ describe.each([
     const asked = ask({ ...scene, accept: [] })
     expect(asked.answer).toBe(answer)
     expect(asked.nextSteps).toContainEqual({ text: having('--accept short-calls') })
-    expect(ask(scene)).toMatchObject({ answer: 'yes', accepted: [{ consequence: 'short-calls' }] })
+    expect(ask(scene)).toMatchObject({
+      answer: 'yes',
+      accepted: [{ consequence: 'short-calls', reason: having('wrong results') }],
+    })
     expect(ask({ ...scene, accept: ['changed-code:dp_1'] }).answer).toBe('yes')
     expect(ask({ ...scene, open: [] }).notes).not.toContainEqual(having('--accept'))
   })

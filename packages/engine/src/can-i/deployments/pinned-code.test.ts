@@ -67,7 +67,10 @@ it.each<[string, ClusterBuilder, Stored | undefined, string, string]>([
 it.each([same(), changed()])('answers yes if the calls of this deployment fit', async (cluster) => {
   expect(await judge(cluster, fitting)).toMatchObject({
     answer: 'yes',
-    notes: expect.arrayContaining(['The 1 open call can continue on this code.']),
+    notes: expect.arrayContaining([
+      'The 1 open call can continue on this code.',
+      expect.stringContaining('cannot tell steps apart'),
+    ]),
   })
 })
 

@@ -119,8 +119,9 @@ const exceptShortCalls = (
   return [
     ...(long === undefined ? [] : objectTo(long)),
     {
-      reason: 'short calls that are open during the rollout continue on the new code',
-      details: [usually, noteOnChangedSteps],
+      // Screens show only the reason of an accepted objection, and add its period.
+      reason: `short calls that are open during the rollout continue on the new code. ${noteOnChangedSteps.slice(0, -1)}`,
+      details: [usually],
       consequence: shortCalls,
     },
   ]
