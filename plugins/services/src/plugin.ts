@@ -25,5 +25,5 @@ export default definePlugin(
     subscriptionsDeliver,
     subscriptionsUnique,
   ],
-  { name: '@restate-preflight/plugin-services', version: '0.1.3' },
+  { name: '@restate-preflight/plugin-services', version: '0.1.4' },
 )
