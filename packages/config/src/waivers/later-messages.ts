@@ -9,6 +9,8 @@ const splits: Readonly<Record<string, readonly string[]>> = {
   'services/calls-succeed:new-error': ['returned-error', 'loop-stopped'],
   'services/calls-succeed:returned-error': ['loop-stopped'],
   'services/calls-succeed:many-end-in-error': ['few-errors'],
+  'services/calls-succeed:new-delay': ['hanging'],
+  'services/calls-succeed:left-hanging': ['hanging'],
 }
 
 /** The messages that were split from this one; undefined if there are none. */
