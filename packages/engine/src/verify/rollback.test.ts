@@ -186,3 +186,10 @@ it('lists waiting calls by their age, which a suspension does not renew', async 
   const { nextSteps } = await watched([old(300), fresh(60, wait)])
   expect(nextSteps.at(-1)?.command).toMatch(/--status running,suspended --before \d+s --ids$/)
 })
+
+it('reports a single call that hangs in another handler than the broken one', async () => {
+  const view = { handler: 'view' }
+  const all = [old(300), fresh(30, retry), old(300, view), fresh(1, { ...view, ...hang })]
+  const { rollback } = await verified([released({ calls: all })])
+  expect(rollback?.hanging?.handlers).toEqual([{ service: 'Cart', handler: 'view' }])
+})

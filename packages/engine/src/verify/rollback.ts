@@ -34,6 +34,10 @@ export const withRollback = (
   const isFixed = hasFixedAddress(release, verdicts)
   // At a fixed address, the new code runs before it is registered.
   const since = release.since ?? (isFixed ? undefined : release.deployment.createdAt)
+  // The run ends at the first broken handler, when others may have only a few late calls.
+  const affected = verdicts.filter(
+    (one) => broken.includes(one) || groupsOf(one).some((calls) => one.results.get(calls) === 'late'),
+  )
   const rollback = planRollback({
     deployment: deployments.find(({ id }) => id === release.deployment.id) ?? release.deployment,
     deployments,
@@ -44,7 +48,7 @@ export const withRollback = (
     isUnregistered: isUnregistered(release),
     hasMismatch: seen.some(({ code }) => code === 'RT0016'),
     failing,
-    hanging: lateHandlers(broken, hangs),
+    hanging: lateHandlers(affected, hangs),
     waiting: lateHandlers(broken, waits),
   })
   // Calls that hang before their first step have no pin, so only the script reports them.
