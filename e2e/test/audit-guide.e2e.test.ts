@@ -44,7 +44,7 @@ const expectAlerts = async (configFor: (address: string) => string): Promise<voi
   const sent = () => receiver.alerts.map((alert) => JSON.stringify(alert)).join('\n')
   await expect
     .poll(sent, eventually)
-    .toContain('"summary":"There are too few nodes","fix":"Add nodes.","isNew":true')
+    .toContain('"summary":"There are too few nodes","details":"","fix":"Add nodes.","isNew":true')
   await expect.poll(sent, eventually).toContain('health/node-alive')
 }
 

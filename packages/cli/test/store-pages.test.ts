@@ -1,10 +1,11 @@
 import { type Check, defineCheck, facts } from '@restate-preflight/core'
 import { htmlReport } from '@restate-preflight/reporters/page'
-import { clusterPage, storePage, summaryOf } from '@restate-preflight/server'
 import { clusterBuilder, memberReads } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
 import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 import { judge } from './judge.ts'
+
+const { clusterPage, storePage, summaryOf } = await import('@restate-preflight/server')
 
 const plugins = await Promise.all(Object.values(builtinPlugins).map((load) => load()))
 const tagged = plugins.flatMap(({ checks }) => checks).filter(({ tags }) => tags.includes('metadata'))
