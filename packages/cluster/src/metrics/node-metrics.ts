@@ -71,6 +71,7 @@ const wanted: ReadonlySet<string> = new Set([
   ...Object.values(names),
   ...Object.values(olderNames),
   operationTimes,
+  timed.reads[0],
   ...Object.values(timed)
     .flat()
     .flatMap((name) => [`${name}_sum`, `${name}_count`]),
@@ -114,7 +115,7 @@ export const toNodeMetrics = (text: string): NodeMetrics | null => {
     ),
     metadataWrites: writesIn(all),
     timings: timingsIn(all),
-    ...recentWritesIn(all),
+    ...recentTimesIn(all),
     absent: Object.values(names)
       .filter((name) => !onlySometimes.has(name) && !byName.has(name))
       .toSorted(compareText),
@@ -228,19 +229,21 @@ const timingsIn = (all: Samples): NodeTimings => {
   return { fsync: timingOf(timed.fsync), reads: timingOf(timed.reads), writes: timingOf(timed.writes) }
 }
 
-/** Quantiles are 0 without a sample. With a single sample, they differ only by their error of 0.01%. */
-const recentWritesIn = (all: Samples): Pick<NodeMetrics, 'recentWrites'> => {
-  const writes = all(operationTimes).filter(({ labels }) => labels.get('name') === 'loglet-write-batch')
-  const [median, longest] = ['0.5', '1'].map((quantile) =>
-    greatest(writes.filter(({ labels }) => labels.get('quantile') === quantile)),
+const recentTimesIn = (all: Samples): Pick<NodeMetrics, 'recentWrites' | 'recentReadMs'> => {
+  const recentWrites = readQuantiles(
+    all(operationTimes).filter(({ labels }) => labels.get('name') === 'loglet-write-batch'),
   )
-  if (!median || !longest) return {}
-  return {
-    recentWrites: {
-      medianMs: longest - median <= longest / 10_000 ? null : toMs(median),
-      longestMs: toMs(longest),
-    },
-  }
+  const recentReadMs = readQuantiles(all(timed.reads[0]))?.medianMs
+  return { ...(recentWrites && { recentWrites }), ...(recentReadMs != null && { recentReadMs }) }
+}
+
+/** Quantiles are 0 without a sample. With a single sample, they differ only by their error of 0.01%. */
+const readQuantiles = (samples: ReturnType<Samples>): NodeMetrics['recentWrites'] => {
+  const [median, longest] = ['0.5', '1'].map((quantile) =>
+    greatest(samples.filter(({ labels }) => labels.get('quantile') === quantile)),
+  )
+  if (!median || !longest) return undefined
+  return { medianMs: longest - median <= longest / 10_000 ? null : toMs(median), longestMs: toMs(longest) }
 }
 
 const toMs = (seconds: number): number => Math.round(seconds * 100_000) / 100

@@ -32,6 +32,7 @@ export const memberReadOf = (snapshot: Snapshot): MemberRead => {
       storeBytes: store?.fileBytes || null,
       storesAllLogs: loglets?.every((one) => one?.kind === 'replicated' && one.nodeset.includes(id)) ?? false,
       ...(metrics?.recentWrites && { recentWrites: metrics.recentWrites }),
+      ...(metrics?.recentReadMs !== undefined && { recentReadMs: metrics.recentReadMs }),
       ...(stores && metrics?.timings?.fsync?.count === 0 && { lacksStatistics: true }),
     }
   })

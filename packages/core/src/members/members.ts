@@ -7,7 +7,7 @@ import { derived } from '../facts/derived.ts'
 import { settlingSeconds } from '../lifecycle/cluster-view.ts'
 import type { Member, MemberRead, Slowness } from '../model/index.ts'
 import { intervalsIn, meanMs, samplesIn, seriesOf } from './intervals.ts'
-import { isMeasured, judgeDisks, judgeMeans, type Pace, type ReadNode, standsOut } from './paces.ts'
+import { isMeasured, judgeDisks, judgeLinks, type Pace, type ReadNode, standsOut } from './paces.ts'
 import { memberThresholds as limits } from './thresholds.ts'
 
 /** What the reads of `facts.memberReads` show. */
@@ -23,7 +23,7 @@ export interface Members {
 export const membersOf: (reads: readonly MemberRead[]) => Members = derived(
   (reads: readonly MemberRead[]): Members => {
     const nodes = (reads.at(-1)?.nodes ?? []).map((now) => ({ now, series: seriesOf(reads, now) }))
-    const [disks, links] = [judgeDisks(nodes, reads.at(-1)?.takenAt ?? ''), judgeMeans(nodes, 'network')]
+    const [disks, links] = [judgeDisks(nodes, reads.at(-1)?.takenAt ?? ''), judgeLinks(nodes)]
     const members = nodes.map((node, index) =>
       memberOf(node, { disk: disks[index], network: links[index] }, reads),
     )

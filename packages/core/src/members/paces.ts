@@ -33,8 +33,22 @@ export const judgeDisks = (nodes: readonly ReadNode[], at: Instant): readonly Pa
   })
 }
 
+/** A node can go for seconds without reading the store. Its median then decides, unless a newer read shows a repair. */
+export const judgeLinks = (nodes: readonly ReadNode[]): readonly Pace[] => {
+  const means = judgeMeans(nodes, 'network')
+  return nodes.map(({ now, series }, index) => {
+    const mean = means[index]
+    const othersMs = Math.min(
+      ...nodes.flatMap((peer) => (peer.now === now ? [] : (peer.now.recentReadMs ?? []))),
+    )
+    const median = { cause: 'network', ms: now.recentReadMs ?? 0, othersMs } as const
+    if (isMeasured(mean) || median.ms < limits.readMs || !standsOut(median)) return mean
+    return mean === 'suspect' || series.length >= limits.patientReads ? median : 'suspect'
+  })
+}
+
 /** Writes to the store are not judged, because they wait for the disks of other nodes. */
-export const judgeMeans = (nodes: readonly ReadNode[], cause: Slowness['cause']): readonly Pace[] => {
+const judgeMeans = (nodes: readonly ReadNode[], cause: Slowness['cause']): readonly Pace[] => {
   const all = nodes.map(({ series }) => intervalsIn(series, cause === 'disk' ? 'fsync' : 'reads'))
   const isSlow = (interval: Interval): boolean =>
     (meanMs([interval]) ?? 0) >= (cause === 'disk' ? limits.fsyncMs : limits.readMs)

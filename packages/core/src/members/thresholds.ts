@@ -12,6 +12,8 @@ export const memberThresholds = {
   stallCountsMs: { once: 60_000, repeatedly: 5 * 60_000 },
   /** etcd alerts at this time for a request. */
   readMs: 150,
+  /** After this many reads without a newer sample, a slow median of requests counts. A run makes no more. */
+  patientReads: 5,
   /** How many times as long as its fastest peer a weak member takes. A busy machine slows all of its nodes. */
   peerFactor: 4,
   /** Servers refresh their indexes every 5 s, so a member can seem to stand still for that long. */

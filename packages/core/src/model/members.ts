@@ -49,6 +49,8 @@ export interface MemberCounters extends NodeTimings {
   readonly storesAllLogs: boolean
   /** Missing without such writes. */
   readonly recentWrites?: RecentWrites | undefined
+  /** The median of its reads of the store in the last minute. Missing without several reads. */
+  readonly recentReadMs?: number | undefined
   /** Set if the node stores logs or metadata, and RocksDB does not time its fsyncs. */
   readonly lacksStatistics?: true | undefined
   /** Why the node was weak before this read. It stays weak until it is measured as quick. */

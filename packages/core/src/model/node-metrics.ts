@@ -29,6 +29,8 @@ export interface NodeMetrics {
   readonly timings?: NodeTimings
   /** Missing if the log server has written nothing in the last minute. */
   readonly recentWrites?: RecentWrites
+  /** The median of its reads of the store in the last minute. Missing without several reads. */
+  readonly recentReadMs?: number
   /** Names of wanted metrics that this node does not export. */
   readonly absent: readonly string[]
 }

@@ -18,9 +18,16 @@ const withoutStatistics = (shape: MembersShape) =>
     ...read,
     nodes: read.nodes.map((own) => (own.node === 'N3' ? { ...own, lacksStatistics: true } : own)),
   }))
+const withSlowMedian = (readMs: number | null | readonly (number | null)[], peersMs = 3) =>
+  withReads({ readMs: { N3: readMs } }, (read) => ({
+    ...read,
+    nodes: read.nodes.map((own) => ({ ...own, recentReadMs: own.node === 'N3' ? 243 : peersMs })),
+  }))
 
 testCheck({ describe, it }, membersSound, {
   passes: [
+    { name: 'a slow median of reads, and a quick read since then', snapshot: withSlowMedian(3) },
+    { name: 'slow medians of reads on all nodes', snapshot: withSlowMedian(null, 200) },
     { name: 'the longest write on a crowded machine', snapshot: measured(writing(7, 230)) },
     { name: 'the same as the only write', snapshot: measured(writing(null, 230)) },
     {
@@ -52,6 +59,16 @@ testCheck({ describe, it }, membersSound, {
     },
   ],
   finds: [
+    {
+      name: 'a distant node that reads once during the check',
+      snapshot: withSlowMedian([243, null, null, null]),
+      findings: [{ message: 'slow-network', targets: ['N3'] }],
+    },
+    {
+      name: 'a distant node that does not read during the check',
+      snapshot: withSlowMedian(null),
+      findings: [{ message: 'slow-network', targets: ['N3'] }],
+    },
     {
       name: 'a slow disk of a quiet cluster',
       snapshot: measured(writing(701, 710)),
