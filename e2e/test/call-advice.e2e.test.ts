@@ -226,7 +226,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
   it.each([
     ['pause', /pause the 6 calls/, "status = 'paused'"],
     ['kill', /kill the 6 calls/, killed],
-    ['move', /steps of the 6 calls, move them|^Pause them/, "status = 'paused'"],
+    ['move', /pause the 6 calls/, "status = 'paused'"],
   ])('frees slots with %s, and leaves calls that sleep or make progress', async (verb, step, result) => {
     const name = `Slots_${verb}`
     const definitions = [job(name, broken)]
@@ -250,10 +250,7 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     await bench.until(waiting, succeeded)
     await bench.until(working, "status = 'invoked'")
     if (verb !== 'move') return
-    const paused = working.slice(0, 1)
-    await pause(...paused)
-    await pauseAsleep(healthy[0])
-    await bench.follow(actions, /Then resume them there/, [...healthy, ...paused])
+    await bench.follow((await bench.found('calls-succeed paused', '6 calls')).actions, moves, healthy)
     await bench.until(hanging, succeeded)
   })
 

@@ -50,12 +50,22 @@ export const moveSteps = (
   const pauses = [...byTarget].some(
     ([target, calls]) => target !== deployment && calls.some(({ isInvoked }) => isInvoked),
   )
-  return pauses
-    ? [
-        ...steps,
-        'A running call may only pause when its step has ended. Replay again to find calls that have not moved.',
-      ]
-    : steps
+  const isRegistered = valueOf(snapshot, facts.deployments)?.some(({ id }) => id === deployment) === true
+  const moves = [...byTarget.keys()].some((target) => target !== deployment)
+  return [
+    ...(moves && isRegistered ? [stepToWait(deployment)] : []),
+    ...steps,
+    ...(pauses ? [noteOnLatePause] : []),
+  ]
 }
+
+/** A journal that fits does not prove that its steps mean the same, so this comes before any move. */
+const stepToWait = (deployment: string): ActionText => ({
+  text: 'It is safest to let calls end on their own code. Wait for them:',
+  command: preflight('can-i', 'remove', 'deployment', deployment, '--wait', '1h'),
+})
+
+const noteOnLatePause =
+  'A running call may only pause when its step has ended. Replay again to find calls that have not moved.'
 
 const resting = ['suspended', 'paused'] as const

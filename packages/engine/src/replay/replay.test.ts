@@ -189,12 +189,15 @@ describe('the commands that move calls', () => {
     (await replay(replayerOf(calls), input)).nextSteps.flatMap(({ command }) => command ?? [])
 
   const listed = 'restate-preflight replay http://localhost:9081 --deployment dp_1 --service Cart --ids'
+  const wait = 'restate-preflight can-i remove deployment dp_1 --wait 1h'
 
   it('list those that fit with another replay, and pause them only if some run', async () => {
     expect(await commands([fitting, broken, unreadable, fitting])).toEqual([
+      wait,
       `${listed} | xargs -rn1 -P4 restate -y invocations resume --deployment dp_2`,
     ])
     expect(await commands([fitting, broken, { ...fitting, isInvoked: true }])).toEqual([
+      wait,
       `${listed} > calls.txt`,
       expect.stringContaining('pause < calls.txt'),
       expect.stringContaining('dp_2 < calls.txt'),
@@ -203,6 +206,7 @@ describe('the commands that move calls', () => {
 
   it('name a single call by its ID', async () => {
     expect(await commands([broken, { ...fitting, isInvoked: true }])).toEqual([
+      wait,
       'restate -y invocations pause inv_1',
       'restate -y invocations resume --deployment dp_2 inv_1',
       'restate -y invocations resume inv_1',

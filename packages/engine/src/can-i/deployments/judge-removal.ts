@@ -242,7 +242,10 @@ const stepsForPaused = (deployment: string, paused: readonly OpenCalls[]): reado
       text: `Fix the cause on this deployment, and resume ${calls}:`,
       command: changeCalls('resume', selection),
     },
-    ...stepsToMove(`If the fix is in the latest deployment, move ${calls} there instead`, selection),
+    ...stepsToMove(
+      `If the latest deployment has the fix and the same steps, move ${calls} there instead`,
+      selection,
+    ),
   ]
 }
 

@@ -12,6 +12,7 @@ const waitingFor = (oldestSeconds: number, counts: InvocationCounts) =>
     .set(facts.callsWithoutSlot, [{ service: 'Mail', count: 55, oldestSeconds }])
 
 const idle = { ...hanging, count: 2, since: '2025-12-31T23:50:20.000Z', idleSeconds: 600, isWaiting: false }
+const pinned = { ...idle, deployment: 'dp_0' }
 const stalled = {
   places: [idle],
   statuses: ['running'],
@@ -80,6 +81,22 @@ checkTester(callsStart, {
             'restate invocations describe {example}',
             changing('pause', stalled),
             changing('kill', stalled),
+          ],
+        },
+      ],
+    },
+    {
+      name: 'calls that hang on an earlier deployment, without moving them to other code',
+      snapshot: waitingFor(300, invocations([hanging], { now })).set(facts.stalledCalls, [pinned]),
+      findings: [
+        {
+          message: 'none-start',
+          targets: ['cluster'],
+          severity: 'high',
+          commands: [
+            'restate invocations describe {example}',
+            changing('pause', { ...stalled, places: [pinned] }),
+            changing('kill', { ...stalled, places: [pinned] }),
           ],
         },
       ],

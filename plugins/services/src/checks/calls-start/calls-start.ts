@@ -1,5 +1,5 @@
 import { counted, defineCheck, facts } from '@restate-preflight/core'
-import { changeCalls, elapsed, noteOnPause, restate, stepsToMove } from '@restate-preflight/core/helpers'
+import { changeCalls, elapsed, noteOnPause, restate } from '@restate-preflight/core/helpers'
 import type { Calls, OpenCalls, StalledCalls } from '@restate-preflight/core/model'
 import {
   callsThat,
@@ -11,7 +11,6 @@ import {
   servicesOf,
   standstillsOf,
 } from '../../calls.ts'
-import { isOnEarlierDeployment } from '../../failures.ts'
 import { asOptional, type Chosen, chosen, stepToKill } from '../../steps.ts'
 
 const inspect = {
@@ -78,18 +77,11 @@ export const callsStart = defineCheck({
       calls === null
         ? []
         : [
-            ...(hanging.every((one) => isOnEarlierDeployment(one, { services }))
-              ? stepsToMove(
-                  `If the latest deployment keeps the steps of ${calls.named}, move ${calls.them} there`,
-                  calls.selection,
-                )
-              : [
-                  {
-                    text: `To free the slots, pause ${calls.named}. Repeat this while further calls hang. After the fix, \`check\` shows how to resume ${calls.them}:`,
-                    command: changeCalls('pause', calls.selection),
-                  },
-                  noteOnPause,
-                ]),
+            {
+              text: `To free the slots, pause ${calls.named}. Repeat this while further calls hang. After the fix, \`check\` shows how to resume ${calls.them}:`,
+              command: changeCalls('pause', calls.selection),
+            },
+            noteOnPause,
             stepToKill('If no fix is possible', calls),
           ]
     report(

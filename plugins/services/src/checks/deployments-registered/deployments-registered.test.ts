@@ -2,10 +2,15 @@ import { facts } from '@restate-preflight/core'
 import type { OpenCalls } from '@restate-preflight/core/model'
 import { invocations, openCalls } from '@restate-preflight/testkit'
 import { checkTester } from '@restate-preflight/testkit/vitest'
-import { withCart } from '../../../test/with-services.ts'
+import { changing, withCart } from '../../../test/with-services.ts'
 import { deploymentsRegistered } from './deployments-registered.ts'
 
 const withOpen = (...open: readonly OpenCalls[]) => withCart().set(facts.invocations, invocations(open))
+
+const asleep = {
+  places: [{ service: 'Cart', deployment: 'dp_gone' }],
+  statuses: ['paused', 'suspended'],
+} as const
 
 checkTester(deploymentsRegistered, {
   passes: [
@@ -25,6 +30,12 @@ checkTester(deploymentsRegistered, {
           severity: 'medium',
           magnitude: 24,
           data: { deployment: 'dp_gone' },
+          commands: [
+            'restate invocations list --deployment {deployment}',
+            changing({ resumeOn: 'latest' }, { ...asleep, withoutSteps: true }),
+            changing({ resumeOn: 'latest' }, asleep),
+            changing('kill', { places: asleep.places }),
+          ],
         },
       ],
     },

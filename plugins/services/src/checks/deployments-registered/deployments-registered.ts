@@ -1,5 +1,5 @@
 import { defineCheck, facts } from '@restate-preflight/core'
-import { invokedStatuses, restate, stepsToMove } from '@restate-preflight/core/helpers'
+import { invokedStatuses, restate, stepsToMoveSafely } from '@restate-preflight/core/helpers'
 import {
   callsThat,
   explaining,
@@ -58,10 +58,7 @@ export const deploymentsRegistered = defineCheck({
       const calls = chosen(all, { places, ...(isResting && { statuses: ['paused', 'suspended'] }) })
       const toKeep = isGone(first.service)
         ? [register]
-        : stepsToMove(
-            `If the latest code keeps the steps of ${calls.named}, move ${calls.them} there`,
-            calls.selection,
-          )
+        : stepsToMoveSafely(calls.named, calls.query, undefined, calls.selection)
       report(
         isGone(first.service) ? 'service-removed' : 'removed',
         {
