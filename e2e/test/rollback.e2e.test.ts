@@ -30,7 +30,7 @@ afterAll(() => resources.disposeAsync())
 const cluster = resources.use(await startCluster({ driver: 'processes', nodes: 1 }))
 await cluster.provision({ partitions: 1 })
 await cluster.waitUntilServing({ settled: false })
-const { adminUrl } = cluster.node('n1')
+const { adminUrl, ingressUrl } = cluster.node('n1')
 const developer = developerAt(cluster.node('n1'))
 
 type Handler = (context: Context, item: number) => Promise<unknown>
@@ -312,6 +312,26 @@ describe.concurrent('the rollback', () => {
     })
     expect(await rollBack('Shim')).toEqual(result(0, 'New calls now go'))
     expect(await developer.call('Shim/add', 1)).toBe(1)
+  })
+
+  it('still works as 0.1.3 wrote it', async () => {
+    const old = await serve(cart('Frozen', works))
+    await developer.register(old)
+    await callOften('Frozen/add')
+    const id = await release(cart('Frozen', throws))
+    const calls = await send('Frozen/add')
+    await allAre(calls, 'id IN (SELECT id FROM sys_journal_events)')
+    const script = (await readFile(fixture('releases/18532c08/rollback.sh'), 'utf8'))
+      .replaceAll(/Cart( Cron)?/g, 'Frozen')
+      .replaceAll('dp_10Nht85hgkpBSuYNIrXzsZj', id)
+      .replaceAll('http://127.0.0.1:9081', new URL(old.uri).origin)
+      .replaceAll('http://127.0.0.1:9070', adminUrl)
+      .replace('/srv/bin', dirname(binary()))
+    await writeFile(fixture('Frozen.sh'), `export RESTATE_ADMIN_URL=${adminUrl}\n${script}`)
+    expect(await rollBack('Frozen', ['--extra-header', 'x-team=checkout'])).toEqual(result(0))
+    await allAre(calls, succeeded)
+    for (const call of calls)
+      expect(await (await fetch(`${ingressUrl}/restate/invocation/${call}/output`)).json()).toBe(1)
   })
 
   it('lets a retired service be removed as advised', async () => {
