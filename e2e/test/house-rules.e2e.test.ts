@@ -199,7 +199,10 @@ it('stops the gate and a release during a freeze, but not a rollback', async () 
   const [earlier, later] = [await cron('kill'), await cron('kill')]
   const goBack = ['can-i', 'register', earlier.uri, '--force', '--accept', 'rollback']
   expect(await run(frozen, ...goBack)).toMatch(/^exit 4: .*frozen until/)
-  for (const endpoint of [earlier, later]) await developer.register(endpoint)
+  await developer.register(earlier)
+  // A release at a fixed address.
+  expect(await run(frozen, ...goBack)).toMatch(/^exit 4: .*frozen until/)
+  await developer.register(later)
   expect(await run(frozen, ...goBack)).toMatch(/^exit 0: /)
 })
 

@@ -55,10 +55,13 @@ export const forRollback = (
         },
   )
 
-/** At a new address, nothing shows that the code is earlier code, so the team's rules apply as for any release. */
-const staysOpen = ({ consequence }: Objection, { known, question }: RegisterSituation): boolean =>
+const staysOpen = ({ consequence }: Objection, situation: RegisterSituation): boolean =>
   consequence?.startsWith('public:') === true ||
-  (consequence?.startsWith('check:') === true && (known === undefined || question.force !== true))
+  (consequence?.startsWith('check:') === true && !goesBack(situation))
+
+/** At a new or a fixed address, nothing shows that the code is earlier code, so the team's rules apply as for any release. */
+const goesBack = (situation: RegisterSituation): boolean =>
+  situation.known !== undefined && takenServices(situation).length > 0
 
 const stopsRollback: ReadonlySet<string> = new Set([
   'registry-unread',
