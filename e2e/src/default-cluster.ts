@@ -140,8 +140,10 @@ const relay = createRelay((socket) =>
 )
 await once(relay.unref().listen(5122, '127.0.0.1'), 'listening')
 note('local', 'both work', await run(gate))
+const ofNodes = 'gate health/node-alive -- true'
+note('local', 'both answer', await run(ofNodes))
 isDown = true
-for (const line of [gate, 'gate pre-deploy -s localhost -- true', 'check', 'metadata list'])
+for (const line of [gate, ofNodes, 'gate pre-deploy -s localhost -- true', 'check', 'metadata list'])
   note('local', line, await run(line))
 isDown = false
 

@@ -39,6 +39,11 @@ describe.skipIf(skippedFor(whyNoCuts()))('if no cluster is named', () => {
   it('a local node is still read, and the gate needs both clusters', () => {
     expect(seen.local).toMatchObject({
       'both work': { exitCode: 0, reached: prod },
+      'both answer': { exitCode: 0, reached: prod },
+      'gate health/node-alive -- true': {
+        exitCode: 3,
+        text: containing('check pre-deploy --admin-url http://127.0.0.2:9070'),
+      },
       'gate pre-deploy -- true': {
         exitCode: 3,
         text: containing('check pre-deploy --admin-url http://127.0.0.2:9070'),

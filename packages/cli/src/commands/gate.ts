@@ -177,7 +177,7 @@ export default class Gate extends PreflightCommand {
     if (elsewhere === undefined || !report.gate.passed) return { report, settings }
     const leftMs = Math.round((waitMs ?? 0) - (performance.now() - startedMs))
     const other = await this.check(loaded, elsewhere, {
-      prepared,
+      prepared: await prepareForGate(loaded, elsewhere),
       flags: { ...flags, record: false },
       // The Admin API alone cannot give results for the checks of nodes.
       policy: { ...policy, policy: { ...policy.policy, requiredChecks: [] } },

@@ -18,22 +18,35 @@ export interface ChosenSettings extends Settings {
  * The settings for a command that needs the nodes.
  * @throws PreflightError RP1047 if only the Admin API was given.
  */
-export const withNodes = (settings: Settings): Settings => {
+export const withNodes = (settings: Settings): ChosenSettings => {
   const chosen = withDefaultNode(settings)
   if (!hasOnlyAdminApi(chosen)) return chosen
   throw new PreflightError('RP1047', 'This command needs the nodes, but only the Admin API was given.')
 }
 
 /** The settings with the local node, unless they name a cluster. Restate's CLI only knows an Admin API. */
-export const withDefaultNode = (settings: Settings): Settings => {
+export const withDefaultNode = (settings: Settings): ChosenSettings => {
   const ofCli = clusterOfCli(settings)
   if (ofCli === null) return settings
-  if (!isLocal(ofCli))
-    notify(
-      `Reading ${localNode}, but Restate's CLI uses ${urlOf(ofCli)}. For that cluster, pass a node with -s.`,
-    )
-  return { ...settings, addresses: [localNode], adminUrl: null }
+  const local = { ...settings, addresses: [localNode], adminUrl: null }
+  if (isLocal(ofCli)) return local
+  notify(
+    `Reading ${localNode}, but Restate's CLI uses ${urlOf(ofCli)}. For that cluster, pass a node with -s.`,
+  )
+  return { ...local, elsewhere: withoutNodeChecks(ofCli) }
 }
+
+/** Checks of nodes have no results through an Admin API. These settings demand that it can be read instead. */
+const withoutNodeChecks = (settings: Settings): Settings => ({
+  ...settings,
+  profile: 'pre-deploy',
+  gate: null,
+  select: ['services'],
+  advisory: ['services'],
+  skip: [],
+  counted: [],
+  listedBy: { ...settings.listedBy, select: 'caller' },
+})
 
 /**
  * The settings for a run of these checks. Only the nodes can show whether one of them may stop.
