@@ -40,7 +40,9 @@ describe('the recipe', () => {
       ['node-killed', 1],
       ['no-contact', 3],
     ] as const) {
-      expect((await preflight([...args.split(' '), '--from', recorded(scenario)])).exitCode).toBe(exitCode)
+      expect((await preflight(args.split(' ').toSpliced(2, 0, '--from', recorded(scenario)))).exitCode).toBe(
+        exitCode,
+      )
     }
     const folder = inject('installation')
     expect(await readFile(join(folder, 'preflight.xml'), 'utf8')).toContain('<testsuite')
