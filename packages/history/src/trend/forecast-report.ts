@@ -58,9 +58,15 @@ export const forecastReport = async (
       const [node, log] = per === 'log' ? [null, subject] : [subject, null]
       return [
         {
-          ...{ metric: { id, title, unit }, node, name: names.nodes.get(node ?? '') ?? null, log },
-          ...{ latest: latest.value, limit, ...(limitNote && { limitNote }) },
-          ...{ growthPerDay: found?.perDay ?? null, limitReached: found && arrivalOf(found) },
+          metric: { id, title, unit },
+          node,
+          name: names.nodes.get(node ?? '') ?? null,
+          log,
+          latest: latest.value,
+          limit,
+          ...(limitNote && { limitNote }),
+          growthPerDay: found?.perDay ?? null,
+          limitReached: found && arrivalOf(found),
         },
       ]
     })
