@@ -45,7 +45,10 @@ export interface ReplayGroup {
   readonly service: string
   readonly handler: string
   readonly verdict: ReplayVerdict
-  /** Why the calls do not fit, or why that is unknown; null if they fit. */
+  /**
+   * Why the calls do not fit, or why that is unknown; null if they fit. The code issues another step (`differs`), waits for something that is not in
+   * the journal (`waits`), throws outside of a step (`throws`), or ends with a terminal error after the last step (`fails`).
+   */
   readonly cause:
     | 'differs'
     | 'waits'
