@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join, relative } from 'node:path'
+import { basename, dirname, join, relative } from 'node:path'
 import { defaultExclude, defineConfig, type ViteUserConfig } from 'vitest/config'
-import type { Reporter } from 'vitest/node'
+import type { Reporter, SerializedError } from 'vitest/node'
 
 // nx sets FORCE_COLOR. With both variables, each Node.js process that a test starts would print a warning.
 if (process.env['FORCE_COLOR'] !== undefined) delete process.env['NO_COLOR']
@@ -12,21 +12,33 @@ if (process.env['FORCE_COLOR'] !== undefined) delete process.env['NO_COLOR']
  */
 const conditions = ['@restate-preflight/source', 'node', 'default']
 
+const store = (file: string, result: object): void => {
+  const path = join(import.meta.dirname, '.vitest/results', `${file}.json`)
+  mkdirSync(dirname(path), { recursive: true })
+  writeFileSync(path, JSON.stringify({ file, ...result }))
+}
+
+const describeError = ({ message, stacks, diff }: SerializedError): string => {
+  const place = stacks?.find(({ file }) => file.endsWith('.test.ts'))
+  return [
+    message.slice(0, 600),
+    place ? `at ${basename(place.file)}:${place.line}` : [],
+    typeof diff === 'string' ? diff.slice(0, 1_500) : [],
+  ]
+    .flat()
+    .join('\n  ')
+}
+
 /** Stores the result of each test file, for the totals of `tools/run-tests.ts`. Only a failed file keeps its evidence. */
 const results: Reporter = {
   onTestModuleEnd: (module) => {
     const file = relative(import.meta.dirname, module.moduleId)
-    const path = join(import.meta.dirname, '.vitest/results', `${file}.json`)
     const { collectDuration, duration } = module.diagnostic()
     const states = Array.from(module.children.allTests(), (test) => test.result().state)
     const failures = Array.from(
       module.children.allTests('failed'),
-      (test) => `${test.fullName}\n  ${test.result().errors?.[0]?.message.slice(0, 300)}`,
-    ).concat(
-      [module, ...module.children.allSuites()].flatMap((suite) =>
-        suite.errors().map(({ message }) => message.slice(0, 300)),
-      ),
-    )
+      (test) => `${test.fullName}\n  ${test.result().errors?.map(describeError)[0]}`,
+    ).concat([module, ...module.children.allSuites()].flatMap((suite) => suite.errors().map(describeError)))
     if (module.ok())
       rmSync(join(import.meta.dirname, '.vitest/evidence', file), { recursive: true, force: true })
     const { root } = module.project.config
@@ -36,8 +48,13 @@ const results: Reporter = {
       ),
       `npm run test:file -- ${relative(import.meta.dirname, root)} ${relative(root, module.moduleId)}`,
     ].join(' ')
-    mkdirSync(dirname(path), { recursive: true })
-    writeFileSync(path, JSON.stringify({ file, command, ms: collectDuration + duration, states, failures }))
+    store(file, { command, ms: collectDuration + duration, states, failures })
+  },
+  onTestRunEnd: (_modules, unhandled) => {
+    if (unhandled.length === 0) return
+    const root = relative(import.meta.dirname, process.cwd())
+    const command = `npm run test:file -- ${root} ${process.argv.slice(3).join(' ')}`
+    store(`${root}/unhandled errors`, { command, ms: 0, states: [], failures: unhandled.map(describeError) })
   },
 }
 

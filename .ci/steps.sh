@@ -10,7 +10,15 @@ traces=${TRACES:-../shared/traces}
 
 failed=0
 summary=
-trap '[ -z "$summary" ] || printf "\n%s%5d s  in total\n" "$summary" "$SECONDS"' EXIT
+logs=$(mktemp -d)
+trap print_results EXIT
+
+# Hosts often show only the end of a log, so it repeats the last lines of each failed step.
+print_results() {
+  [ -z "$(ls "$logs")" ] || (cd "$logs" && tail -v -n 60 -- *)
+  rm -r "$logs"
+  [ -z "$summary" ] || printf '\n%s%5d s  in total\n' "$summary" "$SECONDS"
+}
 
 # Sets `chosen` to the named steps, or to all of STEPS.
 choose_steps() {
@@ -34,10 +42,11 @@ cpu_seconds() {
 
 # Runs a command, and prints its times and result, now and again at the end.
 step() {
-  local began=$SECONDS code=0 result=passed line cpu
+  local began=$SECONDS code=0 result=passed line cpu title=$*
+  local log=$logs/${title//\//_}
   cpu=$(cpu_seconds)
-  "$@" || code=$?
-  [ "$code" -eq 0 ] || result="FAILED with exit code $code"
+  (set -o pipefail && "$@" 2>&1 | tee "$log") || code=$?
+  if [ "$code" -eq 0 ]; then rm -f "$log"; else result="FAILED with exit code $code"; fi
   printf -v line '%5d s  %5d s of CPU  %s: %s\n' "$((SECONDS - began))" "$(($(cpu_seconds) - cpu))" "$*" "$result"
   printf '%s' "$line"
   summary+=$line

@@ -77,7 +77,9 @@ it.for([
     encoding: 'utf8',
     timeout: 60_000,
   })
-  expect([stdout.match(/(?<=^ran ).*/gm), status]).toEqual([expected, exitCode])
+  const [during = '', repeated = ''] = stdout.split(/^==> .*\n/m)
+  expect([during.match(/(?<=^ran ).*/gm), status]).toEqual([expected, exitCode])
+  expect(repeated).toMatch(exitCode === 0 ? /^$/ : new RegExp(`^ran .*${failing}\n`))
 })
 
 it('publishes only after the steps that a release needs', () => {
