@@ -5,9 +5,7 @@
 export const longTests = {
   'packages/cli': [
     'test/agreement.test.ts',
-    'test/configure-tools.test.ts',
     'test/followed-advice.test.ts',
-    'test/less-knowledge.test.ts',
     'test/simulated-clocks.test.ts',
     'test/simulated-clusters.test.ts',
     'test/simulated-costs.test.ts',
@@ -24,7 +22,6 @@ export const longTests = {
     'test/large-values.test.ts',
     'test/moving-queue.test.ts',
     'test/next-attempt.test.ts',
-    'test/query-sizes.test.ts',
     'test/readme.test.ts',
     'test/real-cluster.test.ts',
     'test/restarted-service.test.ts',
@@ -32,18 +29,9 @@ export const longTests = {
     'test/services.test.ts',
     'test/waits.test.ts',
   ],
-  'packages/engine': [
-    'src/verify/every-read.test.ts',
-    'src/verify/lasting-faults.test.ts',
-    'src/verify/series.test.ts',
-  ],
+  'packages/engine': ['src/verify/every-read.test.ts', 'src/verify/lasting-faults.test.ts'],
   'packages/history': ['test/contract.test.ts', 'test/crash.test.ts'],
-  'packages/local-cluster': [
-    'test/containers.test.ts',
-    'test/nothing-left.test.ts',
-    'test/processes.test.ts',
-    'test/ready.test.ts',
-  ],
+  'packages/local-cluster': ['test/nothing-left.test.ts', 'test/processes.test.ts'],
   'packages/server': ['src/alerts/alerts.test.ts'],
   'packages/testkit': ['test/lifecycle-properties.test.ts', 'test/what-if.test.ts'],
   'packages/wire': [
@@ -51,6 +39,18 @@ export const longTests = {
     'test/oracle.test.ts',
     'test/reflection.contract.test.ts',
   ],
+}
+
+/** The stage `depth` of `.ci/weekly short`. Each comment names what tests the same subject for each change. */
+export const testsInDepth = {
+  // The end-to-end tests of `can-i configure`, and the common tests of each check without its facts.
+  'packages/cli': ['test/configure-tools.test.ts', 'test/less-knowledge.test.ts'],
+  // The other tests of the package, which send the queries to smaller servers.
+  'packages/cluster': ['test/query-sizes.test.ts'],
+  // `proof traffic --short`, and `every-read`.
+  'packages/engine': ['src/verify/series.test.ts'],
+  // Each test that starts a cluster.
+  'packages/local-cluster': ['test/containers.test.ts', 'test/ready.test.ts'],
 }
 
 /** What `.ci/weekly short` runs with PREFLIGHT_REPEAT=1, which selects other versions of Restate and Node.js, and five times as many cases. */

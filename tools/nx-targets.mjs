@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { longTests, repeatedTests } from './long-tests.mjs'
+import { longTests, repeatedTests, testsInDepth } from './long-tests.mjs'
 
 /**
  * Gives each project its targets by the files that it has, so that no package repeats them:
@@ -33,17 +33,18 @@ const repeating = (root) => ({
 })
 
 const testsOf = (root) => {
-  const long = longTests[root] ?? []
+  const [long, deep] = [longTests[root] ?? [], testsInDepth[root] ?? []]
   return {
     test: {
       command: 'vitest run',
       // The flag --exclude does not reach the projects of a configuration.
-      options: { cwd: '{projectRoot}', env: { EXCLUDED_TESTS: long.join(' ') } },
+      options: { cwd: '{projectRoot}', env: { EXCLUDED_TESTS: [...long, ...deep].join(' ') } },
       // Tests of the repository read all of it, so no list of inputs would be right.
       cache: root !== 'tools',
       outputs: ['{workspaceRoot}/.vitest/results/{projectRoot}'],
     },
     ...(long.length > 0 && { 'test-long': vitest(...long) }),
+    ...(deep.length > 0 && { 'test-depth': vitest(...deep) }),
     ...(root in repeatedTests && { 'test-repeats': repeating(root) }),
   }
 }
@@ -63,8 +64,9 @@ const endToEndTests = {
   test: endToEnd(vitest('--project quick')),
   'test-long': endToEnd(vitest('--project commands')),
   // A single node needs little CPU time, and has no peers that could take it for dead.
-  'test-one-node': endToEnd(vitest('--project one-node --maxWorkers 5')),
+  'test-one-node': endToEnd(vitest('--project one-node --maxWorkers 4')),
   'test-clusters': endToEnd(vitest('--project clusters')),
+  'test-depth': endToEnd({ ...vitest('--project depth'), parallelism: false }),
   'test-repeats': endToEnd(repeating('e2e')),
 }
 

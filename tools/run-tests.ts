@@ -28,7 +28,7 @@ for (const target of named.length > 0 ? named : ['style', 'long', ...onServers])
   const args = [
     'run',
     `workspace:${target}`,
-    `--output-style=${onServers.includes(target) ? 'stream' : 'static'}`,
+    `--output-style=${['quick', 'style', 'long'].includes(target) ? 'static' : 'stream'}`,
   ]
   if ((await execa('nx', args, { stdio: 'inherit', reject: false })).failed) hasFailed = true
   if (hasFailed && target === 'style') break

@@ -8,7 +8,7 @@ const proofs = {
   advice: {
     about: 'runs the slow end-to-end tests, which follow advice and install from Git',
     needs: ['build'],
-    command: 'vitest run --root e2e --project proofs',
+    command: 'vitest run --root e2e --project proofs --project alone',
   },
   audits: {
     about: 'audits a cluster 200 times while it changes',
