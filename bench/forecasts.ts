@@ -147,11 +147,9 @@ for (const [name, disturbance] of Object.entries(predictable)) {
   const percent = measure(name, disturbance)
   if (percent < 75 || percent > 85) process.exitCode = 1
 }
-console.log('\nOne run a day. Goal: at least 70 % over all kinds, and no finding for a flat series')
-const daily = Object.entries(predictable).map(([name, disturbance]) => measure(name, disturbance, true))
-const overall = daily.reduce((sum, percent) => sum + percent) / daily.length
-console.log(`${'mean of all kinds'.padEnd(30)} ${overall.toFixed(0)} %`)
-if (!(overall >= 70)) process.exitCode = 1
+console.log('\nOne run a day. Goal: at least 70 %, and no finding for a flat series')
+for (const [name, disturbance] of Object.entries(predictable))
+  if (!(measure(name, disturbance, true) >= 70)) process.exitCode = 1
 const falseFindings = countFalseFindings()
 console.log(`${'flat'.padEnd(30)} ${falseFindings} findings in ${rounds} series`)
 if (falseFindings > 0) process.exitCode = 1

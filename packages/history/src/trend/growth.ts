@@ -41,9 +41,12 @@ export const growthOf = (levels: readonly Sample[]): Growth => {
   return { ...irregular.growth, freedom: days - 2 }
 }
 
-/** One level a day is too little to tell noise from irregular growth. The latter is assumed, because it gives the wider interval. */
-export const fitDailyGrowth = (levels: readonly Sample[]): Growth =>
-  fit(levels, Math.max(...ratios), 1).growth
+/** One level a day is too little to tell noise from irregular growth, so the interval allows for both. */
+export const fitDailyGrowth = (levels: readonly Sample[]): Growth => {
+  const { growth } = fit(levels, Math.max(...ratios), 1)
+  // If the daily changes are noise, the last level has half of their variance.
+  return { ...growth, uncertainty: { ...growth.uncertainty, level: 1 / 2 } }
+}
 
 /** Before the first level, nothing is known. */
 const unknown: Uncertainty = { level: 1e6, perDay: 1e6, covariance: 0 }
