@@ -3,6 +3,7 @@
  * fast as they come. `npm run bench -- serve [--against FILE] [--real]`. It runs this package file in the same minutes, and exits with 1 if a
  * figure is over 15% worse. With `--real`, the 50 names all stand for one real cluster, whose metrics are far larger.
  */
+import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -10,7 +11,7 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { simulate } from '@restate-preflight/testkit/simulation'
-import { execa } from 'execa'
+import { execa, type ResultPromise } from 'execa'
 import { startCluster } from '@restate-preflight/local-cluster'
 import { buildsToCompare, compared, inTurn, medians } from './goals/earlier-package.ts'
 import { printFigures } from './goals/goals.ts'
@@ -39,22 +40,27 @@ await writeFile(
     clusters: Object.fromEntries(watched.map(({ addresses }, index) => [`c${index}`, { addresses }])),
   }),
 )
-const servers = await Promise.all(
-  builds.map(async (build, index) => {
-    const args = [
-      'serve',
-      '--config',
-      config,
-      '--history',
-      join(folder, `${index}.db`),
-      '--listen',
-      '127.0.0.1:0',
-    ]
-    const serving = execa(process.execPath, [build, ...args], { reject: false })
-    const [first] = (await once(serving.stderr, 'data')) as [Buffer]
-    return { serving, url: /serving (http:\S+)/u.exec(first.toString())?.[1] ?? '' }
-  }),
-)
+
+interface Server {
+  readonly serving: ResultPromise
+  readonly url: string
+}
+
+const start = async (build: string): Promise<Server> => {
+  const history = join(folder, `${randomUUID()}.db`)
+  const args = ['serve', '--config', config, '--history', history, '--listen', '127.0.0.1:0']
+  const serving = execa(process.execPath, [build, ...args], { reject: false })
+  const signal = AbortSignal.timeout(180_000)
+  const [first] = (await once(serving.stderr, 'data', { signal })) as [Buffer]
+  const url = /serving (http:\S+)/u.exec(first.toString())?.[1] ?? ''
+  while ((await fetch(`${url}/readyz`, { signal })).status !== 200) await setTimeout(1_000)
+  return { serving, url }
+}
+const stop = async ({ serving }: Server): Promise<void> => {
+  serving.kill()
+  await serving
+}
+const servers = await Promise.all(builds.map(start))
 
 const readEach = (file: string, parse: (text: string) => number): Promise<readonly number[]> =>
   inTurn(servers, async ({ serving }) => parse(await readFile(`/proc/${serving.pid}/${file}`, 'utf8')))
@@ -67,7 +73,6 @@ const megabytes = (status: string): number => Number(/VmRSS:\s+(\d+)/u.exec(stat
 const asked = (): number =>
   clusters.flatMap((cluster) => [...cluster.asked().values()]).reduce((sum, count) => sum + count, 0)
 
-for (const { url } of servers) while ((await fetch(`${url}/readyz`)).status !== 200) await setTimeout(1_000)
 // V8 compiles what runs often only after a while.
 await setTimeout(60_000)
 
@@ -80,8 +85,9 @@ for (let sample = 0; sample < 12 * minutes; sample++) {
 const percent = (await readEach('stat', cpuSeconds)).map(
   (seconds, index) => (100 * (seconds - (before[index] ?? NaN))) / (60 * minutes),
 )
+await Promise.all(servers.map(stop))
 
-const timeProbes = async ({ url }: { readonly url: string }): Promise<number> => {
+const timeProbes = async ({ url }: Server): Promise<number> => {
   const started = performance.now()
   const probe = async (): Promise<void> => {
     for (let count = 0; count < clusterCount; count++) await (await fetch(`${url}/health/c${count}`)).text()
@@ -89,17 +95,24 @@ const timeProbes = async ({ url }: { readonly url: string }): Promise<number> =>
   await Promise.all(Array.from({ length: 1_000 / clusterCount }, probe))
   return (performance.now() - started) / 1_000
 }
-const askedBefore = asked()
-const probeSeconds = await medians(15, () => inTurn(servers, timeProbes))
+let rpcs = 0
+// Two processes of one build can differ by 30% for as long as they run, so each round starts new ones.
+const probeSeconds = await medians(7, async () => {
+  const fresh = await Promise.all(builds.map(start))
+  const askedBefore = asked()
+  const seconds = await medians(9, () => inTurn(fresh, timeProbes))
+  rpcs += asked() - askedBefore
+  await Promise.all(fresh.map(stop))
+  console.log(`seconds for 1,000 probes: ${seconds.map((one) => one.toFixed(2)).join(' and ')}`)
+  return seconds
+})
 
 console.log(`${clusterCount} clusters, one check a minute, ${minutes} min`)
-if (real === undefined) console.log(`${asked() - askedBefore} RPCs of checks during the probes`)
+if (real === undefined) console.log(`${rpcs} RPCs of checks during the probes`)
 printFigures(
   { figure: 'MB of memory', ...compared(highest), goal: 150 },
   { figure: 'percent of a core', ...compared(percent), goal: 5 },
   { figure: 'seconds for 1,000 probes', ...compared(probeSeconds), goal: 1 },
 )
-for (const { serving } of servers) serving.kill()
-await Promise.all(servers.map(({ serving }) => serving))
 await Promise.all(clusters.map((cluster) => cluster.stop()))
 await rm(folder, { recursive: true })
