@@ -250,7 +250,11 @@ describe.each([defaultVersion, '1.7.12'] as const)('advice about calls on Restat
     await bench.until(waiting, succeeded)
     await bench.until(working, "status = 'invoked'")
     if (verb !== 'move') return
-    await bench.follow((await bench.found('calls-succeed paused', '6 calls')).actions, moves, healthy)
+    const next = await bench.found('calls-succeed paused', '6 calls')
+    const paused = working.slice(0, 1)
+    await pause(...paused)
+    await pauseAsleep(healthy[0])
+    await bench.follow(next.actions, moves, [...healthy, ...paused])
     await bench.until(hanging, succeeded)
   })
 

@@ -52,8 +52,8 @@ describe.skipIf(skip)(`ten questions in a row${skip === undefined ? '' : ` (skip
   })
 
   // Restate times a third of its writes. With one call every 10 s, its quantiles can miss several stalls in a row.
-  it('get at most two with a disk that stalls, at two calls a second', async () => {
-    await callEvery(500)
+  it.for([500, 10_000])('get at most two with a disk that stalls, at one call every %i ms', async (ms) => {
+    await callEvery(ms)
     running.use(stallingDisk(cluster.node('n3')))
     await untilWritesTake(cluster.node('n3'), 2_900, 1)
     const answers = await askTenTimes('stalling')
