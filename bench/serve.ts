@@ -3,6 +3,7 @@
  * fast as they come. `npm run bench -- serve [--against FILE] [--real]`. It runs this package file in the same minutes, and exits with 1 if a
  * figure is over 15% worse. With `--real`, the 50 names all stand for one real cluster, whose metrics are far larger.
  */
+import type { ChildProcess } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
@@ -11,7 +12,7 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { simulate } from '@restate-preflight/testkit/simulation'
-import { execa, type ResultPromise } from 'execa'
+import { execa } from 'execa'
 import { startCluster } from '@restate-preflight/local-cluster'
 import { buildsToCompare, compared, inTurn, medians } from './goals/earlier-package.ts'
 import { printFigures } from './goals/goals.ts'
@@ -42,7 +43,7 @@ await writeFile(
 )
 
 interface Server {
-  readonly serving: ResultPromise
+  readonly serving: Pick<ChildProcess, 'pid' | 'kill'> & Promise<unknown>
   readonly url: string
 }
 
