@@ -70,11 +70,9 @@ const figure = (
   const data = withGaps(points.map(({ at, value }) => [Date.parse(at) / 1_000, value, text(value)]))
   const [from, until] = axis.range ?? [0, 0]
   const last = points.at(-1)
-  // The duration of calls that stopped succeeding is not the current one.
-  const latest =
-    last === undefined || Date.parse(last.at) / 1_000 < until - (until - from) / 50
-      ? 'no data'
-      : text(last.value)
+  // An idle disk and calls that stopped succeeding have no current duration.
+  const isPast = (at: string): boolean => Date.parse(at) / 1_000 < until - (until - from) / 50
+  const latest = last === undefined ? 'no data' : `${isPast(last.at) ? 'was ' : ''}${text(last.value)}`
   return html`<figure>
     <figcaption>
       <p class="faint">${breakable(title)}</p>
