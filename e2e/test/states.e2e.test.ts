@@ -1,4 +1,4 @@
-import { rename } from 'node:fs/promises'
+import { readFile, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { startCluster, type LocalCluster, type LocalNode } from '@restate-preflight/local-cluster'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
@@ -132,8 +132,14 @@ describe('the states of a cluster of processes', () => {
     const stranger = node('stranger')
     // It exits immediately, or keeps trying for a minute and a half.
     await stranger.start({ timeoutMs: 5_000 }).catch(() => undefined)
-    await vi.waitFor(async () => expect(await stranger.logs()).toMatch(/cluster name mismatch/), eventually)
+    // If it exits, its log may lack the reason. It writes the marker before it tries to join, and updates it when it has joined.
+    await vi.waitUntil(
+      async () => !stranger.running || (await stranger.logs()).includes('cluster name mismatch'),
+      eventually,
+    )
     await stranger.kill()
+    const marker = await readFile(join(stranger.dataDir ?? '', '.cluster-marker'), 'utf8')
+    expect(JSON.parse(marker)).toMatchObject({ cluster_name: 'another-cluster', is_provisioned: false })
     const report = await cluster.whileNothingMoves(
       () => check(`${node('n1').address},${stranger.address}`, { scenario: 'wrong-cluster-name' }),
       { settled: isRecording },

@@ -168,7 +168,7 @@ export interface LocalNode {
    */
   isolate(): Promise<void>
   rejoin(): Promise<void>
-  /** The output to stdout and stderr of all its runs. */
+  /** The output to stdout and stderr of all its runs. Restate does not flush its log when it exits, so the last lines can be missing. */
   logs(): Promise<string>
 }
 
