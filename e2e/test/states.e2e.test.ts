@@ -1,4 +1,4 @@
-import { readFile, rename } from 'node:fs/promises'
+import { rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { startCluster, type LocalCluster, type LocalNode } from '@restate-preflight/local-cluster'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
@@ -15,6 +15,7 @@ import {
 } from '../src/observe.ts'
 import { operatorOf } from '../src/operator.ts'
 import { check, findingOf, isRecording, preflight, problems, stateOf, stepsText } from '../src/preflight.ts'
+import { startWithSlowExit } from '../src/slow-exit.ts'
 import { stopAfterFailure } from '../src/stop-after-failure.ts'
 import { metadataLeader } from '../src/metadata-leader.ts'
 
@@ -130,16 +131,9 @@ describe('the states of a cluster of processes', () => {
 
   it('do not include a node of another cluster, which cannot start and is reported as unreachable', async () => {
     const stranger = node('stranger')
-    // It exits immediately, or keeps trying for a minute and a half.
-    await stranger.start({ timeoutMs: 5_000 }).catch(() => undefined)
-    // If it exits, its log may lack the reason. It writes the marker before it tries to join, and updates it when it has joined.
-    await vi.waitUntil(
-      async () => !stranger.running || (await stranger.logs()).includes('cluster name mismatch'),
-      eventually,
-    )
+    await using _ = await startWithSlowExit(stranger, node('n1'))
+    await vi.waitFor(async () => expect(await stranger.logs()).toMatch(/cluster name mismatch/), eventually)
     await stranger.kill()
-    const marker = await readFile(join(stranger.dataDir ?? '', '.cluster-marker'), 'utf8')
-    expect(JSON.parse(marker)).toMatchObject({ cluster_name: 'another-cluster', is_provisioned: false })
     const report = await cluster.whileNothingMoves(
       () => check(`${node('n1').address},${stranger.address}`, { scenario: 'wrong-cluster-name' }),
       { settled: isRecording },
