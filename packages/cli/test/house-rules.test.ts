@@ -130,7 +130,7 @@ describe('a refusal', () => {
       expect.stringMatching(/^✗ \S+: a custom check stops the gate$/),
       '  MEDIUM No register of 0 services (acme/rule)',
       '  → Ask the release manager.',
-      '  Failed: refused by acme/rule · grade A · exit 1',
+      '  Failed: refused by acme/rule · grade C · exit 1',
       '  1 custom check ran.',
       '  Not run: ./deploy. To deploy anyway, add --skip acme/rule',
     ])

@@ -57,6 +57,7 @@ export {
   outageKey,
   outagesInReport,
 } from './report/outages-in-report.ts'
+export { type CheckResult, type PluginReport, pluginsOf, resultOfCheck } from './report/plugin-grades.ts'
 export { parseReport } from './report/parse-report.ts'
 export {
   type CheckOutcome,

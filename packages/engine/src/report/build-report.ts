@@ -55,6 +55,7 @@ import {
   type StatusReport,
 } from './report.ts'
 import { withClues } from './unusual/with-clues.ts'
+import { withPluginGrades } from './plugin-grades.ts'
 import { withPods } from './pods.ts'
 
 /** The input of a report. */
@@ -124,7 +125,7 @@ export const buildReport = (input: ReportInput): Report => {
     { findings, checks, coverage, abortedBy, nowMs, ageMs: nowMs - endedMs },
     policy,
   )
-  return {
+  return withPluginGrades({
     schemaVersion: reportSchemaVersion,
     tool: input.tool,
     run: {
@@ -156,7 +157,7 @@ export const buildReport = (input: ReportInput): Report => {
     checks,
     findings,
     errors: errorsOf(snapshot, judged).map(advise),
-  }
+  })
 }
 
 interface ErrorWording {
@@ -186,6 +187,7 @@ const checkReport = (
     severity: worstSeverity(own.map(({ severity }) => severity)),
     required: judged.required,
     ...(judged.onlyInOutage && { onlyInOutage: true }),
+    ...(judged.advisory && { advisory: true }),
     durationMs: judged.durationMs,
     findings: own.map(({ id }) => id),
     reason: reasonOf(judged),

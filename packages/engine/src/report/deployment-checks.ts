@@ -7,6 +7,7 @@ import { buildReport } from './build-report.ts'
 import { compareFindings } from './findings.ts'
 import { withRule } from './gate.ts'
 import type { JudgedCheck } from './judged-check.ts'
+import { withPluginGrades } from './plugin-grades.ts'
 import type { Report } from './report.ts'
 
 /**
@@ -38,9 +39,11 @@ export const withDeploymentChecks = (
   ]
   const isOther = (id: string) => checks.every(({ check }) => check.id !== id)
   const isRefused = asked.verdict === 'failing'
-  return withRule(
+  const isWorse = (asked.grade.score ?? Infinity) < (report.grade.score ?? 0)
+  const gated = withRule(
     {
       ...report,
+      grade: isWorse ? asked.grade : report.grade,
       checks: [...report.checks.filter(({ id }) => isOther(id)), ...asked.checks].sort((a, b) =>
         compareText(a.id, b.id),
       ),
@@ -58,6 +61,7 @@ export const withDeploymentChecks = (
     },
     refusing,
   )
+  return withPluginGrades(gated)
 }
 
 const withoutRecheck = ({ planned, judgements, durationMs }: JudgedPlan): JudgedCheck => ({

@@ -4,6 +4,7 @@ import { withDeploymentChecks } from './deployment-checks.ts'
 import { gradeOf } from './grade.ts'
 import type { GatePolicy } from './verdict.ts'
 import { gateOf } from './gate.ts'
+import { withPluginGrades } from './plugin-grades.ts'
 import type { Report } from './report.ts'
 
 /** How to evaluate a saved report, in addition to the policy. */
@@ -37,7 +38,7 @@ export const gateAgain = (
   const { letter, score, wouldBe } = report.grade
   const mark = wouldBe ?? (letter === null || score === null ? null : { letter, score })
   const grade = mark === null ? report.grade : gradeOf(mark, verdict === 'inconclusive')
-  return withDeploymentChecks({ ...report, verdict, grade, gate }, ofDeployment, nowMs)
+  return withDeploymentChecks(withPluginGrades({ ...report, verdict, grade, gate }), ofDeployment, nowMs)
 }
 
 /** The signal interrupted the run that wrote the report, not this process. It only means that the report is incomplete. */

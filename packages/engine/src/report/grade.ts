@@ -33,6 +33,9 @@ const bands: Readonly<Record<Severity, Band>> = {
 
 const weights: Readonly<Record<Severity, number>> = { info: 0, low: 1, medium: 2, high: 4, critical: 8 }
 
+/** The letter for the highest severity of counted findings. */
+export const letterOf = (worst: Severity): Letter => bands[worst].letter
+
 /** A finding with the share of targets that it affects, from 0 (exclusive) to 1. */
 export interface GradedFinding {
   readonly finding: Finding

@@ -10,6 +10,7 @@ import type {
 import type { Instant } from '@restate-preflight/core/model'
 import type { ProvisionReview, Tolerance } from '@restate-preflight/core/host'
 import type { Grade } from './grade.ts'
+import type { PluginReport } from './plugin-grades.ts'
 import type { Verdict } from './verdict.ts'
 import type {
   LogsReport,
@@ -73,6 +74,8 @@ export interface Report {
   readonly cluster: ClusterReport
   readonly verdict: Verdict
   readonly grade: Grade
+  /** The grade and the counts of each plugin. Missing in reports of earlier versions. */
+  readonly plugins?: readonly PluginReport[] | undefined
   /** Weighted share of the applicable checks that could run, from 0 to 1. */
   readonly coverage: number
   readonly gate: GateReport
@@ -209,6 +212,8 @@ export interface CheckReport {
   readonly required: boolean
   /** Set if the check is not part of the profile, and only ran to explain an outage. */
   readonly onlyInOutage?: true
+  /** Set if the profile shows its findings without counting them. */
+  readonly advisory?: true
   readonly durationMs: number
   /** IDs of its findings. */
   readonly findings: readonly string[]
