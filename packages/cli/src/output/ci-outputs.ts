@@ -1,8 +1,9 @@
 import { appendFileSync } from 'node:fs'
 import type { Snapshot } from '@restate-preflight/core'
 import type { CiResult } from '@restate-preflight/reporters'
+import { orNotWritten } from '@restate-preflight/core/host'
 import type { CommandRun } from '../running/command-run.ts'
-import { orNotWritten, type Output, writeOutput, writeReport } from './outputs.ts'
+import { type Output, writeOutput, writeReport } from './outputs.ts'
 import type { StreamTraits } from './streams.ts'
 import { sayUnwritten } from './write-formats.ts'
 

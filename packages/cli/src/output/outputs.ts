@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { nearestWord } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
-import { fileProblem } from '@restate-preflight/core/host'
+import { orNotWritten } from '@restate-preflight/core/host'
 import { json } from '@restate-preflight/reporters/formats'
 import type { StreamTraits } from './streams.ts'
 import { replaceFile } from './replace-file.ts'
@@ -109,20 +109,4 @@ export const writeOutput = (text: string | Uint8Array, file: string | null, mode
   if (file === null || file === '/dev/stdout') process.stdout.write(text)
   else if (file === '/dev/stderr') writeOutputToStderr(text)
   else orNotWritten(file, () => replaceFile(file, text, mode))
-}
-
-/**
- * Runs a function that writes a file, and converts its errors.
- * @throws PreflightError RP1205
- */
-export const orNotWritten = (file: string, write: () => void): void => {
-  try {
-    write()
-  } catch (cause) {
-    const name = file === '' ? '""' : file
-    throw new PreflightError('RP1205', `${name} was not written: ${fileProblem(cause)}`, {
-      target: file,
-      cause,
-    })
-  }
 }

@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs'
 import type { Report } from '@restate-preflight/engine'
 import { stepSummary } from '@restate-preflight/reporters'
-import { orNotWritten } from './outputs.ts'
+import { orNotWritten } from '@restate-preflight/core/host'
 
 /**
  * Appends the report to the summary of a step in GitHub Actions, which may already have content.

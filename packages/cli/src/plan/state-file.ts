@@ -1,7 +1,6 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { PreflightError } from '@restate-preflight/core'
-import { refuseUnknownVersion } from '@restate-preflight/core/host'
-import { orNotWritten } from '../output/outputs.ts'
+import { orNotWritten, refuseUnknownVersion } from '@restate-preflight/core/host'
 import { replaceFile } from '../output/replace-file.ts'
 
 /** The version of the file format. */

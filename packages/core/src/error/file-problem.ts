@@ -1,4 +1,5 @@
 import { codeOf } from '../words/unknown-values.ts'
+import { PreflightError } from './preflight-error.ts'
 
 const problems: Readonly<Record<string, string>> = {
   ENOENT: 'file not found',
@@ -14,4 +15,20 @@ const problems: Readonly<Record<string, string>> = {
 export const fileProblem = (error: unknown): string => {
   if (!(error instanceof Error)) return String(error)
   return problems[codeOf(error)] ?? error.message.replace(/, \w+(?: '.*)?$/su, '')
+}
+
+/**
+ * Runs a function that writes a file, and converts its errors.
+ * @throws PreflightError RP1205
+ */
+export const orNotWritten = (file: string, write: () => void): void => {
+  try {
+    write()
+  } catch (cause) {
+    const name = file === '' ? '""' : file
+    throw new PreflightError('RP1205', `${name} was not written: ${fileProblem(cause)}`, {
+      target: file,
+      cause,
+    })
+  }
 }

@@ -1,7 +1,7 @@
 import { agree, counted } from '@restate-preflight/core'
 import { type DescribedCall, handlerKey } from '@restate-preflight/core/host'
 import type { Service } from '@restate-preflight/core/model'
-import { shortList } from '../can-i/deployments/calls-text.ts'
+import { shortList } from '../short-list.ts'
 
 /** For each handler: the number of these calls, their most frequent errors, and the keys that they hold. */
 export const summarizeCalls = (

@@ -1,6 +1,6 @@
 import { facts, PreflightError, type Snapshot, valueOf } from '@restate-preflight/core'
 import { type CallPlace, handlerKey, nearestWord } from '@restate-preflight/core/host'
-import { shortList } from '../can-i/deployments/calls-text.ts'
+import { shortList } from '../short-list.ts'
 
 /** A handler by its names. */
 export interface HandlerName {

@@ -19,8 +19,6 @@ import {
 } from '@restate-preflight/core/host'
 import type { AdminApi } from '@restate-preflight/core/model'
 import { abortCause } from '../abort-cause.ts'
-import { shortList } from '../can-i/deployments/calls-text.ts'
-import { deploymentsMatching, findDeployment } from '../can-i/deployments/judge-removal.ts'
 import { reportSchemaVersion } from '../report/report.ts'
 import { sampleText } from '../report/scope/services.ts'
 import { exitCodes, signalExitCode } from '../report/verdict.ts'
@@ -32,6 +30,8 @@ import { isAt, registeredHandlers, unknownName, unusedLimitNotes } from './names
 import { readOpenCalls, savedOpenCalls } from './open-calls.ts'
 import type { HandlerTraffic } from './traffic-report.ts'
 import { trafficOf } from './traffic.ts'
+import { shortList } from '../short-list.ts'
+import { deploymentsMatching, findDeployment } from './find-deployment.ts'
 
 /** Where `calls` reads from. */
 export interface CallsInput {

@@ -1,7 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import { failingCalls, invocations, openCalls } from '@restate-preflight/testkit'
 import { expect, it } from 'vitest'
-import { released } from '../../test/releases.ts'
+import { released } from '@restate-preflight/testkit/traffic'
 import { type Call, calls, some } from '../../test/traffic.ts'
 import { trafficOf } from './traffic.ts'
 

@@ -3,7 +3,6 @@ import { instantOf, type Replayer, toErrorRecord } from '@restate-preflight/core
 import { abortCause } from '../abort-cause.ts'
 import type { Clock } from '../clock.ts'
 import { fullRequest } from '../run/decide/requests.ts'
-import { findDeployment } from '../can-i/deployments/judge-removal.ts'
 import { reportSchemaVersion } from '../report/report.ts'
 import { signalExitCode } from '../report/verdict.ts'
 import { everyRunReads, type SnapshotSource } from '../source.ts'
@@ -11,6 +10,7 @@ import { notStarted, replayCalls, type ReplayOptions, type ReplayResults } from 
 import type { ReplayReport } from './replay-report.ts'
 import { requireCopy, requireServices } from './selection.ts'
 import { summarize } from './summary.ts'
+import { findDeployment } from '../calls/find-deployment.ts'
 
 /** How many calls are replayed by default, unless there are more distinct sequences of steps. */
 export const defaultReplayLimit = 1_000

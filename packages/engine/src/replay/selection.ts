@@ -1,6 +1,6 @@
 import { agree, PreflightError } from '@restate-preflight/core'
 import type { Deployment } from '@restate-preflight/core/model'
-import { shortList } from '../can-i/deployments/calls-text.ts'
+import { shortList } from '../short-list.ts'
 
 /**
  * Refuses an address that Restate sends real calls to.

@@ -8,11 +8,11 @@ import {
   valueOf,
 } from '@restate-preflight/core'
 import { actionsFor, handlerKey, isReplayed, noteOnAlikeSteps, toAction } from '@restate-preflight/core/host'
-import { shortList } from '../can-i/deployments/calls-text.ts'
 import { moveSteps } from './move-steps.ts'
 import { leftReplay, type Replayed } from './outcome.ts'
 import type { ReplayResults } from './replay-calls.ts'
 import type { ReplayGroup, ReplayReport, ReplayVerdict } from './replay-report.ts'
+import { shortList } from '../short-list.ts'
 
 type Summary = Pick<
   ReplayReport,

@@ -1,7 +1,5 @@
 import { factOf, facts, PreflightError, type Snapshot, valueOf } from '@restate-preflight/core'
 import type { Deployment, Instant } from '@restate-preflight/core/model'
-import { shortList } from '../can-i/deployments/calls-text.ts'
-import { deploymentsMatching, findDeployment } from '../can-i/deployments/judge-removal.ts'
 import { type Decide, done } from '../drive/decide.ts'
 import { repeatUntil } from '../drive/repeat-until.ts'
 import { fullRequest } from '../run/decide/requests.ts'
@@ -9,6 +7,8 @@ import { everyRunReads } from '../source.ts'
 import { awaitedRollout } from './awaited-rollout.ts'
 import { type ReleaseResult, unreadResult, unregisteredResult } from './judge-release.ts'
 import { releaseOf, type ServiceRelease } from './release.ts'
+import { shortList } from '../short-list.ts'
+import { deploymentsMatching, findDeployment } from '../calls/find-deployment.ts'
 
 /** Which release to verify. */
 export interface ReleaseQuestion {

@@ -1,9 +1,9 @@
 import { facts, valueOf } from '@restate-preflight/core'
 import { stepsToMoveSafely } from '@restate-preflight/core/helpers'
-import { shortList } from '../can-i/deployments/calls-text.ts'
 import { handlerIsBroken } from './call-rules.ts'
 import type { ReleaseRule } from './evidence.ts'
 import { targetsOf } from './release-words.ts'
+import { shortList } from '../short-list.ts'
 
 /** Calls that fail on other deployments can hold the keys that new calls need. Neither a rollback nor another fix would free them. */
 export const keysAreHeld: ReleaseRule = (evidence) => {

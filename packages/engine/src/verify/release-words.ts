@@ -1,11 +1,12 @@
 import { agree, facts, list, valueOf } from '@restate-preflight/core'
 import { describeCalls, handlerKey, retainsCalls, secondOf } from '@restate-preflight/core/host'
-import { callsThat, shortList } from '../can-i/deployments/calls-text.ts'
+import { callsThat } from '../can-i/deployments/calls-text.ts'
 import { sampleText } from '../report/scope/services.ts'
 import type { ReleaseEvidence } from './evidence.ts'
 import type { ServiceRelease } from './release.ts'
 import { hasFailedBefore } from './verified-handler.ts'
 import type { VerifiedHandler } from './verify-report.ts'
+import { shortList } from '../short-list.ts'
 
 type Place = Pick<VerifiedHandler, 'service' | 'handler'>
 

@@ -2,8 +2,8 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { countOf, elapsed, handlerKey, type HandlerVerdict } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
-import { shortList } from '../can-i/deployments/calls-text.ts'
 import { hasFixedAddress, isReturn, isUnregistered, type ServiceRelease } from './release.ts'
+import { shortList } from '../short-list.ts'
 
 /** The calls that can pass a release. `aloneSeconds` is the time since the last old code has stopped. */
 export const ownCallsOf = (verdict: HandlerVerdict, aloneSeconds: number): number =>

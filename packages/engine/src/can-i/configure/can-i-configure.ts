@@ -14,11 +14,11 @@ import { fullRequest } from '../../run/decide/requests.ts'
 import { reportSchemaVersion } from '../../report/report.ts'
 import { signalExitCode } from '../../report/verdict.ts'
 import { everyRunReads, type SnapshotSource } from '../../source.ts'
-import { exitCodeByAnswer } from '../nodes/build-can-i-report.ts'
 import { operatorNotes } from '../operator-notes.ts'
 import { compareWithCluster } from './compare-with-cluster.ts'
 import type { CanIConfigureReport, SettingProblem } from './configure-report.ts'
 import type { Examination } from './examination.ts'
+import { exitCodeByAnswer } from '../../steps/answer.ts'
 
 export interface CanIConfigureInput extends Pick<CanIConfigureReport, 'tool' | 'files' | 'settings'> {
   /** One for each server that the files define. */

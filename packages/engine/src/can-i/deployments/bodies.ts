@@ -1,5 +1,4 @@
 import { decoderOf, type HandlerContract, type Sdk } from '@restate-preflight/core/host'
-import { shortList } from './calls-text.ts'
 import {
   breaking,
   compareInputs,
@@ -8,6 +7,7 @@ import {
   notCompared,
   type SchemaChange,
 } from './schemas/compare.ts'
+import { shortList } from '../../short-list.ts'
 
 /** Whether the new revision of a handler, which uses this SDK, accepts the inputs of the old one. */
 export const inputChange = (before: HandlerContract, after: HandlerContract, sdk: Sdk): SchemaChange => {

@@ -1,12 +1,12 @@
 import type { HandlerContract, Sdk, ServiceContract } from '@restate-preflight/core/host'
 import { durationSteps, type HandlerOutcomes, type OpenCalls } from '@restate-preflight/core/model'
 import { assumptionText, inputChange, outputChange } from './bodies.ts'
-import { shortList } from './calls-text.ts'
 import { handlerPairs, type Pair } from './changes.ts'
 import type { Consequence } from './ruling.ts'
 import type { SchemaChange } from './schemas/compare.ts'
 import { builtInMs, timeText, wordsOf } from './settings.ts'
 import type { Use } from './uses.ts'
+import { shortList } from '../../short-list.ts'
 
 /** A change that breaks calls, if there are any of the kinds that it affects. */
 export interface BreakingChange {

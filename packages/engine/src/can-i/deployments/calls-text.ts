@@ -1,7 +1,7 @@
-import { agree, counted, list } from '@restate-preflight/core'
-import { firstOf } from '@restate-preflight/core/helpers'
+import { agree, counted } from '@restate-preflight/core'
 import { elapsed, handlerKey } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
+import { shortList } from '../../short-list.ts'
 
 /** `1 call needs`, `41 scheduled calls need`. `verb` is in the plural. */
 export const callsThat = (count: number, verb: string, noun = 'call'): string => {
@@ -16,9 +16,3 @@ export const oldestOf = (calls: readonly OpenCalls[]): string =>
 /** `Cart/add and Checkout/run`. */
 export const handlerNames = (calls: readonly Pick<OpenCalls, 'service' | 'handler'>[]): string =>
   shortList([...new Set(calls.map(handlerKey))])
-
-const maxListed = 3
-
-/** `a, b, c and 2 more`. */
-export const shortList = (words: readonly string[]): string =>
-  list(words.length > maxListed + 1 ? firstOf(words, maxListed) : words)

@@ -8,7 +8,6 @@ import { drive, type DriveInput } from '../../drive/drive.ts'
 import { reportSchemaVersion } from '../../report/report.ts'
 import { signalExitCode } from '../../report/verdict.ts'
 import { everyRunReads } from '../../source.ts'
-import { exitCodeByAnswer } from '../nodes/build-can-i-report.ts'
 import { operatorNotes } from '../operator-notes.ts'
 import { checksOfStep } from '../step-checks.ts'
 import { checksOfRegistry } from './custom-checks.ts'
@@ -17,6 +16,7 @@ import { judgeRegister } from './judge-register.ts'
 import { judgeRemoval, type RemovalQuestion } from './judge-removal.ts'
 import type { RegisterQuestion } from './register-situation.ts'
 import type { DeploymentAnswer } from './ruling.ts'
+import { exitCodeByAnswer } from '../../steps/answer.ts'
 
 export type DeploymentQuestion = RegisterQuestion | RemovalQuestion
 

@@ -7,8 +7,8 @@ import {
   timeSettings,
 } from '@restate-preflight/core/host'
 import { assumptionText, inputChange, outputChange } from './bodies.ts'
-import { shortList } from './calls-text.ts'
 import { serviceSettingNotes, timeText, wordsOf } from './settings.ts'
+import { shortList } from '../../short-list.ts'
 
 /** Two revisions of a service or a handler. One of them is missing if it is added or removed. */
 export interface Pair<T> {

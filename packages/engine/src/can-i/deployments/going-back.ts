@@ -1,7 +1,7 @@
 /** What `can-i register` answers if an earlier deployment is registered again by force. */
-import { shortList } from './calls-text.ts'
 import type { RegisterSituation } from './register-situation.ts'
 import { type DeploymentRule, type Objection, rollback } from './ruling.ts'
+import { shortList } from '../../short-list.ts'
 
 /** Services that have moved to different deployments were released apart, so a rollback is not meant for all of them. */
 export const undoesSeveralReleases = (situation: RegisterSituation): readonly Objection[] => {

@@ -1,6 +1,6 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { countOf, elapsed, type Sdk } from '@restate-preflight/core/host'
-import { callsThat, shortList } from './calls-text.ts'
+import { callsThat } from './calls-text.ts'
 import { contractNotes, handlerPairs, pairsOf } from './changes.ts'
 import { failingNotes } from './failing-pins.ts'
 import { forRollback, takenNotes } from './going-back.ts'
@@ -20,6 +20,7 @@ import {
   rollback,
 } from './ruling.ts'
 import { lostSettings } from './settings.ts'
+import { shortList } from '../../short-list.ts'
 
 /** Whether a deployment can be registered. */
 export const judgeRegister = (snapshot: Snapshot, question: RegisterQuestion): DeploymentAnswer => {

@@ -4,7 +4,6 @@ import {
   counted,
   facts,
   preflight,
-  PreflightError,
   type Snapshot,
   valueOf,
 } from '@restate-preflight/core'
@@ -18,11 +17,13 @@ import {
 } from '@restate-preflight/core/helpers'
 import { countOf, deploymentFacts } from '@restate-preflight/core/host'
 import type { Deployment, OpenCalls } from '@restate-preflight/core/model'
-import { callsThat, handlerNames, oldestOf, shortList } from './calls-text.ts'
+import { callsThat, handlerNames, oldestOf } from './calls-text.ts'
 import { judgeStep, type StepResults } from '../step-checks.ts'
 import { type CustomChecks, refusalsOfStep } from './custom-checks.ts'
 import { errorsOf } from './register-situation.ts'
 import { applyAllRules, type DeploymentAnswer, type DeploymentRule, unreadObjection } from './ruling.ts'
+import { shortList } from '../../short-list.ts'
+import { findDeployment } from '../../calls/find-deployment.ts'
 
 export interface RemovalQuestion extends CustomChecks {
   readonly step: 'remove-deployment'
@@ -114,42 +115,6 @@ const removeSteps = (unused: readonly Deployment[], text: string, id: string): r
       : [`Leave ${shortList(managed)} to the Restate operator, which stops and removes drained versions.`]),
     ...(managed.length === unused.length ? [] : [byHand]),
   ]
-}
-
-/** The deployments with an ID or an address. Restate ignores the scheme when it compares addresses, and adds a slash to a URL without a path. */
-export const deploymentsMatching = (all: readonly Deployment[], word: string): readonly Deployment[] => {
-  const plain = (address: string) =>
-    address
-      .replace(/(?<=^http:\/\/[^/]+):80\b|(?<=^https:\/\/[^/]+):443\b/, '')
-      .replace(/^https?:\/\//i, '')
-      .replace(/\/$/, '')
-  const exact = all.filter(({ id, address }) => id === word || address === word)
-  return exact.length > 0
-    ? exact
-    : all.filter(({ id, address }) =>
-        word.startsWith('dp_')
-          ? id.startsWith(word)
-          : [address, behindTunnel(address)].map(plain).includes(plain(word)),
-      )
-}
-
-/** The URL that was registered with `--tunnel-name`, from `PROXY/ENVIRONMENT/TUNNEL/SCHEME/HOST/PORT/PATH`. */
-const behindTunnel = (address: string): string =>
-  address.replace(/^https?:\/\/(?:[^/]+\/){3}(https?)\/([^/]+)\/(\d+)/, '$1://$2:$3')
-
-/**
- * The only deployment with an ID or an address.
- * @throws PreflightError RP1052
- */
-export const findDeployment = (all: readonly Deployment[], word: string): Deployment => {
-  const found = deploymentsMatching(all, word)
-  const [only] = found
-  if (only !== undefined && found.length === 1) return only
-  const problem =
-    only === undefined
-      ? `No deployment matches "${word}".`
-      : `Several deployments match "${word}": ${shortList(found.map(({ id }) => id))}.`
-  throw new PreflightError('RP1052', problem, { target: word })
 }
 
 const usesIn = (snapshot: Snapshot): ((id: string) => DeploymentUse) => {

@@ -1,9 +1,9 @@
 import { type ActionText, facts, valueOf } from '@restate-preflight/core'
 import { hasAbility, minorOf, operatorResourceOf, stepToReplaceCode } from '@restate-preflight/core/helpers'
 import { firstWith, type IgnoredOption } from '@restate-preflight/core/host'
-import { shortList } from './calls-text.ts'
 import type { RegisterSituation } from './register-situation.ts'
 import type { Objection } from './ruling.ts'
+import { shortList } from '../../short-list.ts'
 
 export const rollbackHasNoEffect = ({ known, question }: RegisterSituation): readonly Objection[] => {
   if (known === undefined || known.superseded.length === 0) return []

@@ -5,11 +5,12 @@ import type { OpenCalls } from '@restate-preflight/core/model'
 import type { ReplayReport } from '../../replay/replay-report.ts'
 import { otherCodeRan } from '../../replay/summary.ts'
 import { replayFact } from '../../replay/with-replay.ts'
-import { callsThat, handlerNames, oldestOf, shortList } from './calls-text.ts'
+import { callsThat, handlerNames, oldestOf } from './calls-text.ts'
 import { failingPins, workingPins } from './failing-pins.ts'
 import { errorsOf, isLambdaVersion, type RegisterSituation } from './register-situation.ts'
 import { type DeploymentRule, type Objection, shortCalls, unreadObjection } from './ruling.ts'
 import { areShort, shortSeconds } from './short-calls.ts'
+import { shortList } from '../../short-list.ts'
 
 // At a known address, pinned calls continue on whatever code runs there. Only a replay shows whether they can.
 

@@ -2,9 +2,9 @@ import { facts, valueOf } from '@restate-preflight/core'
 import { hasAbility } from '@restate-preflight/core/helpers'
 import { acceptedProtocols } from '@restate-preflight/core/host'
 import { typeChangeText } from './breaking-changes.ts'
-import { shortList } from './calls-text.ts'
 import type { RegisterSituation } from './register-situation.ts'
 import type { Objection } from './ruling.ts'
+import { shortList } from '../../short-list.ts'
 
 const upgradeSdk = 'Use a version of the SDK that this version of Restate supports.'
 const giveAccess =

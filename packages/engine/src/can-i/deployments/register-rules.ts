@@ -3,7 +3,7 @@ import { changeCalls, restate, selectionOf } from '@restate-preflight/core/helpe
 import { countOf, deploymentFacts, elapsed } from '@restate-preflight/core/host'
 import type { OpenCalls } from '@restate-preflight/core/model'
 import type { BreakingChange } from './breaking-changes.ts'
-import { callsThat, handlerNames, shortList } from './calls-text.ts'
+import { callsThat, handlerNames } from './calls-text.ts'
 import { handlerPairs } from './changes.ts'
 import { findingSummaryOf, refusalsOfStep } from './custom-checks.ts'
 import { notTheEarlierCode, undoesSeveralReleases } from './going-back.ts'
@@ -17,6 +17,7 @@ import { lostSettings } from './settings.ts'
 import { callerName, callersText, together } from './uses.ts'
 import { registryLost } from './registry-lost.ts'
 import { registryFull } from './registry-size.ts'
+import { shortList } from '../../short-list.ts'
 
 type Objections = DeploymentRule<RegisterSituation>['objections']
 

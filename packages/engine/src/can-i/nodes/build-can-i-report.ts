@@ -1,12 +1,13 @@
 import { facts, type NodeEntry, valueOf, versionsInUse } from '@restate-preflight/core'
 import type { AbortCause } from '@restate-preflight/core/host'
 import { reportSchemaVersion } from '../../report/report.ts'
-import { exitCodes, signalExitCode } from '../../report/verdict.ts'
+import { signalExitCode } from '../../report/verdict.ts'
 import type { Asked } from './ask.ts'
 import type { CanIReport } from './can-i-report.ts'
 import { largestWithinReach } from './reach.ts'
 import type { NodeSituation } from './situation.ts'
 import { isInOutage } from './steadiness.ts'
+import { exitCodeByAnswer } from '../../steps/answer.ts'
 
 export interface CanIOptions {
   readonly tool: CanIReport['tool']
@@ -54,10 +55,3 @@ const largestIn = (situation: NodeSituation): CanIReport['largest'] => {
 
 const nodesOf = (nodes: readonly NodeEntry[]): CanIReport['nodes'] =>
   nodes.map(({ key, name, address }) => ({ id: key, name, address }))
-
-export const exitCodeByAnswer = {
-  yes: exitCodes.passed,
-  unknown: exitCodes.inconclusive,
-  'not-now': exitCodes.waitDeadline,
-  no: exitCodes.unsafe,
-} as const

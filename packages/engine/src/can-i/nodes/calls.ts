@@ -1,9 +1,9 @@
 import { factOf, facts, type Lifecycle, nodeKey, type Outage } from '@restate-preflight/core'
 import { isProbed } from '@restate-preflight/core/host'
-import type { Blocker } from './can-i-report.ts'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
 import { askAgain, findOutWhy } from './ways-out.ts'
+import type { Blocker } from '../../steps/answer.ts'
 
 /** Probes are refused or get no answer on a path that does not lead through the nodes. If it does, stopping them may be the cure. */
 export const judgeHangingCalls = (situation: Modelled): Judged | null => {

@@ -1,7 +1,8 @@
-import type { Action, Answer, Subsystem } from '@restate-preflight/core'
+import type { Action, Answer } from '@restate-preflight/core'
 import type { LargestSets } from '@restate-preflight/core/host'
 import type { Instant } from '@restate-preflight/core/model'
 import type { ReportSchemaVersion } from '../../report/report.ts'
+import type { Blocker } from '../../steps/answer.ts'
 
 /** What is to be done with the nodes. */
 export const steps = ['stop', 'restart', 'remove', 'upgrade'] as const
@@ -58,15 +59,4 @@ export interface Pause {
   /** The longest time that is accepted, in milliseconds. */
   readonly maxMs: number
   readonly stops: readonly Blocker[]
-}
-
-/** Something that prevents the step. */
-export interface Blocker {
-  /** `versions` for an upgrade that Restate does not support. */
-  readonly subsystem: Subsystem | 'versions'
-  readonly reason: string
-  /** Number of affected partitions, logs or services. */
-  readonly count: number
-  /** IDs of affected partitions or logs, at most 10. */
-  readonly examples: readonly string[]
 }

@@ -1,5 +1,5 @@
 import { counted, type Loss } from '@restate-preflight/core'
-import type { Blocker } from './can-i-report.ts'
+import type { Blocker } from '../../steps/answer.ts'
 
 const maxExamples = 10
 

@@ -1,4 +1,5 @@
-import { compareText, facts, nodeKey, nodeName, type Snapshot, valueOf } from '@restate-preflight/core'
+import { facts, nodeKey, nodeName, type Snapshot, valueOf } from '@restate-preflight/core'
+import { choicesText, unknownNodeText } from '../../unknown-node.ts'
 
 /** Nodes as users name them. */
 export interface NodeWords {
@@ -46,7 +47,7 @@ export const nodesNamed = (
   const inZone = configured.filter(({ location }) => location === zone || location.startsWith(`${zone}.`))
   if (inZone.length === 0)
     return {
-      problem: `Unknown location "${zone}". ${choices('locations', configured.map(({ location }) => location).filter(Boolean))}`,
+      problem: `Unknown location "${zone}". ${choicesText('locations', configured.map(({ location }) => location).filter(Boolean))}`,
     }
   return { nodes: nodes.union(new Set(inZone.map(({ id }) => id))), ambiguities }
 }
@@ -90,18 +91,6 @@ const ambiguityOf = (word: string, known: readonly KnownNode[]): string | null =
   const kind = node.name === word ? 'name' : 'ID'
   return `"${word}" is the ${kind} of ${nodeName(node)}. If you mean ${nodeName(other)}, write ${other.name ?? other.address}.`
 }
-
-/** The error message for a node that is none of these. */
-export const unknownNodeText = (word: string, nodes: readonly string[]): string =>
-  `Unknown node ${JSON.stringify(word)}. ${choices('nodes', nodes)}`
-
-const choices = (what: string, names: readonly string[]): string =>
-  names.length === 0
-    ? `No ${what} are known.`
-    : `The ${what} are ${[...new Set(names)].toSorted(compareText).slice(0, 20).map(quotedIfOdd).join(', ')}.`
-
-/** A list of plain names needs no quotes. */
-const quotedIfOdd = (name: string): string => (/[\s,"\p{C}]/u.test(name) ? JSON.stringify(name) : name)
 
 /** `10.0.0.1:5122` of `http://10.0.0.1:5122/`. */
 const hostOf = (address: string): string => address.replace(/^[a-z]+:\/\//u, '').replace(/\/$/u, '')

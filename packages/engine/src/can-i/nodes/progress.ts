@@ -7,10 +7,10 @@ import { derived, facts, nodeKey, type Outage, type Snapshot, valueOf } from '@r
 import { listNodes, outagesIn } from '@restate-preflight/core/host'
 import { comparedWithEarlier, factsInDoubt } from '../../run/confirm/derived-facts.ts'
 import { mayStopInOutage } from './calls.ts'
-import type { Blocker } from './can-i-report.ts'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
 import { askAgain, findOutWhy } from './ways-out.ts'
+import type { Blocker } from '../../steps/answer.ts'
 
 /** Admin nodes refresh their view within this time, so a busy leader has moved by the next read. */
 export const progressPauseMs = 2_000

@@ -16,7 +16,7 @@ import {
   type Loglet,
   type RegisteredNode,
 } from '@restate-preflight/core/model'
-import type { Blocker } from './can-i-report.ts'
+import type { Blocker } from '../../steps/answer.ts'
 
 /** What nodes still have, and the commands that move it to other nodes, in order. */
 interface Remains {

@@ -17,13 +17,13 @@ import {
 } from '@restate-preflight/core'
 import { isSilent } from '@restate-preflight/core/helpers'
 import { brokenBeside, listNodes, toAction } from '@restate-preflight/core/host'
-import type { Blocker } from './can-i-report.ts'
 import { blockerOf } from './loss-text.ts'
 import { acceptPause, alreadyBroken } from './pause.ts'
 import { type Judged, noDetails } from './question.ts'
 import type { Modelled } from './situation.ts'
 import { viewPauseMs } from './steadiness.ts'
 import { askAgain, findOutWhy, otherNodesDown, remediesIn, waysOut } from './ways-out.ts'
+import type { Blocker } from '../../steps/answer.ts'
 
 export const onlyNode = (situation: Modelled): Judged | null => {
   const { parts, question } = situation
