@@ -17,10 +17,11 @@ const tests = [
 const pureRooms = [
   'packages/core/src/**/*.ts',
   'packages/reporters/src/**/*.ts',
+  'packages/*/src/**/screen.ts',
   'plugins/*/src/checks/**/*.ts',
 ]
 
-/** Who may import whom: `core ← wire ← cluster`, `core ← engine ← config, history, reporters ← server, cli`. See docs/explanation/architecture.md. */
+/** Which package may import which. docs/explanation/architecture.md shows it as a picture. */
 const mayImport = {
   core: [],
   wire: ['core'],
@@ -30,7 +31,10 @@ const mayImport = {
   reporters: ['core', 'engine'],
   history: ['core', 'engine'],
   server: ['core', 'config', 'engine', 'history', 'reporters'],
-  kubernetes: ['core', 'engine'],
+  deployments: ['core', 'engine', 'reporters'],
+  maintenance: ['core', 'engine', 'reporters'],
+  'node-settings': ['core', 'config', 'engine', 'reporters'],
+  kubernetes: ['core', 'engine', 'maintenance'],
   testkit: ['core', 'wire'],
   'local-cluster': [],
   plugin: ['core'],
@@ -38,9 +42,12 @@ const mayImport = {
     'core',
     'cluster',
     'config',
+    'deployments',
     'engine',
     'history',
     'kubernetes',
+    'maintenance',
+    'node-settings',
     'reporters',
     'server',
     'plugin',
@@ -50,7 +57,16 @@ const mayImport = {
   tools: ['core', 'config', 'engine', 'reporters', 'testkit', 'local-cluster', 'plugin'],
   docs: ['core', 'cluster', 'testkit', 'cli'],
   // Measurements and proofs run the libraries in process.
-  repository: ['local-cluster', 'core', 'cluster', 'engine', 'history', 'testkit'],
+  repository: [
+    'local-cluster',
+    'core',
+    'cluster',
+    'deployments',
+    'engine',
+    'history',
+    'maintenance',
+    'testkit',
+  ],
 }
 
 /** What tests may import besides: the author's kit, and real clusters where a room speaks with the network. */
@@ -68,7 +84,7 @@ const testsMayImport = {
 const boundaries = (rooms) => [
   'error',
   {
-    allow: ['../vitest.base.ts', '../../vitest.base.ts'],
+    allow: ['../vitest.base.ts', '../../vitest.base.ts', '**/cli/build/report-schemas.mjs'],
     banTransitiveDependencies: false,
     enforceBuildableLibDependency: false,
     // The table of formats is read at start, and each format is loaded when it is wanted. The modules that import the history
@@ -78,6 +94,8 @@ const boundaries = (rooms) => [
       '@restate-preflight/reporters',
       '@restate-preflight/history',
       '@restate-preflight/kubernetes',
+      '@restate-preflight/deployments',
+      '@restate-preflight/maintenance',
     ],
     depConstraints: Object.entries(rooms).map(([room, targets]) => ({
       sourceTag: `room:${room}`,
@@ -89,7 +107,7 @@ const boundaries = (rooms) => [
 const impure = 'is not in a pure room: take it as a parameter, or read it as a fact.'
 
 const hostIsForOthers = {
-  regex: '^restate-preflight(/|$)|/packages/cli/',
+  regex: '^restate-preflight(/|$)|/packages/cli/(?!build/)',
   message: 'It re-exports core and testkit for authors of checks. In this repository, import those.',
 }
 

@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict'
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import type { ReplayReport } from '@restate-preflight/engine'
+import type { ReplayReport } from '@restate-preflight/deployments'
 import { developerAt, serveServices, startCluster } from '@restate-preflight/local-cluster'
 import { measureCli } from '@restate-preflight/local-cluster/harness'
 import { type Context, service } from '@restatedev/restate-sdk'

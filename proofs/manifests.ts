@@ -11,7 +11,8 @@ import { parseArgs } from 'node:util'
 import { openCluster } from '@restate-preflight/cluster'
 import { parseManifest, withDeploymentFacts } from '@restate-preflight/cluster/deployments'
 import { facts, PreflightError } from '@restate-preflight/core'
-import { canIDeployment, systemClock } from '@restate-preflight/engine'
+import { canIDeployment } from '@restate-preflight/deployments'
+import { systemClock } from '@restate-preflight/engine'
 import {
   developerAt,
   serveEndpoint,

@@ -8,7 +8,7 @@
  * that fits failed. Exit code 1 if unchanged code or a call that succeeded was reported, or if the run had no call of either kind.
  */
 import { parseArgs } from 'node:util'
-import type { ReplayGroup, ReplayReport } from '@restate-preflight/engine'
+import type { ReplayGroup, ReplayReport } from '@restate-preflight/deployments'
 import {
   developerAt,
   type ServerVersion,

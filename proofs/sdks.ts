@@ -25,7 +25,7 @@ interface Part {
 }
 
 const allParts = new Map<string, Part>([
-  ['changes', { prove: proveChanges, maxAttempts: 3, readBy: 'engine' }],
+  ['changes', { prove: proveChanges, maxAttempts: 3, readBy: 'deployments' }],
   ['replays', { prove: proveReplays, maxAttempts: 3, readBy: 'cluster' }],
   ['traffic', { prove: proveTraffic, maxAttempts: 200 }],
 ])

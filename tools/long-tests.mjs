@@ -29,7 +29,7 @@ export const longTests = {
     'test/services.test.ts',
     'test/waits.test.ts',
   ],
-  'packages/engine': ['src/verify/every-read.test.ts', 'src/verify/lasting-faults.test.ts'],
+  'packages/deployments': ['src/verify/every-read.test.ts', 'src/verify/lasting-faults.test.ts'],
   'packages/history': ['test/contract.test.ts', 'test/crash.test.ts'],
   'packages/local-cluster': ['test/nothing-left.test.ts', 'test/processes.test.ts'],
   'packages/server': ['src/alerts/alerts.test.ts'],
@@ -43,14 +43,16 @@ export const longTests = {
 
 /** The stage `depth` of `.ci/weekly short`. Each comment names what tests the same subject for each change. */
 export const testsInDepth = {
-  // The end-to-end tests of `can-i configure`, and the common tests of each check without its facts.
-  'packages/cli': ['test/configure-tools.test.ts', 'test/less-knowledge.test.ts'],
+  // The common tests of each check without its facts.
+  'packages/cli': ['test/less-knowledge.test.ts'],
   // The other tests of the package, which send the queries to smaller servers.
   'packages/cluster': ['test/query-sizes.test.ts'],
   // `proof traffic --short`, and `every-read`.
-  'packages/engine': ['src/verify/series.test.ts'],
+  'packages/deployments': ['src/verify/series.test.ts'],
   // Each test that starts a cluster.
   'packages/local-cluster': ['test/containers.test.ts', 'test/ready.test.ts'],
+  // The end-to-end tests of `can-i configure`.
+  'packages/node-settings': ['test/configure-tools.test.ts'],
 }
 
 /** What `.ci/weekly short` runs with PREFLIGHT_REPEAT=1, which selects other versions of Restate and Node.js, and five times as many cases. */

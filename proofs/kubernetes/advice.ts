@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import type { Action } from '@restate-preflight/core'
-import type { PlanReport, Report } from '@restate-preflight/engine'
+import type { Report } from '@restate-preflight/engine'
 import { until } from '@restate-preflight/local-cluster/harness'
+import type { PlanReport } from '@restate-preflight/maintenance'
 import { untilSettled } from './restate.ts'
 import { namespace, type Stage } from './stage.ts'
 

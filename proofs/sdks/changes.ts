@@ -1,4 +1,4 @@
-import type { CanIDeploymentReport } from '@restate-preflight/engine'
+import type { CanIDeploymentReport } from '@restate-preflight/deployments'
 import { discover, type Discovered } from './revisions.ts'
 import { type Findings, settle, type Stage } from './stage.ts'
 

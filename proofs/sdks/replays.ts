@@ -1,6 +1,6 @@
 import { buffer } from 'node:stream/consumers'
 import { controlTypes, decodeError, framesIn } from '@restate-preflight/cluster/replay'
-import type { ReplayGroup, ReplayReport } from '@restate-preflight/engine'
+import type { ReplayGroup, ReplayReport } from '@restate-preflight/deployments'
 import { serveEndpoint } from '@restate-preflight/local-cluster'
 import { exchange, type Revision } from './revisions.ts'
 import { type Findings, settle, type Stage } from './stage.ts'

@@ -1,6 +1,6 @@
 import type { Snapshot } from '@restate-preflight/core'
 import { handlerDoubts, handlerOutages } from '@restate-preflight/core/host'
-import { verify, type VerifyReport } from '@restate-preflight/engine'
+import { verify, type VerifyReport } from '@restate-preflight/deployments'
 import { at, type Behavior, readAt, type Workload } from '@restate-preflight/testkit/traffic'
 import { type Random, shuffled } from '../truth/random.ts'
 

@@ -102,7 +102,7 @@ const settingVariables = (): readonly string[] => {
 
 /** The variables in the source code that runs on user machines. */
 const namedVariables = (root: string): readonly string[] => {
-  const files = ['packages/{cli,config,runner,reporters,cluster}/src/**/*.ts']
+  const files = ['packages/{cli,config,node-settings,runner,reporters,cluster}/src/**/*.ts']
     .flatMap((pattern) => globSync(pattern, { cwd: root }))
     .filter((file) => !file.endsWith('.test.ts') && !file.endsWith('.gen.ts'))
   const names = files.flatMap((file) => [

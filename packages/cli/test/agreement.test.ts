@@ -1,15 +1,14 @@
 import { lifecycleOf, type Recording, waitingLeaders } from '@restate-preflight/core/host'
 import {
-  canI,
   conditionOf as waitCondition,
   isAvailable,
   isServiceOutage,
   recordedSource,
   type Report,
-  rollThrough,
   waitFor,
 } from '@restate-preflight/engine'
 import { openHistory } from '@restate-preflight/history'
+import { canI, rollThrough } from '@restate-preflight/maintenance'
 import { headlineOf, pretty, statusPretty } from '@restate-preflight/reporters'
 import { sampleClusters } from '@restate-preflight/testkit'
 import { scenarios as simulated, simulate } from '@restate-preflight/testkit/simulation'

@@ -1,6 +1,7 @@
 import { facts } from '@restate-preflight/core'
 import type { CallGroup, CallPosition } from '@restate-preflight/core/model'
-import { recordedSource, showCalls, verify } from '@restate-preflight/engine'
+import { verify } from '@restate-preflight/deployments'
+import { recordedSource, showCalls } from '@restate-preflight/engine'
 import type { ClusterBuilder } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
 import { onSameCluster } from '../src/advice/same-cluster.ts'
@@ -8,7 +9,8 @@ import { selectionIn } from '../src/calls/selection-flags.ts'
 import { adminUrl, group, latest, old, scene } from './call-scenes.ts'
 import { judge } from './judge.ts'
 
-const { callsPretty, pretty, verifyPretty } = await import('@restate-preflight/reporters')
+const { callsPretty, pretty } = await import('@restate-preflight/reporters')
+const { verifyPretty } = await import('@restate-preflight/deployments')
 
 const inputOf = (cluster: ClusterBuilder) => ({
   tool: { name: 'restate-preflight', version: '0.0.0' },

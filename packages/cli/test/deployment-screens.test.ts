@@ -1,12 +1,8 @@
 import { parseManifest } from '@restate-preflight/cluster/deployments'
 import { facts } from '@restate-preflight/core'
 import { deploymentFacts, type Recording } from '@restate-preflight/core/host'
-import {
-  canIDeployment,
-  type DeploymentQuestion,
-  recordedSource,
-  systemClock,
-} from '@restate-preflight/engine'
+import { canIDeployment, type DeploymentQuestion } from '@restate-preflight/deployments'
+import { recordedSource, systemClock } from '@restate-preflight/engine'
 import {
   type ClusterBuilder,
   clusterBuilder,
@@ -21,7 +17,7 @@ import { expect, it } from 'vitest'
 import { onSameCluster } from '../src/advice/same-cluster.ts'
 import { gapsIn, readsWith, singleGaps } from './gaps.ts'
 
-const { canIDeploymentPretty } = await import('@restate-preflight/reporters')
+const { canIDeploymentPretty } = await import('@restate-preflight/deployments')
 
 const manifestOf = (handlers: readonly string[], ingressPrivate = false) => {
   const services = [

@@ -1,23 +1,14 @@
 import { parseManifest } from '@restate-preflight/cluster/deployments'
 import { defineCheck, definePlugin, facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { deploymentFacts, type Recording } from '@restate-preflight/core/host'
-import {
-  canI,
-  canIConfigure,
-  canIDeployment,
-  type CanIReport,
-  conditionOf,
-  type DeploymentQuestion,
-  planChecks,
-  recordedSource,
-  type Report,
-  verify,
-  waitFor,
-} from '@restate-preflight/engine'
+import { canIDeployment, type DeploymentQuestion, verify } from '@restate-preflight/deployments'
+import { conditionOf, planChecks, recordedSource, type Report, waitFor } from '@restate-preflight/engine'
+import { canI, type CanIReport } from '@restate-preflight/maintenance'
+import { canIConfigure } from '@restate-preflight/node-settings'
 import { headlineOf, pretty, statusPretty } from '@restate-preflight/reporters'
+import { clusterBuilder, deployment, outcomes, service } from '@restate-preflight/testkit'
 import { scenarios as simulated, simulate } from '@restate-preflight/testkit/simulation'
 import { describe, expect, it } from 'vitest'
-import { clusterBuilder, deployment, outcomes, service } from '@restate-preflight/testkit'
 import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 import { type Gap, gapsIn, readsWith, singleGaps } from './gaps.ts'
 import { judge, statusOf } from './judge.ts'

@@ -3,10 +3,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { planRollback } from '@restate-preflight/core/helpers'
+import { rollbackScript } from '@restate-preflight/deployments'
 import { first, second } from '@restate-preflight/testkit/traffic'
 import { expect, it, onTestFinished } from 'vitest'
 import { completeCommand } from '../src/advice/same-cluster.ts'
-import { rollbackScript } from '../src/verify/rollback-script.ts'
 
 type Question = Parameters<typeof planRollback>[0]
 

@@ -1,14 +1,16 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { canI, planChecks, recordedSource, systemClock } from '@restate-preflight/engine'
 import { facts, valueOf } from '@restate-preflight/core'
 import { parseRecording } from '@restate-preflight/core/host'
+import { planChecks, recordedSource, systemClock } from '@restate-preflight/engine'
+import { canI } from '@restate-preflight/maintenance'
 import { describe, expect, it } from 'vitest'
 import { builtinPlugins } from '../src/plugins/builtin-plugins.ts'
 import { onSameCluster } from '../src/advice/same-cluster.ts'
 import { judge, statusOf } from './judge.ts'
 
 const plugins = await Promise.all(Object.values(builtinPlugins).map((load) => load()))
-const { canIPretty, pretty, statusPretty } = await import('@restate-preflight/reporters')
+const { canIPretty } = await import('@restate-preflight/maintenance')
+const { pretty, statusPretty } = await import('@restate-preflight/reporters')
 
 /**
  * The output for recorded real clusters. After a deliberate change, run `npm run golden` and review the diff of

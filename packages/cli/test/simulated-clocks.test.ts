@@ -1,6 +1,7 @@
 import { openCluster, parseAddresses } from '@restate-preflight/cluster'
 import { isCounted } from '@restate-preflight/core/host'
-import { canI, type Report, systemClock } from '@restate-preflight/engine'
+import { type Report, systemClock } from '@restate-preflight/engine'
+import { canI } from '@restate-preflight/maintenance'
 import { simulate, type SimulatedCluster } from '@restate-preflight/testkit/simulation'
 import { expect, it } from 'vitest'
 import { checkSimulated } from './simulated.ts'

@@ -1,6 +1,6 @@
 import { facts } from '@restate-preflight/core'
 import type { CallGroup } from '@restate-preflight/core/model'
-import { verify } from '@restate-preflight/engine'
+import { verify } from '@restate-preflight/deployments'
 import {
   clusterBuilder,
   deployment,
@@ -12,7 +12,8 @@ import {
 import { expect, it } from 'vitest'
 import { onSameCluster } from '../src/advice/same-cluster.ts'
 
-const { ciFormats, verifyForCi, verifyPretty } = await import('@restate-preflight/reporters')
+const { ciFormats } = await import('@restate-preflight/reporters')
+const { verifyForCi, verifyPretty } = await import('@restate-preflight/deployments')
 
 const startMs = Date.parse(clusterBuilder().build().takenAt)
 const at = (seconds: number): string => new Date(startMs + seconds * 1_000).toISOString()

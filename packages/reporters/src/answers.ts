@@ -1,15 +1,22 @@
-import type { CanIReport } from '@restate-preflight/engine'
+import type { Action, Answer } from '@restate-preflight/core'
+import type { Instant } from '@restate-preflight/core/model'
 import type { CiResult } from './ci.ts'
 import type { Tone } from './pretty/style.ts'
 
-export const answers: Readonly<Record<CanIReport['answer'], { glyph: string; word: string; tone: Tone }>> = {
+export const answers: Readonly<Record<Answer, { glyph: string; word: string; tone: Tone }>> = {
   yes: { glyph: '✓', word: 'Yes', tone: 'good' },
   no: { glyph: '✗', word: 'No', tone: 'bad' },
   'not-now': { glyph: '…', word: 'Not now', tone: 'notice' },
   unknown: { glyph: '?', word: 'Unknown', tone: 'warning' },
 }
 
-type Answered = Pick<CanIReport, 'answer' | 'because' | 'nextSteps' | 'takenAt'> & { readonly step: string }
+interface Answered {
+  readonly step: string
+  readonly answer: Answer
+  readonly because: string
+  readonly nextSteps: readonly Action[]
+  readonly takenAt: Instant
+}
 
 const results = { yes: 'passed', no: 'failed', 'not-now': 'failed', unknown: 'inconclusive' } as const
 

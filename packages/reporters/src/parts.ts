@@ -3,3 +3,22 @@ export { prometheus } from './metrics/exposition.ts'
 export { resultText } from './result.ts'
 export { countedFirst, standingOf, standingText } from './standing.ts'
 export { runDefect, suitesOf, type TestCase } from './test-case.ts'
+export { answerForCi, answers } from './answers.ts'
+export { clipped } from './clipped.ts'
+export { clusterLine } from './cluster-line.ts'
+export { namesOf } from './node-names.ts'
+export { hanging, padEnd, visibleWidth, wrap } from './pretty/layout.ts'
+export {
+  beside,
+  type Block,
+  joinBlocks,
+  mainStepsBlock,
+  optionalStepsHint,
+  type Page,
+  pageOf,
+  stepsBlock,
+  textWidth,
+  title,
+} from './pretty/page.ts'
+export { printable } from './pretty/printable.ts'
+export { reasoningTexts } from './reasoning-text.ts'

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
-import type { CanIReport } from '@restate-preflight/engine'
 import {
   type ObjectStore,
   startObjectStore,
   untilNoComplaint,
 } from '@restate-preflight/local-cluster/harness'
 import { hostAddress, provisionRestate } from '@restate-preflight/local-cluster/kubernetes'
+import type { CanIReport } from '@restate-preflight/maintenance'
 import { register, untilSettled } from '../restate.ts'
 import { namespace, partitions, type Stage } from '../stage.ts'
 import { type Day, guardOnly, installChartWith, untilServing } from './day.ts'

@@ -2,12 +2,12 @@ import { withDeploymentFacts } from '@restate-preflight/cluster/deployments'
 import type { LoadedConfig, Settings } from '@restate-preflight/config'
 import {
   canIDeployment,
+  canIDeploymentForCi,
+  canIDeploymentPretty,
   type CanIDeploymentReport,
-  type SnapshotSource,
-  systemClock,
   withReplay,
-} from '@restate-preflight/engine'
-import { canIDeploymentForCi, canIDeploymentPretty } from '@restate-preflight/reporters'
+} from '@restate-preflight/deployments'
+import { type SnapshotSource, systemClock } from '@restate-preflight/engine'
 import { adminOptionsOf } from '../connect/admin-options.ts'
 import type { ClusterFlags } from '../flags/cluster-flags.ts'
 import { startRun } from '../running/command-run.ts'

@@ -11,7 +11,11 @@ import {
 import { encodingOf, mebibyte, readAtMost } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { fileProblem } from '@restate-preflight/core/host'
-import { consequenceKinds, type DeploymentQuestion, generalConsequences } from '@restate-preflight/engine'
+import {
+  consequenceKinds,
+  type DeploymentQuestion,
+  generalConsequences,
+} from '@restate-preflight/deployments'
 import { namesIn, durationOf } from '../flags/flag-values.ts'
 import type { DeploymentFlags } from './deployment-flags.ts'
 import type { Subject } from './subject.ts'

@@ -4,7 +4,8 @@ import {
   parseDeploymentAddress,
 } from '@restate-preflight/cluster/deployments'
 import { PreflightError } from '@restate-preflight/core'
-import { type ReplayInput, systemClock } from '@restate-preflight/engine'
+import type { ReplayInput } from '@restate-preflight/deployments'
+import { systemClock } from '@restate-preflight/engine'
 import { headersIn } from './deployment-question.ts'
 import type { CommandRun } from '../running/command-run.ts'
 

@@ -1,7 +1,7 @@
 import { nearestWord } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
-import { type Step, steps } from '@restate-preflight/engine'
-import { configureFlags } from '../configure/configure-flags.ts'
+import { type Step, steps } from '@restate-preflight/maintenance'
+import { configureFlags } from './configure-flags.ts'
 import { type DeploymentFlags, registerFlags, removalFlags } from './deployment-flags.ts'
 
 /** What the arguments of `can-i` ask about, and the words that name it. */

@@ -1,13 +1,14 @@
 import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
 import { PreflightError } from '@restate-preflight/core'
-import { canI, systemClock } from '@restate-preflight/engine'
+import { systemClock } from '@restate-preflight/engine'
+import { canI } from '@restate-preflight/maintenance'
 import { ownShell } from '../connect/admin-token.ts'
 import { PreflightCommand } from '../running/base-command.ts'
 import { startRun } from '../running/command-run.ts'
 import { registerFlags, removalFlags } from '../can-i/deployment-flags.ts'
 import { subjectOf } from '../can-i/subject.ts'
-import { configureFlags } from '../configure/configure-flags.ts'
+import { configureFlags } from '../can-i/configure-flags.ts'
 import { configFlags, connectionFlags, formatFlag, outputFlags } from '../flags/flags.ts'
 import { durationOf, namesIn, versionOf } from '../flags/flag-values.ts'
 import { forDeployments } from '../connect/for-deployments.ts'
@@ -102,7 +103,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
       return answerAboutDeployment(subject, flags, forDeployments(given, ownShell()), loaded, this.tool)
     }
     if (subject.about === 'configuration') {
-      const { answerAboutConfiguration } = await import('../configure/answer-about-configuration.ts')
+      const { answerAboutConfiguration } = await import('../can-i/answer-about-configuration.ts')
       return answerAboutConfiguration(subject.names, flags, given, this.tool)
     }
     const { step, names } = subject
@@ -146,7 +147,7 @@ Exit codes: 0 yes, 3 unknown, 4 not now, 5 no.`
       onWait: progress.waiting,
       onAnswer: ({ because }, leftMs) => progress.blocked(because, leftMs),
     })
-    const { canIForCi, canIPretty } = await import('@restate-preflight/reporters')
+    const { canIForCi, canIPretty } = await import('@restate-preflight/maintenance')
     await finishForCi(run, noted(report), {
       outputs,
       exitCode: report.exitCode,

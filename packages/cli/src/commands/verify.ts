@@ -95,7 +95,7 @@ Exit codes: 0 it does no worse, 1 it does worse, does not work or fails the smok
     const overlapMs = durationOf('overlap', flags.overlap, '30s')
     const timeoutMs = settings.timeoutMs + (waitMs ?? 0) + (overlapMs ?? 0) + forMs
     const { verifyDeployment } = await import('../verify/verify-deployment.ts')
-    const { verifyForCi, verifyPretty } = await import('@restate-preflight/reporters')
+    const { verifyForCi, verifyPretty } = await import('@restate-preflight/deployments')
     using run = startRun(flags, settings, { prepared: null, timeoutMs })
     const report = await verifyDeployment(
       run,

@@ -1,7 +1,7 @@
 import { type Listen, parseDuration, parseListen, parsePeriod } from '@restate-preflight/config'
 import { PreflightError } from '@restate-preflight/core'
 import { parseByteSize } from '@restate-preflight/core/helpers'
-import { isVersion } from '@restate-preflight/engine'
+import { isVersion } from '@restate-preflight/maintenance'
 
 /**
  * Parses a size: `500000`, `500kB`, `4MB` or `16MiB`; undefined if there is none.

@@ -1,6 +1,6 @@
 import { registerFlags, removalFlags } from '../can-i/deployment-flags.ts'
 import type { Subject } from '../can-i/subject.ts'
-import { configureFlags } from '../configure/configure-flags.ts'
+import { configureFlags } from '../can-i/configure-flags.ts'
 
 /** The help for a question of `can-i`. */
 export interface QuestionHelp {

@@ -69,6 +69,6 @@ export const planCommand = async (
     accepted: namesIn(flags.accept),
     stateFile: flags.state,
   })
-  const { planPretty } = await import('@restate-preflight/reporters')
+  const { planPretty } = await import('@restate-preflight/maintenance')
   run.finish(noted(report), { outputs, exitCode: report.exitCode, pretty: planPretty, snapshot })
 }

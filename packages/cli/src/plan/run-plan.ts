@@ -13,14 +13,16 @@ import {
   abortCause,
   exitCodes,
   type PlannedCheck,
+  signalExitCode,
+  systemClock,
+} from '@restate-preflight/engine'
+import {
   type PlannedNode,
   type PlanReport,
   planRestart,
   type RollEvent,
   rollThrough,
-  signalExitCode,
-  systemClock,
-} from '@restate-preflight/engine'
+} from '@restate-preflight/maintenance'
 import { printable } from '@restate-preflight/reporters/formats'
 import type { CommandRun } from '../running/command-run.ts'
 import { runCommand } from '../gate/run-command.ts'

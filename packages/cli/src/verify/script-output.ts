@@ -3,12 +3,11 @@ import { basename, dirname } from 'node:path'
 import type { Settings } from '@restate-preflight/config'
 import type { Command } from '@restate-preflight/core'
 import { commandText, noteOnState, toAction, whenToStayAt } from '@restate-preflight/core/host'
-import type { VerifyReport } from '@restate-preflight/engine'
+import { idleScript, rollbackScript, type VerifyReport } from '@restate-preflight/deployments'
 import { onSameCluster } from '../advice/same-cluster.ts'
 import type { ClusterFlags } from '../flags/cluster-flags.ts'
 import { writeOutput } from '../output/outputs.ts'
 import { findProgram } from './find-program.ts'
-import { idleScript, rollbackScript } from './rollback-script.ts'
 
 /**
  * Replaces the scripts of earlier runs. This comes before the command line is validated, because a pipeline runs the file after any error.

@@ -1,5 +1,5 @@
 import { instantOf } from '@restate-preflight/core/host'
-import type { Membership } from '@restate-preflight/engine'
+import type { Membership } from '@restate-preflight/maintenance'
 import type { RestatePod } from '../restate-pods.ts'
 import type { GuardSettings } from './guard.ts'
 import type { Objects } from './objects.ts'

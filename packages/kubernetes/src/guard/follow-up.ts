@@ -1,5 +1,5 @@
 import { instantOf } from '@restate-preflight/core/host'
-import { readMembership } from '@restate-preflight/engine'
+import { readMembership } from '@restate-preflight/maintenance'
 import { approvalAfter } from './approvals.ts'
 import { annotations, type Guard } from './guard.ts'
 import { judge } from './judge.ts'

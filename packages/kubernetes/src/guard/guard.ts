@@ -1,5 +1,6 @@
 import type { ErrorRecord } from '@restate-preflight/core'
-import type { Clock, PlannedCheck, CanIReport, SnapshotSource } from '@restate-preflight/engine'
+import type { Clock, PlannedCheck, SnapshotSource } from '@restate-preflight/engine'
+import type { CanIReport } from '@restate-preflight/maintenance'
 import type { KubernetesApi } from '../api.ts'
 
 /** What is guarded, and how strictly. */

@@ -1,6 +1,7 @@
 import { PreflightError } from '@restate-preflight/core'
 import { membersIn } from '@restate-preflight/core/host'
-import { canI, readMembership, type SnapshotSource } from '@restate-preflight/engine'
+import type { SnapshotSource } from '@restate-preflight/engine'
+import { canI, readMembership } from '@restate-preflight/maintenance'
 import type { RestatePod } from '../restate-pods.ts'
 import { isJustApproved } from './approvals.ts'
 import type { Change } from './change.ts'

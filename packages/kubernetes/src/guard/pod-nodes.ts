@@ -1,4 +1,4 @@
-import type { Member, Membership } from '@restate-preflight/engine'
+import type { Member, Membership } from '@restate-preflight/maintenance'
 import { podAt } from '../gateway/pod-addresses.ts'
 import type { RestatePod } from '../restate-pods.ts'
 

@@ -1,4 +1,4 @@
-import type { Member, Membership } from '@restate-preflight/engine'
+import type { Member, Membership } from '@restate-preflight/maintenance'
 import { stoppingPods } from './approvals.ts'
 import type { Change } from './change.ts'
 import { annotations, type GuardSettings } from './guard.ts'

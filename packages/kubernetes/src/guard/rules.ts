@@ -1,6 +1,6 @@
 import type { V1StatefulSet } from '@kubernetes/client-node'
 import { isSilent } from '@restate-preflight/core/helpers'
-import type { CanIReport } from '@restate-preflight/engine'
+import type { CanIReport } from '@restate-preflight/maintenance'
 import { stateOf } from '../gateway/pod-view.ts'
 import { isJustApproved } from './approvals.ts'
 import { exhaustedBudget } from './budget.ts'

@@ -1,6 +1,6 @@
 import { counted } from '@restate-preflight/core'
 import { openThePorts } from '@restate-preflight/core/helpers'
-import type { Membership } from '@restate-preflight/engine'
+import type { Membership } from '@restate-preflight/maintenance'
 
 const maxNamed = 3
 

@@ -1,6 +1,6 @@
 import { type Answer, type ErrorRecord, list } from '@restate-preflight/core'
 import { actionText } from '@restate-preflight/core/host'
-import type { CanIReport } from '@restate-preflight/engine'
+import type { CanIReport } from '@restate-preflight/maintenance'
 import { annotations, type GuardSettings } from './guard.ts'
 import type { GuardQuestion } from './question.ts'
 

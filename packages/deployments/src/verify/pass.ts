@@ -1,0 +1,83 @@
+import { agree, counted, facts, list, preflight, valueOf } from '@restate-preflight/core'
+import { operatorResourceOf } from '@restate-preflight/core/helpers'
+import {
+  countOf,
+  elapsed,
+  handlerKey,
+  type HandlerVerdict,
+  isOpen,
+  thresholds,
+} from '@restate-preflight/core/host'
+import { handlerNames } from '../calls-text.ts'
+import type { ReleaseEvidence, Ruling } from './evidence.ts'
+import { awaitedByPass } from './patience.ts'
+import { namesOf } from './release-words.ts'
+import { rolloutNotes, staleAgeOf } from './rollout.ts'
+
+/** The ruling if no rule objects. */
+export const passed = (evidence: ReleaseEvidence): Ruling => {
+  const { snapshot, release, verdicts, aloneSeconds, provenCalls, smoke } = evidence
+  const { subject } = namesOf(release, evidence.handlers)
+  const staleAge = staleAgeOf(snapshot, release)
+  const named = staleAge === null ? subject : `${subject.replace(/,$/, '')}, registered ${staleAge} ago,`
+  const removable = release.previous.filter((old) =>
+    valueOf(snapshot, facts.deployments)?.some(
+      (one) => one.id === old && operatorResourceOf(one) === undefined,
+    ),
+  )
+  const [rule, claim] = claimOf(evidence)
+  return {
+    result: 'passed',
+    rule,
+    because: `${named} ${claim}`,
+    notes: [
+      ...(smoke !== undefined && provenCalls < thresholds.callsOfEach
+        ? [
+            `The result rests on only ${counted(provenCalls, 'call')}, so it can miss a fault that affects some calls.`,
+          ]
+        : []),
+      ...refusalNotes(evidence),
+      ...evidence.verdicts.flatMap((own) => timerNotes(own, evidence)),
+      ...(staleAge === null ? rolloutNotes(snapshot, release, verdicts, aloneSeconds) : []),
+    ],
+    steps: [
+      ...(staleAge === null
+        ? []
+        : [
+            'To verify a newer rollout, add --since with the time at which it began, and --wait if it is not registered yet.',
+          ]),
+      ...removable.map((old) => ({
+        text: 'Before you remove the old deployment, wait for its calls:',
+        command: preflight('can-i', 'remove', 'deployment', old, '--wait', '1h'),
+      })),
+    ],
+    waitsFor: awaitedByPass(evidence),
+  }
+}
+
+const claimOf = ({ smoke, handlers, release }: ReleaseEvidence): readonly [rule: string, claim: string] => {
+  if (smoke !== undefined) return ['smoke-test-passed', 'passed the smoke test']
+  return handlers.some(({ before, after }) => (before?.calls ?? 0) > 0 && after.calls > 0)
+    ? ['no-worse', `does no worse than ${namesOf(release).earlier}`]
+    : ['works', 'works']
+}
+
+const refusalNotes = ({ intended }: ReleaseEvidence): readonly string[] => {
+  if (intended.length === 0) return []
+  const codes = list([...new Set(intended.map(({ error }) => String(error?.status)))])
+  return [
+    `${counted(countOf(intended), 'call')} to ${handlerNames(intended)} ended with ${codes} during the smoke test. The test succeeded, so this counts as intended.`,
+  ]
+}
+
+const timerNotes = (own: HandlerVerdict, { forSeconds }: ReleaseEvidence): readonly string[] => {
+  const asleep = own.groups.filter(
+    (group) =>
+      isOpen(group) && group.started[0] <= own.releaseSeconds && (group.timerSeconds ?? 0) > forSeconds,
+  )
+  if (asleep.length === 0) return []
+  const [count, seconds] = [countOf(asleep), Math.max(...asleep.map(({ timerSeconds = 0 }) => timerSeconds))]
+  return [
+    `${counted(count, 'call')} to ${handlerKey(own)} ${agree(count, 'waits', 'wait')} for a timer of ${elapsed(seconds * 1_000)}. The code after it was not verified.`,
+  ]
+}

@@ -1,0 +1,208 @@
+import { calls, some } from '@restate-preflight/engine/test/traffic'
+import { busyView, fresh, old } from '../releases.ts'
+import { error, hang, hoursOld, invalid, later, poll, retry, timeout, varied, type Case } from './parts.ts'
+
+/** Calls that end with an error, and calls after an incident. */
+export const errorCases: readonly Case[] = [
+  ['successes', [old(900), fresh(20)], '', 'no-worse'],
+  ['too few calls', [old(900), fresh(19)], '', 'too-few-calls'],
+  ['no calls', [], '', 'too-few-calls'],
+  [
+    'a fifth of errors, as before',
+    [old(1_000, some(1, 5, error)), fresh(30, some(7, 30, error))],
+    '',
+    'no-worse',
+  ],
+  [
+    'a third of errors, as before a lucky streak',
+    [old(300, (index) => (index < 275 ? some(1, 3, error)(index) : {})), fresh(60, some(2, 5, error))],
+    '',
+    'no-worse',
+  ],
+  [
+    'errors as before, and then six in a row',
+    [
+      old(100, some(3, 20, error)),
+      calls(24, [0, 5], (index) => (index < 18 ? some(1, 6, error)(index) : error)),
+    ],
+    'few-succeed',
+    'undecided',
+    { ageSeconds: 5 },
+  ],
+  ['a first revision with some errors', [fresh(20, some(1, 4, error))], '', 'works'],
+  ['two errors in three calls', [old(200), fresh(90, some(2, 3, error))], 'many fail', 'does-worse'],
+  ['nine errors in ten calls', [old(200), fresh(100, some(9, 10, error))], 'many fail', 'does-worse'],
+  [
+    'a small rise with many calls',
+    [old(5_000, some(1, 100, error)), fresh(1_000, some(1, 20, error))],
+    'many fail',
+    'does-worse',
+  ],
+  [
+    'one success among 650 errors',
+    [old(100), fresh(651, (index) => (index === 600 ? {} : error))],
+    'many fail',
+    'does-worse',
+  ],
+  ['three errors', [old(900), fresh(3, error)], 'all fail', 'does-worse'],
+  [
+    'errors without a pin',
+    [old(900), fresh(40, some(1, 4, { ...error, deployment: null }))],
+    'many fail',
+    'does-worse',
+  ],
+  [
+    'errors after a forced registration',
+    [old(900, { deployment: 'dp_2' }), fresh(5, error)],
+    'all fail',
+    'does-worse',
+  ],
+  [
+    'failed code that is registered again',
+    [calls(200, [-900, -600]), old(100, some(1, 3, error)), fresh(60, some(1, 3, error))],
+    'many fail',
+    'does-not-work',
+  ],
+  ['a handler that has never worked', [old(900, error), fresh(40, error)], 'all fail', 'does-not-work'],
+  ['a first revision that mostly fails', [fresh(47, some(42, 47, error))], 'many fail', 'does-not-work'],
+  ['a quiet handler that has only failed', [old(4), fresh(2, error), busyView], 'new-error', 'undecided'],
+  ['a new error in a smoke test', [old(20), fresh(20, some(3, 20, error))], 'new-error', 'undecided'],
+  ['the only call of a handler, which is retried', [fresh(1, retry), busyView], 'few-succeed', 'undecided'],
+  [
+    'the quick errors of a slow handler',
+    [
+      old(900, (index) => (index % 10 === 0 ? error : { takes: 100 })),
+      fresh(80, (index) => (index % 10 === 0 ? error : { takes: 100 })),
+    ],
+    'few-succeed',
+    'undecided',
+  ],
+  [
+    'errors of a quiet handler that had a short incident',
+    [old(38, (index) => ([13, 15, 17].includes(index) ? error : {})), fresh(25, some(6, 25, error))],
+    '',
+    'undecided',
+  ],
+  [
+    'hangs after a short incident of the same release',
+    [
+      fresh(98, (index) =>
+        index >= 76 ? some(3, 5, hang)(index) : [25, 26, 28, 29, 33, 34].includes(index) ? { takes: 6 } : {},
+      ),
+    ],
+    'many are stuck',
+    'does-not-work',
+  ],
+  [
+    'slow calls of a quiet handler that had a short incident',
+    [
+      old(38, (index) => ([12, 15, 18].includes(index) ? { takes: 8 } : {})),
+      fresh(14, some(1, 2, { takes: 8 })),
+    ],
+    'new-delay',
+    'undecided',
+  ],
+  [
+    'three errors after 40 successes',
+    [later(40, [0, 80]), later(3, [80, 120], error)],
+    'all fail',
+    'does-not-work',
+    hoursOld,
+  ],
+  [
+    'a fifth of errors in the first 40 calls',
+    [old(100), fresh(40, some(1, 5, error))],
+    'many fail',
+    'does-worse',
+  ],
+  [
+    'the first errors, hours after the release',
+    [later(40, [0, 80]), later(20, [80, 120], some(1, 2, error))],
+    'many fail',
+    'does-not-work',
+    hoursOld,
+  ],
+  [
+    'an error that only an incident has had',
+    [later(40, [-80, 0], some(7, 10, error)), later(20, [0, 40]), later(40, [40, 120], some(1, 10, error))],
+    'returned-error',
+    'undecided',
+    hoursOld,
+  ],
+  [
+    'errors whose texts have always varied',
+    [old(200, varied('old')), fresh(40, varied('new'))],
+    '',
+    'no-worse',
+  ],
+  [
+    'refusals that have probably risen',
+    [old(200, some(3, 10, invalid)), fresh(40, some(1, 2, invalid))],
+    '',
+    'undecided',
+  ],
+  [
+    'refusals like those of a short burst',
+    [old(100, (index) => ([50, 53, 56].includes(index) ? invalid : {})), fresh(30, some(1, 15, invalid))],
+    '',
+    'undecided',
+  ],
+  [
+    'a caller that sends bad input, hours after the release',
+    [later(200, [0, 60]), later(200, [60, 120], some(1, 4, invalid))],
+    '',
+    'undecided',
+    hoursOld,
+  ],
+  ['a first revision that refuses every call', [fresh(20, invalid)], 'all fail', 'does-not-work'],
+  ['an incident that is over', [calls(200, [-900, -600]), old(300, error), fresh(30)], '', 'no-worse'],
+  [
+    'one bad input, three times',
+    [old(20), fresh(23, (index) => (index < 20 ? {} : invalid))],
+    '',
+    'undecided',
+  ],
+  ['400 for every call', [old(200), fresh(20, invalid)], 'all fail', 'does-worse'],
+  [
+    'a limiter that refuses most calls',
+    [
+      old(900, some(81, 100, { error: '[429] slow down' })),
+      fresh(100, some(81, 100, { error: '[429] slow down' })),
+    ],
+    '',
+    'no-worse',
+  ],
+  ['timeouts that lock a key', [old(100), fresh(40, timeout)], 'all fail', 'does-worse'],
+  [
+    'a first revision that limits every call',
+    [fresh(40, { error: '[429] slow down' })],
+    'few-succeed',
+    'undecided',
+  ],
+  [
+    'the only two calls of a handler, which are stuck in a queue',
+    [fresh(2, { ...hang, open: 'behind-failure' }), busyView],
+    '',
+    'undecided',
+  ],
+  [
+    'young retries among the first calls',
+    [calls(40, [40, 55]), calls(20, [55, 60], some(1, 2, retry))],
+    '',
+    'undecided',
+  ],
+  ['two retried calls of a first revision', [fresh(10, some(1, 5, retry)), busyView], '', 'undecided'],
+  [
+    'first calls that poll, of which a few have ended',
+    [calls(100, [35, 60], some(7, 10, poll))],
+    '',
+    'works',
+  ],
+  [
+    'retries that a fix at the same address has not ended',
+    [calls(200, [-900, -600]), old(20, { ...retry, deployment: 'dp_2' })],
+    'all fail',
+    'does-not-work',
+    { ageSeconds: 120 },
+  ],
+]

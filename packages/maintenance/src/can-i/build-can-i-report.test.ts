@@ -1,0 +1,37 @@
+import { facts } from '@restate-preflight/core'
+import { clusterBuilder, type ClusterBuilder, withExternalMetadata } from '@restate-preflight/testkit'
+import { expect, it } from 'vitest'
+import { answerFor } from '../../test/answers.ts'
+import { buildCanIReport } from './build-can-i-report.ts'
+import { type Judged, noDetails } from './question.ts'
+
+const reportOf = (builder: ClusterBuilder, danger: Judged | null = null) => {
+  const asked = answerFor(builder, { step: 'stop', nodes: new Set(), withLargest: true }, { danger })
+  const tool = { name: 'restate-preflight', version: '0.0.0' }
+  return buildCanIReport(asked, { tool, abortedBy: null })
+}
+const setsIn = (builder: ClusterBuilder, danger: Judged | null = null) =>
+  reportOf(builder, danger).largest?.sets
+
+it('lists no nodes that can stop while the metadata store does not answer', () => {
+  const builder = withExternalMetadata(clusterBuilder())
+  expect(setsIn(builder)).toEqual([['N1'], ['N2'], ['N3']])
+  for (const node of ['N1', 'N2', 'N3']) builder.lose(facts.linearizableRead, node, 'RP4099')
+  expect(setsIn(builder)).toEqual([[]])
+})
+
+it('lists no nodes that can stop while a node that stops may not start again', () => {
+  const danger: Judged = { ...noDetails, answer: 'no', because: 'a node that stops now may not start again' }
+  expect(setsIn(clusterBuilder())).toEqual([['N1'], ['N2'], ['N3']])
+  expect(setsIn(clusterBuilder(), danger)).toEqual([[]])
+})
+
+it('lists no nodes that can stop if it depends on nodes that this machine cannot reach', () => {
+  const { answer, because, exitCode, largest } = reportOf(clusterBuilder().down('N2', 'RP6006'))
+  expect({ answer, because, exitCode, largest }).toEqual({
+    answer: 'unknown',
+    because: 'this machine cannot reach n2 (N2), which the cluster would need',
+    exitCode: 3,
+    largest: null,
+  })
+})

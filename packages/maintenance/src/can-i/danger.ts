@@ -1,0 +1,142 @@
+import {
+  type Check,
+  type Finding,
+  type Lifecycle,
+  type Message,
+  preflight,
+  type Snapshot,
+  type Target,
+} from '@restate-preflight/core'
+import { isSilent } from '@restate-preflight/core/helpers'
+import { cautionFor, lifecycleOf, neededFacts, toAction } from '@restate-preflight/core/host'
+import type { JudgedCheck, PlannedCheck } from '@restate-preflight/engine'
+import {
+  checksFor,
+  compareFindings,
+  confirming,
+  done,
+  type Done,
+  findingsOf,
+  type JudgedPlan,
+  judgeSnapshot,
+  type Moment,
+  type NextRead,
+  type RecheckProgress,
+  type Timeline,
+} from '@restate-preflight/engine/parts'
+import { type Judged, noDetails } from './question.ts'
+
+/** The checks that can find a reason to keep all nodes running. */
+export const guardsAmong = (planned: readonly PlannedCheck[]): readonly PlannedCheck[] =>
+  planned.filter(({ check }) =>
+    Object.values<Message>(check.messages).some(({ keepNodesRunning }) => keepNodesRunning),
+  )
+
+/** A snapshot with the state of the cluster, and the results of the checks that can forbid stopping any node. */
+export interface ClusterReading {
+  readonly snapshot: Snapshot
+  readonly lifecycle: Lifecycle
+  /** The answer to every question while nodes that stop may not start again, or lose data that only they have; otherwise null. */
+  readonly danger: Judged | null
+  /** The answer instead of yes while a check has no result; otherwise null. */
+  readonly doubt: Judged | null
+}
+
+/**
+ * Runs these checks on the first read of a timeline. Their findings are re-checked like in any run, because nodes need a few seconds to notice
+ * changed metadata.
+ */
+export const guarding = (
+  checks: readonly PlannedCheck[],
+  snapshot: Snapshot,
+  timeline: Timeline,
+  now: Moment,
+): Done<ClusterReading> | Omit<NextRead<never, RecheckProgress>, 'handOver'> => {
+  const lifecycle = lifecycleOf(snapshot)
+  const guards = checksFor(guardsAmong(checks), snapshot)
+  const judged = judgeSnapshot(guards, snapshot, lifecycle).map(withDangersOnly)
+  const next = confirming({ mode: 'findings', failOn: 'low', mayBeExcused: () => false, judged })(
+    timeline,
+    now,
+  )
+  if (next.kind === 'read') return next
+  const danger = dangerIn(next.result.checks, snapshot)
+  const doubt = danger === null ? doubtIn(next.result.checks, { snapshot, lifecycle }) : null
+  return done({ snapshot, lifecycle, danger, doubt })
+}
+
+const dangerIn = (checks: readonly JudgedCheck[], snapshot: Snapshot): Judged | null => {
+  const found = findingsOf(checks, snapshot)
+    .graded.map(({ finding }) => finding)
+    .filter(({ confirmation }) => confirmation !== 'transient')
+    .toSorted((a, b) => Number(isUncertain(a)) - Number(isUncertain(b)) || compareFindings(a, b))
+  const worst = found.find(({ causedBy }) => causedBy === null) ?? found[0]
+  if (worst === undefined) return null
+  const { summary, actions, targets } = worst
+  const caution = cautionFor(snapshot, worst)
+  if (caution !== null)
+    return {
+      ...noDetails,
+      answer: 'not-now',
+      because: `${caution.because}, and this finding may forbid every stop: ${summary}`,
+      nextSteps: [toAction(caution.instead)],
+    }
+  return {
+    ...noDetails,
+    answer: 'no',
+    because: `a node that stops now may not start again: ${summary}`,
+    blockers: [{ subsystem: 'metadata', reason: summary, count: targets.length, examples: [] }],
+    nextSteps: actions,
+  }
+}
+
+/**
+ * The answer instead of yes if a check has no result; null if all have one. What a node that is down would have reported is not needed. And
+ * without the metadata store, no node that runs may stop anyway.
+ */
+const doubtIn = (
+  checks: readonly JudgedCheck[],
+  { snapshot, lifecycle: { state, nodes } }: Pick<ClusterReading, 'snapshot' | 'lifecycle'>,
+): Judged | null => {
+  if (state === 'metadata-unavailable') return null
+  const isDown = (node: string) => isSilent(nodes.get(node)?.state)
+  const [lacking] = checks
+    .filter(({ required }) => required)
+    .flatMap(({ check, judgements }) => {
+      const unread = unreadBy(check, snapshot)
+      const lacksOnlyDown = unread.length > 0 && unread.every(({ kind, id }) => kind === 'node' && isDown(id))
+      return judgements.flatMap(({ target, outcome }) => {
+        const isExcused = target.kind === 'node' ? isDown(target.id) : lacksOnlyDown
+        return outcome.kind === 'error' || (outcome.kind === 'unknown' && !isExcused)
+          ? [{ id: check.id, reason: outcome.error.message }]
+          : []
+      })
+    })
+  if (lacking === undefined) return null
+  return {
+    ...noDetails,
+    answer: 'unknown',
+    because: `${lacking.id} has no result, and could forbid this: ${lacking.reason}`,
+    nextSteps: [toAction({ text: 'Find out why:', command: preflight('check', lacking.id) })],
+  }
+}
+
+/** What the facts of a check could not be read for. */
+const unreadBy = (check: Check, { facts }: Snapshot): readonly Target[] =>
+  neededFacts([check]).flatMap(({ id, per }) =>
+    Object.entries(facts[id] ?? {}).flatMap(([subject, { status }]) =>
+      status === 'unavailable' ? [{ kind: per, id: subject }] : [],
+    ),
+  )
+
+/** Another finding was certain before this one could be. It often is the cause, and has better advice. */
+const isUncertain = ({ confirmation }: Finding): boolean => confirmation === 'unconfirmed'
+
+const withDangersOnly = ({ judgements, ...judged }: JudgedPlan): JudgedPlan => ({
+  ...judged,
+  judgements: judgements.map(({ target, outcome }) => {
+    if (outcome.kind !== 'finding') return { target, outcome }
+    const drafts = outcome.drafts.filter(({ texts }) => texts.keepNodesRunning)
+    return { target, outcome: drafts.length === 0 ? { kind: 'pass' } : { ...outcome, drafts } }
+  }),
+})

@@ -1,0 +1,209 @@
+import {
+  type Action,
+  agree,
+  canStoreLogs,
+  type ClusterParts,
+  componentsOf,
+  counted,
+  list,
+  nodeKey,
+  preflight,
+  restatectl,
+  without,
+} from '@restate-preflight/core'
+import { kubectl } from '@restate-preflight/core/helpers'
+import {
+  canPlaceReplicas,
+  cautionFor,
+  destinationOf,
+  isActiveWorker,
+  isDown,
+  podsIn,
+  spareLogServer,
+  toAction,
+  withoutDanger,
+} from '@restate-preflight/core/host'
+import { formatReplication } from '@restate-preflight/core/model'
+import { remainsOn } from '@restate-preflight/engine/parts'
+import { type Judged, noDetails, sameQuestion } from './question.ts'
+import type { Modelled } from './situation.ts'
+import { findOutWhy } from './ways-out.ts'
+
+export const noNodeLeft = ({ parts, question: { step, nodes } }: Modelled): Judged | null =>
+  step === 'remove' && parts.configuration.nodes.every(({ id }) => nodes.has(id))
+    ? { ...noDetails, answer: 'no', because: 'no other node is left' }
+    : null
+
+export const tooFewNodesLeft = ({ parts, question: { step, nodes } }: Modelled): Judged | null => {
+  const lacking = step === 'remove' ? copiesWithout(parts, nodes) : null
+  if (lacking === null) return null
+  return {
+    ...noDetails,
+    answer: 'no',
+    because: `the other nodes are too few for the replication of ${lacking}`,
+    nextSteps: [{ text: 'Add another node first.' }],
+  }
+}
+
+/** Without snapshots, Restate keeps the old records on the nodes that leave. Old versions do not report their settings. */
+export const snapshotsMissing = (situation: Modelled): Judged | null => {
+  const { parts, question } = situation
+  const { step, nodes } = question
+  if (step !== 'remove' || !remainsOn(parts, nodes).hasRecords) return null
+  const unable = parts.configuration.nodes
+    .filter(
+      ({ id, roles }) => !nodes.has(id) && roles.includes('worker') && destinationOf(parts, id) === null,
+    )
+    .map(({ id }) => id)
+  if (unable.length === 0) return null
+  return {
+    ...noDetails,
+    answer: 'no',
+    because: `the removal requires snapshots, but ${list(unable.map(parts.nameOf))} ${agree(unable.length, 'has', 'have')} no snapshot destination`,
+    nextSteps: [
+      ...stepsBeforeRestarts(situation, unable),
+      toAction({
+        text: 'Set `destination` and `snapshot-interval` in the section `[worker.snapshots]` of the configuration, and restart the workers one at a time. Then ask again:',
+        command: sameQuestion(parts.configuration, question),
+      }),
+    ],
+  }
+}
+
+/** With a node down, the other nodes may be unable to restart. */
+const stepsBeforeRestarts = (
+  { parts, snapshot, question }: Modelled,
+  restarted: readonly number[],
+): readonly Action[] => {
+  const down = parts.configuration.nodes
+    .map(({ id }) => nodeKey(id))
+    .filter((key) => isDown(parts.identOf(key)))
+  const components = componentsOf(parts)
+  if (down.length === 0 || restarted.every((id) => without(components, new Set([id])).answer === 'yes'))
+    return []
+  const isReplaced =
+    new Set(down).isSubsetOf(new Set([...question.nodes].map(nodeKey))) &&
+    fewNodesLeft(parts, question.nodes).length === 0
+  if (isReplaced)
+    return withoutDanger(remainsOn(parts, question.nodes).handOver, cautionFor(snapshot)).map(toAction)
+  return [
+    toAction({
+      text: `Before the next step, bring ${list(down.map(parts.nameOf))} back, or add a node with the same roles and ask again. Until then, restarting a worker stops calls. If a node does not start, see:`,
+      command: preflight('explain', 'health/node-alive'),
+    }),
+  ]
+}
+
+/** The nodes still have replicas, records or a vote, or can get them. */
+export const nodeStillUsed = ({ parts, snapshot, question: { step, nodes } }: Modelled): Judged | null => {
+  if (step !== 'remove') return null
+  const { blockers, nextSteps } = remainsOn(parts, nodes)
+  const [first] = blockers
+  if (first === undefined) return null
+  return {
+    ...noDetails,
+    answer: 'no',
+    because: first.reason,
+    blockers,
+    notes: [...fewNodesLeft(parts, nodes), ...noSpareLogServer(parts, nodes)],
+    nextSteps: [
+      ...withoutDanger(nextSteps, cautionFor(snapshot)).map(toAction),
+      toAction({
+        text: 'Then ask again. If something is left, this shows the next step:',
+        command: preflight('can-i', 'remove', ...[...nodes].map(nodeKey), '--wait', '1m'),
+      }),
+    ],
+  }
+}
+
+export const replicasUnread = ({ parts, question: { step, nodes } }: Modelled): Judged | null => {
+  const unread = step === 'remove' ? remainsOn(parts, nodes).unread : 0
+  if (unread === 0) return null
+  return {
+    ...noDetails,
+    answer: 'unknown',
+    because: `it could not be read which nodes have replicas of ${counted(unread, 'partition')}`,
+    nextSteps: [findOutWhy('Find out why:')],
+  }
+}
+
+export const nothingLeftOnNode = ({
+  parts,
+  snapshot,
+  question: { step, nodes },
+}: Modelled): Judged | null => {
+  if (step !== 'remove') return null
+  const ids = [...nodes].map(nodeKey)
+  // The operator and Restate's chart both use this name, and keep the claim after a scale-down.
+  const claims = podsIn(snapshot)
+    .filter(({ node }) => ids.some((id) => id === node))
+    .map(({ name }) => `storage-${name}`)
+  return {
+    ...noDetails,
+    answer: 'yes',
+    because: `nothing is left on ${list(ids.map(parts.nameOf))}`,
+    notes: fewNodesLeft(parts, nodes),
+    nextSteps: [
+      toAction({
+        text:
+          snapshot.kubernetes === undefined
+            ? 'Stop the server, and then remove the node:'
+            : 'Lower the replicas in the `RestateCluster` or in the values of the Helm chart, which stops the pods with the highest numbers. Then remove the node:',
+        command: restatectl('nodes', 'remove', '--nodes', ids.join(',')),
+      }),
+      ...(claims.length === 0
+        ? []
+        : [
+            toAction({
+              text: `Then delete the volume ${agree(claims.length, 'claim', 'claims')}. After a scale-up, a pod with the data of a removed node would keep crashing:`,
+              command: kubectl('delete', 'pvc', ...claims),
+            }),
+          ]),
+    ],
+  }
+}
+
+const fewNodesLeft = ({ configuration }: ClusterParts, leaving: ReadonlySet<number>): readonly string[] => {
+  const staying = configuration.nodes.length - leaving.size
+  return staying < 3
+    ? [
+        `Afterwards, ${counted(staying, 'node')} ${agree(staying, 'is', 'are')} left, and none of them can stop.`,
+      ]
+    : []
+}
+
+const noSpareLogServer = (parts: ClusterParts, leaving: ReadonlySet<number>): readonly string[] => {
+  const { configuration } = parts
+  const nodes = configuration.nodes.filter(({ id }) => !leaving.has(id))
+  const storesLogs = configuration.nodes.some(
+    ({ id, storageState }) => leaving.has(id) && storageState === 'read-write',
+  )
+  return storesLogs && spareLogServer({ ...parts, configuration: { ...configuration, nodes } }) !== null
+    ? ['Afterwards, logs need all remaining log servers, and none of them can stop.']
+    : []
+}
+
+/**
+ * The copies for which there would be too few nodes; null if the others are enough. Without enough log servers, logs stop as soon as their
+ * leader moves, which the first step of a removal causes.
+ */
+const copiesWithout = (
+  { configuration, table, logs: { defaultProvider } }: ClusterParts,
+  leaving: ReadonlySet<number>,
+): string | null => {
+  const own = configuration.nodes.filter(({ id }) => leaving.has(id))
+  const others = { ...configuration, nodes: configuration.nodes.filter(({ id }) => !leaving.has(id)) }
+  if (
+    defaultProvider.kind === 'replicated' &&
+    own.some(({ storageState }) => storageState === 'read-write') &&
+    !canStoreLogs(others, defaultProvider.replication)
+  )
+    return `logs (${formatReplication(defaultProvider.replication)})`
+  if (
+    table.replication !== null &&
+    own.some(isActiveWorker) &&
+    !canPlaceReplicas(others, table.replication, { has: () => true })
+  )
+    return `partitions (${formatReplication(table.replication)})`
+  return null
+}

@@ -1,0 +1,83 @@
+import { defineCheck, facts } from '@restate-preflight/core'
+import { testClock } from '@restate-preflight/engine/test/runs'
+import { clusterBuilder, type ClusterBuilder } from '@restate-preflight/testkit'
+import { expect, it } from 'vitest'
+import { type PlanInput, planRestart } from './plan-restart.ts'
+
+const planOf = async (builder: ClusterBuilder, input: Partial<PlanInput> = {}) => {
+  const { report } = await planRestart({
+    tool: { name: 'restate-preflight', version: '0.0.0' },
+    source: { live: true, collect: async () => builder.build() },
+    checks: [],
+    signal: new AbortController().signal,
+    clock: testClock().clock,
+    ...input,
+  })
+  return report
+}
+
+it('suggests commands for the version of an upgrade', async () => {
+  const { nextSteps } = await planOf(clusterBuilder({ version: '1.7.12' }), { to: '1.8.1' })
+  expect(nextSteps.map(({ command }) => command)).toEqual([
+    'restate-preflight can-i configure <FILE> --server <SERVER>',
+    'restate-preflight can-i upgrade <NODE> --to 1.8.1 --wait 5m',
+    "restate-preflight plan upgrade --to 1.8.1 --run 'ssh {name} …'",
+  ])
+})
+
+it('names its own flag for the pause of a single node, and keeps it in the commands', async () => {
+  const { nextSteps } = await planOf(clusterBuilder({ nodes: 1 }))
+  expect(nextSteps[0]).toEqual({
+    text: 'If calls can wait until the node is back, run `plan rolling-restart` with `--downtime 2m`.',
+  })
+  const accepted = await planOf(clusterBuilder({ nodes: 1 }), { downtimeMs: 120_000 })
+  expect(accepted.nextSteps.map(({ command }) => command)).toEqual([
+    'restate-preflight can-i restart <NODE> --downtime 2m --wait 5m',
+    "restate-preflight plan rolling-restart --downtime 2m --run 'ssh {name} …'",
+  ])
+})
+
+it('does not show how to restart the nodes while they may not start again', async () => {
+  const check = defineCheck({
+    id: 'test/guard',
+    should: 'nodes can restart',
+    facts: { register: facts.nodesConfiguration },
+    messages: { damaged: { summary: 'A value is damaged', fix: ['Repair it.'], keepNodesRunning: true } },
+    run: ({ report }) => report('damaged', {}),
+  })
+  const checks = [{ check, required: true, options: {} }]
+  await expect(planOf(clusterBuilder(), { checks })).resolves.toMatchObject({
+    notes: ['The first node has to wait: a node that stops now may not start again: A value is damaged.'],
+    nextSteps: [{ text: 'Repair it.' }],
+  })
+})
+
+it('suggests kubectl instead of ssh in Kubernetes', async () => {
+  const lastStep = async (podName: (node: string) => string, input: Partial<PlanInput> = {}) => {
+    const cluster = clusterBuilder({ version: '1.7.12' })
+    const usual = {
+      status: 'Running',
+      message: null,
+      restarts: 0,
+      lastExit: null,
+      kubeNode: null,
+      zone: null,
+    }
+    const pods = cluster
+      .build()
+      .nodes.map(({ key, name }) => ({ ...usual, node: key, name: podName(name ?? '') }))
+    const snapshot = {
+      ...cluster.set(facts.pods, { pods, error: null }).build(),
+      kubernetes: { context: null, namespace: 'shop', statefulSet: 'restate' },
+    }
+    const source = { live: true, collect: async () => snapshot }
+    return (await planOf(cluster, { ...input, source })).nextSteps.at(-1)
+  }
+  expect((await lastStep((node) => node))?.command).toMatch(
+    /--run 'kubectl delete pod\/\{name\} -n shop && kubectl wait .* -n shop'$/,
+  )
+  expect((await lastStep((node) => `pod-of-${node}`))?.command).toMatch(/--run 'kubectl delete pod …'$/)
+  expect(await lastStep((node) => node, { to: '1.8.1' })).toEqual({
+    text: expect.stringContaining('install the guard'),
+  })
+})

@@ -1,0 +1,88 @@
+import type { Snapshot } from '@restate-preflight/core'
+import { lifecycleOf, partsOf } from '@restate-preflight/core/host'
+import { exitCodes, reportSchemaVersion } from '@restate-preflight/engine'
+import { type Asked, askCluster, type AskInput } from '../can-i/ask.ts'
+import type { PlanReport } from './plan-report.ts'
+import { customCheckRefuses, judgeNodeStep } from '../can-i/custom-checks.ts'
+import { type Judged, type Question, stepToAccept } from '../can-i/question.ts'
+import { type PlannedNode, planQuestion, restartOrder } from './rolling-plan.ts'
+import { migrationTooLong } from '../upgrade/migration.ts'
+import { changeNotes, upgradeNotes } from '../upgrade/notes.ts'
+import { isLeftFor } from '../upgrade/path.ts'
+import { versionUnsupported } from '../upgrade/refusals.ts'
+import { waysToRun } from '../can-i/ways-to-run.ts'
+
+export interface PlanInput
+  extends
+    Pick<AskInput, 'source' | 'checks' | 'signal' | 'clock' | 'onWait'>,
+    Pick<Question, 'to' | 'downtimeMs' | 'accepted'> {
+  readonly tool: PlanReport['tool']
+}
+
+/** The plan for a cluster, without running it, and the snapshot that it rests on. */
+export const planRestart = async (
+  input: PlanInput,
+): Promise<{ readonly report: PlanReport; readonly snapshot: Snapshot }> => {
+  const asked = await askCluster({
+    ...input,
+    waitMs: 0,
+    questionFor: (snapshot) => planQuestion(nodesLeft(snapshot, input.to)[0], input),
+  })
+  return { report: buildPlanReport(asked, input), snapshot: asked.situation.snapshot }
+}
+
+/** `asked` is the answer for the first node. */
+const buildPlanReport = (asked: Asked, { tool, checks }: PlanInput): PlanReport => {
+  const { situation, answer, because, nextSteps } = asked
+  const { question, danger, snapshot } = situation
+  const { to } = question
+  const base = {
+    schemaVersion: reportSchemaVersion,
+    tool,
+    plan: to === undefined ? ('rolling-restart' as const) : ('upgrade' as const),
+    to: to ?? null,
+    done: [],
+    nodes: [],
+    notes: [],
+    nextSteps: [],
+  }
+  if ('unread' in situation)
+    return { ...base, stoppedBy: because, nextSteps, exitCode: exitCodes.inconclusive }
+  const refusal =
+    versionUnsupported(situation) ?? migrationTooLong(situation) ?? forbiddenNode(checks, situation)
+  if (refusal !== null)
+    return {
+      ...base,
+      stoppedBy: refusal.because,
+      notes: refusal.blockers.slice(1).map(({ reason }) => `Also, ${reason}.`),
+      nextSteps: [...refusal.nextSteps, ...stepToAccept(refusal, question)],
+      exitCode: exitCodes.unsafe,
+    }
+  const nodes = nodesLeft(snapshot, to)
+  if (nodes.length === 0) return { ...base, stoppedBy: null, exitCode: exitCodes.passed }
+  const notes = to === undefined ? [] : [...upgradeNotes(situation, to), ...changeNotes(situation, to)]
+  return {
+    ...base,
+    nodes,
+    stoppedBy: null,
+    notes: [...notes, ...(answer === 'yes' ? [] : [`The first node has to wait: ${because}.`])],
+    nextSteps: [...nextSteps, ...(danger === null ? waysToRun(question, snapshot) : [])],
+    exitCode: exitCodes.passed,
+  }
+}
+
+/** A custom check that forbids a later node would stop the plan halfway. */
+const forbiddenNode = (
+  checks: PlanInput['checks'],
+  { snapshot, question }: Asked['situation'],
+): Judged | null => {
+  const refusals = nodesLeft(snapshot, question.to)
+    .flatMap((node) => judgeNodeStep(checks, snapshot, planQuestion(node, question))?.refusals ?? [])
+    .filter(({ answer, consequence }) => answer === 'no' && question.accepted?.includes(consequence) !== true)
+  return customCheckRefuses({ custom: { refusals, notes: [] }, question })
+}
+
+const nodesLeft = (snapshot: Snapshot, to: string | undefined): readonly PlannedNode[] => {
+  const parts = partsOf(snapshot, lifecycleOf(snapshot))
+  return 'unread' in parts ? [] : restartOrder(parts).filter(({ version }) => isLeftFor(to, version))
+}

@@ -1,0 +1,27 @@
+import { lifecycleOf } from '@restate-preflight/core/host'
+import type { ClusterBuilder } from '@restate-preflight/testkit'
+import type { Asked } from '../src/can-i/ask.ts'
+import type { Question } from '../src/can-i/question.ts'
+import { applyRules } from '../src/can-i/rules.ts'
+import { type Asking, situationOf } from '../src/can-i/situation.ts'
+
+/** The answer of the rules for a recording of this cluster, unless `asking` has earlier reads. */
+export const answerFor = (
+  builder: ClusterBuilder,
+  question: Question,
+  asking: Partial<Asking> = {},
+): Asked => {
+  const snapshot = builder.build()
+  const situation = situationOf({
+    snapshot,
+    lifecycle: lifecycleOf(snapshot),
+    danger: null,
+    doubt: null,
+    question,
+    earlier: null,
+    startedMs: Date.parse(snapshot.endedAt),
+    hasWaited: false,
+    ...asking,
+  })
+  return { ...applyRules(situation), situation }
+}

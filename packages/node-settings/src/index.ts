@@ -1,0 +1,8 @@
+export { canIConfigure } from './can-i/can-i-configure.ts'
+export type { CanIConfigureReport } from './can-i/configure-report.ts'
+export { type Examination, settingProblem } from './can-i/examination.ts'
+export { canIConfigureForCi, canIConfigurePretty } from './can-i/screen.ts'
+export { examineConfiguration } from './examine/examine.ts'
+export { serverProgram } from './examine/server-program.ts'
+export { isEmptyTable } from './examine/setting.ts'
+export { type Configuration, readConfigurations } from './read/read-configuration.ts'
