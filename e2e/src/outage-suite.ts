@@ -104,8 +104,8 @@ export const describeOutages = (version: ServerVersion): void => {
         judged('--config', fixture(`outages-${version}.json`)),
       ])
       expect(gate).toMatchObject({ exitCode: 0, stdout: 'deployed' })
-      expect(gate.stderr).toMatch(
-        /^▲ gate passed: .*all calls to [^]*This outage does not count in the profile pre-deploy\. Not checked: nodes/,
+      expect(gate.stderr.replaceAll(/\s+/g, ' ')).toMatch(
+        /^▲ .*all calls to .*This outage does not count in the profile pre-deploy\..*no fabric address.*Passed: .* running echo/,
       )
       expect(outagesIn(limited)).toEqual(['all calls to Shop/pay fail'])
     })

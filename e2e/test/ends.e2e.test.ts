@@ -94,7 +94,7 @@ describe('the command of a gate', () => {
       ['gate', '--from', healthy, '--', 'sh', '-c', 'sleep 6; echo deployed; exit 7'],
       preloaded(`setTimeout(() => { throw new Error('boom') }, 4_000)`),
     )
-    expect(stderr).toMatch(/gate passed[^]*boom/)
+    expect(stderr).toMatch(/Passed: .* running sh[^]*boom/)
     expect({ exitCode, stdout }).toEqual({ exitCode: 7, stdout: 'deployed' })
   })
 })

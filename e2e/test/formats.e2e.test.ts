@@ -110,7 +110,7 @@ describe('the exit code', () => {
       expect({
         exitCode,
         said: stderr.match(/RP1205|ENOSPC/gu),
-        more: /^RUN$|gate passed|^ +at /mu.test(stderr),
+        more: /^RUN$|^Passed|^ +at /mu.test(stderr),
       }).toEqual({ exitCode: code, said: ['RP1205', 'ENOSPC', 'RP1205'], more: false })
     })
 

@@ -116,7 +116,7 @@ describe('a service that breaks a rule', () => {
       /^exit 1: .*Cron\/tick pauses after 5 attempts.*2 of 3 custom checks ran/,
     )
     expect(await run(shared, 'gate', 'pre-deploy', ...nodes(), ...apartFromPace)).toMatch(
-      /^exit 0: .*0 of 3 custom checks ran.*acme\/state-is-small did not run. To run them, set `enforceCustomChecks: true`/,
+      /^exit 0: .*0 of 3 custom checks ran.*acme\/state-is-small did not run without `enforceCustomChecks`.*enforceCustomChecks: true checks: acme\/cron-never-pauses: \{.* required: true \}/,
     )
   })
 
@@ -124,7 +124,7 @@ describe('a service that breaks a rule', () => {
     const enforced = { ...shared, enforceCustomChecks: true }
     const gate = ['gate', 'pre-deploy', ...nodes(), ...apartFromPace]
     expect(await run(enforced, ...gate)).toMatch(
-      /^exit 0: .*(?<!of) 3 custom checks ran.*required: true.*only advisory: Cron\/tick pauses/,
+      /^exit 0: .*ADVISORY Cron\/tick pauses.*(?<!of) 3 custom checks ran.*required: true/,
     )
     expect(
       await run({ ...enforced, checks: { 'acme/cron-never-pauses': { required: true } } }, ...gate),

@@ -51,7 +51,7 @@ describe('a real cluster in a pipeline', () => {
   it('passes the gate once it has settled, which runs the command and exits with its exit code', async () => {
     const { exitCode, stdout, stderr } = await gate('--wait', '2m')
     expect({ exitCode, stdout }).toEqual({ exitCode: 7, stdout: 'deployed' })
-    expect(stderr).toMatch(/✓ gate passed: \S+ works/)
+    expect(stderr).toMatch(/^✓ \S+ works[^]*^Passed: grade \w .*running sh$/m)
   })
 
   it('is captured without its names, and the capture gives the same result', async () => {
@@ -118,7 +118,7 @@ describe('a real cluster in a pipeline', () => {
     expect(summary).toContain('health/node-alive')
   })
 
-  it('fails the gate while a node is down, explains it in three lines, and runs the --on-fail command', async () => {
+  it('fails the gate while a node is down, shows the cause and the fix, and runs the --on-fail command', async () => {
     const { exitCode, stdout, stderr } = await gate(
       '-o',
       `json=${file('down.json')}`,
@@ -126,10 +126,8 @@ describe('a real cluster in a pipeline', () => {
       'echo told $RESTATE_PREFLIGHT_VERDICT',
     )
     expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: 'told failing' })
-    expect(stderr).toMatch(
-      /^✗ .*\n(?: {2}(?:HIGH|CRITICAL) .*\n){1,5} {2}Failed: \d+ (?:high|critical) findings?\b.*\n.*$/,
-    )
-    expect(stderr).toContain('Not run: sh.')
+    expect(stderr).toMatch(/^✗ [^]*✗ health +[DF] [^]*(?:HIGH|CRITICAL) [^]*→ Start restate-server/)
+    expect(stderr).toMatch(/^Failed: grade [DF] · \d+ (?:high|critical) findings?\b.* · sh was not run/m)
   })
 
   it('passes the gate with a waiver, which also covers the checks that could not run because of the finding', async () => {
@@ -142,7 +140,7 @@ describe('a real cluster in a pipeline', () => {
     expect(added).toMatchObject({ exitCode: 0 })
     const accepted = await gate('--settle', '0', '--wait', '2m', ...waivers)
     expect(accepted).toMatchObject({ exitCode: 7, stdout: 'deployed' })
-    expect(accepted.stderr).toMatch(/health\/node-alive is high, waived until [-\d]+ [:\d]+ UTC by/)
+    expect(accepted.stderr).toMatch(/WAIVED [^]*health\/node-alive\s+waived until [-\d]+ [:\d]+ UTC by/)
   })
 
   it('reports the waiver as unused once the node is back, so that it can be removed', async () => {

@@ -158,7 +158,7 @@ describe('plugin new', () => {
     const command = /^npx .*/m.exec(readme)?.[0] ?? ''
     expect(command).toBe('npx restate-preflight check storage -s http://localhost:5122')
     const here = command.replace('http://localhost:5122', cluster.addresses[0] ?? '')
-    expect(await done(plugin, 'bash', '-c', here)).toContain('1 check passed')
+    expect(await done(plugin, 'bash', '-c', here)).toMatch(/✓ storage +A +1 passed/)
   })
 
   it('writes a package that others can install and configure as described in the README', async () => {
@@ -193,7 +193,7 @@ describe('plugin new', () => {
       ),
     ).toEqual({
       exitCode: 1,
-      text: expect.stringMatching(/3 of 5 workers are registered[^]*1 custom check ran/),
+      text: expect.stringMatching(/✗ storage +[DF] [^]*3 of 5 workers are registered/),
     })
     expect(findingOf(report, 'storage/enough-workers').summary).toBe('Only 3 of 5 workers are registered')
     expect(await done(consumer, binary(), 'explain', 'storage/enough-workers', '--config', config)).toContain(

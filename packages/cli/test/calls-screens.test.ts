@@ -86,7 +86,9 @@ const fixes: typeof releases = {
 
 describe('a terminal of 24 lines and 80 columns', () => {
   const expectToFit = (screen: string): void => {
+    // The lines of the plugins come on top, and depend on the selection.
     const rows = screen
+      .replace(/\n(?: {2}[✓✗▲?–] .*\n)+\n/, '\n')
       .trimEnd()
       .split('\n')
       .map((line) => Math.max(Math.ceil(line.length / 80), 1))

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { gateAgain, type GatePolicy, type Report, type Waiver } from '@restate-preflight/engine'
 import { minuteOf, parseRecording } from '@restate-preflight/core/host'
+import { pretty } from '@restate-preflight/reporters'
 import { describe, expect, it } from 'vitest'
-import { passLines, refusalLines, ruleLines } from '../src/gate/gate-words.ts'
+import { ruleLines } from '../src/gate/rule-lines.ts'
 import { policyWords } from '../src/settings/policy-words.ts'
 import { judge } from './judge.ts'
 
@@ -30,44 +31,22 @@ const repair: Omit<Waiver, 'expiresAt'> = {
 const endedMs = (report: Report): number => Date.parse(report.run.endedAt)
 
 describe('the output of the gate', () => {
-  it('shows the findings that decided if the gate fails', () => {
-    expect(refusalLines(killed, ['./deploy.sh', '--password=hunter2'])).toEqual([
-      '✗ shop: n3 (N3) does not answer',
-      expect.stringMatching(/^ {2}HIGH .*n3 \(N3\).* \(health\/node-alive\)$/),
-      '  Failed: 1 high finding · grade D · exit 1',
-      '  Not run: ./deploy.sh. To see what to do, run: restate-preflight check',
-    ])
+  const lastLine = (text: string) => text.trimEnd().split('\n').at(-1)
+
+  it('has the cause, the fix and the program that was not run', () => {
+    const text = pretty(killed, { program: './deploy.sh' })
+    expect(text).toMatch(/^✗ shop: n3 \(N3\) does not answer[^]*connection refused[^]*→ Start restate-server/)
+    expect(lastLine(text)).toBe('Failed: grade D · 1 high finding · exit 1 · ./deploy.sh was not run')
   })
 
-  it('names no command if there is none to run', () => {
-    expect(refusalLines(killed, []).at(-1)).toBe('  To see what to do, run: restate-preflight check')
-  })
-
-  it('shows a command for the same cluster and profile', () => {
-    const report = { ...killed, run: { ...killed.run, profile: 'pre-deploy' } }
-    expect(refusalLines(report, [], { cluster: 'shop' }).at(-1)).toBe(
-      '  To see what to do, run: restate-preflight check pre-deploy --cluster shop',
+  it('has no exit code if the program runs, because the program decides it', () => {
+    expect(lastLine(pretty(healthy, { program: './deploy.sh' }))).toMatch(
+      /^Passed: grade A.* · running \.\/deploy\.sh$/,
     )
   })
 
-  it('says what was not examined if the gate passes without findings', () => {
-    expect(passLines(healthy)).toEqual([
-      '✓ gate passed: shop: the nodes are healthy',
-      '  Not checked: ingress, because no ingress was tried; services, because the Admin API was not read.',
-    ])
-  })
-
-  it('stays short if it passes with many remarks', () => {
-    const reasons = ['a', 'b', 'c', 'd', 'e'].map((text) => ({ rule: 'advisory', checks: [], text }))
-    expect(passLines({ ...healthy, gate: { ...healthy.gate, reasons } }).slice(2)).toEqual([
-      '  a',
-      '  and 4 more findings that do not count (use -o pretty to list them)',
-    ])
-  })
-
-  it('contains no control characters from cluster names', () => {
-    const cluster = { ...killed.cluster, name: 'an \u001b[31mevil\nname' }
-    expect(refusalLines({ ...killed, cluster }, ['x']).join('|')).toContain('an  [31mevil name')
+  it('contains no control characters from the name of the program', () => {
+    expect(lastLine(pretty(killed, { program: 'an \u001b[31mevil\nname' }))).toContain('an  [31mevil name')
   })
 
   it('marks the rule that decided: failures before unknown checks', () => {
@@ -111,8 +90,8 @@ describe('a report that is judged again', () => {
     const again = (seconds: number) =>
       gateAgain(waived, { ...accepting, waiversInForce: true }, { nowMs: endedMs(waived) + seconds * 1_000 })
     expect(again(50).gate.passed).toBe(true)
-    expect(refusalLines(again(60), ['./deploy.sh'])[1]).toBe(
-      `  Inconclusive: no longer waived: health/node-alive (n3-repair expired at ${minuteOf(expiresAt)}); check again · exit 3`,
+    expect(pretty(again(60)).replaceAll('\n', ' ')).toContain(
+      `Inconclusive: no longer waived: health/node-alive (n3-repair expired at ${minuteOf(expiresAt)}); check again`,
     )
     expect(ruleLines(again(60)).at(-1)).toMatch(/^✗ {2}waivers-in-force .*expired: n3-repair {2}← decided$/)
   })

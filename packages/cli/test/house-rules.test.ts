@@ -1,11 +1,13 @@
 import { resolveSettings, type SettingFlags } from '@restate-preflight/config'
 import { type Check, type Config, defineCheck, definePlugin, facts } from '@restate-preflight/core'
+import { isRecord } from '@restate-preflight/core/host'
 import { gateAgain, recordedSource, type Waiver } from '@restate-preflight/engine'
+import { pretty } from '@restate-preflight/reporters'
 import { clusterBuilder, service } from '@restate-preflight/testkit'
 import { describe, expect, it } from 'vitest'
+import { parse } from 'yaml'
 import { checkCluster } from '../src/check/check-cluster.ts'
 import { prepare, prepareForGate } from '../src/check/prepare.ts'
-import { refusalLines } from '../src/gate/gate-words.ts'
 import { trackStrayErrors } from '../src/plugins/stray-errors.ts'
 
 const rule = { id: 'acme/rule', should: 'it holds', settleMs: 0 } as const
@@ -126,23 +128,100 @@ it('asks about a freeze when it uses the report of an earlier check', async () =
 
 describe('a refusal', () => {
   it('has the words of a freeze, and the way out', async () => {
-    expect(refusalLines((await gate(freeze)).report, ['./deploy'])).toEqual([
-      expect.stringMatching(/^✗ \S+: a custom check stops the gate$/),
-      '  MEDIUM No register of 0 services (acme/rule)',
-      '  → Ask the release manager.',
-      '  Failed: refused by acme/rule · grade C · exit 1',
-      '  1 custom check ran.',
-      '  Not run: ./deploy. To deploy anyway, add --skip acme/rule',
+    const text = pretty((await gate(freeze)).report, { program: './deploy' })
+    expect(text).toMatch(/^✗ \S+: [^]*✗ acme +C +1 medium\n[^]*MEDIUM {2}No register of 0 services/)
+    expect(text).toContain('→ Ask the release manager.')
+    expect(text.split('\n').slice(-3, -1)).toEqual([
+      '→ To deploy anyway, add `--skip acme/rule`.',
+      'Failed: grade C · refused by acme/rule · exit 1 · ./deploy was not run',
     ])
   })
 
   it('does not blame an outage that does not count', async () => {
     const { report } = await gate(ofNodes)
     const impact = { ...report.cluster.impact, problem: 'all calls to Cart/add fail' }
-    expect(refusalLines({ ...report, cluster: { ...report.cluster, impact } }, []).slice(0, 2)).toEqual([
-      expect.stringContaining('a custom check stops the gate'),
-      '  HIGH Too few nodes (acme/rule)',
-    ])
+    expect(pretty({ ...report, cluster: { ...report.cluster, impact } })).toMatch(
+      /^✗ \S+: a custom check stops the gate[^]*HIGH {2}Too few nodes/,
+    )
+  })
+})
+
+describe('a rule that does not stop the gate', () => {
+  const mild = (check: Check): Check => ({ ...check, severity: 'low' })
+  const ownSeverity = defineCheck({
+    ...rule,
+    severity: 'high',
+    facts: { nodes: facts.nodesConfiguration },
+    messages: { few: { summary: 'Too few nodes', details: '', impact: '' } },
+    run: ({ report }) => report('few', {}, { severity: 'medium' }),
+  })
+  const unenforced = (config: Config = {}) => ({ config: { ...config, enforceCustomChecks: false } })
+  const ownProfile = (profile: object): Use => ({
+    profile: 'own',
+    ...unenforced({ profiles: { own: profile } }),
+  })
+
+  /** What a user does with the printed lines. */
+  const merged = (config: unknown, printed: unknown): unknown => {
+    if (!isRecord(config) || !isRecord(printed)) return printed
+    const entries = Object.entries(printed).map(([key, value]) => [key, merged(config[key], value)] as const)
+    return { ...config, ...Object.fromEntries(entries) }
+  }
+
+  it.each<[string, Check, Use]>([
+    ['is about nodes', ofNodes, unenforced()],
+    ['is mild and about services', mild(ofServices), unenforced()],
+    ['is mild and advisory', mild(ofServices), {}],
+    [
+      'is advisory, with a severity in the configuration',
+      mild(ofServices),
+      { config: { checks: { [rule.id]: 'high' } } },
+    ],
+    ['is required, but mild', mild(ofServices), { config: { checks: { [rule.id]: { required: true } } } }],
+    ['is only a note', { ...ofNodes, severity: 'info' }, { profile: 'default' }],
+    ['is mild in maintenance', mild(ofServices), { profile: 'maintenance', ...unenforced() }],
+    ['is a mild freeze', mild(freeze), unenforced()],
+    ['is an enforced, but mild freeze', mild(freeze), {}],
+    ['sets its own severity', ownSeverity, {}],
+    ['is not in the profile', mild(ofNodes), ownProfile({ select: ['health'] })],
+    [
+      'is advisory in an extended profile',
+      ofServices,
+      ownProfile({ extends: 'pre-deploy', advisory: ['services'] }),
+    ],
+    ['is advisory in a new profile', ofServices, ownProfile({ select: ['health'], advisory: ['services'] })],
+    ['is advisory by name', ofNodes, ownProfile({ advisory: ['acme'] })],
+  ])('and %s stops it with the printed configuration', async (_, check, use) => {
+    const { report } = await gate(check, use)
+    expect(report.gate.exitCode).toBe(0)
+    const [, printed = ''] = /set this in the configuration:\n(.*?)\n\n/s.exec(pretty(report)) ?? []
+    const after = await gate(check, { ...use, config: merged(use.config, parse(printed)) as Config })
+    expect(after.report).toMatchObject({
+      gate: { exitCode: 1 },
+      customChecks: { notes: ['1 custom check ran.'] },
+    })
+    expect(after.report.findings.map(({ check: id }) => id)).toContain(rule.id)
+  })
+
+  it('is explained, and all three settings are printed at once', async () => {
+    expect((await gate(mild(ofServices), unenforced())).report.customChecks).toEqual({
+      ran: 0,
+      notes: ['0 of 1 custom check ran.', 'acme/rule did not run without `enforceCustomChecks`.'],
+      configuration: [
+        'enforceCustomChecks: true',
+        'checks:',
+        '  acme/rule: { severity: high, required: true }',
+      ],
+    })
+  })
+
+  it.each<[string, Use]>([
+    ['waived', { waivers: [waiver] }],
+    ['skipped', { flags: { skip: [rule.id] } }],
+    ['not selected on the command line', { flags: { select: ['health'] } }],
+    ['run with --fail-on never', { flags: { 'fail-on': 'never' } }],
+  ])('gets no configuration if it is %s', async (_, use) => {
+    expect((await gate(ofNodes, use)).report.customChecks?.configuration).toBeUndefined()
   })
 })
 

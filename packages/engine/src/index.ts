@@ -58,6 +58,7 @@ export {
   outagesInReport,
 } from './report/outages-in-report.ts'
 export { type CheckResult, type PluginReport, pluginsOf, resultOfCheck } from './report/plugin-grades.ts'
+export type { AuditChange } from './report/report.ts'
 export { parseReport } from './report/parse-report.ts'
 export {
   type CheckOutcome,
@@ -106,3 +107,5 @@ export { namedPropertyText } from './compare/metadata/change.ts'
 export { comparedFacts, metadataEvents } from './compare/metadata/metadata-events.ts'
 export type { MetadataEvent } from './report/history-report.ts'
 export type { MetadataStoreReport } from './report/overview/index.ts'
+export { matchesSelector } from './select/plan.ts'
+export { refusesFrom } from './steps/step-checks.ts'

@@ -8,7 +8,7 @@ import { targetText } from './phrases.ts'
 import { listed } from './pretty/layout.ts'
 import { printable } from './pretty/printable.ts'
 import type { Reporter } from './reporter.ts'
-import { resultText } from './result.ts'
+import { resultText, shownVerdict } from './result.ts'
 import { countedFirst, standingOf, standingText } from './standing.ts'
 import { suitesOf } from './test-case.ts'
 
@@ -59,7 +59,7 @@ export const github: Reporter = (original) => {
 const summaryOf = (report: Report): Annotation => {
   const { answer, effect } = headlineOf(report)
   return {
-    level: verdictLevels[report.verdict],
+    level: verdictLevels[shownVerdict(report)],
     title: answer,
     // A policy can fail without an annotation of its own.
     message: [

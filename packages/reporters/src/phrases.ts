@@ -20,9 +20,13 @@ export const verdictGlyphs: Readonly<Record<Verdict, string>> = {
   inconclusive: '?',
 }
 
-/** The verdict whose symbol stands in front of the headline. An outage never gets a check mark, even if it does not count. */
-export const shownVerdict = ({ verdict, cluster }: Pick<Report, 'verdict' | 'cluster'>): Verdict =>
-  verdict === 'ok' && cluster.impact.problem !== null ? 'degraded' : verdict
+/** The colors of the verdicts. */
+export const verdictTones: Readonly<Record<Verdict, 'good' | 'warning' | 'bad'>> = {
+  ok: 'good',
+  degraded: 'warning',
+  failing: 'bad',
+  inconclusive: 'warning',
+}
 
 /** `nodes n1 (N2), n3 (N3); partition 4`. The target `cluster` is not shown. */
 export const targetText = (targets: readonly Target[], report: Pick<Report, 'cluster'>): string => {

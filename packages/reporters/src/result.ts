@@ -1,18 +1,44 @@
-import { hasOpenTargets, type Report } from '@restate-preflight/engine'
-import { counted, severities } from '@restate-preflight/core'
+import { hasOpenTargets, type Report, type Verdict } from '@restate-preflight/engine'
+import { counted, list, severities } from '@restate-preflight/core'
+import { isCustomCheck } from '@restate-preflight/core/host'
+import { checkedPlugins, uncheckedPlugins } from './plugin-lines.ts'
 import { standingOf } from './standing.ts'
 
-/** Why the gate passed or failed, in one line: `Failed: 1 high finding · grade D · exit 1`. */
+/** Why the gate passed or failed, in one line that programs may read: `Failed: 1 high finding · grade D · exit 1`. */
 export const resultText = (report: Report): string => {
-  const { gate, grade, verdict } = report
-  const result = verdict === 'inconclusive' ? 'Inconclusive' : gate.passed ? 'Passed' : 'Failed'
+  const { gate, grade } = report
   const why = reasonOf(report)
   return [
-    why === '' ? result : `${result}: ${why}`,
+    why === '' ? resultWord(report) : `${resultWord(report)}: ${why}`,
     ...(grade.letter === null ? [] : [`grade ${grade.letter}`]),
     `exit ${gate.exitCode}`,
   ].join(' · ')
 }
+
+/** The last line of a report for people: `Failed: grade D · 1 high finding · exit 1`. */
+export const gradedResultText = (report: Report): string => {
+  const { gate, grade } = report
+  const parts = [reasonOf(report), `exit ${gate.exitCode}`].filter((part) => part !== '')
+  if (grade.letter !== null) parts.unshift(`grade ${grade.letter}${gate.passed ? gradedPart(report) : ''}`)
+  return `${resultWord(report)}: ${parts.join(' · ')}`
+}
+
+/** ` for services`, if built-in plugins were not checked. */
+const gradedPart = (report: Report): string => {
+  const isPartial = uncheckedPlugins(report).some(({ names }) =>
+    names.some((name) => !isCustomCheck(`${name}/*`)),
+  )
+  return isPartial ? ` for ${list(checkedPlugins(report).map(({ name }) => name))}` : ''
+}
+
+const resultWord = ({ verdict, gate }: Report): string => {
+  if (verdict === 'inconclusive') return 'Inconclusive'
+  return gate.passed ? 'Passed' : 'Failed'
+}
+
+/** The verdict whose symbol stands in front of the headline. An outage never gets a check mark, even if it does not count. */
+export const shownVerdict = ({ verdict, cluster }: Report): Verdict =>
+  verdict === 'ok' && cluster.impact.problem !== null ? 'degraded' : verdict
 
 /** The reason for the result: findings, checks that could not run, or the reason of a rule. */
 const reasonOf = (report: Report): string => {

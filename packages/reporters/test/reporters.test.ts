@@ -78,17 +78,20 @@ describe.each(names)('any reporter, given %s', (name) => {
     expect(report).toEqual(before)
   })
 
-  it('ends with the exit code on a separate line, unless the cluster is healthy', () => {
+  it('ends with the result and the exit code, except with -q for a healthy cluster', () => {
     const report = reportOf(name)
-    for (const options of everyWay.filter(({ verbose }) => verbose !== true)) {
+    for (const options of everyWay) {
       const last = withoutColours(pretty(report, options)).trimEnd().split('\n\n').at(-1) ?? ''
-      const isHealthy = report.findings.length === 0 && report.verdict === 'ok'
-      if (isHealthy) expect(last).toMatch(/^✓ \S+ works/)
-      else if (report.verdict !== 'ok')
-        expect(last.replaceAll('\n', ' ')).toMatch(
-          new RegExp(`^(?:Passed|Failed|Inconclusive): .* · exit ${report.gate.exitCode}$`),
-        )
+      if (options.problemsOnly === true && report.verdict === 'ok') continue
+      expect(last.replaceAll('\n', ' ')).toMatch(
+        new RegExp(`^(?:Passed|Failed|Inconclusive): .* exit ${report.gate.exitCode}$`),
+      )
     }
+  })
+
+  it('shows a report of an earlier version, which has no grades of plugins, in the same way', () => {
+    const { plugins: _, ...earlier } = reportOf(name)
+    expect(pretty(earlier)).toBe(pretty(reportOf(name)))
   })
 
   it('has no trailing spaces and no consecutive empty lines', () => {

@@ -316,7 +316,7 @@ export const scenarios: Readonly<Record<string, () => Report>> = {
       leftOut: [nodeAlive, roleReady],
       abortedBy: 'SIGINT',
     }),
-  folded: () => caused(downWithConsequences(), 'health/node-alive', consequences),
+  folded: () => ({ ...caused(downWithConsequences(), 'health/node-alive', consequences), plugins: undefined }),
   accepted: () => accepted(),
   'nothing-selected': () => reportOf({ snapshot: clusterBuilder().build(), checks: [] }),
 }

@@ -3,7 +3,7 @@ import { clusterBuilder } from '@restate-preflight/testkit'
 import { expect, it, vi } from 'vitest'
 import { failing, reportOf, waiverOf } from '../test/reports.ts'
 import { eventually, explain, settings, started, watchedClusterOf, workplace } from '../test/serving.ts'
-import { changesBetween } from './audits.ts'
+import { changesBetween } from '@restate-preflight/reporters/page'
 
 const finding = 'n3 (N3) does not answer'
 

@@ -92,7 +92,7 @@ export const onSameCluster = <Report extends object>(
 }
 
 /** The user's flags, with the cluster of Restate's CLI if that was read. Other commands could prefer a local node. */
-export const flagsToReach = (flags: ClusterFlags, { origins, adminUrl }: ClusterSettings): ClusterFlags =>
+const flagsToReach = (flags: ClusterFlags, { origins, adminUrl }: ClusterSettings): ClusterFlags =>
   origins?.adminUrl === ofRestateCli ? { ...flags, 'admin-url': adminUrl ?? '' } : flags
 
 /** The reports of several clusters of the configuration. */

@@ -1,4 +1,4 @@
-import { type FactDefinition, type Plugin, PreflightError } from '@restate-preflight/core'
+import { type Config, type FactDefinition, type Plugin, PreflightError } from '@restate-preflight/core'
 import { collectorsOf } from '@restate-preflight/core/host'
 import {
   type Plan,
@@ -28,6 +28,8 @@ import { readSourceText } from '../connect/source.ts'
 export interface Prepared {
   readonly plugins: readonly Plugin[]
   readonly plan: Plan
+  /** The configuration from which they were selected. */
+  readonly config: Config
   /** The collectors of the plugins. */
   readonly collectors: readonly PlannedCollector[]
 }
@@ -76,7 +78,7 @@ export const prepare = async (
     const planned = plan.planned.map((one): PlannedCheck =>
       custom.has(one.check) ? { ...one, doubt: strayErrors.doubt } : one,
     )
-    return { plugins, collectors, plan: { ...plan, planned } }
+    return { plugins, collectors, config: loaded.config, plan: { ...plan, planned } }
   } catch (error) {
     const unmatched = PreflightError.is(error) && error.code === 'RP1002' ? error.target : null
     throw unmatched === null ? error : unknownSelector(unmatched, plugins, loaded)

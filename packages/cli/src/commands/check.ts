@@ -116,9 +116,11 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
       progress,
     })
     process.exitCode = report.gate.exitCode
-    const { sayUnwritten, writeFormats } = await import('../output/write-formats.ts')
+    const { sayUnwritten, sayWritten, writeFormats } = await import('../output/write-formats.ts')
     const context = { flags, stdout: streams.stdout, plugins, env: process.env }
-    sayUnwritten(await writeFormats(outputs, run.completed(report), context), streams.stderr)
+    const failures = await writeFormats(outputs, run.completed(report), context)
+    if (!flags.problems) await sayWritten(outputs, report, failures)
+    sayUnwritten(failures, streams.stderr)
     // Last, because an error must not prevent the reports.
     if (flags['save-snapshot'] !== undefined)
       writeOutput(`${JSON.stringify(recording)}\n`, flags['save-snapshot'])
@@ -151,8 +153,9 @@ Exit codes: 0 passed, 1 failed because of findings, 2 invalid usage or configura
     })
     progress.done()
     process.exitCode = report.exitCode
-    const { sayUnwritten, writeAllClusters } = await import('../output/write-formats.ts')
+    const { sayUnwritten, sayWritten, writeAllClusters } = await import('../output/write-formats.ts')
     const failures = await writeAllClusters(outputs, run.completed(report), { flags, stdout: streams.stdout })
+    if (!flags.problems) await sayWritten(outputs, report, failures)
     sayUnwritten(failures, streams.stderr)
   }
 }

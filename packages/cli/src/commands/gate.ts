@@ -11,6 +11,7 @@ import {
   systemClock,
 } from '@restate-preflight/engine'
 import { PreflightError } from '@restate-preflight/core'
+import { isCounted } from '@restate-preflight/core/host'
 import { formatNames, printable } from '@restate-preflight/reporters/formats'
 import { PreflightCommand } from '../running/base-command.ts'
 import { checkCluster } from '../check/check-cluster.ts'
@@ -33,7 +34,7 @@ import type { RunOptions } from '../gate/run-command.ts'
 import { withCustomNotes } from '../plugins/custom-notes.ts'
 import { parseOutputs } from '../output/outputs.ts'
 import { prepareForGate, waiversOf, wantedOf, type Prepared } from '../check/prepare.ts'
-import { flagsToReach, onSameCluster } from '../advice/same-cluster.ts'
+import { onSameCluster } from '../advice/same-cluster.ts'
 import { readReport } from '../connect/source.ts'
 import { outputFailure } from '../output/standard-streams.ts'
 import { standardStreams, type Streams } from '../output/streams.ts'
@@ -41,7 +42,7 @@ import { type ChosenSettings, withTargetFor } from '../connect/with-nodes.ts'
 
 export default class Gate extends PreflightCommand {
   static override summary = 'Run a command only if the cluster passes the gate.'
-  static override description = `Checks the cluster as check does. If the check passes, gate runs the command, forwards signals to it, and exits with its exit code (127 if the command was not found, 126 if it is not executable, 128 + N if signal N ended it). Otherwise, the command does not run, the reason is printed to stderr, and the exit code is that of check: 1 findings, 2 invalid usage, 3 inconclusive.`
+  static override description = `Checks the cluster as check does, and prints the report to stderr. If the check passes, gate runs the command, forwards signals to it, and exits with its exit code (127 if the command was not found, 126 if it is not executable, 128 + N if signal N ended it). Otherwise, the command does not run, and the exit code is that of check: 1 findings, 2 invalid usage, 3 inconclusive.`
   static override examples = [
     '<%= config.bin %> gate pre-deploy -s http://10.0.0.1:5122 -- ./deploy.sh',
     {
@@ -131,25 +132,33 @@ export default class Gate extends PreflightCommand {
             ),
           }
     process.exitCode = report.gate.exitCode
+    const shown = onSameCluster(report, flags, used)
+    // The shell has already replaced variables in the arguments, which may be secrets.
+    const [program] = command
+    const { isShown, sayUnwritten, writeFormats, writeToStderr } = await import('../output/write-formats.ts')
     if (outputs.length > 0) {
-      const { sayUnwritten, writeFormats } = await import('../output/write-formats.ts')
       const context = { flags, stdout: streams.stdout, plugins: prepared.plugins, env: process.env }
-      const failures = await writeFormats(outputs, onSameCluster(report, flags, used), context)
+      const failures = await writeFormats(outputs, shown, {
+        ...context,
+        program: report.gate.passed ? undefined : program,
+      })
       sayUnwritten(failures, streams.stderr)
       // If the evidence could not be written, the command does not run. Errors of the output are reported at the end, as in every
       // command.
       const isWritten = failures.length === 0 && (await outputFailure()) === undefined
       if (!isWritten && report.gate.passed) return
     }
-    const { passLines, refusalLines, ruleLines } = await import('../gate/gate-words.ts')
-    const say = (lines: readonly string[]) => process.stderr.write(lines.map((line) => `${line}\n`).join(''))
-    if (flags.explain) say(ruleLines(report))
+    const isSilent = flags.problems && report.gate.passed
+    if (!isSilent && !outputs.some((output) => output.format === 'pretty' && isShown(output)))
+      await writeToStderr(shown, { flags, stderr: streams.stderr, program })
+    if (flags.explain) {
+      const { ruleLines } = await import('../gate/rule-lines.ts')
+      process.stderr.write(`${ruleLines(report).join('\n')}\n`)
+    }
     if (report.gate.passed) {
-      if (!flags.problems) say(passLines(report))
       if (command.length > 0) process.exitCode = await run(command, streams)
       return
     }
-    say(refusalLines(report, command, flagsToReach(flags, used)))
     const interrupted = [exitCodes.interrupted, exitCodes.terminated].some(
       (code) => code === report.gate.exitCode,
     )
@@ -196,12 +205,9 @@ export default class Gate extends PreflightCommand {
     using checking = startRun(flags, settings, { prepared, timeoutMs: waitMs ?? settings.timeoutMs })
     const { streams, signal, progress } = checking
     const history = flags.record ? await import('../history/recorder.ts') : undefined
-    const onNotPassed = ({ gate }: Report, hasChanged: boolean): void => {
+    const onNotPassed = (report: Report, hasChanged: boolean): void => {
       progress.done()
-      if (hasChanged)
-        process.stderr.write(
-          `… gate not passed yet: ${printable(gate.reasons[0]?.text ?? 'unknown reason')}\n`,
-        )
+      if (hasChanged) process.stderr.write(`… gate not passed yet: ${printable(obstacleIn(report))}\n`)
     }
     const { report } = await checkCluster({
       settings,
@@ -224,6 +230,14 @@ interface CheckOptions {
   readonly prepared: Prepared
   readonly policy: GatePolicy
   readonly waitMs: number | null
+}
+
+/** The title of the finding that fails the gate, or else the first reason of the gate. */
+const obstacleIn = ({ gate: { reasons }, findings }: Report): string => {
+  const [reason] = reasons
+  const finding = findings.find((one) => isCounted(one) && reason?.checks.includes(one.check))
+  const isFailing = reason?.rule === 'fail-on' || reason?.rule === 'deployment-allowed'
+  return (isFailing ? finding?.summary : undefined) ?? reason?.text ?? 'unknown reason'
 }
 
 /** If the user interrupts the wait, the command does not run, and the exit code shows the signal. */

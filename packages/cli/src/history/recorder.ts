@@ -40,17 +40,43 @@ type RecorderSettings = Pick<Settings, 'cluster' | 'diskCapacityBytes'>
 
 /** Opens the history in the settings. An error is printed as a warning. */
 export const openRecorder = (
-  settings: RecorderSettings & Pick<Settings, 'history'>,
+  settings: RecorderSettings & Pick<Settings, 'history'> & Partial<Pick<Settings, 'costly'>>,
   stderr: StreamTraits,
   { readHistory = historyReader(), ...options }: HistoryOptions & Pick<RecorderOptions, 'readHistory'> = {},
 ): Recorder => {
   const history = historyAt(historyFileOf(settings, process.env), { onDamage: warnAboutDamage, ...options })
   const onFailure = (error: unknown) =>
     process.stderr.write(`The run was not recorded:\n${describeError(error, [], stderr)}`)
+  const recorder = recorderIn(history, settings, { readHistory, onFailure })
   return {
-    ...recorderIn(history, settings, { readHistory, onFailure }),
+    ...recorder,
+    record: async (result) => {
+      const report = await recorder.record(result)
+      const cluster = isAudit(report, settings) ? await recorder.recordedOf(result.recording) : undefined
+      // A damaged earlier report must not affect this one.
+      return cluster === undefined ? report : withChanges(report, history, cluster).catch(() => report)
+    },
     [Symbol.asyncDispose]: history[Symbol.asyncDispose],
   }
+}
+
+/** Profiles that extend `audit` inherit `costly`. */
+const isAudit = ({ run }: Report, { costly }: Partial<Pick<Settings, 'costly'>>): boolean =>
+  run.profile === 'audit' || costly === true
+
+/** Adds what has changed since the last recorded run of the same profile. */
+const withChanges = async (report: Report, history: History, { id }: RecordedCluster): Promise<Report> => {
+  const { endedAt, profile } = report.run
+  const [last] = await history.runs(id, {
+    from: 0,
+    before: Date.parse(endedAt),
+    reportsOf: profile,
+    limit: 1,
+  })
+  const before = last === undefined ? null : await history.report(last.id)
+  if (before === null) return report
+  const { changesBetween } = await import('@restate-preflight/reporters')
+  return { ...report, changes: { since: before.run.endedAt, listed: changesBetween(before, report) } }
 }
 
 /** Records a run in a history that stays open. */

@@ -1,7 +1,12 @@
-import type { Plugin } from '@restate-preflight/core'
+import { list, type Plugin } from '@restate-preflight/core'
 import type { AllClustersReport, Report } from '@restate-preflight/engine'
 import type { ReporterOptions } from '@restate-preflight/reporters'
-import { type AllClustersFormat, allClustersFormats } from '@restate-preflight/reporters/formats'
+import {
+  type AllClustersFormat,
+  allClustersFormats,
+  formats,
+  printable,
+} from '@restate-preflight/reporters/formats'
 import { checkPage } from '../help/check-page.ts'
 import { type AnyFormat, anyFormatOf } from '../compat/formats.ts'
 import { describeError, exitCodeFor } from '../running/errors.ts'
@@ -14,6 +19,8 @@ interface FormatContext {
   readonly stdout: StreamTraits
   readonly plugins: readonly Plugin[]
   readonly env: Readonly<Record<string, string | undefined>>
+  /** The program that `gate` did not run. */
+  readonly program?: string | undefined
 }
 
 /** Writes a report in all requested formats and returns the errors. A failed format does not prevent the others. */
@@ -33,6 +40,33 @@ export const writeAllClusters = (
     const reporter = await allClustersFormats[format]()
     writeOutput(reporter(report, optionsFor(file, context)), file)
   })
+
+/** Prints the report of `gate`, whose stdout belongs to its command. */
+export const writeToStderr = async (
+  report: Report,
+  { flags, stderr, program }: Pick<FormatContext, 'flags' | 'program'> & { readonly stderr: StreamTraits },
+): Promise<void> => {
+  const pretty = await formats.pretty.load()
+  process.stderr.write(pretty(report, optionsFor(null, { flags, stdout: stderr, program })))
+}
+
+/** Whether an output goes to stdout or stderr. */
+export const isShown = ({ file }: Output<string>): boolean =>
+  file === null || file === '/dev/stdout' || file === '/dev/stderr'
+
+/** If all outputs are files, prints the result and their names, so that a log shows why a job has failed. */
+export const sayWritten = async (
+  outputs: readonly Output<string>[],
+  report: Report | AllClustersReport,
+  failures: readonly unknown[],
+): Promise<void> => {
+  if (outputs.some(isShown)) return
+  const { allResultText, gradedResultText } = await import('@restate-preflight/reporters')
+  const result = 'reports' in report ? allResultText(report) : gradedResultText(report)
+  // The errors name the files that were not written.
+  const files = failures.length > 0 ? '' : ` · wrote ${list(outputs.flatMap(({ file }) => file ?? []))}`
+  process.stderr.write(`${printable(result + files)}\n`)
+}
 
 const writeEach = async <Format extends string>(
   outputs: readonly Output<Format>[],
@@ -71,12 +105,13 @@ const writeFormat = async (
 /** Files are written without colors. */
 const optionsFor = (
   file: string | null,
-  { flags, stdout }: Pick<FormatContext, 'flags' | 'stdout'>,
+  { flags, stdout, program }: Pick<FormatContext, 'flags' | 'stdout' | 'program'>,
 ): ReporterOptions => ({
   width: stdout.width,
   color: stdout.color && file === null,
   verbose: flags.verbose,
   problemsOnly: flags.problems,
+  program,
 })
 
 /** The pages of checks that have findings. */

@@ -1,9 +1,10 @@
 import type { Settings } from '@restate-preflight/config'
-import { agree, type Check, counted, list } from '@restate-preflight/core'
-import { compareSeverity, isCounted, type Judgement, pluginOf } from '@restate-preflight/core/host'
-import type { PlannedCheck, Report } from '@restate-preflight/engine'
+import { agree, type Check, counted, type Finding, list } from '@restate-preflight/core'
+import { compareSeverity, type Judgement, pluginOf } from '@restate-preflight/core/host'
+import { type PlannedCheck, refusesFrom, type Report } from '@restate-preflight/engine'
 import type { Prepared } from '../check/prepare.ts'
 import { customChecksIn, isGateProfile } from './custom-plugins.ts'
+import { type PowerlessCheck, stoppingSettings } from './stopping-settings.ts'
 
 /** Adds to the report of `check` or `gate` which custom checks ran and count. Without custom plugins, it stays as it is. */
 export const withCustomNotes = (report: Report, prepared: Prepared, settings: Settings): Report => {
@@ -12,17 +13,26 @@ export const withCustomNotes = (report: Report, prepared: Prepared, settings: Se
   const ran = report.checks.filter(
     ({ id, targets }) => targets.judged > 0 && all.some((one) => one.id === id),
   ).length
+  const { planned: ofCluster, ofDeployment = [] } = prepared.plan
+  const powerless: PowerlessCheck[] = []
   const notes = notesAbout(all, ran, (check) => {
-    const { planned: ofCluster, ofDeployment = [] } = prepared.plan
     const asked = ofDeployment.find((one) => one.check === check)
-    if (asked !== undefined) return whyNotCounted(asked, report, { ...settings, failOn: 'never' })
-    const planned = ofCluster.find((one) => one.check === check)
-    return planned === undefined
-      ? whyNotPlanned(check, prepared, settings)
-      : whyNotCounted(planned, report, settings)
+    const planned = asked ?? ofCluster.find((one) => one.check === check)
+    const findings = report.findings.filter((one) => one.check === check.id && couldCount(one))
+    const gap =
+      planned === undefined
+        ? whyNotPlanned(check, prepared, settings)
+        : whyNotCounted(planned, findings, report, asked === undefined ? settings.failOn : refusesFrom)
+    if (gap?.isConfigurable === true) powerless.push({ check, isSelected: planned !== undefined, findings })
+    return gap
   })
-  return { ...report, customChecks: { ran, notes } }
+  const configuration = stoppingSettings(powerless, settings, prepared.config)
+  return { ...report, customChecks: { ran, notes, ...(configuration.length > 0 && { configuration }) } }
 }
+
+/** Whether only its severity or the profile can keep a finding from counting. */
+const couldCount = ({ waiver, confirmation, causedBy }: Finding): boolean =>
+  waiver === null && confirmation !== 'transient' && causedBy === null
 
 /** The checks for a question of `can-i` or `plan`, and a function that adds to the answer which custom ones have run. */
 export interface TrackedChecks {
@@ -74,6 +84,8 @@ interface Gap {
   readonly what: string
   /** `them` is the pronoun for the checks. */
   readonly advice?: (them: string) => string
+  /** Set if `stoppingSettings` has the advice. */
+  readonly isConfigurable?: boolean
 }
 
 const notesAbout = (
@@ -98,7 +110,7 @@ const notesAbout = (
   ]
 }
 
-const whyNotPlanned = (check: Check, { plan }: Prepared, settings: Settings): Gap => {
+const whyNotPlanned = (check: Check, { plan, config }: Prepared, settings: Settings): Gap => {
   if (settings.checks[check.id]?.enabled === false) return disabled(check)
   const where = (key: 'select' | 'skip'): string =>
     settings.listedBy[key] === 'caller' ? `\`--${key}\`` : `\`profiles.${settings.profile}.${key}\``
@@ -108,24 +120,26 @@ const whyNotPlanned = (check: Check, { plan }: Prepared, settings: Settings): Ga
       what: 'can only run on request',
       advice: (them) => `To run ${them}, name ${them} in ${where('select')}.`,
     }
-  if (reason === 'needs-step')
+  if (reason === 'needs-step' && (settings.gate !== 'pre-deploy' || config.enforceCustomChecks === true))
     return {
       what: 'can only run in can-i, plan, the guard, and `gate pre-deploy` with `enforceCustomChecks`',
     }
   if (reason === 'skipped') return { what: `did not run because of ${where('skip')}` }
+  if (reason === 'needs-step' || isGateProfile(settings))
+    return { what: 'did not run without `enforceCustomChecks`', isConfigurable: true }
+  if (settings.listedBy.select === 'profile')
+    return { what: `did not run because of ${where('select')}`, isConfigurable: true }
   return {
     what: 'did not run',
-    advice: (them) =>
-      isGateProfile(settings)
-        ? `To run ${them}, set \`enforceCustomChecks: true\`.`
-        : `To run ${them}, add \`${pluginOf(check.id)}\` to ${where('select')}.`,
+    advice: (them) => `To run ${them}, add \`${pluginOf(check.id)}\` to \`--select\`.`,
   }
 }
 
 const whyNotCounted = (
   { check: { id, phase }, advisory }: PlannedCheck,
-  { checks, findings }: Report,
-  { profile, failOn, advisory: listed }: Settings,
+  findings: readonly Finding[],
+  { checks }: Report,
+  limit: Settings['failOn'],
 ): Gap | null => {
   const result = checks.find((one) => one.id === id)
   if (result === undefined)
@@ -135,23 +149,10 @@ const whyNotCounted = (
     }
   if (result.targets.judged === 0)
     return { what: result.outcome === 'skipped' ? `did not run: ${result.reason}` : 'had no result' }
-  if (advisory)
-    return {
-      what: 'cannot fail this gate, so that a fix can be deployed',
-      advice: () =>
-        `To count a check, ${listed.join() === 'services' ? `set \`checks: { ${id}: { required: true } }\`` : `change \`profiles.${profile}.advisory\``}.`,
-    }
-  const own = findings.filter((one) => one.check === id && isCounted(one))
-  if (
-    own.length === 0 ||
-    failOn === 'never' ||
-    own.some(({ severity }) => compareSeverity(severity, failOn) >= 0)
-  )
-    return null
-  return {
-    what: `stayed below \`failOn: ${failOn}\``,
-    advice: () => `To raise a severity, set \`checks: { ${id}: ${failOn} }\`.`,
-  }
+  if (advisory) return { what: 'cannot fail this gate, so that a fix can be deployed', isConfigurable: findings.length > 0 }
+  if (findings.length === 0 || limit === 'never') return null
+  if (findings.some(({ severity }) => compareSeverity(severity, limit) >= 0)) return null
+  return { what: `stayed below the severity that fails the gate (${limit})`, isConfigurable: true }
 }
 
 const disabled = ({ id }: Check): Gap => ({ what: `did not run because of \`checks: { ${id}: off }\`` })

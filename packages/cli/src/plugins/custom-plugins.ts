@@ -28,7 +28,8 @@ export const enforcing = (
   }
 }
 
-const readsServices = (check: Check): boolean =>
+/** Whether a check or its collector reads the Admin API. */
+export const readsServices = (check: Check): boolean =>
   [check, ...collectorsOf([check])].some(({ facts }) =>
     Object.values(facts).some(({ scope }) => scope === 'services'),
   )

@@ -12,7 +12,7 @@ export interface StatusChecks {
 }
 
 const noChecks: StatusChecks = {
-  prepared: { plugins: [], plan: { planned: [], left: [] }, collectors: [] },
+  prepared: { plugins: [], plan: { planned: [], left: [] }, collectors: [], config: {} },
   waivers: undefined,
 }
 

@@ -1,5 +1,11 @@
 import type { Finding } from '@restate-preflight/core'
-import { compareSeverity, isCounted, pluginOf, worstSeverity } from '@restate-preflight/core/host'
+import {
+  builtinNamespaces,
+  compareSeverity,
+  isCounted,
+  pluginOf,
+  worstSeverity,
+} from '@restate-preflight/core/host'
 import { isAwaited, isIncomplete } from './gate.ts'
 import { type Letter, letterOf } from './grade.ts'
 import type { CheckReport, Report } from './report.ts'
@@ -29,8 +35,14 @@ export interface CheckCounts {
   readonly unknown: number
   /** It was not selected, or does not apply. */
   readonly skipped: number
-  /** It has a finding that does not count because it is waived, advisory, caused by another one, or gone on the re-check. */
-  readonly ignored: number
+  /** It has a finding that the profile shows without counting it. */
+  readonly advisory: number
+  /** It has a finding that a waiver covers. */
+  readonly waived: number
+  /** It has a finding that another finding causes. */
+  readonly consequence: number
+  /** It had a finding that was gone on the re-check. */
+  readonly transient: number
   /** It has an info finding. */
   readonly note: number
   readonly passed: number
@@ -54,19 +66,24 @@ export const resultOfCheck = (check: CheckReport, findings: readonly Finding[]):
   if (worst !== null && worst !== 'info') return worst
   if (isIncomplete(check)) return 'unknown'
   if (check.outcome === 'skipped') return 'skipped'
-  if (findings.some((finding) => !isNote(finding))) return 'ignored'
-  return findings.length > 0 ? 'note' : 'passed'
+  const reasons = new Set(findings.map(whyNotCounted))
+  return uncounted.find((result) => reasons.has(result)) ?? 'passed'
 }
 
-const isNote = ({ severity, waiver, confirmation, causedBy }: Finding): boolean =>
-  severity === 'info' && waiver === null && confirmation !== 'transient' && causedBy === null
+const uncounted = ['advisory', 'waived', 'consequence', 'transient', 'note'] as const
 
-const builtinOrder = ['provisioning', 'health', 'consistency', 'services']
+const whyNotCounted = ({ severity, waiver, confirmation, causedBy }: Finding): (typeof uncounted)[number] => {
+  if (waiver !== null) return 'waived'
+  if (confirmation === 'transient') return 'transient'
+  if (causedBy !== null) return 'consequence'
+  return severity === 'info' ? 'note' : 'advisory'
+}
 
-/** The built-in plugins come first, in the order in which a cluster comes to life. */
+/** The built-in plugins come first. */
 const gradePlugins = (report: Report): readonly PluginReport[] => {
   const byPlugin = Map.groupBy(report.checks, ({ id }) => pluginOf(id))
-  const names = new Set([...builtinOrder.filter((name) => byPlugin.has(name)), ...byPlugin.keys()])
+  const builtin = Object.values(builtinNamespaces).filter((name) => byPlugin.has(name))
+  const names = new Set([...builtin, ...byPlugin.keys()])
   return [...names].map((name) => gradePlugin(name, byPlugin.get(name) ?? [], report))
 }
 
@@ -95,7 +112,10 @@ const noChecks = {
   low: 0,
   unknown: 0,
   skipped: 0,
-  ignored: 0,
+  advisory: 0,
+  waived: 0,
+  consequence: 0,
+  transient: 0,
   note: 0,
   passed: 0,
 } satisfies CheckCounts

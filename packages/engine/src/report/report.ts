@@ -70,6 +70,14 @@ export interface Report {
     readonly ran: number
     /** In sentences: how many ran, which did not run or do not count, and how to change that. */
     readonly notes: readonly string[]
+    /** Lines of YAML with which the checks in the notes would stop the gate. Missing if there is nothing to change. */
+    readonly configuration?: readonly string[]
+  }
+  /** What has changed since the last audit. Missing unless both audits were recorded. */
+  readonly changes?: {
+    /** The end of the last audit. */
+    readonly since: Instant
+    readonly listed: readonly AuditChange[]
   }
   readonly cluster: ClusterReport
   readonly verdict: Verdict
@@ -84,6 +92,12 @@ export interface Report {
   readonly checks: readonly CheckReport[]
   readonly findings: readonly Finding[]
   readonly errors: readonly ErrorRecord[]
+}
+
+/** A finding that has come or gone between two audits, or a change of the cluster. */
+export interface AuditChange {
+  readonly kind: 'new' | 'resolved' | 'waived' | 'not checked' | 'changed'
+  readonly text: string
 }
 
 /** The result for pipelines. */

@@ -136,7 +136,7 @@ const waitsForRequest = (
     (costly !== true &&
       !affordable.includes(check.id) &&
       neededFacts([check]).some((fact) => fact.costly === true && !read.includes(fact)))) &&
-  !select.some((selector) => !isWholePlugin(selector) && matches(selector, check))
+  !select.some((selector) => !isWholePlugin(selector) && matchesSelector(selector, check))
 
 /** The findings of a transitional check are symptoms of an outage. */
 const canExplain = ({ onRequest, transitional, severity }: Check): boolean =>
@@ -168,16 +168,16 @@ const reasonToLeave = (
 }
 
 const matchesAny = (selectors: readonly string[], check: Check): boolean =>
-  selectors.some((selector) => matches(selector, check))
+  selectors.some((selector) => matchesSelector(selector, check))
 
 /** `health/node-alive`, `health/*`, `health` or `tag:gate`. */
-const matches = (selector: string, check: Check): boolean => {
+export const matchesSelector = (selector: string, check: Check): boolean => {
   if (selector.startsWith('tag:')) return check.tags?.includes(selector.slice('tag:'.length)) ?? false
   return selector === check.id || selector === pluginOf(check.id) || matchesPattern(selector, check.id)
 }
 
 const refuseUnmatched = (selector: string, checks: readonly Check[]): void => {
-  if (checks.some((check) => matches(selector, check))) return
+  if (checks.some((check) => matchesSelector(selector, check))) return
   throw new PreflightError('RP1002', `no check matches "${selector}"`, { target: selector })
 }
 

@@ -1,9 +1,17 @@
 import { counted } from '@restate-preflight/core'
 import { actionText } from '@restate-preflight/core/host'
-import { isAwaited, isIncomplete, type Report } from '@restate-preflight/engine'
+import {
+  isAwaited,
+  isIncomplete,
+  type PluginReport,
+  pluginsOf,
+  type Report,
+  resultOfCheck,
+} from '@restate-preflight/engine'
 import { namesIn } from '../node-names.ts'
-import { resultMarks } from '../pretty/checks.ts'
-import { suitesOf, type TestSuite } from '../test-case.ts'
+import { countTexts } from '../plugin-lines.ts'
+import { resultMarks } from '../pretty/marks.ts'
+import { suitesOf, type TestCase } from '../test-case.ts'
 import { glyph, html, prose, section, wideTable, type Markup } from './markup.ts'
 
 const maxRows = 200
@@ -53,25 +61,19 @@ export const gapsSection = (report: Report): Markup | null => {
 
 /** All checks by plugin, collapsed. */
 export const checksSection = (report: Report): Markup => {
-  const suites = suitesOf(report)
-  return section(
-    'checks',
-    'Checks',
-    suites.length === 0 ? html`<p>No check was run.</p>` : suites.map(suiteDetails),
-  )
+  const suites = new Map(suitesOf(report).map(({ plugin, cases }) => [plugin, cases]))
+  const details = pluginsOf(report).map((plugin) => pluginDetails(plugin, suites.get(plugin.name) ?? []))
+  return section('checks', 'Checks', details.length === 0 ? html`<p>No check was run.</p>` : details)
 }
 
-const suiteDetails = ({ plugin, cases }: TestSuite): Markup => {
-  const counts = [...Map.groupBy(cases, ({ result }) => result)].map(
-    ([result, own]) => `${own.length} ${resultMarks[result].word}`,
-  )
-  return html`<details>
-    <summary>${plugin}: ${counts.join(', ')}</summary>
+const pluginDetails = (plugin: PluginReport, cases: readonly TestCase[]): Markup =>
+  html`<details>
+    <summary>${plugin.name}: ${countTexts(plugin).join(', ')}</summary>
     ${wideTable(
-      `Checks of ${plugin}`,
+      `Checks of ${plugin.name}`,
       ['Check', 'Result', 'Expected condition'],
-      cases.slice(0, maxRows).map(({ check, result, reason }) => {
-        const { glyph: sign, tone, word } = resultMarks[result]
+      cases.slice(0, maxRows).map(({ check, findings, reason }) => {
+        const { glyph: sign, tone, word } = resultMarks[resultOfCheck(check, findings)]
         return html`<tr>
           <th scope="row" class="id">${check.id}</th>
           <td><span class="chip ${tone}">${glyph(sign)} ${word}</span></td>
@@ -82,4 +84,3 @@ const suiteDetails = ({ plugin, cases }: TestSuite): Markup => {
       }),
     )}
   </details>`
-}

@@ -1,11 +1,12 @@
 import { percent } from '@restate-preflight/core/host'
 import type { Report } from '@restate-preflight/engine'
+import { gradeText } from '../phrases.ts'
 import { html, type Markup, prose, section } from './markup.ts'
 
 const maxReasons = 20
 
 /** The exit code and its reasons. Several findings of a check have the same reason. */
-export const gateSection = ({ gate, coverage, cluster: { lifecycle } }: Report): Markup => {
+export const gateSection = ({ gate, grade, verdict, coverage, cluster: { lifecycle } }: Report): Markup => {
   const reasons = [...new Set(gate.reasons.map(({ text }) => text))].slice(0, maxReasons)
   return section(
     'gate',
@@ -15,6 +16,8 @@ export const gateSection = ({ gate, coverage, cluster: { lifecycle } }: Report):
       <dd>${gate.exitCode}</dd>
       ${reasons.length === 0 ? null : html`<dt>${gate.passed ? 'Notes' : 'Reasons'}</dt>`}
       ${reasons.map((text) => html`<dd>${prose(text)}</dd>`)}
+      <dt>Verdict</dt>
+      <dd>${verdict}, ${gradeText(grade)}${grade.score === null ? '' : ' of 100'}</dd>
       <dt>Coverage</dt>
       <dd>${percent(coverage)}%</dd>
       <dt>State of the cluster</dt>

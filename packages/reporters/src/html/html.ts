@@ -6,6 +6,7 @@ import type { Reporter } from '../reporter.ts'
 import { checksSection, gapsSection } from './checks.ts'
 import { findingsSection, stepsSection } from './findings.ts'
 import { gateSection } from './gate.ts'
+import { gradeTiles } from './grades.ts'
 import { header } from './header.ts'
 import { html as template, type Markup } from './markup.ts'
 import { metadataSection } from './metadata.ts'
@@ -43,6 +44,7 @@ ${styles}
 <body>
 <a class="skip" href="#findings">Skip to the findings</a>
 ${header(report)}
+${gradeTiles(report)}
 <nav aria-label="Contents"><ul>${sections.map(
     ({ id, name }) => template`<li><a href="#${id}">${name}</a></li>`,
   )}</ul></nav>

@@ -36,6 +36,12 @@ ul, ol { padding-left: 1.3rem }
 .hero { margin-top: .5rem; padding: 1rem 1.25rem; border: 1px solid var(--line); border-left: .5rem solid; border-radius: .6rem; background: var(--panel) }
 .hero > :first-child { color: var(--ink) }
 .hero h1 { display: flex; gap: .4rem } .hero p { margin-top: .4rem } .hero .parts { font-size: .9rem }
+.grades ul { display: grid; grid-template-columns: repeat(auto-fit, minmax(13rem, 1fr)); gap: .6rem; margin-top: .75rem; padding: 0; list-style: none }
+.grades li { position: relative; min-height: 4.2rem; padding: .6rem .7rem .6rem 4rem; border: 1px solid var(--line); border-radius: .6rem; background: var(--panel) }
+.grades .good { background: var(--good-tint) } .grades .warning { background: var(--warning-tint) } .grades .bad { background: var(--bad-tint) }
+.grades b { position: absolute; left: 0; top: .55rem; width: 4rem; font-size: 2.6rem; line-height: 1.15; text-align: center }
+.grades li > :not(b) { display: block; color: var(--ink) } .grades li > span { font-size: .85rem; line-height: 1.35 } .grades span > span { white-space: nowrap }
+.grades figcaption { margin-top: .4rem; font-size: .85rem }
 .note { margin-top: 1rem; padding: .8rem 1.1rem; border-radius: .5rem; border: 1px solid var(--line); background: var(--panel) }
 .steps li { margin-top: .3rem } .steps pre { padding: .3rem .6rem }
 nav ul { display: flex; flex-wrap: wrap; gap: .3rem 1.2rem; list-style: none; padding: 0; margin-top: .75rem; font-size: .9rem }

@@ -17,10 +17,17 @@ export const code = (text: string): string => {
 }
 
 /** An item of a list, with the lines of a command as a code block. `markdown` must already be escaped. */
-export const listItem = (marker: string, markdown: string, command: readonly string[] = []): string => {
+export const listItem = (
+  marker: string,
+  markdown: string,
+  command: readonly string[] = [],
+  language = 'sh',
+): string => {
   const fence = fenceFor(command.join(' '), 3)
   const block =
-    command.length === 0 ? [] : [`${fence}sh`, ...command.flatMap((line) => line.split(/\r\n?|\n/)), fence]
+    command.length === 0
+      ? []
+      : [`${fence}${language}`, ...command.flatMap((line) => line.split(/\r\n?|\n/)), fence]
   return [`${marker} ${markdown}`, ...block].join(`\n ${' '.repeat(marker.length)}`)
 }
 

@@ -2,14 +2,22 @@ import { isIncomplete, type Report } from '@restate-preflight/engine'
 import { counted, type Finding } from '@restate-preflight/core'
 import { actionText, capitalized } from '@restate-preflight/core/host'
 import { headlineOf } from '../headline.ts'
-import { shownVerdict, targetText, verdictGlyphs } from '../phrases.ts'
+import { changesTitle } from '../changes.ts'
+import { targetText, verdictGlyphs } from '../phrases.ts'
+import {
+  checkedPlugins,
+  configurationAdvice,
+  gradeScale,
+  uncheckedPlugins,
+  uncheckedText,
+} from '../plugin-lines.ts'
 import { printable } from '../pretty/printable.ts'
 import type { Reporter } from '../reporter.ts'
 import { clipped } from '../clipped.ts'
 import { findingTexts } from '../finding-text.ts'
-import { resultText } from '../result.ts'
+import { gradedResultText, shownVerdict } from '../result.ts'
 import { countedFirst, standingOf, standingText } from '../standing.ts'
-import { suitesOf, type TestCase } from '../test-case.ts'
+import { suitesOf } from '../test-case.ts'
 import { code, inline, listItem, table } from './escape.ts'
 
 /** GitHub accepts comments of up to 65,536 characters. */
@@ -32,7 +40,13 @@ const within = (original: Report, maxLength: number): string => {
   const report = printable(original)
   const findings = countedFirst(report.findings)
   const full = findings.filter((finding) => standingOf(finding) === 'counted')
-  const head = [...heading(report), ...findingsTable(findings, report), ...gaps(report), pluginTable(report)]
+  const head = [
+    ...heading(report),
+    ...findingsTable(findings, report),
+    ...customChecks(report),
+    ...changeList(report),
+    ...gaps(report),
+  ]
   const details: string[] = []
   let length = head.join('\n\n').length + noteRoom
   for (const finding of full) {
@@ -60,7 +74,8 @@ const heading = (report: Report): readonly string[] => {
   return [
     `## ${verdictGlyphs[shownVerdict(report)]} ${safe(answer)}`,
     safe(effect),
-    `**${safe(resultText(report))}**`,
+    `### ${safe(gradedResultText(report))}`,
+    ...pluginTable(report),
     ...(gate.reasons.length === 0 ? [] : [`Gate: ${safe(gate.reasons.map(({ text }) => text).join('; '))}.`]),
     ...(nextSteps.length === 0
       ? []
@@ -112,22 +127,36 @@ const gaps = (report: Report): readonly string[] => {
   ]
 }
 
-const pluginTable = (report: Report): string => {
-  const suites = suitesOf(report)
-  if (suites.length === 0) return 'No check was run.'
-  const number = (cases: readonly TestCase[], ...results: TestCase['result'][]) =>
-    String(cases.filter(({ result }) => results.includes(result)).length)
-  return table(
-    ['Checks', 'Passed', 'With findings', 'Unknown', 'Ignored', 'Skipped'],
-    suites.map(({ plugin, cases }) => [
-      safe(plugin),
-      number(cases, 'passed'),
-      number(cases, 'failed'),
-      number(cases, 'error'),
-      number(cases, 'tolerated'),
-      number(cases, 'skipped'),
+const pluginTable = (report: Report): readonly string[] => {
+  const rows = [
+    ...checkedPlugins(report).map(({ name, grade, reason, mark, parts }) => [
+      `${mark.glyph} ${safe(name)}`,
+      grade === null ? 'none' : `**${grade}**`,
+      safe(`${parts.join(' · ')}${reason === null ? '' : ` (${reason})`}`),
     ]),
-  )
+    ...uncheckedPlugins(report).map((group) => [
+      `– ${safe(group.names.join(', '))}`,
+      'none',
+      safe(uncheckedText(group)),
+    ]),
+  ]
+  return rows.length === 0
+    ? ['No check was run.']
+    : [table(['Plugin', 'Grade', 'Checks'], rows), `_${gradeScale}_`]
+}
+
+/** The notes about custom checks are part of the heading. */
+const customChecks = ({ customChecks: custom }: Report): readonly string[] =>
+  custom?.configuration === undefined
+    ? []
+    : [listItem('-', configurationAdvice, custom.configuration, 'yaml')]
+
+const changeList = ({ changes }: Report): readonly string[] => {
+  if (changes === undefined) return []
+  const items = changes.listed.slice(0, maxRows).map(({ kind, text }) => `- **${kind}:** ${safe(text)}`)
+  const left = changes.listed.length - items.length
+  if (left > 0) items.push(`- and ${counted(left, 'more change')}`)
+  return items.length === 0 ? [changesTitle(changes)] : [changesTitle(changes), items.join('\n')]
 }
 
 const detail = (finding: Finding, report: Report): string => {

@@ -2,6 +2,7 @@ import { agree, counted } from '@restate-preflight/core'
 import type { AllClustersReport, AllClustersStatus, Report, StatusReport } from '@restate-preflight/engine'
 import { answerOf } from '../headline.ts'
 import type { ReporterOptions } from '../reporter.ts'
+import { shownVerdict } from '../result.ts'
 import { standingOf } from '../standing.ts'
 import { isUntroubled, statusMark } from './failures.ts'
 import { sizeOf } from './header.ts'
@@ -18,11 +19,17 @@ export const allPretty = ({ reports }: AllClustersReport, options: ReporterOptio
       report,
       mark: markOf(report),
       text: shortAnswerOf(report),
-      hasProblem: report.verdict !== 'ok' || report.cluster.impact.problem !== null,
+      hasProblem: needsAttention(report),
       details: pretty(report, options),
     })),
     options,
   )
+
+/** `3 clusters, 1 needs attention · exit 1` */
+export const allResultText = ({ reports, exitCode }: AllClustersReport): string =>
+  `${counted(reports.length, 'cluster')}, ${attentionText(reports.filter(needsAttention).length)} · exit ${exitCode}`
+
+const needsAttention = (report: Report): boolean => shownVerdict(report) !== 'ok'
 
 /** What does not work, or the worst finding. */
 export const shortAnswerOf = (report: Report): string =>

@@ -1,30 +1,52 @@
-import type { Report } from '@restate-preflight/engine'
+import { counted } from '@restate-preflight/core'
+import { resultOfCheck, type Report } from '@restate-preflight/engine'
+import { checkedPlugins, uncheckedPlugins } from '../plugin-lines.ts'
 import { suitesOf, type TestCase } from '../test-case.ts'
 import { hanging, padEnd, wrap } from './layout.ts'
-import { textWidth, type Block, type ScreenMark, type Page } from './page.ts'
+import { resultMarks } from './marks.ts'
+import { textWidth, type Block, type Page, type ScreenMark } from './page.ts'
 
-/** All checks, with a reason if they did not pass (-v). */
-export const checkLines = (page: Page, report: Report): Block => {
+/** A block for each plugin with all its checks (-v). Checks that were skipped for the same reason share a line. */
+export const checkBlocks = (page: Page, report: Report): readonly Block[] => {
   if (!page.verbose) return []
-  const cases = suitesOf(report).flatMap((suite) => suite.cases)
-  return cases.flatMap(({ check, result, reason }) => {
-    const { glyph, word, tone } = resultMarks[result]
-    const why = result === 'failed' ? '' : (check.reason ?? reason)
-    const text = why === '' ? check.id : `${check.id}: ${why}`
-    return hanging(
-      `${page.style[tone](`${glyph} ${padEnd(word, wordWidth)}`)}  `,
-      wrap(text, textWidth(page) - wordWidth - 4),
-    )
+  const suites = new Map(suitesOf(report).map(({ plugin, cases }) => [plugin, cases]))
+  const names = [
+    ...checkedPlugins(report).map(({ name }) => name),
+    ...uncheckedPlugins(report).flatMap((group) => group.names),
+  ]
+  return names.map((name) => {
+    const cases = suites.get(name) ?? []
+    const skipped = cases.filter(({ check }) => check.outcome === 'skipped')
+    return [
+      page.style.strong(name),
+      ...cases.filter((each) => !skipped.includes(each)).flatMap((each) => checkLines(page, each)),
+      ...[...Map.groupBy(skipped, ({ reason }) => reason)].flatMap(([reason, same]) =>
+        marked(page, resultMarks.skipped, [`${namesOrCount(same)}: ${reason}`]),
+      ),
+    ]
   })
 }
 
-/** How the results of checks are shown. */
-export const resultMarks: Readonly<Record<TestCase['result'], ScreenMark>> = {
-  passed: { glyph: '✓', word: 'passed', tone: 'good' },
-  failed: { glyph: '✗', word: 'finding', tone: 'bad' },
-  error: { glyph: '?', word: 'unknown', tone: 'warning' },
-  tolerated: { glyph: '•', word: 'ignored', tone: 'notice' },
-  skipped: { glyph: '–', word: 'skipped', tone: 'faint' },
+const checkLines = (page: Page, { check, findings, reason }: TestCase): Block => {
+  const texts = [`${check.id}: ${check.summary}`, check.reason ?? reason].filter((text) => text !== '')
+  return marked(page, resultMarks[resultOfCheck(check, findings)], texts)
 }
-/** `finding`, `unknown`, `ignored` and `skipped` are the longest words. */
-const wordWidth = 7
+
+const maxNames = 3
+
+const namesOrCount = (cases: readonly TestCase[]): string =>
+  cases.length > maxNames ? counted(cases.length, 'check') : cases.map(({ check }) => check.id).join(', ')
+
+/** Longer words are rare, and push the text to the right. */
+const wordWidth = 8
+
+const marked = (
+  page: Page,
+  { glyph, word, tone }: ScreenMark,
+  [text = '', ...more]: readonly string[],
+): Block => {
+  const label = `${glyph} ${padEnd(word, wordWidth)}`
+  const width = textWidth(page) - label.length - 3
+  const details = more.flatMap((one) => wrap(one, width)).map(page.style.faint)
+  return hanging(`  ${page.style[tone](label)} `, [...wrap(text, width), ...details])
+}

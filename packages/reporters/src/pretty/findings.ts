@@ -4,7 +4,7 @@ import { findingHistoryText } from '../finding-history.ts'
 import { findingTexts, plainStepParts } from '../finding-text.ts'
 import { namesIn } from '../node-names.ts'
 import { countedFirst, standingOf, standingText } from '../standing.ts'
-import { wrap } from './layout.ts'
+import { hanging, wrap } from './layout.ts'
 import { severityMarks } from './marks.ts'
 import {
   beside,
@@ -47,11 +47,32 @@ export const findingBlocks = (page: Page, report: Report, problemsOnly: boolean)
   })
 }
 
+const maxNotes = 3
+
+/** The titles of the first info findings. With `verbose`, they are shown like other findings instead. */
+export const noteLines = (page: Page, { findings }: Report): Block => {
+  const notes = page.verbose ? [] : findings.filter((finding) => standingOf(finding) === 'info')
+  const left = notes.length - maxNotes
+  return [
+    ...notes
+      .slice(0, maxNotes)
+      .flatMap(({ summary, check }) =>
+        beside(
+          page,
+          hanging(`${page.style.notice('NOTE')}  `, wrap(summary, textWidth(page) - indent)),
+          check,
+        ),
+      ),
+    ...(left > 0 ? [`… and ${counted(left, 'more note')} (-v lists them)`] : []),
+  ]
+}
+
 const findingBlock = (page: Page, report: Report, finding: Finding): Block => {
   const { severity, summary, check, details, impact, actions } = finding
   const { tone } = severityMarks[severity]
   const isShort = standingOf(finding) !== 'counted'
   const word = isShort ? standingOf(finding) : severity
+  const label = word === 'info' ? 'note' : word
   const shown = page.verbose
     ? allTexts(page, report, finding)
     : [
@@ -59,7 +80,7 @@ const findingBlock = (page: Page, report: Report, finding: Finding): Block => {
         ...(isInHeader(report, finding) ? [] : text(page, impact)),
         ...mainStepsBlock(page, actions, indent),
       ]
-  const head = title(page, `${page.style[isShort ? 'notice' : tone](word.toUpperCase())}  `, summary)
+  const head = title(page, `${page.style[isShort ? 'notice' : tone](label.toUpperCase())}  `, summary)
   return [
     ...beside(page, head, check),
     ...(isShort ? text(page, standingText(finding, report)) : []),

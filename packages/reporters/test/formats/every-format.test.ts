@@ -1,6 +1,7 @@
 import { deepFreeze, isCounted } from '@restate-preflight/core/host'
+import { pluginsOf } from '@restate-preflight/engine'
 import { describe, expect, it } from 'vitest'
-import { formatNames, formatOf, formats } from '../../src/formats.ts'
+import { type FormatName, formatNames, formatOf, formats } from '../../src/formats.ts'
 import { standingOf } from '../../src/standing.ts'
 import { everyReport, hostileText, large, swapped } from './reports.ts'
 
@@ -82,5 +83,35 @@ it.each([
 describe('the standing of a finding', () => {
   it.each(everyReport)('is counted if and only if it counts for the verdict: %s', (_, report) => {
     for (const finding of report.findings) expect(standingOf(finding) === 'counted').toBe(isCounted(finding))
+  })
+})
+
+describe.each(everyReport.filter(([name]) => name !== 'hostile'))('the plugins of %s', (_, report) => {
+  const rendered = async (name: FormatName): Promise<string> =>
+    (await formatOf(name).load())(report, { width: 200 })
+
+  it('count each check once, and agree with JUnit', async () => {
+    const junit = await rendered('junit')
+    for (const { name, counts } of pluginsOf(report)) {
+      const tests = Object.values<number>({ ...counts }).reduce((sum, count) => sum + count)
+      const failures = counts.critical + counts.high + counts.medium + counts.low
+      expect(tests).toBe(report.checks.filter(({ plugin }) => plugin === name).length)
+      expect(junit).toContain(`<testsuite name="${name}" tests="${tests}" failures="${failures}"`)
+    }
+  })
+
+  it.each(['pretty', 'markdown', 'html'] as const)('have the same grade and counts in %s', async (format) => {
+    const text = (await rendered(format))
+      .replaceAll(/\n\n(?=\d)/gu, ' ; ')
+      .replaceAll(/<[^>]*>|[\s|*·,]+|\bnone\b/gu, ' ')
+      .replaceAll(/ +/gu, ' ')
+    for (const { name, grade, counts } of pluginsOf(report).filter((plugin) => plugin.grade !== null)) {
+      const head = format === 'html' ? `grade ${grade} ${name}` : `${name} ${grade}`
+      const [, shown = ''] = new RegExp(`${head}((?: \\d+ [a-z]+)+)`, 'u').exec(text) ?? []
+      const numbers = Object.entries(counts).filter(([, count]) => count > 0)
+      expect(shown.match(/\d+ [a-z]+?(?=s?\b)/gu)?.sort()).toEqual(
+        numbers.map(([result, count]) => `${count} ${result}`).sort(),
+      )
+    }
   })
 })

@@ -65,7 +65,7 @@ describe.each(everyReport)('the HTML of %s', (_, report) => {
 
   it('contains the verdict, the exit code, each finding and each state of a node', () => {
     const text = textOf(parse(html(report)))
-    expect(text).toContain(report.verdict.toUpperCase())
+    expect(text).toContain(`${report.verdict}, grade`)
     for (const { check } of report.findings) expect(text).toContain(check)
     for (const { state } of report.cluster.nodes) expect(text).toContain(state)
   })

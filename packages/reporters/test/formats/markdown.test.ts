@@ -59,7 +59,7 @@ describe.each(everyReport)('the Markdown of %s', (_, report) => {
     const trees = nodesIn(parse(parser.render(markdown(report))))
     const rows = trees.filter((node) => node.nodeName === 'tr')
     const widths = rows.map((row) => nodesIn(row).filter(({ nodeName }) => /^t[dh]$/u.test(nodeName)).length)
-    expect(widths.every((width) => [2, 4, 6].includes(width))).toBe(true)
+    expect(widths.every((width) => [2, 3, 4].includes(width))).toBe(true)
     const raw = markdown(report)
       .split('\n')
       .filter((text) => text.startsWith('| '))

@@ -1,16 +1,19 @@
 import { counted } from '@restate-preflight/core'
 import { elapsed, instantOf, isCounted } from '@restate-preflight/core/host'
-import type { Report, Verdict } from '@restate-preflight/engine'
+import type { AuditChange, Report, Verdict } from '@restate-preflight/engine'
 import {
+  changeTones,
   glyph,
+  gradeChips,
   html,
   type Markup,
   printable,
   prose,
   section,
   verdictGlyphs,
+  verdictTones,
 } from '@restate-preflight/reporters/page'
-import type { Audit, AuditChange, AuditPast } from '../audits.ts'
+import type { Audit, AuditPast } from '../audits.ts'
 import { answerIn } from '../summary.ts'
 import { runPath } from './paths.ts'
 import { ageMarkup, timeElement, waitMarkup } from './time.ts'
@@ -45,6 +48,12 @@ const auditArticle = (
       <dt>Last result</dt>
       <dd>${report === null ? 'It has not run yet.' : resultOf(cluster, report)}</dd>
       ${
+        report === null
+          ? null
+          : html`<dt>Grades</dt>
+              <dd>${gradeChips(report)}</dd>`
+      }
+      ${
         past?.changes == null
           ? null
           : html`<dt>Changes</dt>
@@ -72,23 +81,8 @@ const resultOf = (cluster: string, report: Report): Markup =>
     >
   </p>`
 
-const verdictTones: Readonly<Record<Verdict, string>> = {
-  ok: 'good',
-  degraded: 'warning',
-  failing: 'bad',
-  inconclusive: 'warning',
-}
-
 const verdictChip = (verdict: Verdict): Markup =>
   html`<span class="chip ${verdictTones[verdict]}">${glyph(verdictGlyphs[verdict])} ${verdict}</span>`
-
-const changeTones: Readonly<Record<AuditChange['kind'], string>> = {
-  new: 'bad',
-  resolved: 'good',
-  waived: 'notice',
-  'not checked': 'warning',
-  changed: 'faint',
-}
 
 const changeList = (changes: readonly AuditChange[]): Markup =>
   changes.length === 0

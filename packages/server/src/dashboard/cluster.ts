@@ -5,6 +5,7 @@ import type { Headline } from '@restate-preflight/reporters'
 import {
   findingCard,
   glyph,
+  gradeTiles,
   hero,
   html,
   type Markup,
@@ -84,7 +85,9 @@ export const clusterPage = ({
         ${audits.length === 0 ? null : html`<a href="#audits">Audits</a>`}
         ${timeline && html`<a href="#timeline">Timeline</a>`}
       </nav>
-      ${hero(mark, headline, facts)} ${report === null ? null : findingsSection(report, summary.changing)}
+      ${hero(mark, headline, facts)}
+      ${report === null || summary.changing || summary.outdated ? null : gradeTiles(report)}
+      ${report === null ? null : findingsSection(report, summary.changing)}
       <div class="${summary.outdated ? 'outdated' : ''}">
         ${current === null ? null : subsystemsSection(current)} ${services}
       </div>

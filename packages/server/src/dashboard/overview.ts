@@ -1,8 +1,10 @@
 import { counted } from '@restate-preflight/core'
 import { elapsed } from '@restate-preflight/core/host'
+import type { Report } from '@restate-preflight/engine'
 import {
   breakable,
   glyph,
+  gradeChips,
   html,
   type Markup,
   namesOf,
@@ -19,6 +21,8 @@ import { ageMarkup } from './time.ts'
 
 export interface OverviewRow {
   readonly summary: ClusterSummary
+  /** The last report, for its grades. */
+  readonly report?: Report | null
   /** Null if no run was recorded. */
   readonly past: Past | null
 }
@@ -85,13 +89,14 @@ export const clusterMarkOf = ({
     : { glyph: verdictGlyphs.degraded, tone: 'warning' }
 }
 
-const rowOf = ({ summary, past }: OverviewRow): Markup => {
+const rowOf = ({ summary, report, past }: OverviewRow): Markup => {
   const { name, title, answer, findings, advisory, others } = summary
   const { glyph: sign, tone } = clusterMarkOf(summary)
   return html`<li id="cluster-${encodeURIComponent(name)}" class="cluster ${tone}">
     <div>
       <h2><span class="${tone}">${glyph(sign)}</span><a href="${clusterPath(name)}">${title}</a></h2>
       <p>${breakable(answer)}</p>
+      ${report == null || summary.changing || summary.outdated ? null : html`<p>${gradeChips(report)}</p>`}
       ${findings + advisory === 0 ? null : html`<p class="faint">${counted(findings + advisory, 'finding')}</p>`}
       ${others.filter(({ needsAttention }) => needsAttention).map((other) => html`<p>${other.profile}: ${other.answer}</p>`)}
     </div>

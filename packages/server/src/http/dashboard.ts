@@ -58,7 +58,7 @@ export const dashboard = ({
     const rows = []
     // One by one, so that a page with many clusters leaves connections to the database for the checks.
     for (const cluster of live.all())
-      rows.push({ summary: summarize(cluster), past: await records.past(cluster) })
+      rows.push({ summary: summarize(cluster), report: cluster.report, past: await records.past(cluster) })
     const alerts = await records.alerts(undefined, undefined, limits.latestAlerts)
     return context.html(shown(overviewPage(rows, alerts)))
   })
