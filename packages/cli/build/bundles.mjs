@@ -82,7 +82,7 @@ const olderNode = `if (parseInt(globalThis.process.versions.node) < 24) require(
 
 /** Large libraries that most runs do not need. In the script, every run would read them. */
 const largeLibraries =
-  /^(?:@kubernetes\/client-node|cosmiconfig|execa|grpc-health-check|kysely|markdown-it|pg|pg-boss|prom-client|undici|ws|yaml)(?:\/|$)/
+  /^(?:@kubernetes\/client-node|cosmiconfig|execa|grpc-health-check|import-meta-resolve|kysely|markdown-it|pg|pg-boss|prom-client|undici|ws|yaml)(?:\/|$)/
 
 /** These modules import files of the user. In a script, `import()` needs an experimental option. */
 const importers = /\/(?:import-file|load-module)\.ts$/

@@ -59,6 +59,31 @@ describe('loadPlugins', () => {
     expect(await loadPlugins(['import-only'], host())).toMatchObject([{ name: 'import-only' }])
   })
 
+  const install = async (name: string, exports: object): Promise<void> => {
+    await mkdir(join(baseDir, 'node_modules', name))
+    await write(`node_modules/${name}/package.json`, JSON.stringify({ name, type: 'module', exports }))
+    await write(`node_modules/${name}/rules.js`, `export default ${plugin(name)}`)
+  }
+
+  it.each([
+    ['subpath/preflight', { './preflight': { import: './rules.js' } }],
+    ['nested', { '.': { node: { import: './rules.js' } } }],
+    ['pattern/rules', { './*': { import: './*.js' } }],
+    ['fallbacks', { '.': [{ browser: './none.js' }, { import: './rules.js' }] }],
+  ])('loads %s from its exports', async (specifier, exports) => {
+    const [name = ''] = specifier.split('/')
+    await install(name, exports)
+    expect(await loadPlugins([specifier], host())).toMatchObject([{ name }])
+  })
+
+  it('does not call a package missing that only lacks the entry', async () => {
+    await install('closed', { './other': './rules.js' })
+    await expect(loadPlugins(['closed'], host())).rejects.toMatchObject({
+      code: 'RP1101',
+      message: expect.stringContaining('is installed, but does not export it'),
+    })
+  })
+
   it('accepts the names of built-in plugins, and plugin objects', async () => {
     const object = { name: 'object', version: '1.0.0', namespace: 'own', apiVersion: 1, checks: [] }
     const builtin = { brought: async () => ({ ...object, name: 'brought' }) }

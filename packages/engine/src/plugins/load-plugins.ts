@@ -1,11 +1,10 @@
 import { createRequire } from 'node:module'
-import { existsSync, readFileSync } from 'node:fs'
-import { basename, dirname, isAbsolute, resolve } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { existsSync } from 'node:fs'
+import { basename, isAbsolute, resolve } from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import { PreflightError, type Plugin } from '@restate-preflight/core'
 import {
   codeOf,
-  isRecord,
   messageOf,
   pluginApiVersion,
   pluginDefect,
@@ -50,7 +49,7 @@ const loadPlugin = async (specifier: PluginSpecifier, host: PluginHost): Promise
   if (typeof specifier !== 'string') return translated(specifier, nameOf(specifier))
   const builtin = host.builtin[specifier]
   if (builtin !== undefined) return builtin()
-  const module = await importWithin(host.limitMs ?? loadLimitMs, pluginFile(specifier, host), specifier)
+  const module = await importWithin(host.limitMs ?? loadLimitMs, await pluginFile(specifier, host), specifier)
   return translated(
     module['default'] ?? module['plugin'] ?? ('apiVersion' in module ? module : undefined),
     specifier,
@@ -96,7 +95,10 @@ const otherVersion = ({ name, version, apiVersion }: Plugin, specifier: string):
  * The file of a plugin that is not built in.
  * @throws PreflightError RP1101
  */
-const pluginFile = (specifier: string, { builtin, baseDir, otherDirs = [] }: PluginHost): string => {
+const pluginFile = async (
+  specifier: string,
+  { builtin, baseDir, otherDirs = [] }: PluginHost,
+): Promise<string> => {
   const path = specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier
   if (isAbsolute(path) || /^\.\.?[\\/]/.test(path)) {
     const file = resolve(baseDir, path)
@@ -104,7 +106,7 @@ const pluginFile = (specifier: string, { builtin, baseDir, otherDirs = [] }: Plu
     throw new PreflightError('RP1101', `the file ${file} does not exist`, { target: specifier })
   }
   for (const folder of [baseDir, ...otherDirs]) {
-    const file = resolvePackage(specifier, folder)
+    const file = await resolvePackage(specifier, folder)
     if (file !== null) return file
   }
   const known = Object.keys(builtin).join(', ')
@@ -115,39 +117,26 @@ const pluginFile = (specifier: string, { builtin, baseDir, otherDirs = [] }: Plu
 }
 
 /**
- * Resolves a package like `import` in a module in `baseDir`. This also finds packages that only have an import condition. Null if
- * there is none.
+ * Resolves a package like `require` in a module in `baseDir`, or else like `import`. Null if it is not installed.
+ * @throws PreflightError RP1101 if it is installed, but does not have this entry.
  */
-const resolvePackage = (name: string, baseDir: string): string | null => {
+const resolvePackage = async (name: string, baseDir: string): Promise<string | null> => {
   const base = resolve(baseDir, 'noop.js')
   try {
     return createRequire(base).resolve(name)
   } catch {
-    const manifest = findManifest(name, base)
-    if (manifest === null) return null
-    const entry = importEntry(JSON.parse(readFileSync(manifest, 'utf8')) as PackageJson)
-    return entry === null ? null : resolve(dirname(manifest), entry)
+    const { moduleResolve } = await import('import-meta-resolve')
+    try {
+      return fileURLToPath(moduleResolve(name, pathToFileURL(base), new Set(['node', 'import'])))
+    } catch (cause) {
+      if (codeOf(cause) !== 'ERR_PACKAGE_PATH_NOT_EXPORTED') return null
+      throw new PreflightError('RP1101', `the package of ${name} is installed, but does not export it`, {
+        target: name,
+        cause,
+        fix: 'Use an entry of `exports` in its package.json.',
+      })
+    }
   }
-}
-
-const findManifest = (name: string, base: string): string | null =>
-  createRequire(base)
-    .resolve.paths(name)
-    ?.map((folder) => resolve(folder, name, 'package.json'))
-    .find((file) => existsSync(file)) ?? null
-
-interface PackageJson {
-  readonly exports?: unknown
-  readonly main?: unknown
-}
-
-/** The entry of a package for `import`, as a relative path; null if the manifest has none. */
-const importEntry = (manifest: PackageJson): string | null => {
-  const root = manifest.exports
-  const dot = isRecord(root) && '.' in root ? root['.'] : root
-  const entry = isRecord(dot) ? (dot['import'] ?? dot['node'] ?? dot['default']) : (dot ?? manifest.main)
-  if (isRecord(entry)) return typeof entry['default'] === 'string' ? entry['default'] : null
-  return typeof entry === 'string' ? entry : null
 }
 
 /**
