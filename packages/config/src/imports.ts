@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs'
+import { existsSync, realpathSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { severities } from '@restate-preflight/core'
 import { isRecord } from '@restate-preflight/core/host'
@@ -49,10 +49,16 @@ export const mergeFiles = (
     )
   }
   const value = merge(
-    all.map(({ file, settings }) => ({ file, value: settings })),
+    eachOnce(all).map(({ file, settings }) => ({ file, value: settings })),
     [],
   )
   return { value, files: Object.fromEntries(files), places }
+}
+
+/** A file that is imported twice stays at its first place, so that every file that imports it can override it. */
+const eachOnce = (all: readonly FileSettings[]): readonly FileSettings[] => {
+  const paths = all.map(({ file }) => realpathSync(file))
+  return all.filter((_, index) => paths.indexOf(paths[index] ?? '') === index)
 }
 
 interface Written {

@@ -58,3 +58,13 @@ it.each([
 ])('names the file with the wrong value, for %j over %j', async (own, imported, expected) => {
   await expect(load(own, { 'platform/base.yaml': imported })).rejects.toThrow(expected)
 })
+
+it('counts a file once that two others import, and lets both override it', async () => {
+  const { config } = await load('', {
+    'platform/base.yaml': '$import: [first.yaml, ../platform/second.yaml]',
+    'platform/first.yaml': '$import: common.yaml\nfailOn: low',
+    'platform/second.yaml': '$import: ./common.yaml\noutput: [pretty]',
+    'platform/common.yaml': 'output: [json=out.json]\nfailOn: critical',
+  })
+  expect(config).toMatchObject({ output: ['json=out.json', 'pretty'], failOn: 'low' })
+})
