@@ -19,8 +19,8 @@ export interface Case {
 export interface ExpectedFinding {
   /** The ID of the message; the text itself if the check has no messages. */
   readonly message: string
-  /** IDs of the targets, sorted. */
-  readonly targets: readonly string[]
+  /** IDs of the targets, sorted. Default: `['cluster']`. */
+  readonly targets?: readonly string[]
   /** Default: the severity of the check. */
   readonly severity?: Severity
   /** Compared only if it is set. */

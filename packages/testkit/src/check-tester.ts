@@ -56,7 +56,9 @@ export const testCheck = ({ describe, it }: TestRunner, check: Check, table: Che
         assert.deepEqual(
           draftsOf(judge(testCase)).map((draft, index) => comparable(draft, testCase.findings[index])),
           testCase.findings.map((expected) =>
-            typeof expected === 'string' ? expected : { severity: check.severity, ...expected },
+            typeof expected === 'string'
+              ? expected
+              : { severity: check.severity, targets: ['cluster'], ...expected },
           ),
         )
         assert.notEqual(testCase.findings.length, 0, 'expected at least one finding')
