@@ -1,5 +1,5 @@
 import { type Command, commandText, restatectl } from '../advice/command.ts'
-import { counted } from '../words/words.ts'
+import { agree, counted } from '../words/words.ts'
 import type { AnsweringNode, ReviewLine } from './review-line.ts'
 
 /** The command that provisions the cluster. It sets the replication, and leaves the number of partitions to the node. */
@@ -73,7 +73,7 @@ const replicationLine = (
     ...[logServers - log, log - 1, partition - 1],
     ...(members === null ? [] : [Math.floor((members - 1) / 2)]),
   )
-  const advice = `${counted(logServers, 'log server')} and ${counted(workers, 'worker')} allow up to ${logServers} log copies and ${workers} partition copies; recommended: ${log} and ${partition}`
+  const advice = `${counted(logServers, 'log server')} and ${counted(workers, 'worker')} allow up to ${logServers} ${agree(logServers, 'copy', 'copies')} of a log and ${workers} of a partition; recommended: ${log} and ${partition}`
   return {
     topic: 'replication',
     status: survives > 0 ? 'ok' : 'warning',

@@ -124,8 +124,8 @@ const problemsIn = (snapshot: Snapshot): ReadonlyMap<string, Judged> =>
         'left-hanging': `calls to ${key} from an earlier release still hang`,
         'loop-stopped': `a loop of ${key} has stopped`,
         'new-delay': `some calls to ${key} are late`,
-        'few-succeed': `few calls to ${key} succeed`,
-        'few-end': `few calls to ${key} end`,
+        'few-succeed': `few or no calls to ${key} succeed`,
+        'few-end': `few or no calls to ${key} end`,
       }[doubt.because]
       return [key, { state: 'doubt', problem }]
     }),

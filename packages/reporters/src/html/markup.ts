@@ -62,6 +62,16 @@ export const wideTable = (caption: string, head: readonly string[], rows: readon
     </table>
   </div>`
 
+/** A table with a row for each node. On a narrow screen, a row wraps, and each cell shows the title of its column. */
+export const nodeRows = (caption: string, head: readonly string[], rows: readonly Markup[]): Markup => {
+  const labelled = rows.map(({ markup }): Markup => {
+    // The first cell is a `th`. Texts are escaped, so they cannot contain a tag.
+    const titles = head.slice(1)
+    return { markup: markup.replaceAll('<td', () => `<td data-label="${escapeXml(titles.shift() ?? '')}"`) }
+  })
+  return html`<div class="stacked">${wideTable(caption, head, labelled)}</div>`
+}
+
 /** A section of the page. The table of contents links to its heading. */
 export const section = (id: string, title: string, ...content: readonly Part[]): Markup =>
   html`<section id="${id}" aria-labelledby="${id}-title">

@@ -8,12 +8,12 @@ import type {
   Report,
 } from '@restate-preflight/engine'
 import { memberColumns, memberMarks } from '../members.ts'
-import { namesOf } from '../node-names.ts'
+import { namesOf, sortedByName } from '../node-names.ts'
 import { listed } from '../pretty/layout.ts'
 import { severityMarks } from '../pretty/marks.ts'
 import { isUnseen, quorumTexts } from '../quorum.ts'
 import { findStoreFindings, markStore } from '../store-findings.ts'
-import { glyph, html, prose, section, wideTable, type Markup } from './markup.ts'
+import { glyph, html, nodeRows, prose, section, type Markup } from './markup.ts'
 
 const maxRows = 200
 
@@ -34,7 +34,7 @@ export const metadataSection = (report: Report): Markup | null => {
     cluster.metadata === null ? null : raft(cluster.metadata, report),
     memberTable(cluster.store?.members ?? []),
     cluster.store?.changes === undefined ? null : changeList(cluster.store.changes),
-    cached.length === 0 ? null : versionMatrix(cluster.nodes),
+    cached.length === 0 ? null : versionMatrix(sortedByName(cluster.nodes)),
   )
 }
 
@@ -48,7 +48,7 @@ export const memberTable = (members: readonly Member[]): Markup | null => {
     </tr>`
   })
   const head = memberColumns.map(({ title }) => title)
-  return rows.length === 0 ? null : wideTable('Measured by each node. A dash means unknown.', head, rows)
+  return rows.length === 0 ? null : nodeRows('Measured by each node. A dash means unknown.', head, rows)
 }
 
 const changeList = ({ listed: changes, omitted }: NonNullable<MetadataStoreReport['changes']>): Markup =>
@@ -78,7 +78,7 @@ const versionMatrix = (nodes: readonly NodeReport[]): Markup => {
   )
   const left = nodes.length - maxRows
   const name = namesOf(nodes)
-  return wideTable(
+  return nodeRows(
     `Versions in the cache of each node, and how far each one is behind the newest version${left > 0 ? `; ${counted(left, 'more node')} are not shown` : ''}.`,
     ['Node', ...partNames.map((part) => parts[part])],
     nodes.slice(0, maxRows).map(
@@ -113,7 +113,7 @@ const raft = (service: MetadataServiceReport, report: Report): Markup => {
       <span class="${mark.tone}">${glyph(mark.glyph)}</span>
       ${text}
     </p>
-    ${wideTable(
+    ${nodeRows(
       'Status as reported by each metadata server. It can be up to 5 s old.',
       ['Server', 'Status', 'Leader', 'Term', 'Applied', 'Committed', 'Snapshot'],
       servers.slice(0, maxRows).map((server) => {

@@ -2,7 +2,7 @@ import { counted, type NameOf } from '@restate-preflight/core'
 import type { NodeReport, Report, StatusReport } from '@restate-preflight/engine'
 import { namesOf, sortedByName } from '../node-names.ts'
 import { age, nodeMark, nodeWord } from '../pretty/nodes.ts'
-import { glyph, html, prose, section, wideTable, type Markup } from './markup.ts'
+import { glyph, html, nodeRows, prose, section, type Markup } from './markup.ts'
 
 const maxTiles = 500
 const maxRows = 200
@@ -31,7 +31,7 @@ export const nodesSection = ({ cluster }: Report): Markup | null => {
           )}
       </ul>
     </figure>`,
-    wideTable(
+    nodeRows(
       `State of each node${troubled.length === 0 ? '' : ', problems first'}${left > 0 ? `; ${counted(left, 'more node')} are not shown` : ''}.`,
       ['Node', 'State', 'Up', 'Version', 'Admin', 'Worker', 'Log server', 'Metadata', 'Address'],
       ordered.slice(0, maxRows).map((node) => row(node, name)),
@@ -52,7 +52,7 @@ export const nodeTable = ({ cluster: { nodes, metadata } }: StatusReport): Marku
     if (metadata === null || !metadata.members.includes(id)) return '–'
     return metadata.missing.includes(id) ? 'missing' : metadata.leader === id ? 'leader' : 'member'
   }
-  return wideTable(
+  return nodeRows(
     `Nodes: ${stateCounts(ordered)}${nodes.length > maxShortRows ? `. The first ${maxShortRows} are shown.` : ''}`,
     ['Node', 'State', 'Metadata', 'Up', 'Version'],
     ordered.slice(0, maxShortRows).map(

@@ -1,8 +1,8 @@
 import type { LogsReport, NodeReport, PartitionsReport, Report } from '@restate-preflight/engine'
 import { counted } from '@restate-preflight/core'
-import { namesOf } from '../node-names.ts'
+import { namesOf, sortedByName } from '../node-names.ts'
 import { listed } from '../pretty/layout.ts'
-import { glyph, html, section, wideTable, type Markup } from './markup.ts'
+import { glyph, html, nodeRows, section, type Markup } from './markup.ts'
 
 const maxRows = 200
 const maxIds = 100
@@ -17,7 +17,7 @@ export const partitionsSection = ({ cluster }: Report): Markup | null => {
     'Partitions and logs',
     partitions === null ? null : partitionLines(partitions, cluster.impact.stoppedPartitions),
     logs === null ? null : logLines(logs),
-    placed.length === 0 ? null : placementTable(placed),
+    placed.length === 0 ? null : placementTable(sortedByName(placed)),
   )
 }
 
@@ -55,7 +55,7 @@ const placementTable = (nodes: readonly NodeReport[]): Markup => {
   )
   const left = nodes.length - maxRows
   const name = namesOf(nodes)
-  return wideTable(
+  return nodeRows(
     `Partition leaders (dark) and followers (light), nodesets and sequencers by node${left > 0 ? `; ${left} more nodes are not shown` : ''}.`,
     ['Node', 'Partitions', 'Leads', 'Follows', 'In nodesets', 'Sequencers'],
     nodes.slice(0, maxRows).map(({ id, partitions, logs }) => {

@@ -98,6 +98,10 @@ footer { margin-top: 3rem; padding-top: 1rem; border-top: 1px solid var(--line);
   :is(#gaps, #checks, #registered .wide) thead { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }
   #registered .wide tbody tr { display: flex; flex-wrap: wrap; column-gap: .9rem } #registered .wide tbody th { width: 100% }
   #registered .wide td:empty { display: none } td[data-label]::before { content: attr(data-label) " "; color: var(--faint) }
+  .stacked :is(table, caption, tbody) { display: block } .stacked thead { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }
+  .stacked tbody tr { display: flex; flex-wrap: wrap; gap: .1rem .9rem; padding: .4rem 0; border-top: 1px solid var(--line) }
+  .stacked .wide tbody :is(th, td) { padding: 0; border: 0; min-width: 0; white-space: normal } .stacked tbody th { width: 100% }
+  .stacked td:has(.chip, .bar)::before { content: none }
   #gaps td.awaited::before { content: "required: " }
   .finding dl, .facts { grid-template-columns: 1fr; gap: 0 } .finding dd, .facts dd { margin-bottom: .4rem } }
 @media print {

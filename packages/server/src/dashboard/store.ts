@@ -71,7 +71,7 @@ const verdictOn = (report: Report | null): readonly [StatusTone, string] => {
   if (outage !== undefined) return ['bad', outage.problem]
   const [worst] = findStoreFindings(report ?? {})
   const { tone } = markStore({ tone: 'good', glyph: '✓' }, report ?? {})
-  if (worst !== undefined && tone === 'bad') return [tone, `metadata store: ${worst.summary}`]
+  if (worst !== undefined && tone === 'bad') return [tone, worst.summary]
   if (store?.nodes.some(({ read }) => read.version !== null) !== true)
     return ['notice', 'the state of the metadata store is not known']
   if (store.weakness != null) return ['warning', `the metadata store works, but ${store.weakness}`]
