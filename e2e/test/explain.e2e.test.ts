@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
 import { fixture, preflight } from '../src/preflight.ts'
+import { recording } from '../src/recordings.ts'
 
 /** No cluster and no network. This address must not be contacted. */
 const explain = (...words: readonly string[]) =>
@@ -66,6 +67,42 @@ describe('explain', () => {
     expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' })
     expect(stderr).toContain(code)
     expect(stderr).toContain(hint)
+  })
+
+  it.each([
+    ['grade', /^# Grades/],
+    ['health', /^# health\n[^]*`health\/node-alive`/],
+    ['provisioning', /^# provisioning[^]*`provisioning\/cluster-provisioned`/],
+    ['pre-deploy', /^# pre-deploy\n[^]*Advisory findings of services/],
+    ['audit', /^# audit\n[^]*medium severity or higher/],
+    ['facts.ident', /^# node\.ident\n[^]*`clusterName`/],
+  ])('knows %s', async (word, page) => {
+    expect(await explain(word)).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(page) })
+  })
+
+  it('knows a custom plugin, and its check without a page', async () => {
+    const config = ['--config', fixture('standalone/restate-preflight.config.yaml')]
+    expect((await explain('acme', ...config)).stdout).toContain('`acme/enough-workers`')
+    expect((await explain('acme/enough-workers', ...config)).stdout).toMatch(
+      /^# acme\/enough-workers\n[^]*severity/,
+    )
+    expect((await preflight(['checks', 'list', 'acme', ...config])).stdout).toMatch(
+      /^acme · 1 check\n {2}acme\/.*$/,
+    )
+  })
+
+  it('prints a fact of a snapshot as JSON, and names what is unavailable', async () => {
+    const from = ['--from', recording('node-killed')]
+    const [ofNodes, ofCluster, missing, noFact] = await Promise.all([
+      explain('facts.ident', ...from),
+      explain('facts.nodesConfiguration', ...from),
+      explain('facts.step', ...from),
+      explain('grade', ...from),
+    ])
+    expect(Object.keys(JSON.parse(ofNodes.stdout) as object)).toEqual(['N1', 'N2'])
+    expect(ofNodes.stderr).toMatch(/^N3 is unavailable: .*RP2101/)
+    expect(JSON.parse(ofCluster.stdout)).toMatchObject({ clusterName: 'shop' })
+    expect([ofNodes, missing, noFact].map(({ exitCode }) => exitCode)).toEqual([0, 3, 2])
   })
 
   it('requires an argument', async () => {

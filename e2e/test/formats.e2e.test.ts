@@ -86,6 +86,30 @@ describe('the exit code', () => {
     expect(stdout).toMatch(/^RESTATE /u)
   })
 
+  it('is named on stderr if all outputs are files, except with -q', async () => {
+    const check = ['check', '--from', recording('node-killed'), '-o', `html=${fixture('only.html')}`]
+    expect(await preflight(check)).toMatchObject({
+      exitCode: 1,
+      stdout: '',
+      stderr: `Failed: grade D · 1 high finding · exit 1 · wrote ${fixture('only.html')}`,
+    })
+    expect(await preflight([...check, '-q'])).toMatchObject({ exitCode: 1, stdout: '', stderr: '' })
+    expect(await preflight([...check, '-o', 'nagios'])).toMatchObject({ exitCode: 1, stderr: '' })
+  })
+
+  it('comes with the report of check from gate, once, and without the arguments of the command', async () => {
+    const from = ['--from', recording('node-killed')]
+    const deploy = ['--', './deploy.sh', '--password=hunter2']
+    const [check, gate, asked] = await Promise.all([
+      preflight(['check', ...from]),
+      preflight(['gate', ...from, ...deploy]),
+      preflight(['gate', ...from, '-o', 'pretty', ...deploy]),
+    ])
+    const report = `${check.stdout} · ./deploy.sh was not run`
+    expect(gate).toMatchObject({ exitCode: 1, stdout: '', stderr: report })
+    expect(asked).toMatchObject({ exitCode: 1, stdout: report, stderr: '' })
+  })
+
   // Linux has a file that is always full.
   describe.skipIf(!existsSync('/dev/full'))('if the output device is full', () => {
     const shell = (line: string) =>

@@ -182,6 +182,10 @@ describe('help and version', () => {
 
 it('begins the help with examples, and keeps flags out of usage lines', async () => {
   expect((await preflight(['--help'])).stdout).toMatch(/^(?:.+\n)+\nEXAMPLES\n(?: {2}\$ .+\n){3}\n/)
+  for (const command of ['check', 'version', 'can-i', 'can-i stop'])
+    expect((await preflight([...command.split(' '), '--help'])).stdout).toMatch(/^(?:.+\n)+\nEXAMPLES\n/)
+  const headings = (await preflight(['gate', '--help'])).stdout.split(/\n\n(?=[A-Z ]+\n)/)
+  expect(headings.at(-1)).toMatch(/^ADVANCED FLAGS\n[^]*--tls-key/)
   expect((await preflight(['verify', '--help'])).stdout).toContain(
     'verify [DEPLOYMENT] [FLAGS] [-- COMMAND]\n',
   )

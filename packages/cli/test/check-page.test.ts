@@ -31,8 +31,10 @@ describe('the page of a check', () => {
     },
   )
 
-  it('may be missing', async () => {
-    expect(await checkPage(plugins, 'one/untold')).toBe('There is no documentation for one/untold.\n')
+  it('has the sentence and the properties if no text was written', async () => {
+    expect(await checkPage(plugins, 'one/untold')).toMatch(
+      /^# one\/untold\n\nIt holds\.\n[^]*severity +\| medium/,
+    )
     expect(await checkPage(plugins, 'two/silent')).toBe('There is no documentation for two/silent.\n')
   })
 

@@ -1,6 +1,7 @@
 import { facts, type Snapshot, valueOf } from '@restate-preflight/core'
 import { withEarlierSnapshot } from '@restate-preflight/core/host'
-import { recordedSource, type RunResult } from '@restate-preflight/engine'
+import { recordedSource, type Report, type RunResult } from '@restate-preflight/engine'
+import { pretty, stepSummary } from '@restate-preflight/reporters'
 import { clusterBuilder } from '@restate-preflight/testkit'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { openRecorder } from '../src/history/recorder.ts'
@@ -33,6 +34,39 @@ const comparedWith = async (history: string, cluster: string | null, snapshot: S
 
 afterEach(() => {
   vi.restoreAllMocks()
+})
+
+describe('a recorded audit', () => {
+  const recordAll = async (profile: string, snapshots: readonly Snapshot[]): Promise<readonly Report[]> => {
+    await using folder = await temporaryFolder()
+    const settings = { history: folder.file('history.db'), cluster: 'shop', diskCapacityBytes: null }
+    const reports: Report[] = []
+    for (const [index, snapshot] of snapshots.entries()) {
+      const { report, recording } = await result(at(`2026-01-05T1${index}:00:00.000Z`, snapshot))
+      await using recorder = openRecorder(settings, stderr)
+      const run = { ...report.run, id: `run-${index}`, profile }
+      reports.push(await recorder.record({ report: { ...report, run }, recording }))
+    }
+    return reports
+  }
+  const [healthy, down] = [clusterBuilder().build(), clusterBuilder().down('N3').build()]
+
+  it('shows what has changed since the last one, in the terminal and in Markdown', async () => {
+    const reports = await recordAll('audit', [healthy, healthy, down, healthy])
+    const [first, same, broken, repaired] = reports.map((report) => pretty(report))
+    expect(first).not.toContain('since the audit')
+    expect(same).toContain('Nothing has changed since the audit of 2026-01-05 10:00 UTC.')
+    expect(broken).toMatch(/Changes since the audit of 2026-01-05 11:00 UTC:\n {2}new +n3 \(N3\)/)
+    expect(repaired).toMatch(/^ {2}resolved +n3 \(N3\)/m)
+    expect(reports.map((report) => stepSummary(report))[2]).toContain('- **new:** n3 (N3)')
+  })
+
+  it('is the only run with a list of changes', async () => {
+    expect((await recordAll('default', [healthy, down])).map(({ changes }) => changes)).toEqual([
+      undefined,
+      undefined,
+    ])
+  })
 })
 
 describe('a recorder', () => {

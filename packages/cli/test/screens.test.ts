@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { facts, valueOf } from '@restate-preflight/core'
+import { defineCheck, definePlugin, facts, valueOf } from '@restate-preflight/core'
 import { parseRecording } from '@restate-preflight/core/host'
 import { planChecks, recordedSource, systemClock } from '@restate-preflight/engine'
 import { canI } from '@restate-preflight/maintenance'
@@ -57,5 +57,44 @@ describe.each(scenarios)('the screens of the real cluster %s', (scenario) => {
       }).map(([name, text]) => `${`── ${name} `.padEnd(width, '─')}\n${text}`),
     )
     await expect(screens.join('\n')).toMatchFileSnapshot(`./screens/${scenario}.txt`)
+  })
+})
+
+describe('the report of a healthy cluster', () => {
+  const withNotes = async (count: number) => {
+    const note = (index: number) =>
+      defineCheck({
+        id: `acme/note-${index}`,
+        should: 'the rule of the team holds',
+        severity: 'info',
+        facts: { nodes: facts.nodesConfiguration },
+        run: ({ report }) => report('This note is long enough to push the ID of its check to the next line'),
+      })
+    const acme = definePlugin(
+      'acme',
+      Array.from({ length: count }, (_, index) => note(index)),
+    )
+    return judge(recording('healthy-with-services'), { plugins: [...plugins, acme] })
+  }
+
+  it('fits 24 rows of 80 columns, with a custom plugin and at most three notes', async () => {
+    const lines = pretty(await withNotes(9), { width: 80 })
+      .trimEnd()
+      .split('\n')
+    expect(lines.length).toBeLessThanOrEqual(24)
+    expect(lines.filter((line) => [...line].length > 80)).toEqual([])
+    expect(lines.filter((line) => line.startsWith('NOTE'))).toHaveLength(3)
+    expect(lines).toContain('  ✓ acme           A    9 notes')
+  })
+
+  it('lists each check with its sentence under its plugin with -v, and skipped checks by reason', async () => {
+    const report = await judge(recording('healthy'), { select: ['health/node-alive'] })
+    const others = report.checks.filter(
+      ({ plugin, reason }) => plugin === 'health' && reason === 'not selected',
+    )
+    const sentence = report.checks.find(({ id }) => id === 'health/node-alive')?.summary
+    expect(pretty(report, { verbose: true })).toContain(
+      `\nhealth\n  ✓ passed   health/node-alive: ${sentence}\n  – skipped  ${others.length} checks: not selected\n`,
+    )
   })
 })

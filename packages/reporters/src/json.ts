@@ -1,5 +1,5 @@
 /** A complete report as JSON, independent of the options. Indented by two spaces, without control characters. */
-export const json = (report: object): string => `${escapeControls(JSON.stringify(report, null, 2))}\n`
+export const json = (report: unknown): string => `${escapeControls(JSON.stringify(report, null, 2))}\n`
 
 /** A value as one line of JSON, without control characters. */
 export const jsonLine = (value: object): string => `${escapeControls(JSON.stringify(value))}\n`

@@ -1,5 +1,6 @@
+import * as Args from '@oclif/core/args'
 import * as Flags from '@oclif/core/flags'
-import { checkCostText } from '@restate-preflight/core/host'
+import { checkCostText, pluginOf } from '@restate-preflight/core/host'
 import { PreflightCommand } from '../running/base-command.ts'
 import { configFlags, judgementFlags, outputFlags } from '../flags/flags.ts'
 import { parseOutputs, writeReport } from '../output/outputs.ts'
@@ -8,6 +9,19 @@ import { standardStreams } from '../output/streams.ts'
 
 export default class ChecksList extends PreflightCommand {
   static override summary = 'List the checks of all loaded plugins.'
+  static override examples = [
+    '<%= config.bin %> checks list',
+    '<%= config.bin %> checks list health tag:metadata',
+    '<%= config.bin %> checks list consistency -v',
+  ]
+  static override strict = false
+  static override args = {
+    what: Args.string({
+      ignoreStdin: true,
+      description: 'a profile, or checks selected by ID, glob, plugin or tag:NAME',
+      name: 'PROFILE|CHECK…',
+    }),
+  }
   static override flags = {
     ...configFlags,
     select: judgementFlags.select,
@@ -17,11 +31,13 @@ export default class ChecksList extends PreflightCommand {
   }
 
   override async run(): Promise<void> {
-    const { flags } = await this.parse(ChecksList)
+    const { flags, argv } = await this.parse(ChecksList)
     const loaded = await this.readConfig(flags)
     const outputs = parseOutputs(flags.output ?? [], ['pretty', 'json'])
-    const { planned } = (await prepare(loaded, this.settingsFrom(loaded, flags), { all: true })).plan
-    const rows = planned
+    const settings = this.settingsOfWords(loaded, flags, argv)
+    // For a named profile, the list has the checks that it runs.
+    const { plan, plugins } = await prepare(loaded, settings, { all: argv[0] !== settings.profile })
+    const rows = plan.planned
       .map(({ check, severity, required }) => ({
         id: check.id,
         severity: severity ?? check.severity,
@@ -32,11 +48,10 @@ export default class ChecksList extends PreflightCommand {
         cost: checkCostText(check),
       }))
       .sort((a, b) => (a.id < b.id ? -1 : 1))
-    const width = Math.max(...rows.map(({ id }) => id.length))
-    const lines = rows.map(
-      ({ id, severity, summary, cost }) =>
-        `${id.padEnd(width)}  ${severity.padEnd(8)}  ${summary}\n${flags.verbose ? `${' '.repeat(width + 12)}${cost}\n` : ''}`,
+    const { checkListPretty } = await import('@restate-preflight/reporters')
+    const inOrder = plugins.flatMap(({ namespace }) => rows.filter(({ id }) => pluginOf(id) === namespace))
+    writeReport(outputs, standardStreams().stdout, rows, (_, style) =>
+      checkListPretty([...new Set(inOrder)], { ...style, verbose: flags.verbose }),
     )
-    writeReport(outputs, standardStreams().stdout, rows, () => lines.join(''))
   }
 }

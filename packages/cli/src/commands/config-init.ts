@@ -27,6 +27,7 @@ failOn: high
 
 export default class ConfigInit extends PreflightCommand {
   static override summary = `Create a configuration file, ${fileName}, in this folder.`
+  static override examples = ['<%= config.bin %> config init']
 
   override async run(): Promise<void> {
     await this.parse(ConfigInit)

@@ -12,6 +12,10 @@ import {
 
 export default class ConfigPrint extends PreflightCommand {
   static override summary = 'Print the effective settings and where each one comes from.'
+  static override examples = [
+    '<%= config.bin %> config print',
+    '<%= config.bin %> config print pre-deploy --cluster shop',
+  ]
   static override args = { profile: Args.string({ ignoreStdin: true, description: 'profile to apply' }) }
   static override flags = {
     ...configFlags,

@@ -10,6 +10,10 @@ import { keepStdoutForOutput } from '../output/standard-streams.ts'
 
 export default class ConfigValidate extends PreflightCommand {
   static override summary = 'Validate the configuration, its plugins and the options of its checks.'
+  static override examples = [
+    '<%= config.bin %> config validate',
+    '<%= config.bin %> config validate --config ci.yaml',
+  ]
   static override flags = { ...configFlags }
 
   override async run(): Promise<void> {

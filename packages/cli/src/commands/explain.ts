@@ -1,5 +1,12 @@
 import * as Args from '@oclif/core/args'
-import { PreflightError } from '@restate-preflight/core'
+import * as Flags from '@oclif/core/flags'
+import { profileNames } from '@restate-preflight/config'
+import { type Plugin, PreflightError } from '@restate-preflight/core'
+import { exitCodes, recordedSource } from '@restate-preflight/engine'
+import { json, printable } from '@restate-preflight/reporters/formats'
+import { readRecording, withSettings } from '../connect/source.ts'
+import { pluginPage, profilePage } from '../help/configured-pages.ts'
+import { factIn, factPage, factsByWord } from '../help/fact-page.ts'
 import { PreflightCommand } from '../running/base-command.ts'
 import { builtinPlugins } from '../plugins/builtin-plugins.ts'
 import { checkIds, checkPage, nearestHint, noSuchCheck } from '../help/check-page.ts'
@@ -9,54 +16,105 @@ import { standardStreams } from '../output/streams.ts'
 import { prepare } from '../check/prepare.ts'
 
 export default class Explain extends PreflightCommand {
-  static override summary = 'Explain a check, an error code, a state or a topic.'
+  static override summary = 'Explain a check, an error code, a fact or a topic.'
   static override description =
-    'The topics are the pages of the reference, such as configuration, facts, exit-codes and glossary. To list them, leave out the argument.'
+    'It also explains plugins, profiles and states. The topics are the pages of the reference, such as grade, configuration, exit-codes and glossary. To list them, leave out the argument.'
   static override args = {
     word: Args.string({
       ignoreStdin: true,
-      description: 'a check, an error code, a state or a topic',
+      description: 'a check, a plugin, a profile, facts.NAME, an error code, a state or a topic',
     }),
   }
-  static override flags = { ...configFlags }
+  static override flags = {
+    ...configFlags,
+    from: Flags.string({
+      description: 'for a fact: print its value in this saved snapshot as JSON',
+      helpValue: 'FILE',
+    }),
+  }
   static override examples = [
     '<%= config.bin %> explain RP4001',
     '<%= config.bin %> explain health/metadata-quorum',
-    '<%= config.bin %> explain configuration',
+    '<%= config.bin %> explain pre-deploy',
+    '<%= config.bin %> explain grade',
+    '<%= config.bin %> explain facts.services --from snapshot.json',
   ]
 
   override async run(): Promise<void> {
     const { args, flags } = await this.parse(Explain)
-    const page = await this.pageOf(args.word, flags)
+    if (args.word === undefined)
+      throw new PreflightError(
+        'RP1007',
+        `Name a check, a plugin, a profile, a fact, an error code, a state or one of these topics:\n${inLines(await referenceNames())}`,
+      )
+    if (flags.from !== undefined) return this.printFact(args.word, flags.from, flags)
+    const page = (await builtinPage(args.word)) ?? (await this.configuredPage(args.word, flags))
     const { manualPretty } = await import('@restate-preflight/reporters/manual')
     process.stdout.write(manualPretty(page, standardStreams().stdout))
   }
 
-  /** Only the pages of checks need the configuration. The others are also shown if it is broken. */
-  private async pageOf(
-    word: string | undefined,
-    flags: { readonly config?: string | undefined },
-  ): Promise<string> {
-    const topics = await referenceNames()
-    if (word === undefined)
-      throw new PreflightError(
-        'RP1007',
-        `Name a check, an error code, a state or one of these topics:\n${inLines(topics)}`,
-      )
-    const known = explainedWords.find((each) => each.toLowerCase() === word.toLowerCase())
-    if (known !== undefined) return explainedPage(known)
-    if (topics.includes(word.toLowerCase())) return referencePage(word.toLowerCase())
-    if (/^rp\d/i.test(word)) throw nothingToExplain(word, explainedWords)
+  /** The pages that depend on the configuration. */
+  private async configuredPage(word: string, flags: ConfigFlags): Promise<string> {
     const loaded = await this.readConfig(flags)
-    const { plugins: configured } = await prepare(loaded, this.settingsFrom(loaded, flags))
-    const loaders = Object.values(builtinPlugins)
-    const plugins = [...configured, ...(await Promise.all(loaders.map((load) => load())))]
-    const ofCheck = await checkPage(plugins, word)
-    if (ofCheck !== null) return ofCheck
-    const all = [...topics, ...explainedWords, ...checkIds(plugins)]
+    const profiles = profileNames(loaded.config)
+    const settings = this.settingsFrom(loaded, flags, profiles.includes(word) ? word : undefined)
+    const { plugins: configured, plan } = await prepare(loaded, settings)
+    const plugins = [...configured, ...(await loadBuiltinPlugins())]
+    const plugin = plugins.find(({ namespace }) => namespace === word)
+    const pages = [
+      ...(profiles.includes(word) ? [profilePage(settings, plan, configured)] : []),
+      ...(plugin === undefined ? [] : [pluginPage(plugin)]),
+    ]
+    if (pages.length > 0) return pages.join('\n\n')
+    const facts = factsByWord(configured)
+    const fact = facts.get(word)
+    const page = fact === undefined ? await checkPage(plugins, word) : await factPage(word, fact)
+    if (page !== null) return page
+    const names = [...profiles, ...plugins.map(({ namespace }) => namespace), ...facts.keys()]
+    const all = [...(await referenceNames()), ...explainedWords, ...checkIds(plugins), ...names]
     throw word.includes('/') ? noSuchCheck(word, all) : nothingToExplain(word, all)
   }
+
+  /** What is unavailable goes to stderr, so that stdout stays JSON. Without any value, the result is inconclusive. */
+  private async printFact(word: string, file: string, flags: ConfigFlags): Promise<void> {
+    const loaded = await this.readConfig(flags)
+    const settings = this.settingsFrom(loaded, flags)
+    const facts = factsByWord((await prepare(loaded, settings)).plugins)
+    const fact = facts.get(word)
+    if (fact === undefined)
+      throw new PreflightError(
+        'RP1007',
+        `--from needs a fact, such as facts.services. There is no fact "${word}".${nearestHint(word, [...facts.keys()])}`,
+      )
+    const source = withSettings(recordedSource(await readRecording(file)), settings)
+    const snapshot = await source.collect({ needs: new Set([fact.id]), signal: new AbortController().signal })
+    const { value, gaps } = factIn(snapshot, fact)
+    for (const gap of gaps) process.stderr.write(`${printable(gap)}\n`)
+    if (value === undefined) process.exitCode = exitCodes.inconclusive
+    else process.stdout.write(json(value))
+  }
 }
+
+interface ConfigFlags {
+  readonly config?: string | undefined
+}
+
+/** The pages that are also shown if the configuration is broken; null for other words. */
+const builtinPage = async (word: string): Promise<string | null> => {
+  const lowercase = word.toLowerCase()
+  const known = explainedWords.find((each) => each.toLowerCase() === lowercase)
+  if (known !== undefined) {
+    // `provisioning` is both a state and a plugin.
+    const plugin = (await loadBuiltinPlugins()).find(({ namespace }) => namespace === known)
+    return `${await explainedPage(known)}${plugin === undefined ? '' : `\n\n${pluginPage(plugin)}`}`
+  }
+  if ((await referenceNames()).includes(lowercase)) return referencePage(lowercase)
+  if (/^rp\d/i.test(word)) throw nothingToExplain(word, explainedWords)
+  return null
+}
+
+const loadBuiltinPlugins = (): Promise<readonly Plugin[]> =>
+  Promise.all(Object.values(builtinPlugins).map((load) => load()))
 
 const inLines = (words: readonly string[]): string =>
   words

@@ -3,6 +3,7 @@ import { Command } from '@oclif/core/command'
 
 export default class Help extends Command {
   static override summary = 'Show help for a command.'
+  static override examples = ['<%= config.bin %> help gate', '<%= config.bin %> help can-i register']
   static override strict = false
   static override args = {
     command: Args.string({ ignoreStdin: true, description: 'command to show help for', required: false }),

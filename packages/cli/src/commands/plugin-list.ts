@@ -23,6 +23,7 @@ interface Row {
 
 export default class PluginList extends PreflightCommand {
   static override summary = 'List the loaded plugins and their checks.'
+  static override examples = ['<%= config.bin %> plugin list']
   static override description = `Loads each plugin separately, so that a plugin that cannot be loaded does not hide the others.
 
 Exit codes: 0 all plugins were loaded, 2 a plugin could not be loaded.`

@@ -10,6 +10,7 @@ import { waiverFileOf } from '../waivers/waiver-file.ts'
 
 export default class WaiverList extends PreflightCommand {
   static override summary = 'List waivers and their state.'
+  static override examples = ['<%= config.bin %> waiver list']
   static override description = `A waiver is active, expiring (within 7 days) or expired. With the JSON report of a check that used these waivers, the list also shows which waivers are unused, outgrown (the finding got worse) or could not be evaluated.`
   static override flags = {
     config: configFlags.config,

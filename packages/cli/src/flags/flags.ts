@@ -3,6 +3,8 @@ import * as Flags from '@oclif/core/flags'
 const connection = 'CONNECTION'
 const checks = 'CHECK'
 const output = 'OUTPUT'
+/** The group of flags that few users need. The help shows it last. */
+export const advanced = 'ADVANCED'
 
 /** A flag that takes one value each time. By default, oclif also takes all arguments after it. */
 export const repeatable = { multiple: true, multipleNonGreedy: true } as const
@@ -57,7 +59,7 @@ export const connectionFlags = {
     aliases: ['context'],
     description: 'context of the kubeconfig (default: the current one)',
     helpValue: 'NAME',
-    helpGroup: connection,
+    helpGroup: advanced,
   }),
   'admin-url': Flags.string({
     description: 'URL of the Admin API (default: found from the nodes); alone, only services are examined',
@@ -72,42 +74,42 @@ export const connectionFlags = {
   environment: Flags.string({
     description: "environment of Restate's CLI whose Admin API and token to use",
     helpValue: 'NAME',
-    helpGroup: connection,
+    helpGroup: advanced,
   }),
   proxy: Flags.string({
     description: 'forward proxy for the admin URL; env follows HTTPS_PROXY, HTTP_PROXY and NO_PROXY',
     helpValue: 'URL|env',
-    helpGroup: connection,
+    helpGroup: advanced,
   }),
   'single-address': Flags.boolean({
     char: 'S',
     description: 'use only the given addresses; do not discover other nodes',
-    helpGroup: connection,
+    helpGroup: advanced,
   }),
   'tls-ca': Flags.string({
     description: 'PEM file with the trusted CA certificates',
     helpValue: 'FILE',
-    helpGroup: connection,
+    helpGroup: advanced,
   }),
   'tls-cert': Flags.string({
     description: 'PEM file with the client certificate',
     helpValue: 'FILE',
-    helpGroup: connection,
+    helpGroup: advanced,
   }),
   'tls-key': Flags.string({
     description: 'PEM file with the private key of the client certificate',
     helpValue: 'FILE',
-    helpGroup: connection,
+    helpGroup: advanced,
   }),
   'connect-timeout': Flags.string({
     description: 'connection timeout (default: 3s)',
     helpValue: 'TIME',
-    helpGroup: connection,
+    helpGroup: advanced,
   }),
   'rpc-timeout': Flags.string({
     description: 'timeout for each RPC (default: 13s)',
     helpValue: 'TIME',
-    helpGroup: connection,
+    helpGroup: advanced,
   }),
   timeout: Flags.string({
     description: 'timeout for the whole run (default: 2m)',
@@ -117,7 +119,7 @@ export const connectionFlags = {
   concurrency: Flags.string({
     description: 'maximum number of concurrent RPCs',
     helpValue: 'N',
-    helpGroup: connection,
+    helpGroup: advanced,
   }),
 }
 
@@ -143,17 +145,17 @@ export const judgementFlags = {
   'fail-on-unknown': Flags.string({
     description: 'unknown checks that make the result inconclusive: required (default), any or never',
     helpValue: 'WHICH',
-    helpGroup: checks,
+    helpGroup: advanced,
   }),
   confirm: Flags.string({
     description: 'what to re-check before findings count: findings (default), all or off',
     helpValue: 'MODE',
-    helpGroup: checks,
+    helpGroup: advanced,
   }),
   settle: Flags.string({
     description: 'how long to wait for a changing cluster to settle; 0 checks it immediately (default: 30s)',
     helpValue: 'TIME',
-    helpGroup: checks,
+    helpGroup: advanced,
   }),
 }
 
@@ -175,7 +177,7 @@ export const recordFlags = {
   history: Flags.string({
     description: 'history file, or postgres:// URL (default: restate-preflight/history.db in ~/.local/state)',
     helpValue: 'FILE|URL',
-    helpGroup: output,
+    helpGroup: advanced,
   }),
 }
 
@@ -198,7 +200,7 @@ export const outputFlags = {
     helpGroup: output,
   }),
   verbose: Flags.boolean({ char: 'v', description: 'show all checks and their evidence', helpGroup: output }),
-  'no-color': Flags.boolean({ description: 'disable colors, like NO_COLOR=1', helpGroup: output }),
+  'no-color': Flags.boolean({ description: 'disable colors, like NO_COLOR=1', helpGroup: advanced }),
 }
 
 export interface OutputFlags {

@@ -9,9 +9,7 @@ export const checkPage = async (plugins: readonly Plugin[], id: string): Promise
   if (check === undefined) return null
   const plugin = plugins.find(({ namespace }) => namespace === pluginOf(id))
   const text = await plugin?.page?.(id)
-  return text === undefined
-    ? `There is no documentation for ${id}.\n`
-    : readablePage(composeCheckPage(check, withoutStoredHeader(text)))
+  return readablePage(composeCheckPage(check, withoutStoredHeader(text ?? '')))
 }
 
 /** The ids of all checks. */

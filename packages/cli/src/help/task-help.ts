@@ -1,6 +1,7 @@
 import type { Command } from '@oclif/core/command'
 import { CommandHelp, Help } from '@oclif/core/help'
 import { capitalized } from '@restate-preflight/core/host'
+import { advanced } from '../flags/flags.ts'
 import { type QuestionHelp, questionIn, questions } from './questions.ts'
 import { commandGroups, firstExamples, firstTasks } from './tasks.ts'
 
@@ -9,8 +10,47 @@ const exitCodes = 'can-i changes nothing. Exit codes: 0 yes, 3 unknown, 4 not no
 /** What the commands take after `--`. */
 const trailing: Readonly<Record<string, string>> = { gate: '-- COMMAND', verify: '[-- COMMAND]' }
 
-/** oclif would repeat every flag in the usage line. */
-class ShortUsage extends CommandHelp {
+const firstSections = ['EXAMPLES', 'USAGE', 'DESCRIPTION']
+
+/** The help of a command: examples first, and advanced flags last. */
+class ExamplesFirst extends CommandHelp {
+  protected override sections(): ReturnType<CommandHelp['sections']> {
+    const all = super.sections()
+    return [
+      ...firstSections.flatMap((first) => all.filter(({ header }) => header === first)),
+      ...all.filter(({ header }) => !firstSections.includes(header)),
+    ]
+  }
+
+  /** oclif needs four lines for an example with a description. */
+  protected override examples(examples: Command.Example[] = []): string {
+    return examples
+      .flatMap((example) =>
+        typeof example === 'string'
+          ? `$ ${example}`
+          : [
+              ...this.wrap(example.description, 4)
+                .split('\n')
+                .map((line) => `# ${line}`),
+              `$ ${example.command}`,
+            ],
+      )
+      .map((line) => continued(this.render(line), this.opts.maxWidth - this.indentSpacing))
+      .join('\n')
+  }
+
+  /** oclif would repeat the summary. */
+  protected override description(): string | undefined {
+    return this.command.description && this.wrap(this.command.description)
+  }
+
+  protected override groupFlags(flags: Command.Flag.Any[]): ReturnType<CommandHelp['groupFlags']> {
+    const { mainFlags, flagGroups } = super.groupFlags(flags)
+    const { [advanced]: rare, ...usual } = flagGroups
+    return { mainFlags, flagGroups: rare === undefined ? usual : { ...usual, [advanced]: rare } }
+  }
+
+  /** oclif would repeat every flag in the usage line. */
   protected override defaultUsage(): string {
     const { id, args, flags, strict } = this.command
     const shown = Object.values(flags).filter(({ hidden }) => hidden !== true)
@@ -30,7 +70,7 @@ class ShortUsage extends CommandHelp {
 
 /** The help of oclif, with the commands grouped by task and a page for each question of `can-i`. */
 export class TaskHelp extends Help {
-  protected override CommandHelpClass: typeof CommandHelp = ShortUsage
+  protected override CommandHelpClass: typeof CommandHelp = ExamplesFirst
 
   /** The screen of the bare command. */
   showWelcome(): void {
@@ -85,17 +125,21 @@ export class TaskHelp extends Help {
     const shared = Object.values(command.flags).filter(
       ({ name }) => !questions.some(({ flags }) => flags.includes(name)),
     )
+    const rowsOf = (flags: typeof shared) =>
+      flags.map((flag) => [labelOf(flag), flag.description ?? ''] as const)
     this.print(
       this.wrap(command.summary ?? ''),
+      this.section(
+        'EXAMPLES',
+        questions.map(({ name, examples }) => `$ ${bin} can-i ${name} ${examples[0]}`).join('\n'),
+      ),
       this.section('USAGE', `$ ${bin} can-i QUESTION [FLAGS]`),
       this.list(
         'QUESTIONS',
         questions.map(({ name, operands, summary }) => [`${name} ${operands}`, summary]),
       ),
-      this.list(
-        'FLAGS OF ALL QUESTIONS',
-        shared.map((flag) => [labelOf(flag), flag.description ?? '']),
-      ),
+      this.list('FLAGS OF ALL QUESTIONS', rowsOf(shared.filter(({ helpGroup }) => helpGroup !== advanced))),
+      this.list(`${advanced} FLAGS`, rowsOf(shared.filter(({ helpGroup }) => helpGroup === advanced))),
       `${exitCodes}\nMore flags and examples: ${bin} can-i QUESTION --help`,
     )
   }
@@ -109,8 +153,8 @@ export class TaskHelp extends Help {
     )
     this.print(
       summary,
-      this.section('USAGE', `${start} ${operands} [FLAGS]`),
       this.section('EXAMPLES', examples.map((words) => `${start} ${words}`).join('\n')),
+      this.section('USAGE', `${start} ${operands} [FLAGS]`),
       this.list(
         'FLAGS',
         flags.map((flag) => [labelOf(flag), descriptionFor(name, flag)]),
@@ -136,6 +180,14 @@ export class TaskHelp extends Help {
 }
 
 const maxLabelWidth = 28
+
+/** Breaks a long command before a flag or `--`, so that it can still be copied. */
+const continued = (line: string, width: number): string => {
+  if (line.length <= width) return line
+  const beforeFlag = line.lastIndexOf(' -', width - 2)
+  const at = beforeFlag > 4 ? beforeFlag : line.lastIndexOf(' ', width - 2)
+  return at <= 4 ? line : `${line.slice(0, at)} \\\n${continued(`   ${line.slice(at)}`, width)}`
+}
 
 const labelOf = (flag: Command.Flag.Cached): string => {
   const long =
