@@ -35,7 +35,7 @@ describe('the page of a check', () => {
     expect(await checkPage(plugins, 'one/untold')).toMatch(
       /^# one\/untold\n\nIt holds\.\n[^]*severity +\| medium/,
     )
-    expect(await checkPage(plugins, 'two/silent')).toBe('There is no documentation for two/silent.\n')
+    expect(await checkPage(plugins, 'two/silent')).toMatch(/^# two\/silent\n\nIt holds\./)
   })
 
   it('is null for an unknown check', async () => {
