@@ -1,10 +1,12 @@
 /** Looks up calls by their IDs, so the memory of these queries does not grow with the number of stored calls. */
-import { type DescribedCall, sqlText } from '@restate-preflight/core/host'
+import { PreflightError } from '@restate-preflight/core'
+import { type DescribedCall, handlerKey, sqlText } from '@restate-preflight/core/host'
+import type { FailingCalls } from '@restate-preflight/core/model'
 import { errorText } from './error-text.ts'
-import { unescaped } from './failures.ts'
+import { type FailingRow, isFailing, unescaped } from './failures.ts'
 import type { Query } from './query-budget.ts'
 
-/** Those of the calls whose journals were read, and have nothing that other code could misread. */
+/** Those of the calls whose journals were read, and have only their input and reads of state. */
 export const callsWithoutSteps = async (ids: readonly string[], query: Query): Promise<readonly string[]> => {
   const rows = await query<{ readonly id: string }>(`-- restate-preflight: without-steps
     SELECT id FROM sys_journal WHERE id IN (${listOf(ids)}) GROUP BY 1
@@ -25,6 +27,43 @@ const harmlessEntries = [
   'Notification: GetLazyState',
   'Notification: GetLazyStateKeys',
 ]
+
+/** Those of the calls whose journals have not grown after this time, in milliseconds since the epoch. */
+export const callsIdleSince = async (
+  ms: number,
+  ids: readonly string[],
+  query: Query,
+): Promise<readonly string[]> => {
+  const rows = await query<{ readonly id: string }>(`-- restate-preflight: idle
+    SELECT id FROM sys_journal WHERE id IN (${listOf(ids)}) GROUP BY 1 HAVING max(CAST(appended_at AS BIGINT)) <= ${ms}`)
+  return rows.map(({ id }) => id)
+}
+
+/** The most journals that each read looks at. */
+const maxJournals = 300
+
+/** Marks the failing calls that have all taken steps. Rows differ in the sizes of their journals, so each is sampled. Without an answer, none is marked. */
+export const withKnownSteps = async (
+  failing: readonly FailingCalls[],
+  rows: readonly FailingRow[],
+  query: Query,
+): Promise<readonly FailingCalls[]> => {
+  const pinned = rows.filter((row) => isFailing(row) && row.deployment !== undefined)
+  if (pinned.length === 0 || pinned.length > maxJournals) return failing
+  const sampleOf = ({ example, ids = [example] }: FailingRow): readonly string[] =>
+    ids.slice(0, Math.floor(maxJournals / pinned.length))
+  const placeOf = (calls: FailingRow | FailingCalls): string => `${handlerKey(calls)} ${calls.deployment}`
+  try {
+    const found = new Set(await callsWithoutSteps(pinned.flatMap(sampleOf), query))
+    const places = new Set(pinned.filter((row) => sampleOf(row).some((id) => found.has(id))).map(placeOf))
+    return failing.map((calls) =>
+      calls.deployment === null || places.has(placeOf(calls)) ? calls : { ...calls, haveSteps: true },
+    )
+  } catch (error) {
+    if (PreflightError.is(error)) return failing
+    throw error
+  }
+}
 
 /** The handlers, keys and last errors of those of the calls that are still open. */
 export const describedCalls = async (

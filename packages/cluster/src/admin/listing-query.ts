@@ -22,7 +22,7 @@ export const listingQuery = (selection: CallQuery, hasScheduler: boolean): strin
     ...(failing ? failingSql(selection) : []),
     ...(asOf == null ? [] : [`since <= ${Date.parse(asOf)}`]),
     ...(after === undefined ? [] : [`since > ${Date.parse(after)}`]),
-    ...(idleSince === undefined ? [] : [`changed <= ${Date.parse(idleSince)}`]),
+    ...(idleSince === undefined ? [] : [`(changed <= ${Date.parse(idleSince)} OR ${suspendedSince(asOf)})`]),
     ...(idleSeconds === undefined ? [] : [`changed <= ${nowMs} - ${idleSeconds * 1_000}`]),
     ...(withoutWaiting === true && withEndedWaits !== true ? ['NOT waits'] : []),
     ...(maxProtocol === undefined
@@ -35,10 +35,14 @@ export const listingQuery = (selection: CallQuery, hasScheduler: boolean): strin
     ? openStates({ sample: undefined, splits: [], hasScheduler, listsIds: false })
     : allStates(hasScheduler)
   return `-- restate-preflight: listing${states}
-    SELECT id, ${nowMs} - started AS age_ms FROM states WHERE ${where.join(' AND ')}`
+    SELECT id, ${nowMs} - started AS age_ms, changed FROM states WHERE ${where.join(' AND ')}`
 }
 
 const nowMs = 'CAST(now() AS BIGINT) / 1000000'
+
+/** Restate renews the time of a call when it suspends it. Only the journal shows whether such a call has also made progress. */
+const suspendedSince = (asOf: CallQuery['asOf']): string =>
+  asOf == null ? 'false' : `status = 'suspended' AND changed > ${Date.parse(asOf)}`
 
 /** Unlike `openStates`, it has suspended and scheduled calls, and no errors. */
 const allStates = (hasScheduler: boolean): string => `

@@ -8,6 +8,7 @@ import { type AdminClient, lacksMemory } from './admin-client.ts'
 import { lastOf, openCallsIn, successesBy } from './counts.ts'
 import { readDeadlocks } from './deadlocks.ts'
 import { readFailedSteps } from './failed-steps.ts'
+import { withKnownSteps } from './call-lookups.ts'
 import { failingCallsIn } from './failures.ts'
 import { readStoppedLoops } from './loops.ts'
 import { once } from './once.ts'
@@ -130,12 +131,14 @@ export const serviceReads = (
     },
     failingCalls: async () => {
       const { counts, nowMs, open } = await read()
-      return failingCallsIn((await open()) ?? [], {
+      const rows = (await open()) ?? []
+      const failing = failingCallsIn(rows, {
         deployments: await deployments(),
         counts,
         nowMs,
         hidesRefusals: !hasAbility(api.version, 'connection-errors'),
       })
+      return withKnownSteps(failing, rows, (sql) => client.query(sql, signal))
     },
     callsWithoutSlot: withoutSlot,
     stalledCalls: async () =>

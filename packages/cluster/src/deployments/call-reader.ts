@@ -3,7 +3,7 @@ import { hasAbility } from '@restate-preflight/core/helpers'
 import type { CallReader } from '@restate-preflight/core/host'
 import type { AdminApi } from '@restate-preflight/core/model'
 import { openAdminClient } from '../admin/admin-client.ts'
-import { callsWithoutSteps, describedCalls } from '../admin/call-lookups.ts'
+import { callsIdleSince, callsWithoutSteps, describedCalls } from '../admin/call-lookups.ts'
 import { readDeadlocks } from '../admin/deadlocks.ts'
 import { originsOf } from '../admin/error-origins.ts'
 import { listingQuery } from '../admin/listing-query.ts'
@@ -43,14 +43,18 @@ export const openCallReader = async (
     describe: (ids) => inBatches(ids, describedCalls),
     origins: (ids) => originsOf(ids, query),
     list: async (selection) => {
-      const rows = await query<{ readonly id: string; readonly age_ms: number }>(
+      const rows = await query<{ readonly id: string; readonly age_ms: number; readonly changed: number }>(
         listingQuery(selection, hasAbility(version, 'scheduler')),
       )
       const deadlocked = selection.deadlocked === true ? await deadlockedIds() : undefined
       const ids = rows.map(({ id }) => id)
       const safe =
         selection.withoutSteps === true ? new Set(await inBatches(ids, callsWithoutSteps)) : undefined
+      const sinceMs = selection.idleSince === undefined ? Infinity : Date.parse(selection.idleSince)
+      const suspended = rows.filter(({ changed }) => changed > sinceMs).map(({ id }) => id)
+      const idle = new Set(await inBatches(suspended, (batch) => callsIdleSince(sinceMs, batch, query)))
       const calls = rows
+        .filter(({ id, changed }) => changed <= sinceMs || idle.has(id))
         .filter(({ id }) => (deadlocked?.has(id) ?? true) && (safe?.has(id) ?? true))
         .toSorted((a, b) => b.age_ms - a.age_ms)
         .map(({ id, age_ms: ms }) => ({ id, ageSeconds: Math.max(ms, 0) / 1_000 }))

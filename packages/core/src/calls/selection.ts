@@ -37,7 +37,7 @@ export interface CallQuery {
   readonly ageSeconds?: number
   /** Only calls that were created or began to fail after this time. */
   readonly after?: Instant | undefined
-  /** Only calls that have made no progress since this time. */
+  /** Only calls that have made no progress since this time. A suspension counts as progress, unless it comes after `asOf`. */
   readonly idleSince?: Instant | undefined
   /** Only calls that have made no progress for this long when the query runs. */
   readonly idleSeconds?: number
@@ -51,7 +51,7 @@ export interface CallQuery {
   readonly maxProtocol?: number
   /** Only calls whose handler and service protocol the latest deployment of their service has when the query runs. */
   readonly movable?: boolean
-  /** Only calls whose journals have nothing but their input and reads of state, which other code cannot misread. */
+  /** Only calls whose journals have nothing but their input and reads of state. */
   readonly withoutSteps?: boolean
   /** Only calls that lock a key, and wait for a call that needs it. */
   readonly deadlocked?: boolean

@@ -172,6 +172,8 @@ export interface FailingCalls extends Calls {
   readonly isRecovering?: true
   /** Set if the calls were resumed or moved after an error, and have failed again. */
   readonly hasFailedAgain?: true
+  /** Set if the calls are pinned, and each journal in a sample of them has more than the input and reads of state. */
+  readonly haveSteps?: true
   /** The partition keys of the calls in `newestSeconds`, rounded down to 16 bits. Missing in snapshots of older versions. */
   readonly partitionKeys?: readonly U64[]
   /** The IDs of these calls, if there are at most ten. Missing in snapshots of older versions. */

@@ -2,7 +2,7 @@ import { handlerKey } from '../calls/handler-key.ts'
 import { mostlyHang } from '../calls/judge/delays.ts'
 import { describeCalls, awaitedBy, mainPosition } from '../calls/judge/describe.ts'
 import { type HandlerVerdict, handlerVerdicts } from '../calls/judge/handler-verdicts.ts'
-import { idleLimit, nameHangs } from '../calls/judge/hangs.ts'
+import { nameHangs, selectHangs } from '../calls/judge/hangs.ts'
 import { defaultOutageLimit } from '../calls/judge/limits.ts'
 import { countOf, isOpen, quantileSeconds } from '../calls/judge/series.ts'
 import { thresholds } from '../calls/judge/thresholds.ts'
@@ -11,7 +11,7 @@ import { roundedSeconds } from '../calls/rounded-seconds.ts'
 import { leadersOf } from '../cluster/leaders.ts'
 import { derived } from '../facts/derived.ts'
 import { facts } from '../facts/facts.ts'
-import type { CallGroup, FailingCalls, Instant } from '../model/index.ts'
+import type { CallGroup, FailingCalls } from '../model/index.ts'
 import { nodeKey, type Snapshot, valueOf, valuesOf } from '../snapshot/snapshot.ts'
 import type { HandlerDoubt, HandlerOutage } from './outage.ts'
 
@@ -52,7 +52,12 @@ export const handlerDoubts = (snapshot: Snapshot): readonly HandlerDoubt[] =>
     const hangs =
       hanging.length === 0
         ? []
-        : [{ ...about(nameHangs(hanging, verdict), hanging), ...hangingSince(hanging, verdict, snapshot) }]
+        : [
+            {
+              ...about(nameHangs(hanging, verdict), selectHangs(hanging, verdict)?.groups ?? hanging),
+              ...hangingSince(hanging, verdict, snapshot),
+            },
+          ]
     const lasting = [...hangs, ...loops]
     if (trouble !== undefined || doubt === undefined || doubt.because === 'unsettled') return lasting
     const { because, groups } = doubt
@@ -73,11 +78,11 @@ const hangingSince = (
   hanging: readonly CallGroup[],
   verdict: HandlerVerdict,
   snapshot: Snapshot,
-): { readonly hangingSince?: Instant } => {
-  const [seconds, now] = [idleLimit(hanging, verdict), valueOf(snapshot, facts.outcomes)?.now]
-  return seconds === undefined || now == null
-    ? {}
-    : { hangingSince: new Date(Date.parse(now) - seconds * 1_000).toISOString() }
+): Pick<HandlerOutage, 'hangingSince' | 'hangingCalls'> => {
+  const [selected, { now, sample } = {}] = [selectHangs(hanging, verdict), valueOf(snapshot, facts.outcomes)]
+  if (selected === undefined || now == null) return {}
+  const since = new Date(Date.parse(now) - Math.round(selected.idleSeconds * 1_000))
+  return { hangingSince: since.toISOString(), ...(sample === undefined && { hangingCalls: selected.calls }) }
 }
 
 /** A loop was ended on purpose if its code is expected, or if its handler was removed. */

@@ -58,6 +58,8 @@ export interface HandlerOutage extends OutageParts {
   readonly isSlow?: boolean
   /** Set if all started calls of the handler that have made no progress since this time hang. */
   readonly hangingSince?: string
+  /** The number of these calls, unless only a sample was read. */
+  readonly hangingCalls?: number
   /** For calls that are stuck or slow: the duration from which a call is late, if earlier calls show it. */
   readonly lateSeconds?: number
   /** For `unmoved`: the services whose calls these calls wait for. */
@@ -89,7 +91,15 @@ export interface HandlerOutage extends OutageParts {
 /** A handler that has no outage, but is not known to work. */
 export interface HandlerDoubt extends Pick<
   HandlerOutage,
-  'service' | 'handler' | 'calls' | 'example' | 'seen' | 'position' | 'seconds' | 'hangingSince'
+  | 'service'
+  | 'handler'
+  | 'calls'
+  | 'example'
+  | 'seen'
+  | 'position'
+  | 'seconds'
+  | 'hangingSince'
+  | 'hangingCalls'
 > {
   /**
    * - `new-error`, `returned-error`: it has a server error that it never had, or only had in an incident.

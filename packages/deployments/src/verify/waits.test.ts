@@ -136,6 +136,16 @@ describe('a wait that never ends', () => {
     const asleep = later(1, [0, 1], { ...wait, shows: { timerSeconds: 86_400 } })
     const since = (all: Scene['calls']) =>
       handlerDoubts(released({ ...scene, calls: all }).build()).map(({ hangingSince }) => hangingSince)
-    expect([since(scene.calls), since([...scene.calls, asleep])]).toEqual([[at(8_940)], [undefined]])
+    expect([since(scene.calls), since([...scene.calls, asleep])]).toEqual([[expect.any(String)], [undefined]])
+  })
+
+  // The ages of one group of calls differ by up to 41%.
+  it.for([184, 200, 250, 300, 330, 1_000])('is selected as it is counted, %d s after it began', (seconds) => {
+    const starts = Array.from({ length: seconds / 8 }, (_, index) => 800 + 8 * index)
+    const all = [...after(seconds, answered).calls, ...starts.map((start) => later(1, [start, start], wait))]
+    const busy = later(4 * seconds, [800, 800 + seconds], answered)
+    const [doubt] = handlerDoubts(released({ calls: [...all, busy], ageSeconds: 8_000 + seconds }).build())
+    const selected = starts.filter((start) => at(7_200 + start) <= (doubt?.hangingSince ?? ''))
+    expect(doubt).toMatchObject({ because: 'hanging', calls: selected.length, hangingCalls: selected.length })
   })
 })

@@ -48,13 +48,30 @@ export const nameHangs = (
   { releaseSeconds }: Judged,
 ): 'hanging' | 'left-hanging' => (startedAgo(...hanging).newest > releaseSeconds ? 'left-hanging' : 'hanging')
 
-/** The time without progress that selects these hanging calls; undefined if it would also select others that have started. */
-export const idleLimit = (hanging: readonly CallGroup[], judged: Judged): number | undefined => {
-  const limit = hangSeconds(judged)
-  const idle = judged.groups.filter(
-    (group) => isOpen(group) && !isQueued(group) && changedAgo(group).oldest >= limit,
-  )
-  return idle.length > 0 && idle.every((group) => hanging.includes(group)) ? limit : undefined
+/** Hanging calls that a command can select. */
+export interface SelectedHangs {
+  /** With the queues behind them. */
+  readonly groups: readonly CallGroup[]
+  /** The number of those that have started, and the time without progress that selects exactly these. */
+  readonly calls: number
+  readonly idleSeconds: number
+}
+
+/**
+ * The hanging calls that their time without progress tells apart from all others; undefined if there are none. A group spans a range of
+ * times, so the newest can overlap with calls that do not hang yet, and is then left out.
+ */
+export const selectHangs = (hanging: readonly CallGroup[], judged: Judged): SelectedHangs | undefined => {
+  const hasStarted = (group: CallGroup): boolean => isOpen(group) && !isQueued(group)
+  const older = hanging.filter((group) => isQueued(group) || changedAgo(group).newest >= hangSeconds(judged))
+  for (const groups of [hanging, older]) {
+    const started = groups.filter(hasStarted)
+    const idleSeconds = changedAgo(...started).newest
+    const others = judged.groups.filter((group) => hasStarted(group) && !groups.includes(group))
+    if (started.length > 0 && changedAgo(...others).oldest < idleSeconds)
+      return { groups, calls: countOf(started), idleSeconds }
+  }
+  return undefined
 }
 
 /** One or two long successes may be hanging calls that a person has rescued. */

@@ -187,6 +187,8 @@ export const adminRows = (
           }),
         })),
       ]
+    case 'without':
+      return failingCalls.flatMap(({ haveSteps, example }) => (haveSteps === true ? [] : { id: example }))
     case 'ready':
     case 'blocked':
       return callsWithoutSlot.map(({ service, count, oldestSeconds }) => ({
